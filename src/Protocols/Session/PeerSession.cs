@@ -36,7 +36,7 @@ internal sealed class PeerSession : SecureLink
     public PeerSession(IHandshake handshake, MuxFrame.Hello own, MeshSettings settings) : base(handshake, settings.HandshakeTimeout)
     {
         (_settings, _own, _hasDialled) = (settings, own, handshake is InitiatorHandshake);
-        Topics = new(this, settings.DeclinedTopicsMax);
+        Topics = new(this, settings);
         _charges = new(settings.ChargesMax, settings.ChargesForgivenPerMinute);
         _keepAlive = new(settings.PingEvery, settings.PingTimeout);
     }
@@ -117,9 +117,7 @@ internal sealed class PeerSession : SecureLink
             foreach (string topic in topics) RelayDone(topic, now);
             return;
         }
-        foreach (string topic in topics) Topics.OnChanged(topic);
-        _askAgainPause = _settings.OfferAgainEvery;
-        if (now + _askAgainPause < _askAgainAt) _askAgainAt = now + _askAgainPause;
+        foreach (string topic in topics) Topics.OnChanged(topic, now);
     }
 
     /// <summary>The relay has the topic here now, or will not.</summary>
@@ -312,6 +310,7 @@ internal sealed class PeerSession : SecureLink
             _askAgainPause = Backoff.Next(_askAgainPause, _settings.OfferAgainMax);
             _askAgainAt = _now + _askAgainPause;
         }
+        Topics.AskForChanged(_now);
         Add(new SessionEffect.ArmTimer(SessionTimer.Check, _settings.CheckEvery));
     }
 

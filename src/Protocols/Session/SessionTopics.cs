@@ -1,3 +1,4 @@
+using Hhs.Actors.Mesh;
 using Hhs.Model.Hashing;
 using Hhs.Protocols.Mux;
 
@@ -14,15 +15,16 @@ internal sealed class SessionTopics
     private readonly PeerSession _session;
     private readonly int _declinedMax;
     private readonly InterestQueue _questions;
+    private readonly ChangedTopics _changed;
     private readonly HashSet<string> _joined = new(StringComparer.Ordinal), _wanted = new(StringComparer.Ordinal), _declinedByUs = new(StringComparer.Ordinal);
     private readonly Dictionary<string, int> _left = new(StringComparer.Ordinal);   // how often the peer has left a topic of late
     private readonly Dictionary<string, bool> _awaited = new(StringComparer.Ordinal);   // of the relay; whether the peer is owed an answer
     private IOpenTopics? _open;
     private bool _hasDeclinedAll;
 
-    public SessionTopics(PeerSession session, int declinedMax)
+    public SessionTopics(PeerSession session, MeshSettings settings)
     {
-        (_session, _declinedMax) = (session, declinedMax);
+        (_session, _declinedMax, _changed) = (session, settings.DeclinedTopicsMax, new(settings));
         _questions = new(topic => _session.Send(new MuxFrame.Interest(topic)), topic => _joined.Contains(topic) || !IsOpen(topic));
     }
 
@@ -73,6 +75,12 @@ internal sealed class SessionTopics
         foreach (string topic in WantsAll ? _open.All : _wanted) if (!_joined.Contains(topic)) Ask(topic);
     }
 
+    /// <summary>Asks again for the wanted topics that have changed of late, each in its turn.</summary>
+    public void AskForChanged(TimeSpan now)
+    {
+        foreach (string topic in _changed.TakeDue(now)) Ask(topic);
+    }
+
     /// <summary>A message has come on the topic: whether the peer takes part in it.</summary>
     /// <remarks>An original sends on every topic that it has, unasked. Whoever knows the id may have the object.</remarks>
     public bool TryJoin(string topic)
@@ -80,6 +88,7 @@ internal sealed class SessionTopics
         if (_joined.Contains(topic)) return true;
         if (!IsOpen(topic)) return false;
         _joined.Add(topic);
+        _changed.Remove(topic);
         _session.Add(new SessionEffect.Joined(topic));
         return true;
     }
@@ -142,8 +151,10 @@ internal sealed class SessionTopics
     }
 
     /// <summary>A topic was opened or closed here, or is open to others than before.</summary>
-    public void OnChanged(string topic)
+    public void OnChanged(string topic, TimeSpan now)
     {
+        if (!_joined.Contains(topic) && IsOpen(topic) && IsWanted(topic)) _changed.Add(topic, now);
+        else _changed.Remove(topic);
         if (_awaited.ContainsKey(topic)) OnRelayDone(topic);
         else if (_joined.Contains(topic))
         {
@@ -152,7 +163,7 @@ internal sealed class SessionTopics
             Part(topic);
         }
         // What the peer has named itself is no secret to it.
-        else if (IsOpen(topic) && (_declinedByUs.Remove(topic) || WantsAll || _wanted.Contains(topic))) Ask(topic);
+        else if (IsOpen(topic) && (_declinedByUs.Remove(topic) || IsWanted(topic))) Ask(topic);
     }
 
     /// <summary>Takes part in the topic with this peer no more, for now.</summary>
@@ -194,6 +205,8 @@ internal sealed class SessionTopics
     {
         if (IsOpen(topic) && !_questions.Contains(topic)) _questions.Ask(topic);
     }
+
+    private bool IsWanted(string topic) => WantsAll || _wanted.Contains(topic);
 
     private bool IsOpen(string topic) => _open?.Contains(topic) == true;
 

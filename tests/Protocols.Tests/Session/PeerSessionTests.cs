@@ -134,17 +134,43 @@ public sealed class PeerSessionTests
     }
 
     [Fact]
-    public void What_is_declined_is_asked_for_again_less_and_less_often_until_something_changes()
+    public void What_is_declined_is_asked_for_again_less_and_less_often_until_that_topic_changes()
     {
         var pair = new SessionPair([A], [B]);
         pair.Listener.Session.Topics.WantAll();   // or it would find the session idle
         pair.Pass(15 + 30 + 60 + 120 + 240 + 480 + 600 + 600 + 50);
         double[] asked = [.. pair.Dialler.TimesOf<SessionEffect.Declined>().Select(at => at.TotalSeconds)];
         Assert.Equal([0, 15, 45, 105, 225, 465, 945, 1545, 2145], asked);
-        pair.Dialler.Session.TopicsChanged([C], pair.Now);
+        pair.Dialler.Session.TopicsChanged([A], pair.Now);
         pair.Pass(60);
-        Assert.Equal([2212.5, 2242.5], pair.Dialler.TimesOf<SessionEffect.Declined>().Skip(9).Select(at => at.TotalSeconds));
+        Assert.Equal([2195, 2212.5, 2242.5], pair.Dialler.TimesOf<SessionEffect.Declined>().Skip(9).Select(at => at.TotalSeconds));
         Assert.Single(pair.Dialler.All<SessionEffect.Declined>(), d => d.IsAll);
+    }
+
+    [Fact]
+    public void Topics_that_change_all_the_time_have_no_other_topic_asked_for_sooner()
+    {
+        var pair = new SessionPair([A, B, C], [B]);
+        for (int i = 0; i < 100; i++)
+        {
+            pair.Dialler.Session.TopicsChanged([B, C], pair.Now);   // as when objects are loaded and unloaded
+            pair.Pass(10);
+        }
+        var asked = pair.Dialler.Done.Where(done => done.Effect is SessionEffect.Declined { Topic: var topic } && topic == A);
+        Assert.Equal([0, 15, 45, 105, 225, 465, 945], asked.Select(done => done.At.TotalSeconds));
+    }
+
+    [Fact]
+    public void A_new_topic_that_the_peer_gets_a_moment_later_is_joined_soon_however_old_the_session_is()
+    {
+        var pair = new SessionPair([B], [B]);
+        pair.Pass(1000);
+        pair.Dialler.Topics.Add(A);
+        pair.Dialler.Session.TopicsChanged([A], pair.Now);
+        pair.Settle();
+        pair.Listener.Topics.Add(A);   // and says nothing, as one that has forgotten the question
+        pair.Pass(23);
+        Assert.Contains(A, pair.Dialler.Joined);
     }
 
     [Theory]
