@@ -66,12 +66,12 @@ internal sealed class EntryIntake(Func<ReplicatedObject?> target, Action post, V
         // First the next are given to the other threads, then this one is busy with judging.
         if (_waiting.Count > 0 && (_verifying.Count == 0 || (_verifying.Count < VerifyingMax && _waiting.Count >= WorthAhead))) Verify();
         if (!_verifying.TryPeek(out var next) || next.Good is not { } good) return;
-        _verifying.Dequeue();
         var proven = good.Count > 0 ? target()!.Scope.Proven : null;
         proven?.Set(good);
         try
         {
             while (next.Offers.TryDequeue(out var offer)) Judge(offer);
+            _verifying.TryDequeue(out _);   // not before: if one fails, the rest of the batch still waits for a verdict or for the end
         }
         finally
         {
@@ -150,7 +150,14 @@ internal sealed class EntryIntake(Func<ReplicatedObject?> target, Action post, V
         var claims = new List<SignatureClaim>(entries.Count);
         foreach (var entry in entries)
         {
-            if (entry.Payload is Literal.Map payload && target.SignatureOf(payload, entry.Header.PrevEntryHashes) is { } claim) claims.Add(claim);
+            try
+            {
+                if (entry.Payload is Literal.Map payload && target.SignatureOf(payload, entry.Header.PrevEntryHashes) is { } claim) claims.Add(claim);
+            }
+            catch (Exception)
+            {
+                // The judge comes upon the same failure, and tells the sender of this entry. Here it would hold up the queue for ever.
+            }
         }
         return claims;
     }

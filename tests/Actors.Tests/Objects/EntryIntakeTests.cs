@@ -68,6 +68,21 @@ public sealed class EntryIntakeTests
         Assert.Empty(_judged);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Entries_behind_those_whose_judge_fails_get_a_verdict_or_are_told_of_the_end(bool objectEnds)
+    {
+        var intake = Intake(null);
+        intake.Add([], () => throw new InvalidOperationException("the object fails"));
+        intake.Add([], () => _judged.Add("judged"), () => _judged.Add("told"));
+        Assert.Throws<InvalidOperationException>(Run);
+        if (objectEnds) intake.End();
+        Run();
+        Assert.Equal([objectEnds ? "told" : "judged"], _judged);
+        Assert.True(intake.IsEmpty);
+    }
+
     private EntryIntake Intake(ReplicatedObject? target)
     {
         EntryIntake intake = null!;
