@@ -26,6 +26,7 @@ internal sealed partial class TabPeer : IObjectHost, IAsyncDisposable
     private readonly Connections _connections;
     private readonly Doors _doors;
     private readonly bool _isStepped;
+    private readonly AsyncLocal<CallWrites?> _call = new();   // of the call whose work is running
 
     /// <summary>Starts. Its identity is kept in the journal.</summary>
     /// <param name="journal">Where replicas are kept; used by nobody else.</param>
@@ -47,7 +48,7 @@ internal sealed partial class TabPeer : IObjectHost, IAsyncDisposable
         {
             Names.DialKept();
             Names.ComeInKept();
-            Loop.Post(_objects.OpenParts);
+            Loop.Post(_objects.OpenOwed);
         }
         _objects.Refused += why => _connections.Rest(why);
         Keeper = new(new(this), failure => Noted?.Invoke($"home is not complete, which is tried again: {failure.Message}"));
@@ -200,6 +201,7 @@ internal sealed partial class TabPeer : IObjectHost, IAsyncDisposable
             if ((why = _objects.Drop(id)) is not null) return;
             foreach (var (name, _) in names.All.Where(name => name.Id == id)) names.Take(name);
             _objects.Audiences.ForgetInviters(id);
+            new Inviters(Journal).Forget(id);
             new PendingLinks(Journal, Identity).Forget(id);
             _objects.Audiences.Set(id, null);
             _connections.Offer(id);   // it is not here any more: sessions leave it
@@ -220,7 +222,8 @@ internal sealed partial class TabPeer : IObjectHost, IAsyncDisposable
     {
         if (Loop.IsHere) return work();   // a part of something that is done so
         var answer = new TaskCompletionSource<T>(Loop.IsSerial ? TaskCreationOptions.RunContinuationsAsynchronously : TaskCreationOptions.None);
-        if (!Loop.Post(() => _ = DoInOneGoAsync(work, answer))) answer.SetCanceled();
+        var writes = new CallWrites(_call.Value);
+        if (!Loop.Post(() => _ = DoInOneGoAsync(work, writes, answer))) answer.SetCanceled();
         return answer.Task;
     }
 
@@ -290,22 +293,21 @@ internal sealed partial class TabPeer : IObjectHost, IAsyncDisposable
         Journal.Dispose();
     }
 
-    private async Task DoInOneGoAsync<T>(Func<Task<T>> work, TaskCompletionSource<T> answer)
+    private async Task DoInOneGoAsync<T>(Func<Task<T>> work, CallWrites writes, TaskCompletionSource<T> answer)
     {
+        _call.Value = writes;
         try
         {
             while (true)
             {
-                int written = _objects.Written.Count;
                 var done = work();
                 await ((Task)done).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                bool hasWritten = _objects.Written.Count > written;
                 var stored = Task.FromResult<Reject?>(null);
                 await Loop.DoAsync(() => stored = _objects.StoredAsync()).ConfigureAwait(false);
                 var why = await stored.ConfigureAwait(false);
-                if (why is not null && !hasWritten) continue;   // it has seen what is not there any more
+                if (why is not null && !writes.HasWritten) continue;   // it has seen what is not there any more
                 if (!Loop.IsSerial) await Task.Yield();   // off the loop, and one after the other
-                if (why is { } refused && done.IsCompletedSuccessfully) answer.SetException(new HhsException(refused));
+                if (writes.NotStored is { } refused && done.IsCompletedSuccessfully) answer.SetException(new HhsException(refused));
                 else answer.SetFromTask(done);
                 return;
             }
@@ -317,9 +319,9 @@ internal sealed partial class TabPeer : IObjectHost, IAsyncDisposable
     }
 
     // On the event loop. Who has waited goes on at once, before the next one that waits is answered: that may be asked about what this one writes.
-    private static async Task<T> SayAsync<T>(ContentHash id, Action<TaskCompletionSource<object>> say, TimeSpan within, CancellationToken cancel)
+    private async Task<T> SayAsync<T>(ContentHash id, Action<TaskCompletionSource<object>> say, TimeSpan within, CancellationToken cancel)
     {
-        var answer = new TaskCompletionSource<object>();
+        var answer = new TaskCompletionSource<object>(_call.Value);
         say(answer);
         try
         {

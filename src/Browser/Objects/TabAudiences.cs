@@ -9,6 +9,10 @@ namespace Hhs.Browser.Objects;
 /// <remarks>Kept as a node keeps it: as settings <c>audience/ID</c>, none for what is offered to everyone.</remarks>
 internal sealed class TabAudiences(IJournal journal)
 {
+    /// <summary>The objects that were joined by an invitation, and not deleted since.</summary>
+    public IReadOnlyList<ContentHash> Joined =>
+        [.. journal.Settings(StoreKeys.JoinedBy).Select(kept => ContentHash.Parse(kept.Key.AsSpan(StoreKeys.JoinedBy.Length)))];
+
     public bool Admits(KeyId peer, ContentHash id) => !journal.TryGetSetting(StoreKeys.Audience + id, out var text) || Audience.Read(text.Span) switch
     {
         Audience.Everyone => true,

@@ -62,10 +62,9 @@ internal sealed class TabObject : TabReplica
             }
             _isMadeHere = answer is not null;
             Objects.ToStore(this);
+            if (_isMadeHere) Objects.Wrote(this, [Id], answer);
         }
-        if (answer is null) return;
-        Objects.Written.Add(Id);
-        answer.TrySetResult(new ObjectProtocol.Applied(Id));
+        answer?.TrySetResult(new ObjectProtocol.Applied(Id));
     }
 
     /// <summary>Takes entries that no peer has sent, and judges them as if one had.</summary>
@@ -155,7 +154,7 @@ internal sealed class TabObject : TabReplica
         Loop.After(LinkMessages.Tend.After(Objects.Random), () =>
         {
             _isToTend = false;
-            if (!IsOver) Objects.Written.UnionWith(Write([new LinkMessages.Tend()]).Admitted);
+            if (!IsOver) Objects.Wrote(this, Write([new LinkMessages.Tend()]).Admitted);
         });
     }
 

@@ -18,6 +18,7 @@ internal sealed class TabObjects(IJournal journal, SecretKey identity, TypeRegis
     private readonly HashSet<ContentHash> _forOthers = [];   // looked for only since objects are judged by them
     private readonly HashSet<TabObject> _toStore = [];
     private readonly List<TaskCompletionSource<Reject?>> _waiting = [];   // one for each: those who wait for one task go on in the wrong order
+    private readonly HashSet<CallWrites> _writers = [];   // calls whose entries are in the next commit
 
     public IJournal Journal => journal;
 
@@ -43,8 +44,8 @@ internal sealed class TabObjects(IJournal journal, SecretKey identity, TypeRegis
 
     public IReadOnlyCollection<TabReplica> Open => _open.Values;
 
-    /// <summary>What was written here since the start.</summary>
-    public HashSet<ContentHash> Written { get; } = [];
+    /// <summary>The latest entries that were written here since the start.</summary>
+    public BoundedSet<ContentHash> Written { get; } = new(WrittenMax);
 
     /// <summary>The journal has refused something: whoever synced it has to begin anew, when there may be room again.</summary>
     public event Action<Reject>? Refused;
@@ -129,10 +130,11 @@ internal sealed class TabObjects(IJournal journal, SecretKey identity, TypeRegis
         }
     }
 
-    /// <summary>Has the parts kept up that are stored. Whole objects are opened when they are needed.</summary>
-    public void OpenParts()
+    /// <summary>Has the stored parts kept up, and looks for what was joined and has not come yet. Other objects are opened when they are needed.</summary>
+    public void OpenOwed()
     {
         foreach (var id in StoredPart.All(journal)) Get(id);
+        foreach (var id in Audiences.Joined) if (!journal.Contains(id, id)) Follow(id);
     }
 
     /// <inheritdoc/>
@@ -165,6 +167,18 @@ internal sealed class TabObjects(IJournal journal, SecretKey identity, TypeRegis
     /// <summary>The object has admitted something that the journal is to have with the next commit.</summary>
     public void ToStore(TabObject grown) => _toStore.Add(grown);
 
+    /// <summary>Entries were written here, and admitted.</summary>
+    /// <param name="into">The object.</param>
+    /// <param name="entries">The entries.</param>
+    /// <param name="answer">Of the call that wrote them, with its <see cref="CallWrites"/> as the state; null where no call did.</param>
+    public void Wrote(TabReplica into, IReadOnlyList<ContentHash> entries, TaskCompletionSource<object>? answer = null)
+    {
+        foreach (var entry in entries) Written.Add(entry);
+        if (entries.Count == 0 || answer?.Task.AsyncState is not CallWrites call) return;
+        call.Wrote();
+        if (into is TabObject) _writers.Add(call);   // a part has stored them by now
+    }
+
     /// <summary>Done when all is stored that has been admitted by now; answers why it could not be.</summary>
     public Task<Reject?> StoredAsync()
     {
@@ -182,6 +196,8 @@ internal sealed class TabObjects(IJournal journal, SecretKey identity, TypeRegis
         {
             var waiting = _waiting.ToArray();
             _waiting.Clear();
+            CallWrites[] writers = [.. _writers];
+            _writers.Clear();
             TabObject[] stored = [.. _toStore];
             var batches = Array.ConvertAll(stored, grown => new ObjectBatch(grown.Id, grown.Local.TakeUnstored()));
             _toStore.Clear();
@@ -192,6 +208,7 @@ internal sealed class TabObjects(IJournal journal, SecretKey identity, TypeRegis
             catch (JournalException failure)
             {
                 var why = new Reject(RejectCode.NotStored, $"the store refused: {failure.Message}");
+                foreach (var call in writers) call.NotStored = why;
                 foreach (var lost in stored) ReadAgain(lost, why);
                 Refused?.Invoke(why);
                 foreach (var one in waiting) one.SetResult(why);
@@ -237,6 +254,7 @@ internal sealed class TabObjects(IJournal journal, SecretKey identity, TypeRegis
         offer(sought);   // sessions leave it
     }
 
+    private const int WrittenMax = 16_384;   // of older ones a page's log does not say that they are its own
     private const int ObservedMax = 64;
     private const int ObservedByAllMax = 4096;
 }

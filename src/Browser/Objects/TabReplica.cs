@@ -185,7 +185,7 @@ internal abstract class TabReplica(ContentHash id, TabObjects objects)
     private void OnApply(IReadOnlyList<IObjectCommand> commands, TaskCompletionSource<object> answer)
     {
         var (admitted, last, refused) = Write(commands);
-        Objects.Written.UnionWith(admitted);
+        Objects.Wrote(this, admitted, answer);
         answer.TrySetResult((object?)refused ?? new ObjectProtocol.Applied(last));
     }
 

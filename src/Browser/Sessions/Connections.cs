@@ -71,6 +71,9 @@ internal sealed class Connections
 
         /// <summary>Whether it is an original that has had nothing of what is here.</summary>
         public bool IsDeclined { get; set; }
+
+        /// <summary>Whether the address has led to this very page. It is never dialled again.</summary>
+        public bool IsSelf { get; set; }
     }
 
     /// <summary>Whether there are connections: a switch for who wants to be left alone.</summary>
@@ -116,7 +119,8 @@ internal sealed class Connections
     // Two who were introduced to each other call at the same time.
     public Reject? WhyNot(Session made, NodeInstance? instance, bool takesIntroductions)
     {
-        var verdict = _pool.Admit(new(made.Peer, made.Remote!.KeyId, instance, made.Way.Address, _loop.Now)
+        if (_pool.IsSelf(made.Remote!.KeyId, instance) && _dials.Values.FirstOrDefault(dial => dial.Session == made) is { } own) own.IsSelf = true;
+        var verdict = _pool.Admit(new(made.Peer, made.Remote.KeyId, instance, made.Way.Address, _loop.Now)
         {
             IsThroughDoor = made.Way.IsThroughDoor && takesIntroductions,
         });
@@ -222,7 +226,7 @@ internal sealed class Connections
 
     private void Begin(PeerAddress address)
     {
-        if (!IsOnline || !_dials.TryGetValue(address, out var dial) || dial.IsUnderWay || dial.Session is not null) return;
+        if (!IsOnline || !_dials.TryGetValue(address, out var dial) || dial.IsUnderWay || dial.Session is not null || dial.IsSelf) return;
         dial.Again?.Dispose();
         // The same peer by another address would only close the one connection for the other.
         if (SessionWith(address.KeyId) is not null)

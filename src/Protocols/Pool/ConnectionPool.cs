@@ -69,7 +69,7 @@ public sealed class ConnectionPool(KeyId self, NodeInstance instance, int perKey
     public PoolVerdict Admit(PooledConnection made)
     {
         if (_blocked.Contains(made.KeyId)) return new PoolVerdict.Refused(new(RejectCode.Declined, "the peer is blocked here"));
-        if (made.KeyId == self && made.Instance == instance) return new PoolVerdict.Refused(new(RejectCode.Declined, "this is the node itself"));
+        if (IsSelf(made.KeyId, made.Instance)) return new PoolVerdict.Refused(new(RejectCode.Declined, "this is the node itself"));
         var others = Of(made.KeyId);
         if (others.FirstOrDefault(other => IsSame(other, made)) is { } same)
         {
@@ -83,6 +83,9 @@ public sealed class ConnectionPool(KeyId self, NodeInstance instance, int perKey
         Add(made);
         return new PoolVerdict.Kept(null);
     }
+
+    /// <summary>Whether the other end is this very node. Another device may have the same key.</summary>
+    internal bool IsSelf(KeyId key, NodeInstance? node) => key == self && node == instance;
 
     /// <summary>A connection is over.</summary>
     public void Remove(PeerId peer)

@@ -1,7 +1,9 @@
+using System.Collections;
+
 namespace Hhs.Protocols.Sync;
 
 /// <summary>A memory of the latest so many values; the oldest is forgotten first.</summary>
-internal sealed class BoundedSet<T>(int countMax) where T : notnull
+internal sealed class BoundedSet<T>(int countMax) : IEnumerable<T> where T : notnull
 {
     private readonly HashSet<T> _set = [];
     private readonly Queue<T> _order = new();
@@ -14,4 +16,8 @@ internal sealed class BoundedSet<T>(int countMax) where T : notnull
         _order.Enqueue(value);
         if (_order.Count > countMax) _set.Remove(_order.Dequeue());
     }
+
+    public IEnumerator<T> GetEnumerator() => _order.GetEnumerator();
+
+    IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 }
