@@ -39,10 +39,11 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
     public SecretKey? Reader { get; init; }
 
     /// <summary>Member's side of a private object; null for an open one, and where nobody reads.</summary>
-    public MemberSide? Members => replica.Object is SealedObject obj && Reader is not null ? field ??= new(obj, Reader) : null;
+    public MemberSide? Members => replica.Object is SealedObject obj && Reader is not null ? field ??= new(obj, new MemberKeys(payloads.Journal, Reader)) : null;
 
     /// <summary>Whether this device has come into a private object, so that there may be something to see to: <see cref="LinkMessages.Tend"/>.</summary>
-    public bool IsTended => Reader is { } own && replica.Object is SealedObject obj && obj.Knows(own.KeyId.ToString());
+    public bool IsTended => Reader is { } own && replica.Object is SealedObject obj
+        && (obj.Knows(own.KeyId.ToString()) || new MemberKeys(payloads.Journal, own).Ids.Any(key => obj.Knows(key.ToString())));
 
     /// <summary>What there is to see at a version; null if it is for others alone.</summary>
     public (ReplicatedObject Object, DagVersion At)? ShownAt(DagVersion version) =>
@@ -91,6 +92,7 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
             }
             if (ShownAt(on) is not var (said, at)) return NotForUs;
             if (!members.MayWrite) return NoWriter;   // on an earlier version it would be void at once
+            if (members.Moves is [var move, ..]) return MoveMessages.Refusal(move.To);
             if (Build(command, said, at, signer, out why) is not Literal.Map operation) return why;
             if (JsonText.Write(operation).Length > MemberSide.OperationBytesMax)
                 return new(RejectCode.OverLimit, $"an operation in a private object has at most {MemberSide.OperationBytesMax:N0} bytes");

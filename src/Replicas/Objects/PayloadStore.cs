@@ -17,6 +17,9 @@ internal sealed class PayloadStore(ContentHash objectId, IJournal journal, int c
     private readonly LinkedList<(ContentHash Entry, ReadOnlyMemory<byte> Json)> _byUse = [];
     private int _cachedBytes;
 
+    /// <summary>The store behind it.</summary>
+    public IJournal Journal => journal;
+
     /// <summary>The object's log, once it is known: where an entry is in it helps to find its payload.</summary>
     public DagLog? Log { get; set; }
 

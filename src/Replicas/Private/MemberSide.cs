@@ -1,6 +1,6 @@
-using System.Runtime.CompilerServices;
 using Hhs.Actors.Settings;
 using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
@@ -11,15 +11,20 @@ namespace Hhs.Actors.Private;
 /// <summary>Member's side of a private object: what it says to this device, and how that is answered.</summary>
 internal sealed class MemberSide
 {
-    private readonly MemberSecret _own;
+    private readonly Keyring _keyring;
     private readonly Contents _contents;
-    private readonly SealedWriter _writer;
-    private readonly Upkeep _upkeep;
+    private readonly MemberKeys? _device;
+    private IReadOnlyList<MemberSecret> _keys;
+    private Acting _acting;
+    private (int Entries, DagVersion Rights) _chosen = (-1, DagVersion.Empty);
 
-    /// <summary>That of a device.</summary>
-    public MemberSide(SealedObject obj, SecretKey identity) : this(obj, Secrets.GetValue(identity, key => new(key)))
+    /// <summary>That of a device with one key.</summary>
+    public MemberSide(SealedObject obj, SecretKey identity) : this(obj, new MemberKeys(null, identity))
     {
     }
+
+    /// <summary>That of a device: it reads by all its member keys, and acts by the one that may most.</summary>
+    public MemberSide(SealedObject obj, MemberKeys device) : this(obj, device.First) => _device = device;
 
     /// <summary>That of whoever has a secret.</summary>
     /// <param name="obj">The object.</param>
@@ -27,28 +32,41 @@ internal sealed class MemberSide
     /// <param name="more">Others by which he reads.</param>
     public MemberSide(SealedObject obj, MemberSecret own, params ReadOnlySpan<MemberSecret> more)
     {
-        (Sealed, _own) = (obj, own);
-        var keys = new Keyring(obj, [own, .. more]);
-        var keeper = new KeyKeeper(obj, keys, own);
-        _contents = new(obj, keys);
-        _writer = new(obj, _contents, keeper, own);
-        _upkeep = new(obj, _contents, keys, keeper, _writer, own);
+        (Sealed, _keys) = (obj, [own]);
+        _keyring = new(obj, [own, .. more]);
+        _contents = new(obj, _keyring);
+        _acting = ActingAs(own);
     }
 
     /// <summary>The object as everybody sees it.</summary>
     public SealedObject Sealed { get; }
 
-    /// <summary>The same for who comes by a link, and reads with its key until he has his own.</summary>
-    public MemberSide With(MemberSecret link) => new(Sealed, _own, link);
+    /// <summary>The key by which this device acts here now.</summary>
+    public MemberSecret Own => Chosen().Key;
+
+    /// <summary>All member keys of this device.</summary>
+    public IReadOnlyList<MemberSecret> Keys
+    {
+        get
+        {
+            Chosen();
+            return _keys;
+        }
+    }
+
+    /// <summary>The objects that this one goes on as, each with the device that says so; mostly none.</summary>
+    public IReadOnlyList<(ContentHash To, string Author)> Moves => Followed().Moves;
+
+    /// <summary>The same for a device that comes by a link. It acts by its newest key, which is on its card, and reads with the link's key at first.</summary>
+    public MemberSide With(MemberSecret link) => new(Sealed, _device?.All[^1] ?? Own, link);
 
     /// <summary>Whether what is written here would count, by all that is known.</summary>
-    public bool MayWrite => Sealed.Scope.Log.FrontierVersion is var known && Sealed.JudgeFrom(known).Of(_own.Id, known) >= Right.Write;
+    public bool MayWrite => Sealed.Scope.Log.FrontierVersion is var known && Sealed.JudgeFrom(known).Of(Own.Id, known) >= Right.Write;
 
     /// <summary>What the object says at a version, and that version there; null if it says nothing here.</summary>
     public (ReplicatedObject Object, DagVersion At)? At(DagVersion version)
     {
-        _contents.Follow();
-        return _contents.Object is { } said ? (said, _contents.At(version)) : null;
+        return Followed().Object is { } said ? (said, _contents.At(version)) : null;
     }
 
     /// <summary>The entries that say something, or change who may do what: each is written before the next is made.</summary>
@@ -59,20 +77,64 @@ internal sealed class MemberSide
     {
         foreach (var some in changes.Chunk(SealedEntry.ChangesMax)) yield return Next(null, some, on()).Payload;
         // Whoever reads from now on is given the key at once, and whoever does not has not got the next one.
-        for (bool isSaid = operation is null && !_writer.IsToHandOut(on()); !isSaid;)
+        for (bool isSaid = operation is null && !Chosen().Writer.IsToHandOut(on()); !isSaid;)
         {
             (var payload, isSaid) = Next(operation, [], on());
             yield return payload;
         }
     }
 
+    /// <summary>The entries that say that the object goes on as another one.</summary>
+    public IEnumerable<Literal.Map> Move(ContentHash to, Func<DagVersion> on)
+    {
+        for (bool isSaid = false; !isSaid;)
+        {
+            Followed();
+            (var payload, isSaid) = Chosen().Writer.WriteMoved(to, on(), Random());
+            yield return payload;
+        }
+    }
+
     /// <summary>The entries that a member's node writes by itself: mostly none.</summary>
-    public IEnumerable<Literal.Map> Tend(Func<DagVersion> on) => _upkeep.Entries(on, Random);
+    public IEnumerable<Literal.Map> Tend(Func<DagVersion> on) => Chosen().Upkeep.Entries(on, Random);
 
     private (Literal.Map Payload, bool IsSaid) Next(Literal.Map? operation, IReadOnlyList<Change> changes, DagVersion at)
     {
+        Followed();
+        return Chosen().Writer.Write(operation, changes, at, Random());
+    }
+
+    private Contents Followed()
+    {
+        Chosen();
         _contents.Follow();
-        return _writer.Write(operation, changes, at, Random());
+        return _contents;
+    }
+
+    // A key matters here from its card on. So the store is asked for the keys only when the plain entries have changed.
+    private Acting Chosen()
+    {
+        var log = Sealed.Scope.Log;
+        if (_device is null || _chosen.Entries == log.Count) return _acting;
+        var known = log.FrontierVersion;
+        var judge = Sealed.JudgeFrom(known);
+        if (!judge.From.Tips.SequenceEqual(_chosen.Rights.Tips))
+        {
+            _keys = _device.All;
+            _keyring.Add(_keys);
+            // Among equals the newest: an older one may be about to be removed.
+            var best = _keys is [var only] ? only : _keys.Reverse().MaxBy(key => (judge.Of(key.Id, known), Sealed.Knows(key.Id)))!;
+            if (best.Id != _acting.Key.Id) _acting = ActingAs(best);
+        }
+        _chosen = (log.Count, judge.From);
+        return _acting;
+    }
+
+    private Acting ActingAs(MemberSecret key)
+    {
+        var keeper = new KeyKeeper(Sealed, _keyring, key);
+        var writer = new SealedWriter(Sealed, _contents, keeper, key);
+        return new(key, writer, new(Sealed, _contents, _keyring, keeper, writer, key));
     }
 
     private byte[] Random()
@@ -85,6 +147,5 @@ internal sealed class MemberSide
     /// <summary>Longest operation: it fits into an entry together with what it builds on.</summary>
     public const int OperationBytesMax = 640 << 10;
 
-    // The keys for boxes take a few milliseconds to make, and are the same for all objects.
-    private static readonly ConditionalWeakTable<SecretKey, MemberSecret> Secrets = [];
+    private sealed record Acting(MemberSecret Key, SealedWriter Writer, Upkeep Upkeep);
 }

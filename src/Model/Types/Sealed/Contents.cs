@@ -17,6 +17,7 @@ internal sealed class Contents : IPayloadSource, IOutsideJudge
     private readonly List<int[]> _seen = [];   // by number there: the highest here that are in its history, itself included
     private readonly Dictionary<DagVersion, Dictionary<int, bool>> _counts = new(ReferenceEqualityComparer.Instance);
     private readonly HashSet<ContentHash> _shut = [];   // epochs whose keys were not here when they were looked for
+    private readonly SortedDictionary<int, ContentHash> _notes = [];   // by number there: the object that a note leads to
     private List<int> _waiting = [];
     private int _opened;   // keys that were here the last time
 
@@ -37,6 +38,20 @@ internal sealed class Contents : IPayloadSource, IOutsideJudge
 
     /// <summary>Epochs whose keys are not here, of contents that wait for them.</summary>
     public IReadOnlyList<ContentHash> Lacking => Waiting == 0 ? [] : [.. _shut.Where(epoch => _keys.SeedOf(epoch) is null)];
+
+    /// <summary>The objects that this one goes on as, each with the device that says so.</summary>
+    /// <remarks>A note counts while its author is an owner's device: a thief's note ends with the removal of the stolen device.</remarks>
+    public IReadOnlyList<(ContentHash To, string Author)> Moves
+    {
+        get
+        {
+            if (_notes.Count == 0) return [];
+            var known = _sealed.Scope.Log.FrontierVersion;
+            var judge = _sealed.JudgeFrom(known);
+            var notes = _notes.Select(note => (To: note.Value, Author: _sealed.AuthorOf(note.Key)));
+            return [.. notes.Where(note => judge.Of(note.Author, known) == Right.Own).DistinctBy(note => note.To)];
+        }
+    }
 
     /// <summary>Takes up what has come, also by keys that came for what was here.</summary>
     public void Follow()
@@ -121,7 +136,8 @@ internal sealed class Contents : IPayloadSource, IOutsideJudge
         var log = _sealed.Scope.Log;
         var before = log.VersionOf(log.PrevOf(entry));
         if (opened == Opened.Newer) return false;
-        if (said!["do"] is not Literal.Map operation || said.Count != (said.Has("on") ? 2 : 1)) return true;
+        if (said!.Count == 1 && ContentHash.TryParse(said.Text("moved"), out var to)) _notes[entry] = to;
+        if (said["do"] is not Literal.Map operation || said.Count != (said.Has("on") ? 2 : 1)) return true;
         int[] below;
         if (said["on"] is { } named)
         {

@@ -11,6 +11,7 @@ internal sealed class Keyring(SealedObject obj, params IReadOnlyList<MemberSecre
     private readonly Dictionary<ContentHash, int> _makers = [];
     private readonly HashSet<ContentHash> _carried = [];
     private readonly List<int> _shut = [];   // entries whose boxes rest on a key that did not come yet
+    private IReadOnlyList<MemberSecret> _secrets = secrets;
     private int _read;
 
     /// <summary>Seed of an epoch; null if it is not here.</summary>
@@ -24,6 +25,16 @@ internal sealed class Keyring(SealedObject obj, params IReadOnlyList<MemberSecre
 
     /// <summary>The epochs whose keys are here, and in no other one.</summary>
     public IEnumerable<ContentHash> Loose => _seeds.Keys.Where(epoch => !_carried.Contains(epoch));
+
+    /// <summary>Reads with further secrets from now on: the whole log is looked into again.</summary>
+    public void Add(IEnumerable<MemberSecret> more)
+    {
+        MemberSecret[] added = [.. more.ExceptBy(_secrets.Select(secret => secret.Id), secret => secret.Id)];
+        if (added.Length == 0) return;
+        _secrets = [.. _secrets, .. added];
+        _shut.Clear();
+        _read = 0;
+    }
 
     /// <summary>Looks into the entries that came since the last time.</summary>
     public void Follow()
@@ -52,7 +63,7 @@ internal sealed class Keyring(SealedObject obj, params IReadOnlyList<MemberSecre
         var said = obj.EntryAt(entry);
         var keys = said.Keys!;
         bool isLeft = false;
-        foreach (var secret in secrets.Where(_ => SeedOf(keys.Epoch) is null))
+        foreach (var secret in _secrets.Where(_ => SeedOf(keys.Epoch) is null))
         {
             if (keys.Carries is not null && said.Author == secret.Id) Take(keys.Epoch, secret.Derive("seed", said.Salt.ToBytes()));
             uint hint = KeyBox.HintIn(ContentHash.Parse(secret.Id).ToBytes());

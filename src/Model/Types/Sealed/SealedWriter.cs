@@ -47,23 +47,16 @@ internal sealed class SealedWriter(SealedObject obj, Contents contents, KeyKeepe
     /// <param name="random">32 bytes that nobody can guess.</param>
     public (Literal.Map Payload, bool IsSaid) Write(Literal.Map? operation, IReadOnlyList<Change> changes, DagVersion at, ReadOnlySpan<byte> random)
     {
-        var text = operation is null ? Literal.Map.Empty : Literal.Map.Of(("do", operation));
+        if (operation is null) return Seal(null, changes, at, random);
+        var text = Literal.Map.Of(("do", operation));
         // Who could not open all of it says what he has seen.
-        if (operation is not null && !contents.IsWhole(at)) text = text.With("on", contents.Log.PositionOf(contents.At(at)).ToLiteral());
-        byte[] plain = JsonText.Write(text);
-        var said = new Literal.Array([.. changes.Select(change => (Literal)change.ToLiteral())]);
-        var payload = Begin([.. plain, .. CanonicalJson.Write(said)], at, random, out var salt);
-        if (changes.Count > 0) payload = payload.With("change", said);
-        bool isSaid = changes.Count > 0;
-        if (!isSaid)
-        {
-            var handed = keys.HandOut(Known, salt, out var epoch, out byte[] seed);
-            if (handed is not null) payload = payload.With("keys", handed.ToLiteral());
-            isSaid = handed is null || handed.Boxes.Count() >= keys.At(Known).Missing.Count;
-            if (isSaid && operation is not null) payload = payload.With("content", ContentOf(plain, epoch, seed, obj.Id, own.Id, salt));
-        }
-        return (Sign(payload, at), isSaid);
+        if (!contents.IsWhole(at)) text = text.With("on", contents.Log.PositionOf(contents.At(at)).ToLiteral());
+        return Seal(text, changes, at, random);
     }
+
+    /// <summary>The same for the note that the object goes on as another one.</summary>
+    public (Literal.Map Payload, bool IsSaid) WriteMoved(ContentHash to, DagVersion at, ReadOnlySpan<byte> random) =>
+        Seal(Literal.Map.Of(("moved", to.ToString())), [], at, random);
 
     /// <summary>The entry that asks for keys.</summary>
     public Literal.Map Ask(IReadOnlyList<ContentHash> epochs, DagVersion at, ReadOnlySpan<byte> random)
@@ -78,6 +71,23 @@ internal sealed class SealedWriter(SealedObject obj, Contents contents, KeyKeepe
 
     // Who writes on an earlier version knows who was removed since, and does not let him read it.
     private DagVersion Known => obj.Scope.Log.FrontierVersion;
+
+    private (Literal.Map Payload, bool IsSaid) Seal(Literal.Map? text, IReadOnlyList<Change> changes, DagVersion at, ReadOnlySpan<byte> random)
+    {
+        byte[] plain = JsonText.Write(text ?? Literal.Map.Empty);
+        var said = new Literal.Array([.. changes.Select(change => (Literal)change.ToLiteral())]);
+        var payload = Begin([.. plain, .. CanonicalJson.Write(said)], at, random, out var salt);
+        if (changes.Count > 0) payload = payload.With("change", said);
+        bool isSaid = changes.Count > 0;
+        if (!isSaid)
+        {
+            var handed = keys.HandOut(Known, salt, out var epoch, out byte[] seed);
+            if (handed is not null) payload = payload.With("keys", handed.ToLiteral());
+            isSaid = handed is null || handed.Boxes.Count() >= keys.At(Known).Missing.Count;
+            if (isSaid && text is not null) payload = payload.With("content", ContentOf(plain, epoch, seed, obj.Id, own.Id, salt));
+        }
+        return (Sign(payload, at), isSaid);
+    }
 
     private Literal.Map Begin(byte[] said, DagVersion at, ReadOnlySpan<byte> random, out ContentHash salt)
     {
