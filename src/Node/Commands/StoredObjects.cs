@@ -38,8 +38,14 @@ internal sealed class StoredObjects : IAsyncDisposable
 
     public PublicKey PublicKey => Identity.PublicKey;
 
+    /// <summary>The node, or the peer in its place.</summary>
+    public IPersonHost Host => (IPersonHost?)_node ?? _peer!;
+
+    /// <summary>The home of the person to whom this device belongs.</summary>
+    public PersonHome Home => (_node?.Keeper ?? _peer!.Keeper).Home;
+
     /// <summary>The devices of a person.</summary>
-    public OwnDevices Devices => _node is null ? new(_peer!, _peer!.Keeper.Home) : new(_node, _node.Keeper.Home);
+    public OwnDevices Devices => new(Host, Home);
 
     /// <summary>An object that is here.</summary>
     public Task<ObjectHandle> OpenAsync(ContentHash id) => _node?.OpenAsync(id) ?? _peer!.FollowAsync(id);

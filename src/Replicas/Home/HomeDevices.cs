@@ -1,58 +1,65 @@
 using Hhs.Actors.Objects;
 using Hhs.Model;
 using Hhs.Model.Identity;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Other devices of a person, as his words have said in home: cards of those that came, strikes of lost ones.</summary>
-/// <remarks>The words have signed it, so any device of his can bring it into the others of his objects, as often as it likes.</remarks>
+/// <summary>Devices of a person, as the recovery phrase has said in home: cards of those that came, strikes of lost ones.</summary>
+/// <remarks>The phrase has signed both. So any device of the person can bring them into the other objects, as often as it likes.</remarks>
 internal sealed class HomeDevices
 {
-    private readonly KeyId _own, _person;
-    private readonly Dictionary<string, Change> _cards = [], _strikes = [];
+    private readonly KeyId _person;
+    private readonly Dictionary<KeyId, Card> _cards = [];
+    private readonly Dictionary<KeyId, Strike> _strikes = [];
 
-    private HomeDevices(KeyId own, KeyId person) => (_own, _person) = (own, person);
+    /// <summary>None.</summary>
+    public HomeDevices()
+    {
+    }
+
+    /// <summary>Those that a home's log names.</summary>
+    public HomeDevices(PrivateLog home)
+    {
+        _person = home.Owners[0];
+        foreach (var card in home.Cards.Where(card => card.Person.KeyId == _person)) _cards[card.Device.KeyId] = card;
+        foreach (var strike in home.Strikes.Where(strike => strike.Person.KeyId == _person)) _strikes[KeyId.Parse(strike.Device)] = strike;
+    }
 
     /// <summary>How much was said: it only grows.</summary>
     public int Said => _cards.Count + _strikes.Count;
 
-    /// <summary>Reads home.</summary>
-    /// <param name="home">The object.</param>
-    /// <param name="own">This device.</param>
-    /// <param name="person">Whose home it is.</param>
-    public static async Task<HomeDevices> ReadAsync(ObjectHandle home, KeyId own, KeyId person)
-    {
-        var devices = new HomeDevices(own, person);
-        await foreach (var entry in home.LogAsync().ConfigureAwait(false))
-            if (entry.Payload is Literal.Map payload && payload["change"] is Literal.Array changes)
-                foreach (var change in changes.Items.ToArray().Select(change => Change.Read(change, isJudged: true))) devices.Add(change);
-        return devices;
-    }
+    /// <summary>All devices, also removed ones, in the order of their keys.</summary>
+    public IReadOnlyList<KeyId> All => [.. _cards.Keys.Union(_strikes.Keys).Order()];
+
+    /// <summary>The removals.</summary>
+    public IEnumerable<Strike> Strikes => _strikes.Values;
+
+    /// <summary>Whether the person has removed a device.</summary>
+    public bool IsRemoved(KeyId device) => _strikes.ContainsKey(device);
 
     /// <summary>Says it in another object, too, where that does not know. False if that has to wait for peers, null if this device was not let in.</summary>
-    public async Task<bool?> BringIntoAsync(ObjectHandle obj)
+    /// <param name="obj">The object.</param>
+    /// <param name="own">The member keys of this device.</param>
+    public async Task<bool?> BringIntoAsync(ObjectHandle obj, IReadOnlyList<KeyId> own)
     {
         try
         {
             if (await obj.ProgressAsync().ConfigureAwait(false) is { Peers: > 0, IsSynced: false }) return false;
-            var known = (await obj.MembersAsync().ConfigureAwait(false)).FirstOrDefault(one => one.Person == _person)?.Devices ?? [];
-            if (!known.Contains(_own)) return null;
-            foreach (var (device, change) in _cards.Where(card => !_strikes.ContainsKey(card.Key)).Concat(_strikes))
-                if (known.Contains(KeyId.Parse(device)) == change is Change.Strikes) await SayAsync(obj, change).ConfigureAwait(false);
+            var members = await obj.MembersAsync().ConfigureAwait(false);
+            if (members.FirstOrDefault(one => one.Person == _person)?.Devices is not { } known) return null;
+            if (!members.SelectMany(one => one.Devices).Intersect(own).Any()) return null;
+            foreach (var card in _cards.Values.Where(card => !IsRemoved(card.Device.KeyId) && !known.Contains(card.Device.KeyId)))
+                await SayAsync(obj, new Change.Brings(card)).ConfigureAwait(false);
+            // A device that was lost and found removes its former key, and a device that was lost does not remove itself.
+            foreach (var (_, strike) in _strikes.Where(one => known.Contains(one.Key) && one.Key != own[^1]))
+                await SayAsync(obj, new Change.Strikes(strike)).ConfigureAwait(false);
             return true;
         }
         catch (HhsException)
         {
             return false;
         }
-    }
-
-    private void Add(Change? change)
-    {
-        if (change is Change.Brings(var card) && card.Person.KeyId == _person && card.Device.KeyId != _own) _cards[card.Device.KeyId.ToString()] = change;
-        if (change is Change.Strikes(var strike) && strike.Person.KeyId == _person && strike.Device != _own.ToString()) _strikes[strike.Device] = change;
     }
 
     private static async Task SayAsync(ObjectHandle obj, Change change)

@@ -37,7 +37,7 @@ internal sealed class OwnDevices(IPersonHost host, PersonHome home)
         {
             HasFoundHome = true;
             await SayAsync(found.Id, brings, device, isToBeIn: true).ConfigureAwait(false);
-            named = await PersonHome.ObjectsAsync(found).ConfigureAwait(false);
+            named = (await HomeRecord.ReadAsync(found).ConfigureAwait(false)).Objects;
             await foreach (var missing in FetchAsync([.. named.Where(one => !IsHere(one.Id))]).ConfigureAwait(false)) yield return (missing, Nobody);
         }
         foreach (var one in named.Where(one => IsHere(one.Id))) GiveName(one);

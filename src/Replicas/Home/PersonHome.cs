@@ -3,6 +3,7 @@ using System.Text;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Private;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
@@ -69,10 +70,24 @@ internal sealed class PersonHome(IPersonHost host)
         return !canAsk || await HasComeAsync(home, host.Patience).ConfigureAwait(false) ? home : null;
     }
 
-    /// <summary>The objects that it names, by their ids.</summary>
-    public static async Task<IReadOnlyList<HomeObject>> ObjectsAsync(ObjectHandle home) =>
-        [.. (await FieldsAsync(home).ConfigureAwait(false)).GroupBy(field => IdIn(field.Name)!.Value).OrderBy(of => of.Key.ToString(), StringComparer.Ordinal)
-            .Select(of => new HomeObject(of.Key, TextIn(of, "name"), TextIn(of, "from")))];
+    /// <summary>Home as it is on this device; empty where there is none. Nobody waits for peers.</summary>
+    public async Task<HomeRecord> ReadAsync()
+    {
+        if (Id is not { } id || !host.Journal.Contains(id, id)) return HomeRecord.Empty;
+        return await HomeRecord.ReadAsync(await host.FollowAsync(id).ConfigureAwait(false)).ConfigureAwait(false);
+    }
+
+    /// <summary>Writes fields, and removes those without a value. Makes home if it is not here yet.</summary>
+    /// <exception cref="HhsException">This device has no home, or was removed from it.</exception>
+    public async Task WriteAsync(IReadOnlyList<(string Field, Literal.Map? Value)> fields)
+    {
+        _own.Ensure();
+        var home = new RecordHandle(await OpenAsync(_own.Home ?? throw new HhsException(NoHome)).ConfigureAwait(false));
+        var set = fields.Where(one => one.Value is not null).Select(one => (one.Field, (Literal)one.Value!));
+        foreach (var some in set.Chunk(RecordPayloads.FieldsMax)) await home.SetAsync(some).ConfigureAwait(false);
+        var removed = fields.Where(one => one.Value is null).Select(one => one.Field);
+        foreach (string[] some in removed.Chunk(RecordPayloads.FieldsMax)) await home.RemoveAsync(some).ConfigureAwait(false);
+    }
 
     /// <summary>Waits until an object is here with all that connected peers have announced of it; false where nobody shows it in time.</summary>
     /// <param name="coming">The object.</param>
@@ -135,15 +150,16 @@ internal sealed class PersonHome(IPersonHost host)
     // Into each object, once for all that home says of devices.
     private async Task PassOnAsync(ObjectHandle home, IReadOnlyList<ContentHash> objects)
     {
-        var devices = await HomeDevices.ReadAsync(home, host.Identity.KeyId, _own.Known!.Value.Card.Person.KeyId).ConfigureAwait(false);
+        var devices = new HomeDevices(await PrivateLog.ReadAsync(home).ConfigureAwait(false));
+        var own = new MemberKeys(host.Journal, host.Identity).Ids;
         // Kept here and not in home: there a thief could say that all is done.
         byte[] heard = Encoding.ASCII.GetBytes($"{home.Id} {devices.Said}");
         _isBehind = false;
-        if (devices.Said == 0) return;
+        if (devices.Said <= 1) return;
         foreach (var id in objects)
         {
             if (host.Journal.TryGetSetting(StoreKeys.Heard + id, out var kept) && kept.Span.SequenceEqual(heard)) continue;
-            bool? isSaid = await devices.BringIntoAsync(await host.FollowAsync(id).ConfigureAwait(false)).ConfigureAwait(false);
+            bool? isSaid = await devices.BringIntoAsync(await host.FollowAsync(id).ConfigureAwait(false), own).ConfigureAwait(false);
             if (isSaid == true) host.Journal.PutSetting(StoreKeys.Heard + id, heard);
             _isBehind |= isSaid == false;
         }
@@ -187,19 +203,13 @@ internal sealed class PersonHome(IPersonHost host)
     private static async Task<IEnumerable<RecordField>> FieldsAsync(ObjectHandle home) =>
         (await new RecordHandle(home).FieldsAsync(null, CancellationToken.None).ConfigureAwait(false)).Where(field => IdIn(field.Name) is not null);
 
-    private static string? TextIn(IEnumerable<RecordField> fields, string what) =>
-        fields.Select(field => (field.Value as Literal.Map)?.Text(what)).FirstOrDefault(text => text is not null);
-
     private static string FieldOf(ContentHash id, KeyId device) => $"{id} {device}";
 
     private static ContentHash? IdIn(string field) => field.Split(' ') is [var id, _] && ContentHash.TryParse(id, out var read) ? read : null;
 
+    private static readonly Reject NoHome = new(RejectCode.InvalidOperation,
+        "your recovery phrase was written down with an early version: type it once on this device, with 'hhs device add'");
+
     private static readonly TimeSpan BetweenLooks = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan PeersJoinWithin = TimeSpan.FromSeconds(3);
 }
-
-/// <summary>A private object, as home names it.</summary>
-/// <param name="Id">Its id.</param>
-/// <param name="Name">What it is called on a device that has it; null if it has no name.</param>
-/// <param name="From">The invitation by which one has joined it; null for none.</param>
-internal sealed record HomeObject(ContentHash Id, string? Name, string? From);
