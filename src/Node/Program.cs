@@ -53,7 +53,7 @@ internal static class Program
         {
             if (CommandIo.Current is not null) return await DoAsync(parsed, args, patience, cancel);   // prepared by the process that it was typed in
             InputText.RequireReadable(args);
-            using var late = IsOnStore(parsed) && !EndThemselves.Contains(Words(parsed)[1]) ? new EndSoon(parsed.GetValue(GlobalOptions.Json), cancel) : null;
+            using var late = OnStore(parsed) is { EndsItself: false } ? new EndSoon(parsed.GetValue(GlobalOptions.Json), cancel) : null;
             using var prepared = await PreparedCommand.PrepareAsync(parsed, args, cancel);
             return await DoAsync(Parse(prepared.Arguments), prepared.Arguments, patience, cancel);
         }
@@ -68,7 +68,7 @@ internal static class Program
     // A node that is starting has the store before it can be asked, and one that is stopping still has it: then both ways are tried again.
     private static async Task<int> DoAsync(ParseResult parsed, string[] args, TimeSpan patience, CancellationToken cancel)
     {
-        bool isOwn = CommandIo.Current is null && IsOnStore(parsed), canCopy = isOwn && ReadOnly.Contains(Words(parsed)[1]);
+        bool canCopy = CommandIo.Current is null && OnStore(parsed)?.Store == StoreUse.ServedOrCopy;
         var turn = new StoreTurn(IsOnStore(parsed), canCopy && patience > StoreCopy.Patience ? StoreCopy.Patience : patience, cancel);
         while (true)
         {
@@ -91,34 +91,71 @@ internal static class Program
     private static async Task<int?> ElsewhereAsync(ParseResult parsed, string[] args, CancellationToken cancel)
     {
         if (CommandIo.Current is not null || !IsOnStore(parsed) || TopCommand.IsLive(parsed)) return null;
-        return await ControlClient.TryRunAsync(CommandContext.DataDirectoryOf(parsed), args, readsInput: args.Contains("--stdin")
-            || Asking.Contains(Words(parsed)[1]), RepeatableWrites.HowToGoOn(args), cancel);
+        return await ControlClient.TryRunAsync(CommandContext.DataDirectoryOf(parsed), args, RepeatableWrites.HowToGoOn(args), cancel);
     }
 
     /// <summary>Commands that a running node carries out for others.</summary>
     public static readonly StoreCommands Served = new(args => IsOnStore(Parse(args)), ExecuteAsync);
 
     // In the order of the help.
-    private static readonly OrderedDictionary<string, Func<Command>> Commands = new(StringComparer.Ordinal)
+    private static readonly OrderedDictionary<string, CommandKind> Commands = new(StringComparer.Ordinal)
     {
-        ["id"] = IdCommand.Make, ["create"] = CreateCommand.Make, ["list"] = ListCommand.Make, ["rename"] = RenameCommand.Make,
-        ["add"] = ElementCommands.Add, ["remove"] = ElementCommands.Remove, ["do"] = EditCommands.Do, ["inc"] = EditCommands.Inc, ["set"] = EditCommands.Set, ["clear"] = EditCommands.Clear,
-        ["insert"] = InsertCommand.Make, ["delete"] = EditCommands.Delete, ["move"] = EditCommands.Move, ["show"] = ShowCommand.Make,
-        ["query"] = QueryCommand.Make, ["tables"] = TablesCommand.Make,
-        ["conflicts"] = ConflictCommands.Conflicts, ["resolve"] = ConflictCommands.Resolve,
-        ["enroll"] = CapsCommands.Enroll, ["define"] = CapsCommands.Define, ["abolish"] = CapsCommands.Abolish,
-        ["grant"] = CapsCommands.Grant, ["revoke"] = CapsCommands.Revoke, ["advance"] = CapsCommands.Advance,
-        ["members"] = MembersCommand.Make, ["device"] = DeviceCommand.Make,
-        ["log"] = LogCommand.Make, ["member"] = MemberCommand.Make, ["tx"] = TransactCommand.Make,
-        ["review"] = ReviewCommands.Review, ["explain"] = ReviewCommands.Explain, ["seal"] = ReviewCommands.Seal,
-        ["serve"] = () => ServeCommand.Make(Served), ["tracker"] = TrackerCommand.Make, ["relay"] = () => RelayCommand.Make(Served),
-        ["share"] = ShareCommand.Make, ["offer"] = OfferCommand.Make, ["join"] = () => JoinCommand.Make(Served),
-        ["drop"] = DropCommand.Make, ["claim"] = ClaimCommand.Make,
-        ["original"] = OriginalCommand.Make, ["peers"] = PeersCommand.Make, ["actors"] = ActorsCommand.Make, ["top"] = TopCommand.Make,
-        ["cluster"] = ClusterCommands.Make, ["block"] = BlockCommands.Block, ["unblock"] = BlockCommands.Unblock,
-        ["backup"] = BackupCommands.Backup, ["restore"] = BackupCommands.Restore, ["import"] = ImportCommand.Make, ["export"] = ExportCommand.Make,
-        ["verify"] = VerifyCommand.Make, ["playground"] = PlaygroundCommand.Make,
-        ["demo"] = DemoCommand.Make, [DemoNodeCommand.Name] = () => DemoNodeCommand.Make(Served), [DemoNodeCommand.OrderName] = DemoNodeCommand.Order,
+        ["id"] = new(IdCommand.Make, StoreUse.Served) { When = IdCommand.IsOnStore },
+        ["create"] = new(CreateCommand.Make, StoreUse.Served),
+        ["list"] = new(ListCommand.Make, StoreUse.ServedOrCopy),
+        ["rename"] = new(RenameCommand.Make, StoreUse.Served),
+        ["add"] = new(ElementCommands.Add, StoreUse.Served),
+        ["remove"] = new(ElementCommands.Remove, StoreUse.Served),
+        ["do"] = new(EditCommands.Do, StoreUse.Served),
+        ["inc"] = new(EditCommands.Inc, StoreUse.Served),
+        ["set"] = new(EditCommands.Set, StoreUse.Served),
+        ["clear"] = new(EditCommands.Clear, StoreUse.Served),
+        ["insert"] = new(InsertCommand.Make, StoreUse.Served),
+        ["delete"] = new(EditCommands.Delete, StoreUse.Served),
+        ["move"] = new(EditCommands.Move, StoreUse.Served),
+        ["show"] = new(ShowCommand.Make, StoreUse.ServedOrCopy),
+        ["query"] = new(QueryCommand.Make, StoreUse.ServedOrCopy),
+        ["tables"] = new(TablesCommand.Make, StoreUse.Served),
+        ["conflicts"] = new(ConflictCommands.Conflicts, StoreUse.ServedOrCopy),
+        ["resolve"] = new(ConflictCommands.Resolve, StoreUse.Served),
+        ["enroll"] = new(CapsCommands.Enroll, StoreUse.Served),
+        ["define"] = new(CapsCommands.Define, StoreUse.Served),
+        ["abolish"] = new(CapsCommands.Abolish, StoreUse.Served),
+        ["grant"] = new(CapsCommands.Grant, StoreUse.Served),
+        ["revoke"] = new(CapsCommands.Revoke, StoreUse.Served),
+        ["advance"] = new(CapsCommands.Advance, StoreUse.Served),
+        ["members"] = new(MembersCommand.Make, StoreUse.Served),
+        ["device"] = new(DeviceCommand.Make, StoreUse.Served),
+        ["log"] = new(LogCommand.Make, StoreUse.ServedOrCopy),
+        ["member"] = new(MemberCommand.Make, StoreUse.Served),
+        ["tx"] = new(TransactCommand.Make, StoreUse.Served),
+        ["review"] = new(ReviewCommands.Review, StoreUse.Served),
+        ["explain"] = new(ReviewCommands.Explain, StoreUse.ServedOrCopy),
+        ["seal"] = new(ReviewCommands.Seal, StoreUse.Served),
+        ["serve"] = new(() => ServeCommand.Make(Served), StoreUse.Own),
+        ["tracker"] = new(TrackerCommand.Make, StoreUse.Own),
+        ["relay"] = new(() => RelayCommand.Make(Served), StoreUse.Own),
+        ["share"] = new(ShareCommand.Make, StoreUse.Served),
+        ["offer"] = new(OfferCommand.Make, StoreUse.Served),
+        ["join"] = new(() => JoinCommand.Make(Served), StoreUse.Served) { EndsItself = true },
+        ["drop"] = new(DropCommand.Make, StoreUse.Served),
+        ["claim"] = new(ClaimCommand.Make, StoreUse.Served),
+        ["original"] = new(OriginalCommand.Make, StoreUse.Served),
+        ["peers"] = new(PeersCommand.Make, StoreUse.Served),
+        ["actors"] = new(ActorsCommand.Make, StoreUse.Served),
+        ["top"] = new(TopCommand.Make, StoreUse.Served) { EndsItself = true },
+        ["cluster"] = new(ClusterCommands.Make, StoreUse.Served),
+        ["block"] = new(BlockCommands.Block, StoreUse.Served),
+        ["unblock"] = new(BlockCommands.Unblock, StoreUse.Served),
+        ["backup"] = new(BackupCommands.Backup, StoreUse.Own),
+        ["restore"] = new(BackupCommands.Restore, StoreUse.Own),
+        ["import"] = new(ImportCommand.Make, StoreUse.Served) { EndsItself = true },
+        ["export"] = new(ExportCommand.Make, StoreUse.ServedOrCopy) { EndsItself = true },
+        ["verify"] = new(VerifyCommand.Make, StoreUse.Own),
+        ["playground"] = new(PlaygroundCommand.Make, StoreUse.Own),
+        ["demo"] = new(DemoCommand.Make, StoreUse.Own),
+        [DemoNodeCommand.Name] = new(() => DemoNodeCommand.Make(Served), StoreUse.Own),
+        [DemoNodeCommand.OrderName] = new(DemoNodeCommand.Order, StoreUse.Served),
     };
 
     // One for the life of the process: an option keeps every command that it was ever put into.
@@ -144,17 +181,21 @@ internal static class Program
         return WithCommands(root, Commands.Values);
     }
 
-    private static T WithCommands<T>(T root, IEnumerable<Func<Command>> commands) where T : Command
+    private static T WithCommands<T>(T root, IEnumerable<CommandKind> commands) where T : Command
     {
         foreach (var option in GlobalOptions.All) root.Options.Add(option);
-        foreach (var make in commands) root.Subcommands.Add(make());
+        foreach (var kind in commands) root.Subcommands.Add(kind.Make());
         return root;
     }
 
-    // Another action than the command's own is --help or --version.
-    private static bool IsOnStore(ParseResult parsed) =>
-        parsed.Action == parsed.CommandResult.Command.Action && Words(parsed) is [_, var name, ..]
-            && (OnStore.Contains(name) || (name == "id" && IdCommand.IsOnStore(parsed)));
+    private static bool IsOnStore(ParseResult parsed) => OnStore(parsed) is not null;
+
+    // Null if no running node carries it out. Another action than the command's own is --help or --version.
+    private static CommandKind? OnStore(ParseResult parsed)
+    {
+        if (parsed.Action != parsed.CommandResult.Command.Action || Words(parsed) is not [_, var name, ..]) return null;
+        return Commands.TryGetValue(name, out var kind) && kind.Store != StoreUse.Own && kind.When(parsed) ? kind : null;
+    }
 
     private static int Misspelled(ParseResult parsed)
     {
@@ -182,24 +223,6 @@ internal static class Program
             return code;
         }
     }
-
-    // Commands that a running node can carry out on its store. The others have a node of their own, or none.
-    private static readonly HashSet<string> OnStore = new(StringComparer.Ordinal)
-    {
-        "abolish", "actors", "add", "advance", "block", "claim", "clear", "cluster", "conflicts", "create", "define", "delete", DemoNodeCommand.OrderName,
-            "device", "do", "drop", "enroll", "explain", "export", "grant", "import", "inc", "insert", "join", "list", "log",
-        "member", "members", "move", "offer", "original", "peers", "query", "remove", "rename", "resolve", "review", "revoke", "seal", "set",
-        "share", "show", "tables", "top", "tx", "unblock",
-    };
-
-    // Of those, the ones that a copy of the store does for.
-    private static readonly HashSet<string> ReadOnly = new(StringComparer.Ordinal) { "conflicts", "explain", "export", "list", "log", "query", "show" };
-
-    // What is secret is typed, and not given as an argument.
-    private static readonly HashSet<string> Asking = new(StringComparer.Ordinal) { "device", "id" };
-
-    // And those that have something to do when they are told to end.
-    private static readonly HashSet<string> EndThemselves = new(StringComparer.Ordinal) { "export", "import", "join", "top" };
 
     // An element may start with '@'.
     private static readonly ParserConfiguration NoResponseFiles = new() { ResponseFileTokenReplacer = null };

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text;
 using Hhs.Actors.Settings;
 using Hhs.Node.Output;
 using Microsoft.Win32.SafeHandles;
@@ -27,29 +26,13 @@ internal sealed class PassphraseInput(int? descriptor)
     {
         if (Console.IsInputRedirected) return Console.In.ReadLine() ?? throw CommandException.BadInput($"standard input ends before this line: {question}");
         Console.Error.Write($"{question} ");
-        bool ends = Console.TreatControlCAsInput;
-        Console.TreatControlCAsInput = true;   // as a signal it would end nothing before the next key
         try
         {
-            return Type();
+            return HiddenLine.Read(keepsTabs: false) ?? throw new OperationCanceledException();
         }
         finally
         {
-            Console.TreatControlCAsInput = ends;
             Console.Error.WriteLine();
-        }
-    }
-
-    private static string Type()
-    {
-        var typed = new StringBuilder();
-        while (true)
-        {
-            var key = Console.ReadKey(intercept: true);
-            if (key.KeyChar is '\r' or '\n') return typed.ToString();
-            if (key is { Key: ConsoleKey.C, Modifiers: ConsoleModifiers.Control }) throw new OperationCanceledException();
-            if (key.Key == ConsoleKey.Backspace) typed.Length -= typed.Length > 1 && char.IsLowSurrogate(typed[^1]) ? 2 : Math.Min(1, typed.Length);
-            else if (!char.IsControl(key.KeyChar)) typed.Append(key.KeyChar);
         }
     }
 

@@ -9,20 +9,19 @@ internal static class ControlClient
     /// <summary>Runs it there, with this process's input and output; null when no node is running on the store.</summary>
     /// <param name="dataDirectory">The folder of the store.</param>
     /// <param name="arguments">The command.</param>
-    /// <param name="readsInput">Whether it reads standard input.</param>
     /// <param name="howToGoOn">What the user is told to do if the node stops meanwhile; a sentence, or nothing.</param>
     /// <param name="cancel">Ends the command, too.</param>
-    public static Task<int?> TryRunAsync(string dataDirectory, string[] arguments, bool readsInput, string howToGoOn, CancellationToken cancel) =>
+    public static Task<int?> TryRunAsync(string dataDirectory, string[] arguments, string howToGoOn, CancellationToken cancel) =>
         !HasSocket(dataDirectory) ? Task.FromResult<int?>(null)
-            : TryRunAsync(dataDirectory, arguments, readsInput ? Console.In : null, howToGoOn, Console.Out, Console.Error, cancel);
+            : TryRunAsync(dataDirectory, arguments, new(Console.In, IsTerminal: !Console.IsInputRedirected), howToGoOn, Console.Out, Console.Error, cancel);
 
     /// <summary>Runs a command there for who reads what it says; null when no node is running on the store.</summary>
     public static Task<int?> TryRunAsync(
         string dataDirectory, string[] arguments, TextWriter output, TextWriter errors, CancellationToken cancel, TextReader? input = null) =>
-        TryRunAsync(dataDirectory, arguments, input, "", output, errors, cancel);
+        TryRunAsync(dataDirectory, arguments, new(input ?? TextReader.Null, IsTerminal: false), "", output, errors, cancel);
 
     private static async Task<int?> TryRunAsync(
-        string dataDirectory, string[] arguments, TextReader? input, string howToGoOn, TextWriter output, TextWriter errors, CancellationToken cancel)
+        string dataDirectory, string[] arguments, CallerInput.Source input, string howToGoOn, TextWriter output, TextWriter errors, CancellationToken cancel)
     {
         using var socket = Connect(dataDirectory);
         if (socket is null) return null;
@@ -38,8 +37,7 @@ internal static class ControlClient
         bool begun = false;
         if (Ask(stream, arguments))
         {
-            // Reading a terminal cannot be cancelled: this ends with the process.
-            if (input is not null) _ = Task.Run(() => Supply(new(stream), input), cancel);
+            var supply = new CallerInput(input, new(stream));
             while (await NextAsync(reader, patience.Token) is { } line)
             {
                 begun = true;
@@ -47,13 +45,15 @@ internal static class ControlClient
                 {
                     case ControlMessage.Output(var text): output.Write(text); break;
                     case ControlMessage.Error(var text): errors.Write(text); break;
+                    case ControlMessage.Begun(AsksForInput: false): supply.ToOlderRelease(arguments); break;
+                    case ControlMessage.Wanted(var isSecret): supply.Answer(isSecret); break;
                     case ControlMessage.Exit(var code): return code;
                 }
             }
         }
         cancel.ThrowIfCancellationRequested();
-        // A node that was stopping has done nothing then. Input that it was given cannot be given again.
-        if (!begun && input is null) return null;
+        // A node that was stopping has done nothing then.
+        if (!begun) return null;
         throw new CommandException(ExitCode.Store, $"the node that holds the store has stopped: repeat the command; what was acknowledged is stored{howToGoOn}");
     }
 
@@ -118,32 +118,6 @@ internal static class ControlClient
         catch (SocketException)
         {
             // The node has gone.
-        }
-    }
-
-    private static void Supply(ControlOutput to, TextReader input)
-    {
-        try
-        {
-            ControlMessage next;
-            do to.Say(next = NextOf(input));
-            while (next is ControlMessage.Input);
-        }
-        catch (Exception end) when (end is IOException or ObjectDisposedException)
-        {
-            // The command has ended without reading all of it.
-        }
-    }
-
-    private static ControlMessage NextOf(TextReader input)
-    {
-        try
-        {
-            return input.ReadLine() is { } line ? new ControlMessage.Input(line) : new ControlMessage.End();
-        }
-        catch (Exception unreadable) when (unreadable is CommandException or IOException or UnauthorizedAccessException)
-        {
-            return new ControlMessage.Unreadable(unreadable.Message);
         }
     }
 

@@ -4,7 +4,8 @@ using Hhs.Node.Output;
 namespace Hhs.Node.Control;
 
 /// <summary>The standard input of a caller in another process, line by line.</summary>
-internal sealed class ControlInput : TextReader
+/// <param name="caller">Told when a line is waited for.</param>
+internal sealed class ControlInput(ControlOutput caller) : TextReader
 {
     private readonly BlockingCollection<string> _lines = new(LinesMax);
     private volatile string? _unreadable;
@@ -22,8 +23,17 @@ internal sealed class ControlInput : TextReader
         End();
     }
 
-    public override string? ReadLine() =>
-        _lines.TryTake(out string? line, Timeout.Infinite) ? line : _unreadable is { } why ? throw CommandException.BadInput(why) : null;
+    public override string? ReadLine() => Next(isSecret: false);
+
+    /// <summary>Reads a line that the caller's terminal does not show.</summary>
+    public string? ReadSecret() => Next(isSecret: true);
+
+    private string? Next(bool isSecret)
+    {
+        if (_lines.Count == 0 && !_lines.IsAddingCompleted) caller.Say(new ControlMessage.Wanted(isSecret));
+        if (_lines.TryTake(out string? line, Timeout.Infinite)) return line;
+        return _unreadable is { } why ? throw CommandException.BadInput(why) : null;
+    }
 
     protected override void Dispose(bool disposing)
     {

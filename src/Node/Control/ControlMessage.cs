@@ -14,10 +14,12 @@ namespace Hhs.Node.Control;
 [JsonDerivedType(typeof(Output), "output")]
 [JsonDerivedType(typeof(Run), "run")]
 [JsonDerivedType(typeof(Unreadable), "unreadable")]
+[JsonDerivedType(typeof(Wanted), "wanted")]
 internal abstract record ControlMessage
 {
     /// <summary>The node carries the command out: it must not be given to another.</summary>
-    public sealed record Begun : ControlMessage;
+    /// <param name="AsksForInput">Whether the node says <see cref="Wanted"/>. Older releases do not.</param>
+    public sealed record Begun(bool AsksForInput = false) : ControlMessage;
 
     /// <summary>The standard input has ended.</summary>
     public sealed record End : ControlMessage;
@@ -39,6 +41,10 @@ internal abstract record ControlMessage
 
     /// <summary>The rest of the standard input cannot be read.</summary>
     public sealed record Unreadable(string Why) : ControlMessage;
+
+    /// <summary>The command waits for a line of the standard input.</summary>
+    /// <param name="IsSecret">Whether a terminal is not to show it.</param>
+    public sealed record Wanted(bool IsSecret) : ControlMessage;
 
     public string ToLine() => JsonSerializer.Serialize(this);
 

@@ -90,10 +90,13 @@ internal sealed class ControlServer : IAsyncDisposable
                 return;
             if (!_commands.Includes(run.Arguments)) return;
             cancel.Token.ThrowIfCancellationRequested();
-            output.Say(new ControlMessage.Begun());
-            using var input = new ControlInput();
+            output.Say(new ControlMessage.Begun(AsksForInput: true));
+            using var input = new ControlInput(output);
             var feeding = FeedAsync(reader, input, cancel);
-            var io = new CommandIo(input, output.Of(text => new ControlMessage.Output(text)), output.Of(text => new ControlMessage.Error(text)), _node, _settings) { Ending = _ending.Token };
+            var io = new CommandIo(input, output.Of(text => new ControlMessage.Output(text)), output.Of(text => new ControlMessage.Error(text)), _node, _settings)
+            {
+                Ending = _ending.Token, ReadSecret = input.ReadSecret,
+            };
             int code = await io.RunAsync(() => _commands.RunAsync(run.Arguments, cancel.Token));
             output.Say(new ControlMessage.Exit(code));
             cancel.Cancel();

@@ -20,6 +20,9 @@ internal sealed record CommandIo(TextReader In, TextWriter Out, TextWriter Error
     /// <summary>Cancelled when the node stops.</summary>
     public CancellationToken Ending { get; init; }
 
+    /// <summary>Reads a line that the caller's terminal does not show.</summary>
+    public Func<string?> ReadSecret { get; init; } = In.ReadLine;
+
     /// <summary>Of the command that is running, if another process asked for it.</summary>
     public static CommandIo? Current => Ambient.Value;
 
