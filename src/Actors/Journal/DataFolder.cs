@@ -32,5 +32,5 @@ internal static class DataFolder
         }
     }
 
-    private const string Ours = "identity.json*\nstore.db*\ntracker.announcements*\ncontrol.sock\n";
+    private const string Ours = "identity.json*\nstore.db*\nrecovery.key\ntracker.announcements*\ncontrol.sock\n";
 }

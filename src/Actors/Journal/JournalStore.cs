@@ -1,4 +1,5 @@
 using Hhs.Actors.Journal.Postgres;
+using Hhs.Actors.Private;
 
 namespace Hhs.Actors.Journal;
 
@@ -16,8 +17,14 @@ public static class JournalStore
     public static IJournal Open(JournalSettings settings, string? directory) => Open(settings, directory, tell: null);
 
     /// <summary>As <see cref="Open(JournalSettings, string)"/>, telling what takes long; cancelled, it waits no longer for a server that is away.</summary>
-    internal static IJournal Open(
-        JournalSettings settings, string? directory, Action<string>? tell, CancellationToken cancel = default) => settings.Provider switch
+    internal static IJournal Open(JournalSettings settings, string? directory, Action<string>? tell, CancellationToken cancel = default)
+    {
+        var journal = OpenAsItIs(settings, directory, tell, cancel);
+        new PersonSetting(journal).Tidy(tell);
+        return journal;
+    }
+
+    private static IJournal OpenAsItIs(JournalSettings settings, string? directory, Action<string>? tell, CancellationToken cancel) => settings.Provider switch
     {
         JournalProvider.AkkaPersistence => JournalPlugin.AkkaPersistence().Open(settings.AkkaPersistence),
         JournalProvider.PostgreSql => PostgresJournal.Open(settings.PostgreSql, tell, cancel),

@@ -1,22 +1,55 @@
+using System.Security.Cryptography;
+using System.Text.Json.Nodes;
 using Hhs.Actors.Private;
 using Hhs.Model.Identity;
 using Hhs.Node.Output;
 
-namespace Hhs.Node.Commands.Members;
+namespace Hhs.Node.Commands;
 
-/// <summary>Words that a person types. They are read from standard input, since others on the machine see arguments.</summary>
+/// <summary>A recovery phrase that a person is shown, or types. It is read from standard input, since others on the machine see arguments.</summary>
 internal static class PersonInput
 {
-    /// <summary>The 24 words, on one line or on several.</summary>
+    /// <summary>The 24 words, on one line or on several. A terminal does not show them.</summary>
     public static SecretKey ReadWords(Report report)
     {
-        if (!report.Json) Console.Error.WriteLine("The 24 words:");
-        var words = new List<string>();
-        while (words.Count < WordsCount && Console.In.ReadLine() is { } line) words.AddRange(line.Split((char[])[' ', '\t', ',', ';'],
-            StringSplitOptions.RemoveEmptyEntries).Where(word => !int.TryParse(word.TrimEnd('.', ')'), out _)));
-        return PersonWords.TryRead(string.Join(' ', words), out var person, out var why) ? person
+        if (!report.Json) Console.Error.WriteLine($"The {PersonWords.Count} words of your recovery phrase (they are not shown):");
+        string typed = "";
+        // An empty line or a mistake ends nothing: the rest of a pasted phrase would go to the shell, and into its history.
+        while (typed.Length <= PersonWords.TextCharsMax && ReadSecret() is { } line)
+        {
+            typed += line + "\n";
+            int count = PersonWords.Split(typed).Length;
+            if (count >= PersonWords.Count) break;
+            if (!report.Json) Console.Error.WriteLine($"{count} of {PersonWords.Count} words so far. Go on, or stop with Ctrl-C:");
+        }
+        return PersonWords.TryRead(typed, out var person, out var why) ? person
             : throw CommandException.BadInput($"{why.Detail}. 'hhs id --words' has shown them");
     }
 
-    public const int WordsCount = 24;
+    /// <summary>Shows a phrase with numbers; for scripts as the field <c>words</c>.</summary>
+    public static void Show(Report report, SecretKey person)
+    {
+        var words = PersonWords.Write(person);
+        var lines = words.Select((word, i) => $"{i + 1,2} {word}").Chunk(WordsInLine).Select(line => string.Join("  ", line));
+        report.Write(() => new JsonObject { ["words"] = string.Join(' ', words) }, () => string.Join('\n', lines));
+    }
+
+    /// <summary>Asks for three words of a phrase that was shown; true if they were typed back.</summary>
+    public static bool IsTypedBack(SecretKey person)
+    {
+        var words = PersonWords.Write(person);
+        int[] asked = [.. Enumerable.Range(1, words.Count).OrderBy(_ => RandomNumberGenerator.GetInt32(int.MaxValue)).Take(3).Order()];
+        Console.Error.WriteLine(
+            $"Write them down, on paper: anybody who has them has your private objects. Then type the words {asked[0]}, {asked[1]} and {asked[2]}:");
+        string[] typed = PersonWords.Split(Console.In.ReadLine() ?? "");
+        return typed.SequenceEqual(asked.Select(number => words[number - 1]), StringComparer.OrdinalIgnoreCase);
+    }
+
+    private static string? ReadSecret()
+    {
+        if (CommandIo.Current is { } caller) return caller.ReadSecret();
+        return Console.IsInputRedirected ? Console.In.ReadLine() : HiddenLine.Read(keepsTabs: true);
+    }
+
+    private const int WordsInLine = 4;
 }

@@ -30,6 +30,9 @@ public static class InvitationWords
     /// <summary>Whether the text is made of what could be our words, and not a link or an id.</summary>
     public static bool LooksLike(string text) => Split(text) is { Length: > 0 } words && TryNumber(words[0], out _);
 
+    /// <summary>Whether a text is one of the 4096 words.</summary>
+    internal static bool IsWord(string word) => TryNumber(word, out _);
+
     /// <summary>Reads words; false and the reason, by the place of the word, when one is none of ours.</summary>
     public static bool TryRead(string text, out byte[] bytes, out Reject why) => TryRead(text, InvitationCodec.BytesMin / 3 * 2, out bytes, out why);
 

@@ -22,6 +22,9 @@ internal static class StoreKeys
     /// <summary>By key: a false state that its owner has signed.</summary>
     public const string FalseClaim = "false-claim/";
 
+    /// <summary>By a device's key: its <see cref="Person"/> and <see cref="Home"/>, set aside while the store has another identity.</summary>
+    public const string FormerPerson = "former-person/";
+
     /// <summary>By private object: how much of what home says of the person's devices was brought into it.</summary>
     public const string Heard = "heard/";
 

@@ -1,76 +1,77 @@
-using System.Diagnostics.CodeAnalysis;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Settings;
-using Hhs.Model;
 using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Sealed;
-using Hhs.Protocols.Invitation;
 
 namespace Hhs.Actors.Private;
 
-/// <summary>Person to whom a device belongs: what his words have signed for it, and the words as long as nobody has written them down.</summary>
+/// <summary>Person to whom a device belongs: what the recovery phrase has signed for it, and the phrase until it is written down.</summary>
+/// <remarks>A store can get a new identity. That one gets a person of its own, and the former person is set aside until its identity is back.</remarks>
 /// <param name="journal">The store of the device.</param>
 /// <param name="identity">The device's key.</param>
 internal sealed class OwnPerson(IJournal journal, SecretKey identity)
 {
-    /// <summary>The device's card, and the person as an owner; null before there is a person.</summary>
-    public (Card Card, Literal.Map Owner)? Known => Read() is { } kept && Card.Read(kept["card"], isJudged: true) is { } card
-        && kept["owner"] is Literal.Map owner ? (card, owner) : null;
+    private readonly PersonSetting _setting = new(journal);
 
-    /// <summary>The words' secret, if it is still here; until then a thief has it who can open the identity.</summary>
+    /// <summary>The device's card, and the person as an owner; null before there is a person.</summary>
+    public (Card Card, Literal.Map Owner)? Known => KnownIn(Read());
+
+    /// <summary>Place of the recovery phrase. Costs a setting and a small file.</summary>
+    public PhrasePlace Phrase => _setting.PlaceOf(Read());
+
+    /// <inheritdoc cref="PersonSetting.IsCleaningOwed"/>
+    public bool IsCleaningOwed => _setting.IsCleaningOwed;
+
+    /// <summary>The phrase's secret, if it is still here. Until then a thief who can open the identity has it.</summary>
     public SecretKey? Secret
     {
         get
         {
-            if (Known is not var (card, _) || Read()?.Text("secret") is not { } kept) return null;
-            var secret = SecretKey.FromSeed(Hidden(Convert.FromBase64String(kept), card.Person));
-            return secret.PublicKey.Equals(card.Person) ? secret : null;   // else the store has come to another device
+            if (Read() is not { } kept || KnownIn(kept) is not var (card, _) || _setting.PhraseOf(kept) is not { } hidden) return null;
+            var secret = SecretKey.FromSeed(Hidden(hidden, card.Person));
+            return secret.PublicKey.Equals(card.Person) ? secret : null;   // else the setting is damaged
         }
     }
 
-    /// <summary>The first entries of his home; null before there is a person, and where his words were written down before there were homes.</summary>
+    /// <summary>The first entries of the person's home; null before there is a person, and where the phrase went before there were homes.</summary>
     public IReadOnlyList<Entry>? Home
     {
         get
         {
             if (Known is not var (card, _)) return null;
-            var kept = HomeBeginning.In(journal);
-            return HomeBeginning.AreFor(card, kept) ? kept : Secret is { } words ? KeepHome(new(words), card) : null;
+            if (HomeBeginning.In(journal) is var kept && HomeBeginning.AreFor(card, kept)) return kept;
+            if (Former() is not null) Change(own => own);
+            if (Secret is { } words) return KeepHome(new(words), card);
+            return HomeBeginning.In(journal) is var back && HomeBeginning.AreFor(card, back) ? back : null;
         }
     }
 
-    /// <summary>The same, with a new person if the device belongs to nobody yet.</summary>
+    /// <summary>The same as <see cref="Known"/>, with a new person if the device belongs to nobody yet.</summary>
     public (Card Card, Literal.Map Owner) Ensure()
     {
         if (Known is { } known) return known;
-        lock (Making)
-        {
-            if (Known is null) Take(SecretKey.Generate(SystemRandom.Instance), isToKeep: true);
-            return Known!.Value;
-        }
+        Change(own => own ?? Make(SecretKey.Generate(SystemRandom.Instance), isToKeep: true));
+        _ = Home;   // now, since other nodes of the store and its backups lack the phrase
+        return Known!.Value;
     }
 
-    /// <summary>Has the device belong to who has some words.</summary>
-    /// <param name="person">The words' secret.</param>
+    /// <summary>Has the device belong to the person with a phrase. A phrase that was here before is destroyed.</summary>
+    /// <param name="person">The phrase's secret.</param>
     /// <param name="isToKeep">Whether nobody has written it down yet.</param>
-    public void Take(SecretKey person, bool isToKeep = false)
+    public void Take(SecretKey person, bool isToKeep = false) => Change(_ =>
     {
-        MemberSecret own = new(person), device = new(identity);
-        var kept = Literal.Map.Of(("card", Card.Make(own, device).Map), ("owner", Owner.Make(own)));
-        var seed = new byte[SecretKey.SeedBytes];
-        person.CopySeedTo(seed);
-        if (!isToKeep) KeepHome(own, Card.Read(kept["card"], isJudged: true)!);
-        journal.PutSetting(StoreKeys.Person, JsonText.Write(isToKeep ? kept.With("secret", Convert.ToBase64String(Hidden(seed, person.PublicKey))) : kept));
-    }
+        var kept = Make(person, isToKeep);
+        KeepHome(new(person), KnownIn(kept)!.Value.Card);
+        return kept;
+    });
 
-    /// <summary>Forgets the words: they are on paper.</summary>
+    /// <summary>Destroys the phrase here: it is on paper. Afterwards <see cref="IsCleaningOwed"/> says whether something of it is left.</summary>
     public void Forget()
     {
         _ = Home;   // nobody else can sign it
-        if (Read() is { } kept) journal.PutSetting(StoreKeys.Person, JsonText.Write(kept.Without("secret")));
+        if (Known is not null) Change(own => own is not null && PersonSetting.HasPhrase(own) ? PersonSetting.WithoutPhrase(own) : own);
     }
 
     /// <summary>The create payload of a private object that this person owns.</summary>
@@ -83,56 +84,72 @@ internal sealed class OwnPerson(IJournal journal, SecretKey identity)
         return SealedWriter.Create(inner, new(identity), [owner], card, random);
     }
 
+    private bool IsForThisDevice(Card card) => card.Device.Equals(identity.PublicKey);
+
+    private (Card Card, Literal.Map Owner)? KnownIn(Literal.Map? kept) =>
+        CardIn(kept) is { } card && IsForThisDevice(card) && kept!["owner"] is Literal.Map owner ? (card, owner) : null;
+
+    private static Card? CardIn(Literal.Map? kept) => Card.Read(kept?["card"], isJudged: true);
+
+    private Literal.Map? Read()
+    {
+        var kept = _setting.Value;
+        if (kept is null || KnownIn(kept) is not null) return kept;
+        return Former();
+    }
+
+    private Literal.Map Make(SecretKey person, bool isToKeep)
+    {
+        MemberSecret own = new(person), device = new(identity);
+        var kept = Literal.Map.Of(("card", Card.Make(own, device).Map), ("owner", Owner.Make(own)));
+        if (!isToKeep) return kept;
+        var seed = new byte[SecretKey.SeedBytes];
+        person.CopySeedTo(seed);
+        return _setting.WithPhrase(kept, Hidden(seed, person.PublicKey));
+    }
+
+    // The change gets this device's value, or null if it has none.
+    private void Change(Func<Literal.Map?, Literal.Map?> change)
+    {
+        _setting.Change(now =>
+        {
+            var own = KnownIn(now) is null ? ChangePlaces(now) : now;
+            return change(own) is { } next && !next.Equals(now) ? next : null;
+        });
+        if (Former() is not null) journal.PutSetting(FormerKey(identity.PublicKey), null);
+    }
+
+    // Sets another identity's person aside, and answers this identity's if that was set aside. A wrong identity must not cost a card: only the phrase makes one.
+    private Literal.Map? ChangePlaces(Literal.Map? other)
+    {
+        if (CardIn(other) is { } card && journal.Settings(StoreKeys.FormerPerson).Count < FormerMax)
+        {
+            var home = HomeBeginning.In(journal);
+            journal.PutSetting(FormerKey(card.Device), JsonText.Write(HomeBeginning.AreFor(card, home) ? other!.With("home", PayloadsOf(home)) : other!));
+        }
+        var former = Former();
+        if (former?["home"] is { } own) journal.PutSetting(StoreKeys.Home, JsonText.Write(own));
+        return former?.Without("home");
+    }
+
+    private Literal.Map? Former() =>
+        journal.TryGetSetting(FormerKey(identity.PublicKey), out var text) && PersonSetting.Parse(text.ToArray()) is { } kept && KnownIn(kept) is not null
+            ? kept : null;
+
+    private static string FormerKey(PublicKey device) => StoreKeys.FormerPerson + device.KeyId;
+
     private IReadOnlyList<Entry> KeepHome(MemberSecret person, Card card)
     {
         if (HomeBeginning.In(journal) is var kept && HomeBeginning.AreFor(card, kept)) return kept;
         var made = HomeBeginning.Make(person, card);
-        journal.PutSetting(StoreKeys.Home, JsonText.Write(new Literal.Array([.. made.Select(entry => entry.Payload)])));
+        journal.PutSetting(StoreKeys.Home, JsonText.Write(PayloadsOf(made)));
         return made;
     }
+
+    private static Literal.Array PayloadsOf(IReadOnlyList<Entry> entries) => new([.. entries.Select(entry => entry.Payload)]);
 
     // The store has no passphrase, and the identity can have one.
     private byte[] Hidden(byte[] seed, PublicKey person) => Derivation.Xor(seed, new MemberSecret(identity).Derive("words", person.KeyId.Hash.ToBytes()));
 
-    // Two who need a person first would make two, and the words of one would be lost.
-    private static readonly Lock Making = new();
-
-    private Literal.Map? Read() => journal.TryGetSetting(StoreKeys.Person, out var text) && LiteralReader.TryRead(text.Span, out var literal, out _)
-        ? literal as Literal.Map : null;
-}
-
-/// <summary>The 24 words of a person: 32 secret bytes and a checksum, spelled as invitations are.</summary>
-internal static class PersonWords
-{
-    /// <summary>The words of a secret.</summary>
-    public static IReadOnlyList<string> Write(SecretKey person)
-    {
-        var seed = new byte[SecretKey.SeedBytes];
-        person.CopySeedTo(seed);
-        return InvitationWords.Write([.. seed, .. Checksum(seed)]);
-    }
-
-    /// <summary>The words of whoever a device belongs to, as one text; null once somebody has written them down.</summary>
-    public static string? OfNew(OwnPerson own)
-    {
-        own.Ensure();
-        return own.Secret is { } secret ? string.Join(' ', Write(secret)) : null;
-    }
-
-    /// <summary>Reads words as people type them; false and what a person should know of the mistake.</summary>
-    public static bool TryRead(string text, [NotNullWhen(true)] out SecretKey? person, out Reject why)
-    {
-        person = null;
-        if (!InvitationWords.TryRead(text, wordsMin: 0, out byte[] bytes, out why)) return false;
-        if (bytes.Length != SecretKey.SeedBytes + ChecksumBytes) why = new(RejectCode.Malformed,
-            $"these are {bytes.Length / 3 * 2} words, and a person has 24");
-        else if (!bytes.AsSpan(SecretKey.SeedBytes).SequenceEqual(Checksum(bytes.AsSpan(0, SecretKey.SeedBytes)))) why = new(RejectCode.HashMismatch,
-            "a word is mistyped, or in another place: the checksum does not fit");
-        else person = SecretKey.FromSeed(bytes.AsSpan(0, SecretKey.SeedBytes));
-        return person is not null;
-    }
-
-    private static byte[] Checksum(ReadOnlySpan<byte> seed) => ContentHash.Of([.. "hhs person:"u8, .. seed]).ToBytes()[..ChecksumBytes];
-
-    private const int ChecksumBytes = 4;
+    private const int FormerMax = 8;   // an app without an identity file has a new identity at each start
 }

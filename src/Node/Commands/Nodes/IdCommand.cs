@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Private;
 using Hhs.Actors.Settings;
@@ -50,24 +49,16 @@ internal static class IdCommand
             return ExitCode.Ok;
         }
         own.Ensure();
-        if (own.Secret is not { } person) throw new CommandException(ExitCode.Refused, "the words were written down, and are not here any more");
-        string[] words = [.. PersonWords.Write(person)];
-        context.Report.Write(() => new JsonObject { ["words"] = string.Join(' ', words) }, () =>
-            string.Join('\n', words.Select((word, i) => $"{i + 1,2} {word}").Chunk(WordsInLine).Select(line => string.Join("  ", line))));
+        if (own.Secret is not { } person) throw new CommandException(ExitCode.Refused, PhraseNotes.WhyNotHere(store.Journal));
+        PersonInput.Show(context.Report, person);
         if (context.Report.Json) return ExitCode.Ok;
-        int[] asked = [.. Enumerable.Range(1, words.Length).OrderBy(_ => RandomNumberGenerator.GetInt32(int.MaxValue)).Take(3).Order()];
-        Console.Error.WriteLine(
-            $"Write them down, on paper: who has them has your private objects. Then type the words {asked[0]}, {asked[1]} and {asked[2]}:");
-        string typed = string.Join(' ', (Console.In.ReadLine() ?? "").Split(' ', StringSplitOptions.RemoveEmptyEntries));
-        if (!typed.Equals(string.Join(' ', asked.Select(number => words[number - 1])), StringComparison.OrdinalIgnoreCase))
+        if (!PersonInput.IsTypedBack(person))
         {
             const string Wrong = "these are not the words: they stay here, and whoever takes the device has them. Run 'hhs id --words' again";
             throw new CommandException(ExitCode.Refused, Wrong);
         }
         own.Forget();
-        Console.Out.WriteLine("They are not on this device any more.");
+        Console.Out.WriteLine(PhraseNotes.AfterForgetting(store.Journal, context.DataDirectory));
         return ExitCode.Ok;
     }
-
-    private const int WordsInLine = 4;
 }

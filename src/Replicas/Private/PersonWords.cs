@@ -1,0 +1,92 @@
+using System.Diagnostics.CodeAnalysis;
+using Hhs.Model;
+using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
+using Hhs.Protocols.Invitation;
+
+namespace Hhs.Actors.Private;
+
+/// <summary>The recovery phrase of a person: 32 secret bytes and a checksum in 24 words, spelled as invitations are.</summary>
+internal static class PersonWords
+{
+    /// <summary>Words in a phrase.</summary>
+    public const int Count = 24;
+
+    /// <summary>Longest text that is read as a phrase.</summary>
+    public const int TextCharsMax = 4096;
+
+    /// <summary>The words of a secret.</summary>
+    public static IReadOnlyList<string> Write(SecretKey person)
+    {
+        var seed = new byte[SecretKey.SeedBytes];
+        person.CopySeedTo(seed);
+        return InvitationWords.Write([.. seed, .. Checksum(seed)]);
+    }
+
+    /// <summary>The phrase of a device's person, as one text; null if it is not on the device.</summary>
+    public static string? OfNew(OwnPerson own)
+    {
+        own.Ensure();
+        return own.Secret is { } secret ? string.Join(' ', Write(secret)) : null;
+    }
+
+    /// <summary>Reads a phrase as people write it down: with or without numbers, in rows or columns. False and the mistake if it is none.</summary>
+    public static bool TryRead(string text, [NotNullWhen(true)] out SecretKey? person, out Reject why)
+    {
+        person = null;
+        if (text.Length > TextCharsMax) return Refuse(RejectCode.OverLimit, $"this text is too long: a recovery phrase has {Count} words", out why);
+        string[] words = Split(text);
+        if (Array.FindIndex(words, word => !InvitationWords.IsWord(word)) is >= 0 and var wrong)
+        {
+            string word = words[wrong][..Math.Min(words[wrong].Length, ShownCharsMax)];
+            return Refuse(RejectCode.Malformed, $"word {wrong + 1} is mistyped: '{word}' is no word of a recovery phrase", out why);
+        }
+        if (words.Length != Count)
+        {
+            string these = words.Length == 1 ? "this is 1 word" : $"these are {words.Length} words";
+            return Refuse(RejectCode.Malformed, $"{these}, and a recovery phrase has {Count}", out why);
+        }
+        why = default;
+        person = Columns.Select(columns => SecretOf(Down(words, columns))).FirstOrDefault(secret => secret is not null);
+        return person is not null || Refuse(RejectCode.HashMismatch, "a word is mistyped, or in another place: the checksum does not fit", out why);
+    }
+
+    /// <summary>The words of a text, without numbers and punctuation. If each word has a number from 1 on, they come in that order.</summary>
+    public static string[] Split(string text)
+    {
+        var (numbers, words) = (new List<int>(), new List<string>());
+        string plain = string.Concat(text.Select(unit => char.IsLetterOrDigit(unit) ? unit : ' '));
+        foreach (string token in plain.Split(' ', StringSplitOptions.RemoveEmptyEntries))
+        {
+            string digits = string.Concat(token.TakeWhile(char.IsAsciiDigit));
+            if (digits.Length > 0) numbers.Add(int.TryParse(digits, out int number) ? number : 0);
+            if (digits.Length < token.Length) words.Add(token[digits.Length..]);
+        }
+        if (words is [JsonField, ..]) words.RemoveAt(0);
+        bool isNumbered = numbers.Order().SequenceEqual(Enumerable.Range(1, words.Count));
+        return isNumbered ? [.. words.Zip(numbers).OrderBy(pair => pair.Second).Select(pair => pair.First)] : [.. words];
+    }
+
+    // Words that were written down in columns, and typed row by row. The checksum tells how many columns there were.
+    private static IEnumerable<string> Down(string[] words, int columns) => words.Index().OrderBy(word => word.Index % columns).Select(word => word.Item);
+
+    private static SecretKey? SecretOf(IEnumerable<string> words)
+    {
+        if (!InvitationWords.TryRead(string.Join(' ', words), wordsMin: 0, out byte[] bytes, out _)) return null;
+        var seed = bytes.AsSpan(0, SecretKey.SeedBytes);
+        return bytes.AsSpan(SecretKey.SeedBytes).SequenceEqual(Checksum(seed)) ? SecretKey.FromSeed(seed) : null;
+    }
+
+    private static bool Refuse(RejectCode code, string detail, out Reject why)
+    {
+        why = new(code, detail);
+        return false;
+    }
+
+    private static byte[] Checksum(ReadOnlySpan<byte> seed) => ContentHash.Of([.. "hhs person:"u8, .. seed]).ToBytes()[..ChecksumBytes];
+
+    private static readonly int[] Columns = [1, 2, 3, 4, 6];
+
+    private const string JsonField = "words";   // of 'hhs id --words --json'
+    private const int ChecksumBytes = 4, ShownCharsMax = 12;
+}
