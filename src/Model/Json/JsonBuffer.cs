@@ -48,8 +48,13 @@ public sealed class JsonBuffer
     }
 
     /// <summary>Writes UTF-8; a lone surrogate comes out as U+FFFD (EF BF BD).</summary>
-    public void AddUtf8(ReadOnlySpan<char> text) =>
-        Length += Encoding.UTF8.GetBytes(text, Room(Encoding.UTF8.GetMaxByteCount(text.Length)));
+    public void AddUtf8(ReadOnlySpan<char> text)
+    {
+        // The worst case is three times what most texts need.
+        int bytes = text.Length < JsonText.LongString ? Encoding.UTF8.GetMaxByteCount(text.Length) : Encoding.UTF8.GetByteCount(text) + SpareBytes;
+        Length += Encoding.UTF8.GetBytes(text, Room(bytes));
+    }
 
+    private const int SpareBytes = 1_024;   // for what follows a long text, which would else double the buffer
     private const int KeptBytesMax = 1 << 20;
 }

@@ -43,9 +43,13 @@ public static class JsonText
     /// <remarks>Only keys can hold lone surrogates; they travel as escapes, as the original's JSON.stringify sends them.</remarks>
     internal static bool HasEscapes(ReadOnlySpan<char> text)
     {
+        if (text.Length >= LongString) return text.ContainsAnyInRange('\0', '\x1f') || Surrogates.FirstLone(text) >= 0;
         foreach (char unit in text) if (unit < 0x20) return true;
         return Surrogates.FirstLone(text) >= 0;
     }
+
+    /// <summary>Length from which a string is searched with vectors. That code has to be compiled first, which a short process would notice.</summary>
+    internal const int LongString = 4_096;
 
     private const string ShortEscaped = "\b\t\n\f\r";
 

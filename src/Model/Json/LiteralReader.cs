@@ -187,8 +187,23 @@ public ref struct LiteralReader
     // The next quote, backslash or control character. Most strings are short, and what searches long ones faster would have to be compiled first.
     private readonly int StopFrom(int at)
     {
-        while (at < _text.Length && _text[at] is >= 0x20 and not (byte)'"' and not (byte)'\\') at++;
-        return at;
+        int end = at + Math.Min(_text.Length - at, JsonText.LongString);
+        while (at < end && _text[at] is >= 0x20 and not (byte)'"' and not (byte)'\\') at++;
+        return at < end || at == _text.Length ? at : at + StopIn(_text[at..]);
+    }
+
+    private static int StopIn(ReadOnlySpan<byte> rest)
+    {
+        // One piece at a time: a canonical text can have many control characters before the next quote.
+        for (int at = 0; at < rest.Length; at += JsonText.LongString)
+        {
+            var piece = rest.Slice(at, Math.Min(rest.Length - at, JsonText.LongString));
+            int mark = piece.IndexOfAny((byte)'"', (byte)'\\');
+            int control = (mark < 0 ? piece : piece[..mark]).IndexOfAnyInRange((byte)0, (byte)0x1f);
+            if (control >= 0) return at + control;
+            if (mark >= 0) return at + mark;
+        }
+        return rest.Length;
     }
 
     private bool TryEscapedString(int start, out string value)

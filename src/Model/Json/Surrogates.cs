@@ -21,7 +21,9 @@ internal static class Surrogates
     /// <summary>Index of the first lone surrogate, or -1.</summary>
     public static int FirstLone(ReadOnlySpan<char> text)
     {
-        for (int i = 0; i < text.Length; i++)
+        int first = text.Length < JsonText.LongString ? 0 : text.IndexOfAnyInRange('\ud800', '\udfff');
+        if (first < 0) return -1;
+        for (int i = first; i < text.Length; i++)
         {
             if (!char.IsSurrogate(text[i])) continue;
             if (!char.IsHighSurrogate(text[i]) || i + 1 >= text.Length || !char.IsLowSurrogate(text[i + 1])) return i;
