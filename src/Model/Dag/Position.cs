@@ -26,7 +26,7 @@ public sealed class Position : IReadOnlyList<ContentHash>, IEquatable<Position>
     {
         if (hashes.Length == 0) return Empty;
         var sorted = hashes.ToArray();
-        if (sorted.Length == 1) return new(sorted);
+        if (IsAscending(sorted)) return new(sorted);   // as peers send them
         Array.Sort(sorted);
         int distinct = 1;
         for (int i = 1; i < sorted.Length; i++)
@@ -121,6 +121,12 @@ public sealed class Position : IReadOnlyList<ContentHash>, IEquatable<Position>
     public IEnumerator<ContentHash> GetEnumerator() => ((IEnumerable<ContentHash>)_hashes).GetEnumerator();
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
+
+    private static bool IsAscending(ReadOnlySpan<ContentHash> hashes)
+    {
+        for (int i = 1; i < hashes.Length; i++) if (hashes[i - 1] >= hashes[i]) return false;
+        return true;
+    }
 
     private static readonly Literal EmptyText = new Literal.String("");
 }

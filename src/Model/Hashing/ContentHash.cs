@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Buffers.Text;
 using System.Numerics;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
@@ -100,18 +101,9 @@ public readonly struct ContentHash : IEquatable<ContentHash>, IComparable<Conten
     /// <summary>Writes the 44 ASCII characters of the text.</summary>
     public void FormatTo(Span<byte> ascii)
     {
-        Span<byte> digest = stackalloc byte[SizeBytes + 1];
+        Span<byte> digest = stackalloc byte[SizeBytes];
         CopyTo(digest);
-        digest[SizeBytes] = 0;
-        for (int i = 0, o = 0; o < 44; i += 3, o += 4)
-        {
-            int bits = (digest[i] << 16) | (digest[i + 1] << 8) | digest[i + 2];
-            ascii[o] = Alphabet[bits >> 18];
-            ascii[o + 1] = Alphabet[(bits >> 12) & 63];
-            ascii[o + 2] = Alphabet[(bits >> 6) & 63];
-            ascii[o + 3] = Alphabet[bits & 63];
-        }
-        ascii[43] = (byte)'=';
+        Base64.EncodeToUtf8(digest, ascii[..TextLength], out _, out _);
     }
 
     /// <inheritdoc/>
@@ -139,29 +131,23 @@ public readonly struct ContentHash : IEquatable<ContentHash>, IComparable<Conten
     /// <summary>Compares by the ordinal order of the Base64 texts.</summary>
     public int CompareTo(ContentHash other)
     {
-        if (_a != other._a) return CompareAt(0, other);
-        if (_b != other._b) return CompareAt(1, other);
-        if (_c != other._c) return CompareAt(2, other);
-        return _d == other._d ? 0 : CompareAt(3, other);
+        // Each part begins with a Base64 digit, and has ten of them.
+        if (_a >> 4 != other._a >> 4) return CompareDigits(_a, other._a);
+        var (ours, theirs) = ((_a << 60) | (_b >> 4), (other._a << 60) | (other._b >> 4));
+        if (ours >> 4 != theirs >> 4) return CompareDigits(ours, theirs);
+        (ours, theirs) = ((_b << 56) | (_c >> 8), (other._b << 56) | (other._c >> 8));
+        if (ours >> 4 != theirs >> 4) return CompareDigits(ours, theirs);
+        (ours, theirs) = ((_c << 52) | (_d >> 12), (other._c << 52) | (other._d >> 12));
+        if (ours >> 4 != theirs >> 4) return CompareDigits(ours, theirs);
+        return _d == other._d ? 0 : CompareDigits(_d << 48, other._d << 48);
     }
 
     // The first differing bit decides which Base64 digit differs first; digits compare by their ASCII codes.
-    private int CompareAt(int word, ContentHash other)
+    private static int CompareDigits(ulong ours, ulong theirs)
     {
-        int bit = (word * 64) + BitOperations.LeadingZeroCount(Word(word) ^ other.Word(word));
-        int digit = bit / 6;
-        return Alphabet[Digit(digit)].CompareTo(Alphabet[other.Digit(digit)]);
+        int before = BitOperations.LeadingZeroCount(ours ^ theirs) / 6 * 6;
+        return Alphabet[(int)(ours << before >> 58)] - Alphabet[(int)(theirs << before >> 58)];
     }
-
-    private int Digit(int index)
-    {
-        int bit = index * 6, word = bit >> 6, offset = bit & 63;
-        ulong high = Word(word) << offset;
-        if (offset > 58 && word < 3) high |= Word(word + 1) >> (64 - offset);
-        return (int)(high >> 58);
-    }
-
-    private ulong Word(int index) => index switch { 0 => _a, 1 => _b, 2 => _c, _ => _d };
 
     /// <summary>Equality of content.</summary>
     public static bool operator ==(ContentHash left, ContentHash right) => left.Equals(right);

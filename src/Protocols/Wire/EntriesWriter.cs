@@ -91,7 +91,7 @@ internal static class EntriesWriter
     private static void Texts(IReadOnlyList<EntryText> entries, List<ContentHash> outside, JsonBuffer to)
     {
         if (entries.Count == 0) return;
-        var texts = new TextPacker();
+        var texts = new TextPacker(outside.Count + entries.Count);
         foreach (var name in outside) texts.Know(name);
         foreach (var entry in entries)
         {
