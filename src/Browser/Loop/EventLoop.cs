@@ -33,6 +33,9 @@ internal sealed class EventLoop
     /// <summary>Whether it is a piece of its work that asks.</summary>
     public bool IsHere => _thread == Environment.CurrentManagedThreadId;
 
+    /// <summary>Whether <see cref="Step"/> has anything to do.</summary>
+    public bool HasWork => _work.Reader.TryPeek(out _);
+
     /// <summary>Done after <see cref="End"/>, when all that came before it has been done.</summary>
     public Task Ended { get; }
 

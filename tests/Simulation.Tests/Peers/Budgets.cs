@@ -24,8 +24,13 @@ internal static class Budgets
         // Honest peers alone need 40 times the bytes, those that unpack long texts of one letter 450 times.
         if (peer.Allocated > (1_000 * (peer.Traffic + peer.Disk.Length)) + (256 << 20)) return new("budget", $"{peer.Name} has allocated {peer.Allocated} bytes for {peer.Traffic} that came and went");
         if (peer.WorkedOfLate > WorkMax * TimeOfNames.Value) return new(Work, $"{peer.Name} has worked for {peer.WorkedOfLate.TotalMilliseconds:F0} ms within a second, {peer.WorkedOfLate / TimeOfNames.Value:F0} times as long as it takes to put {Names} names into a table");
-        return world.Wires.SelectMany(wire => (Wire.End[])[wire.One, wire.Other]).FirstOrDefault(end => end.Owner == peer.Name && end.UnderWay > UnderWayMax(peer)) is { } full
-            ? new("budget", $"{peer.Name} has sent {full.UnderWay} bytes that {full.Far.Owner} has not taken") : null;
+        int most = UnderWayMax(peer);
+        foreach (var wire in world.Wires)
+        {
+            foreach (var end in (ReadOnlySpan<Wire.End>)[wire.One, wire.Other])
+                if (end.UnderWay > most && end.Owner == peer.Name) return new("budget", $"{peer.Name} has sent {end.UnderWay} bytes that {end.Far.Owner} has not taken");
+        }
+        return null;
     }
 
     private const int AtOnceMax = 128 << 20;   // all that waits is done at once: what may be done in vain takes up to 90 MiB

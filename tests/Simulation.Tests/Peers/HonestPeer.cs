@@ -106,7 +106,7 @@ internal sealed class HonestPeer : IListener
 
     public bool Step()
     {
-        if (!IsUp || IsSuspended) return false;
+        if (!IsUp || IsSuspended || !Tab.Loop.HasWork) return false;   // reading a thread's clock is a system call
         long before = GC.GetAllocatedBytesForCurrentThread() - Disk.Allocated;
         var work = ThreadTime.Start();
         bool did = Tab.Loop.Step();

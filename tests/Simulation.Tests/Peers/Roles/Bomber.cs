@@ -12,12 +12,14 @@ internal sealed class Bomber(PeerWorld world, string name, int seed, Team team) 
 
     protected override void Speak(Line line) => line.Say(Random.Next(8) switch
     {
-        0 => Long(EntriesMessage.News),
-        1 => Long((byte)'{'),
+        0 => LongNews,
+        1 => LongJson,
         _ => Bomb.Value,
     });
 
     private static byte[] Long(byte first) => [first, .. new byte[WireLimits.MessageBytesMax]];
+
+    private static readonly byte[] LongNews = Long(EntriesMessage.News), LongJson = Long((byte)'{');
 
     private static readonly Lazy<byte[]> Bomb = new(() =>
     {
