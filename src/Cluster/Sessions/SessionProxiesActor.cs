@@ -11,8 +11,9 @@ namespace Hhs.Cluster.Sessions;
 internal sealed class SessionProxiesActor : ReceiveActor
 {
     private readonly Dictionary<ContentHash, IActorRef> _channels = [];
-    private readonly Dictionary<ContentHash, HashSet<IActorRef>> _members = [];
+    private readonly TopicMembers<IActorRef> _members = new();
     private readonly Dictionary<(IActorRef Node, PeerId Peer), IActorRef> _proxies = [];
+    private readonly Dictionary<IActorRef, (IActorRef Node, PeerId Peer)> _sessions = [];   // by their proxies
     private readonly Dictionary<IActorRef, IActorRef> _hubs = [];   // of the nodes
     private long _count;
 
@@ -25,12 +26,12 @@ internal sealed class SessionProxiesActor : ReceiveActor
         {
             if (now.Channel is null) _channels.Remove(now.Topic);
             else _channels[now.Topic] = now.Channel;
-            foreach (var member in MembersOf(now.Topic)) member.Tell(now);
+            foreach (var member in _members.Of(now.Topic)) member.Tell(now);
         });
         Receive<Part>(part =>
         {
-            foreach (var member in MembersOf(part.Topic)) member.Tell(part);
-            _members.Remove(part.Topic);
+            foreach (var member in _members.Of(part.Topic)) member.Tell(part);
+            _members.RemoveTopic(part.Topic);
         });
         Receive<Join>(OnJoin);
         Receive<Terminated>(gone => OnTerminated(gone.ActorRef));
@@ -41,8 +42,6 @@ internal sealed class SessionProxiesActor : ReceiveActor
 
     /// <summary>The object is not here any more.</summary>
     internal sealed record Part(ContentHash Topic);
-
-    private IEnumerable<IActorRef> MembersOf(ContentHash topic) => _members.TryGetValue(topic, out var members) ? members : [];
 
     private void OnJoin(Join join)
     {
@@ -56,29 +55,35 @@ internal sealed class SessionProxiesActor : ReceiveActor
             }
             proxy = Context.ActorOf(SessionProxyActor.Props(Sender, hub, join), $"session-proxy-{++_count}");
             _proxies.Add((Sender, join.Peer), proxy);
+            _sessions.Add(proxy, (Sender, join.Peer));
             Context.Watch(proxy);
         }
-        if (!_members.TryGetValue(join.Topic, out var members)) _members.Add(join.Topic, members = []);
-        members.Add(proxy);
+        _members.Add(join.Topic, proxy);
         proxy.Tell(new SessionProxyActor.TakePart(join, _channels.GetValueOrDefault(join.Topic)));
     }
 
     private void OnTerminated(IActorRef gone)
     {
+        if (Forget(gone)) return;
         // A node that is gone, or what spoke to it: then its sessions join anew.
-        var node = _hubs.FirstOrDefault(h => h.Key.Equals(gone) || h.Value.Equals(gone));
-        if (node.Key is not null)
+        var (node, hub) = _hubs.FirstOrDefault(h => h.Key.Equals(gone) || h.Value.Equals(gone));
+        if (node is null) return;
+        _hubs.Remove(node);
+        Context.Unwatch(hub);
+        Context.Stop(hub);
+        foreach (var (_, proxy) in _proxies.Where(s => s.Key.Node.Equals(node)).ToArray())
         {
-            _hubs.Remove(node.Key);
-            Context.Unwatch(node.Value);
-            Context.Stop(node.Value);
+            Forget(proxy);
+            Context.Stop(proxy);
         }
-        foreach (var (key, proxy) in _proxies.Where(s => s.Value.Equals(gone) || s.Key.Node.Equals(node.Key)).ToArray())
-        {
-            _proxies.Remove(key);
-            Context.Stop(proxy);   // where its node is gone
-            foreach (var (topic, members) in _members.ToArray()) if (members.Remove(proxy) && members.Count == 0) _members.Remove(topic);
-        }
+    }
+
+    private bool Forget(IActorRef proxy)
+    {
+        if (!_sessions.Remove(proxy, out var session)) return false;
+        _proxies.Remove(session);
+        _members.RemoveMember(proxy);
+        return true;
     }
 
     // It would have forgotten what it stands for: its session joins again when it is gone.
