@@ -15,7 +15,7 @@ public sealed partial class ObjectActor
     /// <summary>Go to sleep if you have been idle for so long. Answered by <see cref="ObjectsProtocol.FellAsleep"/> and the end of the actor, or by <see cref="ObjectsProtocol.StaysAwake"/>.</summary>
     internal sealed record Passivate(TimeSpan IdleFor);
 
-    /// <summary>End, if nothing is known of you and nobody has asked again. Answered by the end of the actor, or by <see cref="ObjectsProtocol.StaysAwake"/>.</summary>
+    /// <summary>End, if nothing is known of you and nobody has asked again or brought entries. Answered by the end of the actor, or by <see cref="ObjectsProtocol.StaysAwake"/>.</summary>
     internal sealed record EndUnknown
     {
         public static readonly EndUnknown Instance = new();
@@ -31,7 +31,7 @@ public sealed partial class ObjectActor
     {
         Receive<EndUnknown>(_ =>
         {
-            if (Replica.Log.Count > 0 || _waiting.Count > 0) StayAwake();
+            if (Replica.Log.Count > 0 || _waiting.Count > 0 || !_intake.IsEmpty) StayAwake();
             else Context.Stop(Self);
         });
         Receive<Release>(_ =>
