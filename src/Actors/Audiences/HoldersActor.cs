@@ -40,6 +40,7 @@ internal sealed class HoldersActor : HandlerActor, IWithTimers
 
     private void FollowCapabilities()
     {
+        _asking = false;   // the question may have been lost with a node, and its answer would be waited for for ever
         _objects.Tell(new ObjectsProtocol.Follow(_holders.CapabilityObject));
         // Following again is harmless, and the object may have come only now.
         Timers.StartSingleTimer(nameof(FollowTick), FollowTick.Instance, FollowEvery);
