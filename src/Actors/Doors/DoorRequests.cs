@@ -69,7 +69,8 @@ internal sealed class DoorRequests(IActorRef doors, DoorSettings settings, Conne
         {
             // A node that answers a caller who has gone is not to wait for him.
             bool isOver = call.Outcome.TrySetResult(new CallOutcome.Refused(CallRefusal.Nobody));
-            if (!isOver && await outcome.ConfigureAwait(false) is CallOutcome.Answered node) node.Done.SetResult();
+            if (isOver) doors.Tell(new DoorsActor.Left(call));
+            else if (await outcome.ConfigureAwait(false) is CallOutcome.Answered node) node.Done.SetResult();
         }
     }
 
@@ -77,7 +78,9 @@ internal sealed class DoorRequests(IActorRef doors, DoorSettings settings, Conne
     {
         var answer = new DoorsActor.Answer(ticket);
         doors.Tell(answer);
-        if (await answer.Caller.Task.WaitAsync(request.Gone).ConfigureAwait(false) is not var (caller, answered))
+        // Either the doors see that the node has gone, or the node gets the place, and gives it back below.
+        using var gone = request.Gone.Register(() => answer.Caller.TrySetResult(null));
+        if (await answer.Caller.Task.ConfigureAwait(false) is not var (caller, answered))
         {
             request.Refuse((int)CallRefusal.Nobody);
             return;

@@ -32,12 +32,8 @@ internal sealed class DoorsActor : HandlerActor, IWithTimers
         Receive<Call>(OnCall);
         Receive<Answer>(OnAnswer);
         Receive<Hung>(hung => _book.Hung(hung.Answered));
-        Receive<Unanswered>(call =>
-        {
-            if (!_callers.Remove(call.Ticket, out var caller)) return;
-            _book.GiveUp(call.Ticket);
-            caller.TrySetResult(new CallOutcome.Refused(CallRefusal.Nobody));
-        });
+        Receive<Left>(left => { if (left.Call.Ticket is { } ticket) GiveUp(ticket); });
+        Receive<Unanswered>(call => GiveUp(call.Ticket));
     }
 
     /// <summary>Somebody wants to stand by.</summary>
@@ -50,12 +46,18 @@ internal sealed class DoorsActor : HandlerActor, IWithTimers
     internal sealed record Call(string Door, string Remote)
     {
         public TaskCompletionSource<CallOutcome> Outcome { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        /// <summary>Set and read by the doors alone; null where the call was refused.</summary>
+        public string? Ticket { get; set; }
     }
+
+    /// <summary>A caller waits no more.</summary>
+    internal sealed record Left(Call Call);
 
     /// <summary>A node answers a call.</summary>
     internal sealed record Answer(string Ticket)
     {
-        /// <summary>Who has called, and what <see cref="Hung"/> is to be told with; null if nobody waits.</summary>
+        /// <summary>Who has called, and what <see cref="Hung"/> is to be told with; null if nobody waits, or the node has gone.</summary>
         public TaskCompletionSource<(TaskCompletionSource<CallOutcome> Caller, object Answered)?> Caller { get; } =
             new(TaskCreationOptions.RunContinuationsAsynchronously);
     }
@@ -96,6 +98,7 @@ internal sealed class DoorsActor : HandlerActor, IWithTimers
             call.Outcome.TrySetResult(new CallOutcome.Refused(why));
             return;
         }
+        call.Ticket = ticket;
         _callers.Add(ticket, call.Outcome);
         Timers.StartSingleTimer(ticket, new Unanswered(ticket), _setup.Settings.AnswerWithin);
         node.Tell(new DoorMessage.Call(ticket));
@@ -104,7 +107,23 @@ internal sealed class DoorsActor : HandlerActor, IWithTimers
     private void OnAnswer(Answer answer)
     {
         Timers.Cancel(answer.Ticket);
-        answer.Caller.SetResult(_callers.Remove(answer.Ticket, out var caller) ? (caller, _book.Answer(answer.Ticket)!) : null);
+        if (!_callers.Remove(answer.Ticket, out var caller))
+        {
+            answer.Caller.TrySetResult(null);
+            return;
+        }
+        object answered = _book.Answer(answer.Ticket)!;
+        if (answer.Caller.TrySetResult((caller, answered))) return;
+        _book.Hung(answered);
+        caller.TrySetResult(new CallOutcome.Refused(CallRefusal.Nobody));
+    }
+
+    private void GiveUp(string ticket)
+    {
+        if (!_callers.Remove(ticket, out var caller)) return;
+        Timers.Cancel(ticket);
+        _book.GiveUp(ticket);
+        caller.TrySetResult(new CallOutcome.Refused(CallRefusal.Nobody));
     }
 }
 

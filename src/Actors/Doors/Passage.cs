@@ -19,7 +19,9 @@ internal sealed class Passage(int bytesPerSecond, TimeSpan keepAlive)
     public async Task RunAsync((WebSocket Socket, WatchedStream Bytes) one, (WebSocket Socket, WatchedStream Bytes) other)
     {
         using var end = new CancellationTokenSource();
-        using SilenceWatch fromOne = new(one.Socket, one.Bytes, keepAlive, end.Cancel), fromOther = new(other.Socket, other.Bytes, keepAlive, end.Cancel);
+        // A watch can call after the end. Cancel would then throw on a timer's thread, which ends the process.
+        void Gone() => _ = end.CancelAsync();
+        using SilenceWatch fromOne = new(one.Socket, one.Bytes, keepAlive, Gone), fromOther = new(other.Socket, other.Bytes, keepAlive, Gone);
         PassagePace.Share share;
         lock (_lock) share = _pace.Enter();
         Task there = PassAsync(fromOne, other.Socket, share, end.Token), back = PassAsync(fromOther, one.Socket, share, end.Token);

@@ -28,7 +28,8 @@ internal sealed class StandbyActor : SecureLinkActor
         var self = Self;
         _network = new(() => self.Tell(NetworkChanged.Instance));
         Receive<NetworkChanged>(_ => { });
-        Receive<Dialled>(dialled => Begin(dialled.Connection, new InitiatorHandshake(setup.Handshake, setup.Random, new(setup.Relay.KeyId)), setup.Patience));
+        Receive<Dialled>(dialled =>
+            Begin(dialled.Connection.Take(), new InitiatorHandshake(setup.Handshake, setup.Random, new(setup.Relay.KeyId)), setup.Patience));
         Receive<DialFailed>(failed =>
         {
             _trouble = failed.Why;
@@ -36,11 +37,11 @@ internal sealed class StandbyActor : SecureLinkActor
         });
     }
 
-    private sealed record Dialled(IFrameConnection Connection);
+    private sealed record Dialled(DialledConnection Connection);
 
     private sealed record DialFailed(string Why);
 
-    private sealed record Answered(IFrameConnection? Connection);
+    private sealed record Answered(DialledConnection? Connection);
 
     private sealed record NetworkChanged
     {
@@ -50,7 +51,7 @@ internal sealed class StandbyActor : SecureLinkActor
     protected override void PreStart()
     {
         var address = Door.At(_setup.Relay.Endpoint, Door.StandPath);
-        DialAsync(_setup.Transport, address, _ended.Token).PipeTo(Self, success: connection => new Dialled(connection),
+        DialledConnection.DialAsync(_setup.Transport, address, _ended.Token).PipeTo(Self, success: connection => new Dialled(connection),
             failure: why => new DialFailed(((why as AggregateException)?.InnerException ?? why).Message.Replace($"cannot connect to {address}: ", "", StringComparison.Ordinal)));
     }
 
@@ -84,7 +85,7 @@ internal sealed class StandbyActor : SecureLinkActor
             case DoorMessage.Refused(var reason): End(new(RejectCode.Declined, reason)); break;
             case DoorMessage.Call(var ticket) when _isStanding && _answering < AnsweringMax:
                 _answering++;
-                DialAsync(_setup.Transport, Door.At(_setup.Relay.Endpoint, Door.AnswerPath, ticket), _ended.Token)
+                DialledConnection.DialAsync(_setup.Transport, Door.At(_setup.Relay.Endpoint, Door.AnswerPath, ticket), _ended.Token)
                     .PipeTo(Self, success: connection => new Answered(connection), failure: _ => new Answered(null));
                 break;
         }
@@ -95,7 +96,7 @@ internal sealed class StandbyActor : SecureLinkActor
         Receive<Answered>(answered =>
         {
             _answering--;
-            if (answered.Connection is { } connection) _setup.Mesh.Tell(new MeshActor.Accepted(connection, IsThroughDoor: true));
+            if (answered.Connection is { } connection) _setup.Mesh.Tell(new MeshActor.Accepted(connection.Take(), IsThroughDoor: true));
         });
         Receive<NetworkChanged>(_ =>
         {

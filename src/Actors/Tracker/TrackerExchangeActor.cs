@@ -26,7 +26,8 @@ internal sealed class TrackerExchangeActor : SecureLinkActor
     public TrackerExchangeActor(TrackerClientSetup setup, KeyId? expected, TrackerRequest request, Action<object> report) : base("asks a tracker once")
     {
         (_setup, _expected, _request, _report) = (setup, expected, request, report);
-        Receive<Dialled>(dialled => Begin(dialled.Connection, new InitiatorHandshake(_setup.Handshake, _setup.Random, _expected), _setup.Settings.ExchangeTimeout));
+        Receive<Dialled>(dialled =>
+            Begin(dialled.Connection.Take(), new InitiatorHandshake(_setup.Handshake, _setup.Random, _expected), _setup.Settings.ExchangeTimeout));
         ReceiveMore();
     }
 
@@ -36,7 +37,7 @@ internal sealed class TrackerExchangeActor : SecureLinkActor
     /// <summary>There was no answer.</summary>
     public sealed record Failed(Reject? Why, string Detail);
 
-    private sealed record Dialled(IFrameConnection Connection);
+    private sealed record Dialled(DialledConnection Connection);
 
     private sealed record DialFailed(string Why);
 
@@ -55,7 +56,8 @@ internal sealed class TrackerExchangeActor : SecureLinkActor
         }
         // Over all, whatever the handshake and the transport allow for themselves.
         Timers.StartSingleTimer(nameof(TooLate), TooLate.Instance, _setup.Settings.ExchangeTimeout);
-        DialAsync(transport, endpoint, _dialling.Token).PipeTo(Self, success: c => new Dialled(c), failure: why => new DialFailed(why.GetBaseException().Message));
+        DialledConnection.DialAsync(transport, endpoint, _dialling.Token)
+            .PipeTo(Self, success: c => new Dialled(c), failure: why => new DialFailed(why.GetBaseException().Message));
     }
 
     protected override void PostStop()

@@ -118,16 +118,6 @@ internal abstract class SecureLinkActor : HandlerActor, IWithTimers
         ReceiveAny(_ => { });   // whatever is still under way comes too late
     }
 
-    /// <summary>Dials. What comes too late would be nobody's, and stay open for ever.</summary>
-    protected static async Task<IFrameConnection> DialAsync(ITransport transport, Uri endpoint, CancellationToken stopped)
-    {
-        var connection = await transport.DialAsync(endpoint, stopped).ConfigureAwait(false);
-        if (!stopped.IsCancellationRequested) return connection;
-        connection.Start(ActorRefs.Nobody);
-        connection.Close("not wanted any more");
-        return connection;
-    }
-
     private void CarryOut()
     {
         while (_link!.TryTake(out var effect))
