@@ -1,5 +1,6 @@
 using Hhs.Model;
 using Hhs.Protocols;
+using Hhs.Protocols.Sync;
 
 namespace Hhs.Actors.Mesh;
 
@@ -10,6 +11,9 @@ internal sealed class DialTargets(IRandomSource random, TimeSpan redialMin, Time
 
     /// <summary>All of them.</summary>
     public IReadOnlyDictionary<PeerAddress, DialTarget> All => _all;
+
+    /// <summary>Addresses that have led to this very node. They are not dialled again.</summary>
+    public BoundedSet<PeerAddress> Own { get; } = new(OwnMax);
 
     /// <summary>Stays connected to the address; false if it is to be already.</summary>
     public bool Keep(PeerAddress address)
@@ -51,6 +55,8 @@ internal sealed class DialTargets(IRandomSource random, TimeSpan redialMin, Time
         if (!_all.TryGetValue(address, out var target)) _all.Add(address, target = new());
         return target;
     }
+
+    private const int OwnMax = 256;   // one that is forgotten is dialled once more
 }
 
 /// <summary>State of one address that is dialled, or connected.</summary>

@@ -146,7 +146,7 @@ public sealed class MeshActor : HandlerActor, IWithTimers
         public static readonly NetworkChanged Instance = new();
     }
 
-    private sealed record Dialled(PeerAddress Address, IFrameConnection Connection);
+    private sealed record Dialled(PeerAddress Address, DialledConnection Connection);
 
     private sealed record DialFailed(PeerAddress Address, string Why);
 
@@ -155,6 +155,7 @@ public sealed class MeshActor : HandlerActor, IWithTimers
         public IActorRef Actor => actor;
         public PeerAddress? Dialled => dialled;
         public MeshProtocol.PeerInfo? Info { get; set; }
+        public bool IsRefusedHere { get; set; }
     }
 
     /// <inheritdoc/>
@@ -273,9 +274,9 @@ public sealed class MeshActor : HandlerActor, IWithTimers
             _log.Error("Cannot dial {0}: no transport for '{1}://', use one of {2}", address, address.Endpoint.Scheme, Schemes);
             return;
         }
-        if (_pool.Blocked.Contains(new(address.KeyId)))
+        if (WhyNotDialled(address) is { } why)
         {
-            Failed(address, new(RejectCode.Declined, "the peer is blocked here"), "the peer is blocked here");
+            Failed(address, new(RejectCode.Declined, why), why, isRefusedHere: true);
             return;
         }
         target.IsDialling = true;
@@ -284,23 +285,21 @@ public sealed class MeshActor : HandlerActor, IWithTimers
         DialWaiting();
     }
 
+    private string? WhyNotDialled(PeerAddress address)
+    {
+        if (_targets.Own.Contains(address)) return "this is the node itself";
+        return _pool.Blocked.Contains(new(address.KeyId)) ? "the peer is blocked here" : null;
+    }
+
     private void DialWaiting()
     {
         while (_dials.TryTake(Now, out var address))
         {
-            DialAsync(_setup.Transports[address.Endpoint.Scheme], address.Endpoint, _stopping.Token).PipeTo(
+            DialledConnection.DialAsync(_setup.Transports[address.Endpoint.Scheme], address.Endpoint, _stopping.Token).PipeTo(
                 Self, success: connection => new Dialled(address, connection), failure: why => new DialFailed(address, why.Message));
         }
         var now = Now;   // by a later look it could be over, and a timer takes no time that is
         if (_dials.NextAt(now) is { } at) Timers.StartSingleTimer(nameof(QueueTick), QueueTick.Instance, at - now);
-    }
-
-    // What comes too late for a mesh that has stopped would be nobody's, and stay open for ever.
-    private static async Task<IFrameConnection> DialAsync(ITransport transport, Uri endpoint, CancellationToken stopping)
-    {
-        var connection = await transport.DialAsync(endpoint, stopping).ConfigureAwait(false);
-        if (stopping.IsCancellationRequested) Refuse(connection, "the node has stopped");
-        return connection;
     }
 
     private static void Refuse(IFrameConnection connection, string why)
@@ -314,7 +313,7 @@ public sealed class MeshActor : HandlerActor, IWithTimers
         _dials.Done();
         var target = _targets.All[dialled.Address];
         target.IsDialling = false;
-        target.Session = StartSession(dialled.Connection, dialled.Address, target, Door.IsDoor(dialled.Address.Endpoint));
+        target.Session = StartSession(dialled.Connection.Take(), dialled.Address, target, Door.IsDoor(dialled.Address.Endpoint));
         DialWaiting();
     }
 
@@ -326,16 +325,17 @@ public sealed class MeshActor : HandlerActor, IWithTimers
         DialWaiting();
     }
 
-    private void Failed(PeerAddress address, Reject? why, string detail)
+    private void Failed(PeerAddress address, Reject? why, string detail, bool isRefusedHere = false)
     {
         var target = _targets.All[address];
-        bool isMissed = _topics.Count > 0 && (target.IsKept || target.IsNamed) && _pool.Of(new(address.KeyId)).Count == 0;
-        if (isMissed) Context.System.EventStream.Publish(new MeshProtocol.PeerFailed(address, why, detail));
+        bool isOwn = _targets.Own.Contains(address);
+        bool isMissed = _topics.Count > 0 && (target.IsKept || (target.IsNamed && !isOwn)) && _pool.Of(new(address.KeyId)).Count == 0;
+        if (isMissed) Context.System.EventStream.Publish(new MeshProtocol.PeerFailed(address, why, detail) { IsRefusedHere = isRefusedHere });
         target.IsDialling = false;
         foreach (string topic in target.Topics) _watcher.Tell(new MeshProtocol.ConnectFailed(ContentHash.Parse(topic), new(new(address.KeyId), address.Endpoint.OriginalString)));
         target.Topics.Clear();
-        if (target.IsKept) Timers.StartSingleTimer(address, new DialTick(address), _targets.PauseAfter(++target.Failures));
-        else _targets.Remove(address);
+        if (!target.IsKept) _targets.Remove(address);
+        else if (!isOwn) Timers.StartSingleTimer(address, new DialTick(address), _targets.PauseAfter(++target.Failures));
     }
 
     private void OnAccepted(Accepted accepted)
@@ -370,6 +370,7 @@ public sealed class MeshActor : HandlerActor, IWithTimers
     private void OnAdmit(MeshProtocol.Admit admit)
     {
         if (!_sessions.TryGetValue(SenderId, out var session)) return;
+        if (session.Dialled is { } dialled && _pool.IsSelf(admit.KeyId, admit.Instance)) _targets.Own.Add(dialled);
         switch (_pool.Admit(new(SenderId, admit.KeyId, admit.Instance, session.Dialled?.Endpoint.OriginalString, Now) { IsThroughDoor = admit.IsThroughDoor }))
         {
             case PoolVerdict.Kept(var replaced):
@@ -382,7 +383,7 @@ public sealed class MeshActor : HandlerActor, IWithTimers
                 _sessions[other].Actor.Tell(new MeshProtocol.Probe());   // whoever dials again may have lost it
                 Replace(SenderId, other, "another connection to the same node serves both ways");
                 break;
-            case PoolVerdict.Refused(var why): Sender.Tell(new MeshProtocol.CloseSession(why, IsFault: false)); break;
+            case PoolVerdict.Refused(var why): Close(SenderId, why); break;
         }
     }
 
@@ -401,7 +402,9 @@ public sealed class MeshActor : HandlerActor, IWithTimers
 
     private void Close(PeerId peer, Reject why)
     {
-        if (_sessions.TryGetValue(peer, out var session)) session.Actor.Tell(new MeshProtocol.CloseSession(why, IsFault: false));
+        if (!_sessions.TryGetValue(peer, out var session)) return;
+        session.IsRefusedHere = true;
+        session.Actor.Tell(new MeshProtocol.CloseSession(why, IsFault: false));
     }
 
     private void OnSessionEnded(MeshProtocol.SessionEnded ended)
@@ -410,7 +413,7 @@ public sealed class MeshActor : HandlerActor, IWithTimers
         _pool.Remove(id);
         if (!_sessions.Remove(id, out var session)) return;
         if (session.Dialled is null) _inbound--;
-        foreach (var address in _targets.ServedBy(id)) OnLost(address, ended);
+        foreach (var address in _targets.ServedBy(id)) OnLost(address, ended, session.IsRefusedHere);
         // That this machine has another address now is not the peer's fault.
         if (ended.Why?.Code != RejectCode.TimedOut || Now - _movedAt >= MoveLasts || session.Info is not { } lost) return;
         _watcher.Tell(new MeshProtocol.Unblocked(lost.KeyId));
@@ -426,7 +429,7 @@ public sealed class MeshActor : HandlerActor, IWithTimers
         foreach (var (address, target) in _targets.All.ToList()) if (target.IsKept) Serve(address);
     }
 
-    private void OnLost(PeerAddress address, MeshProtocol.SessionEnded ended)
+    private void OnLost(PeerAddress address, MeshProtocol.SessionEnded ended, bool isRefusedHere)
     {
         var target = _targets.All[address];
         target.Session = null;
@@ -439,13 +442,13 @@ public sealed class MeshActor : HandlerActor, IWithTimers
             return;
         }
         // Topics that an original declines are tried in turn without delay; only a whole round of them counts as a failure.
-        if (ended.Why?.Code == RejectCode.Declined && target.IsKept && ++target.NextTopic % Math.Max(1, _topics.Count) != 0)
+        if (ended.Why?.Code == RejectCode.Declined && !isRefusedHere && target.IsKept && ++target.NextTopic % Math.Max(1, _topics.Count) != 0)
         {
             Context.System.EventStream.Publish(new MeshProtocol.PeerFailed(address, ended.Why, ended.Why.Value.Detail));
             Timers.StartSingleTimer(address, new DialTick(address), NextTopicAfter);
             return;
         }
-        Failed(address, ended.Why, ended.Why?.Detail ?? "closed by the remote");
+        Failed(address, ended.Why, ended.Why?.Detail ?? "closed by the remote", isRefusedHere);
     }
 
     private static readonly TimeSpan ListenersStop = TimeSpan.FromSeconds(2);

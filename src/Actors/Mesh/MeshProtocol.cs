@@ -48,7 +48,11 @@ public static class MeshProtocol
     /// <param name="Address">The peer.</param>
     /// <param name="Why">Why, such as <see cref="RejectCode.Declined"/> when it has nothing that we have or want; null when it could not be reached or hung up itself.</param>
     /// <param name="Detail">The reason, for a person.</param>
-    public sealed record PeerFailed(PeerAddress Address, Reject? Why, string Detail);
+    public sealed record PeerFailed(PeerAddress Address, Reject? Why, string Detail)
+    {
+        /// <summary>Whether this node has refused the peer, as blocked or as itself. That says nothing of what the peer has.</summary>
+        internal bool IsRefusedHere { get; init; }
+    }
 
     // channels and owners of topics -> mesh
 

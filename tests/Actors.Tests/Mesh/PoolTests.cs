@@ -2,6 +2,7 @@ using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Tests.Hostile;
+using Hhs.Actors.Transport;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Protocols.Mux;
@@ -74,6 +75,40 @@ public sealed class PoolTests : IAsyncLifetime
         node.AddPeer(node.Address());
         await log.Says("this is the node itself");
         Assert.Empty(await node.PeersAsync());
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_node_that_has_its_own_address_among_its_peers_dials_it_once()
+    {
+        var nobody = new DialRecorder();
+        var own = new CountedDials(_net.Transport);
+        await using var node = await HhsNode.StartAsync(
+            new() { Listen = [new("mem://me")], ExtraTransports = [own, nobody], Mesh = MeshNet.Quick }, LogProbe.Config);
+        var log = new LogProbe(node.System);
+        for (int i = 0; i < 3; i++) await MeshNet.NewSet(node, $"set {i}");
+        node.AddPeer(node.Address());
+        await log.Says("this is the node itself");
+        // The dials of a peer that is away are the clock: it has the same pauses.
+        node.AddPeer(new(MeshNet.NewKey().KeyId.Hash, new("nobody://away")));
+        await Eventually.Holds(() => nobody.Dials.Count >= 6, "the other peer is dialled again and again");
+        Assert.Equal(1, own.Count);
+    }
+
+    private sealed class CountedDials(ITransport inner) : ITransport
+    {
+        private int _count;
+
+        public int Count => Volatile.Read(ref _count);
+
+        public string Scheme => inner.Scheme;
+
+        public Task<ITransportListener> ListenAsync(Uri address, Action<IFrameConnection> accepted) => inner.ListenAsync(address, accepted);
+
+        public Task<IFrameConnection> DialAsync(Uri address, CancellationToken cancel)
+        {
+            Interlocked.Increment(ref _count);
+            return inner.DialAsync(address, cancel);
+        }
     }
 
     [Fact]

@@ -21,5 +21,18 @@ public sealed class PeerTroubleTests
         Assert.InRange(trouble.Remembered, 1, PeerTrouble.RememberedMax);
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_peer_that_is_blocked_here_is_not_said_to_lack_the_object()
+    {
+        await using var node = await HhsNode.StartAsync(new());
+        var trouble = PeerTrouble.Watch(node, json: false);
+        await node.CreateCounterAsync();
+        node.Block(new(Stranger(1).KeyId));
+        node.AddPeer(Stranger(1));
+        while (trouble.Any is null && !trouble.Declined) await Task.Yield();
+        Assert.False(trouble.Declined);
+        Assert.EndsWith("the peer is blocked here", trouble.Any, StringComparison.Ordinal);
+    }
+
     private static PeerAddress Stranger(int number) => new(CanonicalJson.Hash($"stranger {number}"), new("ws://127.0.0.1:1"));
 }

@@ -79,7 +79,7 @@ internal sealed class PeerTrouble
     private void Note(MeshProtocol.PeerFailed failed, bool json)
     {
         HeardOf(failed.Address);
-        if (failed.Why?.Code == RejectCode.Declined)
+        if (failed is { Why.Code: RejectCode.Declined, IsRefusedHere: false })
         {
             Declined = true;   // it can have it later, and is asked again
             return;
