@@ -111,6 +111,7 @@ public sealed partial class HhsNode : IAsyncDisposable
             var started = answer is Status.Failure failure ? throw failure.Cause : new HhsNode(link, (NodeProtocol.Ready)answer, settings);
             started.Keeper.Begin(link.WhenStopped);
             if (!settings.IsOffline) _ = started.CloseLinksInTimeAsync();
+            if (!settings.IsOffline) _ = OwedJoins.ResumeAsync(started, started._named, link.WhenStopped);
             return started;
         }
         catch

@@ -22,11 +22,7 @@ internal sealed class NamedObjects(Func<CancellationToken, Task<HhsNode>> node) 
     public Task<NamedTarget> OpenAsync(
         string name, Func<string, Literal.Map> create, bool isPrivate, CancellationToken cancel) => NameAsync(name, async (at, names) =>
     {
-        if (names.TryFind(name, out var id))
-        {
-            if (new Inviters(at.Journal).Of(id) is { } invitation) Dial(at, invitation);
-            return ComingIn(at, await at.FollowAsync(id, cancel).ConfigureAwait(false));
-        }
+        if (names.TryFind(name, out var id)) return await ResumeAsync(at, id, cancel).ConfigureAwait(false);
         // Its id does not follow from the name, so two nodes that are asked at once would make two.
         if (isPrivate && at.IsShared)
             throw Refusal($"'{name}' is new here, and a cluster makes a private object once, for all nodes: do that with 'hhs create ... {name} --private'");
@@ -36,6 +32,13 @@ internal sealed class NamedObjects(Func<CancellationToken, Task<HhsNode>> node) 
         names.Give(name, made.Id);
         return made;
     }, cancel);
+
+    /// <summary>Goes on with an object that the store knows: dials its inviters, follows it, and comes in by a link that is kept.</summary>
+    public async Task<ObjectHandle> ResumeAsync(HhsNode at, ContentHash id, CancellationToken cancel)
+    {
+        if (new Inviters(at.Journal).Of(id) is { } invitation) Dial(at, invitation);
+        return ComingIn(at, await at.FollowAsync(id, cancel).ConfigureAwait(false));
+    }
 
     public async Task<string> InviteAsync(ContentHash id, CancellationToken cancel) =>
         await InviteAsync(await node(cancel).ConfigureAwait(false), id, null, cancel).ConfigureAwait(false);
