@@ -2,6 +2,7 @@ using Hhs.Actors.Objects;
 using Hhs.Actors.Parts;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
+using Hhs.Model.Json;
 using Hhs.Model.States;
 
 namespace Hhs.Actors.Node;
@@ -47,6 +48,11 @@ public sealed partial class HhsNode
     /// <param name="cancel">Ends the wait.</param>
     /// <exception cref="HhsException">It is here already, or nobody who is believed showed it in time; it is looked for further.</exception>
     public Task<ObjectHandle> OpenByStateAsync(ContentHash id, IReadOnlyList<KeyId> trusted, CancellationToken cancel = default) => OpenPartAsync(id, new([PartSelection.All], trusted) { ThenWhole = true }, cancel);
+
+    /// <summary>Operations that were written here on a false state, and that the object's true log refuses, in their order.</summary>
+    /// <remarks>Only <see cref="OpenByStateAsync"/> can lead to any. They are kept until the object is deleted.</remarks>
+    /// <param name="id">The object.</param>
+    public IReadOnlyList<Literal> ChangesSetAside(ContentHash id) => new SetAsideChanges(Journal, id).All;
 
     /// <summary>Forgets the part of an object that is here, with what was written to it and has not reached a peer yet.</summary>
     /// <exception cref="HhsException">No part of it is here.</exception>

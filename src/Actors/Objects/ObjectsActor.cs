@@ -4,6 +4,7 @@ using Akka.Actor.Internal;
 using Akka.Event;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
+using Hhs.Actors.Parts;
 using Hhs.Actors.Sleepers;
 using Hhs.Actors.Spaces;
 using Hhs.Actors.Telemetry;
@@ -177,7 +178,11 @@ public sealed partial class ObjectsActor : HandlerActor, IWithTimers
         _asleep.Remove(id);
         _failed.Remove(id);
         DropPart(id);
-        if (!_services.IsShared) StoredReplica.ForgetIndex(_services.Journal, id);
+        if (!_services.IsShared)
+        {
+            StoredReplica.ForgetIndex(_services.Journal, id);
+            new SetAsideChanges(_services.Journal, id).Forget();
+        }
         Forget(id);
         _services.JournalActor.Tell(new JournalProtocol.Drop(id));
     }

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Event;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Parts;
+using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
@@ -18,7 +19,7 @@ namespace Hhs.Actors.Objects;
 internal sealed partial class PartActor
 {
     private IActorRef? _whole;
-    private bool _isProven, _isHandingOver;
+    private bool _isProven, _isCaught, _isHandingOver;
 
     private sealed record LookAtWhole
     {
@@ -27,7 +28,10 @@ internal sealed partial class PartActor
 
     private sealed record Looked(ObjectProtocol.Status? Status, SyncProgress Progress, ContentHash? Root);
 
-    private sealed record TakenOver(object Answer);
+    /// <summary>The whole object has stored all that was written here, but for these.</summary>
+    private sealed record TakenOver(IReadOnlyList<Entry> Refused, Reject Why);
+
+    private sealed record NotTakenOver(string Why);
 
     private void FetchWhole()
     {
@@ -46,6 +50,7 @@ internal sealed partial class PartActor
         Receive<LookAtWhole>(_ => LookAsync(_whole!, _part.Base!.Tips).PipeTo(Self, failure: _ => new Looked(null, default, null)));
         Receive<Looked>(OnLooked);
         Receive<TakenOver>(OnTakenOver);
+        Receive<NotTakenOver>(OnNotTakenOver);
         // What an object says to the registry is for the registry; that it stays awake it need not know.
         Receive<ObjectsProtocol.StaysAwake>(_ => { });
         Receive<ObjectsProtocol.GaveUp>(_ => { });
@@ -72,26 +77,47 @@ internal sealed partial class PartActor
             return;
         }
         _isProven = root == _part.Base!.Root;
-        if (!_isProven) TellOfLie(root);
+        if (!_isProven && !_isCaught) TellOfLie(root);
         // All that it lacks is what was written here since. What is still to be written waits for the whole object.
         _isHandingOver = true;
-        var own = _part.OwnUncovered.ToArray();
-        if (own.Length == 0) OnTakenOver(new(new ObjectProtocol.Applied(_id)));
-        else _whole!.Ask(new ObjectProtocol.Take(own), AnswerWithin).PipeTo(Self, success: answer => new TakenOver(answer), failure: cause => new TakenOver(Refusal(cause.Message)));
+        TakeOverAsync(_whole!, [.. _part.OwnUncovered], _isProven).PipeTo(Self, failure: cause => new NotTakenOver(cause.Message));
+    }
+
+    // An object answers Applied also when it has taken only some entries: the store says which.
+    private async Task<object> TakeOverAsync(IActorRef whole, Entry[] own, bool isProven)
+    {
+        if (own.Length > 0) await whole.Ask(new ObjectProtocol.Take(own), AnswerWithin).ConfigureAwait(false);
+        var refused = new List<Entry>();
+        Reject? first = null;
+        foreach (var entry in own.Where(entry => !_services.Journal.Contains(_id, entry.Hash)))
+        {
+            if (await whole.Ask(new ObjectProtocol.Take([entry]), AnswerWithin).ConfigureAwait(false) is not ObjectProtocol.Refused(var why)) continue;
+            bool isNoVerdict = why.Code is RejectCode.Declined or RejectCode.NotStored or RejectCode.TimedOut;
+            if (isProven || isNoVerdict) return new NotTakenOver(why.Detail);
+            refused.Add(entry);
+            first ??= why;
+        }
+        return new TakenOver(refused, first ?? default);
+    }
+
+    private void OnNotTakenOver(NotTakenOver failed)
+    {
+        _isHandingOver = false;
+        _log.Warning("Object {0}: what was written before its log was here is not taken yet: {1}", _id, failed.Why);
+        LookLater();
+        AnswerWaiting();
     }
 
     private void OnTakenOver(TakenOver taken)
     {
         _isHandingOver = false;
-        if (taken.Answer is ObjectProtocol.Refused refused && _isProven)
-        {
-            _log.Warning("Object {0}: what was written before its log was here is not taken yet: {1}", _id, refused.Why.Detail);
-            LookLater();
-            AnswerWaiting();
-            return;
-        }
         // On a state that was a lie somebody may have written what cannot stand on the truth: it is kept beside the object, and said.
-        if (taken.Answer is ObjectProtocol.Refused lost) _log.Warning("Object {0}: {1} changes that were written on the false state do not stand on the true one: {2}", _id, _part.OwnUncovered.Count, lost.Why.Detail);
+        if (taken.Refused.Count > 0)
+        {
+            new SetAsideChanges(_services.Journal, _id).Keep(taken.Refused.Select(entry => entry.Payload));
+            _log.Warning("Object {0}: {1} changes that were written on the false state do not stand on the true one: {2}. "
+                + "'hhs log OBJECT --set-aside' lists them", _id, taken.Refused.Count, taken.Why.Detail);
+        }
         foreach (var (subscriber, delta, _) in _subscribers.Take()) _whole!.Tell(new ObjectProtocol.Subscribe(delta) { From = _isProven ? _part.Frontier : Position.Empty }, subscriber);
         Context.Parent.Tell(new ObjectsProtocol.IsWhole(_id));
         Become(_note.Enter(Whole));
@@ -102,6 +128,7 @@ internal sealed partial class PartActor
     {
         var claim = _part.Claim!;
         FalseClaims.Add(_services.Journal, claim);
+        _isCaught = true;
         _log.Error("Object {0}: {1} has signed a false state ({2}; by the log it is {3}). What was shown before is wrong. Its claims are believed no more; 'hhs claim --check' shows the proof", _id, claim.Author.KeyId, claim.Head.Root, root);
     }
 

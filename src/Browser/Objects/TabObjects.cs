@@ -111,6 +111,7 @@ internal sealed class TabObjects(IJournal journal, SecretKey identity, TypeRegis
         return TryStore(() =>
         {
             new StoredPart(journal, id).Drop();
+            new SetAsideChanges(journal, id).Forget();
             StoredReplica.ForgetIndex(journal, id);
             StoredReplica.ForgetOriginal(journal, id);
             journal.Drop(id);

@@ -76,6 +76,9 @@ internal static class StoreKeys
     /// <summary>By object: for whom it is hosted here.</summary>
     public const string Relay = "relay/";
 
+    /// <summary>By object and number: a change that was written on a false state, and does not stand on the true one.</summary>
+    public const string SetAside = "set-aside/";
+
     /// <summary>By file: the objects that it shows as tables.</summary>
     public const string Tables = "tables/";
 

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Objects;
+using Hhs.Actors.Parts;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
@@ -17,9 +18,21 @@ internal static class LogCommand
     {
         var target = new Argument<string>("OBJECT") { Description = "Name, id, or the first 6 or more characters of an id" };
         var graph = new Option<bool>("--graph") { Description = "Show which entries build on which" };
-        var command = new Command("log", "List an object's entries in the order in which they came") { target, graph };
-        command.SetAction((parsed, cancel) => RunAsync(new(parsed), parsed.GetValue(target)!, parsed.GetValue(graph), cancel));
+        var aside = new Option<bool>("--set-aside") { Description = "List your changes that a false state has cost, after 'hhs join --state-first'" };
+        var command = new Command("log", "List an object's entries in the order in which they came") { target, graph, aside };
+        command.SetAction((parsed, cancel) => parsed.GetValue(aside)
+            ? ListSetAsideAsync(new(parsed), parsed.GetValue(target)!)
+            : RunAsync(new(parsed), parsed.GetValue(target)!, parsed.GetValue(graph), cancel));
         return command;
+    }
+
+    private static async Task<int> ListSetAsideAsync(CommandContext context, string target)
+    {
+        await using var store = await context.OpenStoredAsync();
+        var handle = await store.OpenAsync(new ObjectNames(store.Journal).Resolve(target));
+        foreach (var operation in new SetAsideChanges(store.Journal, handle.Id).All)
+            context.Report.Write(() => new JsonObject { ["payload"] = JsonLine.From(operation) }, () => Report.Visible(operation.ToString()));
+        return ExitCode.Ok;
     }
 
     private static async Task<int> RunAsync(CommandContext context, string target, bool graph, CancellationToken cancel)

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using Hhs.Actors.Journal;
 using Hhs.Actors.Settings;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
@@ -46,6 +47,22 @@ public sealed class ClaimCommandTests
         }
         string rests = bob.Write("held.json", (await bob.HhsAsync("claim", id, "--held", "--json")).Output);
         Assert.Equal(0, (await alice.HhsAsync("claim", "diary", "--check", rests)).Code);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Changes_that_were_set_aside_are_listed_until_the_object_is_deleted()
+    {
+        using DataFolder alice = new();
+        string id = await PartCommandTests.CreateLogAsync(alice, 1);
+        using (var store = SqliteJournal.Open(alice.Store))
+        {
+            store.PutSetting($"set-aside/{id}/0000000000", JsonText.Write(Literal.Map.Of(("value", "first"))));
+            store.PutSetting($"set-aside/{id}/0000000001", JsonText.Write(Literal.Map.Of(("value", "second"))));
+        }
+        var listed = await alice.HhsAsync("log", "diary", "--set-aside", "--json");
+        Assert.Equal(["first", "second"], listed.Json.Select(change => change.GetProperty("payload").GetProperty("value").GetString()));
+        Assert.Equal(0, (await alice.HhsAsync("drop", "diary", "--whole", "--lose-changes")).Code);
+        using (var store = SqliteJournal.Open(alice.Store)) Assert.Empty(store.Settings("set-aside/"));
     }
 
     [Fact(Timeout = Hang.Test)]
