@@ -32,6 +32,19 @@ internal sealed class CommandContext
         Settings = CommandIo.Current?.Settings ?? (_config is null ? new() : ReadSettings(_config));
         DataDirectory = CommandIo.Current?.Settings.DataDirectory ?? DataDirectoryOf(parsed, Settings);
         Settings = Settings with { DataDirectory = DataDirectory, Types = Kinds.Types };
+        if (StoreCopy.Original is { } original && Settings.IdentityPath is null) Settings = WithIdentityOf(Path.Combine(original, IdentityFile.Name));
+    }
+
+    // A copy of a store has no identity. Without the store's own one, a new one is made for the copy: that reads open objects alone.
+    private HhsSettings WithIdentityOf(string file)
+    {
+        if (!File.Exists(file)) return Settings;
+        var own = Settings with { IdentityPath = file };
+        if (!IdentityFile.HasPassphrase(file)) return own;
+        if (Passphrase.Given() is { } given) return own with { Identity = IdentityFile.TryLoad(file, () => given, Warn) };
+        if (!Console.IsInputRedirected) return own;   // it is asked for
+        Warn($"private objects are not read: {file} has a passphrase, and none was given");
+        return Settings;
     }
 
     /// <summary>The data folder that a command is meant for.</summary>

@@ -7,10 +7,13 @@ namespace Hhs.Node.Control;
 /// <remarks>An app with a node of its own takes no commands: those are this program's, and not the library's.</remarks>
 internal static class StoreCopy
 {
-    private static readonly AsyncLocal<string?> Ambient = new();
+    private static readonly AsyncLocal<(string Folder, string Of)?> Ambient = new();
 
     /// <summary>The folder that takes the place of the data folder in the command that runs; null for none.</summary>
-    public static string? Folder => Ambient.Value;
+    public static string? Folder => Ambient.Value?.Folder;
+
+    /// <summary>The data folder that the copy was taken from, which has the identity; null where there is no copy.</summary>
+    public static string? Original => Ambient.Value?.Of;
 
     /// <summary>Runs a command on a copy of the store as it is now.</summary>
     public static async Task<int> ReadAsync(string dataDirectory, bool json, Func<Task<int>> command, CancellationToken cancel)
@@ -20,7 +23,7 @@ internal static class StoreCopy
         {
             SqliteBackup.Write(Path.Combine(dataDirectory, JournalStore.FileName), Path.Combine(folder, JournalStore.FileName), cancel);
             Failure.Warn(Console.Error, json, "another process has the store open, and takes no commands: what follows is from a copy of it as it is now");
-            Ambient.Value = folder;
+            Ambient.Value = (folder, dataDirectory);
             return await command();
         }
         finally

@@ -24,6 +24,32 @@ public sealed class HeldStoreTests
         Assert.Contains("another process has it open", refused.Errors);
     }
 
+    [Theory(Timeout = Hang.Test)]
+    [InlineData("show", "notes")]
+    [InlineData("export", "notes")]
+    [InlineData("query", "select * from notes")]
+    public async Task A_private_object_that_an_app_has_open_is_read_by_the_identity_of_the_app(string command, string argument)
+    {
+        using var data = new DataFolder();
+        await using var app = await HhsNode.StartAsync(new HhsSettings { DataDirectory = data.Path });
+        await (await app.PrivateMapAsync<Dictionary<string, string>>("notes")).PutAsync("1", new() { ["text"] = "zebras" });
+        var read = await InProcess.RunAsync([command, argument, "--data", data.Path], TimeSpan.Zero, TestContext.Current.CancellationToken);
+        Assert.True(read.Code == 0, read.Errors);
+        Assert.Contains("zebras", read.Output);
+        Assert.Contains("from a copy", read.Errors);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task No_identity_is_made_in_the_folder_of_an_app_that_keeps_its_own_elsewhere()
+    {
+        using DataFolder data = new(), keys = new();
+        await using var app = await HhsNode.StartAsync(new HhsSettings { DataDirectory = data.Path, IdentityPath = Path.Combine(keys.Path, "key.json") });
+        await (await app.MapAsync<Dictionary<string, string>>("todos")).PutAsync("1", new() { ["text"] = "bread" });
+        var shown = await InProcess.RunAsync(["show", "todos", "--data", data.Path], TimeSpan.Zero, TestContext.Current.CancellationToken);
+        Assert.Contains("bread", shown.Output);
+        Assert.False(File.Exists(Path.Combine(data.Path, IdentityFile.Name)));
+    }
+
     [Fact(Timeout = Hang.Test)]
     public async Task What_lacks_its_capability_object_offline_is_refused_and_not_waited_for()
     {
