@@ -50,6 +50,9 @@ internal sealed partial class RelayActor
         bool Sweep()
         {
             OnSweep();
+            var homes = _book.MakeRoomFor(id, Now);
+            foreach (var home in homes) Drop(home);
+            if (homes.Count > 0) OnSweep();   // carries again what has room now
             return _book.Find(id) is { Stopped: null };
         }
     }

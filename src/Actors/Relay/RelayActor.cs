@@ -6,6 +6,7 @@ using Hhs.Actors.Discovery;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Objects;
+using Hhs.Actors.Private;
 using Hhs.Actors.Singletons;
 using Hhs.Actors.Telemetry;
 using Hhs.Model.Hashing;
@@ -42,7 +43,7 @@ internal sealed partial class RelayActor : HandlerActor, IWithTimers
     {
         ActorNote.Begin(Context, "decides what is hosted for whom");
         (_setup, _objects) = (setup, objects);
-        _book = new(Allowed(setup.Settings), setup.Settings.Quotas);
+        _book = new(Allowed(setup.Settings), setup.Settings.Quotas) { IsHome = id => PrivateObjects.IsHome(setup.Journal, id) };
         _queue = new(setup.Settings.FetchesMax, setup.Settings.FetchesPerKeyMax);
         RelayRecord.RemoveUnreadable(setup.Journal);
         foreach (var hosted in RelayRecord.Load(setup.Journal))

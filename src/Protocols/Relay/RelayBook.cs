@@ -15,6 +15,11 @@ public sealed class RelayBook(IReadOnlySet<KeyId>? allowed, RelayQuotaSettings q
 {
     private readonly Dictionary<ContentHash, HostedObject> _hosted = [];
     private readonly Dictionary<KeyId, (int Objects, long Bytes)> _shares = [];
+    private readonly HashSet<ContentHash> _homes = [];
+
+    /// <summary>Whether an object is a person's home. Asked only about objects that nobody has used for a long time.</summary>
+    /// <remarks>A recovery phrase leads to its home alone, which is unused when all devices are lost. So a home stays while there is room.</remarks>
+    internal Func<ContentHash, bool> IsHome { get; init; } = _ => false;
 
     /// <summary>What is hosted, or being fetched.</summary>
     public IReadOnlyCollection<HostedObject> Hosted => _hosted.Values;
@@ -44,6 +49,7 @@ public sealed class RelayBook(IReadOnlySet<KeyId>? allowed, RelayQuotaSettings q
                 Forget(due);
                 dropped.Add(due);
             }
+            dropped.AddRange(ForgetHomes(now, () => Full(key) is not null, owner => owner == key || ShareFull(key) is null));
         }
         if (Full(key) is { } why) return new RelayVerdict.Refused(new(RejectCode.OverLimit, why), dropped);
         Put(new(id, key, now));
@@ -58,6 +64,7 @@ public sealed class RelayBook(IReadOnlySet<KeyId>? allowed, RelayQuotaSettings q
     public void Forget(ContentHash id)
     {
         if (_hosted.Remove(id, out var gone)) Count(gone.Owner, -1, -gone.Bytes);
+        _homes.Remove(id);
     }
 
     /// <summary>Somebody has used the object.</summary>
@@ -86,8 +93,16 @@ public sealed class RelayBook(IReadOnlySet<KeyId>? allowed, RelayQuotaSettings q
     }
 
     /// <summary>Objects that nobody has used for so long that they are to be dropped, oldest first; none that a connected peer takes part in.</summary>
-    public IReadOnlyList<ContentHash> Due(DateTimeOffset now) =>
-        [.. _hosted.Values.Where(o => o.Users == 0 && now - o.LastUsed >= quotas.Retain).OrderBy(o => o.LastUsed).ThenBy(o => o.Id).Select(o => o.Id)];
+    public IReadOnlyList<ContentHash> Due(DateTimeOffset now) => [.. Unused(now).Where(o => !IsSpared(o)).Select(o => o.Id)];
+
+    /// <summary>Forgets unused homes, oldest first, as far as that makes room for an object that has grown; answers them.</summary>
+    internal IReadOnlyList<ContentHash> MakeRoomFor(ContentHash id, DateTimeOffset now) => Find(id) is not { } grown ? []
+        : ForgetHomes(now, () => Beyond(grown) is not null, owner => Beyond(grown) switch
+        {
+            RelayStop.AllBytes => true,
+            RelayStop.KeyBytes => owner == grown.Owner,
+            _ => false,
+        });
 
     /// <summary>Carries again those that were stopped for want of room where there is room now; answers them.</summary>
     public IReadOnlyList<ContentHash> Resume()
@@ -97,19 +112,46 @@ public sealed class RelayBook(IReadOnlySet<KeyId>? allowed, RelayQuotaSettings q
         return resumed;
     }
 
+    private IEnumerable<HostedObject> Unused(DateTimeOffset now) =>
+        _hosted.Values.Where(o => o.Users == 0 && now - o.LastUsed >= quotas.Retain).OrderBy(o => o.LastUsed).ThenBy(o => o.Id);
+
+    private bool IsSpared(HostedObject hosted)
+    {
+        if (hosted.Bytes > HomeBytesMax) return false;
+        if (!_homes.Contains(hosted.Id) && IsHome(hosted.Id)) _homes.Add(hosted.Id);
+        return _homes.Contains(hosted.Id);
+    }
+
+    // A key that has filled its own share gains nothing by the homes of others.
+    private List<ContentHash> ForgetHomes(DateTimeOffset now, Func<bool> lacksRoom, Func<KeyId, bool> helps)
+    {
+        var forgotten = new List<ContentHash>();
+        foreach (var home in Unused(now).Where(IsSpared).ToList())
+        {
+            if (!lacksRoom()) break;
+            if (!helps(home.Owner)) continue;
+            Forget(home.Id);
+            forgotten.Add(home.Id);
+        }
+        return forgotten;
+    }
+
     private RelayStop? Beyond(HostedObject hosted) =>
         hosted.Bytes > quotas.ObjectBytesMax ? RelayStop.ObjectBytes
         : _shares[hosted.Owner].Bytes > quotas.BytesPerKeyMax ? RelayStop.KeyBytes
         : Bytes > quotas.BytesMax ? RelayStop.AllBytes
         : null;
 
-    private string? Full(KeyId key)
+    private string? Full(KeyId key) => ShareFull(key)
+        ?? (_hosted.Count >= quotas.ObjectsMax ? $"{_hosted.Count} objects are hosted already"
+            : Bytes >= quotas.BytesMax ? $"{Bytes} bytes are hosted already"
+            : null);
+
+    private string? ShareFull(KeyId key)
     {
         var (objects, bytes) = _shares.GetValueOrDefault(key);
         return objects >= quotas.ObjectsPerKeyMax ? $"the key has {objects} objects hosted already"
             : bytes >= quotas.BytesPerKeyMax ? $"the key has {bytes} bytes hosted already"
-            : _hosted.Count >= quotas.ObjectsMax ? $"{_hosted.Count} objects are hosted already"
-            : Bytes >= quotas.BytesMax ? $"{Bytes} bytes are hosted already"
             : null;
     }
 
@@ -127,4 +169,6 @@ public sealed class RelayBook(IReadOnlySet<KeyId>? allowed, RelayQuotaSettings q
         else _shares[owner] = share;
         Bytes += bytes;
     }
+
+    private const long HomeBytesMax = 16 << 20;   // anybody can make an object look like a home
 }

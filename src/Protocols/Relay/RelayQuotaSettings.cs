@@ -18,6 +18,6 @@ public sealed record RelayQuotaSettings
     /// <summary>Stored bytes of one object; beyond it the object is not carried any more.</summary>
     public long ObjectBytesMax { get; init; } = 256L << 20;
 
-    /// <summary>An object that nobody has asked for, taken part in or written to for so long is dropped.</summary>
+    /// <summary>An object that nobody has asked for, taken part in or written to for so long is dropped. A person's home stays while there is room.</summary>
     public TimeSpan Retain { get; init; } = TimeSpan.FromDays(90);
 }

@@ -24,6 +24,10 @@ internal static class PrivateObjects
         journal.TryReadPayload(id, id, out var create) && create.Span.IndexOf(Type) >= 0 && LiteralReader.TryRead(create.Span, out var literal, out _)
             && (literal as Literal.Map)?.Text("type") == SealedType.Id;
 
+    /// <summary>Whether an object is somebody's home, as far as a stranger can tell: the owner's own key has made it, and no device with a card.</summary>
+    public static bool IsHome(IJournal journal, ContentHash id) => Is(journal, id) && journal.TryReadPayload(id, id, out var create)
+        && LiteralReader.TryRead(create.Span, out var literal, out _) && literal is Literal.Map map && !map.Has("change");
+
     /// <summary>Whether a person owns one of them.</summary>
     public static bool AreOwnedBy(PublicKey person, IJournal journal) =>
         In(journal).Any(id => journal.TryReadPayload(id, id, out var create) && create.Span.IndexOf(Encoding.ASCII.GetBytes(person.ToBase64())) >= 0);

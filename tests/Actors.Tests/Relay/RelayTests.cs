@@ -204,6 +204,24 @@ public sealed class RelayTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task The_home_of_lost_devices_outlasts_what_nobody_uses()
+    {
+        var relay = await Start(new() { SweepEvery = TimeSpan.FromMilliseconds(20) });
+        ContentHash diary, home;
+        await using (var lost = await Client(relay, "lost"))
+        {
+            diary = (await lost.CreatePrivateTextAsync()).Id;
+            await lost.Keeper.CompleteAsync();
+            home = lost.Keeper.Home.Id!.Value;
+            await Eventually.Holds(async () => await MeshNet.Has(relay, diary) && await MeshNet.Has(relay, home), "both are hosted");
+        }
+        await Eventually.Holds(async () => (await relay.HostedAsync()).All(o => o.Users == 0), "the device has gone");
+        _clock.Pass(91);
+        await Eventually.Holds(async () => (await relay.HostedAsync()).All(o => o.Id != diary), "the diary is dropped");
+        Assert.Equal([home], (await relay.HostedAsync()).Select(o => o.Id));
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task A_fetch_that_the_relays_end_has_cut_short_is_begun_again_and_leaves_nothing_if_nobody_has_the_object()
     {
         var (journal, id, owner) = (new MemoryJournal(), ContentHash.Of("asked for"u8), MeshNet.NewKey().KeyId);

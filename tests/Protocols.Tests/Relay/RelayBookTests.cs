@@ -51,6 +51,32 @@ public sealed class RelayBookTests
     }
 
     [Fact]
+    public void An_unused_home_goes_last_and_only_where_that_makes_room()
+    {
+        var book = new RelayBook(null, Small) { IsHome = id => id == Id(0) };
+        book.Ask(Id(0), Key(0), At(0));
+        book.Ask(Id(1), Key(1), At(1));
+        Assert.Equal([Id(1)], book.Due(At(100)));
+        for (int i = 2; i < 5; i++) book.Ask(Id(i), Key(2), At(100));
+        Assert.Equal([Id(1)], Assert.IsType<RelayVerdict.Accepted>(book.Ask(Id(5), Key(3), At(100))).Dropped);
+        Assert.Empty(Assert.IsType<RelayVerdict.Refused>(book.Ask(Id(6), Key(2), At(100))).Dropped);   // its own share is full
+        Assert.Equal([Id(0)], Assert.IsType<RelayVerdict.Accepted>(book.Ask(Id(6), Key(3), At(100))).Dropped);
+    }
+
+    [Fact]
+    public void An_unused_home_makes_room_for_what_grows_unless_that_has_filled_its_own_share()
+    {
+        var book = new RelayBook(null, Small) { IsHome = id => id == Id(0) };
+        book.Restore(new(Id(0), Key(0), At(0)) { Bytes = 150 });
+        for (int i = 1; i < 4; i++) book.Restore(new(Id(i), Key(1 + (i / 3)), At(100)) { Bytes = 110 });
+        Assert.Equal(RelayStop.KeyBytes, book.Grew(Id(1), 200, At(100)));
+        Assert.Empty(book.MakeRoomFor(Id(1), At(100)));
+        Assert.Equal(RelayStop.AllBytes, book.Grew(Id(3), 111, At(100)));
+        Assert.Equal([Id(0)], book.MakeRoomFor(Id(3), At(100)));
+        Assert.Equal([Id(3)], book.Resume());
+    }
+
+    [Fact]
     public void Growth_beyond_a_bound_is_told_once_and_ends_when_there_is_room()
     {
         var book = new RelayBook(null, Small);
