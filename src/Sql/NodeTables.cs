@@ -10,7 +10,11 @@ namespace Hhs.Sql;
 public static class NodeTables
 {
     /// <summary>Has a database show objects as tables, which follow them until what is answered is disposed of.</summary>
-    /// <remarks>What is in it from before goes on from there. Any program can read it, also while it is written.</remarks>
+    /// <remarks>
+    /// What is in it from before goes on from there. Any program can read it, also while it is written. The table of a private object is not encrypted,
+    /// and this call does not ask first. Anybody who can read the database, or a backup of it, reads that table. A question by
+    /// <see cref="NodeQueries.QueryRawAsync"/> writes nothing to the disk.
+    /// </remarks>
     /// <param name="node">The node.</param>
     /// <param name="target">A SQLite file, which is made if there is none, or an address of PostgreSQL: <c>postgresql://user@host/database</c>.</param>
     /// <param name="objects">The objects, by their names here; <see cref="TableChoice.Of{T}"/> gives an empty one its columns.</param>
