@@ -83,6 +83,7 @@ public sealed partial class ObjectHandle
     public async Task<T> AskAsync<T>(IObjectQuery query, Position? at, CancellationToken cancel)
     {
         var whole = Path.Reverse().Aggregate(query, (inner, child) => new ObjectMessages.AskNested(child, inner));
+        if (IsAsMembersSee) whole = new AccessMessages.AsMembersSee(whole);
         var answer = (await SendAsync<ObjectProtocol.Answered>(new ObjectProtocol.Ask(whole, at ?? Version), cancel).ConfigureAwait(false)).Value;
         return answer is Reject why ? throw new HhsException(why) : (T)answer;
     }

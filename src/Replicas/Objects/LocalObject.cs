@@ -46,8 +46,13 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
         && (obj.Knows(own.KeyId.ToString()) || new MemberKeys(payloads.Journal, own).Ids.Any(key => obj.Knows(key.ToString())));
 
     /// <summary>What there is to see at a version; null if it is for others alone.</summary>
-    public (ReplicatedObject Object, DagVersion At)? ShownAt(DagVersion version) =>
-        replica.Object is SealedObject ? Members?.At(version) : (replica.Object!, version);
+    /// <remarks>A device that was removed goes on showing the last version in which it was a member, in the place of all later ones.</remarks>
+    public (ReplicatedObject Object, DagVersion At)? ShownAt(DagVersion version) => replica.Object is not SealedObject ? (replica.Object!, version)
+        : Members?.At(Standing.Last is { } last && replica.Log.Includes(version, last) ? last : version);
+
+    private AccessWatch.Standing Standing => Members?.StandingAt(Answered) ?? AccessWatch.Standing.Stranger;
+
+    private DagVersion Answered => AnswersAhead ? replica.Log.FrontierVersion : Durable.Version;
 
     /// <summary>Writes operations, each on top of the one before, until one is refused; on all that is known, or at the version that <see cref="ObjectMessages.At"/> names.</summary>
     /// <param name="commands">The operations.</param>
@@ -85,11 +90,14 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
             if (Members is not { } members) return NotForUs;
             on = Fewer(on);
             Reject why = default;
+            var removed = members.StandingAt(replica.Log.FrontierVersion).End?.Refusal();
             if (command is IMemberCommand about)
             {
                 if (last == default) last = replica.Id;   // where there is nothing to write
-                return WhyNotWritten(now => about.Entries(members, now, out why) ?? [], on) ?? (why == default ? null : why);
+                var refusal = WhyNotWritten(now => about.Entries(members, now, out why) ?? [], on) ?? (why == default ? null : why);
+                return refusal == NoReader ? removed ?? refusal : refusal;   // it can still come in again, or write by the recovery phrase
             }
+            if (removed is not null) return removed;
             if (ShownAt(on) is not var (said, at)) return NotForUs;
             if (!members.MayWrite) return NoWriter;   // on an earlier version it would be void at once
             if (members.Moves is [var move, ..]) return MoveMessages.Refusal(move.To);
@@ -210,19 +218,20 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
     {
         if (Durable.Count == 0) return ObjectProtocol.NotHere(replica.Id);
         if (WhyNotUsable() is { } unusable) return unusable;
-        var version = AnswersAhead ? replica.Log.FrontierVersion : Durable.Version;
+        var version = Answered;
         if (ask.At is { } past && WhyNoVersion(past, out version) is { } unknown) return new ObjectProtocol.Refused(unknown);
         try
         {
             // What everybody sees of a private object, too.
             if (ask.Query is MemberMessages.GetMembers or LinkMessages.GetLinks or ObjectMessages.Counting)
                 return new ObjectProtocol.Answered(ask.Query.Answer(replica.Object!, version));
-            if (ShownAt(version) is var (shown, at))
+            if ((ask.Query is AccessMessages.AsMembersSee ? Members?.At(version) : ShownAt(version)) is var (shown, at))
             {
                 if (ask.Query is not ObjectMessages.Since since || shown == replica.Object) return new ObjectProtocol.Answered(ask.Query.Answer(shown, at));
                 // Versions of a private object name what everybody sees of it.
                 if (WhyNoVersion(since.Version, out var before) is { } lost) return new ObjectProtocol.Refused(lost);
-                var change = since.Delta.Between(shown, before.Tips.Length == 0 ? before : ShownAt(before)!.Value.At, at);
+                if (before.Tips.Length > 0) before = ShownAt(since.WasFrontier ? Members!.ShownThen(before) : before)!.Value.At;
+                var change = since.Delta.Between(shown, before, at);
                 return new ObjectProtocol.Answered(new ObjectMessages.Changed(change, replica.Log.PositionOf(version)));
             }
             // Who listens hears of all of it once he is let in.
@@ -244,7 +253,8 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
         : new ObjectProtocol.Status(
             replica.Id, (ShownAt(Durable.Version)?.Object ?? replica.Object!).TypeId, Count, AnswersAhead ? replica.Log.Frontier : Durable.Frontier)
         {
-            IsPrivate = replica.Object is SealedObject,
+            IsPrivate = replica.Object is SealedObject, Access = Standing.Access,
+            EndedBy = Standing.End?.By, EndCause = Standing.End?.Cause ?? default, OnlyHere = Standing.End?.OnlyHere ?? 0,
         };
 
     /// <summary>Durable entries with their payloads.</summary>
@@ -358,6 +368,7 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
     public static readonly Reject NotForUs = new(RejectCode.Declined, "the object is private, and this device is no member of it, or has not got its key yet");
 
     private static readonly Reject NoWriter = new(RejectCode.InvalidOperation, "the author may not write");
+    private static readonly Reject NoReader = new(RejectCode.InvalidOperation, "the author may not read");   // as the rules of the log say it
 
     private const int CachedTogetherMax = 256;   // of more that are stored together each would only drive out the one before
     private const int RoundsAtOnce = 8;   // others have their turn between them

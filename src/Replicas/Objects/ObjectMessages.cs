@@ -106,6 +106,9 @@ public static class ObjectMessages
     /// <summary>A question for all changes since a version, the empty one for all that there is; answers <see cref="Changed"/>.</summary>
     internal sealed record Since(IObjectDelta Delta, Position Version) : IObjectQuery
     {
+        /// <summary>Whether the version was the frontier here. A device that was removed at that time showed an earlier one.</summary>
+        public bool WasFrontier { get; init; }
+
         /// <inheritdoc/>
         public object Answer(ReplicatedObject target, DagVersion at)
         {

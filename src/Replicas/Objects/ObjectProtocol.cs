@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Hhs.Actors.Journal;
+using Hhs.Actors.Node;
 using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
@@ -84,6 +85,21 @@ public static class ObjectProtocol
 
         /// <summary>Whether only members can read it: then <see cref="TypeId"/> is what it is for them, where this node is one.</summary>
         public bool IsPrivate { get; init; }
+
+        /// <summary>What this device may do in a private object; <see cref="MemberAccess.None"/> for an open one.</summary>
+        public MemberAccess Access { get; init; }
+
+        /// <summary>The person who removed this device, where <see cref="Access"/> has ended; else null.</summary>
+        public KeyId? EndedBy { get; init; }
+
+        /// <summary>How many changes this device wrote before it heard of its removal. It shows them, and they count for nobody else.</summary>
+        public int OnlyHere { get; init; }
+
+        /// <summary>How the access has ended, where it has.</summary>
+        internal AccessEnd.Causes EndCause { get; init; }
+
+        /// <summary>All about that; null where it has not ended.</summary>
+        internal AccessEnd? End => EndedBy is { } by ? new(EndCause, by, OnlyHere) : null;
     }
 
     /// <summary>Share the object with a version of the TypeScript original. Answered by <see cref="Applied"/> with its id, or <see cref="Refused"/>.</summary>

@@ -26,6 +26,9 @@ internal sealed class MemberKeys(IJournal? journal, SecretKey identity)
     /// <summary>Their key ids, the newest last.</summary>
     public IReadOnlyList<KeyId> Ids => [.. Signing().Select(key => key.KeyId)];
 
+    /// <summary>The ids of the keys that a store has beside the node's own one. They take no secret.</summary>
+    public static IEnumerable<KeyId> IdsIn(IJournal store) => store.Settings(Prefix).Select(kept => IdIn(kept.Key)).OfType<KeyId>();
+
     /// <summary>Whether a key is one of this device's.</summary>
     public bool Has(KeyId key) => key == identity.KeyId || Ids.Contains(key);
 
@@ -48,11 +51,13 @@ internal sealed class MemberKeys(IJournal? journal, SecretKey identity)
         yield return identity;
         foreach (var (name, hidden) in journal?.Settings(Prefix) ?? [])
         {
-            if (hidden.Length != SecretKey.SeedBytes || !KeyId.TryParse(name.Split(' ')[^1], out var id)) continue;
+            if (hidden.Length != SecretKey.SeedBytes || IdIn(name) is not { } id) continue;
             var key = SecretKey.FromSeed(Hidden(hidden.Span, id));
             if (key.KeyId == id) yield return key;   // else the store has come to another identity
         }
     }
+
+    private static KeyId? IdIn(string setting) => KeyId.TryParse(setting.Split(' ')[^1], out var id) ? id : null;
 
     // The store has no passphrase, and the identity can have one.
     private byte[] Hidden(ReadOnlySpan<byte> seed, KeyId id) => Derivation.Xor(seed, First.Derive("member", id.Hash.ToBytes()));

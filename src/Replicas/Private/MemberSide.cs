@@ -14,6 +14,7 @@ internal sealed class MemberSide
     private readonly Keyring _keyring;
     private readonly Contents _contents;
     private readonly MemberKeys? _device;
+    private readonly AccessWatch _access;
     private IReadOnlyList<MemberSecret> _keys;
     private Acting _acting;
     private (int Entries, DagVersion Rights) _chosen = (-1, DagVersion.Empty);
@@ -35,6 +36,7 @@ internal sealed class MemberSide
         (Sealed, _keys) = (obj, [own]);
         _keyring = new(obj, [own, .. more]);
         _contents = new(obj, _keyring);
+        _access = new(obj);
         _acting = ActingAs(own);
     }
 
@@ -62,6 +64,12 @@ internal sealed class MemberSide
 
     /// <summary>Whether what is written here would count, by all that is known.</summary>
     public bool MayWrite => Sealed.Scope.Log.FrontierVersion is var known && Sealed.JudgeFrom(known).Of(Own.Id, known) >= Right.Write;
+
+    /// <summary>How this device stands at the frontier, or at its durable part.</summary>
+    public AccessWatch.Standing StandingAt(DagVersion frontier) => _access.At(frontier, Keys.Select(key => key.Id));
+
+    /// <summary>The version that this device showed at an earlier frontier: that one, unless the device was removed at the time.</summary>
+    public DagVersion ShownThen(DagVersion frontier) => new AccessWatch(Sealed).At(frontier, Keys.Select(key => key.Id)).Last ?? frontier;
 
     /// <summary>What the object says at a version, and that version there; null if it says nothing here.</summary>
     public (ReplicatedObject Object, DagVersion At)? At(DagVersion version)

@@ -87,7 +87,7 @@ internal sealed class ObjectRows : IObjectRows
             RowKind.Set when _source.TypeId != GrowSetType.Id => new SetMessages.Changes(),
             _ => new ObjectMessages.Changes(),
         };
-        var since = new ObjectMessages.Since(delta, version);
+        var since = new ObjectMessages.Since(delta, version) { WasFrontier = true };
         var (change, at) = await _source.AskAsync<ObjectMessages.Changed>(since, until, cancel).ConfigureAwait(false);
         return (change switch
         {

@@ -1,0 +1,236 @@
+using Hhs.Actors.Journal;
+using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
+using Hhs.Actors.Private;
+using Hhs.Actors.Settings;
+using Hhs.Model;
+using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
+using Hhs.Model.Json;
+using Hhs.Model.Types;
+using Hhs.Model.Types.Authority;
+using Hhs.Model.Types.Sealed;
+using Hhs.Model.Types.Text;
+
+namespace Hhs.Actors.Tests.Private;
+
+/// <summary>A device that hears of its removal from a private text, in which it has written meanwhile.</summary>
+public sealed class EndedAccessTests
+{
+    private readonly Entry _create;
+    private readonly Device _ann, _bob;
+
+    public EndedAccessTests()
+    {
+        var (journal, owner) = (new MemoryJournal(), SecretKey.Generate(SystemRandom.Instance));
+        _create = Entry.Make(new OwnPerson(journal, owner).Seal(TextPayloads.Create("notes")), Position.Empty);
+        _ann = new(_create, owner, journal);
+        _bob = New();
+        _ann.Write(new MemberMessages.LetIn(_bob.Card, Right.Write));
+        _ann.Write(new TextMessages.Insert(0, "Ann."));
+        _bob.Hear(_ann);
+    }
+
+    [Fact]
+    public void Members_have_their_rights_and_a_stranger_has_none()
+    {
+        var eve = New();
+        _ann.Write(new LinkMessages.SendAway(_bob.Person.ToString()));
+        Assert.Equal((MemberAccess.Own, MemberAccess.Write), (_ann.Status.Access, _bob.Status.Access));
+        eve.Hear(_ann);
+        Assert.Equal((MemberAccess.None, null), (eve.Status.Access, eve.Status.EndedBy));
+    }
+
+    [Fact]
+    public void A_removed_member_keeps_the_last_version_with_the_late_text_and_is_told_why_writes_are_refused()
+    {
+        RemoveBobWhileBobWrites();
+        Assert.Equal(("Ann. Bob.", "Ann. Later."), (_bob.Text, _ann.Text));
+        Assert.Equal((MemberAccess.Ended, _ann.Person, 1), (_bob.Status.Access, _bob.Status.EndedBy, _bob.Status.OnlyHere));
+        Assert.Equal("Ann.", _bob.TextOf(new AccessMessages.AsMembersSee(new ObjectMessages.GetValue())));
+        IObjectCommand[] writes = [new TextMessages.Insert(0, "no"), new MemberMessages.Decide(new Change.Gives($"{New().Person}", Right.Read))];
+        foreach (var command in writes)
+            Assert.EndsWith($"you were removed, by {$"{_ann.Person}"[..8]}", _bob.WhyNot(command)?.Detail, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_late_text_is_shown_in_whatever_order_the_entries_are_fetched_again()
+    {
+        RemoveBobWhileBobWrites();
+        var again = _bob.Emptied(_create);
+        again.Hear(_ann);   // the removal before the late text
+        Assert.Equal(("Ann. Bob.", MemberAccess.Ended, 1), (again.Text, again.Status.Access, again.Status.OnlyHere));
+    }
+
+    [Fact]
+    public void Subscribers_hear_nothing_of_a_removal_and_get_the_state_of_the_members_when_access_is_back()
+    {
+        string shown = _bob.Text;
+        var subscribers = new Subscribers<int>(NoForeignObjects.Instance, (_, change) => shown = Applied(shown, change));
+        subscribers.Add(0, new ObjectMessages.Changes(), _bob.Object);
+        _bob.Stored = () => subscribers.Tell(_bob.Object);
+        RemoveBobWhileBobWrites();
+        Assert.Equal("Ann. Bob.", shown);
+        var then = _bob.Status.Frontier;
+
+        _ann.Write(new MemberMessages.LetIn(_bob.Card, Right.Read));
+        _bob.Hear(_ann);
+        Assert.Equal((MemberAccess.Read, null, 0), (_bob.Status.Access, _bob.Status.EndedBy, _bob.Status.OnlyHere));
+        Assert.Equal(("Ann. Later.", "Ann. Later."), (shown, _bob.Text));
+        var since = _bob.Ask<ObjectMessages.Changed>(new ObjectMessages.Since(new ObjectMessages.Changes(), then) { WasFrontier = true });
+        Assert.Equal("Ann. Later.", Applied("Ann. Bob.", since.Change!));
+    }
+
+    [Fact]
+    public void After_a_second_removal_the_last_version_is_that_of_the_second_membership()
+    {
+        RemoveBobWhileBobWrites();
+        _ann.Write(new MemberMessages.LetIn(_bob.Card, Right.Write));
+        _bob.Hear(_ann);
+        _bob.Write(new TextMessages.Insert(0, "Again. "));
+        _ann.Write(new LinkMessages.SendAway(_bob.Person.ToString()));
+        _bob.Hear(_ann);
+        Assert.Equal(("Again. Ann. Later.", 1), (_bob.Text, _bob.Status.OnlyHere));
+    }
+
+    [Fact]
+    public void A_text_that_an_owner_has_brought_back_is_not_only_here_any_more()
+    {
+        var removal = RemoveBobWhileBobWrites();
+        Assert.Equal(1, _bob.Status.OnlyHere);
+        _ann.Write(new MemberMessages.Decide(new Change.Undoes(removal), new Change.Takes(_bob.Person.ToString(), Right.Read)));
+        _bob.Hear(_ann);
+        Assert.Equal((MemberAccess.Ended, 0, "Ann. Bob."), (_bob.Status.Access, _bob.Status.OnlyHere, _bob.Text));
+    }
+
+    [Fact]
+    public void A_removed_device_is_told_that_its_own_person_has_removed_it()
+    {
+        var person = new MemberSecret(_bob.Phrase);
+        _ann.Write(new MemberMessages.Decide(new Change.Strikes(Strike.Make(person, _bob.Card.Device.KeyId.ToString()))) { By = person });
+        _bob.Write(new TextMessages.Insert(4, " Bob."));
+        _bob.Hear(_ann);
+        Assert.Equal(new AccessEnd(AccessEnd.Causes.DeviceRemoved, _bob.Person, 1), _bob.Status.End);
+        Assert.Equal("Ann. Bob.", _bob.Text);
+    }
+
+    [Fact]
+    public void A_guest_whose_invitation_was_closed_meanwhile_is_told_so_and_keeps_the_text()
+    {
+        var (guest, link, seed) = (New(), SecretKey.Generate(SystemRandom.Instance), new byte[SecretKey.SeedBytes]);
+        link.CopySeedTo(seed);
+        string byLink = Statement.Sign(Change.OpeningText(_create.Hash, Right.Write, 1), Change.OpeningProtocol, link);
+        _ann.Write(new MemberMessages.Decide(new Change.Opens(link.PublicKey, new MemberSecret(link).Boxes, Right.Write, 1, byLink)));
+        guest.Hear(_ann);
+        _ann.Write(new MemberMessages.Decide(new Change.Closes(link.KeyId.ToString())));
+        guest.Write(new LinkMessages.ComeIn(seed, guest.Card));
+        guest.Write(new TextMessages.Insert(4, " Guest."));
+        guest.Hear(_ann);
+        _ann.Hear(guest);
+        var again = guest.Emptied(_create);
+        again.Hear(_ann);   // the closing before the guest has ever come in
+        Assert.All([guest, again], one => Assert.Equal(
+            (new AccessEnd(AccessEnd.Causes.InvitationClosed, _ann.Person, 1), "Ann. Guest."), (one.Status.End, one.Text)));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task An_app_hears_of_its_removal_and_copies_what_it_had()
+    {
+        var cancel = TestContext.Current.CancellationToken;
+        await using var ann = await HhsNode.StartAsync(new() { Listen = [new Uri("ws://127.0.0.1:0")] });
+        await using var bob = await HhsNode.StartAsync(new());
+        var diary = await ann.CreatePrivateTextAsync(cancel);
+        await diary.InsertAsync(0, "zebras");
+        await diary.Object.AddMemberAsync(await bob.CardAsync(cancel), MemberRight.Write, cancel);
+        var copy = await bob.JoinAsync(await diary.Object.InviteAsync(cancel), cancel);
+        await Eventually.Holds(async () => (await copy.StatusAsync(cancel)).Entries == (await diary.Object.StatusAsync(cancel)).Entries, "Bob has all");
+        await using var access = copy.AccessChangesAsync(cancel).GetAsyncEnumerator(cancel);
+        Assert.True(await access.MoveNextAsync());
+        Assert.Equal(MemberAccess.Write, access.Current.Access);
+
+        await diary.Object.RemoveMemberAsync((await diary.Object.MembersAsync(cancel)).Single(one => one.Right == MemberRight.Write).Person, cancel);
+        Assert.True(await access.MoveNextAsync());
+        Assert.Equal(MemberAccess.Ended, access.Current.Access);
+        Assert.Single((await copy.AskAsync<ObjectCopy>(new ObjectCopy.Get(TextPayloads.Create("mine")), null, cancel)).Operations);
+    }
+
+    private ContentHash RemoveBobWhileBobWrites()
+    {
+        _bob.Write(new TextMessages.Insert(4, " Bob."));
+        var removal = _ann.Write(new LinkMessages.SendAway(_bob.Person.ToString()))[0];
+        _ann.Write(new TextMessages.Insert(4, " Later."));
+        _ann.Hear(_bob);
+        _bob.Hear(_ann);
+        return removal;
+    }
+
+    private static string Applied(string text, object change) =>
+        ((TextDelta)change).Splices.Aggregate(text, (now, splice) => now.Remove(splice.Index, splice.Removed).Insert(splice.Index, splice.Inserted));
+
+    private Device New() => new(_create, SecretKey.Generate(SystemRandom.Instance), new MemoryJournal());
+
+    /// <summary>A device with a copy, in which each entry is durable at once.</summary>
+    private sealed class Device
+    {
+        private readonly SecretKey _identity;
+        private readonly MemoryJournal _journal;
+
+        public Device(Entry create, SecretKey identity, MemoryJournal journal)
+        {
+            var payloads = new PayloadStore(create.Hash, journal, 1 << 20);
+            (_identity, _journal, Card) = (identity, journal, new OwnPerson(journal, identity).Ensure().Card);
+            Object = new(StoredReplica.Read(create.Hash, journal, payloads, TypeRegistry.BuiltIn, NoForeignObjects.Instance, SystemRandom.Instance), payloads)
+            {
+                Reader = identity,
+            };
+            Object.Take([create]);
+            Store();
+        }
+
+        public LocalObject Object { get; }
+
+        public Card Card { get; }
+
+        public Action? Stored { get; set; }
+
+        public KeyId Person => Card.Person.KeyId;
+
+        public SecretKey Phrase => new OwnPerson(_journal, _identity).Secret!;
+
+        public ObjectProtocol.Status Status => (ObjectProtocol.Status)Object.Status;
+
+        public string Text => TextOf(new ObjectMessages.GetValue());
+
+        public string TextOf(IObjectQuery query) => ((Literal.String)Ask<PlainValue>(query).Value!).Value;
+
+        public T Ask<T>(IObjectQuery query) => (T)((ObjectProtocol.Answered)Object.Answer(new(query))).Value;
+
+        public Device Emptied(Entry create) => new(create, _identity, _journal);
+
+        public Reject? WhyNot(IObjectCommand command) => Object.Write([command], _identity).Refused?.Why;
+
+        public IReadOnlyList<ContentHash> Write(IObjectCommand command)
+        {
+            var written = Object.Write([command], _identity);
+            Assert.Null(written.Refused);
+            Store();
+            return written.Admitted;
+        }
+
+        public void Hear(Device other)
+        {
+            foreach (var entry in other.Object.Log(new(0, 1_000)).Entries)
+            {
+                Object.Take([entry]);
+                Store();
+            }
+        }
+
+        private void Store()
+        {
+            Object.Durable.AdvanceTo(Object.Replica.Log.Count);
+            Stored?.Invoke();
+        }
+    }
+}
