@@ -21,6 +21,11 @@ internal static class Changes
         var call = new Call(peer, arguments);
         var handle = await call.ObjectAsync().ConfigureAwait(false);
         await handle.WhenHereAsync(cancel).ConfigureAwait(false);
+        if (call.TextOrNothing("as") == "access")
+        {
+            await foreach (var status in handle.AccessChangesAsync(cancel).ConfigureAwait(false)) yield return Access(status);
+            yield break;
+        }
         IObjectDelta delta = (call.TextOrNothing("as") ?? call.NameOf(handle.TypeId)) switch
         {
             "map" => new MapMessages.Changes(),
@@ -31,6 +36,9 @@ internal static class Changes
         var changes = since is null ? handle.SubscribeAsync<object>(delta, null, cancel) : handle.ChangesAsync<object>(delta, since, cancel);
         await foreach (object change in changes.ConfigureAwait(false)) yield return Tell(change);
     }
+
+    private static Literal Access(ObjectProtocol.Status status) => Literal.Map.Of(
+        ("access", ObjectCalls.AccessOf(status)), ("by", Told.OrNothing(status.EndedBy?.ToString())), ("onlyHere", status.OnlyHere));
 
     private static Literal Tell(object change) => change switch
     {

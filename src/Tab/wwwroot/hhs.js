@@ -157,6 +157,12 @@ export class ReplicatedObject {
   memberChanges() { return this.ask('members.changes'); }
   undoMemberChanges(keyId, { preview = false } = {}) { return this.ask('members.undo', { key: keyId, preview }); }
 
+  /** Tells what this device may do in a private object, now and after each change of that. Answers a function that ends it. */
+  onAccess(told) {
+    const listen = ({ access, by, onlyHere }) => told({ access, by, onlyHere });
+    return this.#link.listen({ id: this.#about.id, as: 'access' }, listen, () => {});
+  }
+
   /** Waits until something of the object is here, and answers it as what it is. */
   async whenHere() {
     const told = await this.ask('object.whenHere');

@@ -40,6 +40,29 @@ public sealed class MemberCallsTests
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task A_page_hears_of_its_access_and_of_who_has_ended_it()
+    {
+        var cancel = TestContext.Current.CancellationToken;
+        await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
+        await using var tab = new TabPeer(new MemoryJournal(), WebSocketFrames.ConnectAsync);
+        tab.AddPeer(node.Address());
+        var hers = (await node.CreatePrivateSetAsync(cancel)).Object;
+        (string, Literal) about = ("id", hers.Id.ToString());
+        await using var told = Changes.Of(tab, Literal.Map.Of(about, ("as", "access")), cancel).GetAsyncEnumerator(cancel);
+        Assert.Equal("none", (await NextAsync()).Text("access"));
+        await hers.AddMemberAsync(((Literal.String)await CallTable.DoAsync(tab, "person.card", Literal.Map.Empty)).Value, MemberRight.Read, cancel);
+        Assert.Equal("read", (await NextAsync()).Text("access"));
+
+        var members = await hers.MembersAsync(cancel);
+        await hers.RemoveMemberAsync(members.Single(one => one.Right == MemberRight.Read).Person, cancel);
+        var ended = await NextAsync();
+        Assert.Equal(("ended", members.Single(one => one.Right == MemberRight.Own).Person.ToString()), (ended.Text("access"), ended.Text("by")));
+        Assert.Equal("ended", (await DoAsync(tab, "object.status", about)).Text("access"));
+
+        async Task<Literal.Map> NextAsync() => await told.MoveNextAsync() ? (Literal.Map)told.Current : Literal.Map.Empty;
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task A_lost_device_is_removed_just_after_the_first_private_object_was_made()
     {
         await using var tab = new TabPeer(new MemoryJournal(), _ => throw new IOException("nobody is there"));

@@ -59,7 +59,9 @@ public sealed partial class CallTests(ChromiumFixture chromium) : IClassFixture<
             await diary.delete(5, 1);
             const known = [await (await read.whenHere()).all(), (await diary.members()).map(m => m.right).sort(), (await diary.status()).isPrivate];
             const words = await a.words(), reader = (await diary.members()).find(m => m.right === 'read');
+            const ended = new Promise(told => { const stop = read.onAccess(({ access, by }) => { if (access === 'ended') told(by, stop()); }); });
             await diary.removeMember(reader.person);
+            if (await ended !== (await diary.members())[0].person) throw 'the owner has removed the reader';
             known.push((await diary.memberChanges()).length > 0, (await diary.undoMemberChanges(reader.person, { preview: true })).undone.length);
             await a.removeDevice(words, b.keyId);
             await a.forgetWords();
