@@ -1,6 +1,7 @@
 using System.Data.Common;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
 using Hhs.Model;
 using Hhs.Sql.Sqlite;
 using Microsoft.Data.Sqlite;
@@ -66,6 +67,14 @@ public static class NodeQueries
             throw Refused(MemoryTables.WordsOf(wrong));
         }
     }
+
+    /// <summary>Asks a question, and tells of each object that it reads: its name, and its status.</summary>
+    internal static Task<DbDataReader> QueryTellingAsync(HhsNode node, string sql, Action<string, ObjectProtocol.Status> reads, CancellationToken cancel) =>
+        AskAsync(node, tables =>
+        {
+            tables.Reads = reads;
+            return Task.FromResult(sql);
+        }, [], cancel);
 
     private static HhsException Refused(string why) => new(new(RejectCode.InvalidOperation, why));
 

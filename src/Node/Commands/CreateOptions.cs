@@ -122,7 +122,9 @@ internal sealed class CreateOptions
         await using var store = await context.StartStoredAsync(isSerial: from is null);
         var names = new ObjectNames(store.Journal);
         var create = payload(ask(store, names));
-        var copy = from is null ? null : await (await ObjectCommand.OpenAsync(store, from, null)).AskAsync<ObjectCopy>(new ObjectCopy.Get(create));
+        var source = from is null ? null : await ObjectCommand.OpenAsync(store, from, null);
+        var copy = source is null ? null : await source.AskAsync<ObjectCopy>(new ObjectCopy.Get(create));
+        if (source is not null) await EndedAccess.WarnAsync(context.Report, store.Home, await source.StatusAsync(), from!);
         create = copy?.Create ?? create;
         var types = context.Settings.TypesWithRules;
         if (isPrivate && AuthorityRules.Read(create) is not null)

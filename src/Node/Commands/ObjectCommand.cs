@@ -38,7 +38,7 @@ internal static class ObjectCommand
             var context = new CommandContext(parsed);
             await using var store = await context.OpenStoredAsync(isSerial: true);
             var handle = await OpenAsync(store, parsed.GetValue(target)!, parsed.GetValue(child));
-            var (entry, done) = await write(parsed, store, handle);
+            var (entry, done) = await EndedAccess.WriteAsync(store, handle, () => write(parsed, store, handle));
             context.Report.Write(() => new JsonObject { ["done"] = done, ["entry"] = entry?.ToString() }, () => entry is null ? done : $"{done}  {entry}");
             return ExitCode.Ok;
         });

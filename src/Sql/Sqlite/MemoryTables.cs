@@ -3,6 +3,8 @@ using System.Data.Common;
 using System.Text.Json;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
+using Hhs.Actors.Parts;
 using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
@@ -36,6 +38,9 @@ internal sealed class MemoryTables : IAsyncDisposable
         raw.sqlite3_limit(tables._database.Handle, raw.SQLITE_LIMIT_ATTACHED, 0);   // nor can anybody put it into one, or read others
         return tables;
     }
+
+    /// <summary>Told of each object that a question reads: its name, and its status.</summary>
+    public Action<string, ObjectProtocol.Status>? Reads { get; set; }
 
     /// <summary>Answers a question; the tables go with the rows.</summary>
     /// <exception cref="HhsException">It names what is no table.</exception>
@@ -136,8 +141,9 @@ internal sealed class MemoryTables : IAsyncDisposable
         }
         if (await ObjectRows.OfAsync(source, cancel).ConfigureAwait(false) is not { } rows)
             throw Refused(NoTable(table));
-        var at = (await source.StatusAsync(cancel).ConfigureAwait(false)).Frontier;
-        await FillAsync(table, rows.Columns, rows.AllAsync(at, cancel), cancel).ConfigureAwait(false);
+        var status = await source.StatusAsync(cancel).ConfigureAwait(false);
+        Reads?.Invoke(table, status);
+        await FillAsync(table, rows.Columns, rows.AllAsync(status.Frontier, cancel), cancel).ConfigureAwait(false);
     }
 
     private static string NoTable(string value) => $"'{value}' is one value and no table: select value from {ObjectRows.Values} where name = '{value}'";
@@ -176,7 +182,7 @@ internal sealed class MemoryTables : IAsyncDisposable
         filled.Open(["name", "value"]);
         foreach (var (name, id) in _objects.SelectMany(named => named))
         {
-            var source = await _node.OpenAsync(id).WaitAsync(cancel).ConfigureAwait(false);
+            if (await ReadableAsync(id, cancel).ConfigureAwait(false) is not { } source) continue;
             if (source.TypeId == SpaceType.Id)
             {
                 var space = await new SpaceHandle(source, null).ReadAsync([], cancel).ConfigureAwait(false);
@@ -187,9 +193,28 @@ internal sealed class MemoryTables : IAsyncDisposable
                 }
             }
             else if (await ObjectRows.ValueOfAsync(source, cancel).ConfigureAwait(false) is { } value)
+            {
+                Reads?.Invoke(name, await source.StatusAsync(cancel).ConfigureAwait(false));
                 filled.Write(new(name, [("name", name), ("value", value)]));
+            }
         }
         filled.Finish();
+    }
+
+    // The question has not named it, so it does not fail for one that has not come yet, is for others, or has a type that is not known here.
+    private async Task<ObjectHandle?> ReadableAsync(ContentHash id, CancellationToken cancel)
+    {
+        if (!_node.Journal.Contains(id, id) && new StoredPart(_node.Journal, id).Head is null) return null;
+        var source = await _node.OpenAsync(id).WaitAsync(cancel).ConfigureAwait(false);
+        try
+        {
+            await source.AskAsync<string>(new ObjectMessages.GetTypeId(), null, cancel).ConfigureAwait(false);
+            return source;
+        }
+        catch (HhsException refused) when (refused.Why == LocalObject.NotForUs || refused.Why.Code == RejectCode.Unsupported)
+        {
+            return null;
+        }
     }
 
     private IEnumerable<(string Name, string Table)> Tables => _objects.SelectMany(named => named).Select(named => named.Name)

@@ -23,6 +23,21 @@ public sealed class QueryTests
         Assert.Equal((2, true), (refused.Code, refused.Errors.Contains("there are orders, people", StringComparison.Ordinal)));
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_private_object_of_somebody_else_is_left_out_of_the_values()
+    {
+        using DataFolder ann = new(), bob = new();
+        string archive = Path.Combine(ann.Path, "diary.hhs");
+        await PrivateTests.Done(ann, "create", "text", "diary", "--private");
+        await PrivateTests.Done(ann, "export", "diary", "--archive", archive);
+        await PrivateTests.Done(bob, "create", "counter", "visits");
+        await PrivateTests.Done(bob, "import", archive);
+        Assert.Contains("diary", (await PrivateTests.Done(bob, "list")).Output, StringComparison.Ordinal);
+        var values = await PrivateTests.Done(bob, "query", "select name from hhs_values", "--json");
+        Assert.Equal(["visits"], values.Json.Select(row => row.GetProperty("name").GetString()));
+        Assert.Contains("no member", (await bob.HhsAsync("query", "select * from diary")).Errors, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("31.12.2019", "hhs: dates are compared as they are stored: '31.12.2019' is '2019-12-31' there\n")]
     [InlineData("2/1/2019", "hhs: dates are compared as they are stored: '2/1/2019' is '2019-01-02' or '2019-02-01' there\n")]

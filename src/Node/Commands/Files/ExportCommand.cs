@@ -40,8 +40,10 @@ internal static class ExportCommand
     {
         await using var node = await context.OpenOfflineAsync();
         var source = await node.OpenAsync(new ObjectNames(node.Journal).Resolve(name));
+        var status = await source.StatusAsync(cancel);
+        await EndedAccess.WarnAsync(context.Report, node.Keeper.Home, status, name);
         // Who opens the file later cannot see that it is not all.
-        if ((await source.StatusAsync(cancel)).Part is { } part && part.Holds != PartSelection.All.Text)
+        if (status.Part is { } part && part.Holds != PartSelection.All.Text)
             Failure.Warn(Console.Error, context.Report.Json, $"not all of the object is exported, but {PartText.Of(part)}");
         if (path is null)
         {

@@ -72,6 +72,7 @@ internal static class MembersCommand
             [.. members.Select(one => (string[])[one.Person.ToString(), IsYou(one) ? $"{May(one)} (you)" : May(one), string.Join(' ', one.Devices)])]);
         if (!context.Report.Json && members.Any(one => one.IsShutOut)) Console.Out.WriteLine(
             $"Who gets nothing new was removed by somebody who may not do that any more: 'hhs members {target} undo' shows by whom, and can undo it.");
+        await EndedAccess.WarnAsync(context.Report, store.Home, await handle.StatusAsync());
         ShowLinks(context.Report, await handle.LinksAsync(), link => new LinkTimes(store.Journal).Of(handle.Id, link));
         return ExitCode.Ok;
 

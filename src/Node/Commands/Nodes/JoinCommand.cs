@@ -128,7 +128,7 @@ internal static class JoinCommand
         }, cancel);
         if (!untilSynced)
         {
-            await ServeCommand.WatchAsync(context.Report, node, cancel);
+            await WatchAsync(context.Report, node, handle, cancel);
             return ExitCode.Ok;
         }
         ObjectProtocol.Status status;
@@ -144,10 +144,34 @@ internal static class JoinCommand
             arrival.End();
         }
         await node.HandOverAsync([]);
-        context.Report.Write(
-            () => new JsonObject { ["event"] = "synced", ["id"] = id.ToString(), ["entries"] = status.Entries, ["frontier"] = Output.JsonLine.Array(status.Frontier, h => h.ToString()) },
-            () => $"synced: {status.Entries} entries");
+        var ended = await EndedAccess.OfAsync(node.Keeper.Home, status);
+        context.Report.Write(() =>
+        {
+            var json = new JsonObject
+            {
+                ["event"] = "synced", ["id"] = id.ToString(), ["entries"] = status.Entries,
+                ["frontier"] = Output.JsonLine.Array(status.Frontier, h => h.ToString()),
+            };
+            if (ended is not null) json["ended"] = ended.Json();
+            return json;
+        }, () => $"synced: {status.Entries} entries{(ended is null ? "" : $"\n{ended.Text(names.All.FirstOrDefault(one => one.Id == id).Name ?? $"{id}")}")}");
         return ExitCode.Ok;
+    }
+
+    private static async Task WatchAsync(Output.Report report, HhsNode node, ObjectHandle handle, CancellationToken cancel)
+    {
+        using var watching = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        bool isPrivate = (await handle.StatusAsync(CancellationToken.None)).IsPrivate;
+        var access = isPrivate ? EndedAccess.WatchAsync(report, node.Keeper.Home, handle, watching.Token) : Task.CompletedTask;
+        try
+        {
+            await ServeCommand.WatchAsync(report, node, cancel);
+        }
+        finally
+        {
+            await watching.CancelAsync();
+            await access;
+        }
     }
 
     // Who is named now comes first, so that those before are forgotten some day.

@@ -15,15 +15,26 @@ internal static class ListCommand
     public static Command Make()
     {
         var command = new Command("list", "List the objects in the store");
-        command.SetAction(parsed =>
-        {
-            var context = new CommandContext(parsed);
-            return context.Read(journal => Run(context, journal));
-        });
+        command.SetAction((parsed, _) => RunAsync(new(parsed)));
         return command;
     }
 
-    private static int Run(CommandContext context, IJournal journal)
+    // Names of people are in home, which takes the identity and objects that are awake. So those are for the rare store that needs them.
+    private static async Task<int> RunAsync(CommandContext context)
+    {
+        Dictionary<ContentHash, EndedAccess> ended = [];
+        context.Read(journal =>
+        {
+            ended = EndedAccess.AllIn(context, journal);
+            return ended.Count == 0 || EndedAccess.NeedsPassphrase(context) ? Run(context, journal, ended) : ExitCode.Ok;
+        });
+        if (ended.Count == 0 || EndedAccess.NeedsPassphrase(context)) return ExitCode.Ok;
+        await using var store = await context.OpenStoredAsync();
+        var names = (await store.Home.ReadAsync()).Names;
+        return Run(context, store.Journal, ended.ToDictionary(one => one.Key, one => one.Value.Named(names)));
+    }
+
+    private static int Run(CommandContext context, IJournal journal, Dictionary<ContentHash, EndedAccess> ended)
     {
         var names = new ObjectNames(journal).All.ToLookup(n => n.Id, n => n.Name);
         // An object that was joined by its state has a log beside that, which is being fetched.
@@ -42,6 +53,7 @@ internal static class ListCommand
                     var json = new JsonObject { ["id"] = o.Id.ToString(), ["names"] = JsonLine.Array(names[o.Id], n => n), ["entries"] = o.Entries };
                     if (o.Part is not null) json["part"] = o.Part;
                     if (closed.Contains(o.Id)) json["private"] = true;
+                    if (ended.TryGetValue(o.Id, out var end)) json["ended"] = end.Json();
                     return json;
                 }, () => "");
             }
@@ -53,6 +65,7 @@ internal static class ListCommand
         if (parts.Count > 0) columns.Add(("part", o => o.Part is null ? "whole" : Report.Visible(o.Part)));
         if (closed.Count > 0) columns.Add(("read by", o => closed.Contains(o.Id) ? "members" : "anybody"));
         columns.Add(("name", o => string.Join(", ", names[o.Id])));
+        if (ended.Count > 0) columns.Add(("", o => ended.GetValueOrDefault(o.Id)?.Sentence ?? ""));
         context.Report.Table([.. columns.Select(column => column.Name)], [.. all.Select(o => (string[])[.. columns.Select(column => column.Of(o))])]);
         return ExitCode.Ok;
     }

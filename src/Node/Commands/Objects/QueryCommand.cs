@@ -5,6 +5,7 @@ using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using CsvHelper;
 using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
 using Hhs.Files.Spelling;
 using Hhs.Model;
 using Hhs.Node.Output;
@@ -46,7 +47,8 @@ internal static partial class QueryCommand
     private static async Task<int> RunAsync(CommandContext context, string sql, bool asCsv, CancellationToken cancel)
     {
         await using var node = await context.OpenOfflineAsync();
-        await using var rows = await node.QueryRawAsync(sql, cancel: cancel);
+        var read = new Dictionary<string, ObjectProtocol.Status>(StringComparer.Ordinal);
+        await using var rows = await NodeQueries.QueryTellingAsync(node, sql, (name, status) => read[name] = status, cancel);
         if (rows.FieldCount == 0) throw CommandException.BadInput("that asks nothing: a question is such as 'select * from people'");
         string[] columns = [.. Enumerable.Range(0, rows.FieldCount).Select(rows.GetName)];
         if (asCsv) await WriteCsvAsync(rows, columns, cancel);
@@ -57,6 +59,7 @@ internal static partial class QueryCommand
             while (await rows.ReadAsync(cancel)) all.Add([.. columns.Select((_, i) => Report.Visible(TextOf(rows, i)))]);
             context.Report.Table(columns, all);
         }
+        foreach (var (name, status) in read) await EndedAccess.WarnAsync(context.Report, node.Keeper.Home, status, name);
         foreach (string date in DatesIn(sql)) Failure.Warn(Console.Error, context.Report.Json, date);
         if (await HasMoreAsync(rows, cancel)) throw CommandException.BadInput("what stands behind the ';' is another question: ask it by itself");
         return ExitCode.Ok;

@@ -27,6 +27,8 @@ internal static class ShowCommand
         var handle = await ObjectCommand.OpenAsync(store, target, child);
         var status = await handle.StatusAsync();
         var shown = await Shown.ReadAsync(handle, at);
+        var ended = await EndedAccess.OfAsync(store.Home, status);
+        if (status.OnlyHere > 0 && at is null && child is null) shown = OnlyHere.Mark(shown, await Shown.ReadAsync(handle.AsMembersSee(), null));
         var original = RuleSet.IsOfOriginal(handle.TypeId) ? await handle.OriginalAsync() : null;
         if (context.Report.Json)
         {
@@ -36,6 +38,7 @@ internal static class ShowCommand
                 ["frontier"] = JsonLine.Array(status.Frontier, h => h.ToString()),
             };
             if (status.IsPrivate) json["private"] = true;
+            if (ended is not null) json["ended"] = ended.Json();
             if (original is { Version: not null }) json["original"] = OriginalCommand.Json(original);
             if (status.Part is { } part) json["part"] = PartText.Json(part);
             json.Add(shown.Json);
@@ -47,6 +50,7 @@ internal static class ShowCommand
         Console.Out.WriteLine($"{shown.Line}; {status.Entries} entries{(status.IsPrivate ? "; only members read it" : "")}");
         if (original is { Version: not null }) Console.Out.WriteLine(OriginalCommand.Text(original));
         if (shown.Warning is { } warning) Console.Out.WriteLine(warning);
+        if (ended is not null) Console.Out.WriteLine(ended.Text(target));
         if (status.Part is { } held) Console.Out.WriteLine(PartText.Of(held));
         return ExitCode.Ok;
     }
