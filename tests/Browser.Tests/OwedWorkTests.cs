@@ -61,7 +61,7 @@ public sealed class OwedWorkTests : IDisposable
             tab.SetOnline(false);
             foreach (var counter in (CounterHandle[])[wanted, deleted])
             {
-                Assert.True(ObjectInvitations.TryWrite(counter.Id, CounterType.Id, node.KeyId.Hash, [node.Address()], [], out byte[] bytes, out string why), why);
+                Assert.True(ObjectInvitations.TryWrite(counter.Id, CounterType.Id, node.KeyId.Hash, [node.Address()], [], out byte[] bytes, out _));
                 await tab.Names.JoinAsync(InvitationUri.Write(bytes), null);
             }
             await tab.DropAsync(deleted.Id);

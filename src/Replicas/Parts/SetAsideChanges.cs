@@ -16,7 +16,8 @@ internal sealed class SetAsideChanges(IJournal journal, ContentHash id)
     /// <summary>Keeps them. The same list can be given again after a crash.</summary>
     public void Keep(IEnumerable<Literal> operations)
     {
-        foreach (var (i, operation) in operations.Index()) journal.PutSetting(Prefix + i.ToString("d10", CultureInfo.InvariantCulture), JsonText.Write(operation));
+        foreach (var (i, operation) in operations.Index())
+            journal.PutSetting(Prefix + i.ToString("d10", CultureInfo.InvariantCulture), JsonText.Write(operation));
     }
 
     public void Forget()

@@ -38,7 +38,7 @@ public sealed class BrokenCallTests : IAsyncDisposable
         {
             var calling = Call(TestContext.Current.CancellationToken);
             string ticket = await TicketAsync(calling);
-            await Request(Door.AnswerPath, ticket, new(canceled: true)).ConfigureAwait(Quietly);
+            await EndOf(Request(Door.AnswerPath, ticket, new(canceled: true)));
             await calling.WaitAsync(Hang.Wait);   // the caller is told
         }
     }
@@ -53,7 +53,7 @@ public sealed class BrokenCallTests : IAsyncDisposable
             var calling = Call(gone.Token);
             await TicketAsync(calling);
             await gone.CancelAsync();
-            await calling.ConfigureAwait(Quietly);
+            await EndOf(calling);
         }
     }
 
@@ -86,5 +86,5 @@ public sealed class BrokenCallTests : IAsyncDisposable
     private Task Request(string path, string name, CancellationToken gone) =>
         _requests.Take(new(new DefaultHttpContext { Request = { Path = $"/{path}/{name}" }, RequestAborted = gone }, () => { }))!;
 
-    private const ConfigureAwaitOptions Quietly = ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext;
+    private static async Task EndOf(Task request) => await request.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 }

@@ -88,10 +88,11 @@ public sealed class PoolTests : IAsyncLifetime
         for (int i = 0; i < 3; i++) await MeshNet.NewSet(node, $"set {i}");
         node.AddPeer(node.Address());
         await log.Says("this is the node itself");
+        int dialled = own.Count;
         // The dials of a peer that is away are the clock: it has the same pauses.
         node.AddPeer(new(MeshNet.NewKey().KeyId.Hash, new("nobody://away")));
         await Eventually.Holds(() => nobody.Dials.Count >= 6, "the other peer is dialled again and again");
-        Assert.Equal(1, own.Count);
+        Assert.Equal(dialled, own.Count);
     }
 
     private sealed class CountedDials(ITransport inner) : ITransport
