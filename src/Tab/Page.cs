@@ -3,6 +3,7 @@ using System.Runtime.Versioning;
 using System.Text;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
+using Hhs.Actors.Private;
 using Hhs.Browser;
 using Hhs.Browser.Calls;
 using Hhs.Browser.Store;
@@ -18,15 +19,24 @@ namespace Hhs.Tab;
 internal static partial class Page
 {
     private static readonly Dictionary<int, CancellationTokenSource> Listening = [];
+    private static FileJournal? _store;
     private static TabPeer? _peer;
 
-    /// <summary>Opens the store and starts the peer.</summary>
-    /// <param name="isKept">Whether there is a file; otherwise all is gone with the page.</param>
+    /// <summary>Reads the store's file. Without this call all is gone with the page.</summary>
+    /// <returns>Whether a key file for the recovery phrase is to be made.</returns>
+    [JSExport]
+    internal static bool Load() => new PersonSetting(_store = new(new WorkerFile())).NeedsKey;
+
+    /// <summary>Starts the peer.</summary>
+    /// <param name="hasKeyFile">Whether the key file could be read, or made.</param>
     /// <returns>The names of the calls that can be repeated, with blanks between.</returns>
     [JSExport]
-    internal static string Open(bool isKept)
+    internal static string Open(bool hasKeyFile)
     {
-        _peer = new(isKept ? new FileJournal(new WorkerFile()) : new MemoryJournal(), PortFrames.ConnectAsync, WebCrypto.VerifyAsync);
+        if (hasKeyFile) _store!.RecoveryKey = new WorkerKey();
+        var journal = _store ?? (IJournal)new MemoryJournal();
+        new PersonSetting(journal).Tidy(Note);
+        _peer = new(journal, PortFrames.ConnectAsync, WebCrypto.VerifyAsync);
         _peer.PeersChanged += () => Tell(PeersChanged, "{}");
         _peer.Noted += Note;
         return string.Join(' ', CallTable.All.Where(call => call.IsIdempotent).Select(call => call.Name));

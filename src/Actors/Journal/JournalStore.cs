@@ -20,6 +20,21 @@ public static class JournalStore
     internal static IJournal Open(JournalSettings settings, string? directory, Action<string>? tell, CancellationToken cancel = default)
     {
         var journal = OpenAsItIs(settings, directory, tell, cancel);
+        // Any folder will do to look at a database. Half of its phrase goes only into that of a node.
+        if (journal is SqliteJournal) new PersonSetting(journal).Tidy(tell);
+        return journal;
+    }
+
+    /// <summary>The store of a node, with the key file of its recovery phrase in the node's folder.</summary>
+    /// <param name="given">A store that the host has opened; null opens the one that the settings say.</param>
+    /// <param name="settings">Which, and where the database is.</param>
+    /// <param name="directory">The data folder; null where there is none.</param>
+    /// <param name="tell">Told what takes long, and what could not be erased.</param>
+    /// <param name="cancel">Ends the wait for a server that is away.</param>
+    internal static IJournal OpenForNode(IJournal? given, JournalSettings settings, string? directory, Action<string> tell, CancellationToken cancel)
+    {
+        var journal = given ?? OpenAsItIs(settings, directory, tell, cancel);
+        if (journal is IKeepsPhrase store) store.RecoveryKey ??= KeyFile.In(directory);
         new PersonSetting(journal).Tidy(tell);
         return journal;
     }

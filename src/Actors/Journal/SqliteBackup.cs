@@ -1,3 +1,4 @@
+using Hhs.Actors.Private;
 using Microsoft.Data.Sqlite;
 
 namespace Hhs.Actors.Journal;
@@ -6,7 +7,14 @@ namespace Hhs.Actors.Journal;
 internal static class SqliteBackup
 {
     /// <summary>Counts of a copy.</summary>
-    internal sealed record Report(long Objects, long Entries);
+    internal sealed record Report(long Objects, long Entries)
+    {
+        /// <summary>Whether its recovery phrase is not on paper yet.</summary>
+        internal bool IsPhraseUnwritten { get; init; }
+
+        /// <summary>Whether it has all of that phrase, as copies of older releases do.</summary>
+        internal bool HasWholePhrase { get; init; }
+    }
 
     /// <summary>Writes a copy of the store as it is at one moment. The file is not there before it is complete.</summary>
     /// <exception cref="JournalException">The store cannot be read, or the copy cannot be written; the message names the file.</exception>
@@ -22,6 +30,7 @@ internal static class SqliteBackup
         {
             using (cancel.Register(store.Interrupt)) store["VACUUM INTO ?"].Bind(draft).Run();
             cancel.ThrowIfCancellationRequested();
+            LeaveOutPhrase(draft);
             Flush(draft);
             var report = Count(draft);
             File.Move(draft, file);
@@ -126,7 +135,30 @@ internal static class SqliteBackup
     private static Report Count(string path)
     {
         using var session = new SqliteSession(path, SqliteOpenMode.ReadWrite, CacheKibibytes);
-        return new(session.Number("SELECT COUNT(*) FROM object WHERE entries > 0"), session.Number("SELECT COALESCE(SUM(entries), 0) FROM object"));
+        byte[]? person = PersonIn(session);
+        return new(session.Number("SELECT COUNT(*) FROM object WHERE entries > 0"), session.Number("SELECT COALESCE(SUM(entries), 0) FROM object"))
+        {
+            IsPhraseUnwritten = PersonSetting.Parse(person) is { } kept && PersonSetting.HasPhrase(kept),
+            HasWholePhrase = person is not null && PersonSetting.ForBackup(person) is not null,
+        };
+    }
+
+    // A store has the whole phrase until this release has opened it.
+    private static void LeaveOutPhrase(string draft)
+    {
+        using var session = new SqliteSession(draft, SqliteOpenMode.ReadWrite, CacheKibibytes);
+        if (PersonIn(session) is not { } person || PersonSetting.ForBackup(person) is not { } half) return;
+        session["UPDATE setting SET value = ? WHERE name = ?"].Bind(half).Bind(StoreKeys.Person).Run();
+        session.Execute("VACUUM");
+    }
+
+    private static byte[]? PersonIn(SqliteSession session)
+    {
+        if (session.Number("SELECT COUNT(*) FROM sqlite_master WHERE name = 'setting'") == 0) return null;
+        var row = session["SELECT value FROM setting WHERE name = ?"].Bind(StoreKeys.Person);
+        byte[]? value = row.Step() ? row.Blob(0).ToArray() : null;
+        row.Reset();
+        return value;
     }
 
     private static string? MoveAway(string storePath)

@@ -3,7 +3,11 @@ namespace Hhs.Actors.Journal;
 /// <summary>The key file of a recovery phrase, and the erasure of a phrase that was stored whole.</summary>
 public sealed partial class SqliteJournal : IKeepsPhrase
 {
-    IKeyFile IKeepsPhrase.RecoveryKey => KeyFile.Beside(_path);
+    IKeyFile? IKeepsPhrase.RecoveryKey
+    {
+        get => field ??= KeyFile.Beside(_path);
+        set;
+    }
 
     // Old values are in free pages, in the gaps of pages in use, and in the log. VACUUM writes all pages anew, through the log.
     void IKeepsPhrase.EraseOldValues()

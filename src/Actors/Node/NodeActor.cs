@@ -104,7 +104,7 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
         string? directory = _settings.DataDirectory;
         if (directory is not null) DataFolder.Prepare(directory);
         _folder = _settings.Store is null ? JournalStore.Lock(_settings.Journal, directory) : null;
-        _journal = _settings.Store ?? JournalStore.Open(_settings.Journal, directory, said => Context.GetLogger().Warning("{0}", said), _settings.GivenUp);
+        _journal = JournalStore.OpenForNode(_settings.Store, _settings.Journal, directory, said => Context.GetLogger().Warning("{0}", said), _settings.GivenUp);
         if (_journal.Opening.LogSetAside is { } log) Context.GetLogger().Warning(SqliteLog.SetAsideMessage, log);
         _identity = _settings.Identity ?? (IdentityFile.PathOf(_settings) is { } file ? IdentityFile.LoadOrCreate(file, _settings.IdentityPassphrase, said => Context.GetLogger().Warning("{0}", said)) : SecretKey.Generate(SystemRandom.Instance));
         _journalActor = Context.ActorOf(JournalActor.Props(_journal, _settings.Journal), "journal");

@@ -8,7 +8,7 @@ namespace Hhs.Browser.Store;
 /// All of it is in memory, too, which answers questions. Each commit is one record, so a crash leaves all of it or nothing. What is damaged is passed over at
 /// opening, with what builds on it, and comes again from a peer. What was forgotten stays in the file until it is more than half, and the file is written anew.
 /// </remarks>
-internal sealed class FileJournal : IJournal
+internal sealed class FileJournal : IKeepsPhrase
 {
     private readonly IStoreFile _file;
     private readonly MemoryJournal _memory = new();
@@ -71,6 +71,16 @@ internal sealed class FileJournal : IJournal
         _memory.PutSetting(name, value);
         ShrinkIfWorthIt();
     }
+
+    /// <inheritdoc/>
+    public IKeyFile? RecoveryKey { get; set; }
+
+    /// <inheritdoc/>
+    public void EraseOldValues() => Guard(() =>
+    {
+        if (_file.Length > _end) _file.Truncate(_end);
+        OldValues.Erase(_file, _format, StoreKeys.Person);
+    });
 
     /// <inheritdoc/>
     public void ForgetQuarantine() => _quarantine.Clear();

@@ -186,7 +186,8 @@ internal sealed partial class AkkaPersistenceJournal : IJournal
         {
             var plan = prepare();
             if (plan.Additions.Count == 0) return;
-            var failure = _streams.Write(plan.Additions);
+            bool isOutdated = plan.Additions.Any(_table.IsOutdated);
+            var failure = isOutdated ? new InvalidOperationException("other nodes keep writing settings") : _streams.Write(plan.Additions);
             if (failure is null || IsStored(plan.Additions[^1]))
             {
                 plan.Stored();

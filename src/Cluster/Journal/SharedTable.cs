@@ -99,6 +99,15 @@ internal sealed class SharedTable(Streams streams, string stream, Func<long> new
         lock (_lock) return new(stream, _last + 1, [Write(_last + 1, Changes, changes)]);
     }
 
+    /// <summary>Whether an addition is to this table, and its number was taken. The database refuses that only until the event is deleted.</summary>
+    internal bool IsOutdated(Addition addition) => addition.Stream == stream && streams.Last(stream) >= addition.Sequence;
+
+    /// <summary>The event that has the whole table as it is known. Once it is stored, all before it can be deleted.</summary>
+    internal Addition PrepareWhole()
+    {
+        lock (_lock) return new(stream, _last + 1, [Write(_last + 1, Whole, [.. _rows.Select(r => new Change(r.Key, r.Value))])]);
+    }
+
     private StoredEvent Write(long sequence, string manifest, IReadOnlyList<Change> changes)
     {
         var to = new EventWriter().Put(newMark()).Put(changes.Count);
@@ -113,7 +122,7 @@ internal sealed class SharedTable(Streams streams, string stream, Func<long> new
         {
             if (_last == addition.Sequence - 1) Apply(addition.Sequence, changes, isWhole: false);   // else read meanwhile, or to be read
             if (_sinceWhole < OutdatedMin || _sinceWhole < 2 * _rows.Count) return;
-            var whole = new Addition(stream, _last + 1, [Write(_last + 1, Whole, [.. _rows.Select(r => new Change(r.Key, r.Value))])]);
+            var whole = PrepareWhole();
             if (streams.Write([whole]) is not null) return;   // somebody else was faster, or it can wait
             (_last, _sinceWhole) = (_last + 1, 0);
             streams.Delete(stream, _last - 1);

@@ -4,7 +4,7 @@ namespace Hhs.Actors.Journal;
 internal interface IKeepsPhrase : IJournal
 {
     /// <summary>The file with the second half of the phrase; null where the store has no folder to keep one in.</summary>
-    IKeyFile? RecoveryKey { get; }
+    IKeyFile? RecoveryKey { get; set; }
 
     /// <summary>Writes a setting only if it is still as it was read. A store that several processes share does it in one step.</summary>
     /// <param name="name">The setting.</param>

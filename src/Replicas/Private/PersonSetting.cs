@@ -41,6 +41,9 @@ internal sealed class PersonSetting(IJournal journal)
     /// <summary>Whether a phrase that was deleted may still be in the store's files. The next opening tries again.</summary>
     public bool IsCleaningOwed => Value is { } kept && (HasOldValues(kept) || IsKeyLeft(kept));
 
+    /// <summary>Whether a key file is of use that is not there yet: for a first phrase, or to split a whole one.</summary>
+    public bool NeedsKey => Value is not { } kept || kept[Secret] is not null;
+
     /// <summary>Name of the key file; null where the store has none.</summary>
     public string? KeyName => KeyFile?.Name;
 

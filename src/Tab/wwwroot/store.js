@@ -1,6 +1,6 @@
 // The file of a store, in the browser's own file system for this site (OPFS). Only a worker can write it at once.
 
-let file = null, folder, name, locks, proof;
+let file = null, folder, name, locks, proof, key, keyName;
 
 /**
  * Opens a store; answers why nothing can be kept, or nothing. Memory takes the place of a file only where the browser has none for this page: in that of a store
@@ -32,10 +32,51 @@ export const isOurs = () => proof ??= (async () => {
   return holders.size < 2 && isThere;
 })();
 
+/**
+ * Reads NAME.key, the second half of the recovery phrase; `isNeeded`: makes it if there is none. False if that fails: a new phrase is then stored whole.
+ * The file is never left open, since a suspended tab would keep it from being erased.
+ */
+export async function openKey(store, isNeeded) {
+  keyName = `${encodeURIComponent(store)}.key`;
+  try {
+    const found = await folder.getFileHandle(keyName).catch(failure => { if (failure.name !== 'NotFoundError') throw failure; });
+    key = new Uint8Array(found ? await (await found.getFile()).slice(0, 2 * KeyBytes).arrayBuffer() : 0);
+    if (isNeeded && (key.length !== KeyBytes || key.every(byte => byte === 0))) await writeKey(key = crypto.getRandomValues(new Uint8Array(KeyBytes)));
+    return true;
+  } catch (failure) {
+    console.info(`hhs: ${keyName} cannot be used: ${failure.name}, ${failure.message}`);
+    return false;
+  }
+}
+
+/** The last erasure of the key file. A call that has begun one is answered when it has ended. */
+export let erasure;
+
+function eraseKey() {
+  const before = key;
+  if (before.length === 0) return;
+  key = new Uint8Array();
+  erasure = writeKey(new Uint8Array(before.length)).then(() => folder.removeEntry(keyName)).catch(failure => {
+    key = before;
+    throw new Error(`${keyName} has half of your recovery phrase, and cannot be erased: ${failure.name}, ${failure.message}`);
+  });
+  erasure.catch(failure => console.info(`hhs: ${failure.message}`));
+}
+
+async function writeKey(bytes) {
+  const to = await (await folder.getFileHandle(keyName, { create: true })).createSyncAccessHandle();
+  try {
+    to.truncate(bytes.length);
+    put(to, bytes, 0);
+  } finally {
+    to.close();
+  }
+}
+
 // Nobody else can open a file that is open, and a tab that is suspended does not let go of it. Then its store goes on in a copy: NAME.hhs.2, .3 and so on.
 async function openNewest(first, isCopied) {
   const nameOf = number => number > 1 ? `${first}.${number}` : first, numbers = [1];
-  for await (const one of folder.keys()) if (one.startsWith(`${first}.`)) numbers.push(+one.slice(first.length + 1));
+  for await (const one of folder.keys()) if (one.startsWith(`${first}.`) && +one.slice(first.length + 1) > 1) numbers.push(+one.slice(first.length + 1));
   numbers.sort((a, b) => a - b);
   let whole = numbers.length - 1;
   while (whole > 0 && await isCutOff(nameOf(numbers[whole]))) whole--;
@@ -85,6 +126,8 @@ export const calls = {
   write: guarded((view, at) => { proof = null; put(file, view.slice(), at); }),
   cut: guarded(length => { file.truncate(length); file.flush(); }),
   close: () => file.close(),
+  key: () => key,
+  eraseKey,
 };
 
-const FirstByte = 'H'.charCodeAt(), LetGoMs = 1000, GiveUpMs = 15_000;
+const FirstByte = 'H'.charCodeAt(), KeyBytes = 32, LetGoMs = 1000, GiveUpMs = 15_000;

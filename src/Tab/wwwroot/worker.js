@@ -1,6 +1,6 @@
 // The peer itself: judges, stores and syncs. A worker, so that the page stays quick, and so that the browser's file system answers at once.
 import { dotnet } from './_framework/dotnet.js';
-import { calls as fileCalls, isOurs, open } from './store.js';
+import { calls as fileCalls, erasure, isOurs, open, openKey } from './store.js';
 
 const ports = new Map(), listeners = new Map();
 let page, started, last = 0;
@@ -16,7 +16,8 @@ onmessage = async ({ data }) => {
     if (data.start) started = start(data.start);
     await started;
     if (data.call) {
-      const answer = await page.Call(data.call, data.args);
+      const before = erasure, answer = await page.Call(data.call, data.args);
+      if (erasure !== before) await erasure;
       postMessage(await isOurs() ? { tab, n, answer } : { lost: true });
     }
     else if (data.listen) {
@@ -80,7 +81,8 @@ async function start({ store, notKept, isWatched, ...how }) {
   runtime.setModuleImports('crypto', { verify });
   runtime.setModuleImports('ports', portCalls);
   page = (await runtime.getAssemblyExports('Hhs.Tab.dll')).Hhs.Tab.Page;
-  postMessage({ ready: true, notKept: why, idempotent: page.Open(why === '').split(' ') });
+  const hasKeyFile = why === '' && await openKey(store, page.Load());
+  postMessage({ ready: true, notKept: why, idempotent: page.Open(hasKeyFile).split(' ') });
 }
 
 async function verify(keys, signatures, messages, lengths) {

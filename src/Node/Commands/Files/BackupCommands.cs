@@ -40,6 +40,7 @@ internal static class BackupCommands
         context.Report.Write(
             () => new JsonObject { ["file"] = file, ["objects"] = report.Objects, ["entries"] = report.Entries, ["identityNotIncluded"] = identity },
             () => $"{Told(report)} are in {file}. The identity is not: keep a copy of {identity} in a safe place.");
+        if (report.IsPhraseUnwritten) Warn(context, "the copy has no recovery phrase, and yours is not on paper yet. Write it down: 'hhs id --words'");
         return ExitCode.Ok;
     }
 
@@ -51,14 +52,24 @@ internal static class BackupCommands
         using var turn = await StoreTurn.TakeAsync(context.DataDirectory);
         if (File.Exists(store) && !replace)
             throw CommandException.BadInput($"there is a store in {context.DataDirectory} already: add --replace to keep it aside and put {file} in its place");
-        var (report, replaced) = SqliteBackup.Restore(file, store, said => Failure.Warn(Console.Error, context.Report.Json, said));
+        var (report, replaced) = SqliteBackup.Restore(file, store, said => Warn(context, said));
         string identity = IdentityFile.PathOf(context.Settings)!;
         bool known = File.Exists(identity);
         context.Report.Write(
             () => new JsonObject { ["store"] = store, ["objects"] = report.Objects, ["entries"] = report.Entries, ["replaced"] = replaced, ["identity"] = known ? identity : null },
             () => $"{Told(report)} are in {store}.{(replaced is null ? "" : $" The store that was there is now {replaced}.")}{(known ? "" : $" There is no {identity}: put yours there, or the next command makes a new one.")} Sync before you write or seal: peers have what came after the copy.");
+        if (report.HasWholePhrase) Warn(context, $"{file} is of an older release, and has your recovery phrase. Make a new backup, and delete that file");
+        if (report.IsPhraseUnwritten) WarnOfPhrase(context);
         return ExitCode.Ok;
     }
+
+    private static void WarnOfPhrase(CommandContext context)
+    {
+        using var journal = JournalStore.Open(context.Settings.Journal, context.DataDirectory, said => Warn(context, said));
+        if (PhraseNotes.Warning(journal) is { } warning) Warn(context, warning);
+    }
+
+    private static void Warn(CommandContext context, string said) => Failure.Warn(Console.Error, context.Report.Json, said);
 
     private static string StoreOf(CommandContext context) => context.Settings.Journal.Provider == JournalProvider.Sqlite
         ? Path.Combine(context.DataDirectory, JournalStore.FileName)

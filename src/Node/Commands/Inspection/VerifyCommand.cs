@@ -35,6 +35,8 @@ internal static class VerifyCommand
         var saved = SqliteSalvage.Copy(Path.Combine(context.DataDirectory, NodeActor.StoreName), fresh);
         context.Report.Write(() => new JsonObject { ["objects"] = saved.Objects, ["entries"] = saved.Entries, ["lost"] = saved.Lost, ["store"] = fresh },
             () => string.Create(CultureInfo.InvariantCulture, $"{saved.Entries} entries of {saved.Objects} objects are in {fresh}; {saved.Lost} could not be read. Copy {IdentityFile.Name} there and use --data {folder}; peers supply the rest."));
+        if (Path.Combine(context.DataDirectory, KeyFile.FileName) is var key && File.Exists(key))
+            Failure.Warn(Console.Error, context.Report.Json, $"move {key} there, too: it has half of your recovery phrase");
         return saved.Lost == 0 ? ExitCode.Ok : ExitCode.Failed;
     }
 

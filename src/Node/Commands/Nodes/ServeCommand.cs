@@ -69,6 +69,7 @@ internal static class ServeCommand
         await using var control = ControlServer.Start(node, settings, commands);
         await using var health = healthPort is { } port ? await HealthEndpoint.StartAsync(port, node, metrics!) : null;
         PeerTrouble.Watch(node, context.Report.Json);
+        if (PhraseNotes.Warning(node.Journal) is { } phrase) Failure.Warn(Console.Error, context.Report.Json, phrase);
         context.Report.Tell(() => new JsonObject
         {
             ["event"] = "listening", ["keyId"] = node.KeyId.ToString(), ["addresses"] = JsonLine.Array(Addresses(node), a => a),

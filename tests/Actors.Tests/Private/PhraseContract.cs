@@ -1,0 +1,216 @@
+using System.Reflection;
+using Hhs.Actors.Journal;
+using Hhs.Actors.Private;
+using Hhs.Actors.Settings;
+using Hhs.Model.Identity;
+
+namespace Hhs.Actors.Tests.Private;
+
+/// <summary>A recovery phrase that was written down is in no file of a store. Each kind of store inherits these tests.</summary>
+public abstract class PhraseContract : IDisposable
+{
+    private readonly KeyInMemory _key = new();
+    private IKeepsPhrase? _store;
+
+    private protected SecretKey Identity { get; } = SecretKey.Generate(SystemRandom.Instance);
+
+    private protected IKeepsPhrase Store => _store ??= With(_key);
+
+    /// <summary>Opens the test's store, or the same store once more.</summary>
+    protected abstract IJournal Open();
+
+    /// <summary>All bytes of the store.</summary>
+    protected abstract IEnumerable<byte[]> Files();
+
+    /// <summary>Openings that a cleaning may take: a server's own transactions can hold it up.</summary>
+    protected virtual int OpeningsMax => 1;
+
+    public virtual void Dispose()
+    {
+        _store?.Dispose();
+        GC.SuppressFinalize(this);
+    }
+
+    [Fact]
+    public void A_new_phrase_is_in_two_halves_until_it_is_written_down()
+    {
+        var own = new OwnPerson(Store, Identity);
+        var person = own.Ensure().Card.Person;
+        var traces = new PhraseTraces(own.Secret!, Identity);
+        Assert.Equal((PhrasePlace.Here, 32), (own.Phrase, _key.Bytes.Length));
+        Assert.Empty(traces.In([.. Files(), _key.Bytes]));
+
+        own.Forget();
+        Assert.Equal((PhrasePlace.OnPaper, false, null), (own.Phrase, own.IsCleaningOwed, own.Secret));
+        Assert.Empty(_key.Bytes);
+        Assert.Empty(traces.In(Files()));
+        Assert.Equal(person, own.Ensure().Card.Person);
+        Assert.NotNull(own.Home);
+    }
+
+    [Theory]
+    [InlineData(false, true)]
+    [InlineData(true, true)]
+    [InlineData(false, false)]
+    [InlineData(true, false)]
+    public void A_phrase_that_an_older_release_stored_is_gone_wherever_opening_and_forgetting_are_stopped(bool wasForgotten, bool hasKeyFile)
+    {
+        Store.RecoveryKey = hasKeyFile ? _key : null;
+        for (var stop = new Stop(0); ; stop = new(stop.Writes + 1))
+        {
+            var person = SecretKey.Generate(SystemRandom.Instance);
+            var traces = new PhraseTraces(person, Identity);
+            traces.WriteAsReleased(Store, wasForgotten);
+            Assert.Contains(PhraseTraces.AsReleased, traces.In(Files()));   // so the search finds what it is for
+
+            bool hasEnded = Run(stop, journal =>
+            {
+                new PersonSetting(journal).Tidy(null);
+                new OwnPerson(journal, Identity).Forget();
+            });
+            AssertGoneOrWhole(person, traces);
+            if (!hasEnded) continue;
+            Assert.True(stop.Writes >= 2);
+            return;
+        }
+    }
+
+    [Fact]
+    public void A_new_phrase_is_whole_or_gone_wherever_forgetting_is_stopped()
+    {
+        for (var stop = new Stop(0); ; stop = new(stop.Writes + 1))
+        {
+            Store.PutSetting(StoreKeys.Person, null);
+            var own = new OwnPerson(Store, Identity);
+            own.Ensure();
+            var person = own.Secret!;
+            bool hasEnded = Run(stop, journal => new OwnPerson(journal, Identity).Forget());
+            AssertGoneOrWhole(person, new(person, Identity));
+            if (!hasEnded) continue;
+            Assert.True(stop.Writes >= 3);   // the setting, the zeros, the deletion
+            return;
+        }
+    }
+
+    /// <summary>For stores that nodes share: the second node makes its person while the first is about to write its own.</summary>
+    private protected void AssertOnePersonForTwoNodes()
+    {
+        var otherKey = new KeyInMemory();
+        using var other = With(otherKey);
+        var second = new OwnPerson(other, Identity);
+        _key.BeforeWrite = () =>
+        {
+            _key.BeforeWrite = null;
+            second.Ensure();
+        };
+        var first = new OwnPerson(Store, Identity);
+        var person = first.Ensure().Card.Person;
+        Assert.Equal(person, second.Secret?.PublicKey);
+        Assert.Equal(PhrasePlace.KeyMissing, first.Phrase);
+        Assert.Empty(_key.Bytes);
+        Assert.NotNull(first.Home);
+
+        first.Forget();   // a page of the app has shown the phrase by one node, and has it confirmed by the other
+        new PersonSetting(other).Tidy(null);
+        Assert.Empty(otherKey.Bytes);
+    }
+
+    private IKeepsPhrase With(IKeyFile key)
+    {
+        var store = (IKeepsPhrase)Open();
+        store.RecoveryKey = key;
+        return store;
+    }
+
+    // After the next opening the phrase can still be shown, or nothing is left of it. Either way it goes when it is typed back.
+    private void AssertGoneOrWhole(SecretKey person, PhraseTraces traces)
+    {
+        var own = new OwnPerson(Store, Identity);
+        Tidy();
+        if (own.Phrase == PhrasePlace.Here)
+        {
+            Assert.Equal(person.PublicKey, own.Secret!.PublicKey);
+            own.Forget();
+            if (OpeningsMax > 1) Tidy();
+        }
+        Assert.Equal((PhrasePlace.OnPaper, false), (own.Phrase, own.IsCleaningOwed));
+        Assert.Equal(person.PublicKey, own.Known!.Value.Card.Person);
+        Assert.Empty(_key.Bytes);
+        Assert.Empty(traces.In(Files()));
+    }
+
+    private void Tidy()
+    {
+        var setting = new PersonSetting(Store);
+        int openings = 0;
+        do setting.Tidy(null);
+        while (setting.IsCleaningOwed && ++openings < OpeningsMax);
+    }
+
+    private bool Run(Stop stop, Action<IJournal> work)
+    {
+        var journal = DispatchProxy.Create<IKeepsPhrase, Stopping>();
+        (((Stopping)journal).Store, ((Stopping)journal).BeforeWrite, _key.BeforeWrite) = (Store, stop.Count, stop.Count);
+        try
+        {
+            work(journal);
+            return true;
+        }
+        catch (OperationCanceledException)
+        {
+            return false;
+        }
+        finally
+        {
+            _key.BeforeWrite = null;
+        }
+    }
+
+    private sealed record Stop(int Writes)
+    {
+        private int _done;
+
+        public void Count()
+        {
+            if (_done++ >= Writes) throw new OperationCanceledException("the process was killed");
+        }
+    }
+
+#pragma warning disable CA1852 // the runtime derives from it
+    private class Stopping : DispatchProxy
+#pragma warning restore CA1852
+    {
+        public IKeepsPhrase? Store { get; set; }
+
+        public Action? BeforeWrite { get; set; }
+
+        protected override object? Invoke(MethodInfo? targetMethod, object?[]? args)
+        {
+            if (targetMethod!.Name is nameof(Store.PutSetting) or nameof(Store.TryReplaceSetting) or nameof(Store.EraseOldValues)) BeforeWrite!();
+            return targetMethod.Invoke(Store, BindingFlags.DoNotWrapExceptions, null, args, null);
+        }
+    }
+
+    private sealed class KeyInMemory : IKeyFile
+    {
+        public byte[] Bytes { get; private set; } = [];
+
+        public Action? BeforeWrite { get; set; }
+
+        public string Name => "key";
+
+        public byte[] Read() => Bytes;
+
+        public void Write(byte[] key)
+        {
+            BeforeWrite?.Invoke();
+            Bytes = key;
+        }
+
+        public void Erase()
+        {
+            Write(new byte[Bytes.Length]);
+            Write([]);
+        }
+    }
+}

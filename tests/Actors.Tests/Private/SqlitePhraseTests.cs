@@ -1,0 +1,130 @@
+using Hhs.Actors.Journal;
+using Hhs.Actors.Node;
+using Hhs.Actors.Private;
+using Hhs.Actors.Settings;
+using Hhs.Actors.Tests.Journal;
+using Hhs.Model.Identity;
+using Microsoft.Data.Sqlite;
+
+namespace Hhs.Actors.Tests.Private;
+
+public sealed class SqlitePhraseTests : PhraseContract
+{
+    private readonly ScratchStore _scratch = new();
+    private readonly SecretKey _person = SecretKey.Generate(SystemRandom.Instance);
+
+    private string Folder => Path.GetDirectoryName(_scratch.Path)!;
+
+    private string Key => _scratch.Beside("recovery.key");
+
+    protected override IJournal Open() => _scratch.Open();
+
+    protected override IEnumerable<byte[]> Files() => PhraseTraces.FilesIn(Folder);
+
+    public override void Dispose()
+    {
+        base.Dispose();
+        _scratch.Dispose();
+    }
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_node_cleans_the_store_of_an_older_release_when_it_starts(bool isOpenedByTheHost)
+    {
+        var traces = Released(isForgotten: false);
+        var settings = new HhsSettings { DataDirectory = Folder, Identity = Identity, Store = isOpenedByTheHost ? Open() : null };
+        await using var node = await HhsNode.StartAsync(settings);
+        Assert.Empty(traces.In(Files()));
+        Assert.Equal(string.Join(' ', PersonWords.Write(_person)), await node.WordsAsync(TestContext.Current.CancellationToken));
+        if (!OperatingSystem.IsWindows()) Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(Key));
+
+        using var blocks = new FileStream(Key, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+        await node.ForgetWordsAsync(TestContext.Current.CancellationToken);
+        byte[] left = new byte[32];
+        blocks.ReadExactly(left);
+        Assert.Equal(new byte[32], left);
+        Assert.False(File.Exists(Key));
+    }
+
+    [Fact]
+    public void A_cleaning_that_a_reader_holds_up_is_told_and_done_at_the_next_opening()
+    {
+        var traces = Released(isForgotten: true);
+        using (var journal = Open())
+        using (var reader = new SqliteConnection($"Data Source={_scratch.Path};Pooling=False"))
+        {
+            reader.Open();
+            using var reading = new SqliteCommand("BEGIN; SELECT COUNT(*) FROM setting", reader);
+            reading.ExecuteNonQuery();
+            var told = new List<string>();
+            new PersonSetting(journal).Tidy(told.Add);
+            Assert.Contains("may still be readable", Assert.Single(told), StringComparison.Ordinal);
+            Assert.True(new OwnPerson(journal, Identity).IsCleaningOwed);
+        }
+        using var again = JournalStore.Open(new(), Folder);
+        Assert.False(new OwnPerson(again, Identity).IsCleaningOwed);
+        Assert.Empty(traces.In(Files()));
+    }
+
+    [Fact]
+    public void A_backup_has_no_phrase_even_of_a_store_that_only_an_older_release_has_opened()
+    {
+        var traces = Released(isForgotten: false);
+        var report = SqliteBackup.Write(_scratch.Path, _scratch.Beside("copy.db"), TestContext.Current.CancellationToken);
+        Assert.Equal((true, false), (report.IsPhraseUnwritten, report.HasWholePhrase));
+        Assert.Empty(traces.In(File.ReadAllBytes(_scratch.Beside("copy.db"))));
+        using var copy = SqliteJournal.Open(_scratch.Beside("copy.db"));
+        Assert.Equal(PhrasePlace.KeyMissing, new OwnPerson(copy, Identity).Phrase);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(31)]
+    [InlineData(32)]
+    [InlineData(10_000)]
+    public void A_damaged_key_file_costs_the_phrase_and_nothing_else(int length)
+    {
+        using var journal = Open();
+        var own = new OwnPerson(journal, Identity);
+        var card = own.Ensure().Card;
+        var person = own.Secret!;
+        byte[] key = File.ReadAllBytes(Key);
+        key[0] ^= 1;
+        Array.Resize(ref key, length);
+        File.WriteAllBytes(Key, key);
+        Assert.Equal((PhrasePlace.KeyMissing, null), (own.Phrase, own.Secret));
+        Assert.Equal(card.Map, own.Ensure().Card.Map);
+        Assert.NotNull(own.Home);
+
+        own.Take(person);   // it was on paper
+        Assert.Equal((PhrasePlace.OnPaper, false, false), (own.Phrase, own.IsCleaningOwed, File.Exists(Key)));
+    }
+
+    [Fact]
+    public void A_new_identity_gets_a_card_of_its_own_and_the_old_one_finds_its_person_again()
+    {
+        using var journal = Open();
+        var next = SecretKey.Generate(SystemRandom.Instance);
+        OwnPerson old = new(journal, Identity), fresh = new(journal, next);
+        var (card, home) = (old.Ensure().Card, old.Home![0].Hash);
+        old.Forget();
+
+        Assert.Equal((null, PhrasePlace.None), (fresh.Known, fresh.Phrase));
+        Assert.Equal(next.PublicKey, fresh.Ensure().Card.Device);
+        Assert.Equal(fresh.Known!.Value.Card.Person, fresh.Secret!.PublicKey);
+        Assert.NotEqual(home, fresh.Home![0].Hash);
+
+        Assert.Equal(card.Map, old.Ensure().Card.Map);
+        Assert.Equal(home, old.Home![0].Hash);
+        Assert.Equal(home, PrivateObjects.HomeIn(journal));
+    }
+
+    private PhraseTraces Released(bool isForgotten)
+    {
+        var traces = new PhraseTraces(_person, Identity);
+        using var journal = Open();
+        traces.WriteAsReleased(journal, isForgotten);
+        return traces;
+    }
+}

@@ -1,0 +1,57 @@
+using Hhs.Actors.Journal;
+using Hhs.Actors.Private;
+using Hhs.Actors.Settings;
+using Hhs.Actors.Tests.Journal.Postgres;
+using Hhs.Actors.Tests.Private;
+using Hhs.Model.Identity;
+using static Hhs.Tests.Contracts.SampleLog;
+
+namespace Hhs.Cluster.Tests.Journal;
+
+public sealed class AkkaOnSqlitePhraseTests : PhraseContract
+{
+    private readonly AkkaSqlite _database = new();
+
+    protected override IJournal Open() => _database.Open();
+
+    protected override IEnumerable<byte[]> Files() =>
+        PhraseTraces.FilesIn(Path.GetDirectoryName((string)_database.Sql("SELECT file FROM pragma_database_list WHERE name = 'main'")!)!);
+
+    public override void Dispose()
+    {
+        base.Dispose();
+        _database.Dispose();
+    }
+}
+
+[Collection(PostgresCollection.Name)]
+public sealed class AkkaOnPostgresPhraseTests(SharedPostgres shared) : PhraseContract
+{
+    private readonly AkkaPostgres _database = new(shared);
+
+    protected override IJournal Open() => _database.Open();
+
+    // All rows, also those that Akka only marks as deleted. The server's dead rows are left to its operator.
+    protected override IEnumerable<byte[]> Files() => [(byte[])_database.Sql($"SELECT string_agg(message, '') FROM {_database.Table}")!];
+
+    public override void Dispose()
+    {
+        base.Dispose();
+        _database.Dispose();
+    }
+
+    [Fact]
+    public void Two_nodes_that_first_need_a_person_at_once_make_one() => AssertOnePersonForTwoNodes();
+
+    [Fact]
+    public void A_node_that_has_not_heard_of_the_cleaning_loses_no_write()
+    {
+        using IJournal setter = Open(), creator = Open();
+        new PhraseTraces(SecretKey.Generate(SystemRandom.Instance), Identity).WriteAsReleased(Store, isForgotten: true);
+        new PersonSetting(Store).Tidy(null);
+        setter.PutSetting("name/diary", "late"u8.ToArray());
+        Assert.True(Store.TryGetSetting("name/diary", out _));
+        creator.Append([new(ObjectId(1), [.. Chain(1)])]);
+        Assert.Single(Store.Objects);
+    }
+}
