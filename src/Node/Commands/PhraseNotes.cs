@@ -10,12 +10,19 @@ internal static class PhraseNotes
     public static string? Warning(IJournal journal)
     {
         var setting = new PersonSetting(journal);
-        return setting.Place switch
+        try
         {
-            PhrasePlace.Here => "your recovery phrase is still on this device, where a thief would find it. Write it down: 'hhs id --words'",
-            PhrasePlace.KeyMissing => WhyNotHere(journal),
-            _ => setting.IsCleaningOwed ? NotErased : null,
-        };
+            return setting.Place switch
+            {
+                PhrasePlace.Here => "your recovery phrase is still on this device, where a thief would find it. Write it down: 'hhs id --words'",
+                PhrasePlace.KeyMissing => WhyNotHere(journal),
+                _ => setting.IsCleaningOwed ? NotErased : null,
+            };
+        }
+        catch (JournalException unreadable)
+        {
+            return unreadable.Message;   // a node runs without its key file
+        }
     }
 
     /// <summary>The reason why the phrase cannot be shown.</summary>

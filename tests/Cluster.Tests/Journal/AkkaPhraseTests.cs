@@ -25,6 +25,7 @@ public sealed class AkkaOnSqlitePhraseTests : PhraseContract
 }
 
 [Collection(PostgresCollection.Name)]
+[Trait("Category", "Long")]
 public sealed class AkkaOnPostgresPhraseTests(SharedPostgres shared) : PhraseContract
 {
     private readonly AkkaPostgres _database = new(shared);
