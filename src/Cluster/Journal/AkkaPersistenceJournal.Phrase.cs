@@ -31,7 +31,7 @@ internal sealed partial class AkkaPersistenceJournal : IKeepsPhrase
     }
 
     /// <inheritdoc/>
-    /// <remarks>PostgreSQL keeps deleted rows until it uses their space again. Rewriting Akka's table would stop all who use it, so that is left to you.</remarks>
+    /// <remarks>PostgreSQL keeps dead rows. Rewriting Akka's table would stop all who use it, so that is left to the operator.</remarks>
     public void EraseOldValues()
     {
         Addition? whole = null;

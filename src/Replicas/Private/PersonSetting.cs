@@ -45,7 +45,7 @@ internal sealed class PersonSetting(IJournal journal)
     public bool NeedsKey => Value is not { } kept || kept[Secret] is not null;
 
     /// <summary>Name of the key file; null where the store has none.</summary>
-    public string? KeyName => KeyFile?.Name;
+    public string? KeyName => KeyOfStore?.Name;
 
     /// <summary>Place of the phrase of a value.</summary>
     public PhrasePlace PlaceOf(Literal.Map? kept)
@@ -59,13 +59,13 @@ internal sealed class PersonSetting(IJournal journal)
     public byte[]? PhraseOf(Literal.Map kept)
     {
         if (Decode(kept.Text(Secret)) is { } whole) return whole;
-        return Decode(kept.Text(Half)) is { } half && KeyFile?.Read() is { } key && Fits(kept, key) ? Derivation.Xor(half, key) : null;
+        return Decode(kept.Text(Half)) is { } half && KeyOfStore?.Read() is { } key && Fits(kept, key) ? Derivation.Xor(half, key) : null;
     }
 
     /// <summary>A value with a hidden phrase. Makes the key file if there is none, so call it within <see cref="Change"/>.</summary>
     public Literal.Map WithPhrase(Literal.Map kept, byte[] hidden)
     {
-        if (KeyFile is not { } file) return kept.With(Secret, Convert.ToBase64String(hidden));
+        if (KeyOfStore is not { } file) return kept.With(Secret, Convert.ToBase64String(hidden));
         byte[] key = file.Read();
         // A key that is there stays: another value can need it.
         if (!IsKey(key)) file.Write(key = NewKey());
@@ -129,8 +129,8 @@ internal sealed class PersonSetting(IJournal journal)
             }
             if (Value is not { } kept) return;
             // A key that was made for nothing: another node has made its person first.
-            bool isUnused = !hadKey && HasKey && !Fits(kept, KeyFile!.Read());
-            if (isUnused || IsKeyLeft(kept)) KeyFile!.Erase();
+            bool isUnused = !hadKey && HasKey && !Fits(kept, KeyOfStore!.Read());
+            if (isUnused || IsKeyLeft(kept)) KeyOfStore!.Erase();
         }
     }
 
@@ -151,7 +151,7 @@ internal sealed class PersonSetting(IJournal journal)
         bool isKeyElsewhere = isHalfGoing && PhraseOf(before!) is null;
         next = wasClean && !isKeyElsewhere && next[Secret] is null ? next.With(IsClean, true) : next.Without(IsClean);
         if (!store.TryReplaceSetting(StoreKeys.Person, bytes, JsonText.Write(next))) return false;
-        if (isHalfGoing) KeyFile?.Erase();   // also one that does not fit: a damaged key is nearly the key
+        if (isHalfGoing) KeyOfStore?.Erase();   // also one that does not fit: a damaged key is nearly the key
         return true;
     }
 
@@ -169,15 +169,15 @@ internal sealed class PersonSetting(IJournal journal)
 
     private bool HasOldValues(Literal.Map kept) => journal is IKeepsPhrase && kept[IsClean] is null && kept[Secret] is null;
 
-    private bool IsToSplit(Literal.Map kept) => KeyFile is not null && Decode(kept.Text(Secret)) is not null;
+    private bool IsToSplit(Literal.Map kept) => KeyOfStore is not null && Decode(kept.Text(Secret)) is not null;
 
     // A whole key with another hash stays: it can be that of a store that was set aside.
     private bool IsKeyLeft(Literal.Map kept) =>
-        !HasPhrase(kept) && kept[Key] is not null && KeyFile?.Read() is { Length: > 0 } key && (Fits(kept, key) || !IsKey(key));
+        !HasPhrase(kept) && kept[Key] is not null && KeyOfStore?.Read() is { Length: > 0 } key && (Fits(kept, key) || !IsKey(key));
 
-    private IKeyFile? KeyFile => (journal as IKeepsPhrase)?.RecoveryKey;
+    private IKeyFile? KeyOfStore => (journal as IKeepsPhrase)?.RecoveryKey;
 
-    private bool HasKey => KeyFile is { } file && IsKey(file.Read());
+    private bool HasKey => KeyOfStore is { } file && IsKey(file.Read());
 
     private byte[]? Bytes() => journal.TryGetSetting(StoreKeys.Person, out var text) ? text.ToArray() : null;
 
