@@ -93,7 +93,8 @@ public sealed class EveryMessageTests : IAsyncLifetime
             told.Add((target, inbox));
         }
         var changed = new HashSet<Target>();
-        foreach (var type in TypesOf<IObjectCommand>())
+        // An object that has moved takes no more writes.
+        foreach (var type in TypesOf<IObjectCommand>().OrderBy(type => type == typeof(MoveMessages.Move)))
         {
             foreach (var target in _targets)
             {

@@ -52,6 +52,17 @@ public sealed class NodeMessageFormatsTests : IDisposable
     }
 
     [Fact]
+    public void The_status_of_a_removed_device_keeps_who_removed_it_and_how()
+    {
+        var status = new ObjectProtocol.Status(Id, "any", 2, [Other])
+        {
+            Access = Actors.Node.MemberAccess.Ended, EndedBy = new KeyId(Other), EndCause = AccessEnd.Causes.InvitationClosed, OnlyHere = 3,
+        };
+        var read = Assert.IsType<ObjectProtocol.Status>(_facade.FromBinary(_facade.ToBinary(status), FacadeSerializer.Version));
+        Assert.Equal((status.Access, status.End), (read.Access, read.End));
+    }
+
+    [Fact]
     public void The_time_that_an_asker_has_left_crosses_and_an_older_node_reads_the_question_alone()
     {
         var patience = TimeSpan.FromHours(1);
