@@ -14,7 +14,7 @@ internal static class CapabilityCalls
         Once("capabilities.define", call =>
             call.ApplyAsync(new CapabilityMessages.CreateCap(call.Text("capability"), call.Has("managedBy") ? call.Texts("managedBy") : []))),
         Once("capabilities.grant", call => call.ApplyAsync(new CapabilityMessages.Grant(call.Key("key"), call.Text("capability")))),
-        Once("capabilities.revoke", call => call.ApplyAsync(new CapabilityMessages.Revoke(call.Key("key"), call.Text("capability")))),
+        Once("capabilities.revoke", call => call.ApplyAsync(new CapabilityMessages.RevokeKnown(call.Key("key"), call.Text("capability")))),
         Idempotent("capabilities.all", async call =>
         {
             var contents = await call.AskAsync<CapabilityContents>(new CapabilityMessages.Contents()).ConfigureAwait(false);

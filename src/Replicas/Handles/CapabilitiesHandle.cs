@@ -40,7 +40,9 @@ public sealed partial class CapabilitiesHandle(ObjectHandle handle)
     public Task<ContentHash> GrantAsync(KeyId to, string capability, CancellationToken cancel = default) => handle.ApplyAsync(new CapabilityMessages.Grant(to, capability), cancel);
 
     /// <summary>Takes a capability from an identity; what it did before stands, what it does concurrently does not.</summary>
-    public Task<ContentHash> RevokeAsync(KeyId from, string capability, CancellationToken cancel = default) => handle.ApplyAsync(new CapabilityMessages.Revoke(from, capability), cancel);
+    /// <exception cref="HhsException">The key is a creator's, who holds every capability for ever, or is not enrolled here.</exception>
+    public Task<ContentHash> RevokeAsync(KeyId from, string capability, CancellationToken cancel = default) =>
+        handle.ApplyAsync(new CapabilityMessages.RevokeKnown(from, capability), cancel);
 
     /// <summary>Whether an identity holds a capability, as known here.</summary>
     public Task<bool> HasAsync(KeyId who, string capability, CancellationToken cancel = default) => handle.AskAsync<bool>(new CapabilityMessages.HasCapability(who, capability), null, cancel);

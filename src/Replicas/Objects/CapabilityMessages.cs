@@ -44,6 +44,21 @@ public static class CapabilityMessages
             CapabilityPayloads.Revoke(Grantee.ToString(), CapName, OriginsIfOurs(caps, at, CapName));
     }
 
+    /// <summary>A <see cref="Revoke"/> that somebody has asked for. The log takes one of any key, also where it takes nothing: that is refused here.</summary>
+    internal sealed record RevokeKnown(KeyId Grantee, string CapName) : IObjectCommand
+    {
+        /// <inheritdoc/>
+        public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why)
+        {
+            if (AsCapabilities(target, out why) is not { } caps) return null;
+            if (caps.IsCreator(Grantee.ToString()))
+                why = new(RejectCode.InvalidOperation, $"{Grantee} is a creator, and holds every capability for ever");
+            else if (!caps.View(at).IsIdentity(Grantee.ToString()))
+                why = new(RejectCode.InvalidOperation, $"{Grantee} is not enrolled: check the key, or sync first if it was enrolled elsewhere");
+            return why == default ? new Revoke(Grantee, CapName).Build(target, at, author, out why) : null;
+        }
+    }
+
     /// <summary>Makes the capability object's present state, as known here, count for the object that is told this.</summary>
     public sealed record AdvanceReference : IObjectCommand
     {

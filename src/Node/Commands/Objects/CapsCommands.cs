@@ -1,9 +1,11 @@
 using System.CommandLine;
 using Hhs.Actors.Node;
+using Hhs.Actors.Parts;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Types.Capabilities;
 using Hhs.Model.Types.Space;
+using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Objects;
 
@@ -24,10 +26,11 @@ internal static class CapsCommands
     }
 
     public static Command Grant() =>
-        OnHolder(new Command("grant", "Give a capability to an identity"), "granted", (caps, who, cap) => caps.GrantAsync(who, cap));
+        OnHolder(new Command("grant", "Give a capability to an identity"),
+            async (_, _, caps, who, cap) => (await caps.GrantAsync(who, cap), $"granted {cap}: {who}"));
 
     public static Command Revoke() =>
-        OnHolder(new Command("revoke", "Take a capability from an identity: what it did before stands, what it does concurrently does not"), "revoked", (caps, who, cap) => caps.RevokeAsync(who, cap));
+        OnHolder(new Command("revoke", "Take a capability from an identity: what it did before stands, what it does concurrently does not"), RevokeAsync);
 
     public static Command Advance() => ObjectCommand.Writing(
         new Command("advance", "Make the present state of an object's capability object count for the object"),
@@ -48,21 +51,41 @@ internal static class CapsCommands
     public static Command Abolish()
     {
         var name = new Argument<string>("CAPABILITY") { Description = "Name of the capability" };
-        return ObjectCommand.Writing(new Command("abolish", "Take a capability away from everybody") { name }, async (parsed, _, handle) =>
-            (await Caps(handle, "abolish").DeleteCapabilityAsync(parsed.GetValue(name)!), $"abolished {parsed.GetValue(name)}"));
+        return ObjectCommand.Writing(new Command("abolish", "Take a capability away from everybody") { name }, async (parsed, store, handle) =>
+        {
+            var entry = await Caps(handle, "abolish").DeleteCapabilityAsync(parsed.GetValue(name)!);
+            WarnUntilAdvanced(parsed, store, handle.Id);
+            return (entry, $"abolished {parsed.GetValue(name)}");
+        });
     }
 
-    private static Command OnHolder(Command command, string done, Func<CapabilitiesHandle, KeyId, string, Task<ContentHash>> write)
+    // Where nothing is held the entry still wins over a grant that is on its way.
+    private static async Task<(ContentHash?, string)> RevokeAsync(ParseResult parsed, StoredObjects store, CapabilitiesHandle caps, KeyId who, string cap)
+    {
+        bool wasHeld = await caps.HasAsync(who, cap);
+        var entry = await caps.RevokeAsync(who, cap);
+        if (wasHeld) WarnUntilAdvanced(parsed, store, caps.Id);
+        return (entry, wasHeld ? $"revoked {cap}: {who}" : $"{who} did not hold {cap}, and a concurrent grant does not count");
+    }
+
+    private static void WarnUntilAdvanced(ParseResult parsed, StoredObjects store, ContentHash caps)
+    {
+        if (Dependents.FirstOf(caps, store.Journal) is not { } governed) return;
+        string name = new ObjectNames(store.Journal).All.FirstOrDefault(named => named.Id == governed).Name ?? governed.ToString();
+        Failure.Warn(Console.Error, parsed.GetValue(GlobalOptions.Json),
+            $"this counts in an object only after 'hhs advance': run it for '{name}', and for each other object with these capabilities");
+    }
+
+    private static Command OnHolder(Command command, Func<ParseResult, StoredObjects, CapabilitiesHandle, KeyId, string, Task<(ContentHash?, string)>> write)
     {
         var who = new Argument<string>("KEYID") { Description = "Key id (or public key) of the identity, as 'hhs id' shows it there" };
         var cap = new Argument<string>("CAPABILITY") { Description = "Name of the capability" };
         command.Arguments.Add(who);
         command.Arguments.Add(cap);
-        return ObjectCommand.Writing(command, async (parsed, _, handle) =>
+        return ObjectCommand.Writing(command, (parsed, store, handle) =>
         {
             var id = Keys.ParseId(parsed.GetValue(who)!);
-            string name = parsed.GetValue(cap)!;
-            return (await write(Caps(handle, command.Name), id, name), $"{done} {name}: {id}");
+            return write(parsed, store, Caps(handle, command.Name), id, parsed.GetValue(cap)!);
         });
     }
 
