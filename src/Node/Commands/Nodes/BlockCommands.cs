@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
+using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Model.Identity;
 using Hhs.Node.Output;
@@ -10,11 +11,27 @@ namespace Hhs.Node.Commands.Nodes;
 internal static class BlockCommands
 {
     public static Command Block() =>
-        On(new Command("block", "Talk to the owner of a key no more: sessions are closed, dials refused, until unblocked"), "blocked", (node, key) => node.Block(key));
+        On(new Command("block", "Talk to the owner of a key no more: sessions are closed, dials refused, until unblocked"), "blocked", BlockAsync);
 
-    public static Command Unblock() => On(new Command("unblock", "Talk to the owner of a key again"), "unblocked", (node, key) => node.Unblock(key));
+    public static Command Unblock() => On(new Command("unblock", "Talk to the owner of a key again"), "unblocked", UnblockAsync);
 
-    private static Command On(Command command, string done, Action<HhsNode, KeyId> act)
+    private static async Task<string> BlockAsync(HhsNode node, KeyId key)
+    {
+        if (key == node.KeyId) throw CommandException.BadInput($"{key} is the key of this node: 'hhs peers' shows the keys of others");
+        await PeerKeys.RequireNoPersonAsync(node, [key]);
+        node.Block(key);
+        return $"blocked {key}";
+    }
+
+    private static Task<string> UnblockAsync(HhsNode node, KeyId key)
+    {
+        string[] blocked = [.. node.Journal.Settings(StoreKeys.Blocked).Select(setting => setting.Key[StoreKeys.Blocked.Length..])];
+        node.Unblock(key);
+        return Task.FromResult(blocked.Contains(key.ToString()) ? $"unblocked {key}"
+            : $"{key} was not blocked{(blocked.Length == 0 ? "" : $"; still blocked: {string.Join(", ", blocked)}")}");
+    }
+
+    private static Command On(Command command, string done, Func<HhsNode, KeyId, Task<string>> act)
     {
         var who = new Argument<string>("KEYID") { Description = "Key id (or public key), as 'hhs peers' shows it" };
         command.Arguments.Add(who);
@@ -23,8 +40,9 @@ internal static class BlockCommands
             var context = new CommandContext(parsed);
             var key = Keys.ParseId(parsed.GetValue(who)!);
             await using var node = await context.OpenOfflineAsync();
-            act(node, key);
-            context.Report.Write(() => new JsonObject { ["done"] = done, ["keyId"] = key.ToString() }, () => $"{done} {key}");
+            bool wasBlocked = node.Journal.TryGetSetting(StoreKeys.Blocked + key, out var _);
+            string said = await act(node, key);
+            context.Report.Write(() => new JsonObject { ["done"] = done, ["keyId"] = key.ToString(), ["wasBlocked"] = wasBlocked }, () => said);
             return ExitCode.Ok;
         });
         return command;

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Audiences;
+using Hhs.Actors.Node;
 using Hhs.Model.Hashing;
 using Hhs.Node.Output;
 
@@ -23,6 +24,8 @@ internal static class OfferCommand
             var names = new ObjectNames(node.Journal);
             var id = names.Resolve(parsed.GetValue(target)!);
             var asked = Read(parsed.GetValue(to)!, parsed.GetValue(holders), parsed.GetValue(capability), names);
+            if (asked is Audience.Keys(var keys)) await PeerKeys.RequireNoPersonAsync(node, keys);
+            if (asked is Audience.Holders holding) await CheckAsync(node, holding, context.Report);
             if (asked is not null) await node.OfferToAsync(id, asked);
             var audience = await node.AudienceAsync(id);
             context.Report.Write(() => Json(id, audience), () => $"{id} is offered to {Text(audience)}");
@@ -42,6 +45,15 @@ internal static class OfferCommand
         }
         if (to is [EveryoneWord]) return new Audience.Everyone();
         return to.Length == 0 ? null : new Audience.Keys([.. to.Select(Keys.ParseId)]);
+    }
+
+    // An object that is no capability object is refused by the question. A capability can still be defined.
+    private static async Task CheckAsync(HhsNode node, Audience.Holders holders, Report report)
+    {
+        var (caps, capability) = holders;
+        var contents = await new CapabilitiesHandle(await node.OpenAsync(caps)).ContentsAsync();
+        if (contents.Capabilities.All(one => one.CapName != capability))
+            Failure.Warn(Console.Error, report.Json, $"there is no capability '{capability}' yet, so only the creators get the object");
     }
 
     private static JsonObject Json(ContentHash id, Audience audience)
