@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Private;
+using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Authority;
@@ -129,7 +130,9 @@ internal sealed class CreateOptions
         var types = context.Settings.TypesWithRules;
         if (isPrivate && AuthorityRules.Read(create) is not null)
             throw CommandException.BadInput("--private and --caps exclude each other: 'hhs members' says who may do what in a private object");
-        names.RequireFree(name, isPrivate ? null : types.CreateEntry(create, types.RulesOf(create, original, id => store.Journal.Contains(id, id))).Hash);
+        ContentHash? known = isPrivate ? null : types.CreateEntry(create, types.RulesOf(create, original, id => store.Journal.Contains(id, id))).Hash;
+        names.RequireFree(name, known);
+        if (source is not null && known is { } same && await IsCopiedAsync(store, source, same)) copy = null;
         var made = await store.CreateAsync(new ObjectsProtocol.Create(create) { Rules = original, IsPrivate = isPrivate });
         foreach (var some in copy?.Operations.Chunk(WrittenAtOnce) ?? []) await made.ApplyAllAsync(some);
         names.Give(name, made.Id);
@@ -143,6 +146,18 @@ internal sealed class CreateOptions
         else if (isPrivate && own.Home is null)   // they were written down before there were homes
             Failure.Warn(Console.Error, context.Report.Json, "your 24 words do not lead to it yet: type them once here, with 'hhs device add'");
         return ExitCode.Ok;
+    }
+
+    // A seed can lead to an object that is here. The contents once more would double a counter, a list or a log.
+    private static async Task<bool> IsCopiedAsync(StoredObjects store, ObjectHandle source, ContentHash id)
+    {
+        if (id == source.Id) throw CommandException.BadInput("this seed makes the object itself, and no copy of it: give another --seed, or none");
+        if (!store.Journal.Contains(id, id)) return false;
+        var there = await store.OpenAsync(id);
+        if ((await there.StatusAsync()).Entries == 1) return false;
+        var value = new ObjectMessages.GetValue();
+        return await there.AskAsync<PlainValue>(value) == await source.AskAsync<PlainValue>(value) ? true
+            : throw new CommandException(ExitCode.Refused, $"this seed makes object {id}, which is here with other contents: give another --seed, or none");
     }
 
     private const int WrittenAtOnce = 1_000;
