@@ -66,6 +66,12 @@ internal static class MapMessages
             && StoredItem.Of(first).Key is null;
     }
 
+    /// <summary>Whether an item was ever put in, also one that is gone and has left its properties; answers <see cref="bool"/>.</summary>
+    public sealed record HadItems : ObjectQuery<ReplicatedRecord>
+    {
+        internal override object AnswerFor(ReplicatedRecord target, DagVersion at) => target.FieldsEver.Any(field => StoredItem.Of(field) is (not null, ""));
+    }
+
     /// <summary>How many items there are; answers <see cref="int"/>.</summary>
     public sealed record Count : ObjectQuery<ReplicatedRecord>
     {

@@ -19,7 +19,8 @@ internal static class ShownMap
         if (fields.Any(field => !(isList && field.Name == ListMessages.Order) && (StoredItem.Of(field.Name).Key is null || field.Child is not null)))
             return null;
         var items = await record.Object.AskAsync<IReadOnlyList<StoredItem>>(isList ? new ListMessages.Get() : new MapMessages.Get(), at);
-        if (items.Count == 0) return null;
+        // The properties of a removed item stay as fields.
+        if (items.Count == 0 && (fields.Count == 0 || !await record.Object.AskAsync<bool>(new MapMessages.HadItems(), at))) return null;
         if (!isList) items = [.. items.OrderBy(item => item.Key, StringComparer.Ordinal)];
         var marked = fields.Where(field => field.IsDisputed).Select(field => StoredItem.Of(field.Name).Key).ToHashSet(StringComparer.Ordinal);
         json["items"] = JsonLine.Each(items, item => new JsonObject { ["key"] = item.Key, ["item"] = JsonLine.From(Whole(item)) });

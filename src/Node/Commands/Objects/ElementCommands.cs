@@ -18,7 +18,7 @@ internal static class ElementCommands
     public static Command Add() => Make("add", "Add elements to a set or grow-only set, records to a log, nested objects to a record", "added", (handle, target) => handle.TypeId switch
     {
         LogType.Id => element => new LogMessages.Append(element),
-        RecordType.Id => Nested,
+        RecordType.Id => element => Nested(element, target),
         // An element of a nested set is a set: the text is its seed, the entry its id.
         SetType.Id or NativeSetType.Id when target.Nested => element => new SetMessages.Add(SetPayloads.Create(new SetOptions { Seed = element is Literal.String seed ? seed.Value : element.ToString() })),
         SetType.Id or NativeSetType.Id => element => new SetMessages.Add(element, target.Barrier),
@@ -37,11 +37,13 @@ internal static class ElementCommands
     });
 
     // The field is the seed of the object that it holds, the entry the object's id. A name can have '=', a type cannot.
-    private static RecordMessages.Add Nested(Literal element)
+    private static RecordMessages.Add Nested(Literal element, Target target)
     {
         if (element is not Literal.String { Value: var text } || text.LastIndexOf('=') is not (> 0 and var at))
             throw CommandException.BadInput($"'{element}' is not FIELD=TYPE: 'hhs add' makes a nested object in a field of a record, 'hhs set' writes a value");
         var (field, kind) = (text[..at], text[(at + 1)..]);
+        if (target.Fields!.HoldsObject(field))
+            Failure.Warn(Console.Error, target.IsJson, $"'{Report.Visible(field)}' held another object: an empty one takes its place");
         return new(field, Kinds.Nested(kind, field) ?? throw CommandException.BadInput($"'{text}': no object of type '{kind}' can be in a field; types are {Kinds.Nestable}"));
     }
 
@@ -63,16 +65,19 @@ internal static class ElementCommands
             isLog = handle.TypeId == LogType.Id;
             bool nested = child is null && ObjectNames.CreatePayload(store.Journal, handle.Id).Has("contentType");
             var fields = handle.TypeId == RecordType.Id ? await NamedFields.OfAsync(handle) : null;
-            var operation = operations(handle, new(nested, parsed.GetValue(elements.Barrier), fields));
+            var operation = operations(handle, new(nested, parsed.GetValue(elements.Barrier), fields, context.Report.Json));
             var writes = await RepeatableWrites.OpenAsync(parsed, store, handle, cancel);
-            await new Run(context.Report, verb, writes, operation).RunAsync(all, cancel);
-            return ExitCode.Ok;
+            return await EndedAccess.WriteAsync(store, handle, async () =>
+            {
+                await new Run(context.Report, verb, writes, operation).RunAsync(all, cancel);
+                return ExitCode.Ok;
+            });
         });
         return command;
     }
 
     // Where elements are written to, and how.
-    private sealed record Target(bool Nested, bool Barrier, NamedFields? Fields);
+    private sealed record Target(bool Nested, bool Barrier, NamedFields? Fields, bool IsJson);
 
     // A class, since .NET has channels of these compiled already.
     private sealed record Begun(Literal Element, Task<ContentHash> Done);

@@ -13,20 +13,26 @@ namespace Hhs.Node.Commands.Objects;
 internal sealed class NamedFields
 {
     private readonly HashSet<string> _fields;
+    private readonly HashSet<string> _nested;
     private readonly Dictionary<string, StoredItem> _items;
     private readonly bool _isPart, _isMap;
 
-    private NamedFields(IReadOnlyList<RecordField> fields, bool isPart)
+    private NamedFields(IReadOnlyList<RecordField> fields, bool isPart, bool hadItems)
     {
         _isPart = isPart;
         _fields = [.. fields.Select(field => field.Name)];
+        _nested = [.. fields.Where(field => field.Child is not null).Select(field => field.Name)];
         _items = StoredItem.From(fields).ToDictionary(item => item.Key, StringComparer.Ordinal);
-        _isMap = _items.Count > 0 && _fields.All(field => StoredItem.Of(field).Key is not null);
+        _isMap = hadItems && _fields.All(field => StoredItem.Of(field).Key is not null);
     }
 
     /// <summary>Looks at what a record has now.</summary>
     public static async Task<NamedFields> OfAsync(ObjectHandle record) =>
-        new(await new RecordHandle(record).FieldsAsync(), (await record.StatusAsync()).Part is not null);
+        new(await new RecordHandle(record).FieldsAsync(), (await record.StatusAsync()).Part is not null,
+            await record.AskAsync<bool>(new MapMessages.HadItems()));
+
+    /// <summary>Whether a field holds a nested object.</summary>
+    public bool HoldsObject(string name) => _nested.Contains(name);
 
     /// <summary>The name of what stands in a row of a map under a column.</summary>
     public string Cell(string key, string column) => _isMap ? StoredItem.Field(key, column.Replace('/', '-'))

@@ -1,0 +1,102 @@
+using static Hhs.Node.Tests.Commands.PrivateTests;
+
+namespace Hhs.Node.Tests.Commands;
+
+/// <summary>Commands that get a wrong key, or run twice: they say what came of it.</summary>
+public sealed class TrueResultsTests
+{
+    private static readonly string Nobody = $"{new string('A', 43)}=";
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_revocation_is_refused_where_it_takes_nothing_and_names_the_object_that_is_to_be_advanced()
+    {
+        using DataFolder ann = new(), bob = new();
+        string bobs = await OfAsync(bob, "keyId", "id");
+        await Done(ann, "create", "caps", "team", "--cap", "write");
+        await Done(ann, "create", "set", "notes", "--caps", "team", "--require", "add=write");
+        await Done(ann, "enroll", "team", await OfAsync(bob, "publicKey", "id"));
+        await Done(ann, "grant", "team", bobs, "write");
+        await FailsAsync(ann, 1, "is not enrolled", "revoke", "team", Nobody, "write");
+        await FailsAsync(ann, 1, "is a creator", "revoke", "team", await OfAsync(ann, "keyId", "id"), "write");
+
+        var revoked = await Done(ann, "revoke", "team", bobs, "write");
+        Assert.StartsWith($"revoked write: {bobs}", revoked.Output, StringComparison.Ordinal);
+        Assert.Contains("'hhs advance': run it for 'notes'", revoked.Errors, StringComparison.Ordinal);
+        Assert.Contains("did not hold write", (await Done(ann, "revoke", "team", bobs, "write")).Output, StringComparison.Ordinal);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Keys_that_no_peer_has_are_neither_blocked_nor_offered_to()
+    {
+        using DataFolder ann = new(), bob = new();
+        string device = await OfAsync(bob, "keyId", "id");
+        await Done(ann, "create", "text", "diary", "--private");
+        await Done(ann, "members", "diary", "add", await OfAsync(bob, "card", "id", "--card"));
+        string person = (await Done(ann, "members", "diary", "--json")).Json
+            .Single(one => !one.GetProperty("you").GetBoolean()).GetProperty("person").GetString()!;
+        await FailsAsync(ann, 2, device, "block", person);
+        await FailsAsync(ann, 2, device, "offer", "diary", person);
+        await FailsAsync(ann, 2, "the key of this node", "block", await OfAsync(ann, "keyId", "id"));
+
+        await Done(ann, "block", device);
+        Assert.Contains($"was not blocked; still blocked: {device}", (await Done(ann, "unblock", Nobody)).Output, StringComparison.Ordinal);
+        Assert.StartsWith("unblocked", (await Done(ann, "unblock", device)).Output, StringComparison.Ordinal);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task An_object_is_not_offered_to_the_holders_of_what_has_none()
+    {
+        using var data = new DataFolder();
+        await Done(data, "create", "set", "notes");
+        await Done(data, "create", "caps", "team", "--cap", "read");
+        await FailsAsync(data, 1, "not a capability object", "offer", "notes", "--holders", "notes", "--capability", "read");
+        Assert.Contains("everyone", (await Done(data, "offer", "notes")).Output, StringComparison.Ordinal);
+        var mistyped = await Done(data, "offer", "notes", "--holders", "team", "--capability", "raed");
+        Assert.Contains("no capability 'raed'", mistyped.Errors, StringComparison.Ordinal);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_copy_with_a_seed_is_made_once_and_never_into_its_source()
+    {
+        using var data = new DataFolder();
+        await Done(data, "create", "counter", "stock", "--seed", "one");
+        await Done(data, "inc", "stock", "5");
+        await FailsAsync(data, 2, "the object itself", "create", "counter", "copy", "--from", "stock", "--seed", "one");
+        for (int i = 0; i < 2; i++) await Done(data, "create", "counter", "copy", "--from", "stock", "--seed", "two");
+        Assert.Equal(("5", "5"), (await OfAsync(data, "value", "show", "stock"), await OfAsync(data, "value", "show", "copy")));
+        await Done(data, "inc", "stock");
+        await FailsAsync(data, 1, "other contents", "create", "counter", "copy", "--from", "stock", "--seed", "two");
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task The_last_row_of_a_map_is_gone_when_it_is_removed_and_the_map_stays_one()
+    {
+        using var data = new DataFolder();
+        await Done(data, "import", data.Write("staff.csv", "key,city\nbob,Linz\n"));
+        await Done(data, "set", "staff", "bob", "city", "Graz");
+        await Done(data, "remove", "staff", "bob");
+        Assert.StartsWith("0 items", (await Done(data, "show", "staff")).Output, StringComparison.Ordinal);
+        await Done(data, "set", "staff", "bob", "name", "Bob");
+        string shown = (await Done(data, "show", "staff")).Output;
+        Assert.Equal((true, false), (shown.Contains("Bob", StringComparison.Ordinal), shown.Contains("Graz", StringComparison.Ordinal)));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_nested_object_that_takes_the_place_of_another_says_so()
+    {
+        using var data = new DataFolder();
+        await Done(data, "create", "record", "page");
+        Assert.Empty((await Done(data, "add", "page", "visits=counter")).Errors);
+        Assert.Contains("held another object", (await Done(data, "add", "page", "visits=counter")).Errors, StringComparison.Ordinal);
+    }
+
+    private static async Task<string> OfAsync(DataFolder data, string field, params string[] arguments) =>
+        (await Done(data, [.. arguments, "--json"])).Json[0].GetProperty(field).GetString()!;
+
+    private static async Task FailsAsync(DataFolder data, int code, string says, params string[] arguments)
+    {
+        var outcome = await data.HhsAsync(arguments);
+        Assert.Equal(code, outcome.Code);
+        Assert.Contains(says, outcome.Errors, StringComparison.Ordinal);
+    }
+}
