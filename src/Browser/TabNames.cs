@@ -40,6 +40,9 @@ internal sealed class TabNames(TabPeer peer)
         await _naming.WaitAsync().ConfigureAwait(false);
         try
         {
+            // Another device of the person may have made it already.
+            if (isPrivate && !_names.TryFind(name, out _) && await peer.Keeper.Home.Fetch.FollowNamedAsync(name).ConfigureAwait(false) is { } own)
+                _names.Give(name, own.Id);
             if (!_names.TryFind(name, out var id)) return await CreateAsync(create(), name, rules, isPrivate).ConfigureAwait(false);
             var found = await peer.FollowAsync(id).ConfigureAwait(false);
             if (isPrivate && found.TypeId.Length > 0) await found.OnlyPrivate().CheckPrivateAsync(default).ConfigureAwait(false);

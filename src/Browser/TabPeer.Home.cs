@@ -12,6 +12,8 @@ internal sealed partial class TabPeer : IPersonHost
     /// <summary>Who sees to that.</summary>
     public HomeKeeper Keeper { get; }
 
+    string IPersonHost.DeviceName => OperatingSystem.IsBrowser() ? "browser" : Environment.MachineName;
+
     TimeSpan IPersonHost.Patience => LookFor;
 
     async Task<bool> IPersonHost.HasPeersAsync() => Peers.Count > 0 || await ((IPersonHost)this).IsConnectedAsync().ConfigureAwait(false);
@@ -34,6 +36,8 @@ internal sealed partial class TabPeer : IPersonHost
         // Whoever asks next is answered from what is stored.
         return _objects.Commit() is { } why ? throw new HhsException(why) : Task.FromResult(true);
     });
+
+    Task IPersonHost.NameAsync(string name, ContentHash id) => Loop.DoAsync(() => new LocalNames(Journal).Give(name, id));
 
     void IPersonHost.Dial(ObjectInvitation invitation) => Names.Dial(invitation);
 

@@ -41,6 +41,8 @@ public sealed partial class HhsNode : IPersonHost
         else System.Log.Error(failure, "Home is not complete");
     }
 
+    string IPersonHost.DeviceName => Environment.MachineName;
+
     TimeSpan IPersonHost.Patience => _settings.Objects.FetchTimeout;
 
     SecretKey IPersonHost.Identity => _ready.Identity;
@@ -53,6 +55,26 @@ public sealed partial class HhsNode : IPersonHost
     Task<ObjectHandle> IPersonHost.FollowAsync(ContentHash id) => FollowAsync(id);
 
     Task IPersonHost.TakeAsync(ContentHash id, IReadOnlyList<Entry> entries) => TakeAsync(id, entries, null, CancellationToken.None);
+
+    // Collections that are open by the name go on with the object that has it now.
+    async Task IPersonHost.NameAsync(string name, ContentHash id)
+    {
+        var named = await FollowAsync(id).ConfigureAwait(false);
+        var told = Task.CompletedTask;
+        await Naming.WaitAsync().ConfigureAwait(false);
+        try
+        {
+            new LocalNames(Journal).Give(name, id);
+            if (Named.TryGetValue(Accents.Spellings(name)[^1], out var target)) told = target.MoveTo(named);
+        }
+        finally
+        {
+            Naming.Release();
+        }
+        await told.ConfigureAwait(false);
+    }
+
+    Task IPersonHost.DropAsync(ContentHash id) => DropAsync(id);
 
     void IPersonHost.Dial(ObjectInvitation invitation) => NamedObjects.Dial(this, invitation);
 

@@ -92,19 +92,56 @@ public sealed partial class HhsNode
     /// <param name="cancel">Ends the wait between two objects.</param>
     /// <exception cref="HhsException">A word is mistyped, or the device has somebody else's objects, whose words would be lost.</exception>
     public Task<IReadOnlyList<ContentHash>> AddDeviceAsync(string words, CancellationToken cancel = default) =>
-        DevicesAsync(devices => devices.AddAsync(OwnDevices.Read(words)), cancel);
+        OfHomeAsync(home => OwnDevices.DoneAsync(new OwnDevices(this, home).AddAsync(OwnDevices.Read(words)), cancel), cancel);
 
-    /// <summary>Has a device of the person with these words, such as a lost one, read nothing that comes in his objects here. Answers their ids.</summary>
+    /// <summary>Removes one of your devices, such as a lost one: it reads nothing that comes. Answers the ids of the objects that it is removed from.</summary>
     /// <remarks>
-    /// His other devices hear of it, and see to it in the objects that they have. What the device has written, and this one has not heard of, counts no more:
-    /// so it waits until connected peers have said what is new.
+    /// Your other devices hear of it, and remove it from the objects that they have. Its invitations are closed.
+    /// Its changes count only if this device has heard of them, so the call first waits until connected peers have said what is new.
     /// </remarks>
-    /// <param name="words">The words.</param>
-    /// <param name="device">The device's key id, as <see cref="ObjectHandle.MembersAsync"/> answers it.</param>
-    /// <param name="cancel">Ends the wait between two objects.</param>
-    /// <exception cref="HhsException">A word is mistyped.</exception>
+    /// <param name="words">Your recovery phrase.</param>
+    /// <param name="device">The device's key id, as <see cref="DevicesAsync"/> answers it.</param>
+    /// <param name="cancel">Ends it before anything is removed.</param>
+    /// <exception cref="HhsException">A word is mistyped, the key is none of your devices, or the device still reads an object afterwards.</exception>
     public Task<IReadOnlyList<ContentHash>> RemoveDeviceAsync(string words, KeyId device, CancellationToken cancel = default) =>
-        DevicesAsync(devices => devices.RemoveAsync(OwnDevices.Read(words), device), cancel);
+        OfHomeAsync(home => new DeviceRemoval(this, home, OwnDevices.Read(words)).DoneAsync(device, cancel), cancel);
+
+    /// <summary>Your devices, as this one has heard of them: this one first, removed ones last.</summary>
+    public Task<IReadOnlyList<OwnDevice>> DevicesAsync(CancellationToken cancel = default) => OfHomeAsync(async home =>
+    {
+        await Keeper.CompleteAsync().ConfigureAwait(false);
+        return await new OwnDevices(this, home).ListAsync().ConfigureAwait(false);
+    }, cancel);
+
+    /// <summary>Gives one of your devices a name. Only your devices see it.</summary>
+    /// <param name="device">The device's key id.</param>
+    /// <param name="name">1 to 47 characters.</param>
+    /// <param name="cancel">Ends the wait.</param>
+    /// <exception cref="HhsException">The key is none of your devices, or another key has the name.</exception>
+    public Task NameDeviceAsync(KeyId device, string name, CancellationToken cancel = default) =>
+        OfHomeAsync(home => new OwnDevices(this, home).NameAsync(device, name), cancel);
+
+    /// <summary>A new recovery phrase, to be written down. Nothing changes until <see cref="UseNewWordsAsync"/> is given it.</summary>
+    public Task<string> NewWordsAsync(CancellationToken cancel = default) => OfPersonAsync(_ => PersonWords.New(), cancel);
+
+    /// <summary>Has a new recovery phrase open your private objects. Answers the state of each afterwards.</summary>
+    /// <remarks>
+    /// Call it with the same phrase on each of your devices, and again after a crash: it goes on where it stopped.
+    /// The phrase is not kept, so have it typed back first.
+    /// </remarks>
+    /// <param name="words">The phrase that <see cref="NewWordsAsync"/> has answered.</param>
+    /// <param name="move">
+    /// False if the old phrase is lost: it still opens everything. True if somebody has seen it: your objects go on as copies under the same names.
+    /// </param>
+    /// <param name="members">The people to let into the copies. The old phrase can have let in anybody, so others stay out until you call it again.</param>
+    /// <param name="cancel">Ends it between two objects.</param>
+    /// <exception cref="HhsException">A word is mistyped, or the phrase is not new.</exception>
+    public Task<IReadOnlyList<NewWordsOutcome>> UseNewWordsAsync(
+        string words, bool move = false, IReadOnlyCollection<KeyId>? members = null, CancellationToken cancel = default) => OfHomeAsync(home =>
+    {
+        var change = new PhraseChange(this, home) { LetsIn = (member, _) => members?.Contains(member.Person) == true };
+        return change.RunAsync(OwnDevices.Read(words), move, cancel);
+    }, cancel);
 
     /// <summary>What would come of <see cref="UndoAsync"/>: who would read and write then, and whose contents would count. Changes nothing.</summary>
     /// <param name="id">The private object.</param>
@@ -138,9 +175,9 @@ public sealed partial class HhsNode
         return Task.Run(() => ask(new(Journal, _ready.Identity)), cancel);
     }
 
-    private Task<IReadOnlyList<ContentHash>> DevicesAsync(Func<OwnDevices, IAsyncEnumerable<(HomeObject, Reject?)>> say, CancellationToken cancel)
+    private Task<T> OfHomeAsync<T>(Func<PersonHome, Task<T>> work, CancellationToken cancel)
     {
         ThrowIfStopped();
-        return Task.Run(() => OwnDevices.DoneAsync(say(new(this, Keeper.Home)), cancel), cancel);
+        return Task.Run(() => work(Keeper.Home), cancel);
     }
 }

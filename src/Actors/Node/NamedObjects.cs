@@ -23,6 +23,12 @@ internal sealed class NamedObjects(Func<CancellationToken, Task<HhsNode>> node) 
         string name, Func<string, Literal.Map> create, bool isPrivate, CancellationToken cancel) => NameAsync(name, async (at, names) =>
     {
         if (names.TryFind(name, out var id)) return await ResumeAsync(at, id, cancel).ConfigureAwait(false);
+        // Another device of the person may have made it already.
+        if (isPrivate && await at.Keeper.Home.Fetch.FollowNamedAsync(name).ConfigureAwait(false) is { } own)
+        {
+            names.Give(name, own.Id);
+            return own;
+        }
         // Its id does not follow from the name, so two nodes that are asked at once would make two.
         if (isPrivate && at.IsShared)
             throw Refusal($"'{name}' is new here, and a cluster makes a private object once, for all nodes: do that with 'hhs create ... {name} --private'");

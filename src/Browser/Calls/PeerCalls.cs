@@ -47,8 +47,8 @@ internal static class PeerCalls
     private static Literal Objects(Call call)
     {
         var names = call.Peer.Names.All.ToLookup(named => named.Id, named => named.Name);
-        var home = PrivateObjects.HomeIn(call.Peer.Journal);
-        return Told.List(call.Peer.Objects.Where(stored => stored.ObjectId != home).Select(stored => (Literal)Literal.Map.Of(
+        var homes = PrivateObjects.HomesIn(call.Peer.Journal);
+        return Told.List(call.Peer.Objects.Where(stored => !homes.Contains(stored.ObjectId)).Select(stored => (Literal)Literal.Map.Of(
             ("id", Told.Of(stored.ObjectId)), ("entries", stored.EntryCount), ("name", Told.OrNothing(names[stored.ObjectId].FirstOrDefault())))));
     }
 

@@ -27,8 +27,8 @@ internal sealed record EndedAccess(AccessEnd End, string? By = null)
     public static Dictionary<ContentHash, EndedAccess> AllIn(CommandContext context, IJournal journal)
     {
         var ended = new Dictionary<ContentHash, EndedAccess>();
-        var home = PrivateObjects.HomeIn(journal);
-        var objects = PrivateObjects.In(journal).Where(id => id != home).ToList();
+        var homes = PrivateObjects.HomesIn(journal);
+        var objects = PrivateObjects.In(journal).Where(id => !homes.Contains(id)).ToList();
         if (objects.Count == 0 || KeyOf(context) is not { } own) return ended;
         string[] keys = [.. MemberKeys.IdsIn(journal).Prepend(own).Select(key => key.ToString())];
         foreach (var id in objects)

@@ -1,8 +1,10 @@
 using Hhs.Model;
 using Hhs.Model.Dag;
+using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Record;
+using Hhs.Model.Types.Sequence;
 using Hhs.Model.Types.Set;
 
 namespace Hhs.Actors.Objects;
@@ -13,26 +15,55 @@ namespace Hhs.Actors.Objects;
 internal sealed record ObjectCopy(Literal.Map Create, IReadOnlyList<IObjectCommand> Operations)
 {
     /// <summary>Asks an object for that; answers an <see cref="ObjectCopy"/>.</summary>
-    /// <param name="Empty">The create payload of the new one without it.</param>
-    public sealed record Get(Literal.Map Empty) : IObjectQuery
+    /// <param name="Empty">The create payload of the new one without it; null for one with the options of this one.</param>
+    public sealed record Get(Literal.Map? Empty) : IObjectQuery
     {
         /// <inheritdoc/>
         public object Answer(ReplicatedObject target, DagVersion at)
         {
             var type = target.Description;
             if (type?.Value is null) return new Reject(RejectCode.Unsupported, $"{type?.Title ?? "that"} cannot be copied");
-            if (TypeRegistry.BuiltIn.Describe(Empty.Text("type") ?? "") != type)
+            var empty = Empty ?? target.Scope.PayloadOf(0).Without("initial").Without("initialElements");
+            if (TypeRegistry.BuiltIn.Describe(empty.Text("type") ?? "") != type)
                 return new Reject(RejectCode.InvalidOperation, $"it is {type.Title}: make the copy with 'hhs create {type.ShortName}'");
-            if (HasNested(target, at)) return new Reject(RejectCode.Unsupported, $"{type.Title} in which there are other objects cannot be copied");
+            var schema = target is ReplicatedRecord ? target.Scope.PayloadOf(0)["schema"] : null;
+            var lists = ListsIn(target, at);
+            if (ReplicatedSet.In(target) is { Create.ContentType: not null } || lists is null || (lists.Count > 0 && schema is not null))
+                return new Reject(RejectCode.Unsupported, $"{type.Title} in which there are other objects cannot be copied");
             var value = type.Value(target, at);
             // What a schema requires is there from the first entry on.
-            return target is ReplicatedRecord && target.Scope.PayloadOf(0)["schema"] is { } schema
-                ? new ObjectCopy(Empty.With("schema", schema).With("initial", value!), []) : new ObjectCopy(Empty, [.. OperationsFor(type.Name, value)]);
+            return schema is not null ? new ObjectCopy(empty.With("schema", schema).With("initial", value!), [])
+                : new ObjectCopy(empty, [.. OperationsFor(type.Name, value), .. lists.SelectMany(list => ListIn(list.Field, list.Items))]);
         }
     }
 
-    private static bool HasNested(ReplicatedObject target, DagVersion at) => ReplicatedSet.In(target) is { Create.ContentType: not null }
-        || (target is ReplicatedRecord record && record.View(at) is var view && view.Fields().Any(field => view.Child(field) is not null));
+    /// <summary>An operation on the object that a field of a record holds.</summary>
+    public sealed record InField(string Field, IObjectCommand Command) : IObjectCommand
+    {
+        /// <inheritdoc/>
+        public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why) =>
+            new ObjectMessages.Update(((ReplicatedRecord)target).View(at).Child(Field)!.Id, Command).Build(target, at, author, out why);
+    }
+
+    // The lists that a record holds, as an app's list holds its order; null if it holds other objects.
+    private static List<(string Field, Literal.Array Items)>? ListsIn(ReplicatedObject target, DagVersion at)
+    {
+        var lists = new List<(string, Literal.Array)>();
+        if (target is not ReplicatedRecord record) return lists;
+        var view = record.View(at);
+        foreach (string field in view.Fields())
+        {
+            if (view.Child(field) is not { } child) continue;
+            if (child is not ReplicatedSequence list) return null;
+            lists.Add((field, new([.. list.View(at).Items()])));
+        }
+        return lists;
+    }
+
+    private static IEnumerable<IObjectCommand> ListIn(string field, Literal.Array items) =>
+    [
+        new RecordMessages.Add(field, SequencePayloads.Create(field)), .. OperationsFor("list", items).Select(insert => new InField(field, insert)),
+    ];
 
     private static IEnumerable<IObjectCommand> OperationsFor(string type, Literal? value) => (type, value) switch
     {

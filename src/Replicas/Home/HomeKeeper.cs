@@ -21,6 +21,13 @@ internal sealed class HomeKeeper(PersonHome home, Action<Exception> note)
     /// <summary>Something was made that belongs there.</summary>
     public void Look() => _due.Release();
 
+    /// <summary>Has all objects that home names come to this device, from now on.</summary>
+    public void FetchAll()
+    {
+        home.FetchesAll = true;
+        Look();
+    }
+
     /// <summary>Ends, with what was made before in its place.</summary>
     public async Task EndAsync()
     {
@@ -72,6 +79,6 @@ internal sealed class HomeKeeper(PersonHome home, Action<Exception> note)
     }
 
     private static readonly TimeSpan Soon = TimeSpan.FromMilliseconds(500);
-    private static readonly TimeSpan Often = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan Often = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan EndWithin = TimeSpan.FromSeconds(5);
 }

@@ -67,6 +67,16 @@ internal sealed class HomeNames(HomeRecord home)
     public string? WhyTaken(string name, KeyId? key) => People(name).Union(Devices(name)).Where(other => other != key).ToArray() is [var other, ..]
         ? $"'{Accents.Seen(name)}' is your name for {other} already: take another name, or rename that one first" : null;
 
+    /// <summary>A name like the wanted one that nobody has: the second <c>laptop</c> is <c>laptop-2</c>.</summary>
+    public string Free(string wanted)
+    {
+        string stem = Accents.Seen(wanted);
+        if (WhyNot($"{stem}-999") is not null) stem = "device";
+        string name = stem;
+        for (int number = 2; WhyTaken(name, null) is not null; number++) name = $"{stem}-{number}";
+        return name;
+    }
+
     /// <summary>The first characters of a key, which stand for it where it has no name.</summary>
     public static string Short(KeyId key) => key.ToString()[..ShortLength];
 

@@ -1,3 +1,4 @@
+using Hhs.Actors.Objects;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
@@ -40,6 +41,9 @@ internal sealed record HomeRecord(IReadOnlyList<HomeField> Fields, HomeDevices D
     /// <summary>Whether a field was written by a device that was not removed since.</summary>
     public bool IsTrusted(HomeField field) => !Devices.IsRemoved(field.Device);
 
+    /// <summary>The copy that an object goes on as since a change of the recovery phrase; null if it has not moved.</summary>
+    public HomeMove? MoveOf(ContentHash id) => ValueOf(HomeMove.Kind, id.ToString()) is { } value ? HomeMove.Read(value) : null;
+
     /// <summary>The objects that it names, in the order of their ids.</summary>
     public IReadOnlyList<HomeObject> Objects =>
     [
@@ -54,13 +58,13 @@ internal sealed record HomeRecord(IReadOnlyList<HomeField> Fields, HomeDevices D
         string? Text(string what) => fields.Select(field => field.Value.Text(what)).FirstOrDefault(text => text is not null);
     }
 
-    private static async Task<IReadOnlyList<Objects.RecordField>> FieldsAsync(ObjectHandle home)
+    private static async Task<IReadOnlyList<RecordField>> FieldsAsync(ObjectHandle home)
     {
         try
         {
             return await new RecordHandle(home).FieldsAsync(null, CancellationToken.None).ConfigureAwait(false);
         }
-        catch (HhsException refused) when (refused.Why.Code == Model.RejectCode.Declined)
+        catch (HhsException refused) when (refused.Why == LocalObject.NotForUs)
         {
             return [];
         }

@@ -15,6 +15,9 @@ internal interface IPersonHost
     /// <summary>Key of the device.</summary>
     SecretKey Identity { get; }
 
+    /// <summary>The name that this device has until the person gives it one.</summary>
+    string DeviceName { get; }
+
     /// <summary>How long peers are asked for an object.</summary>
     TimeSpan Patience { get; }
 
@@ -32,6 +35,12 @@ internal interface IPersonHost
 
     /// <summary>Takes entries that no peer has sent, and judges them as if one had.</summary>
     Task TakeAsync(ContentHash id, IReadOnlyList<Entry> entries);
+
+    /// <summary>Gives an object that is here a name, whichever had it before.</summary>
+    Task NameAsync(string name, ContentHash id);
+
+    /// <summary>Deletes an object from this device.</summary>
+    Task DropAsync(ContentHash id);
 
     /// <summary>Connects to those who are named in an invitation.</summary>
     void Dial(ObjectInvitation invitation);

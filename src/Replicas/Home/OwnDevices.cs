@@ -1,65 +1,127 @@
-using System.Diagnostics;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Private;
 using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Types.Sealed;
-using Hhs.Protocols.Invitation;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Devices of a person, as his 24 words say in all his private objects.</summary>
-/// <param name="host">Whatever runs the objects.</param>
+/// <summary>Devices of a person: which there are, their names, and how this one becomes one of them.</summary>
+/// <param name="host">The node or tab.</param>
 /// <param name="home">The person's home there.</param>
 internal sealed class OwnDevices(IPersonHost host, PersonHome home)
 {
+    private readonly OwnPerson _own = new(host.Journal, host.Identity);
+
     /// <summary>Told how it goes with what is fetched.</summary>
-    public Action<Arriving>? Fetching { get; init; }
+    public Action<HomeFetch.Arriving>? Fetching { get; init; }
 
     /// <summary>Whether home was here, or somebody had it.</summary>
     public bool HasFoundHome { get; private set; }
 
-    /// <summary>Has this device be the person's, and fetches all his private objects that peers have.</summary>
-    /// <returns>Each object, and why the device does not read it; null where it does.</returns>
-    /// <exception cref="HhsException">The device is somebody else's, whose words would be lost.</exception>
+    /// <summary>All of them, this one first; none before this device has a person.</summary>
+    public async Task<IReadOnlyList<OwnDevice>> ListAsync()
+    {
+        if (_own.Known is not var (card, _)) return [];
+        var own = card.Device.KeyId;
+        var record = await home.ReadAsync().ConfigureAwait(false);
+        var keys = record.Devices.All.Where(key => key != own).OrderBy(record.Devices.IsRemoved).Prepend(own);
+        return [.. keys.Select(key => new OwnDevice(key, record.Names.Of(key), key == own, record.Devices.IsRemoved(key)))];
+    }
+
+    /// <summary>Gives one of them a name, on all of them. Answers its member key.</summary>
+    /// <exception cref="HhsException">The key is none of theirs, or the name cannot be given.</exception>
+    public async Task<KeyId> NameAsync(KeyId device, string name)
+    {
+        _own.Ensure();
+        var keys = SameDevice.KeysOf(await home.ReadAsync().ConfigureAwait(false), device);
+        var found = (await ListAsync().ConfigureAwait(false)).FirstOrDefault(one => keys.Contains(one.Key))
+            ?? throw new HhsException(new(RejectCode.InvalidOperation, $"{device} is none of your devices: 'hhs device' lists them"));
+        await HomeNames.GiveAsync(home, HomeNames.Device, found.Key, name).ConfigureAwait(false);
+        return found.Key;
+    }
+
+    /// <summary>Has this device be the person's, and fetches all the private objects that home names.</summary>
+    /// <returns>Each object, and why this device is no member of it; null where it is one.</returns>
+    /// <exception cref="HhsException">The device is somebody else's, whose recovery phrase would be lost.</exception>
     public async IAsyncEnumerable<(HomeObject Object, Reject? WhyNot)> AddAsync(SecretKey words)
     {
-        var own = new OwnPerson(host.Journal, host.Identity);
-        if (own.Secret is { PublicKey: var before } && !before.Equals(words.PublicKey) && PrivateObjects.AreOwnedBy(before, host.Journal))
+        if (_own.Secret is { PublicKey: var before } && !before.Equals(words.PublicKey) && PrivateObjects.AreOwnedBy(before, host.Journal))
             throw new HhsException(new(RejectCode.InvalidOperation, "this device has private objects of a person whose 24 words nobody has written down, "
                 + "and they would be lost: do that first, as with 'hhs id --words'"));
-        own.Take(words);
-        var device = own.Known!.Value.Card.Device.KeyId;
-        var brings = new MemberMessages.Decide(new Change.Brings(own.Known!.Value.Card)) { By = new(words) };
-        IReadOnlyList<HomeObject> named = [];
-        if (await home.FindAsync().ConfigureAwait(false) is { } found)
-        {
-            HasFoundHome = true;
-            await SayAsync(found.Id, brings, device, isToBeIn: true).ConfigureAwait(false);
-            named = (await HomeRecord.ReadAsync(found).ConfigureAwait(false)).Objects;
-            await foreach (var missing in FetchAsync([.. named.Where(one => !IsHere(one.Id))]).ConfigureAwait(false)) yield return (missing, Nobody);
-        }
-        foreach (var one in named.Where(one => IsHere(one.Id))) GiveName(one);
-        await foreach (var said in SayAsync(brings, device, isToBeIn: true).ConfigureAwait(false)) yield return said;
+        var record = await BelongToAsync(words, looksForHome: true).ConfigureAwait(false);
+        var fetch = new HomeFetch(host, home) { Fetching = Fetching };
+        foreach (var missing in await fetch.FetchAsync(record.Objects.Where(one => one.IsTrusted)).ConfigureAwait(false))
+            yield return (missing, HomeFetch.Nobody);
+        foreach (var doubtful in record.Objects.Where(one => !one.IsTrusted && !fetch.IsHere(one.Id))) yield return (doubtful, Doubtful(doubtful.Id));
+        await fetch.NameAllAsync(record).ConfigureAwait(false);
+        var person = new MemberSecret(words);
+        foreach (var id in home.Objects) yield return (fetch.Local(id), await ComeInAsync(id, person).ConfigureAwait(false));
         await home.CompleteAsync().ConfigureAwait(false);
     }
 
-    /// <summary>Has a device of the person read nothing that comes. His others bring that into the objects that they have.</summary>
-    /// <returns>Each object here, and why it was not said there; null where it was.</returns>
+    /// <summary>Has this device be the person's, and lets it into home. Answers home; an empty one where nobody shows it.</summary>
+    /// <param name="words">The recovery phrase.</param>
+    /// <param name="looksForHome">False for a new phrase, whose home no peer has.</param>
+    public async Task<HomeRecord> BelongToAsync(SecretKey words, bool looksForHome)
+    {
+        string? name = (await ListAsync().ConfigureAwait(false)) is [var own, ..] ? own.Name : null;
+        // In an object a key stays with its first person.
+        bool isAnothers = _own.Known is var (card, _) && !card.Person.Equals(words.PublicKey) && PrivateObjects.In(host.Journal).Count > 0;
+        await home.TakePersonAsync(words, isAnothers, name).ConfigureAwait(false);
+        if (looksForHome && await home.FindAsync().ConfigureAwait(false) is { } found)
+        {
+            HasFoundHome = true;
+            var devices = new HomeDevices(await PrivateLog.ReadAsync(found).ConfigureAwait(false));
+            // A key that was removed stays out: a thief may have a copy of it.
+            if (devices.IsRemoved(_own.Known!.Value.Card.Device.KeyId)) await home.TakePersonAsync(words, withNewKey: true, name).ConfigureAwait(false);
+            await ComeInAsync(found.Id, new(words)).ConfigureAwait(false);
+        }
+        return await home.ReadAsync().ConfigureAwait(false);
+    }
+
+    /// <summary>Lets this device into an object, by the person's own key. Answers why it is no member afterwards; null if it is one.</summary>
+    public async Task<Reject?> ComeInAsync(ContentHash id, MemberSecret person)
+    {
+        var handle = await host.FollowAsync(id).ConfigureAwait(false);
+        var card = _own.Known!.Value.Card;
+        if ((await handle.MembersAsync().ConfigureAwait(false)).FirstOrDefault(one => one.Person == person.Signing.KeyId) is not { } member) return NoMember;
+        Reject? refusal = null;
+        if (!member.Devices.Contains(card.Device.KeyId))
+            refusal = await TryAsync(handle, new MemberMessages.Decide(new Change.Brings(card)) { By = person }).ConfigureAwait(false);
+        // Only an owner's own key has the object's keys. Elsewhere the paper device may have them.
+        if (member.Right < MemberRight.Own && PaperOf(person) is var paper && member.Devices.Contains(paper.Signing.KeyId))
+            await TryAsync(handle, new MemberMessages.Decide() { By = paper }).ConfigureAwait(false);
+        var keys = new MemberKeys(host.Journal, host.Identity).Ids;
+        return (await handle.MembersAsync().ConfigureAwait(false)).Any(one => one.Devices.Intersect(keys).Any()) ? null : refusal ?? NoMember;
+    }
+
+    /// <summary>Removes a device: see <see cref="DeviceRemoval"/>.</summary>
     public async IAsyncEnumerable<(HomeObject Object, Reject? WhyNot)> RemoveAsync(SecretKey words, KeyId device)
     {
-        var person = new MemberSecret(words);
-        var strikes = new MemberMessages.Decide(new Change.Strikes(Strike.Make(person, device.ToString()))) { By = person };
-        await CatchUpAsync().ConfigureAwait(false);
-        // Of this device nothing may be in home yet. Of somebody else's it is none.
-        if (home.Id == HomeBeginning.Create(person).Hash)
-        {
-            await home.CompleteAsync().ConfigureAwait(false);
-            if (IsHere(home.Id!.Value)) await SayAsync(home.Id.Value, strikes, device, isToBeIn: false).ConfigureAwait(false);
-        }
-        await foreach (var said in SayAsync(strikes, device, isToBeIn: false).ConfigureAwait(false)) yield return said;
+        foreach (var id in await new DeviceRemoval(host, home, words).DoneAsync(device).ConfigureAwait(false)) yield return (home.Fetch.Local(id), null);
     }
+
+    /// <summary>The paper device of a recovery phrase: members give it keys as they do to any device, and the phrase alone opens them.</summary>
+    public static MemberSecret PaperOf(MemberSecret person) => new(SecretKey.FromSeed(person.Derive("paper")));
+
+    /// <summary>Writes a change of members. Answers why the object's rules refuse it; null if they do not.</summary>
+    public static async Task<Reject?> TryAsync(ObjectHandle obj, IObjectCommand change)
+    {
+        try
+        {
+            await obj.ApplyAsync(change).ConfigureAwait(false);
+            return null;
+        }
+        catch (HhsException refused) when (IsFinal(refused.Why))
+        {
+            return refused.Why;
+        }
+    }
+
+    /// <summary>Whether a refusal is by an object's rules, so that another try would not help.</summary>
+    public static bool IsFinal(Reject why) => why.Code is RejectCode.InvalidOperation or RejectCode.Unsupported || why == LocalObject.NotForUs;
 
     /// <summary>Reads the words that an app was given.</summary>
     /// <exception cref="HhsException">A word is mistyped.</exception>
@@ -82,93 +144,10 @@ internal sealed class OwnDevices(IPersonHost host, PersonHome home)
         return done;
     }
 
-    // What the device has written, and nobody here has heard of then, counts no more.
-    private async Task CatchUpAsync()
-    {
-        if (!await host.HasPeersAsync().ConfigureAwait(false)) return;
-        foreach (var some in PrivateObjects.In(host.Journal).Chunk(TogetherMax))
-        {
-            var all = new List<ObjectHandle>();
-            foreach (var id in some) all.Add(await host.FollowAsync(id).ConfigureAwait(false));
-            await Task.WhenAll(all.Select(one => home.HasComeAsync(one, host.Patience))).ConfigureAwait(false);
-        }
-    }
+    /// <summary>Why an object is not fetched by itself.</summary>
+    public static Reject Doubtful(ContentHash id) =>
+        new(RejectCode.Declined, $"only a removed device has named it. If it is yours, 'hhs join {id}' fetches it");
 
-    // Answers those that nobody shows. All of some are looked for together: who is not there is waited for once.
-    private async IAsyncEnumerable<HomeObject> FetchAsync(IReadOnlyList<HomeObject> all)
-    {
-        int fetched = 0;
-        foreach (var some in all.Chunk(TogetherMax))
-        {
-            var coming = new List<ObjectHandle>();
-            foreach (var one in some)
-            {
-                if (one.From is { } link && ObjectInvitations.TryRead(link, out var invitation, out _) && invitation.Object == one.Id) host.Dial(invitation);
-                coming.Add(await host.FollowAsync(one.Id).ConfigureAwait(false));
-            }
-            var since = Stopwatch.StartNew();
-            for (int i = 0; i < some.Length; i++)
-            {
-                var arriving = new Arriving(++fetched, all.Count, some[i].Name ?? some[i].Id.ToString(), 0);
-                Fetching?.Invoke(arriving);
-                void Tell(int entries) => Fetching?.Invoke(arriving with { Entries = entries });
-                if (await home.HasComeAsync(coming[i], host.Patience - since.Elapsed, Tell).ConfigureAwait(false)) since.Restart();
-                else yield return some[i];
-            }
-        }
-    }
-
-    // Two devices can have given one name to two objects: the second gets a number.
-    private void GiveName(HomeObject one)
-    {
-        var names = new LocalNames(host.Journal);
-        if (one.From is { } link && ObjectInvitations.TryRead(link, out var from, out _) && InvitationCodec.TryWrite(from, out byte[] invitation, out _)
-            && new Inviters(host.Journal).Of(one.Id) is null) new Inviters(host.Journal).Keep(one.Id, invitation);
-        if (one.Name is null || names.All.Any(name => name.Id == one.Id)) return;
-        for (int number = 1; number < NumbersMax; number++)
-        {
-            string name = number == 1 ? one.Name : $"{one.Name}-{number}";
-            if (LocalNames.WhyNot(name) is not null) return;
-            if (names.TryFind(name, out _)) continue;
-            names.Give(name, one.Id);
-            return;
-        }
-    }
-
-    private async IAsyncEnumerable<(HomeObject, Reject?)> SayAsync(MemberMessages.Decide change, KeyId device, bool isToBeIn)
-    {
-        foreach (var id in PrivateObjects.In(host.Journal).Where(id => id != home.Id))
-            yield return (new(id, null, null), await SayAsync(id, change, device, isToBeIn).ConfigureAwait(false));
-    }
-
-    private async Task<Reject?> SayAsync(ContentHash id, MemberMessages.Decide change, KeyId device, bool isToBeIn)
-    {
-        ObjectMember? his = null;
-        try
-        {
-            var handle = await host.FollowAsync(id).ConfigureAwait(false);
-            his = (await handle.MembersAsync().ConfigureAwait(false)).FirstOrDefault(one => one.Person.ToString() == change.By!.Id);
-            if (!isToBeIn || his?.Devices.Contains(device) != true) await handle.ApplyAsync(change).ConfigureAwait(false);
-            return null;
-        }
-        catch (HhsException refused) when (refused.Why.Code == RejectCode.InvalidOperation)   // an object that is not his, or it was said before
-        {
-            return !isToBeIn && his?.Devices.Contains(device) == false ? null : refused.Why;
-        }
-    }
-
-    private bool IsHere(ContentHash id) => host.Journal.Contains(id, id);
-
-    /// <summary>Why an object has not come.</summary>
-    public static readonly Reject Nobody = new(RejectCode.TimedOut, "nobody who is connected has it");
-
-    /// <summary>Object that is being fetched.</summary>
-    /// <param name="Number">Which one it is, from 1.</param>
-    /// <param name="Of">How many there are.</param>
-    /// <param name="Name">Its name.</param>
-    /// <param name="Entries">How many of its entries are here.</param>
-    internal sealed record Arriving(int Number, int Of, string Name, int Entries);
-
-    private const int TogetherMax = 64;
-    private const int NumbersMax = 1_000;
+    private static readonly Reject NoMember = new(RejectCode.InvalidOperation,
+        "this recovery phrase is no member of it. A manager can add the card that 'hhs id --card' shows");
 }

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Text;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Objects;
 using Hhs.Actors.Private;
 using Hhs.Model;
 using Hhs.Model.Dag;
@@ -27,10 +26,42 @@ internal sealed class PersonHome(IPersonHost host)
     private long _next;                            // number of the next object that was not looked at
     private long _bytes = -1;                      // what home took when it was last read
     private Literal.Map _said = Literal.Map.Empty;
-    private bool _isBehind;
+    private bool _isBehind, _hasFetched;
+    private string? _name;                         // this device's name under its former key
 
     /// <summary>Its id; null where there is none.</summary>
     public ContentHash? Id => _own.Home is [var create, ..] ? create.Hash : null;
+
+    /// <summary>Whether all objects that it names are fetched as soon as a peer has them, as <c>hhs serve</c> has it.</summary>
+    public bool FetchesAll { get; set; }
+
+    /// <summary>The private objects on this device, without homes.</summary>
+    public IReadOnlyList<ContentHash> Objects => [.. PrivateObjects.In(host.Journal).Except(PrivateObjects.HomesIn(host.Journal))];
+
+    /// <summary>Fetches what it names.</summary>
+    public HomeFetch Fetch => field ??= new(host, this);
+
+    /// <summary>Has this device belong to the person with a recovery phrase, and so to that person's home.</summary>
+    /// <param name="words">The phrase.</param>
+    /// <param name="withNewKey">Whether the device gets another member key.</param>
+    /// <param name="name">The device's name so far; null if it has none.</param>
+    public async Task TakePersonAsync(SecretKey words, bool withNewKey, string? name)
+    {
+        await _turn.WaitAsync().ConfigureAwait(false);
+        try
+        {
+            // The old home stays here, for other devices that have not heard of the new one.
+            if (Id is { } old && !_own.Known!.Value.Card.Person.Equals(words.PublicKey) && host.Journal.Contains(old, old))
+                host.Journal.PutSetting(StoreKeys.FormerHome + old, ReadOnlyMemory<byte>.Empty);
+            if (withNewKey) new MemberKeys(host.Journal, host.Identity).Add();
+            _own.Take(words);
+            (_bytes, _name) = (-1, name);
+        }
+        finally
+        {
+            _turn.Release();
+        }
+    }
 
     /// <summary>Writes into it what is missing, and into the objects here which devices are the person's. Makes none where he has no private objects.</summary>
     /// <param name="onlyNews">Whether to leave it at that where nothing has come since the last time.</param>
@@ -43,15 +74,20 @@ internal sealed class PersonHome(IPersonHost host)
             if (_own.Home is not [var create, ..] beginning) return;
             long bytes = host.Journal.BytesOf(create.Hash);
             if (!FindNew() && onlyNews && bytes == _bytes && !_isBehind) return;
-            var said = WhatIsHere(create.Hash);
-            if (said.Count == 0 || (bytes == _bytes && !_isBehind && said.Equals(_said))) return;
+            var said = WhatIsHere();
+            if (said.Count == 0 && bytes == 0 && !FetchesAll) return;
+            if (bytes == _bytes && !_isBehind && said.Equals(_said) && _hasFetched == FetchesAll) return;
+            _hasFetched = FetchesAll;
             var home = await OpenAsync(beginning).ConfigureAwait(false);
+            var record = await HomeRecord.ReadAsync(home).ConfigureAwait(false);
             // First what everybody sees there: a thief can keep back the key to the rest.
-            await PassOnAsync(home, [.. said.Entries.ToArray().Select(field => IdIn(field.Key)!.Value)]).ConfigureAwait(false);
-            var before = (await FieldsAsync(home).ConfigureAwait(false)).ToDictionary(field => field.Name, field => field.Value);
+            await PassOnAsync(home.Id, record.Devices, [.. said.Entries.ToArray().Select(field => IdIn(field.Key)!.Value)]).ConfigureAwait(false);
+            if (FetchesAll) await Fetch.FollowAllAsync(record).ConfigureAwait(false);
+            said = WhatIsHere();   // with the names that came
+            var before = record.Fields.ToDictionary(field => field.Name, field => field.Value);
             var changed = said.Entries.ToArray().Where(field => !field.Value.Equals(before.GetValueOrDefault(field.Key)))
-                .Select(field => (field.Key, field.Value));
-            foreach (var some in changed.Chunk(RecordPayloads.FieldsMax)) await new RecordHandle(home).SetAsync(some).ConfigureAwait(false);
+                .Select(field => (field.Key, (Literal.Map?)field.Value));
+            await WriteAsync(home, [.. changed, .. AboutThisDevice(record)]).ConfigureAwait(false);
             (_said, _bytes) = (said, bytes);   // from before: what others wrote meanwhile is read the next time
         }
         finally
@@ -82,11 +118,7 @@ internal sealed class PersonHome(IPersonHost host)
     public async Task WriteAsync(IReadOnlyList<(string Field, Literal.Map? Value)> fields)
     {
         _own.Ensure();
-        var home = new RecordHandle(await OpenAsync(_own.Home ?? throw new HhsException(NoHome)).ConfigureAwait(false));
-        var set = fields.Where(one => one.Value is not null).Select(one => (one.Field, (Literal)one.Value!));
-        foreach (var some in set.Chunk(RecordPayloads.FieldsMax)) await home.SetAsync(some).ConfigureAwait(false);
-        var removed = fields.Where(one => one.Value is null).Select(one => one.Field);
-        foreach (string[] some in removed.Chunk(RecordPayloads.FieldsMax)) await home.RemoveAsync(some).ConfigureAwait(false);
+        await WriteAsync(await OpenAsync(_own.Home ?? throw new HhsException(NoHome)).ConfigureAwait(false), fields).ConfigureAwait(false);
     }
 
     /// <summary>Waits until an object is here with all that connected peers have announced of it; false where nobody shows it in time.</summary>
@@ -136,10 +168,11 @@ internal sealed class PersonHome(IPersonHost host)
             if (host.Journal.TryGetSetting(StoreKeys.Heard + id, out _)) host.Journal.PutSetting(StoreKeys.Heard + id, null);
             if (Id is not { } own || id == own || !host.Journal.Contains(own, own)) return;
             var home = await host.FollowAsync(own).ConfigureAwait(false);
-            string[] others = [.. (await home.MembersAsync().ConfigureAwait(false)).SelectMany(one => one.Devices)
-                .Where(device => device != host.Identity.KeyId).Select(device => FieldOf(id, device))];
-            string[] gone = [.. (await FieldsAsync(home).ConfigureAwait(false)).Select(field => field.Name).Where(name => IdIn(name) == id).Except(others)];
-            foreach (string[] some in gone.Chunk(RecordPayloads.FieldsMax)) await new RecordHandle(home).RemoveAsync(some).ConfigureAwait(false);
+            var record = await HomeRecord.ReadAsync(home).ConfigureAwait(false);
+            host.Journal.PutSetting(StoreKeys.Left + id, ReadOnlyMemory<byte>.Empty);
+            string[] others = [.. record.Devices.All.Where(device => device != Device && !record.Devices.IsRemoved(device)).Select(device => $"{device}")];
+            var gone = record.Fields.Where(field => field.Object == id && !others.Contains(field.Key));
+            await WriteAsync(home, [.. gone.Select(field => (field.Name, (Literal.Map?)null))]).ConfigureAwait(false);
         }
         finally
         {
@@ -147,13 +180,32 @@ internal sealed class PersonHome(IPersonHost host)
         }
     }
 
-    // Into each object, once for all that home says of devices.
-    private async Task PassOnAsync(ObjectHandle home, IReadOnlyList<ContentHash> objects)
+    // The member key on this device's card.
+    private KeyId Device => _own.Known!.Value.Card.Device.KeyId;
+
+    private static async Task WriteAsync(ObjectHandle home, IReadOnlyList<(string Field, Literal.Map? Value)> fields)
     {
-        var devices = new HomeDevices(await PrivateLog.ReadAsync(home).ConfigureAwait(false));
+        var record = new RecordHandle(home);
+        var set = fields.Where(one => one.Value is not null).Select(one => (one.Field, (Literal)one.Value!));
+        foreach (var some in set.Chunk(RecordPayloads.FieldsMax)) await record.SetAsync(some).ConfigureAwait(false);
+        var removed = fields.Where(one => one.Value is null).Select(one => one.Field);
+        foreach (string[] some in removed.Chunk(RecordPayloads.FieldsMax)) await record.RemoveAsync(some).ConfigureAwait(false);
+    }
+
+    private IEnumerable<(string Field, Literal.Map? Value)> AboutThisDevice(HomeRecord record)
+    {
+        var device = Device;
+        if (record.Names.Of(device) is null) yield return ($"{HomeNames.Device} {device}", HomeNames.Named(record.Names.Free(_name ?? host.DeviceName)));
+        if (device != host.Identity.KeyId && !SameDevice.KeysOf(record, device).Contains(host.Identity.KeyId))
+            yield return SameDevice.Make(host.Identity, new MemberKeys(host.Journal, host.Identity).Find(device)!.Signing);
+    }
+
+    // Into each object, once for all that home says of devices.
+    private async Task PassOnAsync(ContentHash home, HomeDevices devices, IReadOnlyList<ContentHash> objects)
+    {
         var own = new MemberKeys(host.Journal, host.Identity).Ids;
         // Kept here and not in home: there a thief could say that all is done.
-        byte[] heard = Encoding.ASCII.GetBytes($"{home.Id} {devices.Said}");
+        byte[] heard = Encoding.ASCII.GetBytes($"{home} {devices.Said}");
         _isBehind = false;
         if (devices.Said <= 1) return;
         foreach (var id in objects)
@@ -171,7 +223,7 @@ internal sealed class PersonHome(IPersonHost host)
         if (!host.Journal.Contains(id, id)) await host.TakeAsync(id, beginning).ConfigureAwait(false);
         var home = await host.FollowAsync(id).ConfigureAwait(false);
         // It can have come from a peer, which did not know of this device.
-        if (!(await home.MembersAsync().ConfigureAwait(false)).Any(one => one.Devices.Contains(host.Identity.KeyId)))
+        if (!(await home.MembersAsync().ConfigureAwait(false)).Any(one => one.Devices.Contains(Device)))
             await host.TakeAsync(id, beginning).ConfigureAwait(false);
         return home;
     }
@@ -182,28 +234,27 @@ internal sealed class PersonHome(IPersonHost host)
         foreach (var one in host.Journal.ObjectsFrom(_next))
         {
             _next = Math.Max(_next, one.Number + 1);
-            if (PrivateObjects.Is(host.Journal, one.ObjectId)) _objects.Add(one.ObjectId);
+            if (!PrivateObjects.Is(host.Journal, one.ObjectId)) continue;
+            _objects.Add(one.ObjectId);
+            if (host.Journal.TryGetSetting(StoreKeys.Left + one.ObjectId, out _)) host.Journal.PutSetting(StoreKeys.Left + one.ObjectId, null);
         }
         return _objects.Count > before;
     }
 
     // The fields of this device.
-    private Literal.Map WhatIsHere(ContentHash home)
+    private Literal.Map WhatIsHere()
     {
         var names = new LocalNames(host.Journal).All.GroupBy(name => name.Id).ToDictionary(of => of.Key, of => of.First().Name);
         _objects.RemoveWhere(id => host.Journal.BytesOf(id) == 0);
         // What a relay hosts for others is none of its owner's business.
-        return Literal.Map.FromPairs([.. _objects.Where(id => id != home && (names.ContainsKey(id) || !host.Journal.TryGetSetting(StoreKeys.Relay + id, out _)))
-            .Select(id => KeyValuePair.Create(FieldOf(id, host.Identity.KeyId), (Literal)Row(id)))]);
+        var own = _objects.Except(PrivateObjects.HomesIn(host.Journal))
+            .Where(id => names.ContainsKey(id) || !host.Journal.TryGetSetting(StoreKeys.Relay + id, out _));
+        var device = Device;
+        return Literal.Map.FromPairs([.. own.Select(id => KeyValuePair.Create($"{id} {device}", (Literal)Row(id)))]);
 
         Literal.Map Row(ContentHash id) => Literal.Map.Empty.WithIf("name", names.GetValueOrDefault(id) is { } name ? (Literal)name : null)
             .WithIf("from", host.Journal.TryGetSetting(StoreKeys.Invited + id, out var from) ? (Literal)Encoding.ASCII.GetString(from.Span) : null);
     }
-
-    private static async Task<IEnumerable<RecordField>> FieldsAsync(ObjectHandle home) =>
-        (await new RecordHandle(home).FieldsAsync(null, CancellationToken.None).ConfigureAwait(false)).Where(field => IdIn(field.Name) is not null);
-
-    private static string FieldOf(ContentHash id, KeyId device) => $"{id} {device}";
 
     private static ContentHash? IdIn(string field) => field.Split(' ') is [var id, _] && ContentHash.TryParse(id, out var read) ? read : null;
 

@@ -25,6 +25,9 @@ internal static class StoreKeys
     /// <summary>By a device's key: its <see cref="Person"/> and <see cref="Home"/>, set aside while the store has another identity.</summary>
     public const string FormerPerson = "former-person/";
 
+    /// <summary>By object: the home of a recovery phrase that this device had before.</summary>
+    public const string FormerHome = "former-home/";
+
     /// <summary>By private object: how much of what home says of the person's devices was brought into it.</summary>
     public const string Heard = "heard/";
 
@@ -43,17 +46,26 @@ internal static class StoreKeys
     /// <summary>By object: the peers by whose invitation a tab has joined it.</summary>
     public const string JoinedBy = "joined-by/";
 
+    /// <summary>By private object: it was dropped here, and stays away although home names it.</summary>
+    public const string Left = "left/";
+
     /// <summary>By object: the link by which this device is to come in, as soon as the log is here.</summary>
     public const string Link = "link/";
 
     /// <summary>By object and link: when it ends that this device has opened.</summary>
     public const string LinkEnd = "link-end/";
 
+    /// <summary>By number and key: a member key of this device beside the node's own.</summary>
+    public const string Member = "member/";
+
     /// <summary>By object: the keys with whom it was synced.</summary>
     public const string Met = "met/";
 
     /// <summary>By name: the object that has it here.</summary>
     public const string Name = "name/";
+
+    /// <summary>A change of the recovery phrase that this device has begun and not finished.</summary>
+    public const string NewPhrase = "new-phrase";
 
     /// <summary>By object: the version of the TypeScript original that it is shared with, where somebody has chosen it later.</summary>
     public const string Original = "original/";

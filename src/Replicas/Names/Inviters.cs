@@ -15,6 +15,12 @@ internal sealed class Inviters(IJournal journal)
     /// <summary>Keeps an invitation, durably, in the place of one before.</summary>
     public void Keep(ContentHash id, byte[] invitation) => journal.PutSetting(StoreKeys.Invited + id, Encoding.ASCII.GetBytes(InvitationUri.Write(invitation)));
 
+    /// <summary>Has the peers of an object be those of another one, too.</summary>
+    public void Copy(ContentHash from, ContentHash to)
+    {
+        if (Of(from) is { } known && InvitationCodec.TryWrite(known with { Object = to }, out byte[] invitation, out _)) Keep(to, invitation);
+    }
+
     /// <summary>Forgets the invitation to an object.</summary>
     public void Forget(ContentHash id)
     {

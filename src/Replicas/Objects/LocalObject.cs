@@ -99,8 +99,8 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
             }
             if (removed is not null) return removed;
             if (ShownAt(on) is not var (said, at)) return NotForUs;
-            if (!members.MayWrite) return NoWriter;   // on an earlier version it would be void at once
             if (members.Moves is [var move, ..]) return MoveMessages.Refusal(move.To);
+            if (!members.MayWrite) return NoWriter;   // on an earlier version it would be void at once
             if (Build(command, said, at, signer, out why) is not Literal.Map operation) return why;
             if (JsonText.Write(operation).Length > MemberSide.OperationBytesMax)
                 return new(RejectCode.OverLimit, $"an operation in a private object has at most {MemberSide.OperationBytesMax:N0} bytes");
@@ -255,6 +255,7 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
         {
             IsPrivate = replica.Object is SealedObject, Access = Standing.Access,
             EndedBy = Standing.End?.By, EndCause = Standing.End?.Cause ?? default, OnlyHere = Standing.End?.OnlyHere ?? 0,
+            Moves = Members?.Moves is [_, ..] moves ? moves.Select(move => new ObjectMove(move.To, KeyId.Parse(move.Author))).ToArray() : [],
         };
 
     /// <summary>Durable entries with their payloads.</summary>

@@ -95,6 +95,9 @@ public static class ObjectProtocol
         /// <summary>How many changes this device wrote before it heard of its removal. It shows them, and they count for nobody else.</summary>
         public int OnlyHere { get; init; }
 
+        /// <summary>The objects that a private one goes on as, since its owner has a new recovery phrase; mostly none. With one it is read-only.</summary>
+        public IReadOnlyList<ObjectMove> Moves { get; init; } = [];
+
         /// <summary>How the access has ended, where it has.</summary>
         internal AccessEnd.Causes EndCause { get; init; }
 

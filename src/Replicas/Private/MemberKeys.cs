@@ -27,7 +27,7 @@ internal sealed class MemberKeys(IJournal? journal, SecretKey identity)
     public IReadOnlyList<KeyId> Ids => [.. Signing().Select(key => key.KeyId)];
 
     /// <summary>The ids of the keys that a store has beside the node's own one. They take no secret.</summary>
-    public static IEnumerable<KeyId> IdsIn(IJournal store) => store.Settings(Prefix).Select(kept => IdIn(kept.Key)).OfType<KeyId>();
+    public static IEnumerable<KeyId> IdsIn(IJournal store) => store.Settings(StoreKeys.Member).Select(kept => IdIn(kept.Key)).OfType<KeyId>();
 
     /// <summary>Whether a key is one of this device's.</summary>
     public bool Has(KeyId key) => key == identity.KeyId || Ids.Contains(key);
@@ -41,15 +41,15 @@ internal sealed class MemberKeys(IJournal? journal, SecretKey identity)
         var key = SecretKey.Generate(SystemRandom.Instance);
         var seed = new byte[SecretKey.SeedBytes];
         key.CopySeedTo(seed);
-        int number = journal!.Settings(Prefix).Count + 1;
-        journal.PutSetting(string.Create(CultureInfo.InvariantCulture, $"{Prefix}{number:D4} {key.KeyId}"), Hidden(seed, key.KeyId));
+        int number = journal!.Settings(StoreKeys.Member).Count + 1;
+        journal.PutSetting(string.Create(CultureInfo.InvariantCulture, $"{StoreKeys.Member}{number:D4} {key.KeyId}"), Hidden(seed, key.KeyId));
         return SecretOf(key);
     }
 
     private IEnumerable<SecretKey> Signing()
     {
         yield return identity;
-        foreach (var (name, hidden) in journal?.Settings(Prefix) ?? [])
+        foreach (var (name, hidden) in journal?.Settings(StoreKeys.Member) ?? [])
         {
             if (hidden.Length != SecretKey.SeedBytes || IdIn(name) is not { } id) continue;
             var key = SecretKey.FromSeed(Hidden(hidden.Span, id));
@@ -63,8 +63,6 @@ internal sealed class MemberKeys(IJournal? journal, SecretKey identity)
     private byte[] Hidden(ReadOnlySpan<byte> seed, KeyId id) => Derivation.Xor(seed, First.Derive("member", id.Hash.ToBytes()));
 
     private MemberSecret SecretOf(SecretKey key) => Secrets.GetValue(identity, _ => []).GetOrAdd(key.KeyId, _ => new(key));
-
-    private const string Prefix = "member/";
 
     // The keys for boxes take a few milliseconds to make, and are the same for all objects.
     private static readonly ConditionalWeakTable<SecretKey, ConcurrentDictionary<KeyId, MemberSecret>> Secrets = [];

@@ -14,6 +14,7 @@ namespace Hhs.Actors.Private;
 internal sealed class OwnPerson(IJournal journal, SecretKey identity)
 {
     private readonly PersonSetting _setting = new(journal);
+    private readonly MemberKeys _keys = new(journal, identity);
 
     /// <summary>The device's card, and the person as an owner; null before there is a person.</summary>
     public (Card Card, Literal.Map Owner)? Known => KnownIn(Read());
@@ -81,10 +82,10 @@ internal sealed class OwnPerson(IJournal journal, SecretKey identity)
         var (card, owner) = Ensure();
         Span<byte> random = stackalloc byte[32];
         SystemRandom.Instance.Fill(random);
-        return SealedWriter.Create(inner, new(identity), [owner], card, random);
+        return SealedWriter.Create(inner, _keys.Find(card.Device.KeyId)!, [owner], card, random);
     }
 
-    private bool IsForThisDevice(Card card) => card.Device.Equals(identity.PublicKey);
+    private bool IsForThisDevice(Card card) => _keys.Has(card.Device.KeyId);
 
     private (Card Card, Literal.Map Owner)? KnownIn(Literal.Map? kept) =>
         CardIn(kept) is { } card && IsForThisDevice(card) && kept!["owner"] is Literal.Map owner ? (card, owner) : null;
@@ -100,7 +101,7 @@ internal sealed class OwnPerson(IJournal journal, SecretKey identity)
 
     private Literal.Map Make(SecretKey person, bool isToKeep)
     {
-        MemberSecret own = new(person), device = new(identity);
+        MemberSecret own = new(person), device = _keys.All[^1];
         var kept = Literal.Map.Of(("card", Card.Make(own, device).Map), ("owner", Owner.Make(own)));
         if (!isToKeep) return kept;
         var seed = new byte[SecretKey.SeedBytes];
@@ -119,7 +120,8 @@ internal sealed class OwnPerson(IJournal journal, SecretKey identity)
         if (Former() is not null) journal.PutSetting(FormerKey(identity.PublicKey), null);
     }
 
-    // Sets another identity's person aside, and answers this identity's if that was set aside. A wrong identity must not cost a card: only the phrase makes one.
+    // Sets another identity's person aside, and answers this identity's if that was set aside.
+    // A wrong identity must not cost a card: only the phrase makes one.
     private Literal.Map? ChangePlaces(Literal.Map? other)
     {
         if (CardIn(other) is { } card && journal.Settings(StoreKeys.FormerPerson).Count < FormerMax)
@@ -149,7 +151,7 @@ internal sealed class OwnPerson(IJournal journal, SecretKey identity)
     private static Literal.Array PayloadsOf(IReadOnlyList<Entry> entries) => new([.. entries.Select(entry => entry.Payload)]);
 
     // The store has no passphrase, and the identity can have one.
-    private byte[] Hidden(byte[] seed, PublicKey person) => Derivation.Xor(seed, new MemberSecret(identity).Derive("words", person.KeyId.Hash.ToBytes()));
+    private byte[] Hidden(byte[] seed, PublicKey person) => Derivation.Xor(seed, _keys.First.Derive("words", person.KeyId.Hash.ToBytes()));
 
     private const int FormerMax = 8;   // an app without an identity file has a new identity at each start
 }

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Hhs.Actors.Settings;
 using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
@@ -22,6 +23,9 @@ internal static class PersonWords
         person.CopySeedTo(seed);
         return InvitationWords.Write([.. seed, .. Checksum(seed)]);
     }
+
+    /// <summary>A new phrase, as one text.</summary>
+    public static string New() => string.Join(' ', Write(SecretKey.Generate(SystemRandom.Instance)));
 
     /// <summary>The phrase of a device's person, as one text; null if it is not on the device.</summary>
     public static string? OfNew(OwnPerson own)

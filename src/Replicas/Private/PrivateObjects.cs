@@ -19,6 +19,14 @@ internal static class PrivateObjects
     /// <summary>The home of the person to whom the store belongs: people need not know that there is one. Null if there is none.</summary>
     public static ContentHash? HomeIn(IJournal journal) => HomeBeginning.In(journal) is [var create, ..] ? create.Hash : null;
 
+    /// <summary>That home, and those of this device's earlier recovery phrases.</summary>
+    public static IReadOnlySet<ContentHash> HomesIn(IJournal journal)
+    {
+        var homes = journal.Settings(StoreKeys.FormerHome).Select(kept => ContentHash.Parse(kept.Key.AsSpan(StoreKeys.FormerHome.Length))).ToHashSet();
+        if (HomeIn(journal) is { } home) homes.Add(home);
+        return homes;
+    }
+
     /// <summary>Whether an object is one.</summary>
     public static bool Is(IJournal journal, ContentHash id) =>
         journal.TryReadPayload(id, id, out var create) && create.Span.IndexOf(Type) >= 0 && LiteralReader.TryRead(create.Span, out var literal, out _)

@@ -92,6 +92,10 @@ class Hhs {
   forgetWords() { return this.#link.call('person.forget'); }
   addDevice(words) { return this.#link.call('person.addDevice', { words }); }
   removeDevice(words, keyId) { return this.#link.call('person.removeDevice', { words, key: keyId }); }
+  devices() { return this.#link.call('person.devices'); }
+  nameDevice(keyId, name) { return this.#link.call('person.nameDevice', { key: keyId, name: normal(name) }); }
+  newWords() { return this.#link.call('person.newWords'); }
+  useNewWords(words, options) { return this.#link.call('person.useNewWords', { ...options, words }); }
 
   peers() { return this.#link.call('peer.peers'); }
   doors() { return this.#link.call('peer.doors'); }

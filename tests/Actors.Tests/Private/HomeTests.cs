@@ -67,7 +67,7 @@ public sealed class HomeTests
         await home.SetAsync($"{relay.KeyId} {relay.KeyId}", Literal.Map.Of(("name", "draft")), Cancel);
         var impatient = new Impatient(phone);
         var again = await new OwnDevices(impatient, new(impatient)).AddAsync(OwnDevices.Read(words)).ToListAsync(Cancel);
-        Assert.Equal(["draft"], again.Where(one => one.WhyNot == OwnDevices.Nobody).Select(one => one.Object.Name));
+        Assert.Equal(["draft"], again.Where(one => one.WhyNot == HomeFetch.Nobody).Select(one => one.Object.Name));
         Assert.Equal(3, again.Count(one => one.WhyNot is null));
         Assert.Equal(["diary", "notes", "notes-2"], NamesAt(phone));
     }
@@ -122,6 +122,8 @@ public sealed class HomeTests
 
         public SecretKey Identity => node.Identity;
 
+        public string DeviceName => node.DeviceName;
+
         public TimeSpan Patience => TimeSpan.FromMilliseconds(100);
 
         public Task<bool> HasPeersAsync() => node.HasPeersAsync();
@@ -133,6 +135,10 @@ public sealed class HomeTests
         public void Unfollow(ContentHash id) => node.Unfollow(id);
 
         public Task TakeAsync(ContentHash id, IReadOnlyList<Entry> entries) => node.TakeAsync(id, entries);
+
+        public Task NameAsync(string name, ContentHash id) => node.NameAsync(name, id);
+
+        public Task DropAsync(ContentHash id) => node.DropAsync(id);
 
         public void Dial(ObjectInvitation invitation) => node.Dial(invitation);
     }

@@ -1,17 +1,15 @@
 using System.CommandLine;
-using System.Globalization;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
 using Hhs.Model;
-using Hhs.Model.Identity;
 using Hhs.Model.Types.Sealed;
 using Hhs.Node.Commands.Nodes;
 using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Members;
 
-/// <summary><c>hhs device</c>: has this device belong to a person, or another one to nobody, by the person's words.</summary>
+/// <summary><c>hhs device</c>: the command for your devices, and <c>add</c>, which has this one be yours by your recovery phrase.</summary>
 internal static class DeviceCommand
 {
     public static Command Make()
@@ -35,10 +33,11 @@ internal static class DeviceCommand
             }, cancel);
         });
 
-        var key = new Argument<string>("KEYID") { Description = "Key id of the device, as 'hhs members OBJECT' shows it" };
-        var remove = new Command("remove", "Have a lost device read nothing that comes: asks for your 24 words") { key };
-        remove.SetAction((parsed, cancel) => Removal.OfDeviceAsync(new(parsed), Keys.ParseId(parsed.GetValue(key)!), cancel));
-        var command = new Command("device", "Bring your private objects to this device, or remove a lost one") { add, remove };
+        var command = new Command("device", "List your devices, bring your private objects to this one, or remove a lost one")
+        {
+            add, DeviceRemoveCommand.Make(), DeviceList.Name(),
+        };
+        command.SetAction((parsed, _) => DeviceList.ShowAsync(new(parsed)));
         return command;
     }
 
@@ -48,7 +47,7 @@ internal static class DeviceCommand
         if (settings.Peers.Count + settings.Trackers.Count == 0)
         {
             await using var stored = await context.StartStoredAsync();
-            if ((await TellAsync(context.Report, stored, stored.Devices.AddAsync(words), "this device reads")).Count == 0)
+            if ((await TellAsync(context.Report, stored, stored.Devices.AddAsync(words))).Count == 0)
                 context.Report.Write(() => new JsonObject { ["done"] = Nothing }, () => $"{Nothing}: --peer fetches them from a relay, or from another device");
             return ExitCode.Ok;
         }
@@ -62,7 +61,7 @@ internal static class DeviceCommand
         foreach (var tracker in settings.Trackers) node.AddTracker(tracker);
         var line = new FetchingLine(context.Report);
         var devices = new OwnDevices(node, node.Keeper.Home) { Fetching = line.Tell };
-        var telling = TellAsync(context.Report, new(node.Borrow(), node.Identity), devices.AddAsync(words), "this device reads", line.Clear);
+        var telling = TellAsync(context.Report, new(node.Borrow(), node.Identity), devices.AddAsync(words), line.Clear);
         for (var time = new SearchTime(node, settings, trouble); await Task.WhenAny(telling, Task.Delay(BetweenLooks, cancel)) != telling;)
         {
             cancel.ThrowIfCancellationRequested();
@@ -82,46 +81,31 @@ internal static class DeviceCommand
             + $"A relay that serves some keys alone has to be started with --allow {node.KeyId}, too")
         : new(ExitCode.Network, $"no peer could be reached{(trouble.Any is { } why ? $": {why}" : "")}");
 
-    /// <summary>Tells of each object what was done there, or why not.</summary>
-    public static async Task<IReadOnlyList<(HomeObject Object, Reject? WhyNot)>> TellAsync(
-        Report report, StoredObjects store, IAsyncEnumerable<(HomeObject Object, Reject? WhyNot)> said, string done, Action? before = null)
+    /// <summary>Tells of each object what was done there.</summary>
+    public static Task<IReadOnlyList<(HomeObject Object, Reject? WhyNot)>> TellAsync(
+        Report report, StoredObjects store, IAsyncEnumerable<(HomeObject Object, Reject? WhyNot)> said, string _) => TellAsync(report, store, said);
+
+    // Tells of each object whether this device reads it, or why not.
+    private static async Task<IReadOnlyList<(HomeObject Object, Reject? WhyNot)>> TellAsync(
+        Report report, StoredObjects store, IAsyncEnumerable<(HomeObject Object, Reject? WhyNot)> said, Action? before = null)
     {
         var told = new List<(HomeObject, Reject?)>();
-        var names = new ObjectNames(store.Journal);
         await foreach (var (one, why) in said)
         {
             before?.Invoke();
-            string name = names.Of(one.Id) is { Length: > 0 } known ? known : one.Name ?? one.Id.ToString();
-            string text = why == OwnDevices.Nobody ? $"not {name}: {why.Value.Detail}. Repeat this when a device that has it is"
-                : why is { } refused ? $"not {name}: {refused.Detail}"
-                : (await (await store.OpenAsync(one.Id)).StatusAsync()).TypeId == SealedType.Id ? $"{done} {name} once a member is connected who has its key"
-                : $"{done} {name}";
-            report.Write(() => new JsonObject { ["object"] = one.Id.ToString(), ["name"] = name, ["reads"] = why is null, ["done"] = text },
+            string name = one.Name ?? one.Id.ToString();
+            bool reads = why is null && (await (await store.OpenAsync(one.Id)).StatusAsync()).TypeId != SealedType.Id;
+            string text = why switch
+            {
+                null => reads ? $"this device reads {name}" : $"this device reads {name} once a member is connected who has its key",
+                _ when why == HomeFetch.Nobody => $"not {name}: {why.Value.Detail}. Repeat this when a device that has it is",
+                { } refused => $"not {name}: {refused.Detail}",
+            };
+            report.Write(() => new JsonObject { ["object"] = one.Id.ToString(), ["name"] = name, ["reads"] = reads, ["done"] = text },
                 () => Report.Visible(text));
             told.Add((one, why));
         }
         return told;
-    }
-
-    // Written over in a terminal, and nowhere else.
-    private sealed class FetchingLine(Report report)
-    {
-        private int _length;
-
-        public void Tell(OwnDevices.Arriving arriving)
-        {
-            if (!report.Terminal) return;
-            var (number, of, name, entries) = arriving;
-            string text = string.Create(CultureInfo.InvariantCulture, $"fetching {number} of {of}: {Report.Visible(name)}, {entries:N0} entries");
-            Console.Out.Write($"\r{text.PadRight(_length)}");
-            _length = text.Length;
-        }
-
-        public void Clear()
-        {
-            if (_length > 0) Console.Out.Write($"\r{new string(' ', _length)}\r");
-            _length = 0;
-        }
     }
 
     private const string Nothing = "no private objects of yours are here";

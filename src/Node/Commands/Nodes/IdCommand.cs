@@ -18,14 +18,19 @@ internal static class IdCommand
     public static Command Make()
     {
         var command = new Command("id", "Show this node's identity; make one if there is none") { Card, Words };
-        NewPassphrase.AddTo(command, Card, Words);
-        command.SetAction((parsed, _) => IsOnStore(parsed) ? RunOnStoreAsync(new(parsed), parsed.GetValue(Words))
-            : Task.FromResult(NewPassphrase.IsAsked(parsed) ? NewPassphrase.Run(new(parsed)) : Run(new(parsed))));
+        NewWords.AddTo(command, Card, Words);
+        NewPassphrase.AddTo(command, Card, Words, NewWords.Asked);
+        command.SetAction((parsed, cancel) =>
+        {
+            if (NewWords.IsAsked(parsed)) return NewWords.RunAsync(parsed, cancel);
+            if (IsOnStore(parsed)) return RunOnStoreAsync(new(parsed), parsed.GetValue(Words));
+            return Task.FromResult(NewPassphrase.IsAsked(parsed) ? NewPassphrase.Run(new(parsed)) : Run(new(parsed)));
+        });
         return command;
     }
 
     /// <summary>Whether it is about the person, whom the store knows.</summary>
-    public static bool IsOnStore(ParseResult parsed) => parsed.GetValue(Card) || parsed.GetValue(Words);
+    public static bool IsOnStore(ParseResult parsed) => parsed.GetValue(Card) || parsed.GetValue(Words) || NewWords.IsAsked(parsed);
 
     private static int Run(CommandContext context)
     {

@@ -31,13 +31,14 @@ internal static class JoinCommand
         var timeout = new Option<int?>("--timeout") { Description = "Seconds to look for the object, and with --until-synced for the whole, from when a peer is connected or all have failed. Default: hhs.objects.fetch-timeout", HelpName = "S", CustomParser = Numbers.Optional("--timeout", "30", 1, TimeoutSecondsMax) };
         var noLan = new Option<bool>("--no-lan") { Description = "Do not look on the local network for who has invited you" };
         var original = OriginalOptions.VersionOption("The version of the TypeScript original that it is shared with, if its log does not tell");
+        var moved = new Option<bool>("--moved") { Description = "Fetch the copy that a private object goes on as, and give it the object's name" };
         var command = new Command("join", "Fetch an object from peers, and sync it until Ctrl-C")
         {
-            what, peer, tracker, name, until, timeout, noLan, original,
+            what, peer, tracker, name, until, timeout, noLan, original, moved,
         };
         WantedPart.AddTo(command);
         var tls = new TlsOptions(command, listens: false);
-        command.SetAction((parsed, cancel) =>
+        command.SetAction(async (parsed, cancel) =>
         {
             string asked = string.Join(' ', parsed.GetValue(what)!);
             var context = new CommandContext(parsed);
@@ -64,8 +65,12 @@ internal static class JoinCommand
                 throw CommandException.BadInput("nobody could be asked: give a --peer KEYID@ws://HOST:PORT or a --tracker ws://HOST:PORT");
             if (parsed.GetValue(timeout) is { } seconds)
                 settings = settings with { Objects = settings.Objects with { FetchTimeout = TimeSpan.FromSeconds(seconds) } };
-            return RunAsync(context, settings, inviters, commands, objectId, part, parsed.GetValue(original),
-                parsed.GetValue(name), parsed.GetValue(until), invitation?.Link, cancel);
+            if (parsed.GetValue(moved)) return await MovedObject.FollowAsync(context, objectId, copy => JoinAsync(copy, untilSynced: true));
+            return await JoinAsync(objectId, parsed.GetValue(until));
+
+            Task<int> JoinAsync(ContentHash joined, bool untilSynced) =>
+                RunAsync(context, settings, inviters, commands, joined, part, parsed.GetValue(original),
+                    parsed.GetValue(name), untilSynced, invitation?.Link, cancel);
         });
         return command;
     }
@@ -155,6 +160,7 @@ internal static class JoinCommand
             if (ended is not null) json["ended"] = ended.Json();
             return json;
         }, () => $"synced: {status.Entries} entries{(ended is null ? "" : $"\n{ended.Text(names.All.FirstOrDefault(one => one.Id == id).Name ?? $"{id}")}")}");
+        await MovedObject.TellAsync(context.Report, node.Keeper.Home, status);
         return ExitCode.Ok;
     }
 

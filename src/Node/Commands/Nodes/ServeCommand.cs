@@ -65,6 +65,7 @@ internal static class ServeCommand
         using var metrics = healthPort is null ? null : new MetricsText();
         using var exporter = Exporter.Start();
         await using var node = await StartAsync(context, settings);
+        node.Keeper.FetchAll();
         await using var tables = context.IsInCluster ? null : KeptFiles.Start(node, trouble => Failure.Warn(Console.Error, context.Report.Json, trouble));
         await using var control = ControlServer.Start(node, settings, commands);
         await using var health = healthPort is { } port ? await HealthEndpoint.StartAsync(port, node, metrics!) : null;
@@ -126,8 +127,8 @@ internal static class ServeCommand
         {
             while (true)
             {
-                var home = PrivateObjects.HomeIn(node.Journal);
-                var objects = (await node.ObjectsAsync().WaitAsync(cancel)).Where(o => o.Id != home).ToList();
+                var homes = PrivateObjects.HomesIn(node.Journal);
+                var objects = (await node.ObjectsAsync().WaitAsync(cancel)).Where(o => !homes.Contains(o.Id)).ToList();
                 int parts = isInCluster ? 0 : (await node.PartsAsync(cancel)).ExceptBy(objects.Select(o => o.Id), part => part.Id).Count();
                 line.Tell(objects.Count, parts, objects.Sum(o => o.Entries), (await node.PeersAsync().WaitAsync(cancel)).Count);
                 // What other nodes of a cluster do is not heard here.

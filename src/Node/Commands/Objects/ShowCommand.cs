@@ -39,6 +39,7 @@ internal static class ShowCommand
             };
             if (status.IsPrivate) json["private"] = true;
             if (ended is not null) json["ended"] = ended.Json();
+            if (status.Moves.Count > 0) json["movedTo"] = JsonLine.Array(status.Moves, move => move.To.ToString());
             if (original is { Version: not null }) json["original"] = OriginalCommand.Json(original);
             if (status.Part is { } part) json["part"] = PartText.Json(part);
             json.Add(shown.Json);
@@ -51,6 +52,7 @@ internal static class ShowCommand
         if (original is { Version: not null }) Console.Out.WriteLine(OriginalCommand.Text(original));
         if (shown.Warning is { } warning) Console.Out.WriteLine(warning);
         if (ended is not null) Console.Out.WriteLine(ended.Text(target));
+        await MovedObject.TellAsync(context.Report, store.Home, status);
         if (status.Part is { } held) Console.Out.WriteLine(PartText.Of(held));
         return ExitCode.Ok;
     }

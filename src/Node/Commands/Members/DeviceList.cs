@@ -1,0 +1,90 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using Hhs.Actors.Node;
+using Hhs.Actors.Private;
+using Hhs.Model.Identity;
+using Hhs.Node.Output;
+
+namespace Hhs.Node.Commands.Members;
+
+/// <summary><c>hhs device</c> and <c>hhs device name</c>: your devices by their names, and where your recovery phrase is.</summary>
+internal static class DeviceList
+{
+    /// <summary>The argument that names one of your devices.</summary>
+    public static Argument<string> Argument() => new("KEYID") { Description = "The device's name or key id, as 'hhs device' shows them" };
+
+    /// <summary>The device that a person means by a name or a key.</summary>
+    public static KeyId Resolve(HomeRecord home, string text) => home.Names.Devices(text) switch
+    {
+        [var only] => only,
+        [_, ..] several => throw CommandException.BadInput($"several devices are called '{text}': give one of the keys {string.Join(", ", several)}"),
+        _ when home.Names.Called(HomeNames.Device, text) is [var removed] => removed,
+        _ when HomeNames.WhyNot(text) is null => throw CommandException.BadInput($"none of your devices is called '{text}': 'hhs device' lists them"),
+        _ => Keys.ParseId(text),
+    };
+
+    public static async Task<int> ShowAsync(CommandContext context)
+    {
+        var report = context.Report;
+        await using var store = await context.OpenStoredAsync();
+        var devices = await store.Devices.ListAsync();
+        if (devices.Count > 0) Show(report, devices);
+        var own = new OwnPerson(store.Journal, store.Identity);
+        string phrase = own.Phrase == PhrasePlace.None ? "you have no private objects here: 'hhs device add' brings yours to this device"
+            : PhraseNotes.Warning(store.Journal) ?? "your recovery phrase is not on this device";
+        report.Write(() => new JsonObject { ["phraseIsHere"] = own.Phrase == PhrasePlace.Here, ["note"] = phrase }, () => $"\n{phrase}");
+        foreach (string note in await NotesAsync(store)) report.Write(() => new JsonObject { ["note"] = note }, () => Report.Visible(note));
+        return ExitCode.Ok;
+    }
+
+    public static void Show(Report report, IReadOnlyList<OwnDevice> devices)
+    {
+        if (!report.Json) report.Table(["device", "key id", ""], [.. devices.Select(one => (string[])[one.Name ?? "", one.Key.ToString(), StateOf(one)])]);
+        foreach (var one in devices.Where(_ => report.Json))
+        {
+            report.Write(() => new JsonObject { ["device"] = one.Key.ToString(), ["name"] = one.Name, ["this"] = one.IsThis, ["removed"] = one.IsRemoved },
+                () => "");
+        }
+    }
+
+    public static Command Name()
+    {
+        var device = Argument();
+        var name = new Argument<string>("NAME") { Description = "Its new name, such as phone. Only your devices see it" };
+        var command = new Command("name", "Give one of your devices a name") { device, name };
+        command.SetAction((parsed, _) => NameAsync(new(parsed), parsed.GetValue(device)!, parsed.GetValue(name)!));
+        return command;
+    }
+
+    private static async Task<int> NameAsync(CommandContext context, string named, string name)
+    {
+        if (HomeNames.WhyNot(name) is { } why) throw CommandException.BadInput(why);
+        await using var store = await context.OpenStoredAsync();
+        var key = await store.Devices.NameAsync(Resolve(await store.Home.ReadAsync(), named), name);
+        string? now = (await store.Home.ReadAsync()).Names.Of(key);
+        context.Report.Write(() => new JsonObject { ["device"] = key.ToString(), ["name"] = now }, () => $"{key} is called {now}");
+        return ExitCode.Ok;
+    }
+
+    private static async Task<IReadOnlyList<string>> NotesAsync(StoredObjects store)
+    {
+        var home = await store.Home.ReadAsync();
+        var notes = new List<string>();
+        if ((await store.Devices.ListAsync()) is [{ IsRemoved: true }, ..])
+            notes.Add("this device was removed. If you have it back, 'hhs device add' lets it in again, by a new key");
+        if (PendingPhrase.In(store.Journal) is not null) notes.Add("the change to a new recovery phrase is not finished: run 'hhs id --new-words' again");
+        foreach (var one in await new PhraseChange(store.Host, store.Home).AnnouncedAsync())
+            notes.Add($"your device {one.Device} says that you have a new recovery phrase. If so, type it here: 'hhs id --new-words'");
+        foreach (var one in home.Objects.Where(one => !one.IsTrusted && !store.Home.Fetch.IsHere(one.Id)))
+            notes.Add($"{one.Name ?? "an object"} is not here: {OwnDevices.Doubtful(one.Id).Detail}");
+        return notes;
+    }
+
+    private static string StateOf(OwnDevice device) => (device.IsThis, device.IsRemoved) switch
+    {
+        (true, true) => "this device, removed",
+        (true, false) => "this device",
+        (false, true) => "removed",
+        (false, false) => "",
+    };
+}

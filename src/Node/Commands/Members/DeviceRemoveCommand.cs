@@ -1,0 +1,92 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using Hhs.Actors.Node;
+using Hhs.Actors.Private;
+using Hhs.Node.Commands.Nodes;
+using Hhs.Node.Output;
+
+namespace Hhs.Node.Commands.Members;
+
+/// <summary><c>hhs device remove</c>: a lost device reads nothing that comes.</summary>
+internal static class DeviceRemoveCommand
+{
+    public static Command Make()
+    {
+        var device = DeviceList.Argument();
+        var yes = new Option<bool>("--yes") { Description = "Do not ask, even if it is the device that you sit at" };
+        var peer = KnownPeers.Option();
+        var command = new Command("remove", "Have a lost device read nothing that comes: asks for your 24 words") { device, yes, peer };
+        command.SetAction((parsed, cancel) => RunAsync(new(parsed), parsed.GetValue(device)!, parsed.GetValue(yes), parsed.GetValue(peer)!, cancel));
+        return command;
+    }
+
+    private static async Task<int> RunAsync(CommandContext context, string named, bool isMeant, string[] peers, CancellationToken cancel)
+    {
+        var report = context.Report;
+        if (!context.HasStore)
+            throw CommandException.NotFound($"there is no store in {context.DataDirectory}: run 'hhs device add' first, or give another --data");
+        var words = PersonInput.ReadWords(report);
+        await using var node = await KnownPeers.StartAsync(context, PrivateObjects.In, peers, cancel);
+        var home = node.Keeper.Home;
+        bool isConnected = (await node.PeersAsync(cancel)).Count > 0;
+        // The name is the one that you saw here: a thief can have renamed devices since.
+        var record = await home.ReadAsync();
+        var device = DeviceList.Resolve(record, named);
+        if (!isMeant && SameDevice.KeysOf(record, device).Any(new MemberKeys(node.Journal, node.Identity).Has) && (report.Json || !Question.IsYes(IsThis)))
+            throw new CommandException(ExitCode.Refused, "that is the device that you sit at, so nothing was removed. If you mean it, add --yes");
+
+        var removed = await new DeviceRemoval(node, home, words).RunAsync(device, cancel);
+        foreach (var one in removed.Objects) Tell(report, one);
+        foreach (var one in removed.Elsewhere) Tell(report, one);
+        TellWritten(report, removed.Written);
+        if (!report.Json) DeviceList.Show(report, await new OwnDevices(node, home).ListAsync());
+
+        var untaken = await KnownPeers.HandOverAsync(node, [.. removed.Objects.Select(one => one.Object.Id)]);
+        if (!isConnected) Failure.Warn(Console.Error, report.Json, Unasked);
+        else if (untaken.Count > 0) Failure.Warn(Console.Error, report.Json,
+            $"no peer has heard of the removal in {string.Join(", ", untaken.Select(id => NameOf(home.Fetch.Local(id))))} yet: leave 'hhs serve' running");
+        return removed.Objects.Any(one => one.WhyNot is not null) ? ExitCode.Refused : ExitCode.Ok;
+    }
+
+    private static void Tell(Report report, DeviceRemoval.InObject one)
+    {
+        string name = NameOf(one.Object);
+        string text = one.WhyNot is { } why ? $"the device still reads {name}: {why}" : $"the device is removed from {name}";
+        if (one.Closed.Count > 0) text += $". Invitations that were closed: {one.Closed.Count}";
+        if (one.Open.Count > 0) text += $". Invitations that are still open: {one.Open.Count}, which 'hhs members {name}' lists";
+        report.Write(() => new JsonObject
+        {
+            ["object"] = one.Object.Id.ToString(), ["name"] = name, ["reads"] = one.WhyNot is not null, ["done"] = text,
+            ["closed"] = JsonLine.Array(one.Closed, link => link.Link.ToString()), ["open"] = JsonLine.Array(one.Open, link => link.Link.ToString()),
+        }, () => Report.Visible(text));
+    }
+
+    private static void Tell(Report report, HomeObject elsewhere)
+    {
+        string name = NameOf(elsewhere);
+        string text = $"{name} is not here: the device still reads it until another device of yours that has it hears of the removal";
+        report.Write(() => new JsonObject { ["object"] = elsewhere.Id.ToString(), ["name"] = name, ["reads"] = true, ["done"] = text },
+            () => Report.Visible(text));
+    }
+
+    // Its own name and the objects that it merely had are no news.
+    private static void TellWritten(Report report, IReadOnlyList<HomeField> written)
+    {
+        string[] names = [.. written.Where(field => field.Kind is HomeNames.Person or HomeNames.Device && field.Key != field.Device.ToString())
+            .Select(field => $"{field.Value.Text("name")} ({field.Key})")];
+        string[] objects = [.. written.Where(field => field.Object is not null).Select(field => field.Value.Text("name") ?? field.Kind).Distinct()];
+        if (names.Length + objects.Length == 0) return;
+        List<string> said = ["A thief can have changed these, so check them."];
+        if (names.Length > 0) said.Add($"Names that the device gave: {string.Join(", ", names)}.");
+        if (objects.Length > 0) said.Add($"Objects that it listed as yours: {string.Join(", ", objects)}.");
+        report.Write(() => new JsonObject { ["namesGiven"] = JsonLine.Array(names, name => name), ["objectsNamed"] = JsonLine.Array(objects, name => name) },
+            () => Report.Visible(string.Join(' ', said)));
+    }
+
+    private static string NameOf(HomeObject one) => one.Name ?? one.Id.ToString();
+
+    private const string IsThis = "That is the device that you sit at. It will read nothing new in your private objects. Remove it?";
+
+    private const string Unasked = "no peer could be reached. Others write for the device until they hear of the removal, so sync soon. "
+        + "Its changes that are not here yet count no more: 'hhs members OBJECT undo' shows how to bring them back";
+}

@@ -1,0 +1,160 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using Hhs.Actors.Node;
+using Hhs.Actors.Private;
+using Hhs.Actors.Settings;
+using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
+using Hhs.Node.Output;
+
+namespace Hhs.Node.Commands.Nodes;
+
+/// <summary><c>hhs id --new-words</c>: a new recovery phrase, because the old one is lost or somebody has seen it.</summary>
+internal sealed class NewWords
+{
+    public static readonly Option<bool> Asked = new("--new-words")
+    {
+        Description = "Make a new recovery phrase, because the paper is lost. It opens the same objects, and so does the old one",
+    };
+
+    private static readonly Option<bool> Move = new("--move")
+    {
+        Description = "With --new-words: somebody has seen the old phrase. Your objects go on as copies that it does not open",
+    };
+
+    private static readonly Option<bool> Typed = new("--typed")
+    {
+        Description = "With --new-words: type a new phrase that you have written down already, on this device or another",
+    };
+
+    private static readonly Option<bool> Yes = new("--yes") { Description = "With --move: let all members into the copies, without a question" };
+    private static readonly Option<string[]> Peer = KnownPeers.Option();
+
+    private readonly Dictionary<KeyId, bool> _answers = [];
+    private readonly ParseResult _parsed;
+    private readonly Report _report;
+    private readonly HhsNode _node;
+    private HomeNames _names = HomeRecord.Empty.Names;
+
+    private NewWords(ParseResult parsed, Report report, HhsNode node) => (_parsed, _report, _node) = (parsed, report, node);
+
+    public static void AddTo(Command command, params Option<bool>[] others)
+    {
+        foreach (var option in (Option[])[Asked, Move, Typed, Yes, Peer]) command.Options.Add(option);
+        command.Validators.Add(result =>
+        {
+            bool isAsked = result.GetValue(Asked);
+            if (isAsked && others.FirstOrDefault(result.GetValue) is { } other) result.AddError($"--new-words and {other.Name} exclude each other.");
+            if (!isAsked && ((Option[])[Move, Typed, Yes, Peer]).FirstOrDefault(one => result.GetResult(one) is { Implicit: false }) is { } alone)
+                result.AddError($"{alone.Name} needs --new-words.");
+        });
+    }
+
+    public static bool IsAsked(ParseResult parsed) => parsed.GetValue(Asked);
+
+    public static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        var context = new CommandContext(parsed);
+        if (context.Report.Json && !parsed.GetValue(Typed))
+        {
+            // A script cannot type three words back: it gives the whole phrase to --typed.
+            PersonInput.Show(context.Report, SecretKey.Generate(SystemRandom.Instance));
+            Failure.Warn(Console.Error, json: true, "nothing has changed yet: give this phrase to 'hhs id --new-words --typed'");
+            return ExitCode.Ok;
+        }
+        await using var node = await KnownPeers.StartAsync(context, PrivateObjects.In, parsed.GetValue(Peer)!, cancel);
+        return await new NewWords(parsed, context.Report, node).RunAsync(cancel);
+    }
+
+    private async Task<int> RunAsync(CancellationToken cancel)
+    {
+        var home = _node.Keeper.Home;
+        if (_node.Journal.Objects.Count > 0 && (await _node.PeersAsync(cancel)).Count > 0) await home.FindAsync();
+        _names = (await home.ReadAsync()).Names;
+        var line = new FetchingLine(_report);
+        var change = new PhraseChange(_node, home)
+        {
+            Fetching = line.Tell,
+            LetsIn = LetsIn,
+            Done = outcome =>
+            {
+                line.Clear();
+                Tell(outcome);
+            },
+        };
+        var (words, move) = Choose(await change.AnnouncedAsync());
+        var outcomes = await change.RunAsync(words, move, cancel);
+        await HandOverAsync(outcomes);
+        bool isMoved = outcomes.Any(one => one.MovedTo is not null);
+        const string Others = "On each of your other devices, run 'hhs id --new-words' and type the new phrase.";
+        string end = $"This device belongs to the new phrase. {Others}{(isMoved ? " Tell your members: they follow with 'hhs join NAME --moved'." : "")}";
+        _report.Write(() => new JsonObject { ["person"] = words.KeyId.ToString(), ["done"] = end }, () => end);
+        return outcomes.Any(one => one.Problem is not null) ? ExitCode.Failed : ExitCode.Ok;
+    }
+
+    // The phrase, and whether objects move.
+    private (SecretKey Words, bool Move) Choose(IReadOnlyList<PhraseChange.Announced> elsewhere)
+    {
+        bool move = _parsed.GetValue(Move);
+        if (_parsed.GetValue(Typed))
+        {
+            var typed = PersonInput.ReadWords(_report);
+            return (typed, move || elsewhere.Any(one => one.Person == typed.KeyId && one.Moves));
+        }
+        if (PendingPhrase.In(_node.Journal) is { } begun && Question.IsYes("You began a change to a new phrase on this device. Go on with that phrase?"))
+            return (Read(begun.Person), move);
+        foreach (var one in elsewhere)
+        {
+            if (Question.IsYes($"Your device {Report.Visible(one.Device)} says that it has made a new phrase. Was that you?"))
+                return (Read(one.Person), move || one.Moves);
+        }
+        if (!move && new OwnPerson(_node.Journal, _node.Identity).Phrase is PhrasePlace.Here or PhrasePlace.None)
+            throw new CommandException(ExitCode.Refused, "your recovery phrase is not lost: 'hhs id --words' shows it. If somebody has seen it, add --move");
+        var made = SecretKey.Generate(SystemRandom.Instance);
+        PersonInput.Show(_report, made);
+        return PersonInput.IsTypedBack(made) ? (made, move)
+            : throw new CommandException(ExitCode.Refused, "these are not the words, so nothing has changed. Throw them away, and run this again");
+    }
+
+    private SecretKey Read(KeyId person) => PersonInput.ReadWords(_report) is var words && words.KeyId == person ? words
+        : throw CommandException.BadInput("that is another recovery phrase, so nothing has changed: type the new one");
+
+    // With the whole key: somebody with the old phrase can have changed your names for people.
+    private bool LetsIn(ObjectMember member, HomeObject obj)
+    {
+        if (_parsed.GetValue(Yes)) return true;
+        if (_answers.TryGetValue(member.Person, out bool answer)) return answer;
+        string who = _names.Of(member.Person) is { } name ? $"{name} ({member.Person})" : member.Person.ToString();
+        string question = Report.Visible($"{who} is a member of {obj.Name ?? obj.Id.ToString()}. Let this person into the copies, as before?");
+        return _answers[member.Person] = !_report.Json && Question.IsYes(question);
+    }
+
+    private void Tell(NewWordsOutcome one)
+    {
+        string name = one.Name ?? one.Id.ToString();
+        List<string> said = [one.MovedTo is { } to ? $"{name} goes on as {to}." : $"The new phrase {(one.NewWordsOpen ? "opens" : "does not open")} {name}."];
+        if (one.LeftOut.Count > 0)
+            said.Add($"Not let in: {string.Join(", ", one.LeftOut.Select(_names.Shown))}. 'hhs id --new-words --typed --move' asks again.");
+        string old = _node.Keeper.Home.Fetch.Local(one.Id).Name ?? one.Id.ToString();
+        if (one.LateChanges > 0) said.Add($"Changes that came too late for the copy: {one.LateChanges}. 'hhs log {old}' shows them.");
+        if (one.Problem is { } problem) said.Add(problem);
+        _report.Write(() => new JsonObject
+        {
+            ["object"] = one.Id.ToString(), ["name"] = name, ["newWordsOpen"] = one.NewWordsOpen, ["oldWordsOpen"] = one.OldWordsOpen,
+            ["movedTo"] = one.MovedTo?.ToString(), ["leftOut"] = JsonLine.Array(one.LeftOut, person => person.ToString()),
+            ["lateChanges"] = one.LateChanges, ["problem"] = one.Problem,
+        }, () => Report.Visible(string.Join(' ', said)));
+    }
+
+    private async Task HandOverAsync(IReadOnlyList<NewWordsOutcome> outcomes)
+    {
+        var home = _node.Keeper.Home;
+        var changed = outcomes.SelectMany(one => (ContentHash?[])[one.Id, one.MovedTo]).OfType<ContentHash>();
+        var homes = PrivateObjects.HomesIn(_node.Journal);
+        var untaken = await KnownPeers.HandOverAsync(_node, [.. changed.Concat(homes).Where(home.Fetch.IsHere).Distinct()]);
+        string[] names = [.. untaken.Except(homes).Select(id => home.Fetch.Local(id).Name ?? id.ToString())];
+        if (untaken.Contains(home.Id!.Value)) names = [.. names, "the list of your objects"];
+        if (names.Length > 0) Failure.Warn(Console.Error, _report.Json, $"no peer has taken {string.Join(", ", names)} yet, so the new phrase "
+            + "alone cannot bring that back. Leave 'hhs serve' running, with a relay that has room");
+    }
+}

@@ -1,0 +1,122 @@
+using Hhs.Actors.Objects;
+using Hhs.Actors.Private;
+using Hhs.Model;
+using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
+using Hhs.Model.Types.Sealed;
+
+namespace Hhs.Actors.Node;
+
+/// <summary>Move of private objects to copies that a new recovery phrase owns, and that the old one does not open.</summary>
+/// <param name="host">The node or tab, which belongs to the new phrase already.</param>
+/// <param name="home">The new home.</param>
+/// <param name="pending">The change of the phrase.</param>
+/// <param name="former">The persons of earlier phrases.</param>
+/// <param name="letsIn">Asked whether a member is let into a copy.</param>
+internal sealed class ObjectMover(
+    IPersonHost host, PersonHome home, PendingPhrase pending, IReadOnlySet<string> former, Func<ObjectMember, HomeObject, bool> letsIn)
+{
+    private readonly HomeFetch _fetch = home.Fetch;
+
+    /// <summary>Deletes a copy that a crash has left incomplete: home names a move only when its copy is whole.</summary>
+    public async Task DropIncompleteAsync(HomeRecord record)
+    {
+        if (pending.Copying is not { } copy || !_fetch.IsHere(copy)) return;
+        if (!record.Of(HomeMove.Kind).Any(field => HomeMove.Read(field.Value)?.To == copy)) await host.DropAsync(copy).ConfigureAwait(false);
+    }
+
+    /// <summary>Moves an object, or finishes its move.</summary>
+    /// <param name="old">The object.</param>
+    /// <param name="before">Its state if it does not move.</param>
+    /// <param name="move">Its move, if home names one already.</param>
+    public async Task<NewWordsOutcome> MoveAsync(ObjectHandle old, NewWordsOutcome before, HomeMove? move)
+    {
+        try
+        {
+            move ??= await CopyAsync(old).ConfigureAwait(false);
+        }
+        catch (HhsException refused) when (OwnDevices.IsFinal(refused.Why))
+        {
+            return before with { Problem = $"It has not moved: {refused.Why.Detail}. Write nothing secret into it any more." };
+        }
+        if (!_fetch.IsHere(move.To)) return before with { Problem = $"It goes on as {move.To}, which no connected peer has." };
+        await _fetch.PassNamesAsync(old.Id, move.To).ConfigureAwait(false);
+        var copy = await host.FollowAsync(move.To).ConfigureAwait(false);
+        var leftOut = await LetMembersInAsync(old, move.At, copy).ConfigureAwait(false);
+        await CloseAsync(old, move.To).ConfigureAwait(false);
+
+        var members = await copy.MembersAsync().ConfigureAwait(false);
+        bool isTold = (await old.StatusAsync().ConfigureAwait(false)).Moves.Any(note => note.To == move.To);
+        return new(old.Id, _fetch.Local(move.To).Name)
+        {
+            NewWordsOpen = members.Any(one => one.Person == pending.Person),
+            OldWordsOpen = members.Any(one => former.Contains(one.Person.ToString())),
+            MovedTo = move.To,
+            LeftOut = leftOut,
+            LateChanges = await move.LateChangesAsync(old).ConfigureAwait(false),
+            Problem = isTold ? null : "This device is no owner's in the old object, so that has no note of the move. Tell its members yourself.",
+        };
+    }
+
+    private async Task<HomeMove> CopyAsync(ObjectHandle old)
+    {
+        // The version first: a change that comes in between is counted as late, and none is missed.
+        var at = (await old.StatusAsync().ConfigureAwait(false)).Frontier;
+        var contents = await old.AskAsync<ObjectCopy>(new ObjectCopy.Get(null)).ConfigureAwait(false);
+        var create = Entry.Make(new OwnPerson(host.Journal, host.Identity).Seal(contents.Create), Position.Empty);
+        (pending with { Copying = create.Hash }).Keep(host.Journal);
+        new Inviters(host.Journal).Copy(old.Id, create.Hash);
+        await host.TakeAsync(create.Hash, [create]).ConfigureAwait(false);
+        var copy = await host.FollowAsync(create.Hash).ConfigureAwait(false);
+        try
+        {
+            foreach (var some in contents.Operations.Chunk(WrittenAtOnce)) await copy.ApplyAllAsync(some).ConfigureAwait(false);
+        }
+        catch (HhsException refused) when (refused.Why.Code == RejectCode.InvalidOperation)
+        {
+            await host.DropAsync(copy.Id).ConfigureAwait(false);
+            throw;
+        }
+        var move = new HomeMove(copy.Id, Position.Of([.. at.Take(Limits.PrevEntryHashesMax)]));
+        await home.WriteAsync([($"{HomeMove.Kind} {old.Id}", move.Value)]).ConfigureAwait(false);
+        return move;
+    }
+
+    // Answers those who stay out.
+    private async Task<IReadOnlyList<KeyId>> LetMembersInAsync(ObjectHandle old, Position at, ObjectHandle copy)
+    {
+        var members = (await old.AskAsync<MemberList>(new MemberMessages.GetMembers(), at).ConfigureAwait(false)).Persons.Select(ObjectMember.Of)
+            .Where(one => one.Person != pending.Person && !former.Contains(one.Person.ToString())).ToArray();
+        if (members.Length == 0) return [];
+        var cards = (await PrivateLog.ReadAsync(old).ConfigureAwait(false)).Cards.DistinctBy(card => (card.Person.KeyId, card.Device.KeyId)).ToArray();
+        // A member who was removed from the copy since stays out.
+        var decided = (await PrivateLog.ReadAsync(copy).ConfigureAwait(false)).Cards.Select(card => card.Person.KeyId).ToHashSet();
+        foreach (var member in members.Where(one => !decided.Contains(one.Person) && letsIn(one, _fetch.Local(copy.Id))))
+        {
+            var devices = cards.Where(card => card.Person.KeyId == member.Person && member.Devices.Contains(card.Device.KeyId));
+            var gives = new Change.Gives(member.Person.ToString(), member.Right == MemberRight.Own ? Right.Manage : (Right)member.Right);
+            await OwnDevices.TryAsync(copy, new MemberMessages.Decide([gives, .. devices.Select(card => new Change.Brings(card))])).ConfigureAwait(false);
+        }
+        var inside = (await copy.MembersAsync().ConfigureAwait(false)).Select(one => one.Person);
+        return [.. members.Select(one => one.Person).Except(inside).Except(decided)];
+    }
+
+    // Nothing more is to be said where the old phrase reads. This device may lack the right to any of it: the outcome tells.
+    private static async Task CloseAsync(ObjectHandle old, ContentHash copy)
+    {
+        await OwnDevices.TryAsync(old, new MoveMessages.Move(copy)).ConfigureAwait(false);
+        var closings = (await old.LinksAsync().ConfigureAwait(false)).Select(link => (Change)new Change.Closes(link.Link.ToString()));
+        var members = await old.MembersAsync().ConfigureAwait(false);
+        // Only an owner takes rights from managers, and one refusal would refuse the whole entry.
+        await DecideAsync([.. closings, .. Takings(MemberRight.Write)]).ConfigureAwait(false);
+        await DecideAsync([.. Takings(MemberRight.Manage)]).ConfigureAwait(false);
+
+        IEnumerable<Change> Takings(MemberRight right) =>
+            members.Where(one => one.Right == right).Select(one => new Change.Takes(one.Person.ToString(), Right.Write));
+
+        Task DecideAsync(Change[] changes) => changes.Length == 0 ? Task.CompletedTask : OwnDevices.TryAsync(old, new MemberMessages.Decide(changes));
+    }
+
+    private const int WrittenAtOnce = 1_000;
+}

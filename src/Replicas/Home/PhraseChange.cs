@@ -1,0 +1,187 @@
+using Hhs.Actors.Objects;
+using Hhs.Actors.Private;
+using Hhs.Model;
+using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
+using Hhs.Model.Json;
+using Hhs.Model.Types.Sealed;
+
+namespace Hhs.Actors.Node;
+
+/// <summary>Change to a new recovery phrase: it is let into all objects, and after a theft the objects move to copies that it owns.</summary>
+/// <remarks>
+/// An owner cannot be taken out of an object, so the old phrase opens the old objects for good.
+/// Each step looks at what is there first: so the whole can be repeated, after a crash and on another device. Source: docs/recovery.md.
+/// </remarks>
+/// <param name="host">The node or tab.</param>
+/// <param name="home">The person's home there.</param>
+internal sealed class PhraseChange(IPersonHost host, PersonHome home)
+{
+    private readonly OwnPerson _own = new(host.Journal, host.Identity);
+    private readonly OwnDevices _devices = new(host, home);
+    private readonly MemberKeys _keys = new(host.Journal, host.Identity);
+
+    /// <summary>Told how it goes with what is fetched.</summary>
+    public Action<HomeFetch.Arriving>? Fetching { get; init; }
+
+    /// <summary>Told of each object as soon as it is done.</summary>
+    public Action<NewWordsOutcome>? Done { get; init; }
+
+    /// <summary>Asked whether a member of an object that moves is let into its copy. The old phrase can have let in anybody.</summary>
+    public Func<ObjectMember, HomeObject, bool> LetsIn { get; init; } = (_, _) => false;
+
+    /// <summary>New phrases that other devices have announced in home, as it is here. The old phrase can announce one, too.</summary>
+    public async Task<IReadOnlyList<Announced>> AnnouncedAsync()
+    {
+        var record = await home.ReadAsync().ConfigureAwait(false);
+        var found = new List<Announced>();
+        foreach (var field in record.Of(Phrase).Where(record.IsTrusted))
+        {
+            if (KeyId.TryParse(field.Value.Text("person"), out var person)) found.Add(new(person, record.Names.Shown(field.Device), field.Value.Has("moved")));
+        }
+        return [.. found.DistinctBy(one => one.Person)];
+    }
+
+    /// <summary>Has this device belong to a new phrase, and has that open all its objects.</summary>
+    /// <param name="words">The new phrase.</param>
+    /// <param name="move">Whether the person's objects go on as copies, which the old phrase does not open.</param>
+    /// <param name="cancel">Ends it between two objects.</param>
+    /// <exception cref="HhsException">The phrase is not new.</exception>
+    public async Task<IReadOnlyList<NewWordsOutcome>> RunAsync(SecretKey words, bool move, CancellationToken cancel = default)
+    {
+        var fetch = new HomeFetch(host, home) { Fetching = Fetching };
+        await fetch.CatchUpAsync().ConfigureAwait(false);
+        var pending = await BeginAsync(words, move).ConfigureAwait(false);
+        var old = await ReadAsync(pending.FromHome).ConfigureAwait(false);
+        var record = await ChangeHomeAsync(words, pending, old).ConfigureAwait(false);
+
+        var named = record.Objects.Concat(old.Objects).Where(one => one.IsTrusted).DistinctBy(one => one.Id);
+        var outcomes = new List<NewWordsOutcome>();
+        var missing = await fetch.FetchAsync(named).ConfigureAwait(false);
+        foreach (var one in missing) Tell(new(one.Id, one.Name) { Problem = NotHere });
+        foreach (var one in old.Objects.Where(one => !one.IsTrusted && !fetch.IsHere(one.Id)))
+            Tell(new(one.Id, one.Name) { Problem = $"It was not fetched: {OwnDevices.Doubtful(one.Id).Detail}. Then repeat this." });
+        await fetch.NameAllAsync(record).ConfigureAwait(false);
+        // Not its moves: the old phrase can have written them.
+        await fetch.NameAllAsync(old with { Fields = [.. old.Fields.Where(field => field.Object is not null)] }).ConfigureAwait(false);
+
+        var person = new MemberSecret(words);
+        var paper = Card.Make(person, OwnDevices.PaperOf(person));
+        var former = record.Of(Former).Where(record.IsTrusted).Select(field => field.Key).ToHashSet();
+        var mover = new ObjectMover(host, home, pending, former, LetsIn);
+        await mover.DropIncompleteAsync(record).ConfigureAwait(false);
+        foreach (var id in home.Objects)
+        {
+            cancel.ThrowIfCancellationRequested();
+            var obj = await host.FollowAsync(id).ConfigureAwait(false);
+            await LetInAsync(obj, paper).ConfigureAwait(false);
+            await _devices.ComeInAsync(id, person).ConfigureAwait(false);
+            var members = await obj.MembersAsync().ConfigureAwait(false);
+            if (members.Any(one => one.Person == words.KeyId && one.Right == MemberRight.Own)) continue;
+            bool isOwn = members.Any(one => one.Right == MemberRight.Own && former.Contains(one.Person.ToString()));
+            var outcome = OutcomeOf(fetch.Local(id), members, paper, former, pending.Moves);
+            if (isOwn && pending.Moves) Tell(await mover.MoveAsync(obj, outcome, record.MoveOf(id)).ConfigureAwait(false));
+            else if (isOwn || outcome.OldWordsOpen || outcome.NewWordsOpen) Tell(outcome);
+        }
+        await home.CompleteAsync().ConfigureAwait(false);
+        if (missing.Count == 0) PendingPhrase.End(host.Journal);
+        return outcomes;
+
+        void Tell(NewWordsOutcome outcome)
+        {
+            outcomes.Add(outcome);
+            Done?.Invoke(outcome);
+        }
+    }
+
+    private async Task<PendingPhrase> BeginAsync(SecretKey words, bool move)
+    {
+        var now = _own.Ensure().Card.Person.KeyId;
+        var record = await home.ReadAsync().ConfigureAwait(false);
+        if (record.ValueOf(Former, words.KeyId.ToString()) is not null) throw Refusal("this is an earlier recovery phrase of yours, and no new one");
+        var pending = PendingPhrase.In(host.Journal);
+        if (pending?.Person != words.KeyId)
+        {
+            // The present phrase goes on with a change that was made before, or on another device.
+            if (now == words.KeyId && !record.Of(Former).Any()) throw Refusal("this is the recovery phrase that you have had so far, and no new one");
+            pending = new(words.KeyId, now, now == words.KeyId ? null : home.Id, move) { Copying = pending?.Copying };
+        }
+        pending = pending with { Moves = pending.Moves || move };
+        pending.Keep(host.Journal);
+        return pending;
+    }
+
+    // Answers the new home.
+    private async Task<HomeRecord> ChangeHomeAsync(SecretKey words, PendingPhrase pending, HomeRecord old)
+    {
+        bool isElsewhere = old.Of(Phrase).Any(field => field.Value.Text("person") == words.KeyId.ToString() && !_keys.Has(field.Device));
+        var record = await _devices.BelongToAsync(words, looksForHome: isElsewhere).ConfigureAwait(false);
+        var fields = old.Fields.Where(field => IsCarriedOver(field, old)).Select(field => (field.Name, field.Value)).ToList();
+        if (pending.From != words.KeyId) fields.Add(($"{Former} {pending.From}", Literal.Map.Empty));
+        fields.Add(($"{HomeNames.Device} {OwnDevices.PaperOf(new(words)).Id}", HomeNames.Named("recovery phrase")));
+        var has = record.Fields.Select(field => field.Name).ToHashSet();
+        await home.WriteAsync([.. fields.DistinctBy(field => field.Name).Where(field => !has.Contains(field.Name))]).ConfigureAwait(false);
+        if (old != HomeRecord.Empty && !isElsewhere) await AnnounceAsync(pending).ConfigureAwait(false);
+        return await home.ReadAsync().ConfigureAwait(false);
+    }
+
+    // Somebody with the old phrase could have an object go on as one of their own. So only this device's word about moves counts.
+    private bool IsCarriedOver(HomeField field, HomeRecord old) => field.Kind switch
+    {
+        HomeNames.Person or Link or Former => old.IsTrusted(field) || _keys.Has(field.Device),
+        HomeMove.Kind => _keys.Has(field.Device),
+        _ => false,
+    };
+
+    // Refused where the old phrase has removed this device: then the other devices are not told.
+    private async Task AnnounceAsync(PendingPhrase pending)
+    {
+        var said = Literal.Map.Of(("person", pending.Person.ToString()));
+        var set = new RecordMessages.Set(($"{Phrase} {host.Identity.KeyId}", pending.Moves ? said.With("moved", true) : said));
+        await OwnDevices.TryAsync(await host.FollowAsync(pending.FromHome!.Value).ConfigureAwait(false), set).ConfigureAwait(false);
+    }
+
+    // Only owners let somebody manage.
+    private async Task LetInAsync(ObjectHandle obj, Card paper)
+    {
+        var members = await obj.MembersAsync().ConfigureAwait(false);
+        var person = members.FirstOrDefault(one => one.Person == paper.Person.KeyId);
+        if (person is not null && (person.Right == MemberRight.Own || person.Devices.Contains(paper.Device.KeyId))) return;
+        var keys = _keys.Ids;
+        bool isOwner = members.Any(one => one.Right == MemberRight.Own && one.Devices.Intersect(keys).Any());
+        var right = person is not null ? Right.Read : isOwner ? Right.Manage : Right.Write;
+        await OwnDevices.TryAsync(obj, new MemberMessages.LetIn(paper, right)).ConfigureAwait(false);
+    }
+
+    private static NewWordsOutcome OutcomeOf(HomeObject obj, IReadOnlyList<ObjectMember> members, Card paper, HashSet<string> former, bool isSeen)
+    {
+        bool opens = members.Any(one => one.Devices.Contains(paper.Device.KeyId));
+        var old = members.FirstOrDefault(one => former.Contains(one.Person.ToString()));
+        string? problem = (opens, isSeen && old is not null) switch
+        {
+            (false, false) => $"{AddCard}.",
+            (false, true) => $"{AddCard}, and then to remove your old person {old!.Person}.",
+            (true, true) => $"Ask an owner to remove your old person {old!.Person}.",
+            (true, false) => null,
+        };
+        return new(obj.Id, obj.Name) { NewWordsOpen = opens, OldWordsOpen = old is not null, Problem = problem };
+    }
+
+    private async Task<HomeRecord> ReadAsync(ContentHash? id) => id is { } old && host.Journal.Contains(old, old)
+        ? await HomeRecord.ReadAsync(await host.FollowAsync(old).ConfigureAwait(false)).ConfigureAwait(false) : HomeRecord.Empty;
+
+    private static HhsException Refusal(string why) => new(new(RejectCode.InvalidOperation, why));
+
+    /// <summary>A new phrase that another device has made.</summary>
+    /// <param name="Person">The new person.</param>
+    /// <param name="Device">The device, as people see it.</param>
+    /// <param name="Moves">Whether objects were copied.</param>
+    public sealed record Announced(KeyId Person, string Device, bool Moves);
+
+    /// <summary>Kind of the fields of home that name the persons of earlier phrases.</summary>
+    public const string Former = "former";
+
+    private const string Link = "link", Phrase = "phrase";
+    private const string AddCard = "Ask a manager to add your new card, which 'hhs id --card' shows";
+    private const string NotHere = "No connected peer has it. Repeat this when a device or relay that has it is connected.";
+}

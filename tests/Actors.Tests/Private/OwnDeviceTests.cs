@@ -1,0 +1,203 @@
+using Hhs.Actors.Node;
+using Hhs.Actors.Private;
+using Hhs.Actors.Settings;
+using Hhs.Model.Identity;
+using Hhs.Model.Json;
+using static Hhs.Actors.Tests.Private.Devices;
+
+namespace Hhs.Actors.Tests.Private;
+
+/// <summary>Your devices: their names, their removal, one that is found again, and objects that come to all of them.</summary>
+public sealed class OwnDeviceTests : IAsyncDisposable
+{
+    private readonly Devices _devices = new();
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    public ValueTask DisposeAsync() => _devices.DisposeAsync();
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_key_that_is_none_of_your_devices_is_refused_with_whose_it_is()
+    {
+        var laptop = await _devices.NewAsync();
+        var diary = await TextAsync(laptop, "diary", "zebras");
+        var bob = await _devices.MemberAsync(laptop, diary);
+        string words = await WriteDownAsync(laptop);
+        int entries = (await (await laptop.OpenAsync(diary, Cancel)).StatusAsync(Cancel)).Entries;
+
+        await RefusedAsync(words, PersonOf(laptop), "is your recovery phrase");
+        await RefusedAsync(words, PersonOf(bob), "is a person in diary");
+        await RefusedAsync(words, bob.KeyId, $"remove {PersonOf(bob)}");
+        await RefusedAsync(words, SecretKey.Generate(SystemRandom.Instance).KeyId, "none of your devices");
+        await RefusedAsync(PersonWords.New(), laptop.KeyId, "nothing on this device belongs to this recovery phrase");
+        Assert.Equal(entries, (await (await laptop.OpenAsync(diary, Cancel)).StatusAsync(Cancel)).Entries);
+
+        async Task RefusedAsync(string phrase, KeyId key, string why)
+        {
+            var refused = await Assert.ThrowsAsync<HhsException>(() => laptop.RemoveDeviceAsync(phrase, key, Cancel));
+            Assert.Contains(why, refused.Message, StringComparison.Ordinal);
+        }
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_phone_that_came_by_an_invitation_before_it_got_the_phrase_is_removed_by_its_nodes_key()
+    {
+        HhsNode laptop = await _devices.NewAsync(), phone = await _devices.NewAsync();
+        var diary = await TextAsync(laptop, "diary", "zebras");
+        string words = await WriteDownAsync(laptop);
+        var link = SecretKey.Generate(SystemRandom.Instance);
+        await (await laptop.OpenAsync(diary, Cancel)).OpenLinkAsync(link, MemberRight.Write, 1, Cancel);
+        await CarryAsync(laptop, phone);
+        var seed = new byte[SecretKey.SeedBytes];
+        link.CopySeedTo(seed);
+        var card = new OwnPerson(phone.Journal, phone.Identity).Ensure().Card;
+        await (await phone.OpenAsync(diary, Cancel)).ApplyAsync(new Hhs.Actors.Objects.LinkMessages.ComeIn(seed, card), Cancel);
+        await phone.AddDeviceAsync(words, Cancel);
+        Assert.Equal(MemberAccess.Own, await AccessAsync(phone, diary));
+        await CarryAsync(phone, laptop);
+
+        Assert.Equal([diary], await laptop.RemoveDeviceAsync(words, phone.KeyId, Cancel));
+        Assert.Equal([laptop.KeyId], Assert.Single(await (await laptop.OpenAsync(diary, Cancel)).MembersAsync(Cancel)).Devices);
+        await WriteAsync(laptop, diary, "no ");
+        await CarryAsync(laptop, phone);
+        Assert.Equal(MemberAccess.Ended, await AccessAsync(phone, diary));
+        Assert.Equal("zebras", await ReadAsync(phone, diary));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_removal_that_leaves_the_device_reading_an_object_says_so()
+    {
+        HhsNode laptop = await _devices.NewAsync(), bob = await _devices.NewAsync();
+        await TextAsync(laptop, "diary", "zebras");
+        string words = await WriteDownAsync(laptop);
+        var chat = await TextAsync(bob, "chat", "hello");
+        var phone = await _devices.MemberAsync(bob, chat);   // as a person of its own
+        await CarryAsync(laptop, phone);
+        await phone.AddDeviceAsync(words, Cancel);
+        await CarryAsync(phone, laptop);
+
+        var refused = await Assert.ThrowsAsync<HhsException>(() => laptop.RemoveDeviceAsync(words, phone.KeyId, Cancel));
+        Assert.Contains("A manager has to remove that member", refused.Message, StringComparison.Ordinal);
+        Assert.Single((await laptop.DevicesAsync(Cancel)), device => device.IsRemoved);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_stolen_device_cannot_take_another_one_along_when_it_is_removed()
+    {
+        var laptop = await _devices.NewAsync();
+        var diary = await TextAsync(laptop, "diary", "zebras");
+        string words = await WriteDownAsync(laptop);
+        var stolen = await _devices.NewAsync(laptop, words);
+        var (_, said) = SameDevice.Make(stolen.Identity, SecretKey.Generate(SystemRandom.Instance));
+        await stolen.Keeper.Home.WriteAsync([($"{SameDevice.Kind} {laptop.KeyId}", said.With("member", laptop.PublicKey.ToBase64()))]);
+        await CarryAsync(stolen, laptop);
+
+        await laptop.RemoveDeviceAsync(words, stolen.KeyId, Cancel);
+        Assert.Equal(MemberAccess.Own, await AccessAsync(laptop, diary));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_phone_that_is_found_comes_back_by_a_new_key_and_the_thiefs_copy_stays_out()
+    {
+        var laptop = await _devices.NewAsync();
+        var diary = await TextAsync(laptop, "diary", "zebras");
+        string words = await WriteDownAsync(laptop);
+        var phone = await _devices.NewAsync(laptop, words);
+        await laptop.NameDeviceAsync(phone.KeyId, "phone", Cancel);
+        await using var copy = await HhsNode.StartAsync(new() { IsOffline = true, Identity = phone.Identity });
+        await laptop.RemoveDeviceAsync(words, phone.KeyId, Cancel);
+        await WriteAsync(laptop, diary, "two ");
+        await CarryAsync(laptop, phone);
+        Assert.Equal(MemberAccess.Ended, await AccessAsync(phone, diary));
+
+        Assert.Equal([diary], await phone.AddDeviceAsync(words, Cancel));
+        await WriteAsync(phone, diary, "found: ");
+        await CarryAsync(phone, laptop);
+        await CarryAsync(phone, copy);
+        Assert.Equal("found: two zebras", await ReadAsync(laptop, diary));
+        Assert.Equal("zebras", await ReadAsync(copy, diary));
+        var back = Assert.Single(await laptop.DevicesAsync(Cancel), device => device is { IsThis: false, IsRemoved: false });
+        Assert.Equal("phone", back.Name);
+        Assert.NotEqual(phone.KeyId, back.Key);
+
+        // It is lost again, and its owner has the key of the first time at hand.
+        await laptop.RemoveDeviceAsync(words, phone.KeyId, Cancel);
+        await CarryAsync(laptop, phone);
+        Assert.Equal(MemberAccess.Ended, await AccessAsync(phone, diary));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Devices_begin_with_names_of_their_own_and_no_name_is_given_twice()
+    {
+        var laptop = await _devices.NewAsync();
+        await TextAsync(laptop, "diary", "zebras");
+        var phone = await _devices.NewAsync(laptop, await WriteDownAsync(laptop));
+        Assert.Equal(2, (await laptop.DevicesAsync(Cancel)).Select(device => device.Name).OfType<string>().Distinct().Count());
+
+        await laptop.NameDeviceAsync(phone.KeyId, " Ann's\u00a0phone ", Cancel);
+        await CarryAsync(laptop, phone);
+        Assert.Equal(new(phone.KeyId, "Ann's phone", IsThis: true, IsRemoved: false), (await phone.DevicesAsync(Cancel))[0]);
+        foreach (string name in (string[])["ANN'S PHONE", "", new('x', HomeNames.LengthMax + 1), "a\u0007b", "a\u061cb", phone.KeyId.ToString()])
+            await Assert.ThrowsAsync<HhsException>(() => laptop.NameDeviceAsync(laptop.KeyId, name, Cancel));
+        await Assert.ThrowsAsync<HhsException>(() => laptop.NameDeviceAsync(PersonOf(laptop), "me", Cancel));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_serving_node_fetches_what_your_devices_name_but_not_what_was_dropped_or_a_thief_has_added()
+    {
+        await using var phone = await HhsNode.StartAsync(new() { Listen = [new Uri("ws://127.0.0.1:0")] });
+        await using var laptop = await HhsNode.StartAsync(new());
+        var diary = await TextAsync(phone, "diary", "zebras");
+        string words = await WriteDownAsync(phone);
+        var stolen = await _devices.NewAsync(phone, words);
+        await CarryAsync(phone, laptop);
+        await laptop.AddDeviceAsync(words, Cancel);
+        await CarryAsync(laptop, phone);
+        await laptop.DropAsync(diary, Cancel);
+        // The thief writes the field in the phone's name.
+        var bait = await TextAsync(stolen, "bait", "write here");
+        await stolen.Keeper.Home.WriteAsync([($"{bait} {phone.KeyId}", Literal.Map.Of(("name", "bait")))]);
+        await CarryAsync(stolen, phone, stolen.Keeper.Home.Id!.Value);
+        await new DeviceRemoval(laptop, laptop.Keeper.Home, OwnDevices.Read(words)).RunAsync(await HeardOfAsync(), Cancel);
+        await CarryAsync(laptop, phone);
+        await using var holder = await HhsNode.StartAsync(new() { Listen = [new Uri("ws://127.0.0.1:0")] });
+        await CarryAsync(stolen, holder, bait);
+
+        var presents = await TextAsync(phone, "presents", "scarf");
+        laptop.Keeper.Home.FetchesAll = true;
+        laptop.AddPeer(holder.Address());
+        laptop.AddPeer(phone.Address());
+        await Eventually.Holds(async () =>
+        {
+            await phone.Keeper.CompleteAsync();
+            await laptop.Keeper.CompleteAsync();
+            return new LocalNames(laptop.Journal).TryFind("presents", out _) && await AccessAsync(laptop, presents) == MemberAccess.Own;
+        }, "the laptop has the new object, under its name");
+        var home = await laptop.Keeper.Home.ReadAsync();
+        Assert.Equal([presents], home.Objects.Where(laptop.Keeper.Home.Fetch.IsWanted).Select(one => one.Id));
+        Assert.Equal([presents], laptop.Keeper.Home.Objects);
+
+        async Task<KeyId> HeardOfAsync()
+        {
+            await CarryAsync(phone, laptop, phone.Keeper.Home.Id!.Value);
+            return stolen.KeyId;
+        }
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task An_app_opens_the_collection_that_another_device_has_made_under_that_name()
+    {
+        var phone = await _devices.NewAsync();
+        await TextAsync(phone, "diary", "zebras");
+        var laptop = await _devices.NewAsync(phone, await WriteDownAsync(phone));
+        await (await phone.PrivateMapAsync<Note>("notes", cancel: Cancel)).PutAsync("a", new("milk"), Cancel);
+        await CarryAsync(phone, laptop, phone.Keeper.Home.Id!.Value);
+
+        var notes = await laptop.PrivateMapAsync<Note>("notes", cancel: Cancel);
+        Assert.Equal(Named(phone, "notes"), Named(laptop, "notes"));
+        await CarryAsync(phone, laptop);
+        Assert.Equal(new("milk"), await notes.GetAsync("a", Cancel));
+    }
+
+    public sealed record Note(string Text);
+}
