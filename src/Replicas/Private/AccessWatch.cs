@@ -16,7 +16,7 @@ internal sealed class AccessWatch(SealedObject obj)
 {
     private readonly DagLog _log = obj.Scope.Log;
     private (int Entries, Standing Standing) _known = (0, Standing.Stranger);
-    private (DagVersion Rights, DagVersion Own) _by = (DagVersion.Empty, DagVersion.Empty);
+    private DagVersion _rights = DagVersion.Empty, _own = DagVersion.Empty;   // the plain entries that it was judged by, and the device's own ones
 
     /// <summary>How a device stands.</summary>
     /// <param name="Access">What it may do.</param>
@@ -35,21 +35,24 @@ internal sealed class AccessWatch(SealedObject obj)
     {
         int entries = frontier.Tips.Length == 0 ? 0 : frontier.Tips[^1] + 1;
         if (entries == _known.Entries) return _known.Standing;
-        string[] known = [.. keys.Where(obj.Knows)];
-        var right = RightAt(frontier, known);
-        var standing = right > Right.None || known.Length == 0 ? new((MemberAccess)right) : Ended(frontier, entries, known);
-        _known = (entries, standing);
+        // Most entries are contents, which change nobody's rights.
+        var rights = obj.JudgeFrom(frontier).From;
+        bool hasSameRights = rights.Tips.SequenceEqual(_rights.Tips);
+        var standing = hasSameRights && _known.Standing.End is null ? _known.Standing : Judge(frontier, entries, [.. keys.Where(obj.Knows)], hasSameRights);
+        (_known, _rights) = ((entries, standing), rights);
         return standing;
     }
 
-    private Standing Ended(DagVersion frontier, int entries, string[] keys)
+    private Standing Judge(DagVersion frontier, int entries, string[] keys, bool hasSameRights)
     {
+        if (keys.Length == 0) return Standing.Stranger;
+        if (RightAt(frontier, keys) is > Right.None and var right) return new((MemberAccess)right);
         // An object that was fetched anew can have the device's own late entries behind the removal.
         var own = _log.MinimalVersionOf(keys.SelectMany(key => _log.Cover(frontier, Tagged(SealedTags.Author, key), entry => !IsTaking(entry))));
-        var rights = obj.JudgeFrom(frontier).From;
-        bool goesOn = entries > _known.Entries && _known.Standing.Access <= MemberAccess.None && own.Tips.SequenceEqual(_by.Own.Tips);
-        if (goesOn && _known.Entries > 0 && rights.Tips.SequenceEqual(_by.Rights.Tips)) return _known.Standing;
-        _by = (rights, own);
+        // Entries that were looked at while the device was out need no second look.
+        bool goesOn = entries > _known.Entries && _known.Standing.Access <= MemberAccess.None && own.Tips.SequenceEqual(_own.Tips);
+        if (goesOn && hasSameRights) return _known.Standing;
+        _own = own;
         foreach (int entry in Deciding(frontier).TakeWhile(entry => !goesOn || entry >= _known.Entries))
         {
             if (RightAt(Before(entry, Tagged(SealedTags.Plain.Key, SealedTags.Plain.Value)), keys) == Right.None) continue;
@@ -86,12 +89,12 @@ internal sealed class AccessWatch(SealedObject obj)
         var (then, now) = (obj.JudgeFrom(last), obj.JudgeFrom(frontier));
         return keys.Sum(key => obj.Within(last, SealedTags.Author, key).Count(entry => entry > 0 && IsVoid(key, entry) && then.Counts(entry)));
 
-        // By the tags first: payloads are read from the store.
+        // The right first: payloads are read from the store.
         bool IsVoid(string key, int entry) => now.Of(key, _log.VersionOf(entry)) < Right.Write && obj.EntryAt(entry).Content is not null;
     }
 
     private Right RightAt(DagVersion version, string[] keys) =>
-        keys.Length == 0 || version.Tips.Length == 0 ? Right.None : keys.Max(key => obj.JudgeFrom(version).Of(key, version));
+        version.Tips.Length == 0 ? Right.None : keys.Max(key => obj.JudgeFrom(version).Of(key, version));
 
     private bool IsTaking(int entry) => RightsJudge.Takings.Any(key => obj.Scope.TagsOf(entry, key).Any());
 
