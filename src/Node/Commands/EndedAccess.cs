@@ -74,10 +74,10 @@ internal sealed record EndedAccess(AccessEnd End, string? By = null)
         {
             return await write();
         }
-        catch (HhsException refused) when (refused.Why.Code == Model.RejectCode.InvalidOperation)
+        catch (Exception refused) when (Failure.Of(refused).Code == ExitCode.Refused)
         {
-            if (await OfAsync(store.Home, await handle.StatusAsync()) is not { } ended || refused.Why != ended.End.Refusal()) throw;
-            throw new HhsException(ended.End.Refusal(ended.By));
+            if (await OfAsync(store.Home, await handle.StatusAsync()) is not { } ended) throw;
+            throw new CommandException(ExitCode.Refused, refused.Message.Replace(ended.End.Text(), ended.Sentence, StringComparison.Ordinal));
         }
     }
 

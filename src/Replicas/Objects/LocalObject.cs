@@ -90,14 +90,15 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
             if (Members is not { } members) return NotForUs;
             on = Fewer(on);
             Reject why = default;
-            var removed = members.StandingAt(replica.Log.FrontierVersion).End?.Refusal();
+            var removed = members.StandingAt(replica.Log.FrontierVersion).End;
             if (command is IMemberCommand about)
             {
                 if (last == default) last = replica.Id;   // where there is nothing to write
-                var refusal = WhyNotWritten(now => about.Entries(members, now, out why) ?? [], on) ?? (why == default ? null : why);
-                return refusal == NoReader ? removed ?? refusal : refusal;   // it can still come in again, or write by the recovery phrase
+                // A removed device can still come in again, or write by the recovery phrase.
+                if (WhyNotWritten(now => about.Entries(members, now, out why) ?? [], on) is not { } refusal) return why == default ? null : why;
+                return removed?.Explained(refusal) ?? refusal;
             }
-            if (removed is not null) return removed;
+            if (removed is not null) return removed.Refusal;
             if (ShownAt(on) is not var (said, at)) return NotForUs;
             if (members.Moves is [var move, ..]) return MoveMessages.Refusal(move.To);
             if (!members.MayWrite) return NoWriter;   // on an earlier version it would be void at once
@@ -369,7 +370,6 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
     public static readonly Reject NotForUs = new(RejectCode.Declined, "the object is private, and this device is no member of it, or has not got its key yet");
 
     private static readonly Reject NoWriter = new(RejectCode.InvalidOperation, "the author may not write");
-    private static readonly Reject NoReader = new(RejectCode.InvalidOperation, "the author may not read");   // as the rules of the log say it
 
     private const int CachedTogetherMax = 256;   // of more that are stored together each would only drive out the one before
     private const int RoundsAtOnce = 8;   // others have their turn between them

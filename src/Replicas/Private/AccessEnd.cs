@@ -26,8 +26,10 @@ internal sealed record AccessEnd(AccessEnd.Causes Cause, KeyId By, int OnlyHere)
     }
 
     /// <summary>The refusal of a write.</summary>
-    /// <param name="by">As for <see cref="Text"/>.</param>
-    public Reject Refusal(string? by = null) => new(RejectCode.InvalidOperation, $"this device may not write: {Text(by)}");
+    public Reject Refusal => new(RejectCode.InvalidOperation, $"this device may not write: {Text()}");
+
+    /// <summary>A refusal by the rules of the log, with its likely reason.</summary>
+    public Reject Explained(Reject refusal) => refusal with { Detail = $"{refusal.Detail}; {Text()}" };
 
     /// <summary>The sentence for people.</summary>
     /// <param name="by">What they call <see cref="By"/>; null for the first characters of the key.</param>

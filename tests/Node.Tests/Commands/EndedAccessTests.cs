@@ -44,6 +44,10 @@ public sealed class EndedAccessTests
         string address = System.Text.Json.JsonDocument.Parse(await serving.LineWithAsync("listening")).RootElement.GetProperty("addresses")[0].GetString()!;
         var joined = await Done(bob, "join", "chat", "--peer", address, "--until-synced", "--timeout", $"{(int)Hang.Wait.TotalSeconds}");
         Assert.Contains(removed, joined.Output, StringComparison.Ordinal);
+        using var eve = new DataFolder();
+        string id = (await Done(ann, "list", "--json")).Json.Single().GetProperty("id").GetString()!;
+        var stored = await Done(eve, "join", id, "--peer", address, "--until-synced", "--timeout", $"{(int)Hang.Wait.TotalSeconds}");
+        Assert.Contains("you are no member", stored.Errors, StringComparison.Ordinal);
     }
 
     [Fact(Timeout = Hang.Test)]

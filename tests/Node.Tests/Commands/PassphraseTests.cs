@@ -32,6 +32,20 @@ public sealed class PassphraseTests
         Assert.Equal(0, shell.ExitCode);
     }
 
+    // Each command waits five seconds for the store before it takes a copy.
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]
+    public async Task A_copy_of_what_an_app_holds_takes_the_passphrase_for_private_objects_alone()
+    {
+        using var data = Locked();
+        await using var app = await Actors.Node.HhsNode.StartAsync(new() { DataDirectory = data.Path, IdentityPassphrase = () => Passphrase });
+        await (await app.PrivateMapAsync<string>("notes")).PutAsync("1", "zebras");
+        await (await app.MapAsync<string>("todos")).PutAsync("1", "bread");
+        Assert.Contains("zebras", (await RunAsync(data, Passphrase, "", "show", "notes")).Output, StringComparison.Ordinal);
+        var without = await RunAsync(data, null, "", "show", "todos");
+        Assert.Contains("bread", without.Output, StringComparison.Ordinal);
+        Assert.Contains("private objects are not read", without.Errors, StringComparison.Ordinal);
+    }
+
     [Fact(Timeout = Hang.Test)]
     public async Task What_a_running_node_carries_out_needs_no_passphrase()
     {

@@ -160,6 +160,8 @@ internal static class JoinCommand
             if (ended is not null) json["ended"] = ended.Json();
             return json;
         }, () => $"synced: {status.Entries} entries{(ended is null ? "" : $"\n{ended.Text(names.All.FirstOrDefault(one => one.Id == id).Name ?? $"{id}")}")}");
+        if (status is { IsPrivate: true, Access: MemberAccess.None })
+            Output.Failure.Warn(Console.Error, context.Report.Json, "this device stores it and cannot read it: the object is private, and you are no member");
         await MovedObject.TellAsync(context.Report, node.Keeper.Home, status);
         return ExitCode.Ok;
     }
