@@ -200,7 +200,8 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
         {
             _peers.Remove(left.Peer);
             _left.Remove(left.Peer, out var messages);
-            left.Next?.Tell(new SleepersProtocol.HandedOver(_topic, left.Peer, [.. (messages ?? []).Select(m => m.Message)]), Self);
+            ReadOnlyMemory<byte>[] agreed = _sync!.AgreedWith(left.Peer) is { } frontier ? [AgreeingPeers.Said(_replica.Id, frontier)] : [];
+            left.Next?.Tell(new SleepersProtocol.HandedOver(_topic, left.Peer, [.. agreed, .. (messages ?? []).Select(m => m.Message)]), Self);
             messages?.ForEach(message => message.Release());
             LeaveIfAlone();
         });

@@ -8,7 +8,6 @@ using Hhs.Actors.Telemetry;
 using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
-using Hhs.Model.Json;
 using Hhs.Protocols;
 using Hhs.Protocols.Parts;
 using Hhs.Protocols.Sync;
@@ -30,6 +29,7 @@ internal sealed class SleepersActor : HandlerActor, IWithTimers
     private readonly Dictionary<(ContentHash Id, PeerId Peer), TimeSpan> _told = [];
     private readonly HandOver _handOver = new();
     private readonly Participants _participants = new();
+    private readonly AgreeingPeers _agreeing = new();
     private readonly HeldMessages _held;
     private readonly WakeBudget _budget;
     private readonly long _started = Stopwatch.GetTimestamp();
@@ -43,12 +43,16 @@ internal sealed class SleepersActor : HandlerActor, IWithTimers
         _held = new(setup.Settings.SleepingBytesMax);
         _budget = new(setup.Settings.WakesPerPeerMax, WishesMax);
         Receive<SleepersProtocol.Asleep>(OnAsleep);
-        Receive<SleepersProtocol.Woken>(woken => _asleep.Remove(woken.Id));
+        Receive<SleepersProtocol.Woken>(woken =>
+        {
+            if (_asleep.Remove(woken.Id, out var slept) && slept.Frontier is { } frontier) _agreeing.Woken(woken.Id, frontier);
+        });
         Receive<SleepersProtocol.Gone>(gone =>
         {
             _asleep.Remove(gone.Id);
             _budget.Ended(gone.Id);
             _participants.Forget(gone.Id);
+            _agreeing.Forget(gone.Id);
         });
         Receive<SleepersProtocol.Grew>(grew =>
         {
@@ -97,6 +101,7 @@ internal sealed class SleepersActor : HandlerActor, IWithTimers
         {
             // A large object is told of in stages, which only the sync machine can do.
             _asleep[o.ObjectId] = new(o.Frontier, o.EntryCount > _setup.Sync.NativeStageEntries);
+            _agreeing.Forget(o.ObjectId);
             if (_budget.Ended(o.ObjectId) is { } vain) Charge(vain, new(RejectCode.InvalidOperation, $"announced entries of {o.ObjectId.Short} and never supplied them"), VainWakeUp);
             // Said while the object went to sleep: as if it were said now.
             foreach (var peer in _held.PeersOf(o.ObjectId).ToArray()) ProcessAll(o.ObjectId.ToString(), peer, _held.Take(o.ObjectId, peer));
@@ -106,13 +111,14 @@ internal sealed class SleepersActor : HandlerActor, IWithTimers
     private void OnJoined(MeshProtocol.PeerJoined joined)
     {
         if (_peers.TryAdd(joined.Peer, (joined.Session, joined.Kind))) Context.Watch(joined.Session);
-        if (_setup.IsShared) _participants.Joined(ContentHash.Parse(joined.Topic), joined.Peer);
+        var id = ContentHash.Parse(joined.Topic);
+        _agreeing.Doubt(id, joined.Peer);
+        if (_setup.IsShared) _participants.Joined(id, joined.Peer);
         if (joined.Before is not null)
         {
             ProcessAll(joined.Topic, joined.Peer, _handOver.Joined(joined.Topic, joined.Peer, Now));   // it has been told already
             return;
         }
-        var id = ContentHash.Parse(joined.Topic);
         if (!_asleep.TryGetValue(id, out var sleeper)) return;   // whoever carries it next tells the peer
         if (joined.Kind == PeerKind.Native && sleeper is { IsLarge: false, Frontier: { } frontier }) Tell(id, joined.Peer, joined.Session, frontier);
         else if (TryWake(id, joined.Peer, WakeCause.Joined)) _held.Want(id, joined.Peer);
@@ -125,8 +131,9 @@ internal sealed class SleepersActor : HandlerActor, IWithTimers
         _participants.Left(id, left.Peer);
         var late = _handOver.Left(left.Topic, left.Peer);
         var held = _held.Take(id, left.Peer);
+        var agreed = _agreeing.Left(id, left.Peer);
         if (left.Next is not null) _budget.Heard(id, left.Peer);
-        left.Next?.Tell(new SleepersProtocol.HandedOver(left.Topic, left.Peer, [.. late, .. held]), Self);
+        left.Next?.Tell(new SleepersProtocol.HandedOver(left.Topic, left.Peer, [.. agreed, .. late, .. held]), Self);
     }
 
     private void OnSessionEnded(Terminated ended)
@@ -134,6 +141,7 @@ internal sealed class SleepersActor : HandlerActor, IWithTimers
         var peer = new PeerId(ended.ActorRef.Path.Name);
         _peers.Remove(peer);
         _budget.Forget(peer);
+        _agreeing.Forget(peer);
         WakeNext();
     }
 
@@ -156,6 +164,7 @@ internal sealed class SleepersActor : HandlerActor, IWithTimers
             Charge(peer, why, Malformed);
             return;
         }
+        if (message is SyncMessage.NewFrontier && _peers.ContainsKey(peer)) _agreeing.Doubt(id, peer);
         if (!_asleep.TryGetValue(id, out var sleeper))
         {
             Hold(id, peer, bytes, isFrontier);   // on its way to the object's own channel
@@ -163,7 +172,8 @@ internal sealed class SleepersActor : HandlerActor, IWithTimers
         }
         switch (message)
         {
-            case SyncMessage.NewFrontier(var dag, var frontier): if (dag == id && !frontier.Equals(sleeper.Frontier)) OnDiffering(id, peer, sleeper, frontier, bytes, isFrontier); break;
+            case SyncMessage.NewFrontier(var dag, var frontier) when dag == id && frontier.Equals(sleeper.Frontier): _agreeing.Agrees(id, peer); break;
+            case SyncMessage.NewFrontier(var dag, var frontier): if (dag == id) OnDiffering(id, peer, sleeper, frontier, bytes, isFrontier); break;
             case SyncMessage.HeaderRequest or SyncMessage.InitRequest or SyncMessage.PayloadRequest: HoldAndWake(id, peer, WakeCause.Asked, bytes, isFrontier); break;
             default: break;   // nothing was asked of the peer, so it has nothing to answer or to cancel
         }
@@ -246,9 +256,7 @@ internal sealed class SleepersActor : HandlerActor, IWithTimers
     {
         if (_told.Count > ToldMax) _told.Clear();
         _told[(id, peer)] = Now;
-        var buffer = new JsonBuffer();
-        new SyncMessage.NewFrontier(id, frontier).Write(buffer);
-        session.Tell(new MeshProtocol.SendOnTopic(id.ToString(), buffer.Written.ToArray()), Self);
+        session.Tell(new MeshProtocol.SendOnTopic(id.ToString(), AgreeingPeers.Said(id, frontier)), Self);
     }
 
     private void Charge(PeerId peer, Reject why, int points)

@@ -109,6 +109,10 @@ public sealed class TopicSync
         return _context.TakeEffects();
     }
 
+    /// <summary>The frontier that a peer has told last, if it is ours; else null.</summary>
+    internal Position? AgreedWith(PeerId id) =>
+        _context.Peers.TryGetValue(id, out var peer) && !_context.IsShunned(peer) && _context.Replica.Frontier.Equals(peer.Announced) ? peer.Announced : null;
+
     /// <summary>The machine is not used any more.</summary>
     internal void Release() => _pending.Release();
 
