@@ -4,7 +4,7 @@ using Hhs.Model.Json;
 
 namespace Hhs.Model.Types.Sealed;
 
-/// <summary>Upkeep of a private object by its members' nodes: keys for those who lack one, and the end of links that are used up.</summary>
+/// <summary>Upkeep of a private object by its members' nodes: keys for those who lack one, and the end of links that are spent.</summary>
 /// <remarks>
 /// Nothing is a reason any more once it is in the log: so it ends, however many nodes do the same. Source: docs/types/private.md#who-lacks-a-key.
 /// </remarks>
@@ -16,9 +16,9 @@ namespace Hhs.Model.Types.Sealed;
 /// <param name="own">Whose node it is.</param>
 internal sealed class Upkeep(SealedObject obj, Contents contents, Keyring keys, KeyKeeper keeper, SealedWriter writer, MemberSecret own)
 {
-    private readonly HashSet<string> _ended = [];   // links that let in nobody any more
     private readonly HashSet<int> _answered = [];   // entries that have asked for keys
     private DagVersion _judged = DagVersion.Empty;   // by whose rights
+    private DagVersion _allClosed = DagVersion.Empty;   // the rights by which no link was left to close
 
     /// <summary>The entries that are to be written, each before the next is made: mostly none.</summary>
     /// <param name="on">The version that the next one stands on.</param>
@@ -26,22 +26,19 @@ internal sealed class Upkeep(SealedObject obj, Contents contents, Keyring keys, 
     public IEnumerable<Literal.Map> Entries(Func<DagVersion> on, Func<byte[]> random)
     {
         contents.Follow();
-        if (UsedUp(on()) is { Count: > 0 } closings) yield return writer.Write(null, closings, on(), random()).Payload;
+        if (ToClose(on()) is { Count: > 0 } closings) yield return writer.Write(null, closings, on(), random()).Payload;
         if (ToAsk(on()) is { Count: > 0 } epochs) yield return writer.Ask(epochs, on(), random());
         foreach (var (epoch, to) in ToGive(on())) yield return writer.Give(epoch, to, on(), random());
     }
 
-    // By which all have come that they were for: or whoever has seen one could say that he came before them.
-    private IReadOnlyList<Change> UsedUp(DagVersion at)
+    // Any change of rights can open a link again: an owner undoes its closing, or the closing becomes void.
+    private IReadOnlyList<Change> ToClose(DagVersion at)
     {
         var judge = obj.JudgeFrom(at);
-        var closings = new List<Change>();
-        foreach (string link in obj.Scope.TagsWithKey(SealedTags.Joined).Select(tag => tag.Value).Distinct().Where(link => !_ended.Contains(link)).ToArray())
-        {
-            if (judge.Open(link, at) is not { } open) _ended.Add(link);
-            else if (obj.Within(at, SealedTags.Joined, link).Count >= open.Uses) closings.Add(new Change.Closes(link));
-        }
-        return closings.Count > 0 && judge.Of(own.Id, at) >= Right.Manage ? [.. closings.Take(SealedEntry.ChangesMax)] : [];
+        if (judge.From.Tips.SequenceEqual(_allClosed.Tips) || judge.Of(own.Id, at) < Right.Manage) return [];
+        Change[] closings = [.. new Roster(obj, at).Spent.Take(SealedEntry.ChangesMax).Select(link => new Change.Closes(link.Id))];
+        if (closings.Length == 0) _allClosed = judge.From;
+        return closings;
     }
 
     // None for which somebody has asked who is still to be answered. Whoever lacks a key after the answer asks once more, some times.

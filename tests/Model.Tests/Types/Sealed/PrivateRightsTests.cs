@@ -28,6 +28,97 @@ public sealed class PrivateRightsTests
         for (int seed = first; seed < first + 3_000; seed++) Run(seed);
     }
 
+    [Fact]
+    public void Late_texts_and_closings_by_upkeep_are_admitted_by_the_oracle_and_let_nobody_in()
+    {
+        var done = Enumerable.Range(0, 20).Select(Decide).ToArray();
+        Assert.True(done.Sum(one => one.Restored) > 30 && done.Sum(one => one.Closed) > 5, string.Join(' ', done));
+    }
+
+    [Fact, Trait("Category", "Long"), Trait("Category", "Release")]
+    public void So_they_are_in_hundreds_of_objects()
+    {
+        for (int seed = 10_000; seed < 10_500; seed++) Decide(seed);
+    }
+
+    // Managers and guests act on earlier versions, and now and then the owner brings back late texts, or closes what is spent.
+    private static (int Restored, int Closed) Decide(int seed)
+    {
+        var random = new Random(seed);
+        var create = SealedWriter.Create(Literal.Map.Empty, People[0], [Owner.Make(People[0])], null, new byte[32]);
+        var replica = MemoryReplica.Of(create);
+        var (obj, log) = ((SealedObject)replica.Replica.Object!, replica.Log);
+        var oracle = new PrivateOracle(obj.Id, create);
+        var (restored, closed, written) = (0, 0, 0);
+        foreach (int i in (int[])[1, 2])
+            Write(People[0], log.Frontier, new Change.Gives(People[i].Id, Right.Manage), new Change.Brings(Card.Make(People[i], Devices[i])));
+        foreach (var (author, link) in new[] { (People[0], Links[0]), (Devices[1], Links[1]) })
+        {
+            string signed = Statement.Sign(Change.OpeningText(obj.Id, Right.Write, 2), Change.OpeningProtocol, link.Signing);
+            Write(author, log.Frontier, new Change.Opens(link.Signing.PublicKey, link.Boxes, Right.Write, 2, signed));
+        }
+        for (int step = 0; step < 60; step++)
+        {
+            var on = log.PositionOf(log.MinimalVersionOf([random.Next(Math.Max(0, log.Count - 5), log.Count)]));
+            var author = random.Next(4) == 0 ? People[0] : Devices[random.Next(2) == 0 ? random.Next(1, 3) : random.Next(3, Devices.Length)];
+            Write(author, on, Array.IndexOf(Devices, author) < 3 ? Next(random, obj, author, on, log) : Joining(author, on));
+            if (step % 10 != 9) continue;
+            if (random.Next(2) == 0) CloseSpent();
+            foreach (int entry in Enumerable.Range(1, log.Count - 1).Where(_ => random.Next(2) == 0).ToArray()) Restore(log.HashOf(entry));
+        }
+        return (restored, closed);
+
+        Change Joining(MemberSecret device, Position on)
+        {
+            var (link, card) = (Links[random.Next(Links.Length)], Card.Make(People[3 + (Array.IndexOf(Devices, device) % 2)], device));
+            string signed = Statement.Sign(Change.JoinText(device.Id, obj.Id, on), Change.JoinProtocol, link.Signing);
+            return new Change.Joins(link.Id, card, signed, new Roster(obj, log.FrontierVersion).LinkOf(link.Id)?.Terms.Right ?? Right.Read);
+        }
+
+        void CloseSpent()
+        {
+            Change[] closings = [.. new Roster(obj, log.FrontierVersion).Spent.Select(link => new Change.Closes(link.Id))];
+            if (closings.Length == 0) return;
+            Assert.True(Write(People[0], log.Frontier, closings), $"seed {seed}: a closing is refused");
+            Assert.All(closings, closing => Assert.Null(oracle.FromAll().Open(((Change.Closes)closing).Link)));
+            closed++;
+        }
+
+        void Restore(ContentHash removal)
+        {
+            if (new LateTexts(obj, log.FrontierVersion).Plan([removal], out _) is not { } plan) return;
+            string before = Standing();
+            foreach (var changes in plan)
+            {
+                Assert.True(Write(People[0], log.Frontier, changes), $"seed {seed}: the entry for late texts is refused");
+                Assert.Equal((seed, before), (seed, Standing()));
+            }
+            restored++;
+        }
+
+        // The rights and the open links by the oracle, and all to whom a writer would give the key.
+        string Standing()
+        {
+            var now = oracle.FromAll();
+            var readers = Reader.At(obj, log.FrontierVersion).Select(reader => reader.Id.ToString()).Order(StringComparer.Ordinal);
+            var rights = People.Select(person => now.OfPerson(person.Id)).Concat(Devices.Select(device => now.Of(device.Id)));
+            return $"{string.Join(' ', rights)}; {string.Join(' ', Links.Select(link => now.Open(link.Id) is not null))}; {string.Join(' ', readers)}";
+        }
+
+        bool Write(MemberSecret author, Position on, params Change[] changes)
+        {
+            var payload = Literal.Map.Of(("action", "seal"), ("salt", ContentHash.Of(BitConverter.GetBytes(written++)).ToString()),
+                ("change", new Literal.Array([.. changes.Select(change => (Literal)change.ToLiteral())])));
+            var entry = Entry.Make(BoundSignature.Sign(payload, author.Signing, obj.Scope, obj.TypeId, on), on);
+            bool isAdmitted = replica.Admit(entry) is Judgement.Admitted;
+            Assert.Equal((seed, isAdmitted), (seed, oracle.Admits((Literal.Map)entry.Payload, on)));
+            if (!isAdmitted) return false;
+            oracle.Add(entry.Hash, (Literal.Map)entry.Payload, on);
+            Assert.Equal((seed, null), (seed, oracle.Difference(obj)));
+            return true;
+        }
+    }
+
     private static int Run(int seed)
     {
         var random = new Random(seed);

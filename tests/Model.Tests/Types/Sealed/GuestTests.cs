@@ -1,0 +1,181 @@
+using Hhs.Model.Hashing;
+using Hhs.Model.Json;
+using Hhs.Model.Types.Sealed;
+
+namespace Hhs.Model.Tests.Types.Sealed;
+
+/// <summary>Links that a manager's device closes by itself, the guests that need a decision, and the late texts of those who are out.</summary>
+public sealed class GuestTests
+{
+    private readonly MemberSecret _ann = Member.SecretOf("ann's words"), _bob = Member.SecretOf("bob's words"), _link = Member.SecretOf("link");
+    private readonly Literal.Map _create;
+    private readonly Member _laptop, _manager;
+
+    public GuestTests()
+    {
+        (_create, _laptop) = Member.Begin("laptop", _ann);
+        _manager = new("bob's phone", _bob, _create);
+        _laptop.Decide(new Change.Gives(_bob.Id, Right.Manage), new Change.Brings(_manager.Card));
+        _laptop.Say("a");
+        _manager.Hear(_laptop);
+    }
+
+    private Roster Roster => new(_laptop.Sealed, _laptop.Replica.Log.FrontierVersion);
+
+    private bool IsOpen => Roster.LinkOf(_link.Id)!.IsOpen;
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_link_is_closed_when_the_device_that_made_it_manages_no_more(bool isStruck)
+    {
+        Assert.Null(_manager.Decide(_manager.Opening(_link, Right.Write)));
+        _laptop.Hear(_manager);
+        Assert.Equal(0, _laptop.Tend());
+        Assert.Null(_laptop.Decide(isStruck ? new Change.Strikes(Strike.Make(_bob, _manager.Id)) : new Change.Takes(_bob.Id, Right.Manage)));
+        Assert.True(IsOpen);
+        Assert.Equal((1, false, 0), (_laptop.Tend(), IsOpen, _laptop.Tend()));
+    }
+
+    [Fact]
+    public void A_link_is_closed_when_a_device_that_came_by_it_reads_no_more()
+    {
+        var guest = Come(1)[0];
+        _laptop.Hear(guest);
+        _laptop.Tend();
+        Assert.True(IsOpen);   // it is for two
+        Assert.Null(_laptop.Decide(new Change.Strikes(Strike.Make(guest.Person, guest.Id))));
+        Assert.Equal((1, false), (_laptop.Tend(), IsOpen));
+    }
+
+    [Fact]
+    public void A_node_that_runs_on_closes_a_link_again_whose_closing_was_undone()
+    {
+        var guests = Come(2);
+        _laptop.Hear(guests);
+        var secret = Member.SecretOf("laptop");
+        var keys = new Keyring(_laptop.Sealed, secret);
+        var (contents, keeper) = (new Contents(_laptop.Sealed, keys), new KeyKeeper(_laptop.Sealed, keys, secret));
+        var upkeep = new Upkeep(_laptop.Sealed, contents, keys, keeper, new(_laptop.Sealed, contents, keeper, secret), secret);
+        for (int times = 0; times < 2; times++)
+        {
+            Assert.True(IsOpen);
+            Tend();
+            Tend();
+            Assert.False(IsOpen);
+            Assert.Null(_laptop.Decide(new Change.Undoes(Last(SealedTags.Closed, _link.Id))));
+        }
+
+        void Tend()
+        {
+            foreach (var payload in upkeep.Entries(() => _laptop.Replica.Log.FrontierVersion, () => new byte[32]))
+                Assert.Null(_laptop.Admit(payload, _laptop.Replica.Log.Frontier));
+        }
+    }
+
+    [Fact]
+    public void Three_guests_of_a_link_for_two_all_stay_and_are_extra_until_each_is_added_or_removed()
+    {
+        var guests = Come(3);
+        _laptop.Hear(guests[..2]);
+        Assert.Empty(Roster.Extras);
+        _laptop.Hear(guests);
+        _laptop.Tend();
+        Assert.Equal(guests.Select(guest => guest.Person.Id).ToHashSet(), Roster.Extras);
+        Assert.Null(_laptop.Decide(new Change.Gives(guests[0].Person.Id, Right.Write), new Change.Takes(guests[1].Person.Id, Right.Read)));
+        Assert.Equal([guests[2].Person.Id], Roster.Extras);
+        Assert.Empty(Roster.Late);
+    }
+
+    [Fact]
+    public void The_late_texts_of_a_removed_member_come_back_in_one_entry_and_the_member_reads_nothing_new()
+    {
+        _manager.Say("b");
+        var removal = Remove(new Change.Takes(_bob.Id, Right.Read));
+        _laptop.Say("secret");
+        for (int times = 1; times <= 2; times++)
+        {
+            _laptop.Hear(_manager);
+            Assert.Equal(times - 1, _laptop.Text.Count(letter => letter == 'b'));
+            Assert.Null(_laptop.Decide(Assert.Single(Plan(removal))));
+            Assert.Equal(times, _laptop.Text.Count(letter => letter == 'b'));
+            removal = Last(SealedTags.Undone, removal.ToString());
+            _manager.Say("b");   // Bob has still not heard of it
+        }
+        _laptop.Say("secret");
+        _manager.Hear(_laptop);
+        _laptop.Hear(_manager);
+        Assert.Equal(0, _laptop.Tend());
+        Assert.DoesNotContain("secret", _manager.Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_late_decisions_of_a_removed_manager_do_not_come_back_with_the_texts()
+    {
+        var puppet = new Member("puppet", Member.SecretOf("puppet's words"), _create);
+        _manager.Say("b");
+        Assert.Null(_manager.Decide(new Change.Gives(puppet.Person.Id, Right.Write), new Change.Brings(puppet.Card)));
+        Assert.Null(_manager.Decide(_manager.Opening(_link, Right.Write)));
+        var removal = Remove(new Change.Takes(_bob.Id, Right.Read));
+        _laptop.Hear(_manager);
+        Assert.Null(_laptop.Decide(Assert.Single(Plan(removal))));
+        _laptop.Say("secret");
+        puppet.Hear(_laptop);
+        Assert.Equal(("absecret", false), (_laptop.Text, IsOpen));
+        Assert.DoesNotContain("secret", puppet.Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Guests_who_came_beside_a_closing_stay_out_when_their_texts_come_back_however_many_they_are()
+    {
+        var guests = Come(SealedEntry.ChangesMax);
+        var closing = Remove(new Change.Closes(_link.Id));
+        _laptop.Hear(guests);
+        Assert.Equal(guests.Length, Roster.Late.Count());
+        var plan = Plan(closing);
+        Assert.Equal([false, true], plan.Select(changes => changes.Any(change => change is Change.Undoes)));
+        foreach (var changes in plan)
+        {
+            Assert.Null(_laptop.Decide(changes));
+            Assert.Equal(3, Reader.At(_laptop.Sealed, _laptop.Replica.Log.FrontierVersion).Count);   // Ann's own key, her laptop, Bob's phone
+        }
+        Assert.False(IsOpen);
+    }
+
+    [Fact]
+    public void An_entry_that_removed_nobody_is_refused()
+    {
+        var texts = new LateTexts(_laptop.Sealed, _laptop.Replica.Log.FrontierVersion);
+        foreach (var entry in (ContentHash[])[_laptop.Sealed.Id, _laptop.Replica.Log.HashOf(1), ContentHash.Of("none"u8)])
+        {
+            Assert.Null(texts.Plan([entry], out string? why));
+            Assert.Contains(entry.ToString(), why, StringComparison.Ordinal);
+        }
+    }
+
+    // Each comes by the link without having heard of the others.
+    private Member[] Come(int count)
+    {
+        Assert.Null(_laptop.Decide(_laptop.Opening(_link, Right.Write)));
+        Member[] guests = [.. Enumerable.Range(1, count).Select(i => new Member($"phone {i}", Member.SecretOf($"person {i}"), _create))];
+        foreach (var guest in guests)
+        {
+            guest.Hear(_laptop);
+            Assert.Null(guest.Forge(guest.Replica.Log.Frontier, ("change", new Literal.Array(guest.Joining(_link, Right.Write).ToLiteral()))));
+        }
+        return guests;
+    }
+
+    private ContentHash Remove(Change change)
+    {
+        int entry = _laptop.Replica.Log.Count;
+        Assert.Null(_laptop.Decide(change));
+        return _laptop.Replica.Log.HashOf(entry);
+    }
+
+    private IReadOnlyList<Change[]> Plan(ContentHash removal) =>
+        new LateTexts(_laptop.Sealed, _laptop.Replica.Log.FrontierVersion).Plan([removal], out string? why) ?? throw new InvalidOperationException(why);
+
+    private ContentHash Last(string tag, string value) =>
+        _laptop.Replica.Log.HashOf(_laptop.Sealed.Within(_laptop.Replica.Log.FrontierVersion, tag, value)[^1]);
+}
