@@ -52,13 +52,21 @@ internal sealed partial class TabPeer : IObjectHost, IAsyncDisposable
         }
         _objects.Refused += why => _connections.Rest(why);
         Keeper = new(new(this), failure => Noted?.Invoke($"home is not complete, which is tried again: {failure.Message}"));
-        if (environment is { IsAlone: false, IsStepped: false }) Keeper.Begin();
+        Owed = new(this, this, new(this, Keeper.Home, environment.Time) { IsInOrder = true }, environment.Time);
+        if (environment is { IsAlone: false, IsStepped: false })
+        {
+            Keeper.Begin();
+            Owed.Begin(failure => Noted?.Invoke($"upkeep has failed, and is tried again: {failure.Message}"));
+        }
         _isStepped = environment.IsStepped;
     }
 
     public EventLoop Loop { get; }
 
     public IJournal Journal { get; }
+
+    /// <summary>Upkeep of private objects that are not open, and the ends of links.</summary>
+    public OwedWork Owed { get; }
 
     /// <summary>The types that it knows.</summary>
     public TypeRegistry Types { get; }
@@ -246,9 +254,10 @@ internal sealed partial class TabPeer : IObjectHost, IAsyncDisposable
         InOneGoAsync(() => SayAsync<ObjectProtocol.Status>(id, answer => _objects.Follow(id).Say(ObjectProtocol.Open.Instance, answer), Timeout.InfiniteTimeSpan, cancel));
 
     /// <inheritdoc/>
-    public Task<string> InviteAsync(ContentHash id, SecretKey? link, TimeSpan? expires, CancellationToken cancel) =>
-        expires is null ? Names.InviteAsync(new(this, id), link) : throw new HhsException(new(RejectCode.Unsupported,
-            "a page that is closed ends no link: close it by hand, or invite from a node"));
+    public Task<string> InviteAsync(ContentHash id, SecretKey? link, CancellationToken cancel) => Names.InviteAsync(new(this, id), link);
+
+    /// <inheritdoc/>
+    public IOwnNotes Notes => Owed.Notes;
 
     /// <inheritdoc/>
     public async IAsyncEnumerable<object> ChangesAsync(ContentHash id, IObjectDelta delta, IObjectQuery? first, [EnumeratorCancellation] CancellationToken cancel)
@@ -281,6 +290,7 @@ internal sealed partial class TabPeer : IObjectHost, IAsyncDisposable
     /// <summary>Stops: what was acknowledged is stored, connections are closed.</summary>
     public async ValueTask DisposeAsync()
     {
+        await Owed.EndAsync().ConfigureAwait(false);
         if (!_isStepped) await Keeper.EndAsync().ConfigureAwait(false);
         if (!_objects.AreAlone) SetOnline(false);
         Loop.Post(() =>

@@ -1,12 +1,16 @@
+using System.Diagnostics;
+using Akka.Event;
 using Hhs.Actors.Journal;
+using Hhs.Actors.Objects;
 using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Node;
 
 // Objects that others share, and links into private ones. Source: docs/types/private.md.
 public sealed partial class HhsNode
 {
+    private OwedWork? _owed;
+
     /// <summary>Takes part in an object that somebody has shared, by his invitation: the link or the words. Answers once it is here.</summary>
     /// <remarks>
     /// By an invitation that lets into a private object this device is a member then, and reads or writes: all that it takes is a connected peer with the log.
@@ -24,30 +28,28 @@ public sealed partial class HhsNode
         return NamedObjects.JoinAsync(this, invitation, cancel);
     }
 
-    /// <summary>Closes the links whose time is over; see <see cref="LinkTimes"/>.</summary>
-    internal Task CloseLinksAsync() => new LinkTimes(Journal).CloseAsync(_settings.Clock.GetUtcNow(), OpenAsync);
+    /// <summary>Upkeep of private objects that sleep, and the ends of links. All who share the node have the same.</summary>
+    internal OwedWork Owed => LazyInitializer.EnsureInitialized(ref _link.Facade!._owed, _link.Facade.NewOwed);
 
-    internal async Task<string> InviteAsync(ContentHash id, SecretKey? link, TimeSpan? expires, CancellationToken cancel)
+    /// <summary>Does at once what a node that runs on would do a little later for home and for links: for a command that is about to end.</summary>
+    internal async Task SeeToOwnAsync()
     {
-        string invitation = await NamedObjects.InviteAsync(this, id, link, cancel).ConfigureAwait(false);
-        if (link is not null && expires is { } after) new LinkTimes(Journal).Keep(id, link.KeyId, _settings.Clock.GetUtcNow() + after);
-        return invitation;
-    }
-
-    private async Task CloseLinksInTimeAsync()
-    {
-        using var timer = new PeriodicTimer(LinksEvery, _settings.Clock);
-        while (await timer.WaitForNextTickAsync(_link.WhenStopped).ConfigureAwait(false))
+        if (Keeper.Home.Id is { } id && Journal.Contains(id, id))
         {
-            try
-            {
-                await CloseLinksAsync().ConfigureAwait(false);
-            }
-            catch (JournalException)   // a store that is away may be back the next time
-            {
-            }
+            var home = new ObjectHandle(_link, id);
+            var waited = Stopwatch.StartNew();
+            while (waited.Elapsed < HandOverWithin && await home.ProgressAsync().ConfigureAwait(false) is { IsSynced: false } and not { Peers: 0, Unheard: 0 })
+                await Task.Delay(BetweenLooks).ConfigureAwait(false);
+            await home.ApplyAsync(new LinkMessages.Tend()).ConfigureAwait(false);
         }
+        await Owed.CloseLinksAsync(PeersJoinWithin).ConfigureAwait(false);
     }
 
-    private static readonly TimeSpan LinksEvery = TimeSpan.FromMinutes(1);
+    private OwedWork NewOwed() => new(this, _link, new(this, Keeper.Home, _settings.Clock), _settings.Clock);
+
+    private void BeginOwedWork() => Owed.Begin(failure =>
+    {
+        if (failure is HhsException or JournalException or ObjectDisposedException) System.Log.Info("Upkeep is put off: {0}", failure.Message);
+        else System.Log.Error(failure, "Upkeep has failed");
+    }, _link.WhenStopped);
 }

@@ -148,12 +148,8 @@ public sealed partial class HhsNode
     /// <param name="who">Key id of a person, or of one device of his.</param>
     /// <param name="cancel">Ends the wait.</param>
     /// <exception cref="HhsException">The object is open, or somebody else's.</exception>
-    public Task<MemberUndo> PreviewUndoAsync(ContentHash id, KeyId who, CancellationToken cancel = default) => Task.Run(() =>
-    {
-        ThrowIfStopped();
-        var undoing = new Undoing(Journal, _ready.Identity, id);
-        return undoing.Try(undoing.Of(who));
-    }, cancel);
+    public Task<MemberUndo> PreviewUndoAsync(ContentHash id, KeyId who, CancellationToken cancel = default) =>
+        UndoingAsync(id, undoing => undoing.UndoAsync(undoing.Of(who), isMeant: false, cancel: cancel), cancel);
 
     /// <summary>Undoes what somebody has changed about the members of a private object, such as a thief: only its owners can.</summary>
     /// <remarks>He stays a member himself: <see cref="ObjectHandle.RemoveMemberAsync"/> and <see cref="RemoveDeviceAsync"/> send him away.</remarks>
@@ -161,12 +157,8 @@ public sealed partial class HhsNode
     /// <param name="who">Key id of a person, or of one device of his.</param>
     /// <param name="cancel">Ends the wait.</param>
     /// <exception cref="HhsException">The object is open, or somebody else's.</exception>
-    public async Task<MemberUndo> UndoAsync(ContentHash id, KeyId who, CancellationToken cancel = default)
-    {
-        var comes = await PreviewUndoAsync(id, who, cancel).ConfigureAwait(false);
-        await Undoing.SayAsync(await OpenAsync(id, cancel).ConfigureAwait(false), comes.Undone, cancel: cancel).ConfigureAwait(false);
-        return comes;
-    }
+    public Task<MemberUndo> UndoAsync(ContentHash id, KeyId who, CancellationToken cancel = default) =>
+        UndoingAsync(id, undoing => undoing.UndoAsync(undoing.Of(who), isMeant: true, cancel: cancel), cancel);
 
     // A store can take its time to answer.
     private Task<T> OfPersonAsync<T>(Func<OwnPerson, T> ask, CancellationToken cancel)

@@ -110,7 +110,7 @@ public sealed partial class HhsNode : IAsyncDisposable
             object answer = await node.Ask(NodeProtocol.GetReady.Instance, cancel).ConfigureAwait(false);
             var started = answer is Status.Failure failure ? throw failure.Cause : new HhsNode(link, (NodeProtocol.Ready)answer, settings);
             started.Keeper.Begin(link.WhenStopped);
-            if (!settings.IsOffline) _ = started.CloseLinksInTimeAsync();
+            if (!settings.IsOffline) started.BeginOwedWork();
             if (!settings.IsOffline) _ = OwedJoins.ResumeAsync(started, started._named, link.WhenStopped);
             return started;
         }
@@ -316,6 +316,7 @@ public sealed partial class HhsNode : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         if (_borrowed) return;
+        await Owed.EndAsync().ConfigureAwait(false);
         await _link.FinishAsync().ConfigureAwait(false);
         await Keeper.EndAsync().ConfigureAwait(false);
         // A system that is one of several leaves them first, while the node still runs and can hand its objects over; the node's actors end with it.

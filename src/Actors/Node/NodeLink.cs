@@ -157,7 +157,9 @@ internal sealed class NodeLink : IObjectHost
         }
     }
 
-    public Task<string> InviteAsync(ContentHash id, SecretKey? link, TimeSpan? expires, CancellationToken cancel) => Facade!.InviteAsync(id, link, expires, cancel);
+    public IOwnNotes Notes => Facade!.Owed.Notes;
+
+    public Task<string> InviteAsync(ContentHash id, SecretKey? link, CancellationToken cancel) => NamedObjects.InviteAsync(Facade!, id, link, cancel);
 
     public async IAsyncEnumerable<object> ChangesAsync(ContentHash id, IObjectDelta delta, IObjectQuery? first, [EnumeratorCancellation] CancellationToken cancel)
     {

@@ -36,6 +36,7 @@ public sealed partial class ObjectActor
         });
         Receive<Release>(_ =>
         {
+            if (IsToTend) TendNow();   // the next node lets the object sleep
             (_releasing, _stopped) = (true, new(RejectCode.Declined, "the object moves to another node"));
             StopIfReleased();
         });

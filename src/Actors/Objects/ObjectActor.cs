@@ -106,6 +106,7 @@ public sealed partial class ObjectActor : HandlerActor, IWithTimers, IWithUnboun
         _gossip = Context.ActorOf(GossipActor.Props(Durable, new(_services.Mesh, _services.Sleepers, _services.Random, _services.Sync, _services.WaitingRoom, _services.Settings.FetchTimeout)), "gossip");
         if (_observed.Ids.Count > 0) BeginToFollow();
         Stash.UnstashAll();
+        LookForOwedSoon();
     }
 
     // A journal that has failed refuses every write until the node is restarted: trying again would only cost us the reads. One that is full may have room again.

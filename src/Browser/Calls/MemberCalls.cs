@@ -1,6 +1,7 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Private;
 using Hhs.Model;
+using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Sealed;
 using static Hhs.Browser.Calls.PageCall;
@@ -14,18 +15,30 @@ internal static class MemberCalls
     [
         Idempotent("members.all", async call => Told.List(
             (await (await call.ObjectAsync().ConfigureAwait(false)).MembersAsync().ConfigureAwait(false)).Select(Member))),
+        Idempotent("members.late", async call => Told.List(
+            (await (await call.ObjectAsync().ConfigureAwait(false)).LateGuestsAsync().ConfigureAwait(false)).Select(Member))),
         // Who is in already stays as he is.
         Idempotent("members.add", async call =>
-            await Told.EntryAsync((await call.ObjectAsync().ConfigureAwait(false)).AddMemberAsync(call.Text("card"), Right(call))).ConfigureAwait(false)),
+        {
+            var (obj, card) = (await call.ObjectAsync().ConfigureAwait(false), call.Text("card"));
+            var adding = KeyId.TryParse(card, out var key) ? obj.AddKnownMemberAsync(key, call.Has("right") ? Right(call) : null)
+                : obj.AddMemberAsync(card, Right(call));
+            return await Told.EntryAsync(adding).ConfigureAwait(false);
+        }),
         Once("members.remove", async call =>
             await Told.EntryAsync((await call.ObjectAsync().ConfigureAwait(false)).RemoveMemberAsync(call.Key("key"))).ConfigureAwait(false)),
         Once("members.invite", async call =>
         {
             var right = Right(call);
-            if (right == MemberRight.Manage) throw Call.Wrong("right", "is to be read or write");
+            if (right == MemberRight.Manage || !call.Has("right")) throw Call.Wrong("right", "is to be read or write");
             int uses = call.Number("uses", 1);
             if (uses is < 1 or > Change.UsesMax) throw Call.Wrong("uses", $"is to be from 1 to {Change.UsesMax}");
-            return await (await call.ObjectAsync().ConfigureAwait(false)).InviteAsync(right, uses).ConfigureAwait(false);
+            string? name = call.TextOrNothing("for");
+            if (name is not null && uses > 1) throw Call.Wrong("for", "names one person, so 'uses' is to be 1");
+            TimeSpan? expires = call.Has("expires") ? TimeSpan.FromSeconds(call.Number("expires")) : null;
+            if (expires <= TimeSpan.Zero) throw Call.Wrong("expires", "is to be a number of seconds over 0");
+            var obj = await call.ObjectAsync().ConfigureAwait(false);
+            return await (name is null ? obj.InviteAsync(right, uses, expires) : obj.InviteForAsync(name, right, expires)).ConfigureAwait(false);
         }),
         Idempotent("members.links", async call => Told.List(
             (await (await call.ObjectAsync().ConfigureAwait(false)).LinksAsync().ConfigureAwait(false)).Select(Link))),
@@ -35,11 +48,14 @@ internal static class MemberCalls
         Once("members.undo", async call =>
         {
             var undoing = await UndoingAsync(call).ConfigureAwait(false);
-            var comes = undoing.Try(undoing.Of(call.Key("key")));
-            if (!call.Flag("preview")) await Undoing.SayAsync(await call.ObjectAsync().ConfigureAwait(false), comes.Undone).ConfigureAwait(false);
-            return Literal.Map.Of(("undone", Told.List(comes.Undone.Select(Told.Of))), ("before", Told.List(comes.Before.Select(Member))),
-                ("after", Told.List(comes.After.Select(Member))), ("back", comes.Back.Count), ("gone", comes.Gone.Count));
+            return Outcome(await undoing.UndoAsync(undoing.Of(call.Key("key")), isMeant: !call.Flag("preview")).ConfigureAwait(false));
         }),
+        Once("members.restoreTexts", async call =>
+        {
+            var undoing = await UndoingAsync(call).ConfigureAwait(false);
+            return Outcome(await undoing.RestoreTextsAsync([call.Id("entry")], isMeant: !call.Flag("preview")).ConfigureAwait(false));
+        }),
+        Once("person.name", call => Told.DoneAsync(call.Peer.Owed.Notes.NameAsync(call.Key("key"), call.Text("name")))),
         Idempotent("person.card", call => Task.FromResult<Literal>(CardText.Write(Person(call).Ensure().Card))),
         Idempotent("person.words", call => Task.FromResult(Told.OrNothing(PersonWords.OfNew(Person(call))))),
         Idempotent("person.forget", call =>
@@ -52,7 +68,13 @@ internal static class MemberCalls
     ];
 
     private static Literal Member(ObjectMember member) => Literal.Map.Of(
-        ("person", member.Person.ToString()), ("right", NameOf(member.Right)), ("devices", Told.Texts(member.Devices.Select(device => device.ToString()))));
+        ("person", member.Person.ToString()), ("right", NameOf(member.Right)), ("devices", Told.Texts(member.Devices.Select(device => device.ToString()))),
+        ("name", Told.OrNothing(member.Name)), ("claimedName", Told.OrNothing(member.ClaimedName)), ("isExtra", member.IsExtra));
+
+    private static Literal Outcome(MemberUndo comes) => Literal.Map.Of(
+        ("undone", Told.List(comes.Undone.Select(Told.Of))), ("before", Told.List(comes.Before.Select(Member))),
+        ("after", Told.List(comes.After.Select(Member))), ("back", comes.Back.Count), ("gone", comes.Gone.Count), ("entry", Told.OrNothing(comes.Entry)),
+        ("writers", Told.Texts(comes.Writers.Select(person => person.ToString()))), ("reopened", Told.Texts(comes.Reopened.Select(link => link.ToString()))));
 
     private static Literal Link(ObjectLink link) => Literal.Map.Of(
         ("link", link.Link.ToString()), ("right", NameOf(link.Right)), ("uses", link.Uses), ("used", link.Used), ("openedBy", link.OpenedBy.ToString()));
@@ -63,7 +85,7 @@ internal static class MemberCalls
         Reject? why = null;
         await call.Peer.Loop.DoAsync(() => why = call.Peer.Replicas.Commit()).ConfigureAwait(false);
         if (why is { } refused) throw new HhsException(refused);
-        return new(call.Peer.Journal, call.Peer.Identity, (await call.ObjectAsync().ConfigureAwait(false)).Root);
+        return new(call.Peer.Journal, call.Peer.Identity, await call.ObjectAsync().ConfigureAwait(false)) { StoreAsync = call.Peer.StoreAsync };
     }
 
     private static Literal Undoable(Undoing.Undoable one) => Literal.Map.Of(

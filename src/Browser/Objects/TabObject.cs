@@ -7,6 +7,7 @@ using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Types;
+using Hhs.Model.Types.Sealed;
 using Hhs.Protocols;
 using Hhs.Protocols.Sync;
 using Hhs.Protocols.Wire;
@@ -35,6 +36,7 @@ internal sealed class TabObject : TabReplica
         _intake = new(() => Object, () => Loop.Post(_intake!.Next), objects.Verify, VerifiedTogetherMin);
         if (IsHere) StartSyncing();
         else Fetch();
+        if (!objects.AreAlone && Object is SealedObject) Loop.Post(LookForOwed);
     }
 
     public override LocalObject Local => _local;
@@ -144,6 +146,12 @@ internal sealed class TabObject : TabReplica
         var judged = _local.Judge(offered);
         if (_local.HasUnstored) Objects.ToStore(this);
         if (_sync is not null) foreach (var input in judged.Inputs(Loop.Now)) Advance(input);
+    }
+
+    // The page may have been closed before its time for upkeep had come.
+    private void LookForOwed()
+    {
+        if (!IsOver && LinkMessages.Tend.IsOwed(_local)) TendLater();
     }
 
     // What came may leave a member without a key: see LinkMessages.Tend.

@@ -7,6 +7,9 @@ namespace Hhs.Actors.Node;
 /// <summary>Host of the objects that handles speak to. Errors are <see cref="HhsException"/>.</summary>
 internal interface IObjectHost
 {
+    /// <summary>The notes of this device about members and links.</summary>
+    IOwnNotes Notes { get; }
+
     /// <summary>Says something of <see cref="ObjectProtocol"/> to an object, and answers what comes back.</summary>
     Task<T> AskAsync<T>(ContentHash id, object message, CancellationToken cancel = default);
 
@@ -16,9 +19,8 @@ internal interface IObjectHost
     /// <summary>An invitation to an object, for others to find it.</summary>
     /// <param name="id">The object.</param>
     /// <param name="link">Key of a link that lets them in; null for none.</param>
-    /// <param name="expires">After what time the host closes the link; null for never.</param>
     /// <param name="cancel">Ends the wait.</param>
-    Task<string> InviteAsync(ContentHash id, SecretKey? link, TimeSpan? expires, CancellationToken cancel);
+    Task<string> InviteAsync(ContentHash id, SecretKey? link, CancellationToken cancel);
 
     /// <summary>An object's changes from now on; with a question, its answer is among them, at its place.</summary>
     IAsyncEnumerable<object> ChangesAsync(ContentHash id, IObjectDelta delta, IObjectQuery? first, CancellationToken cancel);

@@ -1,4 +1,5 @@
 using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Node;
 
@@ -10,4 +11,14 @@ namespace Hhs.Actors.Node;
 /// <param name="Gone">Entries whose contents count no more.</param>
 public sealed record MemberUndo(
     IReadOnlyList<ContentHash> Undone, IReadOnlyList<ObjectMember> Before, IReadOnlyList<ObjectMember> After,
-    IReadOnlyList<ContentHash> Back, IReadOnlyList<ContentHash> Gone);
+    IReadOnlyList<ContentHash> Back, IReadOnlyList<ContentHash> Gone)
+{
+    /// <summary>The entry that has done it; null for a preview, and where there was nothing to undo.</summary>
+    public ContentHash? Entry { get; init; }
+
+    /// <summary>The people who wrote the contents of <see cref="Back"/>.</summary>
+    public IReadOnlyList<KeyId> Writers { get; init; } = [];
+
+    /// <summary>Key ids of the invitations that are open again. They have no end any more.</summary>
+    public IReadOnlyList<KeyId> Reopened { get; init; } = [];
+}

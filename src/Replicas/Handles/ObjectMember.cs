@@ -14,8 +14,22 @@ public sealed record ObjectMember(KeyId Person, MemberRight Right, IReadOnlyList
     /// <summary>Whether he reads nothing that comes, though he may: somebody has removed him who may not do so any more. To let him in again, or to undo that, decides it.</summary>
     public bool IsShutOut { get; init; }
 
+    /// <summary>Whether the person came by an invitation that let in more people than it was for. It ends when a manager adds or removes the person.</summary>
+    public bool IsExtra { get; init; }
+
+    /// <summary>Your name for the person, which only your devices see; null if you gave none.</summary>
+    public string? Name { get; init; }
+
+    /// <summary>The name that the person claims to have. Anybody can claim any name. It is null in this version: people cannot give themselves one.</summary>
+    public string? ClaimedName { get; init; }
+
     internal static ObjectMember Of(MemberList.Listed one) =>
-        new(KeyId.Parse(one.Person), (MemberRight)one.Right, [.. one.Devices.Select(device => KeyId.Parse(device))]) { IsShutOut = one.IsShutOut };
+        new(KeyId.Parse(one.Person), (MemberRight)one.Right, [.. one.Devices.Select(device => KeyId.Parse(device))])
+        {
+            IsShutOut = one.IsShutOut, IsExtra = one.IsExtra,
+        };
+
+    internal ObjectMember Named(Func<KeyId, string?> names) => this with { Name = names(Person) };
 }
 
 /// <summary>Right of a member of a private object; each has those before it.</summary>

@@ -94,6 +94,9 @@ internal static class StoreKeys
     /// <summary>By file: the objects that it shows as tables.</summary>
     public const string Tables = "tables/";
 
+    /// <summary>By private object: how many entries it had when this device last owed it no upkeep.</summary>
+    public const string Tended = "tended/";
+
     /// <summary>By address: the key that a tracker has proved.</summary>
     public const string TrackerKey = "tracker-key:";
 }

@@ -32,18 +32,37 @@ internal static class LinkMessages
         }
     }
 
-    /// <summary>Somebody reads nothing that comes, and nobody comes by the links that he has opened or came by.</summary>
-    /// <param name="Person">His key id.</param>
-    public sealed record SendAway(string Person) : IMemberCommand
+    /// <summary>A person reads nothing that comes, and the links that this person has opened or came by are closed.</summary>
+    /// <param name="Key">Key id of the person, or of one of the person's devices.</param>
+    public sealed record SendAway(string Key) : IMemberCommand
     {
         /// <inheritdoc/>
         public IEnumerable<Literal.Map>? Entries(MemberSide members, Func<DagVersion> on, out Reject why)
         {
-            why = default;
             var (obj, at) = (members.Sealed, on());
-            var his = OpenAt(obj, at).Where(link => PersonOf(obj, link.Entry, at) == Person
-                || obj.Within(at, SealedTags.Joined, link.Opened.Id).Any(entry => obj.JoinIn(entry)!.Card.Person.KeyId.ToString() == Person));
-            return members.Entries(null, [new Change.Takes(Person, Right.Read), .. his.Select(link => new Change.Closes(link.Opened.Id))], on);
+            var roster = new Roster(obj, at);
+            if (roster.PersonOf(Key) is not { } person) return MemberMessages.Refuse($"nobody is removed: {roster.Describe(Key)}", out why);
+            if (obj.Owners.ContainsKey(person)) return MemberMessages.Refuse(OfOwner(person), out why);
+            why = default;
+            var links = roster.Links.Where(link => link.IsOpen && (MakerOf(obj, link, at) == person || roster.GuestsOf(link).Contains(person)));
+            return members.Entries(null, [new Change.Takes(person, Right.Read), .. links.Select(link => new Change.Closes(link.Id))], on);
+        }
+
+        private string OfOwner(string owner) => owner == Key ? $"nobody is removed: {Key} is an owner, and an owner stays for good"
+            : $"nobody is removed: {Key} is a device of the owner {owner}. Its owner removes it with the recovery phrase, by 'hhs device remove'";
+    }
+
+    /// <summary>A link lets nobody in any more.</summary>
+    /// <param name="Key">Its key id.</param>
+    public sealed record Close(string Key) : IMemberCommand
+    {
+        /// <inheritdoc/>
+        public IEnumerable<Literal.Map>? Entries(MemberSide members, Func<DagVersion> on, out Reject why)
+        {
+            var roster = new Roster(members.Sealed, on());
+            if (roster.LinkOf(Key) is null) return MemberMessages.Refuse($"no invitation is closed: {roster.Describe(Key)}", out why);
+            why = default;
+            return members.Entries(null, [new Change.Closes(Key)], on);
         }
     }
 
@@ -57,6 +76,9 @@ internal static class LinkMessages
             return members.Tend(on);
         }
 
+        /// <summary>Whether there is something to write now. Nothing is written.</summary>
+        public static bool IsOwed(LocalObject local) => local.IsTended && local.Members!.Tend(() => local.Replica.Log.FrontierVersion).Any();
+
         /// <summary>A while after which to do it once something has come: of its own on each node, so that not all write the same.</summary>
         public static TimeSpan After(IRandomSource random)
         {
@@ -68,37 +90,42 @@ internal static class LinkMessages
         private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(10);
     }
 
-    /// <summary>The open links; answers <see cref="LinkList"/>.</summary>
+    /// <summary>All links that were ever opened; answers <see cref="LinkList"/>.</summary>
     public sealed record GetLinks : IObjectQuery
     {
         /// <inheritdoc/>
-        public object Answer(ReplicatedObject target, DagVersion at) => target is not SealedObject obj ? MemberMessages.Open
-            : new LinkList([.. OpenAt(obj, at).Select(link => new LinkList.Listed(link.Opened.Id, link.Opened.Right, link.Opened.Uses,
-                obj.Within(at, SealedTags.Joined, link.Opened.Id).Count, PersonOf(obj, link.Entry, at))).Where(link => link.Used < link.Uses)]);
+        public object Answer(ReplicatedObject target, DagVersion at)
+        {
+            if (target is not SealedObject obj) return MemberMessages.Open;
+            var roster = new Roster(obj, at);
+            return new LinkList([.. roster.Links.Select(Listed)]);
+
+            LinkList.Listed Listed(Roster.Link link) =>
+                new(link.Id, link.Terms.Right, link.Terms.Uses, link.Joins.Count, MakerOf(obj, link, at), link.IsOpen, [.. roster.GuestsOf(link)]);
+        }
     }
 
     /// <summary>Refusal of who comes by a link that nobody has opened in what is here: more may come.</summary>
     public static readonly Reject NotOpened = new(RejectCode.InvalidOperation,
         "the link by which this device is to come in has not arrived yet: whoever has shared it has to sync the object with a peer");
 
-    private static IEnumerable<(int Entry, Change.Opens Opened)> OpenAt(SealedObject obj, DagVersion at) => obj.Scope.TagsWithKey(SealedTags.Link)
-        .Select(tag => tag.Value).Distinct().Order(StringComparer.Ordinal)
-        .Select(link => (Link: link, Entry: obj.JudgeFrom(at).OpeningOf(link, at))).Where(open => open.Entry is not null)
-        .Select(open => (open.Entry!.Value, obj.OpeningIn(open.Entry.Value, open.Link)!));
-
-    private static string PersonOf(SealedObject obj, int entry, DagVersion at) =>
-        obj.AuthorOf(entry) is var author && obj.CardOf(author, at) is { } card ? card.Person.KeyId.ToString() : author;
+    private static string MakerOf(SealedObject obj, Roster.Link link, DagVersion at) => obj.CardOf(link.Maker, at)?.Person.KeyId.ToString() ?? link.Maker;
 }
 
-/// <summary>Open links of a private object.</summary>
+/// <summary>Links of a private object.</summary>
 /// <param name="Links">Each by its key id, in their order.</param>
 internal sealed record LinkList(LinkList.Listed[] Links)
 {
-    /// <summary>A link by which somebody can still come in.</summary>
+    /// <summary>A link; null if its opening is not here.</summary>
+    public Listed? Find(KeyId link) => Array.Find(Links, one => one.Link == link.ToString());
+
+    /// <summary>A link that was opened.</summary>
     /// <param name="Link">Its key id.</param>
     /// <param name="Right">What it gives.</param>
     /// <param name="Uses">How many it is for.</param>
     /// <param name="Used">How many have come.</param>
     /// <param name="By">Who has opened it.</param>
-    public sealed record Listed(string Link, Right Right, int Uses, int Used, string By);
+    /// <param name="IsOpen">False once it is closed. One that is used up is open until a manager's device hears of that.</param>
+    /// <param name="Guests">The people whom it has let in.</param>
+    public sealed record Listed(string Link, Right Right, int Uses, int Used, string By, bool IsOpen, string[] Guests);
 }

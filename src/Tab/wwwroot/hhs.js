@@ -87,6 +87,7 @@ class Hhs {
   async join(invitation, name, part) { return this.#object(await this.#link.call('peer.join', { invitation, name: normal(name), part })); }
   objects() { return this.#link.call('peer.objects'); }
 
+  namePerson(keyId, name) { return this.#link.call('person.name', { key: keyId, name }); }
   card() { return this.#link.call('person.card'); }
   words() { return this.#link.call('person.words'); }
   forgetWords() { return this.#link.call('person.forget'); }
@@ -147,19 +148,21 @@ export class ReplicatedObject {
   conflicts(at) { return this.ask('object.conflicts', { at }); }
   resolve({ subject, candidates }, choice) { return this.ask('object.resolve', { subject, entries: candidates.map(c => c.entry), choice }); }
   advance() { return this.ask('object.advance'); }
-  invite(options) { return options?.right ? this.ask('members.invite', options) : this.ask('peer.invite'); }
+  invite(options) { return options?.right || options?.for || options?.expires ? this.ask('members.invite', options) : this.ask('peer.invite'); }
   offer(to) { return this.ask('object.offer', { to }); }
   drop() { return this.ask('object.drop'); }
   original(version) { return this.ask('object.original', { version }); }
   whenSynced() { return this.ask('object.whenSynced'); }
 
   members() { return this.ask('members.all'); }
+  lateGuests() { return this.ask('members.late'); }
   addMember(card, right) { return this.ask('members.add', { card, right }); }
   removeMember(keyId) { return this.ask('members.remove', { key: keyId }); }
   links() { return this.ask('members.links'); }
   closeLink(keyId) { return this.ask('members.close', { key: keyId }); }
   memberChanges() { return this.ask('members.changes'); }
   undoMemberChanges(keyId, { preview = false } = {}) { return this.ask('members.undo', { key: keyId, preview }); }
+  restoreTexts(entry, { preview = false } = {}) { return this.ask('members.restoreTexts', { entry, preview }); }
 
   /** Tells what this device may do in a private object, now and after each change of that. Answers a function that ends it. */
   onAccess(told) {

@@ -128,16 +128,17 @@ public sealed class LinkTests
         var hers = (await ann.CreatePrivateSetAsync(Cancel)).Object;
         await hers.InviteAsync(MemberRight.Write, expires: TimeSpan.FromDays(7), cancel: Cancel);
         var times = new LinkTimes(ann.Journal);
+        var ends = new LinkEnds(ann.Journal, hers.Host, ann.Owed.Notes);
         var later = DateTimeOffset.UtcNow + TimeSpan.FromDays(8);
-        await times.CloseAsync(later, ann.OpenAsync);
+        await ends.SeeToAsync(later, TimeSpan.Zero, Cancel);
         Assert.Single(await hers.LinksAsync(Cancel));   // somebody may have come in time, and nobody was there to say so
         await using var relay = await HhsNode.StartAsync(new() { Peers = [ann.Address()] });
         await (await relay.FollowAsync(hers.Id, Cancel)).WhenSyncedAsync(Cancel);
         await hers.WhenSyncedAsync(Cancel);
-        await times.CloseAsync(DateTimeOffset.UtcNow, ann.OpenAsync);
+        await ends.SeeToAsync(DateTimeOffset.UtcNow, TimeSpan.Zero, Cancel);
         KeyId link = Assert.Single(await hers.LinksAsync(Cancel)).Link;
         Assert.NotNull(times.Of(hers.Id, link));
-        await times.CloseAsync(later, ann.OpenAsync);
+        await ends.SeeToAsync(later, Hang.Wait, Cancel);
         Assert.Empty(await hers.LinksAsync(Cancel));
         Assert.Null(times.Of(hers.Id, link));
         await Assert.ThrowsAsync<ArgumentOutOfRangeException>(() => hers.InviteAsync(MemberRight.Manage, cancel: Cancel));

@@ -7,6 +7,7 @@ using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Counter;
+using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Tests.Private;
 
@@ -43,7 +44,8 @@ public sealed class ManyPrivateTipsTests
         for (int i = 0; i < 10; i++)
         {
             var apart = Copy(create);
-            IObjectCommand command = i == 5 ? new LinkMessages.SendAway(SecretKey.Generate(SystemRandom.Instance).KeyId.ToString()) : new CounterMessages.Increment(1);
+            var taking = new Change.Takes(SecretKey.Generate(SystemRandom.Instance).KeyId.ToString(), Right.Read);
+            IObjectCommand command = i == 5 ? new MemberMessages.Decide(taking) : new CounterMessages.Increment(1);
             Assert.Null(apart.Write([command], Identity).Refused);
             together.Take(Log(apart)[1..]);
         }

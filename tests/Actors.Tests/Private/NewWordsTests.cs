@@ -57,7 +57,7 @@ public sealed class NewWordsTests : IAsyncDisposable
         var ann = await _devices.NewAsync();
         var diary = await TextAsync(ann, "diary", "zebras");
         HhsNode bob = await _devices.MemberAsync(ann, diary), eve = await _devices.MemberAsync(ann, diary, MemberRight.Read);
-        await (await ann.OpenAsync(diary, Cancel)).OpenLinkAsync(SecretKey.Generate(SystemRandom.Instance), MemberRight.Read, 5, Cancel);
+        await (await ann.OpenAsync(diary, Cancel)).OpenLinkAsync(SecretKey.Generate(SystemRandom.Instance), new(MemberRight.Read, 5, null, null), Cancel);
         string old = await WriteDownAsync(ann), words = await ann.NewWordsAsync(Cancel);
 
         var moved = Assert.Single(await ann.UseNewWordsAsync(words, move: true, [PersonOf(bob)], Cancel));

@@ -46,7 +46,7 @@ public sealed class OwnDeviceTests : IAsyncDisposable
         var diary = await TextAsync(laptop, "diary", "zebras");
         string words = await WriteDownAsync(laptop);
         var link = SecretKey.Generate(SystemRandom.Instance);
-        await (await laptop.OpenAsync(diary, Cancel)).OpenLinkAsync(link, MemberRight.Write, 1, Cancel);
+        await (await laptop.OpenAsync(diary, Cancel)).OpenLinkAsync(link, new(MemberRight.Write, 1, null, null), Cancel);
         await CarryAsync(laptop, phone);
         var seed = new byte[SecretKey.SeedBytes];
         link.CopySeedTo(seed);

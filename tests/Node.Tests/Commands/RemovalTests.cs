@@ -49,9 +49,9 @@ public sealed class RemovalTests
         await Done(ann, "create", "set", "alone", "--private");
         await Done(ann, "members", "alone", "add", card);
         Assert.Contains("nobody could be asked first", (await Done(ann, "members", "alone", "remove", person)).Errors, StringComparison.Ordinal);
-        await Done(ann, "share", "alone", "--write", "--peer", address);
+        await Done(ann, "share", "alone", "--write", "--tracker", address);   // a tracker is named, and not dialled
         string link = (await Done(ann, "members", "alone", "--json")).Json.Single(one => one.TryGetProperty("link", out _)).GetProperty("link").GetString()!;
-        Assert.Contains("what who came by it had written", (await Done(ann, "members", "alone", "close", link)).Errors, StringComparison.Ordinal);
+        Assert.Contains("what its guests had written", (await Done(ann, "members", "alone", "close", link)).Errors, StringComparison.Ordinal);
     }
 
     [Fact(Timeout = Hang.Test)]

@@ -81,10 +81,6 @@ internal static class DeviceCommand
             + $"A relay that serves some keys alone has to be started with --allow {node.KeyId}, too")
         : new(ExitCode.Network, $"no peer could be reached{(trouble.Any is { } why ? $": {why}" : "")}");
 
-    /// <summary>Tells of each object what was done there.</summary>
-    public static Task<IReadOnlyList<(HomeObject Object, Reject? WhyNot)>> TellAsync(
-        Report report, StoredObjects store, IAsyncEnumerable<(HomeObject Object, Reject? WhyNot)> said, string _) => TellAsync(report, store, said);
-
     // Tells of each object whether this device reads it, or why not.
     private static async Task<IReadOnlyList<(HomeObject Object, Reject? WhyNot)>> TellAsync(
         Report report, StoredObjects store, IAsyncEnumerable<(HomeObject Object, Reject? WhyNot)> said, Action? before = null)

@@ -1,11 +1,7 @@
 using System.CommandLine;
-using System.Globalization;
-using System.Text.Json.Nodes;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
 using Hhs.Actors.Private;
-using Hhs.Model.Identity;
-using Hhs.Model.Types.Sealed;
+using Hhs.Node.Commands.Nodes;
 using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Members;
@@ -18,94 +14,67 @@ internal static class MembersCommand
         var target = ObjectCommand.Target();
         var command = new Command("members", "Show who reads and writes a private object") { target };
         command.SetAction((parsed, _) => ShowAsync(new(parsed), parsed.GetValue(target)!));
+        foreach (var each in (Command[])[Add(Changes), Remove(Changes), Name(Changes), UndoCommand.Make(target), Close(Changes)]) command.Subcommands.Add(each);
+        return command;
 
-        var card = new Argument<string>("CARD") { Description = "What 'hhs id --card' shows on that device" };
-        var rights = (Option<bool>[])[new("--read") { Description = "To read alone" }, new("--write") { Description = "To write, too. Default" },
-            new("--manage") { Description = "To let others in and out, too" }];
-        var add = new Command("add", "Let somebody read or write, with the device on the card") { card };
-        foreach (var option in rights) add.Options.Add(option);
-        add.SetAction((parsed, _) =>
-        {
-            if (!CardText.TryRead(parsed.GetValue(card)!, out var given, out var why)) throw CommandException.BadInput(why.Detail);
-            var right = (Right)(Array.FindLastIndex(rights, option => parsed.GetValue(option)) + 1) is > Right.None and var asked ? asked : Right.Write;
-            string done = $"{given.Person.KeyId} may {Change.NameOf(right)}";
-            return DecideAsync(new(parsed), parsed.GetValue(target)!, new MemberMessages.LetIn(given, right), done);
-        });
+        MemberChanges Changes(ParseResult parsed) => new(new(parsed), parsed.GetValue(target)!);
+    }
 
-        var key = new Argument<string>("KEYID") { Description = "Key id of the person, as 'hhs members OBJECT' shows it" };
-        var remove = new Command("remove", "Have somebody read nothing that comes. What he has read he keeps") { key };
-        remove.SetAction((parsed, cancel) =>
+    private static Command Add(Func<ParseResult, MemberChanges> changes)
+    {
+        var who = new Argument<string>("CARD or KEYID")
         {
-            string person = Keys.ParseId(parsed.GetValue(key)!).ToString();
-            return Removal.InObjectAsync(new(parsed), parsed.GetValue(target)!, new LinkMessages.SendAway(person), $"{person} is removed", person, cancel);
-        });
+            Description = "What 'hhs id --card' shows on that device; or the key id of a guest or a former member, or your name for one",
+        };
+        var read = new Option<bool>("--read") { Description = "To read alone" };
+        var write = new Option<bool>("--write") { Description = "To write, too. Default, except for a guest who was invited to read" };
+        var manage = new Option<bool>("--manage") { Description = "To let others in and out, too" };
+        var add = new Command("add", "Let somebody read or write") { who, read, write, manage };
+        add.SetAction((parsed, cancel) => changes(parsed).AddAsync(parsed.GetValue(who)!, Right(parsed), cancel));
+        return add;
 
-        var link = new Argument<string>("KEYID") { Description = "Key id of the link, as 'hhs members OBJECT' shows it" };
-        var close = new Command("close", "Let nobody in any more by a link that 'hhs share' has made") { link };
-        close.SetAction((parsed, cancel) =>
-        {
-            string closed = Keys.ParseId(parsed.GetValue(link)!).ToString();
-            return Removal.InObjectAsync(
-                new(parsed), parsed.GetValue(target)!, new MemberMessages.Decide(new Change.Closes(closed)), $"{closed} is closed", "who came by it", cancel);
-        });
-        command.Subcommands.Add(add);
-        command.Subcommands.Add(remove);
-        command.Subcommands.Add(UndoCommand.Make(target));
-        command.Subcommands.Add(close);
+        MemberRight? Right(ParseResult parsed) => parsed.GetValue(manage) ? MemberRight.Manage
+            : parsed.GetValue(write) ? MemberRight.Write
+            : parsed.GetValue(read) ? MemberRight.Read : null;
+    }
+
+    private static Command Remove(Func<ParseResult, MemberChanges> changes)
+    {
+        var (who, peer) = (Person(), KnownPeers.Option());
+        var remove = new Command("remove", "Remove a person, with all devices: they keep what they have read, and get nothing new") { who, peer };
+        remove.SetAction((parsed, cancel) => changes(parsed).RemoveAsync(parsed.GetValue(who)!, parsed.GetValue(peer)!, cancel));
+        return remove;
+    }
+
+    private static Command Name(Func<ParseResult, MemberChanges> changes)
+    {
+        var (who, name) = (Person(), new Argument<string>("NAME") { Description = "Such as Bob" });
+        var command = new Command("name", "Give a person a name, which only your devices see") { who, name };
+        command.SetAction((parsed, cancel) => changes(parsed).NameAsync(parsed.GetValue(who)!, parsed.GetValue(name)!, cancel));
         return command;
     }
+
+    private static Command Close(Func<ParseResult, MemberChanges> changes)
+    {
+        var link = new Argument<string>("KEYID") { Description = "Key id of the link, as 'hhs members OBJECT' shows it" };
+        var peer = KnownPeers.Option();
+        var close = new Command("close", "Let nobody in any more by a link that 'hhs share' has made") { link, peer };
+        close.SetAction((parsed, cancel) => changes(parsed).CloseAsync(parsed.GetValue(link)!, parsed.GetValue(peer)!, cancel));
+        return close;
+    }
+
+    private static Argument<string> Person() => new("KEYID") { Description = "Key id of the person or of one of their devices, or your name for the person" };
 
     private static async Task<int> ShowAsync(CommandContext context, string target)
     {
         await using var store = await context.OpenStoredAsync();
         var handle = await ObjectCommand.OpenAsync(store, target, null);
         var members = await handle.MembersAsync();
-        foreach (var one in members.Where(_ => context.Report.Json))
-        {
-            context.Report.Write(() => new JsonObject
-            {
-                ["person"] = one.Person.ToString(), ["right"] = RightOf(one), ["shutOut"] = one.IsShutOut, ["you"] = IsYou(one),
-                ["devices"] = JsonLine.Array(one.Devices, device => device.ToString()),
-            }, () => "");
-        }
-        if (!context.Report.Json) context.Report.Table(["person", "may", "devices"],
-            [.. members.Select(one => (string[])[one.Person.ToString(), IsYou(one) ? $"{May(one)} (you)" : May(one), string.Join(' ', one.Devices)])]);
-        if (!context.Report.Json && members.Any(one => one.IsShutOut)) Console.Out.WriteLine(
-            $"Who gets nothing new was removed by somebody who may not do that any more: 'hhs members {target} undo' shows by whom, and can undo it.");
+        var table = new MemberTable(context.Report, target, await People.OfAsync(handle), new MemberKeys(store.Journal, store.Identity).Ids);
+        table.Members(members);
         await EndedAccess.WarnAsync(context.Report, store.Home, await handle.StatusAsync());
-        ShowLinks(context.Report, await handle.LinksAsync(), link => new LinkTimes(store.Journal).Of(handle.Id, link));
-        return ExitCode.Ok;
-
-        bool IsYou(ObjectMember one) => one.Devices.Contains(store.PublicKey.KeyId);
-    }
-
-    private static void ShowLinks(Report report, IReadOnlyList<ObjectLink> links, Func<KeyId, DateTimeOffset?> endOf)
-    {
-        foreach (var link in links.Where(_ => report.Json)) report.Write(() => new JsonObject
-        {
-            ["link"] = link.Link.ToString(), ["right"] = NameOf((Right)link.Right), ["uses"] = link.Uses, ["used"] = link.Used,
-            ["openedBy"] = link.OpenedBy.ToString(),
-            ["ends"] = endOf(link.Link)?.ToString("u", CultureInfo.InvariantCulture),
-        }, () => "");
-        if (report.Json || links.Count == 0) return;
-        report.Table(["open link", "lets in to", "used", "ends"], [.. links.Select(link => (string[])[link.Link.ToString(), NameOf((Right)link.Right),
-            $"{link.Used} of {link.Uses}", endOf(link.Link)?.ToString("u", CultureInfo.InvariantCulture) ?? ""])]);
-    }
-
-    private static async Task<int> DecideAsync(CommandContext context, string target, IObjectCommand decision, string done)
-    {
-        await using var store = await context.OpenStoredAsync();
-        var handle = await ObjectCommand.OpenAsync(store, target, null);
-        var entry = await handle.ApplyAsync(decision);
-        context.Report.Write(() => new JsonObject { ["done"] = done, ["entry"] = entry.ToString() }, () => done);
+        table.Late(await handle.LateGuestsAsync());
+        table.Links(await handle.LinksAsync(), await OwnNotes.Of(handle).LinksAsync());
         return ExitCode.Ok;
     }
-
-    /// <summary>What somebody may do, as people are told.</summary>
-    public static string May(ObjectMember? one) => RightOf(one) + (one?.IsShutOut == true ? ", but gets nothing new" : "");
-
-    /// <summary>The word for somebody's right; null is who has none.</summary>
-    public static string RightOf(ObjectMember? one) => one is null ? "nothing" : NameOf((Right)one.Right);
-
-    private static string NameOf(Right right) => right == Right.Own ? "own" : Change.NameOf(right);
 }

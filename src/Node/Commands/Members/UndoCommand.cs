@@ -1,8 +1,8 @@
 using System.CommandLine;
-using System.Globalization;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Node;
 using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
 using Hhs.Model.Types.Sealed;
 using Hhs.Node.Output;
 
@@ -19,78 +19,123 @@ internal static class UndoCommand
         };
         var yes = new Option<bool>("--yes") { Description = "Do it. Without this, only what would come of it is shown" };
         var words = new Option<bool>("--words") { Description = "Ask for your 24 words: for what a device had written that was removed by them" };
-        var command = new Command("undo", "Undo what somebody has changed about the members; shows first what comes back, and what goes") { what, yes, words };
-        command.SetAction((parsed, _) => RunAsync(new(parsed), parsed.GetValue(target)!, parsed.GetValue(what)!, parsed.GetValue(yes), parsed.GetValue(words)));
+        var texts = new Option<bool>("--texts") { Description = "Of a removal's ENTRY: only bring back what the member had written, who stays out" };
+        var command = new Command("undo", "Undo what somebody has changed about the members; shows first what comes back, and what goes")
+        {
+            what, yes, words, texts,
+        };
+        command.SetAction((parsed, cancel) => RunAsync(
+            new(parsed), new(parsed.GetValue(target)!, parsed.GetValue(what)!, parsed.GetValue(yes), parsed.GetValue(words), parsed.GetValue(texts)), cancel));
         return command;
     }
 
-    private static async Task<int> RunAsync(CommandContext context, string target, string[] asked, bool isMeant, bool asksWords)
+    private static async Task<int> RunAsync(CommandContext context, Asked asked, CancellationToken cancel)
     {
-        var ids = asked.Select(text => ObjectNames.TryParse(text, out var id) ? id.ToString()
-            : throw CommandException.BadInput($"'{text}' is neither a key id nor an entry: 44 characters of Base64")).ToHashSet();
-        var by = asksWords ? new MemberSecret(PersonInput.ReadWords(context.Report)) : null;
+        if (asked.IsForTexts && asked.AsksWords) throw CommandException.BadInput("--texts is for a removed member, --words for a removed device: give one");
+        var by = asked.AsksWords ? new MemberSecret(PersonInput.ReadWords(context.Report)) : null;
         await using var store = await context.OpenStoredAsync();
-        var handle = await ObjectCommand.OpenAsync(store, target, null);
-        var undoing = new Undoing(store.Journal, store.Identity, handle.Root);
+        var handle = await ObjectCommand.OpenAsync(store, asked.Target, null);
+        var people = await People.OfAsync(handle);
+        var undoing = new Undoing(store.Journal, store.Identity, handle);
         var all = undoing.All();
-        if (ids.Count == 0) return Show(context.Report, all);
-        var meant = all.Where(one => ids.Contains(one.Entry.ToString()) || ids.Contains(one.Person) || ids.Contains(one.Author)).ToList();
-        if (meant.Count == 0) throw CommandException.NotFound($"there is nothing of that to undo: 'hhs members {target} undo' shows who has changed what");
-        if (by is null && meant.RemoveAll(one => one.TakesWords) > 0 && meant.Count == 0)
-            throw CommandException.BadInput("what a removed device had written comes back by your 24 words alone: add --words");
-        ContentHash[] entries = [.. meant.Select(one => one.Entry)];
-        var comes = undoing.Try(entries, by);
-        if (isMeant) await Undoing.SayAsync(handle, entries, by);
-        if (!context.Report.Json) Show(context.Report, meant);
-        Tell(context.Report, comes, isMeant);
+        if (asked.What.Length == 0) return Show(context.Report, all, people);
+        var ids = undoing.DecisionsOf(asked.What.Select(text => IdOf(text, people)));
+        var meant = asked.IsForTexts ? [.. all.Where(one => ids.Contains(one.Entry))] : Meant(all, ids, asked);
+        if (asked.IsForTexts && meant.Any(one => one.TakesWords)) throw NeedsWords();
+        var comes = asked.IsForTexts ? await undoing.RestoreTextsAsync(ids, asked.IsMeant, cancel)
+            : await undoing.UndoAsync([.. meant.Select(one => one.Entry)], asked.IsMeant, by, cancel);
+        if (!context.Report.Json && meant.Count > 0) Show(context.Report, meant, people);
+        Tell(context.Report, comes, asked, people);
         return ExitCode.Ok;
     }
 
-    private static int Show(Report report, IReadOnlyList<Undoing.Undoable> entries)
+    private static ContentHash IdOf(string text, People people) => ObjectNames.TryParse(text, out var id) ? id : people.Find(text)?.Hash
+        ?? throw CommandException.BadInput($"'{text}' is neither a key id nor an entry, which have 44 characters of Base64, nor a name that you gave");
+
+    // Each argument has to name something: a mistyped one among several would look undone.
+    private static List<Undoing.Undoable> Meant(IReadOnlyList<Undoing.Undoable> all, IReadOnlyList<ContentHash> ids, Asked asked)
+    {
+        foreach (var id in ids)
+        {
+            var its = all.Where(one => IsOf(one, id)).ToList();
+            if (its.Count == 0)
+                throw CommandException.NotFound($"there is nothing of that to undo ({id}): 'hhs members {asked.Target} undo' shows who has changed what");
+            if (!asked.AsksWords && its.TrueForAll(one => one.TakesWords)) throw NeedsWords();
+        }
+        return [.. all.Where(one => (asked.AsksWords || !one.TakesWords) && ids.Any(id => IsOf(one, id)))];
+
+        static bool IsOf(Undoing.Undoable one, ContentHash id) => one.Entry == id || one.Person == id.ToString() || one.Author == id.ToString();
+    }
+
+    private static CommandException NeedsWords() =>
+        CommandException.BadInput("what a removed device had written comes back by your 24 words alone: add --words");
+
+    private static int Show(Report report, IReadOnlyList<Undoing.Undoable> entries, People people)
     {
         if (!report.Json && entries.Count == 0) Console.Out.WriteLine("nobody has changed anything that can be undone");
         else if (!report.Json) report.Table(["entry", "by", "says"],
-            entries.Select(one => (string[])[one.Entry.ToString(), one.Person, string.Join("; ", one.Changes.Select(TextOf))]));
+            entries.Select(one => (string[])[one.Entry.ToString(), Full(one.Person), string.Join("; ", one.Changes.Select(change => TextOf(change, Full)))]));
         foreach (var one in entries.Where(_ => report.Json))
             report.Write(() => new JsonObject
             {
                 ["entry"] = one.Entry.ToString(), ["by"] = one.Person, ["device"] = one.Author,
-                ["says"] = JsonLine.Array(one.Changes, change => TextOf(change)),
+                ["says"] = JsonLine.Array(one.Changes, change => TextOf(change, key => key)),
             }, () => "");
         return ExitCode.Ok;
+
+        string Full(string key) => people.Full(KeyId.Parse(key));
     }
 
-    private static void Tell(Report report, MemberUndo comes, bool isDone)
+    private static void Tell(Report report, MemberUndo comes, Asked asked, People people)
     {
         var now = comes.Before.ToDictionary(one => one.Person);
         var then = comes.After.ToDictionary(one => one.Person);
         var changed = now.Keys.Union(then.Keys)
-            .Select(person => (Id: person.ToString(), Before: now.GetValueOrDefault(person), After: then.GetValueOrDefault(person)))
-            .Where(one => MembersCommand.May(one.Before) != MembersCommand.May(one.After)).OrderBy(one => one.Id, StringComparer.Ordinal).ToList();
+            .Select(person => (Id: person, Before: now.GetValueOrDefault(person), After: then.GetValueOrDefault(person)))
+            .Where(one => MemberTable.May(one.Before) != MemberTable.May(one.After)).OrderBy(one => one.Id.ToString(), StringComparer.Ordinal).ToList();
+        bool isDone = comes.Entry is not null;
         string verb = isDone ? "" : "would ";
         report.Write(() => new JsonObject
         {
             ["done"] = isDone, ["undone"] = JsonLine.Array(comes.Undone, entry => entry.ToString()), ["back"] = comes.Back.Count, ["gone"] = comes.Gone.Count,
             ["members"] = new JsonArray([.. changed.Select(one => new JsonObject
             {
-                ["person"] = one.Id, ["before"] = MembersCommand.RightOf(one.Before), ["after"] = MembersCommand.RightOf(one.After),
+                ["person"] = one.Id.ToString(), ["before"] = MemberTable.RightOf(one.Before), ["after"] = MemberTable.RightOf(one.After),
                 ["shutOut"] = one.After?.IsShutOut == true,
             })]),
-        }, () => string.Join('\n',
-        [
-            "", isDone ? "Undone. So" : "Nothing is changed yet: --yes does it. Then",
-            .. changed.Select(person => $"  {person.Id} may {MembersCommand.May(person.After)} (before: {MembersCommand.May(person.Before)})"),
-            string.Create(CultureInfo.InvariantCulture, $"  {comes.Back.Count} writes {verb}count again, and {comes.Gone.Count} {verb}count no more"),
-        ]));
+            ["entry"] = comes.Entry?.ToString(), ["writers"] = JsonLine.Array(comes.Writers, person => person.ToString()),
+            ["reopened"] = JsonLine.Array(comes.Reopened, link => link.ToString()),
+        }, () => string.Join('\n', Lines()));
+
+        IEnumerable<string> Lines()
+        {
+            yield return "";
+            if (comes.Undone.Count == 0)
+            {
+                yield return "Nothing is changed: this device has no text that this entry alone keeps out. Sync first, or name all removals of that member.";
+                yield break;
+            }
+            yield return isDone ? "Undone. So" : "Nothing is changed yet: --yes does it. Then";
+            foreach (var (id, before, after) in changed) yield return $"  {people.Full(id)} may {MemberTable.May(after)} (before: {MemberTable.May(before)})";
+            foreach (var link in comes.Reopened) yield return $"  the invitation {link} is open again";
+            yield return $"  {comes.Back.Count} writes {verb}count again, and {comes.Gone.Count} {verb}count no more";
+            foreach (var writer in comes.Writers) yield return $"  texts by {people.Full(writer)} {verb}come back";
+            if (asked.IsForTexts && changed.Count == 0) yield return "  everybody who is out stays out, and gets no key";
+            if (asked.IsForTexts && isDone) yield return $"For texts that arrive later: 'hhs members {asked.Target} undo {comes.Entry} --texts'.";
+            if (!isDone && changed.Exists(one => one.Before is null && comes.Writers.Contains(one.Id)))
+                yield return "A member who comes back reads all that was written since. With --texts only the texts come back.";
+        }
     }
 
-    private static string TextOf(Change change) => change switch
+    private static string TextOf(Change change, Func<string, string> shown) => change switch
     {
         Change.Closes => "closes a link",
-        Change.Gives(var person, var right) => $"lets {person} {Change.NameOf(right)}",
+        Change.Gives(var person, var right) => $"lets {shown(person)} {Change.NameOf(right)}",
         Change.Opens opens => $"opens a link, to {Change.NameOf(opens.Right)}",
-        Change.Strikes(var strike) => $"removes the device {strike.Device}",
-        Change.Takes(var person, var right) => $"has {person} {Change.NameOf(right)} no more",
+        Change.Strikes(var strike) => $"removes the device {shown(strike.Device)}",
+        Change.Takes(var person, var right) => $"has {shown(person)} {Change.NameOf(right)} no more",
         _ => throw new System.Diagnostics.UnreachableException(change.GetType().Name),
     };
+
+    private sealed record Asked(string Target, string[] What, bool IsMeant, bool AsksWords, bool IsForTexts);
 }

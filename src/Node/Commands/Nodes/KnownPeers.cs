@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Diagnostics;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
@@ -18,7 +19,7 @@ internal static class KnownPeers
         HelpName = "KEYID@ws://HOST:PORT", DefaultValueFactory = _ => [],
     };
 
-    /// <summary>Starts the node, and waits until a peer is connected or all have failed.</summary>
+    /// <summary>Starts the node, and waits until each object has a peer, or there is nobody left to wait for.</summary>
     /// <param name="context">The command's.</param>
     /// <param name="objects">The objects whose peers are dialled.</param>
     /// <param name="more">Further peers.</param>
@@ -27,18 +28,15 @@ internal static class KnownPeers
         CommandContext context, Func<IJournal, IReadOnlyList<ContentHash>> objects, string[] more, CancellationToken cancel)
     {
         var settings = context.Settings with { Listen = [], Peers = [.. context.Settings.Peers, .. Peers.Parse(more)] };
+        IReadOnlyList<ContentHash> ids = [];
         // A running node has its own peers.
         if (CommandIo.Current is not null) settings = settings with { Peers = [.. Peers.Parse(more)], Trackers = [] };
-        else if (context.HasStore) settings = WithPeersOf(context, objects, settings);
+        else if (context.HasStore) settings = WithPeersOf(context, journal => ids = objects(journal), settings);
         // Peers and trackers are named once somebody listens to what becomes of them.
         var node = await context.StartAsync(settings with { Peers = [], Trackers = [] });
         try
         {
-            if (settings.Peers.Count + settings.Trackers.Count == 0) return node;
-            var trouble = PeerTrouble.Watch(node, context.Report.Json);
-            foreach (var peer in settings.Peers) node.AddPeer(peer);
-            foreach (var tracker in settings.Trackers) node.AddTracker(tracker);
-            while ((await node.PeersAsync(cancel)).Count == 0 && !trouble.IsHeardOf(settings.Peers, settings.Trackers)) await Task.Delay(BetweenLooks, cancel);
+            if (settings.Peers.Count + settings.Trackers.Count > 0) await ConnectAsync(context, node, settings, ids, cancel);
             return node;
         }
         catch
@@ -61,6 +59,24 @@ internal static class KnownPeers
         return untaken;
     }
 
+    // The first peer to connect need not have the objects.
+    private static async Task ConnectAsync(CommandContext context, HhsNode node, HhsSettings settings, IReadOnlyList<ContentHash> ids, CancellationToken cancel)
+    {
+        var trouble = PeerTrouble.Watch(node, context.Report.Json);
+        foreach (var peer in settings.Peers) node.AddPeer(peer);
+        foreach (var tracker in settings.Trackers) node.AddTracker(tracker);
+        var unfound = new Queue<ContentHash>(ids.Where(id => node.Journal.Contains(id, id)));
+        for (var waited = Stopwatch.StartNew(); ; await Task.Delay(BetweenLooks, cancel))
+        {
+            var connected = (await node.PeersAsync(cancel)).Select(session => session.KeyId.Hash).ToHashSet();
+            bool areTried = trouble.IsHeardOf(settings.Peers.Where(peer => !connected.Contains(peer.KeyId)), settings.Trackers);
+            if (areTried && (settings.Trackers.Count == 0 || waited.Elapsed > TrackedWithin)) return;
+            if (connected.Count == 0) continue;
+            while (unfound.TryPeek(out var id) && (await (await node.OpenAsync(id, cancel)).ProgressAsync(cancel)).Peers > 0) unfound.Dequeue();
+            if (unfound.Count == 0 || waited.Elapsed > settings.Objects.FetchTimeout) return;
+        }
+    }
+
     private static HhsSettings WithPeersOf(CommandContext context, Func<IJournal, IReadOnlyList<ContentHash>> objects, HhsSettings settings)
     {
         List<ObjectInvitation> from = [];
@@ -77,4 +93,5 @@ internal static class KnownPeers
     }
 
     private static readonly TimeSpan BetweenLooks = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan TrackedWithin = TimeSpan.FromSeconds(3);   // the peers that a tracker names are dialled after its answer
 }

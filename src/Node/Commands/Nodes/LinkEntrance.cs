@@ -44,7 +44,7 @@ internal static class LinkEntrance
         int before = (await handle.StatusAsync()).Entries;
         if (link is not null) await handle.ComeInAsync(link, CardOf(node), CancellationToken.None);
         await handle.ApplyAsync(new LinkMessages.Tend());
-        await node.CloseLinksAsync();
+        await node.SeeToOwnAsync();
         return (await handle.StatusAsync()).Entries > before;
     }
 

@@ -18,21 +18,27 @@ internal sealed class LinkOptions
         Description = "How many people can come by it. Default: 1", HelpName = "N", CustomParser = Numbers.Optional("--uses", "1 or 20", 1, Change.UsesMax),
     };
     private readonly Option<string?> _expires = new("--expires") { Description = "When it ends, such as 30m, 12h or 7d. Default: never", HelpName = "TIME" };
+    private readonly Option<string?> _for = new("--for") { Description = "Your name for the guest, on all your devices", HelpName = "NAME" };
 
     public LinkOptions(Command command)
     {
-        foreach (var option in (Option[])[_read, _write, _uses, _expires]) command.Options.Add(option);
+        foreach (var option in (Option[])[_read, _write, _uses, _expires, _for]) command.Options.Add(option);
     }
+
+    /// <summary>Whether a link was asked for.</summary>
+    public bool IsAsked(ParseResult parsed) => parsed.GetValue(_read) || parsed.GetValue(_write);
 
     /// <summary>The link that was asked for; null for none.</summary>
     public NewLink? Of(ParseResult parsed, bool isPrivate)
     {
-        var (uses, expires) = (parsed.GetValue(_uses), parsed.GetValue(_expires));
-        if (!parsed.GetValue(_read) && !parsed.GetValue(_write))
-            return uses is null && expires is null ? null
-                : throw CommandException.BadInput("--uses and --expires are for an invitation that lets in: give --read or --write, too");
+        var (uses, expires, name) = (parsed.GetValue(_uses), parsed.GetValue(_expires), parsed.GetValue(_for));
+        if (!IsAsked(parsed))
+            return uses is null && expires is null && name is null ? null
+                : throw CommandException.BadInput("--for, --uses and --expires are for an invitation that lets in: give --read or --write, too");
         if (!isPrivate) throw new CommandException(ExitCode.Refused, "the object is open: whoever has an invitation reads it, so leave out --read and --write");
-        return new(parsed.GetValue(_write) ? MemberRight.Write : MemberRight.Read, uses ?? 1, expires is null ? null : Duration(expires));
+        if (name is not null && uses > 1) throw CommandException.BadInput("--for names one person: leave out --uses");
+        if (name is not null && HomeNames.WhyNot(name) is { } why) throw CommandException.BadInput($"--for: {why}");
+        return new(new(parsed.GetValue(_write) ? MemberRight.Write : MemberRight.Read, uses ?? 1, expires is null ? null : Duration(expires), name));
     }
 
     /// <summary>What to know of an invitation to a private object without a link.</summary>
@@ -57,20 +63,19 @@ internal sealed class LinkOptions
 }
 
 /// <summary>Link that is about to be opened.</summary>
-internal sealed record NewLink(MemberRight Right, int Uses, TimeSpan? Expires)
+internal sealed class NewLink(LinkTerms terms)
 {
     /// <summary>Its key, which the invitation has.</summary>
     public SecretKey Key { get; } = SecretKey.Generate(SystemRandom.Instance);
 
-    /// <summary>Opens it, and keeps its time.</summary>
-    public async Task OpenAsync(HhsNode node, ObjectHandle handle)
-    {
-        if (Expires is { } after) new LinkTimes(node.Journal).Keep(handle.Id, Key.KeyId, TimeProvider.System.GetUtcNow() + after);
-        await handle.OpenLinkAsync(Key, Right, Uses);
-    }
+    /// <summary>Opens it, and keeps its time and its guest's name.</summary>
+    public Task OpenAsync(ObjectHandle handle) => handle.OpenLinkAsync(Key, terms);
 
     /// <summary>What a person is to know of it.</summary>
-    public string Told => $"It lets {(Uses == 1 ? "one person" : $"{Uses} people")} {(Right == MemberRight.Write ? "read and write" : "read")} at once: "
+    public string Told => $"It lets {Whom} {(terms.Right == MemberRight.Write ? "read and write" : "read")} at once: "
         + $"whoever sees it first. 'hhs members OBJECT close {Key.KeyId}' ends that."
-        + (Expires is null ? "" : " When its time is over, this node closes it, as soon as it runs and is connected.");
+        + (terms.For is null ? "" : $" That person is {terms.For} to you, unless the name is somebody else's by then.")
+        + (terms.Expires is null ? "" : " When its time is over, one of your devices closes it, as soon as it runs and is connected.");
+
+    private string Whom => terms.Uses == 1 ? "one person" : $"{terms.Uses} people";
 }

@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Neighbours;
 using Hhs.Actors.Node;
+using Hhs.Actors.Settings;
 using Hhs.Protocols.Invitation;
 using Hhs.Node.Control;
 using Hhs.Node.Output;
@@ -22,10 +23,11 @@ internal static class ShareCommand
         var noQr = new Option<bool>("--no-qr") { Description = "Without the QR code" };
         var command = new Command("share", "Make an invitation to an object, for 'hhs join'") { target, peer, tracker, words, noQr };
         var link = new LinkOptions(command);
-        command.SetAction(async (parsed, _) =>
+        command.SetAction(async (parsed, cancel) =>
         {
             var context = new CommandContext(parsed);
-            await using var node = await context.OpenOfflineAsync();
+            bool isToSend = link.IsAsked(parsed) && parsed.GetValue(peer) is { Length: > 0 } && context.HasStore;
+            await using var node = await (isToSend ? context.StartAsync(Unconnected(context.Settings)) : context.OpenOfflineAsync());
             var handle = await node.OpenAsync(new ObjectNames(node.Journal).Resolve(parsed.GetValue(target)!));
             var asked = parsed.GetValue(tracker)!;
             var status = await handle.StatusAsync();
@@ -41,14 +43,19 @@ internal static class ShareCommand
                 throw CommandException.BadInput("nobody could find the object by such an invitation: run 'hhs serve --listen ws://HOST:PORT' meanwhile, "
                     + "or 'hhs serve --lan' for people on the same network, or give a --peer KEYID@ws://HOST:PORT or a --tracker");
             byte[] bytes = Invitations.Write(handle.Id, handle.TypeId, node.KeyId, peers, trackers, opened?.Key);
-            if (opened is not null) await opened.OpenAsync(node, handle);
+            if (opened is not null) await opened.OpenAsync(handle);
+            PeerAddress[] others = isToSend ? [.. peers.Where(one => one.KeyId != node.KeyId.Hash)] : [];
+            bool? isSent = others.Length == 0 ? null : await LinkDelivery.SendAsync(context, node, handle, others, parsed.GetValue(target)!, cancel);
             foreach (var trouble in await node.DoorTroublesAsync()) Failure.Warn(Console.Error, context.Report.Json, Report.Visible($"{trouble}"));
             Show(context.Report, bytes, peers, peers.Count + trackers.Count == 0, parsed.GetValue(words), !parsed.GetValue(noQr),
-                opened?.Told ?? (status.IsPrivate ? LinkOptions.ToldOfNone : ToldOfOpen));
+                opened?.Told ?? (status.IsPrivate ? LinkOptions.ToldOfNone : ToldOfOpen), isSent);
             return ExitCode.Ok;
         });
         return command;
     }
+
+    // It talks to those alone whom the invitation names.
+    private static HhsSettings Unconnected(HhsSettings settings) => settings with { Listen = [], Peers = [], Trackers = [], Lan = false };
 
     // A node that is not running says where it would listen; a port that is chosen at the start nobody knows yet.
     private static IReadOnlyList<PeerAddress> Own(HhsNode node, CommandContext context)
@@ -58,12 +65,14 @@ internal static class ShareCommand
     }
 
     private static void Show(Report report, byte[] bytes, IReadOnlyList<PeerAddress> peers, bool isForNear, bool asWords, bool asQr,
-        string whatItGives)
+        string whatItGives, bool? isSent)
     {
         string link = InvitationUri.Write(bytes);
         var words = InvitationWords.Write(bytes);
         string hint = string.Join(' ', words.Take(InvitationWords.HintWords));
-        report.Write(() => new JsonObject { ["invitation"] = link, ["words"] = asWords ? string.Join(' ', words) : null, ["begins"] = hint }, () => string.Join('\n', Lines()));
+        report.Write(
+            () => new JsonObject { ["invitation"] = link, ["words"] = asWords ? string.Join(' ', words) : null, ["begins"] = hint, ["sent"] = isSent },
+            () => string.Join('\n', Lines()));
 
         IEnumerable<string> Lines()
         {
@@ -75,6 +84,7 @@ internal static class ShareCommand
             }
             yield return $"It begins with the words: {hint}. 'hhs join' shows them, too: compare them, but all of it is needed to join.";
             yield return whatItGives;
+            if (isSent == true) yield return "A peer that it names has the object as it is now, so this device can be off meanwhile.";
             if (isForNear)
                 yield return "It names no address: it is for people on the same network, while 'hhs serve' runs here. "
                     + "For others, run 'hhs serve --via' with a relay's address, and share again.";

@@ -1,0 +1,100 @@
+using System.Text.Json.Nodes;
+using Hhs.Actors.Node;
+using Hhs.Actors.Private;
+using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
+using Hhs.Node.Output;
+
+namespace Hhs.Node.Commands.Members;
+
+/// <summary><c>hhs members OBJECT add</c>, <c>remove</c>, <c>close</c> and <c>name</c>. Each says what the object shows afterwards.</summary>
+/// <param name="context">The command's.</param>
+/// <param name="target">The object, as it was named.</param>
+internal sealed class MemberChanges(CommandContext context, string target)
+{
+    /// <summary>Lets somebody in: by a card, or by a key whose card the object has.</summary>
+    public async Task<int> AddAsync(string who, MemberRight? right, CancellationToken cancel)
+    {
+        bool isCard = CardText.TryRead(who, out var card, out var why);
+        bool isNoName = who.Length > HomeNames.LengthMax || who.TrimStart().StartsWith("hhs-card:", StringComparison.OrdinalIgnoreCase);
+        if (!isCard && (isNoName || !context.HasStore)) throw CommandException.BadInput(why.Detail);
+        await using var store = await context.OpenStoredAsync();
+        var handle = await ObjectCommand.OpenAsync(store, target, null);
+        var people = await People.OfAsync(handle);
+        var added = isCard ? await handle.AddAsync(card!, right ?? MemberRight.Write, cancel)
+            : await handle.AddAsync(people.Find(who) ?? throw CommandException.BadInput($"{why.Detail}, a key id, or a name that you gave"), right, cancel);
+        var member = ObjectMember.Of(added.Person);
+        string may = MemberTable.RightOf(member);
+        context.Report.Write(() => new JsonObject
+        {
+            ["done"] = $"{member.Person} may {may}", ["entry"] = added.Entry.ToString(), ["person"] = member.Person.ToString(), ["right"] = may,
+            ["devices"] = JsonLine.Array(member.Devices, device => device.ToString()),
+        }, () => $"{people.Full(member.Person)} may {may}, on {Devices(member.Devices.Count)}");
+        return ExitCode.Ok;
+    }
+
+    /// <summary>Removes a person, and lists the invitations that this has closed and those that stay open.</summary>
+    public async Task<int> RemoveAsync(string who, string[] peers, CancellationToken cancel)
+    {
+        await using var removal = await Removal.BeginAsync(context, target, peers, cancel);
+        var handle = removal.Object;
+        var people = await People.OfAsync(handle);
+        var before = await handle.LinksAsync(cancel);
+        var (entry, removed) = await handle.RemoveAsync(people.Parse(who, target), cancel);
+        var open = await handle.LinksAsync(cancel);
+        var (person, closed) = (KeyId.Parse(removed.Person), before.Select(link => link.Link).Except(open.Select(link => link.Link)).ToArray());
+        context.Report.Write(() => new JsonObject
+        {
+            ["done"] = $"{person} is removed", ["entry"] = entry.ToString(), ["person"] = removed.Person,
+            ["devices"] = JsonLine.Array(removed.Devices, device => device),
+            ["closed"] = JsonLine.Array(closed, link => link.ToString()), ["open"] = JsonLine.Array(open, link => link.Link.ToString()),
+        }, () => string.Join('\n',
+        [
+            $"{people.Full(person)} is removed{(removed.Devices.Length == 0 ? "" : $", with {Devices(removed.Devices.Length)}")}",
+            .. closed.Select(link => $"the invitation {link} is closed"),
+            .. open.Select(StillOpen),
+        ]));
+        await removal.EndAsync($"what {people.Full(person)} had written and this device has not heard of counts no more: {BringBack(entry)}");
+        return ExitCode.Ok;
+    }
+
+    /// <summary>Closes an invitation.</summary>
+    public async Task<int> CloseAsync(string key, string[] peers, CancellationToken cancel)
+    {
+        var link = Keys.ParseId(key);
+        await using var removal = await Removal.BeginAsync(context, target, peers, cancel);
+        var handle = removal.Object;
+        var entry = await handle.CloseLinkAsync(link, cancel);
+        var people = await People.OfAsync(handle);
+        var members = await handle.AllPeopleAsync(cancel);
+        string[] guests = [.. (await handle.AllLinksAsync(cancel)).Find(link)!.Guests.Where(guest => members.Member(guest) is not null)];
+        context.Report.Write(
+            () => new JsonObject { ["done"] = $"{link} is closed", ["entry"] = entry.ToString(), ["guests"] = JsonLine.Array(guests, guest => guest) },
+            () => string.Join('\n', [$"{link} is closed", .. guests.Select(guest => $"{people.Full(KeyId.Parse(guest))} came by it, and stays")]));
+        await removal.EndAsync($"what its guests had written and this device has not heard of counts no more: {BringBack(entry)}");
+        return ExitCode.Ok;
+    }
+
+    /// <summary>Gives a person of the object a name, on all your devices.</summary>
+    public async Task<int> NameAsync(string who, string name, CancellationToken cancel)
+    {
+        if (HomeNames.WhyNot(name) is { } why) throw CommandException.BadInput(why);
+        await using var store = await context.OpenStoredAsync();
+        var handle = await ObjectCommand.OpenAsync(store, target, null);
+        var key = (await People.OfAsync(handle)).Parse(who, target);
+        var found = (await handle.AllPeopleAsync(cancel)).Anybody(key.ToString())
+            ?? throw new CommandException(ExitCode.Refused, $"{key} is no person of this object, nor a device of one: 'hhs members {target}' shows them");
+        var person = KeyId.Parse(found.Person);
+        string given = await OwnNotes.Of(handle).NameAsync(person, name);
+        string done = $"{person} is {given} on all your devices";
+        context.Report.Write(() => new JsonObject { ["done"] = done, ["person"] = found.Person, ["name"] = given }, () => done);
+        return ExitCode.Ok;
+    }
+
+    private string StillOpen(ObjectLink link) => $"still open: an invitation to {MemberTable.NameOf(link.Right)}, used {link.Used} of {link.Uses}. "
+        + $"'hhs members {target} close {link.Link}' closes it";
+
+    private string BringBack(ContentHash entry) => $"once it is here, 'hhs members {target} undo {entry} --texts' brings it back";
+
+    private static string Devices(int count) => count == 1 ? "1 device" : $"{count} devices";
+}

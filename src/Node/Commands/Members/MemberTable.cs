@@ -1,0 +1,87 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+using Hhs.Actors.Node;
+using Hhs.Model.Identity;
+using Hhs.Node.Output;
+
+namespace Hhs.Node.Commands.Members;
+
+/// <summary>Output of <c>hhs members OBJECT</c>: the members, the guests that need a decision, and the open invitations.</summary>
+/// <param name="report">Where it goes.</param>
+/// <param name="target">The object, as it was named.</param>
+/// <param name="people">Your names.</param>
+/// <param name="own">The keys of this device.</param>
+internal sealed class MemberTable(Report report, string target, People people, IReadOnlyList<KeyId> own)
+{
+    /// <summary>Shows the members.</summary>
+    public void Members(IReadOnlyList<ObjectMember> members)
+    {
+        foreach (var one in members.Where(_ => report.Json)) report.Write(() => new JsonObject
+        {
+            ["person"] = one.Person.ToString(), ["right"] = RightOf(one), ["shutOut"] = one.IsShutOut, ["you"] = IsYou(one),
+            ["devices"] = JsonLine.Array(one.Devices, device => device.ToString()),
+            ["name"] = one.Name, ["claimedName"] = one.ClaimedName, ["extra"] = one.IsExtra,
+        }, () => "");
+        if (report.Json) return;
+        bool hasNames = members.Any(one => one.Name is not null);
+        report.Table(Row("person", "name", "may", "devices"), [.. members.Select(RowOf)]);
+        if (members.Any(one => one.IsShutOut)) Console.Out.WriteLine(
+            $"Who gets nothing new was removed by somebody who may not do that any more: 'hhs members {target} undo' shows by whom, and can undo it.");
+        if (members.Any(one => one.IsExtra)) Console.Out.WriteLine("An invitation has let in more people than it was for, and nobody can tell who was first. "
+            + $"Decide about each who is marked 'extra': 'hhs members {target} add KEYID', or 'remove KEYID'.");
+
+        string[] RowOf(ObjectMember one) => Row(one.Person.ToString(), people.NameOf(one.Person) ?? "", Marked(one), Devices(one));
+
+        string[] Row(string person, string name, string may, string devices) => hasNames ? [person, name, may, devices] : [person, may, devices];
+    }
+
+    /// <summary>Shows the guests who came too late.</summary>
+    public void Late(IReadOnlyList<ObjectMember> guests)
+    {
+        // Scripts take a line with 'person' for a member.
+        foreach (var one in guests.Where(_ => report.Json)) report.Write(() => new JsonObject
+        {
+            ["lateGuest"] = one.Person.ToString(), ["cameTo"] = RightOf(one), ["by"] = JsonLine.Array(one.Devices, device => device.ToString()),
+            ["name"] = one.Name,
+        }, () => "");
+        if (report.Json || guests.Count == 0) return;
+        report.Table(["came too late", "to", "devices"], [.. guests.Select(one => (string[])[people.Full(one.Person), RightOf(one), Devices(one)])]);
+        Console.Out.WriteLine("They are out: their invitation was closed elsewhere while they came. Anybody who saw it can be among them. "
+            + $"Decide about each: 'hhs members {target} add KEYID', or 'remove KEYID'.");
+    }
+
+    /// <summary>Shows the open invitations.</summary>
+    public void Links(IReadOnlyList<ObjectLink> links, IReadOnlyList<LinkNote> notes)
+    {
+        foreach (var link in links.Where(_ => report.Json)) report.Write(() => new JsonObject
+        {
+            ["link"] = link.Link.ToString(), ["right"] = NameOf(link.Right), ["uses"] = link.Uses, ["used"] = link.Used,
+            ["openedBy"] = link.OpenedBy.ToString(), ["ends"] = Ends(link), ["for"] = NoteOf(link)?.For,
+        }, () => "");
+        if (report.Json || links.Count == 0) return;
+        report.Table(["open link", "lets in to", "used", "ends", "for"], [.. links.Select(RowOf)]);
+
+        string[] RowOf(ObjectLink link) =>
+            [link.Link.ToString(), NameOf(link.Right), $"{link.Used} of {link.Uses}", Ends(link) ?? "", NoteOf(link)?.For ?? ""];
+
+        string? Ends(ObjectLink link) => NoteOf(link)?.Ends?.ToString("u", CultureInfo.InvariantCulture);
+
+        LinkNote? NoteOf(ObjectLink link) => notes.FirstOrDefault(note => note.Link == link.Link);
+    }
+
+    /// <summary>A member's right, as people are told.</summary>
+    public static string May(ObjectMember? one) => RightOf(one) + (one?.IsShutOut == true ? ", but gets nothing new" : "");
+
+    /// <summary>The word for a member's right; null stands for somebody without any.</summary>
+    public static string RightOf(ObjectMember? one) => one is null ? "nothing" : NameOf(one.Right);
+
+    /// <summary>The word for a right.</summary>
+    public static string NameOf(MemberRight right) => right.ToString().ToLowerInvariant();
+
+    private string Marked(ObjectMember one) => May(one) + (IsYou(one) ? " (you)" : "") + (one.IsExtra ? " (extra)" : "");
+
+    private string Devices(ObjectMember one) =>
+        string.Join(' ', one.Devices.Select(device => people.NameOf(device) is { } name ? $"{device} ({name})" : $"{device}"));
+
+    private bool IsYou(ObjectMember one) => one.Devices.Any(own.Contains);
+}

@@ -1,0 +1,30 @@
+using Hhs.Actors.Journal;
+using Hhs.Model.Hashing;
+
+namespace Hhs.Actors.Private;
+
+/// <summary>Private objects of a store, for callers that ask again and again: each object is looked into once.</summary>
+/// <param name="journal">The store.</param>
+internal sealed class StoredPrivateObjects(IJournal journal)
+{
+    private readonly Lock _turn = new();
+    private readonly HashSet<ContentHash> _ids = [];
+    private long _next;   // number of the first object that was not looked into
+
+    /// <summary>Each with the count of its entries, as of now.</summary>
+    public IReadOnlyList<ObjectSummary> Now()
+    {
+        lock (_turn)
+        {
+            foreach (var one in journal.ObjectsFrom(_next))
+            {
+                if (PrivateObjects.Is(journal, one.ObjectId)) _ids.Add(one.ObjectId);
+                _next = Math.Max(_next, one.Number + 1);
+            }
+            if (_ids.Count == 0) return [];
+            ObjectSummary[] here = [.. journal.Objects.Where(one => _ids.Contains(one.ObjectId))];
+            _ids.IntersectWith(here.Select(one => one.ObjectId));
+            return here;
+        }
+    }
+}

@@ -1,0 +1,175 @@
+using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
+using Hhs.Actors.Settings;
+using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
+using Hhs.Model.Types.Sealed;
+
+namespace Hhs.Actors.Tests.Private;
+
+/// <summary>Adding, removing, closing, undoing and naming: what a call answers is what the object shows.</summary>
+public sealed class MemberChangeTests : IAsyncLifetime
+{
+    private static readonly LinkTerms ForOne = new(MemberRight.Read, 1, null, null);
+    private readonly List<OfflineDevice> _devices = [];
+    private OfflineDevice _ann = null!, _bob = null!;
+    private ObjectHandle _diary = null!;
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    private ContentHash Id => _diary.Id;
+
+    public async ValueTask InitializeAsync()
+    {
+        (_ann, _bob) = (await StartAsync(), await StartAsync());
+        _diary = (await _ann.Node.CreatePrivateTextAsync(Cancel)).Object;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var device in _devices) await device.DisposeAsync();
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task The_key_of_a_device_removes_its_person_and_any_other_key_is_refused_as_what_it_is()
+    {
+        await _diary.AddMemberAsync(_bob.CardText, cancel: Cancel);
+        var link = (await _ann.OpenLinkAsync(Id, ForOne)).KeyId;
+        var nobody = SecretKey.Generate(SystemRandom.Instance).KeyId;
+        long entries = _ann.Entries(Id);
+        await RefusedAsync("is no person, device or invitation", _diary.RemoveMemberAsync(nobody, Cancel));
+        await RefusedAsync("is an invitation", _diary.RemoveMemberAsync(link, Cancel));
+        await RefusedAsync($"is a device of the owner {_ann.Person}", _diary.RemoveMemberAsync(_ann.KeyId, Cancel));
+        await RefusedAsync($"is a device of {_bob.Person}", _diary.CloseLinkAsync(_bob.KeyId, Cancel));
+        await RefusedAsync("is an invitation", _diary.AddKnownMemberAsync(link, cancel: Cancel));
+        await RefusedAsync("is no person, device or invitation", _ann.Node.UndoAsync(Id, nobody, Cancel));
+        Assert.Equal(entries, _ann.Entries(Id));
+
+        await _diary.RemoveMemberAsync(_bob.KeyId, Cancel);
+        await _ann.WriteAsync(Id, "secret");
+        await _bob.HearAsync(Id, _ann);
+        Assert.Equal("", await _bob.ReadAsync(Id));
+        Assert.Equal([_ann.Person], (await _diary.MembersAsync(Cancel)).Select(one => one.Person));
+    }
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData("card")]
+    [InlineData("key")]
+    [InlineData("undo")]
+    public async Task A_phone_that_was_removed_in_another_object_stays_out_when_its_person_comes_back(string by)
+    {
+        var phone = await StartAsync(_bob);
+        var other = (await _ann.Node.CreatePrivateTextAsync(Cancel)).Object;
+        foreach (var device in (OfflineDevice[])[_bob, phone])
+            foreach (var obj in (ObjectHandle[])[_diary, other]) await obj.AddMemberAsync(device.CardText, cancel: Cancel);
+        var removal = await _diary.RemoveMemberAsync(_bob.Person, Cancel);
+        var words = new MemberSecret(OwnDevices.Read((await _bob.Node.WordsAsync(Cancel))!));
+        await other.ApplyAsync(new MemberMessages.Decide(new Change.Strikes(Strike.Make(words, phone.KeyId.ToString()))), Cancel);
+
+        var third = (await _ann.Node.CreatePrivateTextAsync(Cancel)).Object;
+        await RefusedAsync("has removed. Ask for a new card", third.AddMemberAsync(phone.CardText, cancel: Cancel));
+        Assert.Single(await third.MembersAsync(Cancel));
+
+        var undoing = new Undoing(_ann.Store, _ann.Identity, _diary);
+        await (by switch
+        {
+            "card" => _diary.AddMemberAsync(_bob.CardText, cancel: Cancel),
+            "key" => _diary.AddKnownMemberAsync(_bob.Person, cancel: Cancel),
+            _ => (Task)undoing.UndoAsync(undoing.DecisionsOf([removal]), isMeant: true, cancel: Cancel),
+        });
+        await _ann.WriteAsync(Id, "secret");
+        foreach (var device in (OfflineDevice[])[_bob, phone]) await device.HearAsync(Id, _ann);
+        Assert.Equal(("secret", ""), (await _bob.ReadAsync(Id), await phone.ReadAsync(Id)));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Late_texts_come_back_by_the_entry_that_the_removal_answered_and_their_writer_reads_nothing_new()
+    {
+        await _diary.AddMemberAsync(_bob.CardText, cancel: Cancel);
+        await _bob.HearAsync(Id, _ann);
+        await _bob.WriteAsync(Id, "late");
+        var removal = await _diary.RemoveMemberAsync(_bob.Person, Cancel);
+        await _ann.WriteAsync(Id, "secret");
+        Assert.Null((await _ann.Node.RestoreTextsAsync(Id, removal, Cancel)).Entry);   // none is here yet
+
+        await _ann.HearAsync(Id, _bob);
+        var preview = await _ann.Node.PreviewRestoreTextsAsync(Id, removal, Cancel);
+        Assert.Equal((_bob.Person, null, "secret"), (Assert.Single(preview.Writers), preview.Entry, await _ann.ReadAsync(Id)));
+        var done = await _ann.Node.RestoreTextsAsync(Id, removal, Cancel);
+        Assert.Equal((1, 0, 1), (done.Back.Count, done.Gone.Count, done.After.Count));
+        Assert.Contains("late", await _ann.ReadAsync(Id), StringComparison.Ordinal);
+
+        await _bob.WriteAsync(Id, "much ");
+        await _ann.HearAsync(Id, _bob);
+        await RefusedAsync("undone already", _ann.Node.RestoreTextsAsync(Id, removal, Cancel));
+        await _ann.Node.RestoreTextsAsync(Id, done.Entry!.Value, Cancel);
+        Assert.Contains("much late", await _ann.ReadAsync(Id), StringComparison.Ordinal);
+        await _bob.HearAsync(Id, _ann);
+        Assert.DoesNotContain("secret", await _bob.ReadAsync(Id), StringComparison.Ordinal);
+        await RefusedAsync("only an owner", _bob.Node.RestoreTextsAsync(Id, removal, Cancel));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_guest_who_came_too_late_is_listed_and_let_in_by_the_key_with_the_right_of_the_invitation()
+    {
+        var eve = await StartAsync();
+        var link = await _ann.OpenLinkAsync(Id, ForOne);
+        foreach (var guest in (OfflineDevice[])[_bob, eve]) await guest.ComeInAsync(Id, link, _ann);
+        await _diary.CloseLinkAsync(link.KeyId, Cancel);
+        await _ann.WriteAsync(Id, "news");
+        await _ann.HearAsync(Id, _bob, eve);
+        Assert.Equal(2, (await _diary.LateGuestsAsync(Cancel)).Count);
+
+        await _diary.AddKnownMemberAsync(_bob.KeyId, cancel: Cancel);
+        await _diary.RemoveMemberAsync(eve.KeyId, Cancel);
+        Assert.Empty(await _diary.LateGuestsAsync(Cancel));
+        Assert.Equal(MemberRight.Read, (await _diary.MembersAsync(Cancel)).Single(one => one.Person == _bob.Person).Right);
+        foreach (var guest in (OfflineDevice[])[_bob, eve]) await guest.HearAsync(Id, _ann);
+        Assert.Equal(("news", ""), (await _bob.ReadAsync(Id), await eve.ReadAsync(Id)));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Two_guests_of_an_invitation_for_Bob_are_extra_and_neither_is_Bob()
+    {
+        var eve = await StartAsync();
+        var link = await _ann.OpenLinkAsync(Id, ForOne with { For = "Bob" });
+        foreach (var guest in (OfflineDevice[])[_bob, eve]) await guest.ComeInAsync(Id, link, _ann);
+        await _ann.HearAsync(Id, _bob, eve);
+        await _diary.ApplyAsync(new LinkMessages.Tend(), Cancel);
+        await _ann.Node.Owed.CloseLinksAsync(TimeSpan.Zero, Cancel);
+        Assert.Equal([(true, null), (true, null)], (await GuestsAsync()).Select(one => (one.IsExtra, one.Name)));
+        await _diary.AddKnownMemberAsync(_bob.Person, cancel: Cancel);
+        Assert.Equal([eve.Person], (await GuestsAsync()).Where(one => one.IsExtra).Select(one => one.Person));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task The_guest_of_an_invitation_for_Bob_is_Bob_at_once_and_in_every_object_once_it_is_closed()
+    {
+        await _bob.ComeInAsync(Id, await _ann.OpenLinkAsync(Id, ForOne with { For = "Bob" }), _ann);
+        await _ann.HearAsync(Id, _bob);
+        Assert.Equal(("Bob", null), (await GuestsAsync()).Select(one => (one.Name, one.ClaimedName)).Single());
+        await _diary.ApplyAsync(new LinkMessages.Tend(), Cancel);
+        await _ann.Node.Owed.CloseLinksAsync(TimeSpan.Zero, Cancel);
+        Assert.Empty(await _ann.Node.Owed.Notes.LinksAsync());
+
+        var other = (await _ann.Node.CreatePrivateTextAsync(Cancel)).Object;
+        await other.AddMemberAsync(_bob.CardText, cancel: Cancel);
+        Assert.Contains(await other.MembersAsync(Cancel), one => one.Name == "Bob");
+        await RefusedAsync("already", _ann.Node.NamePersonAsync(_ann.Person, "bob", Cancel));
+        await RefusedAsync("control characters", _ann.Node.NamePersonAsync(_bob.Person, "B\aob", Cancel));
+        await _ann.Node.NamePersonAsync(_bob.Person, "Robert", Cancel);
+        Assert.Equal("Robert", (await GuestsAsync()).Single().Name);
+        Assert.All(await (await _bob.HearAsync(Id, _ann)).MembersAsync(Cancel), one => Assert.Null(one.Name));
+    }
+
+    private async Task<IEnumerable<ObjectMember>> GuestsAsync() => (await _diary.MembersAsync(Cancel)).Where(one => one.Right != MemberRight.Own);
+
+    private async Task<OfflineDevice> StartAsync(OfflineDevice? of = null)
+    {
+        _devices.Add(await OfflineDevice.StartAsync(of));
+        return _devices[^1];
+    }
+
+    private static async Task RefusedAsync(string why, Task call) =>
+        Assert.Contains(why, (await Assert.ThrowsAsync<HhsException>(() => call)).Message, StringComparison.Ordinal);
+}
