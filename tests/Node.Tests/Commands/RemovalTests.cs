@@ -20,7 +20,7 @@ public sealed class RemovalTests
         await Done(phone, "insert", "diary", "-1", "for weeks");
         await Done(phone, "join", "diary", "--until-synced");
 
-        Assert.DoesNotContain("nobody could be asked", await TypeAsync(laptop, words, "device", "remove", lost, "--config", patient), StringComparison.Ordinal);
+        Assert.DoesNotContain("no peer could be reached", await TypeAsync(laptop, words, "device", "remove", lost, "--config", patient), StringComparison.Ordinal);
         Assert.Contains("for weeks", (await Done(laptop, "show", "diary")).Output, StringComparison.Ordinal);
         await Done(phone, "insert", "diary", "-1", ", and by a thief");
         await Done(phone, "join", "diary", "--until-synced");
@@ -67,7 +67,7 @@ public sealed class RemovalTests
             await TypeAsync(phone, words, "device", "add", "--peer", address);
         }
         await Done(phone, "insert", "diary", "0", "for weeks");
-        Assert.Contains("nobody could be asked first", await TypeAsync(laptop, words, "device", "remove", lost), StringComparison.Ordinal);
+        Assert.Contains("no peer could be reached", await TypeAsync(laptop, words, "device", "remove", lost), StringComparison.Ordinal);
         await using (var serving = phone.Start("serve", "--listen", "ws://127.0.0.1:0", "--json"))
         {
             string address = JsonDocument.Parse(await serving.LineWithAsync("listening")).RootElement.GetProperty("addresses")[0].GetString()!;
