@@ -57,6 +57,18 @@ internal static class MapMessages
         internal override Literal.Map PayloadFor(ReplicatedRecord target, DagVersion at) => RecordPayloads.Remove(StoredItem.Field(Key, ""));
     }
 
+    /// <summary>The same; refuses with <see cref="NothingToDo"/> where the item is gone, also by a removal that is still on its way to the disk.</summary>
+    public sealed record RemoveIfThere(string Key) : IObjectCommand
+    {
+        /// <inheritdoc/>
+        public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why)
+        {
+            why = NothingToDo;
+            bool isGone = target is ReplicatedRecord record && record.View(at).Candidates(StoredItem.Field(Key, "")).All(write => write.Value is null);
+            return isGone ? null : new Remove(Key).Build(target, at, author, out why);
+        }
+    }
+
     /// <summary>Whether the record has fields of its own, and is no map; answers <see cref="bool"/>.</summary>
     public sealed record HasFields : ObjectQuery<ReplicatedRecord>
     {

@@ -102,8 +102,7 @@ internal sealed class ReplicatedMap<T>(NamedObject record, ItemFormat<T> format)
     public async Task<bool> RemoveAsync(string key, CancellationToken cancel = default)
     {
         if (await FindAsync(key, cancel).ConfigureAwait(false) is null) return false;
-        await record.ApplyAsync(new MapMessages.Remove(key), cancel).ConfigureAwait(false);
-        return true;
+        return await record.TryApplyAsync(new MapMessages.RemoveIfThere(key), MapMessages.NothingToDo, cancel).ConfigureAwait(false);
     }
 
     public async Task<T?> GetAsync(string key, CancellationToken cancel = default) =>

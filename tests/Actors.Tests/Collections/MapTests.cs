@@ -26,6 +26,14 @@ public sealed class MapTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task Of_several_removals_of_an_item_at_once_one_says_that_it_was_there()
+    {
+        var todos = await (await StartAsync()).MapAsync<Todo>("todos");
+        await todos.PutAsync("milk", new("milk", false));
+        Assert.Single(await Task.WhenAll(Enumerable.Range(0, 20).Select(_ => todos.RemoveAsync("milk"))), wasThere => wasThere);
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task Two_who_change_different_properties_while_apart_keep_both()
     {
         var (ann, bob) = await SharedAsync();
