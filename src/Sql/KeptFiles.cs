@@ -56,6 +56,10 @@ internal sealed class KeptFiles : IAsyncDisposable
         }
     }
 
+    /// <summary>The tables that show an object, as the store has noted them: no file is opened.</summary>
+    public IReadOnlyList<(string Path, string Table)> TablesOf(ContentHash id) =>
+        [.. Paths.SelectMany(path => NotedIn(path).Where(table => table.Value.Object == id.ToString()).Select(table => (path, table.Key)))];
+
     /// <summary>The files.</summary>
     public IReadOnlyList<string> Paths => [.. _node.Journal.Settings(StoreKeys.Tables).Select(file => file.Key[StoreKeys.Tables.Length..])];
 

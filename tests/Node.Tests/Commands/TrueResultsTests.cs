@@ -90,6 +90,15 @@ public sealed class TrueResultsTests
         Assert.Contains("held another object", (await Done(data, "add", "page", "visits=counter")).Errors, StringComparison.Ordinal);
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task Deleting_an_object_names_the_table_that_keeps_its_rows()
+    {
+        using var data = new DataFolder();
+        await Done(data, "create", "set", "names", "--element", "Bob");
+        await Done(data, "tables", "add", "names", "--to", Path.Combine(data.Path, "shop.db"));
+        Assert.Contains("'hhs tables drop names", (await Done(data, "drop", "names", "--whole", "--lose-changes")).Errors, StringComparison.Ordinal);
+    }
+
     private static async Task<string> OfAsync(DataFolder data, string field, params string[] arguments) =>
         (await Done(data, [.. arguments, "--json"])).Json[0].GetProperty(field).GetString()!;
 

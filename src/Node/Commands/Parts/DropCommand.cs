@@ -5,6 +5,8 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Parts;
 using Hhs.Model.Hashing;
 using Hhs.Node.Output;
+using Hhs.Sql;
+using Hhs.Sql.Postgres;
 
 namespace Hhs.Node.Commands.Parts;
 
@@ -31,6 +33,12 @@ internal static class DropCommand
                     throw new CommandException(ExitCode.Refused, $"{count} of the changes that were written here are not confirmed by a peer yet: 'hhs join {id} --peer ... --until-synced' hands them over, --lose-changes lets them go");
                 await node.DropPartAsync(id, cancel);
             }
+            else if (!node.Journal.Contains(id, id))   // a part that was dropped leaves its name, by which it is joined again
+            {
+                if (!parsed.GetValue(whole))
+                    throw CommandException.NotFound($"nothing of '{name}' is here but its name: 'hhs drop {name} --whole' frees that");
+                await node.DropAsync(id, cancel);
+            }
             else
             {
                 if (!parsed.GetValue(whole))
@@ -40,9 +48,20 @@ internal static class DropCommand
                 await node.DropAsync(id, cancel);
             }
             context.Report.Write(() => new JsonObject { ["dropped"] = id.ToString() }, () => isPart ? $"dropped the part of {id} that was here" : $"deleted '{name}' from this node; peers that have it keep it");
+            await WarnOfTablesAsync(context.Report, node, id);
             return ExitCode.Ok;
         });
         return command;
+    }
+
+    private static async Task WarnOfTablesAsync(Report report, HhsNode node, ContentHash id)
+    {
+        await using var files = KeptFiles.Of(node);
+        foreach (var (path, table) in files.TablesOf(id))
+        {
+            string shown = PostgresAddress.Shown(path);
+            Failure.Warn(Console.Error, report.Json, $"its rows are still in {shown}: 'hhs tables drop {table} --from {shown}' deletes them");
+        }
     }
 
     // An object that slept has to be woken first, and peers then say what they have.

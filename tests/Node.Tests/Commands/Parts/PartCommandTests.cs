@@ -42,6 +42,9 @@ public sealed class PartCommandTests
         Assert.Contains("offline", (await alice.HhsAsync("show", "diary")).Output);
 
         Assert.Equal(0, (await bob.HhsAsync("drop", id[..8])).Code);
+        var twice = await bob.HhsAsync("drop", "d");
+        Assert.Equal((3, true), (twice.Code, twice.Errors.Contains("but its name", StringComparison.Ordinal)));
+        Assert.Equal(0, (await bob.HhsAsync("drop", "d", "--whole")).Code);
         Assert.DoesNotContain(id, (await bob.HhsAsync("list")).Output);
         var whole = await bob.HhsAsync("join", id, "--peer", address, "--until-synced");
         Assert.True(whole.Code == 0, whole.Errors);
