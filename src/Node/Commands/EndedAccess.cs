@@ -100,10 +100,12 @@ internal sealed record EndedAccess(AccessEnd End, string? By = null)
 
     private string WayBack(string name) => End.Cause switch
     {
-        AccessEnd.Causes.DeviceRemoved => ". 'hhs device add' lets it in again, with your recovery phrase",
-        AccessEnd.Causes.InvitationClosed => $". A manager can let you in with 'hhs members {name} add KEYID'",
+        AccessEnd.Causes.DeviceRemoved => $". 'hhs device add' lets it in again, with your recovery phrase{ExportFirst}",
+        AccessEnd.Causes.InvitationClosed => $". A manager can let you in with 'hhs members {name} add KEYID'{ExportFirst}",
         _ => $". 'hhs export {name}' and 'hhs create ... --from {name}' make a copy of your own",
     };
+
+    private string ExportFirst => End.OnlyHere == 0 ? "" : ". Export it first: after that it shows what the others have";
 
     private static KeyId? KeyOf(CommandContext context) => CommandIo.Current?.Node.KeyId
         ?? (IdentityFile.PathOf(context.Settings) is { } file ? IdentityFile.PublicKeyOf(file)?.KeyId : null);

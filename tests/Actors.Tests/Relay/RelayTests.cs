@@ -216,8 +216,11 @@ public sealed class RelayTests : IAsyncLifetime
             await Eventually.Holds(async () => await MeshNet.Has(relay, diary) && await MeshNet.Has(relay, home), "both are hosted");
         }
         await Eventually.Holds(async () => (await relay.HostedAsync()).All(o => o.Users == 0), "the device has gone");
-        _clock.Pass(91);
-        await Eventually.Holds(async () => (await relay.HostedAsync()).All(o => o.Id != diary), "the diary is dropped");
+        await Eventually.Holds(async () =>
+        {
+            _clock.Pass(91);   // again, should news of a last use come late
+            return (await relay.HostedAsync()).All(o => o.Id != diary);
+        }, "the diary is dropped");
         Assert.Equal([home], (await relay.HostedAsync()).Select(o => o.Id));
     }
 
