@@ -8,7 +8,7 @@ using static Hhs.Browser.Calls.PageCall;
 
 namespace Hhs.Browser.Calls;
 
-/// <summary>Calls on members of private objects, and on the person to whom this store belongs.</summary>
+/// <summary>Calls on members of private objects.</summary>
 internal static class MemberCalls
 {
     public static readonly IReadOnlyList<PageCall> All =
@@ -55,16 +55,6 @@ internal static class MemberCalls
             var undoing = await UndoingAsync(call).ConfigureAwait(false);
             return Outcome(await undoing.RestoreTextsAsync([call.Id("entry")], isMeant: !call.Flag("preview")).ConfigureAwait(false));
         }),
-        Once("person.name", call => Told.DoneAsync(call.Peer.Owed.Notes.NameAsync(call.Key("key"), call.Text("name")))),
-        Idempotent("person.card", call => Task.FromResult<Literal>(CardText.Write(Person(call).Ensure().Card))),
-        Idempotent("person.words", call => Task.FromResult(Told.OrNothing(PersonWords.OfNew(Person(call))))),
-        Idempotent("person.forget", call =>
-        {
-            Person(call).Forget();
-            return Task.FromResult(Told.Nothing);
-        }),
-        Idempotent("person.addDevice", call => DoneAsync(Devices(call).AddAsync(OwnDevices.Read(call.Text("words"))))),
-        Once("person.removeDevice", call => DoneAsync(Devices(call).RemoveAsync(OwnDevices.Read(call.Text("words")), call.Key("key")))),
     ];
 
     private static Literal Member(ObjectMember member) => Literal.Map.Of(
@@ -109,13 +99,6 @@ internal static class MemberCalls
         : throw Call.Wrong("right", $"is to be one of {string.Join(", ", Given.Select(NameOf))}");
 
     private static string NameOf(MemberRight right) => right.ToString().ToLowerInvariant();
-
-    private static OwnPerson Person(Call call) => new(call.Peer.Journal, call.Peer.Identity);
-
-    private static OwnDevices Devices(Call call) => new(call.Peer, call.Peer.Keeper.Home);
-
-    private static async Task<Literal> DoneAsync(IAsyncEnumerable<(HomeObject, Reject?)> said) =>
-        Told.List((await OwnDevices.DoneAsync(said).ConfigureAwait(false)).Select(Told.Of));
 
     private static readonly MemberRight[] Given = [MemberRight.Read, MemberRight.Write, MemberRight.Manage];
 }

@@ -31,6 +31,7 @@ internal static class PersonCalls
             await Devices(call).NameAsync(call.Key("key"), call.Text("name")).ConfigureAwait(false);
             return Told.Nothing;
         }),
+        Once("person.name", call => Told.DoneAsync(call.Peer.Owed.Notes.NameAsync(call.Key("key"), call.Text("name")))),
         Idempotent("person.newWords", _ => Task.FromResult<Literal>(PersonWords.New())),
         Idempotent("person.useNewWords", async call =>
         {

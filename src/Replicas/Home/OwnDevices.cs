@@ -97,12 +97,6 @@ internal sealed class OwnDevices(IPersonHost host, PersonHome home)
         return (await handle.MembersAsync().ConfigureAwait(false)).Any(one => one.Devices.Intersect(keys).Any()) ? null : refusal ?? NoMember;
     }
 
-    /// <summary>Removes a device: see <see cref="DeviceRemoval"/>.</summary>
-    public async IAsyncEnumerable<(HomeObject Object, Reject? WhyNot)> RemoveAsync(SecretKey words, KeyId device)
-    {
-        foreach (var id in await new DeviceRemoval(host, home, words).DoneAsync(device).ConfigureAwait(false)) yield return (home.Fetch.Local(id), null);
-    }
-
     /// <summary>The paper device of a recovery phrase: members give it keys as they do to any device, and the phrase alone opens them.</summary>
     public static MemberSecret PaperOf(MemberSecret person) => new(SecretKey.FromSeed(person.Derive("paper")));
 
