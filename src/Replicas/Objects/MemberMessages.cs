@@ -57,6 +57,7 @@ internal static class MemberMessages
         public IEnumerable<Literal.Map>? Entries(MemberSide members, Func<DagVersion> on, out Reject why)
         {
             string person = Card.Person.KeyId.ToString();
+            if (Right is < Right.Read or > Right.Manage) return Refuse("somebody can be let in to read, to write or to manage", out why);
             if (!new Roster(members.Sealed, on()).IsStruck(Card)) return Add(members, on, person, [Card], Right, out why);
             return Refuse($"nobody is added: the card is of the device {Card.Device.KeyId}, which {person} has removed. Ask for a new card", out why);
         }
