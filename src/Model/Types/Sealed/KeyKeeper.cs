@@ -23,11 +23,11 @@ internal sealed class KeyKeeper(SealedObject obj, Keyring keys, MemberSecret own
         // Who has a newer epoch has those that it carries: only the newest can be known to fewer.
         var loose = keys.Loose.ToHashSet();
         var made = loose.Count > LooseMax ? [] : MadeIn(at).Where(entry => loose.Contains(EpochIn(entry)) && keys.MakerOf(EpochIn(entry)) == entry)
-            .Select(entry => (Entry: entry, Epoch: EpochIn(entry), Knowers: KnowersOf(entry, at), Sure: KnowersOf(entry, at, ids))).ToList();
+            .Select(entry => (Entry: entry, Epoch: EpochIn(entry), Knowers: KnowersOf(entry, at))).ToList();
         var found = made.Find(each => each.Knowers.IsSubsetOf(ids) && !IsSomebodyGoneSince(each.Entry, at));
         var (usable, has) = found.Knowers is null ? (null, [ContentHash.Parse(own.Id)]) : ((ContentHash?)found.Epoch, found.Knowers);
         // Several were made apart. Who came since has one of them, and gets the others by a new one that carries them.
-        if (made.Exists(each => each.Epoch != usable && readers.Any(reader => !each.Sure.Contains(reader.Id))))
+        if (made.Exists(each => each.Epoch != usable && !SureOf(each.Entry, at, ids).IsSupersetOf(readers.Select(reader => reader.Id))))
             (usable, has) = (null, [ContentHash.Parse(own.Id)]);
         _last = (from, usable, [.. readers.Where(reader => !has.Contains(reader.Id))], readers);
         return (usable, _last.Value.Missing);
@@ -49,7 +49,7 @@ internal sealed class KeyKeeper(SealedObject obj, Keyring keys, MemberSecret own
         var trusted = _last!.Value.Readers.Select(reader => reader.Id).ToHashSet();
         int? before = MadeIn(at).Where(entry => EpochIn(entry) != epoch && keys.MakerOf(EpochIn(entry)) == entry && trusted.Contains(AuthorOf(entry)))
             .Select(entry => (int?)entry).FirstOrDefault();
-        var have = before is { } made ? KnowersOf(made, at, trusted) : [];
+        var have = before is { } made ? SureOf(made, at, trusted) : [];
         List<Reader> brief = [], full = [];
         foreach (var reader in missing)
         {
@@ -66,7 +66,7 @@ internal sealed class KeyKeeper(SealedObject obj, Keyring keys, MemberSecret own
     /// <summary>Those of some readers who have asked for the key of an epoch that is here, and then those who lack it as far as the log tells.</summary>
     public IReadOnlyList<Reader> WhoLacks(ContentHash epoch, IReadOnlySet<ContentHash> asking, IReadOnlyList<Reader> readers, DagVersion at)
     {
-        var has = KnowersOf(keys.MakerOf(epoch)!.Value, at, [.. readers.Select(reader => reader.Id)]);
+        var has = SureOf(keys.MakerOf(epoch)!.Value, at, [.. readers.Select(reader => reader.Id)]);
         return [.. readers.Where(reader => asking.Contains(reader.Id) || !has.Contains(reader.Id)).OrderByDescending(reader => asking.Contains(reader.Id))];
     }
 
@@ -74,15 +74,22 @@ internal sealed class KeyKeeper(SealedObject obj, Keyring keys, MemberSecret own
     public EpochKeys Give(ContentHash epoch, IReadOnlyList<Reader> to, ContentHash salt) => new(epoch, null, null, [],
         [.. to.Take(BoxesBytesMax / KeyBox.LongBytes).SelectMany(reader => KeyBox.Long(own, salt, reader, keys.SeedOf(epoch)!, epoch, obj.Id))]);
 
+    // Those who have the key of an epoch that an entry made, unless one of the trusted authors lies.
+    private HashSet<ContentHash> SureOf(int maker, DagVersion at, HashSet<ContentHash> trusted)
+    {
+        var epoch = EpochIn(maker);
+        var carriers = CarriersOf(epoch, at).Where(entry => trusted.Contains(AuthorOf(entry))).Select(EpochIn);
+        return new BoxChains(obj, keys, trusted).Unbroken(carriers.Append(epoch), KnowersOf(maker, at, trusted), at);
+    }
+
     // Everybody who can have the key of an epoch that an entry made, as far as the log tells: its author, whom those gave it who have it, and whoever got one
-    // that carries it. Of some authors alone: everybody who has it, unless one of these lies.
+    // that carries it. With authors, only their entries count.
     private HashSet<ContentHash> KnowersOf(int maker, DagVersion at, HashSet<ContentHash>? authors = null)
     {
         var epoch = EpochIn(maker);
         var knowers = new HashSet<ContentHash> { AuthorOf(maker) };
         // What others say of it, who do not have it, means nothing.
-        int[] open = [.. obj.Within(at, SealedTags.Epoch, epoch.ToString()), .. MadeIn(at)
-            .Where(entry => obj.EntryAt(entry).Keys!.Carries!.ContainsKey(epoch))];
+        int[] open = [.. obj.Within(at, SealedTags.Epoch, epoch.ToString()), .. CarriersOf(epoch, at)];
         if (authors is not null) open = [.. open.Where(entry => authors.Contains(AuthorOf(entry)))];
         while (open.Where(entry => knowers.Contains(AuthorOf(entry))).ToArray() is { Length: > 0 } honest)
         {
@@ -111,6 +118,8 @@ internal sealed class KeyKeeper(SealedObject obj, Keyring keys, MemberSecret own
     private IEnumerable<int> MadeIn(DagVersion at) => obj.Scope.Log.EntriesBetween(DagVersion.Empty, at,
         TagFilter.OfKeys(obj.Scope.Tag(SealedTags.Epoch, "").Key))
         .Reverse().Where(entry => obj.EntryAt(entry).Keys!.Carries is not null);
+
+    private IEnumerable<int> CarriersOf(ContentHash epoch, DagVersion at) => MadeIn(at).Where(entry => obj.EntryAt(entry).Keys!.Carries!.ContainsKey(epoch));
 
     private ContentHash EpochIn(int entry) => obj.EntryAt(entry).Keys!.Epoch;
 

@@ -1,0 +1,90 @@
+using Hhs.Model.Hashing;
+using Hhs.Model.Json;
+using Hhs.Model.Types.Sealed;
+
+namespace Hhs.Model.Tests.Types.Sealed;
+
+/// <summary>A recovery phrase on paper cannot ask for a key. A false box keeps it out only until the box's author is removed.</summary>
+public class BoxChainTests
+{
+    private readonly MemberSecret _ann = Member.SecretOf("ann");
+    private readonly Literal.Map _create;
+    private readonly Member _laptop, _bob, _eve;
+
+    public BoxChainTests()
+    {
+        (_create, _laptop) = Member.Begin("laptop", _ann);
+        (_bob, _eve) = (new("bob's phone", Member.SecretOf("bob"), _create), new("eve's phone", Member.SecretOf("eve"), _create));
+        foreach (var member in (Member[])[_bob, _eve]) Assert.Null(_laptop.Decide(new Change.Gives(member.Person.Id, Right.Write), new Change.Brings(member.Card)));
+        Assert.Null(_laptop.Say("a"));
+    }
+
+    [Fact]
+    public void The_phrase_opens_everything_once_a_member_who_gave_it_a_false_key_is_removed()
+    {
+        _laptop.Hear(GiveFalsely(_ann.Id));
+        ChangeKey();
+        ChangeKey();
+        Assert.Null(_laptop.Say("b"));
+        Assert.Equal("a", TextOfPhrase());
+        Remove(_eve);
+        Assert.Null(_laptop.Say("c"));
+        Assert.Equal("abc", TextOfPhrase());
+    }
+
+    [Fact]
+    public void An_answer_to_a_device_gives_the_phrase_the_key_too()
+    {
+        _bob.Hear(GiveFalsely(_ann.Id, _laptop.Id));
+        Assert.Null(_laptop.Forge(_laptop.Replica.Log.Frontier, ("change", new Literal.Array(Taking.ToLiteral()))));
+        _bob.Hear(_laptop);   // so Bob makes a new key, in boxes that rest on Eve's
+        Assert.Null(_bob.Say("b"));
+        _laptop.Hear(_bob);
+        Remove(_eve);
+        Assert.Equal(1, _laptop.Tend());
+        _bob.Hear(_laptop);
+        Assert.Equal(1, _bob.Tend());
+        _laptop.Hear(_bob);
+        Assert.Equal(("ab", "ab"), (_laptop.Text, TextOfPhrase()));
+    }
+
+    [Fact]
+    public void Boxes_are_long_once_after_that_removal_and_short_again_from_then_on()
+    {
+        _laptop.Hear(GiveFalsely(_ann.Id));
+        ChangeKey();
+        Remove(_eve);
+        Assert.Equal([false, false], LastBoxes().Select(box => box.IsShort));
+        ChangeKey();
+        Assert.Equal([true, true], LastBoxes().Select(box => box.IsShort));
+    }
+
+    // Eve makes an epoch with a box for every reader, and nothing in some of them.
+    private Member GiveFalsely(params string[] cheated)
+    {
+        _eve.Hear(_laptop);
+        var (secret, log) = (Member.SecretOf("eve's phone"), _eve.Replica.Log);
+        var salt = ContentHash.Of(BitConverter.GetBytes(log.Count));
+        byte[] seed = secret.Derive("seed", salt.ToBytes());
+        var epoch = Keyring.NameOf(seed, _eve.Id, salt);
+        byte[] boxes = [.. Reader.At(_eve.Sealed, log.FrontierVersion)
+            .SelectMany(reader => KeyBox.Long(secret, salt, reader, cheated.Contains(reader.Id.ToString()) ? new byte[32] : seed, epoch, _eve.Sealed.Id))];
+        Assert.Null(_eve.Forge(log.Frontier, ("keys", new EpochKeys(epoch, new Dictionary<ContentHash, ContentHash>(), null, [], boxes).ToLiteral())));
+        return _eve;
+    }
+
+    private void ChangeKey() => Assert.Null(_laptop.Decide(Taking));
+
+    private void Remove(Member member) => Assert.Null(_laptop.Decide(new Change.Takes(member.Person.Id, Right.Read)));
+
+    private IEnumerable<(uint Hint, bool IsShort, int From)> LastBoxes() => _laptop.Sealed.EntryAt(_laptop.Replica.Log.Count - 1).Keys!.Boxes;
+
+    private string TextOfPhrase()
+    {
+        var paper = new Member("paper", Member.SecretOf("nobody"), _create, _ann);
+        paper.Hear(_laptop);
+        return paper.Text;
+    }
+
+    private static readonly Change Taking = new Change.Takes(Member.SecretOf("nobody").Id, Right.Read);   // any taking has the key change
+}
