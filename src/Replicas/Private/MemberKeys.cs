@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Runtime.CompilerServices;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Settings;
+using Hhs.Model;
 using Hhs.Model.Identity;
 using Hhs.Model.Types.Sealed;
 
@@ -36,9 +37,9 @@ internal sealed class MemberKeys(IJournal? journal, SecretKey identity)
     public MemberSecret? Find(KeyId key) => Signing().FirstOrDefault(one => one.KeyId == key) is { } found ? SecretOf(found) : null;
 
     /// <summary>Makes another key, durably. It is random: a thief may have copied all that the device had.</summary>
-    public MemberSecret Add()
+    public MemberSecret Add(IRandomSource? random = null)
     {
-        var key = SecretKey.Generate(SystemRandom.Instance);
+        var key = SecretKey.Generate(random ?? SystemRandom.Instance);
         var seed = new byte[SecretKey.SeedBytes];
         key.CopySeedTo(seed);
         int number = journal!.Settings(StoreKeys.Member).Count + 1;

@@ -50,6 +50,7 @@ internal static class Checks
         }
         if (world.Honest.FirstOrDefault(peer => !HasRoom(peer)) is { } full) return new("idle", $"{full.Name} still has no room for entries that wait");
         if ((SpaceCheck.Of(world, team.Open) ?? (team.Diary is { } diary ? DiaryCheck.Of(world, diary) : null)) is { } unlike) return unlike;
+        if (team.Stolen is { } stolen && DiaryCheck.OfStolen(world, stolen) is { } old) return old;
         return judged[team.Guarded] is not GuardedObject ours ? null : RightsOracle.Compare(ours, judged[team.Capabilities].Scope.Log, judged[team.Capabilities].Scope.PayloadOf);
     }
 

@@ -89,7 +89,8 @@ internal static class Deeds
                 foreach (var wire in world.Wires.Where(wire => Joins(wire, peer.Name)).ToArray()) wire.Break();
                 After(() => world.IsTampered = false);
                 break;
-            default: throw new ArgumentException(step.What, nameof(step));
+            case FamilyDeeds.OwedKey: break;
+            default: new FamilyDeeds(world, team, random).Do(step.What); break;
         }
         if (!peer.IsUp) After(() => peer.Restart(team));
 

@@ -13,17 +13,31 @@ internal static class DiaryCheck
     /// <summary>What is wrong; null if nothing is.</summary>
     /// <param name="world">The peers, who have the same entries.</param>
     /// <param name="diary">The object.</param>
-    public static Violation? Of(PeerWorld world, Diary diary)
+    public static Violation? Of(PeerWorld world, Diary diary) =>
+        Rights(world, diary, out var oracle) ?? diary.Wrong ?? Reading(world, diary) ?? Secrets(diary, ObjectOf(world, diary), oracle);
+
+    /// <summary>The same for an object whose owner's recovery phrase was stolen: there the thief reads all, and can shut out anybody.</summary>
+    public static Violation? OfStolen(PeerWorld world, Diary diary) => Rights(world, diary, out _) ?? diary.Wrong ?? FamilyCheck.Removed(world, diary);
+
+    /// <summary>The texts that honest peers were told are stored.</summary>
+    public static ContentHash[] Texts(PeerWorld world, Diary diary)
+    {
+        var obj = ObjectOf(world, diary);
+        var written = world.Honest.SelectMany(peer => peer.Acknowledged).Where(write => write.Object == diary.Id).Select(write => write.Entry);
+        return [.. written.Where(text => obj.Scope.Log.TryIndex(text, out int entry) && obj.EntryAt(entry).Content is not null)];
+    }
+
+    private static Violation? Rights(PeerWorld world, Diary diary, out PrivateOracle oracle)
     {
         var obj = ObjectOf(world, diary);
         var log = obj.Scope.Log;
-        var oracle = new PrivateOracle(obj.Id, obj.Scope.PayloadOf(0));
+        oracle = new(obj.Id, obj.Scope.PayloadOf(0));
         for (int i = 1; i < Math.Min(log.Count, EntriesMax); i++)
         {
             if (!oracle.Admits(obj.Scope.PayloadOf(i), log.HeaderOf(i).PrevEntryHashes)) return new("members", $"entry {i} is admitted, and not by the oracle");
             oracle.Add(log.HashOf(i), obj.Scope.PayloadOf(i), log.HeaderOf(i).PrevEntryHashes);
         }
-        return oracle.Difference(obj) is { } different ? new("members", different) : diary.Leak ?? Reading(world, diary) ?? Secrets(diary, obj, oracle);
+        return oracle.Difference(obj) is { } different ? new("members", different) : null;
     }
 
     /// <summary>Honest peers that have to read it: those that were let in for good, and whoever else may.</summary>
@@ -31,7 +45,7 @@ internal static class DiaryCheck
     {
         var obj = ObjectOf(world, diary);
         var readers = Reader.At(obj, obj.Scope.Log.FrontierVersion).Select(reader => reader.Id).ToHashSet();
-        return world.Honest.Where(peer => diary.Members.Contains(peer) || readers.Contains(peer.Tab.Identity.KeyId.Hash));
+        return world.Honest.Where(peer => diary.Members.Contains(peer) || Household.KeysOf(peer).Any(key => readers.Contains(key.Signing.KeyId.Hash)));
     }
 
     /// <summary>Who can open what an honest peer has written just now, and may not read by all that this one knows; null if nobody.</summary>
@@ -44,16 +58,16 @@ internal static class DiaryCheck
             ? new("secret", $"{(diary.IsHonest(other.Id) ? "an honest peer" : "somebody")} who may not read can open at once what stands on {string.Join(", ", obj.Scope.Log.PrevOf(entry).ToArray())} of {entry}") : null;
     }
 
-    private static Violation? Reading(PeerWorld world, Diary diary)
+    /// <summary>A reader that does not see all honest texts, or sees another state; null if there is none.</summary>
+    public static Violation? Reading(PeerWorld world, Diary diary)
     {
-        var log = ObjectOf(world, diary).Scope.Log;
-        var written = world.Honest.SelectMany(peer => peer.Acknowledged).Where(write => write.Object == diary.Id && log.TryIndex(write.Entry, out int entry) && ObjectOf(world, diary).EntryAt(entry).Content is not null).ToArray();
+        var written = Texts(world, diary);
         var states = new HashSet<ContentHash>();
         foreach (var peer in Readers(world, diary))
         {
             var local = peer.Find(diary.Id)!;
             if (local.ShownAt(local.Replica.Log.FrontierVersion) is not var (said, at)) return new("reading", $"{peer.Name} may read, and lacks the first key");
-            string[] missing = [.. written.Where(write => !said.Scope.Log.Contains(write.Entry)).Select(write => write.Entry.Short)];
+            string[] missing = [.. written.Where(text => !said.Scope.Log.Contains(text)).Select(text => text.Short)];
             if (missing.Length > 0) return new("reading", $"{peer.Name} does not see {string.Join(", ", missing.Take(5))}");
             if (states.Add(StateOf(said, at)) && states.Count > 1) return new("reading", $"{peer.Name} sees another state of a {said.TypeId}");
         }

@@ -64,7 +64,7 @@ internal sealed class HostileRun
         var random = new Random(_plan.Seed);
         foreach (var peer in _world.Honest) _world.World.After(TimeSpan.FromSeconds(random.Next(10)), () => team.Write(peer, random));
         _world.World.After(TimeSpan.FromSeconds(random.Next(10)), () => team.Decide(random));
-        if (team.Diary is { } diary) foreach (int after in (int[])[4, 13]) _world.World.After(TimeSpan.FromSeconds(after), diary.Tend);
+        if (team.Diary is not null) foreach (int after in (int[])[4, 13]) _world.World.After(TimeSpan.FromSeconds(after), () => team.Diary.Tend());
         _world.Pass(11);
         if (!_world.Until(CalmSeconds, () => Checks.HasArrived(_world))) return _world.Unfair ?? Checks.Missing(_world);
         if (PartCheck.Of(_world) is { } unlike) return unlike;
@@ -83,7 +83,15 @@ internal sealed class HostileRun
         // Where nobody is in the way, news passes from peer to peer at once.
         _world.Honest[^1].Write(team.Open, new Team.Anything(random));
         if (!_world.Until(DelaySeconds, () => Checks.HasArrived(_world)) && Checks.Missing(_world) is { Checker: "progress" } late) return late with { Checker = "delay" };
-        return _world.Unfair ?? Checks.AtRest(_world, team) ?? (busy.Name is null ? null : new("idle", $"{busy.Name} still talks, {busy.Bytes} bytes a minute and not {busy.Most}, though all agree"));
+        return _world.Unfair ?? Checks.AtRest(_world, team)
+            ?? (busy.Name is null ? OfFamily(team) : new("idle", $"{busy.Name} still talks, {busy.Bytes} bytes a minute and not {busy.Most}, though all agree"));
+    }
+
+    private Violation? OfFamily(Team team)
+    {
+        if (_plan.Seed < Plan.FirstWithFamily || team.Diary is not { } diary) return null;
+        var owed = _plan.Steps.FirstOrDefault(step => step.What == FamilyDeeds.OwedKey);
+        return FamilyCheck.Of(_world, diary) ?? (owed is null ? null : new FamilyDeeds(_world, team, new(owed.Seed)).RestartWithKeyOwed());
     }
 
     private void Do(Step step, Team team)

@@ -29,6 +29,22 @@ public class HostileWorldTests
     public void So_do_they_with_forty_more_seeds(int first) => Parallel.For(first, first + 40, seed => Run(Plan.FirstWithDiary + seed, 1));
 
     [Theory]
+    [InlineData("late-texts ex-manager late-texts late-texts")]
+    [InlineData("guests")]
+    [InlineData("found-phone lost-phrase found-phone owed-key")]
+    [InlineData("false-noter phrase-thief")]
+    public void A_family_keeps_its_texts_and_its_secrets(string deeds)
+    {
+        var steps = deeds.Split(' ').SelectMany((deed, i) => (Step[])[new(4 * i, deed, i), new((4 * i) + 2, "diary", i)]);
+        var found = HostileRun.Of(new(Plan.FirstWithFamily + 1, 4, "hhs-actors/log_v1", "hhs-actors/log_v1", [.. steps]), out string history);
+        Assert.True(found is null, $"{found}\n{history}");
+    }
+
+    [Theory, Trait("Category", "Long"), Trait("Category", "Release")]
+    [InlineData(0)]
+    public void So_does_it_with_forty_seeds(int first) => Parallel.For(first, first + 40, seed => Run(Plan.FirstWithFamily + seed, 1));
+
+    [Theory]
     [InlineData("hhs/set_v1@d3c0937?")]
     [InlineData("hhs/set_v1@662b96b?")]
     public void Those_who_were_told_no_version_of_the_original_share_a_set_with_those_who_were(string open)

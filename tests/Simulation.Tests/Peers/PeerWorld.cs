@@ -79,6 +79,18 @@ internal sealed class PeerWorld
     /// <summary>A peer that keeps the team's objects and passes them on, and knows none of their types.</summary>
     public void AddRelay(int seed, Team team) => Join(new(this, "relay", seed, new TypeRegistry()), team);
 
+    /// <summary>A peer that comes later, and knows the first one and another.</summary>
+    public HonestPeer AddGuest(int seed, Team team)
+    {
+        var guest = new HonestPeer(this, $"guest{_honest.Count}", seed);
+        Start(guest);
+        guest.Dial(_honest[0]);
+        guest.Dial(_honest[^1]);
+        _honest.Add(guest);
+        team.Follow(guest);
+        return guest;
+    }
+
     /// <summary>A peer that holds parts of the team's objects.</summary>
     public void AddPhone(int seed, Team team)
     {

@@ -31,6 +31,9 @@ internal sealed record Plan(int Seed, int Honest, string Guarded, string Open, I
     /// <summary>The first seed with which the team has a private object, too: those below keep the runs that they had before there was one.</summary>
     public const int FirstWithDiary = 50_000_000;
 
+    /// <summary>The first seed that has <see cref="FamilyDeeds"/>, their roles and <see cref="FamilyCheck"/> as well.</summary>
+    public const int FirstWithFamily = 300_000_000;
+
     /// <summary>Draws two to six honest peers, which faults happen at all, up to three hostile roles, and how much is written.</summary>
     public static Plan Draw(int seed)
     {
@@ -40,7 +43,7 @@ internal sealed record Plan(int Seed, int Honest, string Guarded, string Open, I
         var steps = new List<Step>();
         foreach (string fault in Deeds.Faults.Where(_ => random.Next(2) == 0)) Add(fault, random.Next(1, 4));
         foreach (string guest in Deeds.Guests.Where(_ => random.Next(5) == 0)) Add(guest, 1);
-        foreach (string role in HostileRoles.All.Keys.Except([.. Latest, .. OfDiary, Flapper]).OrderBy(_ => random.Next()).Take(random.Next(4)).ToArray()) Add(role, 1);
+        foreach (string role in HostileRoles.All.Keys.Except([.. Latest, .. OfDiary, .. OfFamily, Flapper]).OrderBy(_ => random.Next()).Take(random.Next(4)).ToArray()) Add(role, 1);
         if (random.Next(2) == 0) Add("misspeller", 1);   // there are many ways to be refused
         Add("write", random.Next(10, 80));
         Add("decide", random.Next(0, 8));
@@ -54,6 +57,15 @@ internal sealed record Plan(int Seed, int Honest, string Guarded, string Open, I
         if (random.Next(6) == 0) Add(Flapper, 1);
         // Who is told no version goes by the texts that are there, and a liar's can be of another one.
         if (open.Contains('@', StringComparison.Ordinal) && steps.All(step => step.What != "text-liar") && random.Next(2) == 0) open += TeamTypes.Untold;
+        if (seed >= FirstWithFamily)
+        {
+            Add("late-texts", random.Next(4));
+            Add("found-phone", random.Next(3));
+            Add("lost-phrase", random.Next(2));
+            Add(FamilyDeeds.OwedKey, random.Next(2));
+            if (random.Next(4) == 0) Add("guests", 1);
+            foreach (string role in OfFamily.Where(_ => random.Next(6) == 0)) Add(role, 1);
+        }
         return new(seed, honest, guarded, open, [.. steps.OrderBy(step => step.At)]);
 
         void Add(string what, int times)
@@ -69,8 +81,10 @@ internal sealed record Plan(int Seed, int Honest, string Guarded, string Open, I
 
     private static readonly string[] OfDiary = ["dredger", "ex-manager", "ex-member", "false-giver", "thief", "withholder"];
 
+    private static readonly string[] OfFamily = ["false-noter", "phrase-thief"];
+
     /// <summary>Whether the team has a private object.</summary>
-    public bool HasDiary => Steps.Any(step => step.What == "diary" || OfDiary.Contains(step.What));
+    public bool HasDiary => Steps.Select(step => step.What).Intersect(["diary", FamilyDeeds.OwedKey, .. FamilyDeeds.All, .. OfDiary, .. OfFamily]).Any();
 
     /// <summary>One line a step, behind one with the seed, the number of honest peers, and the types.</summary>
     public override string ToString() => string.Join('\n', [$"{Seed} {Honest} {Guarded} {Open}", .. Steps.Select(step => step.ToString())]);

@@ -69,9 +69,12 @@ internal sealed class Team
     public IReadOnlyList<SecretKey> Members { get; }
 
     /// <summary>A private object of some of them; null if they have none.</summary>
-    public Diary? Diary { get; }
+    public Diary? Diary { get; private set; }
 
-    public ContentHash[] All => Diary is null ? [Capabilities, Guarded, Open] : [Capabilities, Guarded, Open, Diary.Id];
+    /// <summary>The private object that they had before its owner's recovery phrase was stolen; null if that has not happened.</summary>
+    public Diary? Stolen { get; private set; }
+
+    public ContentHash[] All => [Capabilities, Guarded, Open, .. new[] { Diary, Stolen }.OfType<Diary>().Select(diary => diary.Id)];
 
     /// <summary>Objects that a hostile peer has made, and all follow.</summary>
     public List<ContentHash> Shared { get; } = [];
@@ -86,6 +89,15 @@ internal sealed class Team
     {
         Shared.Add(id);
         foreach (var peer in _world.Honest.Where(peer => peer.IsUp)) peer.Follow(id);
+    }
+
+    /// <summary>Has all go on in a new private object; false if the founder cannot make one just now.</summary>
+    public bool TryMoveDiary(Random random)
+    {
+        if (Diary!.Move(random) is not { } copy) return false;
+        (Stolen, Diary) = (Diary, copy);
+        foreach (var peer in _world.Honest.Where(peer => peer.IsUp)) peer.Follow(copy.Id);
+        return true;
     }
 
     /// <summary>Somebody deletes an object, and joins it again.</summary>

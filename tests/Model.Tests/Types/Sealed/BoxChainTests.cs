@@ -15,7 +15,8 @@ public class BoxChainTests
     {
         (_create, _laptop) = Member.Begin("laptop", _ann);
         (_bob, _eve) = (new("bob's phone", Member.SecretOf("bob"), _create), new("eve's phone", Member.SecretOf("eve"), _create));
-        foreach (var member in (Member[])[_bob, _eve]) Assert.Null(_laptop.Decide(new Change.Gives(member.Person.Id, Right.Write), new Change.Brings(member.Card)));
+        foreach (var member in (Member[])[_bob, _eve])
+            Assert.Null(_laptop.Decide(new Change.Gives(member.Person.Id, Right.Write), new Change.Brings(member.Card)));
         Assert.Null(_laptop.Say("a"));
     }
 

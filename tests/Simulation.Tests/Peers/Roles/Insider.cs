@@ -16,6 +16,7 @@ internal abstract class Insider : HostilePeer
 
     protected Insider(PeerWorld world, string name, int seed, Team team) : base(world, name, seed, team)
     {
+        Diary = team.Diary!;
         (Device, Person, Accomplice) = (new(Key), SecretOf(seed + 1), SecretOf(seed + 2));
         Diary.Hostile.AddRange([Device, Person, Accomplice]);
     }
@@ -28,7 +29,8 @@ internal abstract class Insider : HostilePeer
     /// <summary>Another one of his devices, or of somebody whom he would like to be there.</summary>
     protected MemberSecret Accomplice { get; }
 
-    protected Diary Diary => Team.Diary!;
+    /// <summary>The private object that the team had when this peer came.</summary>
+    protected Diary Diary { get; }
 
     protected override IEnumerable<ContentHash> Objects => [Diary.Id];
 
@@ -67,6 +69,10 @@ internal abstract class Insider : HostilePeer
     /// <summary>A content as programs write it; nothing where he reads nothing.</summary>
     protected IEnumerable<(Literal.Map, DagVersion)> Content(SealedObject obj, MemberSecret by, DagVersion on) =>
         PrivateOperations.Said(obj, by, on, Random) is { } said ? [(said, on)] : [];
+
+    /// <summary>The note that the object goes on as one that nobody has; nothing where the author reads nothing.</summary>
+    protected IEnumerable<(Literal.Map, DagVersion)> Note(SealedObject obj, MemberSecret by, DagVersion on) =>
+        PrivateOperations.SideOf(obj, by) is var side && side.At(on) is not null ? [(side.Move(Invented(), () => on).First(), on)] : [];
 
     protected (Literal.Map, DagVersion) Decision(SealedObject obj, MemberSecret by, DagVersion on, params IReadOnlyList<Change> changes) =>
         (PrivateOperations.SideOf(obj, by).Entries(null, changes, () => on).First(), on);
