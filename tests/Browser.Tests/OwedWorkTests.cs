@@ -72,7 +72,7 @@ public sealed class OwedWorkTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_page_that_has_called_its_own_door_does_not_call_it_again()
+    public async Task A_page_that_has_called_its_own_door_is_in_no_hurry_to_call_it_again()
     {
         await using var relay = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")], Relay = new() { Blind = true } });
         int called = 0;

@@ -72,8 +72,8 @@ internal sealed class Connections
         /// <summary>Whether it is an original that has had nothing of what is here.</summary>
         public bool IsDeclined { get; set; }
 
-        /// <summary>Whether the address has led to this very page. It is never dialled again.</summary>
-        public bool IsSelf { get; set; }
+        /// <summary>Until when it rests, since it has led to this very page. Later it may lead to another device with the same key.</summary>
+        public TimeSpan RestsUntil { get; set; }
     }
 
     /// <summary>Whether there are connections: a switch for who wants to be left alone.</summary>
@@ -119,7 +119,8 @@ internal sealed class Connections
     // Two who were introduced to each other call at the same time.
     public Reject? WhyNot(Session made, NodeInstance? instance, bool takesIntroductions)
     {
-        if (_pool.IsSelf(made.Remote!.KeyId, instance) && _dials.Values.FirstOrDefault(dial => dial.Session == made) is { } own) own.IsSelf = true;
+        if (_pool.IsSelf(made.Remote!.KeyId, instance) && _dials.Values.FirstOrDefault(dial => dial.Session == made) is { } own)
+            own.RestsUntil = _loop.Now + RedialSelfAfter;
         var verdict = _pool.Admit(new(made.Peer, made.Remote.KeyId, instance, made.Way.Address, _loop.Now)
         {
             IsThroughDoor = made.Way.IsThroughDoor && takesIntroductions,
@@ -226,10 +227,10 @@ internal sealed class Connections
 
     private void Begin(PeerAddress address)
     {
-        if (!IsOnline || !_dials.TryGetValue(address, out var dial) || dial.IsUnderWay || dial.Session is not null || dial.IsSelf) return;
+        if (!IsOnline || !_dials.TryGetValue(address, out var dial) || dial.IsUnderWay || dial.Session is not null) return;
         dial.Again?.Dispose();
         // The same peer by another address would only close the one connection for the other.
-        if (SessionWith(address.KeyId) is not null)
+        if (SessionWith(address.KeyId) is not null || _loop.Now < dial.RestsUntil)
         {
             dial.Again = _loop.After(RedialMax, () => Begin(address));
             return;
@@ -305,6 +306,7 @@ internal sealed class Connections
     private const int CallsMax = 16;
     private static readonly TimeSpan NextTopicAfter = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan RestFor = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan RedialSelfAfter = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan RedialMin = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan RedialMax = TimeSpan.FromSeconds(30);
 }
