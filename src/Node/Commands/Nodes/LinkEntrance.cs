@@ -30,8 +30,9 @@ internal static class LinkEntrance
             throw new CommandException(ExitCode.Failed, $"{LinkMessages.NotOpened.Detail}. Then repeat the command");
         }
         await coming;
-        var right = (await handle.MembersAsync(cancel)).First(member => member.Devices.Contains(node.KeyId)).Right;
-        string may = right == MemberRight.Read ? "read" : "read and write";
+        var right = (await handle.StatusAsync(cancel)).Access;
+        if (right < MemberAccess.Read) return;   // the closing of the link came just now, and the command tells of that
+        string may = right == MemberAccess.Read ? "read" : "read and write";
         report.Write(
             () => new JsonObject { ["event"] = "in", ["id"] = handle.Id.ToString(), ["right"] = right.ToString().ToLowerInvariant() },
             () => $"you are in, and may {may}");
