@@ -100,7 +100,7 @@ public sealed class EveryMessageTests : IAsyncLifetime
             {
                 object answer = await AskAsync(target, new ObjectProtocol.Apply((IObjectCommand)Make(type, target)));
                 if (answer is ObjectProtocol.Applied) changed.Add(target);
-                else Assert.IsType<ObjectProtocol.Refused>(answer);
+                else Assert.DoesNotContain("the object failed", $"{type}: {Assert.IsType<ObjectProtocol.Refused>(answer)}", StringComparison.Ordinal);
             }
         }
         Assert.Empty(_targets.Except(changed).Select(target => target.Object.TypeId));

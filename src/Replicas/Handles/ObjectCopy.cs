@@ -41,8 +41,12 @@ internal sealed record ObjectCopy(Literal.Map Create, IReadOnlyList<IObjectComma
     public sealed record InField(string Field, IObjectCommand Command) : IObjectCommand
     {
         /// <inheritdoc/>
-        public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why) =>
-            new ObjectMessages.Update(((ReplicatedRecord)target).View(at).Child(Field)!.Id, Command).Build(target, at, author, out why);
+        public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why)
+        {
+            why = new(RejectCode.InvalidOperation, $"the object has no field '{Reject.Excerpt(Field)}' that holds another object");
+            if ((target as ReplicatedRecord)?.View(at).Child(Field) is not { } child) return null;
+            return new ObjectMessages.Update(child.Id, Command).Build(target, at, author, out why);
+        }
     }
 
     // The lists that a record holds, as an app's list holds its order; null if it holds other objects.
