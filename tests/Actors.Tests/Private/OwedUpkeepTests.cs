@@ -77,8 +77,9 @@ public sealed class OwedUpkeepTests
         await peer.RestartAsync(new() { Listen = [new Uri("ws://127.0.0.1:0")] });
         phone.MarkAsTended(diary.Id);
         await phone.RestartAsync(new() { Peers = [peer.Node.Address()], Clock = new Later(TimeSpan.FromDays(8)) });
-        await Eventually.Holds(() => peer.Entries(diary.Id) > before, "the peer has heard of the closing");
-        Assert.False((await (await peer.Node.OpenAsync(diary.Id, Cancel)).AllLinksAsync(Cancel)).Find(link.KeyId)!.IsOpen);
+        await Eventually.Holds(() => peer.Entries(diary.Id) > before, "the phone has written");   // nothing here wakes the object before
+        var copy = await peer.Node.OpenAsync(diary.Id, Cancel);
+        await Eventually.Holds(async () => !(await copy.AllLinksAsync(Cancel)).Find(link.KeyId)!.IsOpen, "the peer has heard of the closing");
         await Eventually.Holds(async () => (await phone.Node.Owed.Notes.LinksAsync()).Count == 0, "the note has gone from home");
     }
 

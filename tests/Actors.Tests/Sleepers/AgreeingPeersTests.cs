@@ -26,7 +26,7 @@ public sealed class AgreeingPeersTests
         var other = await bob.CreateSetAsync(differing);
         await other.AddAsync("news");
 
-        var drowsy = new HhsSettings { Store = store, Peers = [bob.Address()], Objects = new() { PassivateAfter = TimeSpan.FromMilliseconds(300) } };
+        var drowsy = new HhsSettings { Store = store, Peers = [bob.Address()], Objects = new() { PassivateAfter = TimeSpan.FromSeconds(2) } };
         await using var ann = await HhsNode.StartAsync(drowsy);
         await SleepingNodesTests.InStep(ann, bob, other.Id, 2);   // so the two have greeted each other
         for (int times = 0; times < 2; times++)
