@@ -32,7 +32,8 @@ public class HostileWorldTests
     [InlineData("late-texts ex-manager late-texts late-texts")]
     [InlineData("guests")]
     [InlineData("found-phone lost-phrase found-phone owed-key")]
-    [InlineData("false-noter phrase-thief")]
+    [InlineData("false-noter")]
+    [InlineData("phrase-thief")]
     public void A_family_keeps_its_texts_and_its_secrets(string deeds)
     {
         var steps = deeds.Split(' ').SelectMany((deed, i) => (Step[])[new(4 * i, deed, i), new((4 * i) + 2, "diary", i)]);
