@@ -61,7 +61,7 @@ internal sealed class LateTexts(SealedObject obj, DagVersion at)
     private IEnumerable<int> VoidDecisions(string person) => obj.Within(at, SealedTags.Brought, person).SelectMany(obj.CardsIn)
         .Where(card => card.Person.KeyId.ToString() == person).Select(card => card.Device.KeyId.ToString()).Distinct()
         .SelectMany(device => obj.Within(at, SealedTags.Author, device)).Intersect(obj.Within(at, SealedTags.Plain.Key, SealedTags.Plain.Value))
-        .Where(entry => obj.JoinIn(entry) is null && !_judge.Counts(entry) && !_judge.IsUndone(entry));
+        .Where(entry => obj.EntryAt(entry).Content is null && obj.JoinIn(entry) is null && !_judge.Counts(entry) && !_judge.IsUndone(entry));
 
     // Rights are taken from people, so the late device of somebody who reads would come back.
     private string? WhyNotKeptOut(Card card)

@@ -110,6 +110,17 @@ public sealed class GuestTests
     }
 
     [Fact]
+    public void A_late_text_that_came_with_a_new_key_is_not_named_as_undone()
+    {
+        Remove(new Change.Takes(Member.SecretOf("nobody").Id, Right.Read));
+        _manager.HearFirst(_laptop.Replica.Log.Count - 1, _laptop);   // without the new key, so Bob makes one
+        _manager.Say("b");
+        var removal = Remove(new Change.Takes(_bob.Id, Right.Read));
+        _laptop.Hear(_manager);
+        Assert.Equal([new Change.Undoes(removal), new Change.Takes(_bob.Id, Right.Read)], Assert.Single(Plan(removal)));
+    }
+
+    [Fact]
     public void The_late_decisions_of_a_removed_manager_do_not_come_back_with_the_texts()
     {
         var puppet = new Member("puppet", Member.SecretOf("puppet's words"), _create);
