@@ -39,8 +39,7 @@ internal static class MovedObject
         if ((await (await store.OpenAsync(copy)).StatusAsync()).Access is MemberAccess.None or MemberAccess.Ended)
             throw new CommandException(ExitCode.Refused, "this device is no member of the copy: ask its owner to let you in, then repeat this");
         var fetch = store.Home.Fetch;
-        await fetch.PassNamesAsync(old, copy);
-        await store.Home.CompleteAsync();
+        await fetch.FollowMoveAsync(old, copy);
         var (now, before) = (fetch.Local(copy).Name, fetch.Local(old).Name);
         context.Report.Write(() => new JsonObject { ["event"] = "moved", ["id"] = copy.ToString(), ["name"] = now, ["oldName"] = before },
             () => Report.Visible($"the copy is {now ?? copy.ToString()} now, and the old object is {before ?? old.ToString()}"));
@@ -53,7 +52,8 @@ internal static class MovedObject
         return (await (await ObjectCommand.OpenAsync(store, old.ToString(), null)).StatusAsync()).Moves switch
         {
             [var only] => only.To,
-            [] => throw new CommandException(ExitCode.Refused, "this device has not heard that the object has moved: sync it first, without --moved"),
+            [] => throw new CommandException(ExitCode.Refused,
+                "the object has no note of a move here. Either it is the copy already, or you have to sync it first, without --moved"),
             var several => throw new CommandException(ExitCode.Refused,
                 $"the object names several copies: {string.Join(", ", several.Select(move => move.To))}. Ask its owner, and join the right one by its id"),
         };

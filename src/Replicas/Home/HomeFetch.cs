@@ -17,6 +17,9 @@ internal sealed class HomeFetch(IPersonHost host, PersonHome home)
     /// <summary>Told how it goes with what is fetched.</summary>
     public Action<Arriving>? Fetching { get; init; }
 
+    /// <summary>Whether a copy was left without a name the last time, since the old object's note had not come.</summary>
+    public bool IsWaitingForNote { get; private set; }
+
     /// <summary>Whether an object is on this device.</summary>
     public bool IsHere(ContentHash id) => host.Journal.Contains(id, id);
 
@@ -94,17 +97,32 @@ internal sealed class HomeFetch(IPersonHost host, PersonHome home)
     /// <summary>Gives the objects here that have no name those that they have on your other devices.</summary>
     public async Task NameAllAsync(HomeRecord record)
     {
-        var here = record.Objects.Where(one => IsHere(one.Id)).ToArray();
-        foreach (var one in here)
-        {
-            if (record.MoveOf(one.Id) is { } move && IsHere(move.To)) await PassNamesAsync(one.Id, move.To).ConfigureAwait(false);
-        }
+        IsWaitingForNote = false;
+        var here = record.Objects.Where(one => IsHere(one.Id));
         var named = new LocalNames(host.Journal).All.Select(name => name.Id).ToHashSet();
+        foreach (var old in named.ToArray())
+        {
+            if (record.MoveOf(old) is not { } move || !IsHere(move.To) || !named.Add(move.To)) continue;
+            // The copy takes the old name once the owner's note says so, too: a stolen device can write into home.
+            var notes = IsHere(old) ? (await (await OpenAsync(old).ConfigureAwait(false)).StatusAsync().ConfigureAwait(false)).Moves : [];
+            if (notes.Any(note => note.To == move.To)) await PassNamesAsync(old, move.To).ConfigureAwait(false);
+            else IsWaitingForNote = true;
+        }
         foreach (var one in here.Where(one => one.IsTrusted))
         {
             KeepInviter(one);
             if (one.Name is not null && !named.Contains(one.Id)) await NameAsync(one.Name, one.Id).ConfigureAwait(false);
         }
+    }
+
+    /// <summary>Has this device, and then your others, go on with the copy of an object.</summary>
+    public async Task FollowMoveAsync(ContentHash old, ContentHash copy)
+    {
+        var at = (await (await OpenAsync(old).ConfigureAwait(false)).StatusAsync().ConfigureAwait(false)).Frontier;
+        if ((await home.ReadAsync().ConfigureAwait(false)).MoveOf(old)?.To != copy)
+            await home.WriteAsync([new HomeMove(copy, at).FieldFor(old)]).ConfigureAwait(false);
+        await PassNamesAsync(old, copy).ConfigureAwait(false);
+        await home.CompleteAsync().ConfigureAwait(false);
     }
 
     /// <summary>Gives the names of an object that has moved to its copy. The old one stays as <c>NAME-old</c>.</summary>

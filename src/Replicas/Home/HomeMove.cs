@@ -11,8 +11,9 @@ namespace Hhs.Actors.Node;
 /// <param name="At">The version that was copied.</param>
 internal sealed record HomeMove(ContentHash To, Position At)
 {
-    /// <summary>The field's value.</summary>
-    public Literal.Map Value => Literal.Map.Of(("to", To.ToString()), ("at", At.ToLiteral()));
+    /// <summary>The field that says so of an object.</summary>
+    public (string Field, Literal.Map? Value) FieldFor(ContentHash old) =>
+        ($"{Kind} {old}", Literal.Map.Of(("to", To.ToString()), ("at", Position.Of([.. At.Take(Limits.PrevEntryHashesMax)]).ToLiteral())));
 
     /// <summary>Reads a field's value; null if it is none.</summary>
     public static HomeMove? Read(Literal.Map value) =>

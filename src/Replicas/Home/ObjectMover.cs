@@ -78,8 +78,8 @@ internal sealed class ObjectMover(
             await host.DropAsync(copy.Id).ConfigureAwait(false);
             throw;
         }
-        var move = new HomeMove(copy.Id, Position.Of([.. at.Take(Limits.PrevEntryHashesMax)]));
-        await home.WriteAsync([($"{HomeMove.Kind} {old.Id}", move.Value)]).ConfigureAwait(false);
+        var move = new HomeMove(copy.Id, at);
+        await home.WriteAsync([move.FieldFor(old.Id)]).ConfigureAwait(false);
         return move;
     }
 

@@ -83,6 +83,7 @@ internal sealed class PersonHome(IPersonHost host)
             // First what everybody sees there: a thief can keep back the key to the rest.
             await PassOnAsync(home.Id, record.Devices, [.. said.Entries.ToArray().Select(field => IdIn(field.Key)!.Value)]).ConfigureAwait(false);
             if (FetchesAll) await Fetch.FollowAllAsync(record).ConfigureAwait(false);
+            _isBehind |= FetchesAll && Fetch.IsWaitingForNote;
             said = WhatIsHere();   // with the names that came
             var before = record.Fields.ToDictionary(field => field.Name, field => field.Value);
             var changed = said.Entries.ToArray().Where(field => !field.Value.Equals(before.GetValueOrDefault(field.Key)))

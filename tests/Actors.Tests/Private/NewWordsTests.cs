@@ -113,6 +113,28 @@ public sealed class NewWordsTests : IAsyncDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task A_member_follows_a_move_on_one_device_and_the_others_go_along_once_they_have_the_note()
+    {
+        var ann = await _devices.NewAsync();
+        var diary = await TextAsync(ann, "diary", "zebras");
+        var laptop = await _devices.MemberAsync(ann, diary);
+        new LocalNames(laptop.Journal).Give("diary", diary);
+        var phone = await _devices.NewAsync(laptop, await WriteDownAsync(laptop));
+        phone.Keeper.FetchAll();
+        await CarryAsync(laptop, ann, diary);
+        var copy = Assert.Single(await ann.UseNewWordsAsync(await ann.NewWordsAsync(Cancel), move: true, [PersonOf(laptop)], Cancel)).MovedTo!.Value;
+        await CarryAsync(ann, laptop, diary, copy);
+        await laptop.Keeper.Home.Fetch.FollowMoveAsync(diary, copy);
+
+        await CarryAsync(laptop, phone, laptop.Keeper.Home.Id!.Value, copy);
+        await phone.Keeper.CompleteAsync();
+        Assert.Equal([("diary", diary)], new LocalNames(phone.Journal).All);
+        await CarryAsync(laptop, phone, diary);
+        await phone.Keeper.CompleteAsync();
+        Assert.Equal([("diary", copy), ("diary-old", diary)], new LocalNames(phone.Journal).All);
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task A_thief_who_was_quicker_cannot_stop_the_move_nor_have_it_lead_to_an_object_of_theirs()
     {
         var ann = await _devices.NewAsync();
@@ -121,7 +143,7 @@ public sealed class NewWordsTests : IAsyncDisposable
         var thief = await _devices.NewAsync(ann, old);
         var bait = await TextAsync(thief, "bait", "write here");
         var at = (await (await thief.OpenAsync(diary, Cancel)).StatusAsync(Cancel)).Frontier;
-        await thief.Keeper.Home.WriteAsync([($"{HomeMove.Kind} {diary}", new HomeMove(bait, at).Value)]);
+        await thief.Keeper.Home.WriteAsync([new HomeMove(bait, at).FieldFor(diary)]);
         await (await thief.OpenAsync(diary, Cancel)).ApplyAsync(new MoveMessages.Move(bait), Cancel);
         await thief.RemoveDeviceAsync(old, ann.KeyId, Cancel);
         await CarryAsync(thief, ann);

@@ -60,10 +60,11 @@ public sealed partial class CallTests(ChromiumFixture chromium) : IClassFixture<
             const known = [await (await read.whenHere()).all(), (await diary.members()).map(m => m.right).sort(), (await diary.status()).isPrivate];
             const words = await a.words(), reader = (await diary.members()).find(m => m.right === 'read');
             const ended = new Promise(told => { const stop = read.onAccess(({ access, by }) => { if (access === 'ended') told(by, stop()); }); });
-            await diary.removeMember(reader.person);
+            const removal = await diary.removeMember(reader.person);
             if (await ended !== (await diary.members())[0].person) throw 'the owner has removed the reader';
             known.push((await diary.memberChanges()).length > 0, (await diary.undoMemberChanges(reader.person, { preview: true })).undone.length);
-            await a.removeDevice(words, b.keyId);
+            known.push((await diary.lateGuests()).length, (await diary.restoreTexts(removal, { preview: true })).back);
+            known.push(await a.removeDevice(words, b.keyId).catch(e => e.code));
             await a.forgetWords();
             const links = [(await diary.links()).length, await diary.closeLink(reader.person).catch(e => e.code)];
             const own = [(await a.addDevice(words)).length, await a.words(), (await diary.members()).length];
@@ -75,7 +76,22 @@ public sealed partial class CallTests(ChromiumFixture chromium) : IClassFixture<
             return [five, (await a.objects()).some(o => o.id === unwanted.id), (await it.status()).entries, (await it.entries({ from: 1 })).entries.map(e => [e.payload.action, e.counts]), conflict.candidates.map(c => c.value).sort(),
               await disputed.all() === conflict.candidates[1].value, record.nested(it.id, 'register').id === it.id, await it.invite().catch(e => e.message),
               known, own, links, (await it.original()).version, (await (await h.set('of friends', { original: 'd3c0937' })).original()).version];
-            """, """["5",false,2,[["ref-advance",true]],[1,2],true,true,"nobody could find it by an invitation: no connected peer has it, and this page stands by at no relay. Name one that hosts, by open({ peers }), or one that passes callers on, by open({ via })",["zebra",["own","read"],true,true,0],[1,null,1],[0,"InvalidOperation"],null,"d3c0937"]"""),
+            """, """["5",false,2,[["ref-advance",true]],[1,2],true,true,"nobody could find it by an invitation: no connected peer has it, and this page stands by at no relay. Name one that hosts, by open({ peers }), or one that passes callers on, by open({ via })",["zebra",["own","read"],true,true,0,0,0,"InvalidOperation"],[1,null,1],[0,"InvalidOperation"],null,"d3c0937"]"""),
+        ("Recovery", """
+            const [a, b] = await Promise.all([hhs.open({ keep: false }), hhs.open({ keep: false })]);
+            const notes = await a.map('notes', { private: true });
+            await notes.put('k', 'milk');
+            await notes.addMember(await b.card());
+            const bob = (await notes.members()).find(m => m.right === 'write').person;
+            await a.namePerson(bob, 'Bob');
+            await a.nameDevice(a.keyId, 'tablet');
+            const [moved] = await a.useNewWords(await a.newWords(), { move: true, members: [bob] });
+            const copy = await a.map('notes', { private: true });
+            const seen = [copy.id === moved.movedTo, (await notes.status()).movedTo[0] === copy.id, moved.oldWordsOpen, await copy.get('k'),
+              (await copy.members()).map(m => m.name).filter(Boolean), (await a.devices()).map(d => d.name), await notes.put('k', 'tea').catch(e => e.code)];
+            await Promise.all([a.close(), b.close()]);
+            return seen;
+            """, """[true,true,false,"milk",["Bob"],["tablet"],"InvalidOperation"]"""),
         ("ReplicatedMap", """
             const it = await h.map('map');
             const key = await it.add({ title: 'milk', done: false });
