@@ -93,6 +93,8 @@ internal sealed class DiaryRun(IReadOnlyList<NodeProcess> nodes, Action<string> 
         {
             string text = node == _relay ? await StoredAsync(node, cancel) : "";
             foreach (string id in _ids) text += (await node.DoAsync(["show", id], cancel))[0].GetRawText();
+            // A removed device shows its last version as a member. Its log has all that its keys open, as a thief would see it.
+            if (node == _phone) text += string.Concat((await node.DoAsync(["log", _ids[1]], cancel)).Select(entry => entry.GetRawText()));
             told.Add((node.Name, text));
         }
         return [.. _written.Select(page => page with { Readers = [.. told.Where(one => page.IsIn(one.Text)).Select(one => one.Node)] })];
