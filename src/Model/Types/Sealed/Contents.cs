@@ -17,7 +17,7 @@ internal sealed class Contents : IPayloadSource, IOutsideJudge
     private readonly List<int[]> _seen = [];   // by number there: the highest here that are in its history, itself included
     private readonly Dictionary<DagVersion, Dictionary<int, bool>> _counts = new(ReferenceEqualityComparer.Instance);
     private readonly HashSet<ContentHash> _shut = [];   // epochs whose keys were not here when they were looked for
-    private readonly SortedDictionary<int, ContentHash> _notes = [];   // by number there: the object that a note leads to
+    private readonly Dictionary<string, Dictionary<int, ContentHash>> _notes = [];   // by author and number there: the object that a note leads to
     private List<int> _waiting = [];
     private int _opened;   // keys that were here the last time
 
@@ -48,8 +48,9 @@ internal sealed class Contents : IPayloadSource, IOutsideJudge
             if (_notes.Count == 0) return [];
             var known = _sealed.Scope.Log.FrontierVersion;
             var judge = _sealed.JudgeFrom(known);
-            var notes = _notes.Select(note => (To: note.Value, Author: _sealed.AuthorOf(note.Key)));
-            return [.. notes.Where(note => judge.Of(note.Author, known) == Right.Own).DistinctBy(note => note.To)];
+            // Each write asks, and a removed member can go on writing notes: so rights are judged once for each author.
+            var notes = _notes.Where(of => judge.Of(of.Key, known) == Right.Own).SelectMany(of => of.Value).OrderBy(note => note.Key);
+            return [.. notes.DistinctBy(note => note.Value).Select(note => (note.Value, _sealed.AuthorOf(note.Key)))];
         }
     }
 
@@ -136,7 +137,7 @@ internal sealed class Contents : IPayloadSource, IOutsideJudge
         var log = _sealed.Scope.Log;
         var before = log.VersionOf(log.PrevOf(entry));
         if (opened == Opened.Newer) return false;
-        if (said!.Count == 1 && ContentHash.TryParse(said.Text("moved"), out var to)) _notes[entry] = to;
+        if (said!.Count == 1 && ContentHash.TryParse(said.Text("moved"), out var to)) NotesBy(_sealed.AuthorOf(entry))[entry] = to;
         if (said["do"] is not Literal.Map operation || said.Count != (said.Has("on") ? 2 : 1)) return true;
         int[] below;
         if (said["on"] is { } named)
@@ -159,6 +160,8 @@ internal sealed class Contents : IPayloadSource, IOutsideJudge
         _seen[entry] = Highest([.. SeenBefore(entry), here]);
         return true;
     }
+
+    private Dictionary<int, ContentHash> NotesBy(string author) => _notes.TryGetValue(author, out var notes) ? notes : _notes[author] = [];
 
     // Null for what the type refuses: it does nothing, for all.
     private Tag[]? TagsOf(Literal.Map operation, ContentHash entry, DagVersion at, int outer)
