@@ -87,7 +87,8 @@ public sealed class ResultsAsJsonTests
         Stock, new GrowSetMember(Id, "a"), new ListMember(Id, "a"), new LogMember(Id, "a"), new RecordMember(Id, "a"), new RegisterMember(Id, "a"), new SetMember(Id, "a"), new TextMember(Id, "a"),
         new SpaceMember(Id, "a", "another type"), new SharedOriginal("d3c0937", true), new ObjectMember(Key.KeyId, MemberRight.Write, [Key.KeyId]),
         new MemberUndo([Id], [new(Key.KeyId, MemberRight.Write, [Key.KeyId])], [], [Id], [Id]),
-        new ObjectLink(Key.KeyId, MemberRight.Write, 3, 1, Key.KeyId),
+        new ObjectLink(Key.KeyId, MemberRight.Write, 3, 1, Key.KeyId), new OwnDevice(Key.KeyId, "phone", true, true), new ObjectMove(Id, Key.KeyId),
+        new NewWordsOutcome(Id, "diary") { NewWordsOpen = true, OldWordsOpen = false, MovedTo = Id, LeftOut = [Key.KeyId], LateChanges = 1, Problem = "none" },
     ];
 
     // Numbers without a bound, and tuples, are .NET's own types: no attribute of ours can be on them. The first take ExactNumberConverter, the others a Select.
@@ -216,5 +217,6 @@ public sealed class ResultsAsJsonTests
 [JsonSerializable(typeof(SettledVerdict)), JsonSerializable(typeof(TransactionFate)), JsonSerializable(typeof(SpaceMember)), JsonSerializable(typeof(CounterMember)), JsonSerializable(typeof(GrowSetMember)), JsonSerializable(typeof(ListMember))]
 [JsonSerializable(typeof(LogMember)), JsonSerializable(typeof(RecordMember)), JsonSerializable(typeof(RegisterMember)), JsonSerializable(typeof(SetMember)), JsonSerializable(typeof(TextMember))]
 [JsonSerializable(typeof(SharedOriginal)), JsonSerializable(typeof(ObjectMember)), JsonSerializable(typeof(MemberUndo)), JsonSerializable(typeof(ObjectLink))]
+[JsonSerializable(typeof(OwnDevice)), JsonSerializable(typeof(NewWordsOutcome))]
 [JsonSerializable(typeof(SpaceCreate)), JsonSerializable(typeof(SpaceSnapshot)), JsonSerializable(typeof(TransactionOutcome))]
 internal sealed partial class ResultsContext : JsonSerializerContext;

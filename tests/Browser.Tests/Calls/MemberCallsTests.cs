@@ -6,6 +6,7 @@ using Hhs.Actors.Tests;
 using Hhs.Browser.Calls;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
+using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Browser.Tests.Calls;
 
@@ -68,7 +69,9 @@ public sealed class MemberCallsTests
         await using var tab = new TabPeer(new MemoryJournal(), _ => throw new IOException("nobody is there"));
         var diary = await DoAsync(tab, "peer.create", ("type", "text"), ("private", true));
         var words = await CallTable.DoAsync(tab, "person.words", Literal.Map.Empty);
-        string lost = SecretKey.Generate(SystemRandom.Instance).KeyId.ToString();
+        var card = Card.Make(new(OwnDevices.Read(((Literal.String)words).Value)), new(SecretKey.Generate(SystemRandom.Instance)));
+        await CallTable.DoAsync(tab, "members.add", Literal.Map.Of(("id", diary["id"]!), ("card", CardText.Write(card))));
+        string lost = card.Device.KeyId.ToString();
         Assert.Equal(new Literal.Array(diary["id"]!), await CallTable.DoAsync(tab, "person.removeDevice", Literal.Map.Of(("words", words), ("key", lost))));
     }
 

@@ -116,6 +116,7 @@ public sealed class PayloadLimitTests
         ["EpochKeys.CarriedMax"] = nameof(PrivateLimitTests.Keys_and_contents_are_bounded),
         ["EpochKeys.UnitsMax"] = nameof(PrivateLimitTests.Keys_and_contents_are_bounded),
         ["KeyKeeper.StrikesMax"] = nameof(PrivateAttackTests.Whoever_says_without_end_that_made_up_devices_are_lost_has_others_make_a_few_keys),
+        ["LateTexts.RemovalsMax"] = nameof(GuestTests.The_late_texts_of_at_most_16_removals_come_back_at_once),
         ["Plaintext.TextBytesMax"] = nameof(PrivateLimitTests.The_longest_text_fits_into_an_entry),
         ["SealedEntry.ChangesMax"] = nameof(PrivateLimitTests.An_entry_has_at_most_64_changes_and_needs_at_most_16_keys),
         ["SealedEntry.NeedsMax"] = nameof(PrivateLimitTests.An_entry_has_at_most_64_changes_and_needs_at_most_16_keys),

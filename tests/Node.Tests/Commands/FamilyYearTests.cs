@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Hhs.Actors.Tests;
 using static Hhs.Node.Tests.Commands.PrivateTests;
-using static Hhs.Node.Tests.Commands.RecoveryTests;
+using static Hhs.Node.Tests.Commands.LostAndSeenTests;
 
 namespace Hhs.Node.Tests.Commands;
 

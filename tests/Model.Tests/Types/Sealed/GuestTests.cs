@@ -110,6 +110,16 @@ public sealed class GuestTests
     }
 
     [Fact]
+    public void The_late_texts_of_at_most_16_removals_come_back_at_once()
+    {
+        ContentHash[] removals = [.. Enumerable.Range(0, 17).Select(i => Remove(new Change.Takes(Member.SecretOf($"friend {i}").Id, Right.Read)))];
+        var late = new LateTexts(_laptop.Sealed, _laptop.Replica.Log.FrontierVersion);
+        Assert.Null(late.Plan(removals, out string? why));
+        Assert.Equal("name 1 to 16 removals", why);
+        Assert.Null(_laptop.Decide(Assert.Single(late.Plan(removals[..16], out _)!)));
+    }
+
+    [Fact]
     public void A_late_text_that_came_with_a_new_key_is_not_named_as_undone()
     {
         Remove(new Change.Takes(Member.SecretOf("nobody").Id, Right.Read));

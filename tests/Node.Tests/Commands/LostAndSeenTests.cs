@@ -6,7 +6,7 @@ using static Hhs.Node.Tests.Commands.PrivateTests;
 namespace Hhs.Node.Tests.Commands;
 
 /// <summary>Lost devices and new recovery phrases, by the commands that people type.</summary>
-public sealed partial class RecoveryTests
+public sealed partial class LostAndSeenTests
 {
     [Fact(Timeout = Hang.Test)]
     public async Task The_device_that_you_sit_at_is_removed_only_after_a_question()
