@@ -53,6 +53,7 @@ switch (scenario)
     case "peers-hear": await ColdNode.HearAsync(Console.Out, args[1], Number(2, 0)); break;
     case "peers-write": await ColdNode.WriteAsync(Console.Out, args[1], args[2], args[3], Number(4, 0)); break;
     case "peers-node": await MillionRows.MeasureAsync(Console.Out, args[1], ContentHash.Parse(args[2]), ContentHash.Parse(args[3])); break;
+    case "phrase": await PhraseScenario.RunAsync(Console.Out, Number(1, 100)); break;
     case "privacy": await PrivacyScenario.RunAsync(Console.Out, args.Length > 1 ? int.Parse(args[1]) : 20_000); break;
     case "private": PrivateScenario.Run(Console.Out, Number(1, 20_000)); break;
     case "sync": SyncScenario.Run(Console.Out); break;
@@ -80,7 +81,7 @@ switch (scenario)
         await MapsScenario.RunAsync(Console.Out, 1_000);
         return await SoakScenario.RunAsync(Console.Out, commands: 2_000, sessions: 200, objects: 2_000);
     default:
-        Console.Error.WriteLine($"unknown scenario '{scenario}': use one of akka-journal, cluster, coverage [SEEDS [MINUTES]], dag, doors [SECONDS], fetch, fuzz [ROW] [MINUTES], gossip, histories [COUNT [FIRST SEED]], import [ROWS], journal, late [PROJECT [MILLISECONDS]], live [CHANGES], load [SESSIONS [MINUTES]], maps [ITEMS], micro [FILTER], model, mutants [NAME [SEEDS]], nodes [ENTRIES BRANCHES], objects [COUNT], parts [KEYS], peers [ROW...], privacy [ASKS], signed [ENTRIES], sim [COUNT [FIRST SEED]] or sim --seed SEED, smoke, soak [COMMANDS SESSIONS OBJECTS], space [TRANSACTIONS], sync, tab [ENTRIES CHANGES], text, text-trace, typing [EDITS]");
+        Console.Error.WriteLine($"unknown scenario '{scenario}': use one of akka-journal, cluster, coverage [SEEDS [MINUTES]], dag, doors [SECONDS], fetch, fuzz [ROW] [MINUTES], gossip, histories [COUNT [FIRST SEED]], import [ROWS], journal, late [PROJECT [MILLISECONDS]], live [CHANGES], load [SESSIONS [MINUTES]], maps [ITEMS], micro [FILTER], model, mutants [NAME [SEEDS]], nodes [ENTRIES BRANCHES], objects [COUNT], parts [KEYS], peers [ROW...], phrase [OBJECTS], privacy [ASKS], signed [ENTRIES], sim [COUNT [FIRST SEED]] or sim --seed SEED, smoke, soak [COMMANDS SESSIONS OBJECTS], space [TRANSACTIONS], sync, tab [ENTRIES CHANGES], text, text-trace, typing [EDITS]");
         return 2;
 }
 return 0;

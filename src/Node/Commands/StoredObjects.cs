@@ -42,7 +42,10 @@ internal sealed class StoredObjects : IAsyncDisposable
     public IPersonHost Host => (IPersonHost?)_node ?? _peer!;
 
     /// <summary>The home of the person to whom this device belongs.</summary>
-    public PersonHome Home => (_node?.Keeper ?? _peer!.Keeper).Home;
+    public PersonHome Home => Keeper.Home;
+
+    /// <summary>Keeps that home complete.</summary>
+    public HomeKeeper Keeper => _node?.Keeper ?? _peer!.Keeper;
 
     /// <summary>The devices of a person.</summary>
     public OwnDevices Devices => new(Host, Home);

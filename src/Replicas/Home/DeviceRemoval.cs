@@ -80,6 +80,8 @@ internal sealed class DeviceRemoval(IPersonHost host, PersonHome home, SecretKey
     private string WhoseIs(KeyId key, ObjectMember member, ContentHash id, HomeRecord record)
     {
         string name = _fetch.Local(id).Name ?? id.ToString();
+        if (record.ValueOf(PhraseChange.Former, member.Person.ToString()) is not null) return $"{key} is not removed: {OfEarlierPhrase}";
+        if (member.Right == MemberRight.Own) return $"{key} belongs to the owner of {name}, whose recovery phrase is another one, so nothing was removed";
         string what = member.Person == key ? "a person" : $"a device of {record.Names.Shown(member.Person)}";
         return $"{key} is {what} in {name}, and no device of this recovery phrase. 'hhs members {name} remove {member.Person}' removes that person there";
     }
@@ -114,12 +116,13 @@ internal sealed class DeviceRemoval(IPersonHost host, PersonHome home, SecretKey
     private static string? WhyItReads(ObjectMember? member) => member switch
     {
         null => null,
-        { Right: MemberRight.Own } => "it belongs to the owner there, by an earlier recovery phrase. Repeat this with that phrase, "
-            + "or run 'hhs id --new-words --move'",
+        { Right: MemberRight.Own } => OfEarlierPhrase,
         _ => $"it is a device of the member {member.Person} there. A manager has to remove that member",
     };
 
     private static HhsException Refusal(string why) => new(new(RejectCode.InvalidOperation, why));
+
+    private const string OfEarlierPhrase = "it belongs to an earlier recovery phrase. Repeat this with that phrase, or run 'hhs id --new-words --move'";
 
     /// <summary>Outcome of a removal.</summary>
     /// <param name="Objects">The objects here.</param>

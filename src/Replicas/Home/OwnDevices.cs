@@ -50,7 +50,7 @@ internal sealed class OwnDevices(IPersonHost host, PersonHome home)
         if (_own.Secret is { PublicKey: var before } && !before.Equals(words.PublicKey) && PrivateObjects.AreOwnedBy(before, host.Journal))
             throw new HhsException(new(RejectCode.InvalidOperation, "this device has private objects of a person whose 24 words nobody has written down, "
                 + "and they would be lost: do that first, as with 'hhs id --words'"));
-        var record = await BelongToAsync(words, looksForHome: true).ConfigureAwait(false);
+        var record = await BelongToAsync(words, host.Patience).ConfigureAwait(false);
         var fetch = new HomeFetch(host, home) { Fetching = Fetching };
         foreach (var missing in await fetch.FetchAsync(record.Objects.Where(one => one.IsTrusted)).ConfigureAwait(false))
             yield return (missing, HomeFetch.Nobody);
@@ -63,14 +63,14 @@ internal sealed class OwnDevices(IPersonHost host, PersonHome home)
 
     /// <summary>Has this device be the person's, and lets it into home. Answers home; an empty one where nobody shows it.</summary>
     /// <param name="words">The recovery phrase.</param>
-    /// <param name="looksForHome">False for a new phrase, whose home no peer has.</param>
-    public async Task<HomeRecord> BelongToAsync(SecretKey words, bool looksForHome)
+    /// <param name="patience">How long peers have to show its home.</param>
+    public async Task<HomeRecord> BelongToAsync(SecretKey words, TimeSpan patience)
     {
         string? name = (await ListAsync().ConfigureAwait(false)) is [var own, ..] ? own.Name : null;
         // In an object a key stays with its first person.
         bool isAnothers = _own.Known is var (card, _) && !card.Person.Equals(words.PublicKey) && PrivateObjects.In(host.Journal).Count > 0;
         await home.TakePersonAsync(words, isAnothers, name).ConfigureAwait(false);
-        if (looksForHome && await home.FindAsync().ConfigureAwait(false) is { } found)
+        if (await home.FindAsync(patience).ConfigureAwait(false) is { } found)
         {
             HasFoundHome = true;
             var devices = new HomeDevices(await PrivateLog.ReadAsync(found).ConfigureAwait(false));

@@ -98,13 +98,14 @@ internal sealed class PersonHome(IPersonHost host)
     }
 
     /// <summary>Home as it is here or peers have it; null where nobody shows it.</summary>
-    public async Task<ObjectHandle?> FindAsync()
+    /// <param name="patience">How long peers have to show it; null for as long as any object.</param>
+    public async Task<ObjectHandle?> FindAsync(TimeSpan? patience = null)
     {
         if (Id is not { } id) return null;
         bool isHere = host.Journal.Contains(id, id), canAsk = await host.HasPeersAsync().ConfigureAwait(false);
         if (!isHere && !canAsk) return null;
         var home = await host.FollowAsync(id).ConfigureAwait(false);
-        return !canAsk || await HasComeAsync(home, host.Patience).ConfigureAwait(false) ? home : null;
+        return !canAsk || await HasComeAsync(home, patience ?? host.Patience).ConfigureAwait(false) ? home : null;
     }
 
     /// <summary>Home as it is on this device; empty where there is none. Nobody waits for peers.</summary>

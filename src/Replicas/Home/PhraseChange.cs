@@ -114,14 +114,16 @@ internal sealed class PhraseChange(IPersonHost host, PersonHome home)
     // Answers the new home.
     private async Task<HomeRecord> ChangeHomeAsync(SecretKey words, PendingPhrase pending, HomeRecord old)
     {
-        bool isElsewhere = old.Of(Phrase).Any(field => field.Value.Text("person") == words.KeyId.ToString() && !_keys.Has(field.Device));
-        var record = await _devices.BelongToAsync(words, looksForHome: isElsewhere).ConfigureAwait(false);
+        // Another device can have made the phrase without saying so: after a thief has removed it, or as the second of two changes.
+        bool isAnnounced = old.Of(Phrase).Any(field => !_keys.Has(field.Device));
+        var record = await _devices.BelongToAsync(words, isAnnounced ? host.Patience : UnannouncedWithin).ConfigureAwait(false);
         var fields = old.Fields.Where(field => IsCarriedOver(field, old)).Select(field => (field.Name, field.Value)).ToList();
         if (pending.From != words.KeyId) fields.Add(($"{Former} {pending.From}", Literal.Map.Empty));
         fields.Add(($"{HomeNames.Device} {OwnDevices.PaperOf(new(words)).Id}", HomeNames.Named("recovery phrase")));
         var has = record.Fields.Select(field => field.Name).ToHashSet();
         await home.WriteAsync([.. fields.DistinctBy(field => field.Name).Where(field => !has.Contains(field.Name))]).ConfigureAwait(false);
-        if (old != HomeRecord.Empty && !isElsewhere) await AnnounceAsync(pending).ConfigureAwait(false);
+        bool isSaid = old.Of(Phrase).Any(field => field.Value.Text("person") == words.KeyId.ToString() && field.Value.Has("moved") == pending.Moves);
+        if (old != HomeRecord.Empty && !isSaid) await AnnounceAsync(pending).ConfigureAwait(false);
         return await home.ReadAsync().ConfigureAwait(false);
     }
 
@@ -180,6 +182,8 @@ internal sealed class PhraseChange(IPersonHost host, PersonHome home)
 
     /// <summary>Kind of the fields of home that name the persons of earlier phrases.</summary>
     public const string Former = "former";
+
+    private static readonly TimeSpan UnannouncedWithin = TimeSpan.FromSeconds(3);   // mostly the phrase is new, and no peer has its home
 
     private const string Link = "link", Phrase = "phrase";
     private const string AddCard = "Ask a manager to add your new card, which 'hhs id --card' shows";

@@ -209,6 +209,28 @@ public sealed class NewWordsTests : IAsyncDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task A_device_that_has_missed_a_change_finds_the_copies_of_the_next_one_and_is_not_removed_by_the_new_phrase_before()
+    {
+        await using HhsNode laptop = await HhsNode.StartAsync(new() { Listen = [new Uri("ws://127.0.0.1:0")] }), phone = await HhsNode.StartAsync(new());
+        await TextAsync(laptop, "diary", "zebras");
+        await CarryAsync(laptop, phone);
+        await phone.AddDeviceAsync(await WriteDownAsync(laptop), Cancel);
+        await CarryAsync(phone, laptop);
+        var oldHome = laptop.Keeper.Home.Id!.Value;
+        string second = await laptop.NewWordsAsync(Cancel), third = await laptop.NewWordsAsync(Cancel);
+        await laptop.UseNewWordsAsync(second, cancel: Cancel);
+        var refused = await Assert.ThrowsAsync<HhsException>(() => laptop.RemoveDeviceAsync(second, phone.KeyId, Cancel));
+        Assert.Contains("--move", refused.Message, StringComparison.Ordinal);
+        var copy = Assert.Single(await laptop.UseNewWordsAsync(third, move: true, cancel: Cancel)).MovedTo;
+
+        await CarryAsync(laptop, phone, oldHome);
+        phone.AddPeer(laptop.Address());
+        await (await phone.OpenAsync(oldHome, Cancel)).WhenSyncedAsync(Cancel);
+        var patient = new Failing(phone, int.MaxValue);
+        Assert.Equal(copy, Assert.Single(await new PhraseChange(patient, new(patient)).RunAsync(OwnDevices.Read(third), move: true, Cancel)).MovedTo);
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task A_phrase_that_is_not_new_is_refused()
     {
         var ann = await _devices.NewAsync();
@@ -262,7 +284,7 @@ public sealed class NewWordsTests : IAsyncDisposable
 
         public string DeviceName => node.DeviceName;
 
-        public TimeSpan Patience => node.Patience;
+        public TimeSpan Patience => Hang.Wait;
 
         private IPersonHost Step => _left-- > 0 ? node : throw new IOException("killed");
 

@@ -38,7 +38,8 @@ public sealed partial class LostAndSeenTests
         string card = (await Done(laptop, "id", "--card")).Output;
         Assert.Contains("is not lost", (await TypeAsync(laptop, "", "id", "--new-words")).Errors, StringComparison.Ordinal);
         Assert.Equal(1, (await TypeAsync(laptop, "one two three", "id", "--new-words", "--move")).Code);
-        await Done(laptop, "id", "--new-words", "--json");
+        string words = (await Done(laptop, "id", "--new-words", "--json")).Json[0].GetProperty("words").GetString()!;
+        Assert.Contains("is not lost", (await TypeAsync(laptop, words, "id", "--new-words", "--typed")).Errors, StringComparison.Ordinal);
         Assert.Equal(2, (await laptop.HhsAsync("id", "--move")).Code);
         Assert.Equal(card, (await Done(laptop, "id", "--card")).Output);
     }

@@ -27,6 +27,7 @@ internal static class DeviceList
     {
         var report = context.Report;
         await using var store = await context.OpenStoredAsync();
+        await store.Keeper.CompleteAsync();   // a device of an earlier release has no name yet
         var devices = await store.Devices.ListAsync();
         if (devices.Count > 0) Show(report, devices);
         var own = new OwnPerson(store.Journal, store.Identity);

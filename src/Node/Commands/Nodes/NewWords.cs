@@ -99,7 +99,9 @@ internal sealed class NewWords
         if (_parsed.GetValue(Typed))
         {
             var typed = PersonInput.ReadWords(_report);
-            return (typed, move || elsewhere.Any(one => one.Person == typed.KeyId && one.Moves));
+            if (elsewhere.FirstOrDefault(one => one.Person == typed.KeyId) is { } announced) return (typed, move || announced.Moves);
+            if (!move && Place == PhrasePlace.Here && PendingPhrase.In(_node.Journal) is null) throw NotLost();
+            return (typed, move);
         }
         if (PendingPhrase.In(_node.Journal) is { } begun && Question.IsYes("You began a change to a new phrase on this device. Go on with that phrase?"))
             return (Read(begun.Person), move);
@@ -108,13 +110,18 @@ internal sealed class NewWords
             if (Question.IsYes($"Your device {Report.Visible(one.Device)} says that it has made a new phrase. Was that you?"))
                 return (Read(one.Person), move || one.Moves);
         }
-        if (!move && new OwnPerson(_node.Journal, _node.Identity).Phrase is PhrasePlace.Here or PhrasePlace.None)
-            throw new CommandException(ExitCode.Refused, "your recovery phrase is not lost: 'hhs id --words' shows it. If somebody has seen it, add --move");
+        if (!move && Place is PhrasePlace.Here or PhrasePlace.None) throw NotLost();
         var made = SecretKey.Generate(SystemRandom.Instance);
         PersonInput.Show(_report, made);
         return PersonInput.IsTypedBack(made) ? (made, move)
             : throw new CommandException(ExitCode.Refused, "these are not the words, so nothing has changed. Throw them away, and run this again");
     }
+
+    private PhrasePlace Place => new OwnPerson(_node.Journal, _node.Identity).Phrase;
+
+    // A change would destroy the phrase that owns the objects.
+    private static CommandException NotLost() =>
+        new(ExitCode.Refused, "your recovery phrase is not lost: 'hhs id --words' shows it. If somebody has seen it, add --move");
 
     private SecretKey Read(KeyId person) => PersonInput.ReadWords(_report) is var words && words.KeyId == person ? words
         : throw CommandException.BadInput("that is another recovery phrase, so nothing has changed: type the new one");
