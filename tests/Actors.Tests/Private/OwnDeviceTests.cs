@@ -52,6 +52,7 @@ public sealed class OwnDeviceTests : IAsyncDisposable
         link.CopySeedTo(seed);
         var card = new OwnPerson(phone.Journal, phone.Identity).Ensure().Card;
         await (await phone.OpenAsync(diary, Cancel)).ApplyAsync(new Hhs.Actors.Objects.LinkMessages.ComeIn(seed, card), Cancel);
+        await WriteDownAsync(phone);
         await phone.AddDeviceAsync(words, Cancel);
         Assert.Equal(MemberAccess.Own, await AccessAsync(phone, diary));
         await CarryAsync(phone, laptop);
@@ -72,6 +73,7 @@ public sealed class OwnDeviceTests : IAsyncDisposable
         string words = await WriteDownAsync(laptop);
         var chat = await TextAsync(bob, "chat", "hello");
         var phone = await _devices.MemberAsync(bob, chat);   // as a person of its own
+        await WriteDownAsync(phone);
         await CarryAsync(laptop, phone);
         await phone.AddDeviceAsync(words, Cancel);
         await CarryAsync(phone, laptop);
