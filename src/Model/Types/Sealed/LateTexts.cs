@@ -28,7 +28,8 @@ internal sealed class LateTexts(SealedObject obj, DagVersion at)
         Change.Closes[] closings = [.. said.OfType<Change.Closes>().Distinct()];
         Card[] guests = [.. closings.SelectMany(closing => VoidJoins(closing.Link))];
         int[] decisions = [.. persons.SelectMany(VoidDecisions).Distinct().Order()];
-        why = guests.Select(WhyNotKeptOut).Concat(decisions.Select(WhyNotUndone)).FirstOrDefault(not => not is not null);
+        why = guests.Select(WhyNotKeptOut).Concat(decisions.Select(WhyNotUndone)).Concat(entries.Select(WhyTextsWouldGo))
+            .FirstOrDefault(not => not is not null);
         if (why is not null) return null;
 
         var outside = guests.Select(card => card.Person.KeyId.ToString()).Where(person => !obj.Owners.ContainsKey(person));
@@ -76,6 +77,24 @@ internal sealed class LateTexts(SealedObject obj, DagVersion at)
     private string? WhyNotUndone(int decision) => obj.EntryAt(decision).Changes.OfType<Change.Takes>()
         .Where(taking => _judge.OfPerson(taking.Person, at) >= Right.Read && Reader.IsBackByChance(obj, taking.Person, at))
         .Select(taking => $"{taking.Person} gets nothing new since a removed manager has removed them: add or remove that person first").FirstOrDefault();
+
+    // A person's strike voids the texts beside it, except beside that person's removal. So a removed member could date one back, and wait for the undo.
+    private string? WhyTextsWouldGo(int removal)
+    {
+        var persons = obj.EntryAt(removal).Changes.OfType<Change.Takes>().Select(taking => taking.Person);
+        foreach (int entry in persons.SelectMany(person => obj.Within(at, SealedTags.Author, person)).Where(entry => AreApart(entry, removal)))
+        {
+            var devices = obj.EntryAt(entry).Changes.OfType<Change.Strikes>().Select(change => change.Strike.Device);
+            if (devices.FirstOrDefault(device => HasTextBeside(device, entry)) is { } struck)
+                return $"{obj.AuthorOf(entry)} has removed the device {struck} meanwhile. Texts of that device would go if the late ones came back";
+        }
+        return null;
+    }
+
+    private bool HasTextBeside(string device, int strike) => obj.Within(at, SealedTags.Author, device)
+        .Any(entry => AreApart(entry, strike) && obj.EntryAt(entry).Content is not null && _judge.Counts(entry));
+
+    private bool AreApart(int one, int other) => !_log.Includes(_log.VersionOf(one), other) && !_log.Includes(_log.VersionOf(other), one);
 
     private Change Undoing(int entry) => new Change.Undoes(_log.HashOf(entry));
 

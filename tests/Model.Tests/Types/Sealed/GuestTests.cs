@@ -130,6 +130,25 @@ public sealed class GuestTests
         Assert.Equal([new Change.Undoes(removal), new Change.Takes(_bob.Id, Right.Read)], Assert.Single(Plan(removal)));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Late_texts_do_not_come_back_where_a_strike_that_was_dated_back_would_take_earlier_ones(bool isDatedBack)
+    {
+        var phrase = new Member("bob's words", _ann, _create, _bob);
+        phrase.Hear(_laptop);
+        _manager.Say("b");
+        _laptop.Hear(_manager);
+        var removal = Remove(new Change.Takes(_bob.Id, Right.Read));
+        _manager.Say("c");
+        if (!isDatedBack) phrase.Hear(_manager);
+        Assert.Null(phrase.Decide(new Change.Strikes(Strike.Make(_bob, _manager.Id))));
+        _laptop.Hear(_manager, phrase);
+        var plan = new LateTexts(_laptop.Sealed, _laptop.Replica.Log.FrontierVersion).Plan([removal], out _);
+        foreach (var changes in plan ?? []) Assert.Null(_laptop.Decide(changes));
+        Assert.Equal(isDatedBack ? "ab" : "abc", _laptop.Text);
+    }
+
     [Fact]
     public void The_late_decisions_of_a_removed_manager_do_not_come_back_with_the_texts()
     {
