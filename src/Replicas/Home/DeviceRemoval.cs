@@ -91,7 +91,9 @@ internal sealed class DeviceRemoval(IPersonHost host, PersonHome home, SecretKey
     {
         var obj = await host.FollowAsync(id).ConfigureAwait(false);
         var members = await obj.MembersAsync().ConfigureAwait(false);
-        if (!members.Any(one => one.Person == words.KeyId || one.Devices.Any(keys.Contains))) return null;
+        // A node that is a relay, too, has the home that the device had as a guest.
+        bool isIn = members.Any(one => one.Devices.Any(keys.Contains)) && !PrivateObjects.IsHome(host.Journal, id);
+        if (!isIn && !members.Any(one => one.Person == words.KeyId)) return null;
         var links = await obj.LinksAsync().ConfigureAwait(false);
         // A device that came by an invitation before it got the phrase is a person of its own there.
         foreach (var guest in members.Where(one => one.Person != words.KeyId && one.Devices.Count > 0 && one.Devices.All(keys.Contains)))

@@ -52,6 +52,7 @@ public sealed class OwnDeviceTests : IAsyncDisposable
         link.CopySeedTo(seed);
         var card = new OwnPerson(phone.Journal, phone.Identity).Ensure().Card;
         await (await phone.OpenAsync(diary, Cancel)).ApplyAsync(new Hhs.Actors.Objects.LinkMessages.ComeIn(seed, card), Cancel);
+        await phone.Keeper.CompleteAsync();   // makes the guest's own home, which the laptop gets, too
         await WriteDownAsync(phone);
         await phone.AddDeviceAsync(words, Cancel);
         Assert.Equal(MemberAccess.Own, await AccessAsync(phone, diary));
