@@ -81,7 +81,15 @@ internal sealed class Upkeep(SealedObject obj, Contents contents, Keyring keys, 
     {
         var asking = obj.Within(at, SealedTags.Needed, epoch.ToString());
         return asking.Count(entry => obj.AuthorOf(entry) == own.Id) >= AsksMax
-            || asking.Any(entry => Answering(entry, epoch, at).Length == 0 && obj.JudgeFrom(at).Of(obj.AuthorOf(entry), at) >= Right.Read);
+            || asking.Any(entry => Answering(entry, epoch, at).Length == 0 && IsWaitedFor(obj.AuthorOf(entry), at));
+    }
+
+    // A member who gets nothing new is never answered, so others do not wait for that answer.
+    private bool IsWaitedFor(string asker, DagVersion at)
+    {
+        var judge = obj.JudgeFrom(at);
+        if (judge.Of(asker, at) < Right.Read) return false;
+        return asker == own.Id || !Reader.IsBackByChance(obj, judge.DeviceOf(asker, at)?.Person ?? asker, at);
     }
 
     // An answer can be false, or for somebody else. So the second question wants answers by two people, the third by three.

@@ -45,6 +45,30 @@ public sealed class UpkeepTests
     }
 
     [Fact]
+    public void A_device_asks_for_a_key_though_a_member_who_gets_nothing_new_has_asked_before()
+    {
+        var eve = new Member("eve's phone", _eve, _create);
+        var tablet = new Member("ann's tablet", _ann, _create);
+        Assert.Null(_manager.Decide(new Change.Takes(_eve.Id, Right.Read)));
+        Assert.Null(_laptop.Decide(new Change.Takes(_bob.Id, Right.Read)));   // makes that void, and Eve is shut out
+        _laptop.Hear(_manager);
+        _laptop.Say("b");
+        eve.Hear(_laptop);
+        Assert.Equal(1, eve.Tend());
+        _laptop.Hear(eve);
+        Assert.Equal((0, 0), (_laptop.Tend(), eve.Tend()));
+
+        Assert.Null(_laptop.Forge(_laptop.Replica.Log.Frontier, ("change", new Literal.Array(new Change.Brings(tablet.Card).ToLiteral()))));
+        tablet.Hear(_laptop);
+        Assert.Equal(1, tablet.Tend());
+        _laptop.Hear(tablet);
+        _laptop.Tend();
+        tablet.Hear(_laptop);
+        eve.Hear(_laptop);
+        Assert.Equal(("ab", "a"), (tablet.Text, eve.Text));
+    }
+
+    [Fact]
     public void A_key_that_nobody_has_is_asked_for_once()
     {
         var none = ContentHash.Of("nobody has this key"u8).ToString();
