@@ -65,6 +65,7 @@ switch (scenario)
     case "sim" when args is [_, "--plan", var file]: return HostileScenario.RunPlan(Console.Out, File.ReadAllText(file));
     case "sim": return args is [_, "--seed", var seed] ? HostileScenario.Run(Console.Out, 1, int.Parse(seed)) : HostileScenario.Run(Console.Out, Number(1, 1_000), Number(2, 100_000));
     case "sim-all": HostileScenario.RunAll(Console.Out, Number(1, 300), TimeSpan.FromMinutes(Number(2, 10))); break;
+    case "sim-short": return HostileScenario.RunShort(Console.Out, Number(1, 1_000), Number(2, 300_000_000));
     case "sim-first": return HostileScenario.RunToFirst(Console.Out, Number(1, 300));
     case "signed": await SignedScenario.RunAsync(Console.Out, Number(1, 50_000)); break;
     case "signed-node": await SignedScenario.ServeAsync(args[1], args[2]); break;
@@ -81,7 +82,7 @@ switch (scenario)
         await MapsScenario.RunAsync(Console.Out, 1_000);
         return await SoakScenario.RunAsync(Console.Out, commands: 2_000, sessions: 200, objects: 2_000);
     default:
-        Console.Error.WriteLine($"unknown scenario '{scenario}': use one of akka-journal, cluster, coverage [SEEDS [MINUTES]], dag, doors [SECONDS], fetch, fuzz [ROW] [MINUTES], gossip, histories [COUNT [FIRST SEED]], import [ROWS], journal, late [PROJECT [MILLISECONDS]], live [CHANGES], load [SESSIONS [MINUTES]], maps [ITEMS], micro [FILTER], model, mutants [NAME [SEEDS]], nodes [ENTRIES BRANCHES], objects [COUNT], parts [KEYS], peers [ROW...], phrase [OBJECTS], privacy [ASKS], signed [ENTRIES], sim [COUNT [FIRST SEED]] or sim --seed SEED, smoke, soak [COMMANDS SESSIONS OBJECTS], space [TRANSACTIONS], sync, tab [ENTRIES CHANGES], text, text-trace, typing [EDITS]");
+        Console.Error.WriteLine($"unknown scenario '{scenario}': use one of akka-journal, cluster, coverage [SEEDS [MINUTES]], dag, doors [SECONDS], fetch, fuzz [ROW] [MINUTES], gossip, histories [COUNT [FIRST SEED]], import [ROWS], journal, late [PROJECT [MILLISECONDS]], live [CHANGES], load [SESSIONS [MINUTES]], maps [ITEMS], micro [FILTER], model, mutants [NAME [SEEDS]], nodes [ENTRIES BRANCHES], objects [COUNT], parts [KEYS], peers [ROW...], phrase [OBJECTS], privacy [ASKS], signed [ENTRIES], sim [COUNT [FIRST SEED]] or sim --seed SEED, sim-short [COUNT [FIRST SEED]], smoke, soak [COMMANDS SESSIONS OBJECTS], space [TRANSACTIONS], sync, tab [ENTRIES CHANGES], text, text-trace, typing [EDITS]");
         return 2;
 }
 return 0;

@@ -39,7 +39,8 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
     public SecretKey? Reader { get; init; }
 
     /// <summary>Member's side of a private object; null for an open one, and where nobody reads.</summary>
-    public MemberSide? Members => replica.Object is SealedObject obj && Reader is not null ? field ??= new(obj, new MemberKeys(payloads.Journal, Reader)) : null;
+    public MemberSide? Members => replica.Object is SealedObject obj && Reader is not null
+        ? field ??= new(obj, new MemberKeys(payloads.Journal, Reader)) : null;
 
     /// <summary>Whether this device has come into a private object, so that there may be something to see to: <see cref="LinkMessages.Tend"/>.</summary>
     public bool IsTended => Reader is { } own && replica.Object is SealedObject obj

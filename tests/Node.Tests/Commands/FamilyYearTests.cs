@@ -187,7 +187,8 @@ public sealed class FamilyYearTests : IAsyncDisposable
     }
 
     private static Task ShowsAsync(Device device, string text) => Eventually.Holds(
-        async () => (await device.Data.HhsAsync("show", "family")).Output.Contains(text, StringComparison.Ordinal), $"{device.Name}'s {device.Kind} shows {text}");
+        async () => (await device.Data.HhsAsync("show", "family")).Output.Contains(text, StringComparison.Ordinal),
+        $"{device.Name}'s {device.Kind} shows {text}");
 
     private static async Task<string> SaysAsync(Device device, string typed, string said, params string[] command)
     {

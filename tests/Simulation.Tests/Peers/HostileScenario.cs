@@ -7,12 +7,25 @@ public static class HostileScenario
 {
     /// <summary>Runs seeds on all cores, and prints each that fails with the fewest steps that make it fail.</summary>
     /// <returns>1 if any did.</returns>
-    public static int Run(TextWriter to, int count, int first)
+    public static int Run(TextWriter to, int count, int first) => Run(to, count, first, Plan.Draw);
+
+    /// <summary>The same with only those hostile peers that go for the private object, and no writes to open ones. A run takes a seventh of the time.</summary>
+    public static int RunShort(TextWriter to, int count, int first) => Run(to, count, first, seed =>
+    {
+        var plan = Plan.Draw(seed);
+        return plan with { Steps = [.. plan.Steps.Where(step => IsInShortRuns(step.What))] };
+    });
+
+    private static bool IsInShortRuns(string what) => HostileRoles.All.ContainsKey(what)
+        ? what is "dredger" or "ex-manager" or "ex-member" or "false-giver" or "false-noter" or "phrase-thief" or "thief" or "withholder"
+        : what is not ("decide" or "phone" or "race" or "write");
+
+    private static int Run(TextWriter to, int count, int first, Func<int, Plan> draw)
     {
         int done = 0, failed = 0;
         Parallel.For(first, first + count, new ParallelOptions { MaxDegreeOfParallelism = Environment.ProcessorCount }, seed =>
         {
-            var plan = Plan.Draw(seed);
+            var plan = draw(seed);
             var found = HostileRun.Of(plan, out string history);
             lock (to)
             {
