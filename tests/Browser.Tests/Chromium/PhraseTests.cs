@@ -15,10 +15,13 @@ public sealed class PhraseTests(ChromiumFixture chromium) : IClassFixture<Chromi
 {
     private const string Open = "async () => { window.h = await hhs.open({ store: 'mine' }); }";
 
+    // After a slow reload the store goes on in a copy, NAME.hhs.2, and the file before is deleted. So all files that begin with the name are read.
     private const string Read = """
         async name => {
-          const file = await (await navigator.storage.getDirectory()).getFileHandle(name).then(found => found.getFile(), () => new Blob());
-          return btoa(Array.from(new Uint8Array(await file.arrayBuffer()), byte => String.fromCharCode(byte)).join(''));
+          const parts = [], isGone = failure => { if (failure.name !== 'NotFoundError') throw failure; return ''; };
+          for await (const found of (await navigator.storage.getDirectory()).values())
+            if (found.name.startsWith(name)) parts.push(await found.getFile().then(file => file.arrayBuffer()).catch(isGone));
+          return btoa(Array.from(new Uint8Array(await new Blob(parts).arrayBuffer()), byte => String.fromCharCode(byte)).join(''));
         }
         """;
 

@@ -40,6 +40,7 @@ public sealed partial class ImportTests
             await adding.Input.FlushAsync(TestContext.Current.CancellationToken);
             await adding.LineWithAsync("added line 100");
             (serving ?? adding).Kill();   // with some stored that nobody was told of
+            await adding.Output.ReadToEndAsync(TestContext.Current.CancellationToken);   // the answers before that can be more than a pipe holds
             Assert.NotEqual(0, await adding.EndAsync());
         }
         await AddAsync(data, "March 3", string.Join('\n', lines));
