@@ -155,6 +155,11 @@ internal sealed class FileJournal : IKeepsPhrase
 
     private void Take(ObjectBatch batch)
     {
+        if (IsFirstLost(batch))
+        {
+            foreach (var entry in batch.Entries) _quarantine.Add(new(batch.ObjectId, entry.Entry, "the first entry of its object is damaged"));
+            return;
+        }
         try
         {
             _memory.Append([batch]);
@@ -167,6 +172,13 @@ internal sealed class FileJournal : IKeepsPhrase
                 else _quarantine.Add(new(batch.ObjectId, entry.Entry, "it builds on an entry that is damaged"));
             }
         }
+    }
+
+    // The TypeScript version's types allow entries without predecessors. They still need the create entry, which is stored first.
+    private bool IsFirstLost(ObjectBatch batch)
+    {
+        if (_quarantine.Count == 0 || _memory.BytesOf(batch.ObjectId) > 0) return false;
+        return batch.Entries is [var first, ..] && first.Entry != batch.ObjectId;
     }
 
     // The new text is written behind the old one first. A crash or failure on the way leaves the old, or both, and reading both gives the same.

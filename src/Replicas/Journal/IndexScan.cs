@@ -80,8 +80,17 @@ internal sealed class IndexScan(ContentHash objectId, IndexCounts counts, IReadO
         var header = new Header(ContentHash.FromDigest(payloadHash), position);
         if (header.Hash != stored && row.OtherPayloadHash is { Length: ContentHash.SizeBytes } other) header = new(ContentHash.FromDigest(other), position);
         if (header.Hash != stored) return "the header does not hash to the record's name";
+        if (stored != objectId && IsFirstLost(number)) return "the first record of its object is damaged or missing";
         _names.Add(number, header.Hash, _prev);
         entry = new(header, tags.ToArray());
         return null;
+    }
+
+    // The TypeScript version's types allow entries without predecessors. They still need the create entry, which is stored first.
+    private bool IsFirstLost(long number)
+    {
+        if (Intact > 0 || number == 0) return false;
+        bool hadNoGaps = counts.Entries == counts.Next;
+        return Found.Count > 0 || hadNoGaps;
     }
 }

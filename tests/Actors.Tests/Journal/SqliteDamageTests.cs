@@ -51,6 +51,24 @@ public sealed class SqliteDamageTests : IDisposable
     }
 
     [Theory]
+    [InlineData("UPDATE entry SET checksum = checksum + 1 WHERE place = (3 << 32)")]
+    [InlineData("DELETE FROM entry WHERE place = (3 << 32)")]
+    public void An_entry_without_predecessors_is_quarantined_when_the_create_entry_is_lost(string sql)
+    {
+        JournalEntry create = Entry("create"), loose = Entry("loose");
+        using (var journal = _store.Open()) journal.Append(create.Entry, create, loose);
+        Assert.Equal(1, _store.Harm(sql));
+        using (var journal = _store.Open())
+        {
+            Assert.Empty(journal.Names(create.Entry));
+            Assert.Contains(journal.Quarantine, record => record.Entry == loose.Entry);
+            journal.Append(create.Entry, create, loose);
+        }
+        using var reopened = _store.Open();
+        Assert.Equal([create.Entry, loose.Entry], reopened.Names(create.Entry));
+    }
+
+    [Theory]
     [InlineData("UPDATE payload SET body = x'00' WHERE place = (1 << 32) + 1", "checksum")]
     [InlineData("UPDATE payload SET checksum = 0 WHERE place = (1 << 32) + 1", "checksum")]
     [InlineData("DELETE FROM payload WHERE place = (1 << 32) + 1", "missing")]

@@ -49,7 +49,8 @@ public sealed class FileJournalTests : JournalContract
         Journal.Append(ObjectId(1), chain[1]);
         long to = new FileInfo(_path).Length;
         Journal.Append(ObjectId(1), chain[2]);
-        Journal.Append(ObjectId(2), [.. chain]);
+        var other = Chain(3, "other");
+        Journal.Append(other[0].Entry, [.. other]);
         Reopen();
         byte[] whole = ReadAll();
         for (long at = from; at < to; at += 7)
@@ -59,11 +60,32 @@ public sealed class FileJournalTests : JournalContract
             File.WriteAllBytes(_path, damaged);
             using var journal = new FileJournal(new DiskFile(_path));
             Assert.Equal([chain[0].Entry], journal.Names(ObjectId(1)));
-            Assert.Equal(3, journal.Names(ObjectId(2)).Length);
+            Assert.Equal(3, journal.Names(other[0].Entry).Length);
             Assert.Contains(journal.Quarantine, record => record.Entry == chain[2].Entry);
             journal.Append(ObjectId(1), [.. chain]);
             Assert.Equal(3, journal.Names(ObjectId(1)).Length);
         }
+    }
+
+    [Fact]
+    public void An_entry_without_predecessors_is_passed_over_when_the_create_entry_is_damaged()
+    {
+        JournalEntry create = Entry("create"), loose = Entry("loose");
+        Journal.Append(create.Entry, create);
+        long end = new FileInfo(_path).Length;
+        Journal.Append(create.Entry, loose);
+        Reopen();
+        byte[] damaged = ReadAll();
+        damaged[end - 5] ^= 0x10;
+        File.WriteAllBytes(_path, damaged);
+        using (var journal = new FileJournal(new DiskFile(_path)))
+        {
+            Assert.Empty(journal.Names(create.Entry));
+            Assert.Contains(journal.Quarantine, record => record.Entry == loose.Entry);
+            journal.Append(create.Entry, create, loose);
+        }
+        using var reopened = new FileJournal(new DiskFile(_path));
+        Assert.Equal([create.Entry, loose.Entry], reopened.Names(create.Entry));
     }
 
     [Fact]
