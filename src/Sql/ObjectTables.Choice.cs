@@ -50,7 +50,8 @@ public sealed partial class ObjectTables
     {
         using var turn = await InTurnAsync(cancel).ConfigureAwait(false);
         var columns = new TableColumns(_database.NameOf, []);
-        if (choice.Columns.Count > 0) columns.Begin([.. own.Select(column => (column, ColumnValues.Any)), .. choice.Columns]);
+        if (choice.Columns.Count > 0) columns.Open(own);
+        columns.Begin(choice.Columns);
         var references = choice.References.Where(each => each.Table is null || _database.NameOf(each.Table) == table.Name);
         table = table with { Columns = columns.All, Refers = references.ToDictionary(each => each.Column, each => _database.NameOf(each.Target)) };
         if (_database.TryAdd(table)) return table;

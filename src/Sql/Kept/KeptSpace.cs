@@ -153,7 +153,7 @@ internal sealed class KeptSpace(TablesDatabase database, IReadOnlyList<TableNote
         if (!rows.AreFirst) return note;
         var columns = new TableColumns(database.NameOf, note.Columns);
         if (rows.AreNone && note.Columns.Count == 0)
-            columns.Begin(((IObjectRows)rows).Columns.Append("value").Select(name => (name, name == "place" ? ColumnValues.Numbers : ColumnValues.Texts)));
+            columns.Open([.. ((IObjectRows)rows).Columns, TableColumns.Value], ColumnValues.Texts);
         return note with { Version = null, Columns = columns.All };
     }
 

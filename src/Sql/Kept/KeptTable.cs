@@ -91,6 +91,7 @@ internal sealed class KeptTable(TablesDatabase database, TableNote note)
     private async Task<TableNote> ReplaceAsync(IObjectRows rows, Position at, CancellationToken cancel)
     {
         using var writer = database.Writer(note.Name, note.Columns);
+        writer.Changed = _ => Changed++;
         bool isOpen = note.Version is null || IsBegun(rows);
         if (isOpen) writer.Open(rows.Columns);
         if (isOpen && writer.LooksFirst) await foreach (var row in rows.AllAsync(at, cancel).ConfigureAwait(false)) writer.Look(row);
@@ -106,7 +107,6 @@ internal sealed class KeptTable(TablesDatabase database, TableNote note)
         var there = database.Connection.Texts($"select {SqlText.Quoted(writer.Columns[0].Name)} from {SqlText.Quoted(note.Name)}");
         foreach (string gone in there.Where(key => !keys.Contains(key))) writer.Write(new(gone, null));
         writer.Finish();
-        Changed = writer.Changed;
         await NoteDisputedAsync(rows, null, at, cancel).ConfigureAwait(false);
         return Noted(rows, writer, at);
     }
@@ -153,13 +153,13 @@ internal sealed class KeptTable(TablesDatabase database, TableNote note)
     /// <summary>Shows an object that is one value: texts, counters and registers share a table.</summary>
     public TableNote Show(Literal? value, Position at)
     {
-        TableColumn[] columns = [new("name", "name", ColumnValues.Texts), new("value", "value")];
+        TableColumn[] columns = [new("name", "name", ColumnValues.Texts) { Role = ColumnRole.Key }, new("value", "value") { Role = ColumnRole.Item }];
         bool isThere = database.Has(ObjectRows.Values);
         using var writer = database.Writer(ObjectRows.Values, isThere ? columns : []);
         if (!isThere) writer.Open(["name", "value"]);
-        writer.Write(new(note.Name, [("name", note.Name), ("value", value)]));
+        writer.Changed = _ => Changed++;
+        writer.Write(RowOf.Single(note.Name, value));
         writer.Finish();
-        Changed = writer.Changed;
         if (!isThere || note.Version is null || note.Columns.Count == 0) database.Guard(new(ObjectRows.Values, default) { Columns = columns }, RowKind.Value);
         return note with { Version = at, Columns = columns, Trouble = null };
     }

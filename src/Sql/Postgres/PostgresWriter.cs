@@ -30,13 +30,16 @@ internal sealed partial class PostgresWriter : IRowWriter
     public bool LooksFirst => true;
 
     /// <inheritdoc/>
-    public int Changed { get; private set; }
+    public Action<string>? Changed { get; set; }
+
+    /// <inheritdoc/>
+    public bool OnlyCompares { get; set; }
 
     /// <inheritdoc/>
     public void Open(IEnumerable<string> columns)
     {
         _columns.IsClosed = false;
-        _columns.Begin(columns.Select(column => (column, column == "place" ? ColumnValues.Numbers : ColumnValues.Texts)));
+        _columns.Open(columns, ColumnValues.Texts);
     }
 
     /// <inheritdoc/>
@@ -83,7 +86,8 @@ internal sealed partial class PostgresWriter : IRowWriter
         if (_made < Columns.Count) Make();
         string[] names = [.. Columns.Select(column => SqlText.Quoted(column.Name))];
         string[] gone = [.. _rows.Where(row => row.Value is null).Select(row => row.Key)];
-        if (gone.Length > 0) Changed += _database.Connection.Execute($"delete from {_table} where {names[0]} = any(@p0)", (object)gone);
+        string those = $"from {_table} where {names[0]} = any(@p0)";
+        if (gone.Length > 0) Run(OnlyCompares ? $"select {names[0]} {those}" : $"delete {those} returning {names[0]}", gone);
         JsonNode?[] written = [.. _rows.Values.Where(cells => cells is not null)];
         if (written.Length > 0)
         {
@@ -94,13 +98,21 @@ internal sealed partial class PostgresWriter : IRowWriter
                     + $"where {string.Join(" or ", names[1..].Select(name => $"{_table}.{name} is distinct from excluded.{name}"))}";
             }
             // The server makes each value what its column is.
-            Changed += _database.Connection.Execute($"insert into {_table} ({all}) select {all} from jsonb_populate_recordset(null::{_table}, @p0::jsonb) "
-                + $"on conflict ({names[0]}) do {then}", new JsonArray(written).ToJsonString());
+            string rows = $"jsonb_populate_recordset(null::{_table}, @p0::jsonb)";
+            string differs = string.Join(" or ", names.Select(name => $"t.{name} is distinct from r.{name}"));
+            Run(OnlyCompares ? $"select r.{names[0]} from {rows} r left join {_table} t on t.{names[0]} = r.{names[0]} where {differs}"
+                : $"insert into {_table} ({all}) select {all} from {rows} on conflict ({names[0]}) do {then} returning {names[0]}",
+                new JsonArray(written).ToJsonString());
         }
         _rows.Clear();
     }
 
-    private static string TypeOf(TableColumn column) => column.Property == TableColumns.More ? "jsonb" : column.Holds switch
+    private void Run(string sql, object rows)
+    {
+        foreach (string key in _database.Connection.Texts(sql, rows)) Changed?.Invoke(key);
+    }
+
+    private static string TypeOf(TableColumn column) => column.Role == ColumnRole.Rest ? "jsonb" : column.Holds switch
     {
         ColumnValues.Truths => "boolean",
         ColumnValues.Numbers or ColumnValues.Decimals => "numeric",

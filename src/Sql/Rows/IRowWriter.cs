@@ -9,8 +9,11 @@ internal interface IRowWriter : IDisposable
     /// <summary>Whether a table's columns have types, which follow from its rows: then <see cref="Look"/> sees each before the first is written.</summary>
     bool LooksFirst { get; }
 
-    /// <summary>Number of rows that were not there as they were written.</summary>
-    int Changed { get; }
+    /// <summary>Told the key of each row that was not there as it was written, by <see cref="Finish"/> at the latest.</summary>
+    Action<string>? Changed { get; set; }
+
+    /// <summary>Whether rows are only compared with those of the table, which stays as it is.</summary>
+    bool OnlyCompares { get; set; }
 
     /// <summary>Has a table begin with these columns, of which the first names a row; those of its rows follow.</summary>
     void Open(IEnumerable<string> columns);

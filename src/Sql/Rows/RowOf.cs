@@ -11,36 +11,48 @@ internal static class RowOf
 {
     /// <param name="item">An item of a map, or of a list.</param>
     /// <param name="place">Its place in the list.</param>
-    public static Row Item(StoredItem item, int? place = null)
-    {
-        if (item.Itself is null) return new(item.Key, null);
-        (string, Literal?)[] own = place is { } number ? [("key", item.Key), ("place", number)] : [("key", item.Key)];
-        var value = item.Itself.Equals(Literal.Boolean.True) ? Literal.Map.Empty : Literal.Map.Of(("value", item.Itself));
-        return new(item.Key, [.. own, .. Beside(own, value), .. Beside(own, item.Properties)]);
-    }
+    public static Row Item(StoredItem item, int? place = null) => new(item.Key, item.Itself is null ? null : CellsOf(item, place));
 
-    public static Row Field(RecordField field) => new(field.Name, [("key", field.Name), ("value", field.Value ?? field.Child!.Value.ToString())]);
+    public static Row Field(RecordField field) => new(field.Name, [Key(field.Name), Itself(field.Value ?? field.Child!.Value.ToString())]);
 
     public static Row Record(LogRecord record)
     {
         string key = record.Entry.ToString();
-        return Value(record.Value, ("key", key), ("author", record.Author is { } who ? (Literal)who : null));
+        return new(key, [Key(key), new("author", record.Author is { } who ? (Literal)who : null, ColumnRole.Author), .. CellsOf(record.Value)]);
     }
 
     public static Row Element(Literal element) => Value(element, ("key", CanonicalJson.Hash(element).ToString()));
 
     /// <param name="item">An item of a sequence, which is known by its place.</param>
     /// <param name="index">That, from 0.</param>
-    public static Row Placed(Literal item, int index) =>
-        Value(item, ("key", (index + 1).ToString(CultureInfo.InvariantCulture)), ("place", index + 1));
+    public static Row Placed(Literal item, int index) => Named((index + 1).ToString(CultureInfo.InvariantCulture), item, index);
+
+    /// <param name="key">The lasting name of an item of a sequence.</param>
+    /// <param name="item">The item.</param>
+    /// <param name="index">Its place, from 0.</param>
+    public static Row Named(string key, Literal item, int index) => new(key, [Key(key), Place(index + 1), .. CellsOf(item)]);
 
     /// <param name="value">What stands there: a map by its properties.</param>
-    /// <param name="own">The object's own columns, the key first.</param>
-    public static Row Value(Literal value, params (string, Literal?)[] own) =>
-        new(((Literal.String)own[0].Item2!).Value, [.. own, .. Beside(own, value is Literal.Map { Count: > 0 } map ? map : Literal.Map.Of(("value", value)))]);
+    /// <param name="key">The key, and the name of its column.</param>
+    public static Row Value(Literal value, (string Name, string Value) key) => new(key.Value, [new(key.Name, key.Value, ColumnRole.Key), .. CellsOf(value)]);
 
-    // The object's own columns come first, and a property of such a name keeps its values in one behind it.
-    private static IEnumerable<(string, Literal?)> Beside(IReadOnlyList<(string Name, Literal?)> own, Literal.Map properties) =>
-        from property in properties.Entries.ToArray()
-        select (own.Any(cell => cell.Name == property.Key) ? property.Key + " " : property.Key, (Literal?)property.Value);
+    /// <summary>The row of an object that is one value.</summary>
+    public static Row Single(string name, Literal? value) => new(name, [new("name", name, ColumnRole.Key), Itself(value)]);
+
+    private static IEnumerable<Cell> CellsOf(StoredItem item, int? place)
+    {
+        yield return Key(item.Key);
+        if (place is { } number) yield return Place(number);
+        if (!item.Itself!.Equals(Literal.Boolean.True)) yield return Itself(item.Itself);
+        foreach (var property in item.Properties.Entries.ToArray()) yield return new(property.Key, property.Value);
+    }
+
+    private static IEnumerable<Cell> CellsOf(Literal value) =>
+        value is Literal.Map { Count: > 0 } map ? map.Entries.ToArray().Select(property => new Cell(property.Key, property.Value)) : [Itself(value)];
+
+    private static Cell Key(string key) => new("key", key, ColumnRole.Key);
+
+    private static Cell Place(int place) => new("place", place, ColumnRole.Place);
+
+    private static Cell Itself(Literal? value) => new(TableColumns.Value, value, ColumnRole.Item);
 }

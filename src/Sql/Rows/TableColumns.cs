@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Hhs.Actors.Collections;
 using Hhs.Model.Json;
 
@@ -7,7 +8,34 @@ namespace Hhs.Sql;
 /// <param name="Property">What the object calls it.</param>
 /// <param name="Name">What it is called in SQL.</param>
 /// <param name="Holds">What all its values were when it was made.</param>
-internal sealed record TableColumn(string Property, string Name, ColumnValues Holds = ColumnValues.Any);
+internal sealed record TableColumn(string Property, string Name, ColumnValues Holds = ColumnValues.Any)
+{
+    /// <summary>The part of an item that it shows. Names say nothing about that: a property can be called key, value or more.</summary>
+    public ColumnRole Role { get; init; }
+}
+
+/// <summary>Part of an item that a column shows.</summary>
+[JsonConverter(typeof(JsonStringEnumConverter<ColumnRole>))]
+internal enum ColumnRole
+{
+    /// <summary>One of its properties.</summary>
+    Property,
+
+    /// <summary>Its key.</summary>
+    Key,
+
+    /// <summary>Its place in a list, from 1.</summary>
+    Place,
+
+    /// <summary>The author of a log's record.</summary>
+    Author,
+
+    /// <summary>The item itself, which has no properties. In a table with both kinds of items it shares a column with the property <c>value</c>.</summary>
+    Item,
+
+    /// <summary>All properties that have no column, as JSON.</summary>
+    Rest,
+}
 
 /// <summary>Kinds of values that databases do not tell apart, or have to.</summary>
 [Flags]
@@ -37,7 +65,7 @@ internal enum ColumnValues
 /// <param name="known">Those of a table that is there.</param>
 internal sealed class TableColumns(Func<string, string> nameOf, IReadOnlyList<TableColumn> known)
 {
-    private readonly Dictionary<string, int> _numbers = known.Select((column, i) => (column.Property, i)).ToDictionary(StringComparer.Ordinal);
+    private readonly Dictionary<(string, ColumnRole), int> _numbers = known.Select((column, i) => (SlotOf(column.Property, column.Role), i)).ToDictionary();
     private readonly List<TableColumn> _all = [.. known];
     private readonly List<ColumnValues> _seen = [.. known.Select(column => column.Holds)];
 
@@ -46,35 +74,44 @@ internal sealed class TableColumns(Func<string, string> nameOf, IReadOnlyList<Ta
     /// <summary>Whether rows add none any more: what they have besides goes into one for the rest. A stranger could make thousands.</summary>
     public bool IsClosed { get; set; } = known.Count > 0;
 
-    /// <summary>Makes the columns that rows are to have, whatever they bring.</summary>
+    /// <summary>Makes the columns that an object has of itself: key or name, place, author, and value for items without properties.</summary>
+    /// <param name="own">Their names.</param>
+    /// <param name="holds">The values of those that are not the place.</param>
+    public void Open(IEnumerable<string> own, ColumnValues holds = ColumnValues.Any)
+    {
+        foreach (string name in own)
+        {
+            var role = name switch { "place" => ColumnRole.Place, "author" => ColumnRole.Author, Value => ColumnRole.Item, _ => ColumnRole.Key };
+            Begin(name, role, role == ColumnRole.Place ? ColumnValues.Numbers : holds);
+        }
+    }
+
+    /// <summary>Makes the columns that rows are to have, whatever they bring. The first column of a table is its key.</summary>
     public void Begin(IEnumerable<(string Property, ColumnValues Holds)> properties)
     {
-        foreach (var (property, holds) in properties)
-        {
-            if (_numbers.ContainsKey(property)) continue;
-            int column = Add(property);
-            (_all[column], _seen[column]) = (_all[column] with { Holds = holds }, holds);
-        }
+        foreach (var (property, holds) in properties) Begin(property, _all.Count == 0 ? ColumnRole.Key : ColumnRole.Property, holds);
     }
 
     /// <summary>The cells of a row by their columns.</summary>
     /// <param name="cells">The cells.</param>
     /// <param name="fits">Whether a column can hold a value; else that goes to the rest.</param>
-    public IReadOnlyDictionary<int, Literal> Place(IReadOnlyList<(string Name, Literal? Value)> cells, Func<TableColumn, Literal, bool>? fits = null)
+    public IReadOnlyDictionary<int, Literal> Place(IEnumerable<Cell> cells, Func<TableColumn, Literal, bool>? fits = null)
     {
         var more = new List<KeyValuePair<string, Literal>>();
         var placed = new Dictionary<int, Literal>();
-        foreach (var (name, value) in cells)
+        foreach (var (name, value, role) in cells)
         {
             if (value is null || value.Equals(ItemJson.Null) || value.Equals(ItemJson.Absent)) continue;
-            if ((_numbers.TryGetValue(name, out int column) || TryAdd(name, out column)) && fits?.Invoke(_all[column], value) != false)
+            if ((_numbers.TryGetValue(SlotOf(name, role), out int column) || TryAdd(name, role, out column)) && fits?.Invoke(_all[column], value) != false)
             {
+                if (!IsClosed && role == ColumnRole.Property && _all[column].Role == ColumnRole.Item) _all[column] = _all[column] with { Role = role };
                 _seen[column] |= KindOf(value);
                 placed[column] = value;
             }
             else more.Add(new(name, value));
         }
-        if (more.Count > 0) placed[_numbers.TryGetValue(More, out int rest) ? rest : Add(More)] = Literal.Map.FromPairs([.. more]);
+        if (more.Count == 0) return placed;
+        placed[_numbers.TryGetValue((More, ColumnRole.Rest), out int rest) ? rest : Add(More, ColumnRole.Rest)] = Literal.Map.FromPairs([.. more]);
         return placed;
     }
 
@@ -111,25 +148,39 @@ internal sealed class TableColumns(Func<string, string> nameOf, IReadOnlyList<Ta
         _ => ColumnValues.Json,
     };
 
-    private bool TryAdd(string property, out int column)
+    private static (string, ColumnRole) SlotOf(string property, ColumnRole role) => (property, role == ColumnRole.Item ? ColumnRole.Property : role);
+
+    private void Begin(string property, ColumnRole role, ColumnValues holds)
+    {
+        if (_numbers.ContainsKey(SlotOf(property, role))) return;
+        int column = Add(property, role);
+        (_all[column], _seen[column]) = (_all[column] with { Holds = holds }, holds);
+    }
+
+    private bool TryAdd(string property, ColumnRole role, out int column)
     {
         bool isFree = !IsClosed && _all.Count < ColumnsMax;
-        column = isFree ? Add(property) : -1;
+        column = isFree ? Add(property, role) : -1;
         return isFree;
     }
 
     // No database tells letters from capitals where nobody quotes.
-    private int Add(string property)
+    private int Add(string property, ColumnRole role)
     {
         string plain = SqlText.NameOf(property), name = nameOf(property);
+        bool IsOwn(TableColumn other) => other.Role is ColumnRole.Key or ColumnRole.Place or ColumnRole.Author;
+        if (_all.Exists(other => IsOwn(other) && other.Name.Equals(name, StringComparison.OrdinalIgnoreCase))) name += "_";
         for (int i = 2; _all.Exists(other => other.Name.Equals(name, StringComparison.OrdinalIgnoreCase)); i++) name = $"{nameOf(plain)}_{i}";
-        _all.Add(new(property, name));
+        _all.Add(new(property, name) { Role = role });
         _seen.Add(default);
-        return _numbers[property] = _all.Count - 1;
+        return _numbers[SlotOf(property, role)] = _all.Count - 1;
     }
 
     private const int ColumnsMax = 200;
 
     /// <summary>The column for what has none.</summary>
     public const string More = "more";
+
+    /// <summary>The column of items that have no properties.</summary>
+    public const string Value = "value";
 }

@@ -38,8 +38,8 @@ internal static class SqliteCells
         string plain = SqlText.NameOf(name);
         try
         {
-            database.Execute($"select {plain} from (select 1 as {plain})");
-            return plain;
+            // SQLite takes a column called current_date, and answers today's date for it.
+            return database.Texts($"select {plain} from (select 'column' as {plain})") is ["column"] ? plain : plain + "_";
         }
         catch (SqliteException)
         {

@@ -29,14 +29,17 @@ internal sealed class SqliteWriter : IRowWriter
     public bool LooksFirst => false;
 
     /// <inheritdoc/>
-    public int Changed { get; private set; }
+    public Action<string>? Changed { get; set; }
+
+    /// <inheritdoc/>
+    public bool OnlyCompares { get; set; }
 
     /// <inheritdoc/>
     public void Open(IEnumerable<string> columns)
     {
         _isOpen = true;
         _columns.IsClosed = false;
-        _columns.Begin(columns.Select(column => (column, ColumnValues.Any)));
+        _columns.Open(columns);
     }
 
     /// <inheritdoc/>
@@ -49,9 +52,9 @@ internal sealed class SqliteWriter : IRowWriter
     {
         if (row.Cells is null)
         {
-            _remove ??= _database.Command($"delete from {_table} where {SqlText.Quoted(Columns[0].Name)} = @p0", "");
+            _remove ??= _database.Command($"{(OnlyCompares ? "select 1" : "delete")} from {_table} where {SqlText.Quoted(Columns[0].Name)} = @p0", "");
             _remove.Parameters[0].Value = row.Key;
-            if (_remove.ExecuteNonQuery() > 0) Changed++;   // triggers of people's count as well
+            Run(_remove, row);
             return;
         }
         var cells = _columns.Place(row.Cells);
@@ -59,11 +62,16 @@ internal sealed class SqliteWriter : IRowWriter
         {
             Make();
             _write?.Dispose();
-            _write = _database.Command(Upsert, new object?[Columns.Count]);
+            _write = _database.Command(OnlyCompares ? Differs : Upsert, new object?[Columns.Count]);
         }
         for (int i = 0; i < Columns.Count; i++)
             _write.Parameters[i].Value = cells.TryGetValue(i, out var value) ? SqliteCells.Write(Columns[i], value) : DBNull.Value;
-        if (_write.ExecuteNonQuery() > 0) Changed++;
+        Run(_write, row);
+    }
+
+    private void Run(DbCommand command, Row row)
+    {
+        if (OnlyCompares ? command.ExecuteScalar() is not null : command.ExecuteNonQuery() > 0) Changed?.Invoke(row.Key);
     }
 
     /// <inheritdoc/>
@@ -106,6 +114,9 @@ internal sealed class SqliteWriter : IRowWriter
         else foreach (string name in names[_made..]) _database.Execute($"alter table {_table} add column {name}");
         _made = Columns.Count;
     }
+
+    private string Differs => $"select 1 where not exists (select 1 from {_table} "
+        + $"where {string.Join(" and ", Columns.Select((column, i) => $"{SqlText.Quoted(column.Name)} is @p{i}"))})";
 
     // What is there as it is stays untouched, and so does what people have built on it.
     private string Upsert
