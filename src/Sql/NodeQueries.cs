@@ -15,9 +15,9 @@ public static class NodeQueries
     /// <remarks>What stands in braces becomes a parameter, so text of people stays text. Source: docs/sql.md.</remarks>
     /// <param name="node">The node.</param>
     /// <param name="sql">The question, such as <c>$"select * from people where city = {city}"</c>.</param>
-    /// <param name="cancel">Ends it.</param>
+    /// <param name="cancel">Ends it, also while its rows are read.</param>
     /// <returns>The rows; disposing them forgets the tables.</returns>
-    /// <exception cref="HhsException">A table is no object here, or the question makes no sense; the message says which.</exception>
+    /// <exception cref="HhsException">A table is no object here, or the question makes no sense or needs too much memory; the message says which.</exception>
     public static Task<DbDataReader> QueryAsync(this HhsNode node, FormattableString sql, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(sql);

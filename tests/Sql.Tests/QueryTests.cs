@@ -3,6 +3,7 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Set;
+using Hhs.Sql.Sqlite;
 
 namespace Hhs.Sql.Tests;
 
@@ -143,6 +144,45 @@ public sealed class QueryTests : IAsyncLifetime
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() =>
             _node.QueryRawAsync("with recursive n(i) as (select 1 union all select i + 1 from n) select count(*) from n, people", cancel: soon.Token));
     }
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_question_can_be_ended_while_it_looks_for_its_second_row(bool byTheRead)
+    {
+        using var soon = new CancellationTokenSource();
+        await using var rows = await _node.QueryRawAsync($"{Endless} select i from n where i = 1", cancel: byTheRead ? default : soon.Token);
+        Assert.True(await rows.ReadAsync());
+        soon.CancelAfter(TimeSpan.FromMilliseconds(20));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Task.Run(() => rows.ReadAsync(byTheRead ? soon.Token : default)));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Closing_the_rows_ends_the_statements_behind_them()
+    {
+        var rows = await _node.QueryRawAsync($"select 1; {Endless} select count(*) from n");
+        await Task.Run(rows.Close);
+        Assert.True(rows.IsClosed);
+    }
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData("select i, printf('%2000d', i) from n order by 2")]
+    [InlineData("select distinct printf('%2000d', i) from n")]   // rows come, and all are remembered
+    [InlineData("select group_concat(printf('%2000d', i)) from n, people")]
+    public async Task A_question_that_needs_ever_more_memory_is_refused(string sql)
+    {
+        await using var tables = await MemoryTables.OpenAsync(_node);
+        tables.BytesMax = 8 << 20;
+        var refused = await Assert.ThrowsAsync<HhsException>(async () =>
+        {
+            await using var rows = await tables.AskAsync($"{Endless} {sql}", [], default);
+            while (await rows.ReadAsync()) Assert.NotNull(rows.GetValue(0));
+        });
+        Assert.Contains("more than 8 MiB of memory", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("longer than 64 MiB", await WhyNotAsync("select zeroblob(900000000)"), StringComparison.Ordinal);
+    }
+
+    private const string Endless = "with recursive n(i) as (select 1 union all select i + 1 from n)";
 
     [Fact]
     public async Task A_records_own_key_and_author_do_not_take_the_place_of_the_entrys()

@@ -29,7 +29,7 @@ internal sealed class Blocks : TextWriter
 
     public override void Flush()
     {
-        Console.Out.Write(_text.ToString());
+        CommandIo.Output.Write(_text.ToString());
         _text.Clear();
     }
 

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
 
@@ -17,6 +18,8 @@ internal sealed record CommandIo(TextReader In, TextWriter Out, TextWriter Error
 {
     private static readonly AsyncLocal<CommandIo?> Ambient = new();
 
+    private readonly ConcurrentQueue<Action> _cleanups = new();
+
     /// <summary>Cancelled when the node stops.</summary>
     public CancellationToken Ending { get; init; }
 
@@ -26,12 +29,25 @@ internal sealed record CommandIo(TextReader In, TextWriter Out, TextWriter Error
     /// <summary>Of the command that is running, if another process asked for it.</summary>
     public static CommandIo? Current => Ambient.Value;
 
+    /// <summary>Standard output for long results. All commands share the console's lock, so a caller that stops reading would hold up the others.</summary>
+    public static TextWriter Output => Current?.Out ?? Console.Out;
+
     /// <summary>Runs a command for another process.</summary>
-    public Task<int> RunAsync(Func<Task<int>> command) => Task.Run(() =>
+    public Task<int> RunAsync(Func<Task<int>> command) => Task.Run(async () =>
     {
         Ambient.Value = this;
-        return command();
+        try
+        {
+            return await command();
+        }
+        finally
+        {
+            while (_cleanups.TryDequeue(out var cleanup)) cleanup();
+        }
     });
+
+    /// <summary>Undoes something when the command ends, however it ends: the node outlives it.</summary>
+    public void AtEnd(Action cleanup) => _cleanups.Enqueue(cleanup);
 
     /// <summary>From now on the console's streams are those of whoever asked.</summary>
     public static void Install()

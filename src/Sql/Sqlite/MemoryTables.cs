@@ -42,23 +42,25 @@ internal sealed class MemoryTables : IAsyncDisposable
     /// <summary>Told of each object that a question reads: its name, and its status.</summary>
     public Action<string, ObjectProtocol.Status>? Reads { get; set; }
 
+    /// <summary>Memory that a question may take beside its tables.</summary>
+    public long BytesMax { get; set; } = QueryLimits.BytesMax;
+
     /// <summary>Answers a question; the tables go with the rows.</summary>
-    /// <exception cref="HhsException">It names what is no table.</exception>
+    /// <exception cref="HhsException">It names what is no table, lacks a parameter, or needs too much memory.</exception>
     /// <exception cref="SqliteException">It makes no sense.</exception>
     public async Task<DbDataReader> AskAsync(string sql, IReadOnlyList<object?> parameters, CancellationToken cancel)
     {
         _question = sql;
-        // A question can take long, and nothing else ends it.
-        await using var ending = cancel.Register(() => raw.sqlite3_interrupt(_database.Handle));
+        var limits = new QueryLimits(_database, BytesMax, cancel);
         while (true)
         {
             var question = _database.CreateCommand();
             question.CommandText = sql;
             for (int i = 0; i < parameters.Count; i++) question.Parameters.AddWithValue($"@p{i}", ValueOf(parameters[i]));
+            _database.Execute("pragma query_only = on");
             try
             {
-                _database.Execute("pragma query_only = on");
-                return await question.ExecuteReaderAsync(CommandBehavior.CloseConnection, cancel).ConfigureAwait(false);
+                return await RunAsync(question, limits, cancel).ConfigureAwait(false);
             }
             catch (SqliteException missing) when (MissingTableOf(missing) is { } table)
             {
@@ -66,10 +68,28 @@ internal sealed class MemoryTables : IAsyncDisposable
                 _database.Execute("pragma query_only = off");
                 await FillAsync(table, cancel).ConfigureAwait(false);
             }
-            catch (SqliteException) when (cancel.IsCancellationRequested)
+            catch (SqliteException stopped) when (limits.ReasonOf(stopped) is { } reason)
             {
-                throw new OperationCanceledException(cancel);
+                throw reason;
             }
+            catch (InvalidOperationException unbound) when (unbound.Message.Contains("parameter", StringComparison.OrdinalIgnoreCase))
+            {
+                throw Refused(Unbound);
+            }
+        }
+    }
+
+    private static async Task<DbDataReader> RunAsync(SqliteCommand question, QueryLimits limits, CancellationToken cancel)
+    {
+        limits.Begin();
+        try
+        {
+            return new QueryRows(await question.ExecuteReaderAsync(CommandBehavior.CloseConnection, cancel).ConfigureAwait(false), limits);
+        }
+        catch
+        {
+            limits.Lift();
+            throw;
         }
     }
 
@@ -157,6 +177,7 @@ internal sealed class MemoryTables : IAsyncDisposable
         bool isEmpty = true;
         await foreach (var row in rows.ConfigureAwait(false))
         {
+            cancel.ThrowIfCancellationRequested();
             filled.Write(row);
             isEmpty = false;
         }
@@ -240,6 +261,7 @@ internal sealed class MemoryTables : IAsyncDisposable
 
     private static HhsException Refused(string why) => new(new(RejectCode.InvalidOperation, why));
 
+    private const string Unbound = "a parameter such as ? or :name has no value: write the value in its place, as in name = 'Ann'";
     private const string Missing = "no such table: ";
     private const int Busy = 5, ReadOnly = 8;
     private const int TablesTold = 50;

@@ -1,3 +1,5 @@
+using Hhs.Node.Output;
+
 namespace Hhs.Node.Tests.Commands;
 
 public sealed class QueryTests
@@ -36,6 +38,32 @@ public sealed class QueryTests
         var values = await PrivateTests.Done(bob, "query", "select name from hhs_values", "--json");
         Assert.Equal(["visits"], values.Json.Select(row => row.GetProperty("name").GetString()));
         Assert.Contains("no member", (await bob.HhsAsync("query", "select * from diary")).Errors, StringComparison.Ordinal);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Rows_of_a_query_without_end_are_written_as_they_come_until_it_is_interrupted()
+    {
+        using var folder = new DataFolder();
+        await folder.HhsAsync("create", "counter", "visits");
+        // After 30,000 rows it computes for ever, and finds no other.
+        await using var asking = folder.StartHere("query",
+            "with recursive n(i) as (select 1 union all select i + 1 from n) select i, 'row' as what from n where i <= 30000");
+        Assert.Equal("i      what", (await asking.LineWithAsync("what")).TrimEnd());
+        Assert.Equal("20000  row", (await asking.LineWithAsync("20000")).TrimEnd());
+        Assert.Equal(ExitCode.Interrupted, await asking.StopAsync());
+    }
+
+    [Theory]
+    [InlineData("select 1 where 2 = ?", "has no value")]
+    [InlineData("select :name", "has no value")]
+    [InlineData("select 1; select ?", "another question")]
+    public async Task A_parameter_without_a_value_is_bad_input(string sql, string says)
+    {
+        using var folder = new DataFolder();
+        await folder.HhsAsync("create", "counter", "visits");
+        var asked = await folder.HhsAsync("query", sql);
+        Assert.Equal(ExitCode.BadInput, asked.Code);
+        Assert.Contains(says, asked.Errors, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -52,13 +52,8 @@ internal static partial class QueryCommand
         if (rows.FieldCount == 0) throw CommandException.BadInput("that asks nothing: a question is such as 'select * from people'");
         string[] columns = [.. Enumerable.Range(0, rows.FieldCount).Select(rows.GetName)];
         if (asCsv) await WriteCsvAsync(rows, columns, cancel);
-        else if (context.Report.Json) await WriteJsonAsync(context.Report, rows, Apart(columns), cancel);
-        else
-        {
-            var all = new List<IReadOnlyList<string>>();
-            while (await rows.ReadAsync(cancel)) all.Add([.. columns.Select((_, i) => Report.Visible(TextOf(rows, i)))]);
-            context.Report.Table(columns, all);
-        }
+        else if (context.Report.Json) await WriteJsonAsync(rows, Apart(columns), cancel);
+        else await WriteTableAsync(context.Report, rows, columns, cancel);
         foreach (var (name, status) in read) await EndedAccess.WarnAsync(context.Report, node.Keeper.Home, status, name);
         foreach (string date in DatesIn(sql)) Failure.Warn(Console.Error, context.Report.Json, date);
         if (await HasMoreAsync(rows, cancel)) throw CommandException.BadInput("what stands behind the ';' is another question: ask it by itself");
@@ -91,13 +86,36 @@ internal static partial class QueryCommand
         {
             return await rows.NextResultAsync(cancel);
         }
-        catch (DbException)   // its tables are not here
+        catch (Exception failure) when (failure is DbException or InvalidOperationException)   // its tables or its parameters are not here
         {
             return true;
         }
     }
 
-    private static async Task WriteJsonAsync(Report report, DbDataReader rows, string[] columns, CancellationToken cancel)
+    // A table needs the widths of its columns before its first line. A long one takes them from its first rows, and keeps no others.
+    private static async Task WriteTableAsync(Report report, DbDataReader rows, string[] columns, CancellationToken cancel)
+    {
+        string[] Cells() => [.. columns.Select((_, i) => Report.Visible(TextOf(rows, i)))];
+
+        var first = new List<string[]>();
+        for (long units = 0; first.Count < FirstRowsMax && units < FirstUnitsMax; units += first[^1].Sum(cell => cell.Length + 1L))
+        {
+            if (!await rows.ReadAsync(cancel))
+            {
+                report.Table(columns, first);
+                return;
+            }
+            first.Add(Cells());
+        }
+        int[] widths = [.. columns.Select((name, i) => Math.Max(name.Length, first.Max(row => row[i].Length)))];
+        string Line(string[] row) => string.Join("  ", row.Select((cell, i) => i < row.Length - 1 ? cell.PadRight(widths[i]) : cell)).TrimEnd();
+
+        await using var output = new Blocks();
+        foreach (string[] row in first.Prepend(columns)) await output.WriteAsync(Line(row) + Environment.NewLine);
+        while (await rows.ReadAsync(cancel)) await output.WriteAsync(Line(Cells()) + Environment.NewLine);
+    }
+
+    private static async Task WriteJsonAsync(DbDataReader rows, string[] columns, CancellationToken cancel)
     {
         while (await rows.ReadAsync(cancel))
         {
@@ -108,7 +126,7 @@ internal static partial class QueryCommand
                 double number when double.IsFinite(number) => number,
                 _ => rows.IsDBNull(i) ? null : TextOf(rows, i),
             };
-            report.Write(() => row, () => "");
+            await CommandIo.Output.WriteAsync(JsonLine.Of(row) + Environment.NewLine);
         }
     }
 
@@ -135,6 +153,8 @@ internal static partial class QueryCommand
         var value => Convert.ToString(value, CultureInfo.InvariantCulture)!,
     };
 
+    private const int FirstRowsMax = 10_001;   // one more than a terminal shows in a frame
+    private const int FirstUnitsMax = 2_000_000;
     private const int IsoLength = 10;   // what datetime() answers has no T before its time
 
     [GeneratedRegex("'(?<text>[^']{6,48})'", RegexOptions.ExplicitCapture)]

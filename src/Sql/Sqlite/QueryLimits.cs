@@ -1,0 +1,69 @@
+using Hhs.Actors.Node;
+using Hhs.Model;
+using Microsoft.Data.Sqlite;
+using SQLitePCL;
+
+namespace Hhs.Sql.Sqlite;
+
+/// <summary>Cancellation and memory bound of one query, from its first row to its last.</summary>
+/// <remarks>
+/// SQLite's own heap limit would also fail the writes of the node's store. SQLite counts memory for the whole process, so queries that run at the same
+/// time share the bound.
+/// </remarks>
+/// <param name="database">The connection that runs the query.</param>
+/// <param name="bytesMax">Memory for sorting, grouping and recursion, beside twice the size of the tables.</param>
+/// <param name="cancel">Ends the query.</param>
+internal sealed class QueryLimits(SqliteConnection database, long bytesMax, CancellationToken cancel)
+{
+    private long _allowedBytes, _ceilingBytes;
+    private bool _isFull, _isOver;
+    private int _valueBytesBefore;
+
+    /// <summary>Token of the call that waits for the next row.</summary>
+    public CancellationToken Reading { get; set; }
+
+    /// <summary>Applies the limits to all that the connection runs from now on.</summary>
+    public void Begin()
+    {
+        using var size = database.Command("select page_count * page_size from pragma_page_count, pragma_page_size");
+        _allowedBytes = bytesMax + (2 * (long)size.ExecuteScalar()!);
+        _ceilingBytes = raw.sqlite3_memory_used() + _allowedBytes;
+        _valueBytesBefore = raw.sqlite3_limit(database.Handle, raw.SQLITE_LIMIT_LENGTH, ValueBytesMax);
+        raw.sqlite3_progress_handler(database.Handle, StepsBetweenLooks, _ => MustStop() ? 1 : 0, null);
+    }
+
+    /// <summary>Lifts the limits, for filling a table.</summary>
+    public void Lift()
+    {
+        if (database.Handle is null) return;   // a statement that failed while it ran has closed the connection
+        raw.sqlite3_limit(database.Handle, raw.SQLITE_LIMIT_LENGTH, _valueBytesBefore);
+        raw.sqlite3_progress_handler(database.Handle, 0, null, null);
+    }
+
+    /// <summary>Stops all statements that are left: a reader runs them when it is closed.</summary>
+    public void End() => _isOver = true;
+
+    /// <summary>The exception for a statement that these limits have stopped; null for other failures.</summary>
+    public Exception? ReasonOf(SqliteException failure)
+    {
+        if (failure.SqliteErrorCode == raw.SQLITE_TOOBIG) return Refused($"a value or row of the query is longer than {ValueBytesMax >> 20} MiB");
+        if (failure.SqliteErrorCode != raw.SQLITE_INTERRUPT) return null;
+        if (!_isFull) return new OperationCanceledException(Reading.IsCancellationRequested ? Reading : cancel);
+        return Refused($"the query needs more than {_allowedBytes >> 20} MiB of memory: sort or group fewer rows, and give each recursion an end");
+    }
+
+    private bool MustStop()
+    {
+        _isFull |= raw.sqlite3_memory_used() > _ceilingBytes;
+        return _isFull || _isOver || cancel.IsCancellationRequested || Reading.IsCancellationRequested;
+    }
+
+    private static HhsException Refused(string why) => new(new(RejectCode.InvalidOperation, why));
+
+    /// <summary>The default of the memory bound.</summary>
+    public const long BytesMax = 256 << 20;
+
+    // One step can make a value of this size, and the memory is looked at only between steps.
+    private const int ValueBytesMax = 64 << 20;
+    private const int StepsBetweenLooks = 100;
+}
