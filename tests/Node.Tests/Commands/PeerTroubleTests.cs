@@ -3,6 +3,7 @@ using Hhs.Actors.Node;
 using Hhs.Model;
 using Hhs.Model.Json;
 using Hhs.Node.Commands.Nodes;
+using Hhs.Node.Output;
 
 namespace Hhs.Node.Tests.Commands;
 
@@ -32,6 +33,26 @@ public sealed class PeerTroubleTests
         while (trouble.Any is null && !trouble.Declined) await Task.Yield();
         Assert.False(trouble.Declined);
         Assert.EndsWith("the peer is blocked here", trouble.Any, StringComparison.Ordinal);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_command_that_a_running_node_has_carried_out_listens_no_more()
+    {
+        await using var node = await HhsNode.StartAsync(new());
+        PeerTrouble? ended = null;
+        var served = new CommandIo(TextReader.Null, TextWriter.Null, TextWriter.Null, node, new());
+        await Assert.ThrowsAsync<IOException>(() => served.RunAsync(() =>
+        {
+            ended = PeerTrouble.Watch(node, json: false);
+            throw new IOException("the caller has gone");
+        }));
+        var own = PeerTrouble.Watch(node, json: false);
+        for (int i = 0; i < 100; i++)
+        {
+            node.System.EventStream.Publish(new MeshProtocol.PeerFailed(Stranger(i), new Reject(RejectCode.Declined, "it has not what was asked for"), ""));
+        }
+        while (!own.IsHeardOf([Stranger(99)], [])) await Task.Yield();
+        Assert.Equal(0, ended!.Remembered);
     }
 
     private static PeerAddress Stranger(int number) => new(CanonicalJson.Hash($"stranger {number}"), new("ws://127.0.0.1:1"));

@@ -42,6 +42,12 @@ internal sealed class PeerTrouble
         node.System.EventStream.Subscribe(listener, typeof(TrackerProtocol.TrackerAnswered));
         node.System.EventStream.Subscribe(listener, typeof(RelayProtocol.Stopped));
         node.System.EventStream.Subscribe(listener, typeof(JournalProtocol.JournalFailed));
+        var system = node.System;
+        CommandIo.Current?.AtEnd(() =>
+        {
+            system.EventStream.Unsubscribe(listener);
+            system.Stop(listener);
+        });
         return trouble;
     }
 
