@@ -1,45 +1,48 @@
-using Npgsql;
+using System.Text.RegularExpressions;
+using Hhs.Actors.Journal.Postgres;
 
 namespace Hhs.Sql.Postgres;
 
 /// <summary>Address of a PostgreSQL database, as its own tools write it.</summary>
-internal static class PostgresAddress
+internal static partial class PostgresAddress
 {
-    /// <summary>Whether somebody means one, and no file. It can be written wrong.</summary>
-    public static bool IsOne(string target) => Beginnings.Any(begins => target.StartsWith(begins, StringComparison.OrdinalIgnoreCase));
+    /// <summary>Whether somebody means a database, and no file. It can be written wrong: as the name of a file, its password would be shown.</summary>
+    public static bool IsOne(string target) => Database().IsMatch(target);
 
     /// <summary>What Npgsql takes.</summary>
-    /// <exception cref="ArgumentException">It is written wrong, or has an option that Npgsql does not know.</exception>
+    /// <exception cref="ArgumentException">It is written wrong, or has an option that is unknown.</exception>
     public static string Read(string target)
     {
-        if (!Uri.TryCreate(target, UriKind.Absolute, out var address) || address.Host.Length == 0)
-            throw new ArgumentException("an address of PostgreSQL is postgresql://USER@HOST:PORT/DATABASE");
-        string[] user = address.UserInfo.Split(':', 2);
-        var settings = new NpgsqlConnectionStringBuilder { Host = address.Host, Database = Uri.UnescapeDataString(address.AbsolutePath.Trim('/')) };
-        if (address.Port > 0) settings.Port = address.Port;
-        if (user[0].Length > 0) settings.Username = Uri.UnescapeDataString(user[0]);
-        if (user.Length > 1) settings.Password = Uri.UnescapeDataString(user[1]);
-        foreach (string option in address.Query.TrimStart('?').Split('&', StringSplitOptions.RemoveEmptyEntries))
-        {
-            string[] parts = option.Split('=', 2);
-            try
-            {
-                settings[Uri.UnescapeDataString(parts[0])] = Uri.UnescapeDataString(parts.ElementAtOrDefault(1) ?? "");
-            }
-            catch (ArgumentException)
-            {
-                throw new ArgumentException($"'{option}' is no option that Npgsql has: one is 'sslmode=require'");
-            }
-        }
+        var settings = ConnectionText.IsUri(target) ? ConnectionText.Read(target) : null;
+        if (settings?.Host is not { Length: > 0 } host) throw new ArgumentException(ConnectionText.Form);
+        if (host.Contains(',', StringComparison.Ordinal)) settings.TargetSessionAttributes ??= "primary";
         return settings.ToString();
     }
 
-    /// <summary>The same without the password.</summary>
-    public static string Shown(string target) =>
-        !IsOne(target) ? target
-        : !Uri.TryCreate(target, UriKind.Absolute, out var address) ? "the database"   // there can be a password anywhere in it
-        : address.UserInfo.Contains(':', StringComparison.Ordinal)
-            ? target.Replace(address.UserInfo, address.UserInfo.Split(':')[0], StringComparison.Ordinal) : target;
+    /// <summary>The same without passwords.</summary>
+    public static string Shown(string target)
+    {
+        if (!IsOne(target)) return target;
+        try
+        {
+            Read(target);
+            return ConnectionText.WithoutPasswords(target);
+        }
+        catch (ArgumentException)
+        {
+            return "the database";   // there can be a password anywhere in it
+        }
+    }
 
-    private static readonly string[] Beginnings = ["postgresql:", "postgres:", "host=", "server="];
+    /// <summary>A message that repeats what somebody has typed, without the passwords of addresses in it.</summary>
+    public static string ShownIn(string message) => InMessage().Replace(message, found => Shown(found.Value));
+
+    private const RegexOptions AnyCase = RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture;
+
+    [GeneratedRegex(@"^\s*(postgres(ql)?:|[a-z][\w+:]+://|(host|server)=)|(^|[;\s])(password|pwd)\s*=", AnyCase)]
+    private static partial Regex Database();
+
+    // With a password before its '@', before the end of an excerpt, or among its options. Quotes and punctuation behind it belong to the message.
+    [GeneratedRegex(@"postgres(ql)?(\+\w+)?://([^\s:/@]*:\S*(@|\.\.\.)|\S*(password|pwd)=)\S*?(?=['""]?[.,:]?(\s|\z))", AnyCase)]
+    private static partial Regex InMessage();
 }

@@ -1,5 +1,7 @@
 using System.Data.Common;
 using System.Net.Sockets;
+using System.Security.Authentication;
+using System.Security.Cryptography;
 using Npgsql;
 
 namespace Hhs.Sql.Postgres;
@@ -12,7 +14,7 @@ internal static class PostgresTrouble
     public static string WordsOf(DbException failure, string target)
     {
         var to = new NpgsqlConnectionStringBuilder(PostgresAddress.Read(target));
-        string server = $"{to.Host}:{to.Port}", user = to.Username ?? Environment.UserName;
+        string server = to.Host!.Contains(',', StringComparison.Ordinal) ? to.Host : $"{to.Host}:{to.Port}", user = to.Username ?? Environment.UserName;
         return failure switch
         {
             PostgresException { SqlState: PostgresErrorCodes.InvalidPassword } => $"the password of {user} is wrong. {Password}",
@@ -25,8 +27,13 @@ internal static class PostgresTrouble
             PostgresException said => said.MessageText,
             { InnerException: SocketException { SocketErrorCode: SocketError.HostNotFound or SocketError.NoData or SocketError.TryAgain } } =>
                 $"there is no host '{to.Host}'",
+            { InnerException: AuthenticationException } =>
+                $"the certificate of {server} is not trusted, or is for another host: name the file of its authority by sslrootcert=FILE",
+            { InnerException: FileNotFoundException or DirectoryNotFoundException or UnauthorizedAccessException or CryptographicException } =>
+                $"a certificate or key cannot be read: {failure.InnerException.Message}",
             { InnerException: SocketException or IOException } =>
                 $"nobody answers at {server}: is PostgreSQL running there, and does it listen on that address?",
+            { InnerException: AggregateException { InnerExceptions: [DbException first, ..] } } => WordsOf(first, target),   // of several hosts
             { InnerException: TimeoutException } => $"{server} does not answer",
             _ when failure.Message.StartsWith("No password", StringComparison.Ordinal) => $"the server asks {user} for a password. {Password}",
             _ => failure.Message,

@@ -1,12 +1,11 @@
 using System.Text.RegularExpressions;
-using Npgsql;
 
 namespace Hhs.Actors.Journal.Postgres;
 
 /// <summary>Address of a PostgreSQL journal, and how long it waits for its server. HOCON: <c>hhs.journal.postgresql</c>, where each key is explained.</summary>
 public sealed partial record PostgresSettings
 {
-    /// <summary>Npgsql's connection string. A secret: it may hold a password, and is printed nowhere.</summary>
+    /// <summary>Npgsql's connection string, or an address as libpq takes it. A secret: it may hold a password, and is printed nowhere.</summary>
     public string ConnectionString { get; init; } = "";
 
     /// <summary>The schema whose tables are the journal's alone.</summary>
@@ -24,7 +23,7 @@ public sealed partial record PostgresSettings
         get
         {
             if (Nonsense() is not null) return ConnectionString;   // refused where it is used
-            var text = new NpgsqlConnectionStringBuilder(ConnectionString);
+            var text = ConnectionText.Read(ConnectionString);
             text.MaxPoolSize = Math.Min(text.MaxPoolSize, ConnectionsMax);
             text.MinPoolSize = Math.Min(text.MinPoolSize, text.MaxPoolSize);
             text.TargetSessionAttributes = text.Host!.Contains(',', StringComparison.Ordinal) ? "primary" : null;
@@ -38,11 +37,11 @@ public sealed partial record PostgresSettings
         if (!SchemaName().IsMatch(Schema)) return $"schema: '{Schema}' is no name of small letters, digits and underscores (at most 63, no digit first)";
         try
         {
-            return new NpgsqlConnectionStringBuilder(ConnectionString).Host is { Length: > 0 } ? null : "connection-string: it names no Host";
+            return ConnectionText.Read(ConnectionString).Host is { Length: > 0 } ? null : "connection-string: it names no Host";
         }
-        catch (Exception e) when (e is ArgumentException or FormatException or InvalidCastException)
+        catch (ArgumentException wrong)
         {
-            return "connection-string: it is none that Npgsql can read";   // without its text, which may hold a password
+            return $"connection-string: {wrong.Message}";
         }
     }
 
@@ -50,7 +49,7 @@ public sealed partial record PostgresSettings
     public override string ToString()
     {
         if (Nonsense() is not null) return "postgresql (not set)";
-        var parts = new NpgsqlConnectionStringBuilder(ConnectionString);
+        var parts = ConnectionText.Read(ConnectionString);
         return $"postgresql://{parts.Host}:{parts.Port}/{parts.Database ?? parts.Username}, schema {Schema}";
     }
 

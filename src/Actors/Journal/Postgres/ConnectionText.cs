@@ -1,0 +1,109 @@
+using System.Data.Common;
+using System.Text.RegularExpressions;
+using Npgsql;
+
+namespace Hhs.Actors.Journal.Postgres;
+
+/// <summary>Parser of PostgreSQL addresses: libpq's URIs and <c>host=db dbname=shop</c>, and Npgsql's <c>Host=db;Database=shop</c>.</summary>
+/// <remarks>
+/// No message repeats a password or a part of one, also where an address is written wrong. <see cref="Uri"/> is not used: it refuses several hosts,
+/// and rewrites the characters of a password. Source: PostgreSQL's manual, "Connection Strings".
+/// </remarks>
+internal static partial class ConnectionText
+{
+    /// <summary>The settings that an address names.</summary>
+    /// <exception cref="ArgumentException">It is written wrong, or has an option that is unknown.</exception>
+    public static NpgsqlConnectionStringBuilder Read(string address)
+    {
+        address = address.Trim();
+        var settings = LibpqOptions.Read(IsUri(address) ? OfUri(address) : IsKeywords(address) ? OfKeywords(address) : OfNpgsql(address));
+        // Messages name the host. One with these signs is some other part of the address.
+        return settings.Host is [_, .. var rest] && rest.AsSpan().ContainsAny('@', '=') ? throw new ArgumentException(Form) : settings;
+    }
+
+    /// <summary>Whether an address begins as a URI of PostgreSQL.</summary>
+    public static bool IsUri(string address) =>
+        address.StartsWith("postgresql://", StringComparison.OrdinalIgnoreCase) || address.StartsWith("postgres://", StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>A URI that <see cref="Read"/> takes, without its passwords.</summary>
+    public static string WithoutPasswords(string uri)
+    {
+        var (scheme, user, place, query) = PartsOf(uri);
+        string[] options = [.. query.Where(option => !LibpqOptions.IsSecret(Uri.UnescapeDataString(option.Split('=')[0])))];
+        return scheme + (user is null ? "" : user.Split(':')[0] + "@") + place + (options.Length == 0 ? "" : "?" + string.Join('&', options));
+    }
+
+    private static (string Scheme, string? User, string Place, string[] Query) PartsOf(string uri)
+    {
+        int begin = uri.IndexOf("//", StringComparison.Ordinal) + 2;
+        string rest = uri[begin..];
+        // A password can have '@' and '?', and the value of an option can have '@'.
+        string server = rest[..ServerEnd().Match(rest).Index];
+        int at = server.LastIndexOf('@');
+        string[] parts = rest[(at + 1)..].Split('?', 2);
+        return (uri[..begin], at < 0 ? null : rest[..at], parts[0], parts.Length < 2 ? [] : parts[1].Split('&', StringSplitOptions.RemoveEmptyEntries));
+    }
+
+    private static List<(string, string)> OfUri(string uri)
+    {
+        var (_, user, place, query) = PartsOf(uri);
+        string[] where = place.Split('/', 2);
+        bool isCut = place.Contains('@', StringComparison.Ordinal) && (user is null || user.Contains(':', StringComparison.Ordinal));
+        if (isCut || !Hosts().IsMatch(where[0])) throw new ArgumentException($"{Form}, with %2F for a '/' and %3F for a '?' in a password");
+        var options = new List<(string Name, string Value)>();
+        if (OneHost().Match(where[0]) is { Success: true } one) options.AddRange(("host", one.Groups["host"].Value), ("port", one.Groups["port"].Value));
+        else options.Add(("host", where[0]));
+        if (where.Length > 1) options.Add(("dbname", where[1].Trim('/')));
+        if (user?.Split(':', 2) is [var name, .. var password]) options.AddRange(("user", name), ("password", password.FirstOrDefault("")));
+        options.RemoveAll(option => option.Value.Length == 0);
+        options.AddRange(query.Select(option => option.Split('=', 2)).Select(parts => (parts[0], parts.ElementAtOrDefault(1) ?? "")));
+        return [.. options.Select(option => (Uri.UnescapeDataString(option.Name), Uri.UnescapeDataString(option.Value)))];
+    }
+
+    private static bool IsKeywords(string address) =>
+        TwoKeywords().Match(address) is { Success: true } two && LibpqOptions.IsName(two.Groups["second"].Value);
+
+    private static List<(string, string)> OfKeywords(string address)
+    {
+        var all = Keywords().Match(address);
+        if (!all.Success) throw new ArgumentException("write its options as host=HOST dbname=DATABASE, and a value with blanks in single quotes");
+        var values = all.Groups["value"].Captures.Select(value => Escaped().Replace(value.Value, "${sign}"));
+        return [.. all.Groups["name"].Captures.Select(name => name.Value).Zip(values)];
+    }
+
+    private static List<(string, string)> OfNpgsql(string address)
+    {
+        try
+        {
+            var pairs = new DbConnectionStringBuilder { ConnectionString = address };
+            return [.. pairs.Keys.Cast<string>().Select(name => (name, (string)pairs[name]))];
+        }
+        catch (ArgumentException)
+        {
+            throw new ArgumentException($"{Form}, or Host=HOST;Database=DATABASE");
+        }
+    }
+
+    /// <summary>The refusal of something that is no address.</summary>
+    public const string Form = "an address of PostgreSQL is postgresql://USER@HOST:PORT/DATABASE";
+
+    private const RegexOptions Plain = RegexOptions.ExplicitCapture;
+
+    [GeneratedRegex(@"/|\?[\w%]+=|\z", Plain)]
+    private static partial Regex ServerEnd();
+
+    [GeneratedRegex(@"^(\[[^\]]+\]|[^:,\[\]]*)(:[0-9]*)?(,(\[[^\]]+\]|[^:,\[\]]+)(:[0-9]+)?)*\z", Plain)]
+    private static partial Regex Hosts();
+
+    [GeneratedRegex(@"^(\[(?<host>[^\]]+)\]|(?<host>[^:,]*))(:(?<port>[0-9]*))?\z", Plain)]
+    private static partial Regex OneHost();
+
+    [GeneratedRegex(@"^\w+\s*=\s*('(\\.|[^'\\])*'|[^\s;']+)\s+(?<second>\w+)\s*=", Plain)]
+    private static partial Regex TwoKeywords();
+
+    [GeneratedRegex(@"^(?>(?<name>\w+)\s*=\s*('(?<value>(\\.|[^'\\])*)'|(?<value>(\\.|[^\s'\\])(\\.|[^\s\\])*))\s*)+\z", Plain)]
+    private static partial Regex Keywords();
+
+    [GeneratedRegex(@"\\(?<sign>.)", Plain)]
+    private static partial Regex Escaped();
+}

@@ -1,0 +1,123 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using Npgsql;
+
+namespace Hhs.Actors.Journal.Postgres;
+
+/// <summary>Connection options by libpq's names, as psql and hosting providers write them, or by Npgsql's.</summary>
+/// <remarks>Source: PostgreSQL's manual, "Parameter Key Words".</remarks>
+internal static partial class LibpqOptions
+{
+    /// <summary>Npgsql's settings for some options. The last value of an option counts.</summary>
+    /// <exception cref="ArgumentException">An option or its value is unknown, or asks for a check that Npgsql cannot make.</exception>
+    public static NpgsqlConnectionStringBuilder Read(IReadOnlyList<(string Name, string Value)> options)
+    {
+        var settings = new NpgsqlConnectionStringBuilder();
+        var given = new Dictionary<string, string>(StringComparer.OrdinalIgnoreCase);
+        foreach (var (name, value) in options)
+        {
+            if (Unsupported.Contains(name, StringComparer.OrdinalIgnoreCase)) throw new ArgumentException($"the option {name} of libpq is not supported");
+            try
+            {
+                Set(settings, name, value);
+            }
+            catch (Exception wrong) when (wrong is ArgumentException or FormatException or InvalidCastException or OverflowException)
+            {
+                throw new ArgumentException(WhyNot(name, value, isAfterSecret: given.Keys.Any(IsSecret) || options.Any(HasAt)));
+            }
+            given[name] = value;
+        }
+        Combine(settings, given);
+        return settings;
+    }
+
+    /// <summary>Whether libpq has an option of this name.</summary>
+    public static bool IsName(string name) => Renamed.ContainsKey(name) || Others.Contains(name) || Unsupported.Contains(name);
+
+    /// <summary>Whether an option can hold a password, also if its name is misspelled.</summary>
+    public static bool IsSecret(string name) => Secret().IsMatch(name);
+
+    private static void Set(NpgsqlConnectionStringBuilder settings, string name, string value)
+    {
+        switch (name.ToLowerInvariant())
+        {
+            case "sslmode" or "target_session_attrs" when value.Length == 0: break;
+            case "sslmode": settings["SSL Mode"] = value.Replace("-", "", StringComparison.Ordinal); break;
+            case "require_auth": settings.RequireAuth = AuthMethods.Aggregate(value.Replace("-", "", StringComparison.Ordinal), Spelled); break;
+            case "ssl" or "requiressl": if (IsOn(value) && settings.SslMode < SslMode.Require) settings.SslMode = SslMode.Require; break;
+            case "connect_timeout": settings.Timeout = Math.Clamp(Number(value), 0, TimeoutSecondsMax); break;
+            case "keepalives": settings.TcpKeepAlive = IsOn(value); break;
+            case "load_balance_hosts": settings.LoadBalanceHosts = value == "random" || (value != "disable" && IsOn(value)); break;
+            case "fallback_application_name": settings.ApplicationName ??= value; break;
+            case "port" when value.Contains(',', StringComparison.Ordinal): Array.ForEach(value.Split(','), port => settings.Port = Number(port)); break;
+            case "hostaddr": break;
+            // These tune libpq itself. Npgsql always talks UTF-8.
+            case "client_encoding" or "keepalives_count" or "tcp_user_timeout" or "sslcompression" or "sslsni": break;
+            case var plain: settings[Renamed.GetValueOrDefault(plain, name)] = value; break;
+        }
+    }
+
+    // The meaning of these depends on other options.
+    private static void Combine(NpgsqlConnectionStringBuilder settings, Dictionary<string, string> given)
+    {
+        if (given.TryGetValue("hostaddr", out string? number))
+            settings.Host = settings.Host is null ? number : throw new ArgumentException("name either host or hostaddr");
+        if (given.GetValueOrDefault("port", "").Split(',') is { Length: > 1 } ports)
+        {
+            string[] hosts = settings.Host?.Split(',') ?? [];
+            if (hosts.Length != ports.Length) throw new ArgumentException("name one port for all hosts, or one for each");
+            settings.Host = string.Join(',', hosts.Zip(ports, (host, port) => host.Contains(':') ? $"[{host}]:{port}" : $"{host}:{port}"));
+        }
+        if (settings.Host?.Contains(',', StringComparison.Ordinal) != true) settings.TargetSessionAttributes = null;   // Npgsql refuses it for one host
+        if (given.GetValueOrDefault("keepalives") == "0") (settings.TcpKeepAliveTime, settings.TcpKeepAliveInterval) = (0, 0);
+        else if (given.ContainsKey("keepalives_interval") && settings.TcpKeepAliveTime == 0) settings.TcpKeepAliveTime = KeepAliveIdleSeconds;
+        if (given.GetValueOrDefault("sslrootcert") is not { Length: > 0 } authority) return;
+        if (authority == "system") (settings.RootCertificate, settings.SslMode) = (null, SslMode.VerifyFull);
+        else if (settings.SslMode == SslMode.Require) settings.SslMode = SslMode.VerifyCA;   // as libpq: an authority that is named is checked
+    }
+
+    // A '&', ';' or '?' in a password makes its rest look like an option.
+    private static string WhyNot(string name, string value, bool isAfterSecret)
+    {
+        if (name.Replace(" ", "", StringComparison.Ordinal).Equals("sslmode", StringComparison.OrdinalIgnoreCase))
+            return "sslmode is one of verify-full, verify-ca, require, prefer, allow and disable";
+        if (IsName(name)) return $"the option {name} has a value that it does not take";
+        const string Known = "no option of libpq or Npgsql, such as sslmode=verify-full";
+        if (isAfterSecret || IsSecret(name)) return $"a part of it is {Known}. That part is not shown, since it may belong to a password";
+        return $"'{name}={value}' is {Known}";
+    }
+
+    private static bool HasAt((string Name, string Value) option) => (option.Name + option.Value).Contains('@', StringComparison.Ordinal);
+
+    private static string Spelled(string text, string word) => text.Replace(word, word, StringComparison.OrdinalIgnoreCase);
+
+    private static int Number(string value) => int.Parse(value, CultureInfo.InvariantCulture);
+
+    private static bool IsOn(string value) => value is "0" or "1" ? value == "1" : bool.Parse(value);
+
+    private static readonly Dictionary<string, string> Renamed = new(StringComparer.Ordinal)
+    {
+        ["application_name"] = "Application Name", ["channel_binding"] = "Channel Binding", ["dbname"] = "Database",
+        ["gssencmode"] = "GSS Encryption Mode", ["keepalives_idle"] = "TCP Keepalive Time", ["keepalives_interval"] = "TCP Keepalive Interval",
+        ["krbsrvname"] = "Kerberos Service Name", ["sslcert"] = "SSL Certificate", ["sslkey"] = "SSL Key", ["sslnegotiation"] = "SSL Negotiation",
+        ["sslpassword"] = "SSL Password", ["sslrootcert"] = "Root Certificate", ["target_session_attrs"] = "Target Session Attributes", ["user"] = "Username",
+    };
+
+    private static readonly string[] Others =
+    [
+        "client_encoding", "connect_timeout", "fallback_application_name", "host", "hostaddr", "keepalives", "keepalives_count", "load_balance_hosts",
+        "options", "passfile", "password", "port", "require_auth", "requiressl", "sslcompression", "sslmode", "sslsni", "tcp_user_timeout",
+    ];
+
+    // Leaving one of these out would connect elsewhere, or with fewer checks than were asked for.
+    private static readonly string[] Unsupported =
+        ["replication", "requirepeer", "service", "ssl_max_protocol_version", "ssl_min_protocol_version", "sslcertmode", "sslcrl", "sslcrldir"];
+
+    private static readonly string[] AuthMethods = ["Password", "MD5", "GSS", "SSPI", "ScramSHA256", "None"];   // Npgsql minds their case
+
+    private const int TimeoutSecondsMax = 1024;   // Npgsql's
+    private const int KeepAliveIdleSeconds = 7200;   // the default of Linux and Windows; Npgsql takes no interval without it
+
+    [GeneratedRegex("pas(?!sfile)|pw|psw|secret|token", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+    private static partial Regex Secret();
+}
