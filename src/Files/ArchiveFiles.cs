@@ -17,6 +17,7 @@ public static class ArchiveFiles
     /// <param name="progress">Told how many entries are written.</param>
     /// <param name="cancel">Ends it; no file is left.</param>
     /// <exception cref="Hhs.Actors.Journal.JournalException">One of them is not here.</exception>
+    /// <exception cref="IOException">The file cannot be written. A node's own files and SQLite databases are never replaced.</exception>
     public static Task<ArchiveReport> ExportArchiveAsync(this HhsNode node, IReadOnlyList<ContentHash> objects, string path, IProgress<long>? progress = null, CancellationToken cancel = default) =>
         Task.Run(() => WholeFile.WriteAsync(path, file => new ArchiveExport(node.Journal, file, progress, cancel).WriteAsync(objects)), cancel);
 

@@ -42,6 +42,7 @@ public static class ObjectFiles
     /// <summary>Writes what a map, a set, a log or a list holds into a file, which takes the place of one that is there once it is complete. A text is written as it is.</summary>
     /// <returns>How many rows it has, or lines.</returns>
     /// <exception cref="HhsException">The object has neither.</exception>
+    /// <exception cref="IOException">The file cannot be written. A node's own files and SQLite databases are never replaced.</exception>
     public static Task<int> ExportAsync(this ObjectHandle source, string path, ExportOptions? options = null, CancellationToken cancel = default)
     {
         var format = FormatOf(path, options);

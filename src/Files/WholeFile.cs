@@ -1,3 +1,5 @@
+using Hhs.Actors.Journal;
+
 namespace Hhs.Files;
 
 /// <summary>A file that is there as a whole or not at all: a full disk or Ctrl-C leaves the one that was there before.</summary>
@@ -7,21 +9,19 @@ internal static class WholeFile
     {
         RequireFolder(path);
         if (Directory.Exists(path)) throw new IOException($"{path} is a folder: name a file in it");
-        var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.ReadWrite };
-        if (File.Exists(path))
-        {
-            if (!IsPlain(path)) throw new IOException($"{path} is a pipe or a device: name a file, or write to standard output");
-            // A link stays, and who could not read the old file cannot read the new one.
-            path = File.ResolveLinkTarget(path, returnFinalTarget: true)?.FullName ?? path;
-            if (!OperatingSystem.IsWindows()) options.UnixCreateMode = File.GetUnixFileMode(path);
-        }
-        string part = path + ".part";
+        GuardedFiles.RequireNoDatabase(path);
+        string real = RealPath.Of(path);   // a link stays
+        if (IsDevice(path) || !IsPlain(real)) throw new IOException($"{path} is a pipe or a device: name a file, or write to standard output");
+        var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.ReadWrite };
+        // The new file has the rights of the old one.
+        if (File.Exists(real) && !OperatingSystem.IsWindows()) options.UnixCreateMode = File.GetUnixFileMode(real);
+        string part = DraftFile.Beside(real);
         try
         {
             T answer;
             var file = new FileStream(part, options);
             await using (file.ConfigureAwait(false)) answer = await write(file).ConfigureAwait(false);
-            File.Move(part, path, overwrite: true);
+            File.Move(part, real, overwrite: true);
             return answer;
         }
         catch
@@ -35,7 +35,7 @@ internal static class WholeFile
     private static bool IsPlain(string path)
     {
         if (IsDevice(path)) return false;
-        if (new FileInfo(path).Length > 0) return true;
+        if (!File.Exists(path) || new FileInfo(path).Length > 0) return true;
         using var there = new FileStream(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);   // to write alone would wait for whoever reads
         return there.CanSeek;
     }

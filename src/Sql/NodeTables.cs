@@ -1,4 +1,5 @@
 using System.Data.Common;
+using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Sql.Postgres;
 using Hhs.Sql.Sqlite;
@@ -52,9 +53,10 @@ public static class NodeTables
     {
         try
         {
+            if (!PostgresAddress.IsOne(target)) GuardedFiles.RequireNoNodeFile(target);
             return new(node, PostgresAddress.IsOne(target) ? PostgresTables.Open(PostgresAddress.Read(target)) : SqliteTables.Open(target));
         }
-        catch (Exception failure) when (failure is DbException or ArgumentException)
+        catch (Exception failure) when (failure is DbException or ArgumentException or IOException)
         {
             throw new HhsException(new(Model.RejectCode.InvalidOperation, $"{PostgresAddress.Shown(target)}{CannotHave}{WordsOf(target, failure)}"));
         }
@@ -68,6 +70,7 @@ public static class NodeTables
             $"there is no folder {folder}",
         SqliteException sqlite => MemoryTables.WordsOf(sqlite),
         DbException postgres => PostgresTrouble.WordsOf(postgres, target),
+        GuardedFileException guarded => $"it is {guarded.Kind}: name another file",
         HhsException => failure.Message.Split(CannotHave)[^1],
         _ => failure.Message,
     };

@@ -24,8 +24,7 @@ internal static class SqliteBackup
         LookAfterLog(storePath);
         using var store = Open(storePath, out int version);
         if (version == 0) throw JournalFaults.Of(JournalFault.NotADatabase, storePath, "nothing is stored there yet");
-        string draft = file + ".part";
-        File.Delete(draft);
+        string draft = DraftFile.Beside(file);
         try
         {
             using (cancel.Register(store.Interrupt)) store["VACUUM INTO ?"].Bind(draft).Run();
@@ -84,7 +83,7 @@ internal static class SqliteBackup
     internal static (Report Report, string? Replaced) Restore(string file, string storePath, Action<string>? tell = null)
     {
         using var held = StoreLock.Take(storePath);
-        string draft = storePath + ".restoring";
+        string draft = storePath + RestoringSuffix;
         DeleteAll(draft);
         try
         {
@@ -186,6 +185,9 @@ internal static class SqliteBackup
     {
         foreach (string file in Directory.GetFiles(Path.GetDirectoryName(draft)!, Path.GetFileName(draft) + "*")) File.Delete(file);
     }
+
+    /// <summary>Ending of the copy's name while it is checked beside the store.</summary>
+    internal const string RestoringSuffix = ".restoring";
 
     private const int CacheKibibytes = 32 << 10;
 }

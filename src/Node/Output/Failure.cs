@@ -29,6 +29,7 @@ internal static class Failure
         IdentityFileException identity => (ExitCode.Store, identity.Message),
         TransportException network => (ExitCode.Network, network.Message),
         ConfigurationException config => (ExitCode.BadInput, config.Message),
+        GuardedFileException guarded => (ExitCode.BadInput, guarded.Message),
         DirectoryNotFoundException missing => (ExitCode.NotFound, missing.Message),
         IOException or UnauthorizedAccessException => (ExitCode.Store, failure.Message),
         _ => (ExitCode.Bug, $"this is a bug in hhs, please report it: {failure}"),

@@ -35,6 +35,7 @@ internal static class BackupCommands
         if (!File.Exists(store)) throw CommandException.NotFound($"there is no store in {context.DataDirectory}: give its folder with --data");
         if (Path.Exists(file)) throw CommandException.BadInput($"{file} exists already: give another name");
         WholeFile.RequireFolder(file);
+        GuardedFiles.RequireNoNodeFile(file);
         var report = SqliteBackup.Write(store, file, cancel);
         string? identity = IdentityFile.PathOf(context.Settings);
         context.Report.Write(

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Files;
 using Hhs.Files.Reading;
@@ -78,6 +79,7 @@ internal static class ImportCommand
         string path = input ?? Caller.PathOf(parsed, parsed.GetValue(FileName)!);
         if (Directory.Exists(path)) throw CommandException.BadInput($"{path} is a folder: name a file in it");
         if (!File.Exists(path)) throw CommandException.NotFound($"there is no file {path}");
+        if (input is null) RequireImportable(path);
         if (ArchiveFiles.IsArchive(path))
             return await ArchiveCommands.ImportAsync(parsed, context, path, [.. new Option[] { Into, DryRun, Key }.Where(o => parsed.GetResult(o) is { Implicit: false })], cancel);
         string name = parsed.GetValue(Into) ?? (input is null ? Path.GetFileNameWithoutExtension(path) : throw CommandException.BadInput("say with --into OBJECT where the rows go"));
@@ -99,6 +101,19 @@ internal static class ImportCommand
             var (code, message) = Failure.Of(stopped.InnerException!);
             var done = stopped.Report;
             throw new CommandException(code, FormattableString.Invariant($"{message.TrimEnd('.')}. Stored before that: {ImportTold.Count(done.Added + done.Changed, What(target))}{(done.Line == 0 ? "" : $", up to line {done.Line}")}. To go on without making anything twice, repeat the command"));
+        }
+    }
+
+    // An identity would reach peers as a row. A running node that read its own store as a file would lose SQLite's locks on it.
+    private static void RequireImportable(string path)
+    {
+        try
+        {
+            GuardedFiles.RequireNoDatabase(path);
+        }
+        catch (GuardedFileException guarded)
+        {
+            throw CommandException.BadInput($"{path} is {guarded.Kind}: 'hhs import' takes CSV, JSON, workbooks and archives, and 'hhs restore' a backup");
         }
     }
 

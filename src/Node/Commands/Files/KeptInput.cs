@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using Hhs.Actors.Journal;
 using Hhs.Files;
 using Hhs.Node.Output;
@@ -23,10 +24,10 @@ internal sealed class KeptInput : IDisposable
         // Opening a pipe waits for whoever writes, and reading a terminal cannot be cancelled.
         if (await Task.Run(() => Open(name), CancellationToken.None).WaitAsync(cancel) is not { } from) return null;
         DataFolder.Prepare(folder);
-        foreach (string old in Directory.GetFiles(folder, Prefix + "*")) DeleteUnused(old);
+        foreach (string old in Directory.GetFiles(folder, Prefix + "*").Where(IsKept)) DeleteUnused(old);
         var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.ReadWrite, Share = FileShare.Read };
         if (!OperatingSystem.IsWindows()) options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-        string path = System.IO.Path.Combine(folder, Prefix + System.IO.Path.GetRandomFileName());
+        string path = System.IO.Path.Combine(folder, Prefix + RandomNumberGenerator.GetHexString(Digits, lowercase: true));
         await using var to = new FileStream(path, options);
         try
         {
@@ -59,6 +60,10 @@ internal sealed class KeptInput : IDisposable
         File.Delete(_file.Name);
     }
 
+    // The folder can have people's own files.
+    private static bool IsKept(string path) =>
+        System.IO.Path.GetFileName(path)[Prefix.Length..] is { Length: Digits } digits && digits.All(char.IsAsciiHexDigitLower);
+
     // One that a process left behind when it was killed. What somebody has open cannot be had alone.
     private static void DeleteUnused(string path)
     {
@@ -73,5 +78,6 @@ internal sealed class KeptInput : IDisposable
         }
     }
 
-    private const string Prefix = "input-";
+    private const string Prefix = "hhs-input-";
+    private const int Digits = 32;
 }

@@ -94,7 +94,8 @@ public sealed class FileCommandTests
         await data.CreateSetAsync("list");
         await using var serving = served ? await ServeAsync(data) : null;
         // Of an import that was killed; and no folder for temporary files is there.
-        string left = data.Write("input-left", "element\n");
+        string left = data.Write($"hhs-input-{new string('a', 32)}", "element\n");
+        string[] own = [data.Write("hhs-input-notes", "mine"), data.Write("input-december.csv", "mine")];
         await using var importing = HhsProcess.StartWith(("TMPDIR", Path.Combine(data.Path, "none")), "import", name, "--into", "list", "--json", "--data", data.Path);
         await importing.Input.WriteAsync("element\nmilk\nbread\n");
         importing.Input.Close();
@@ -102,7 +103,7 @@ public sealed class FileCommandTests
         Assert.True(await importing.EndAsync() == 0, importing.Errors);
         Assert.Equal(2, JsonDocument.Parse(told).RootElement.GetProperty("added").GetInt32());
         Assert.False(File.Exists(left));
-        Assert.Empty(Directory.GetFiles(data.Path, "input-*"));
+        Assert.Equal(own, Directory.GetFiles(data.Path, "*input-*").Order(StringComparer.Ordinal));
     }
 
     [Theory(Timeout = Hang.Test)]

@@ -1,0 +1,98 @@
+using Hhs.Model.Json;
+using Microsoft.Data.Sqlite;
+
+namespace Hhs.Actors.Journal;
+
+/// <summary>Guard for every path that somebody names for an export, an archive, a backup or tables: the files of nodes are refused.</summary>
+/// <remarks>
+/// It goes by what is on the disk, so it knows the files of any node, also under another name. It protects against mistakes, and is no
+/// barrier to a program that swaps files meanwhile.
+/// </remarks>
+internal static class GuardedFiles
+{
+    /// <summary>Refuses a path that a node uses or will use, and the log of any SQLite database.</summary>
+    /// <exception cref="GuardedFileException">The path is one of these.</exception>
+    public static void RequireNoNodeFile(string path)
+    {
+        // A store can be a link to another disk. Its lock is beside the link, and its log beside the file.
+        if ((KindOf(Path.GetFullPath(path)) ?? KindOf(RealPath.Of(path))) is { } kind) throw new GuardedFileException(path, kind);
+    }
+
+    /// <summary>Refuses the same, and any SQLite database: it can hold tables with edits, or the journal of Akka.Persistence.</summary>
+    /// <exception cref="GuardedFileException">The path is one of these.</exception>
+    public static void RequireNoDatabase(string path)
+    {
+        RequireNoNodeFile(path);
+        if (ApplicationOf(path) is not null) throw new GuardedFileException(path, "a SQLite database");
+    }
+
+    private static string? KindOf(string path)
+    {
+        if (Without(path, LogEndings) is { } database && (IsHeld(database) || ApplicationOf(database) is not null))
+            return $"a part of the database {database}";
+        if (Without(path, StoreEndings) is { } store && IsStore(store)) return $"a file that belongs to {store}";
+        if (IsStore(path)) return "the store of a node, or a backup of one";
+        if (IsIdentity(path)) return "the identity of a node";
+        bool isOfFolder = FolderNames.Contains(Path.GetFileName(path), StringComparer.OrdinalIgnoreCase);
+        return isOfFolder && IsDataFolder(Path.GetDirectoryName(path)!) ? "a file of a node's data folder" : null;
+    }
+
+    private static string? Without(string path, string[] endings) =>
+        Array.Find(endings, ending => path.EndsWith(ending, StringComparison.OrdinalIgnoreCase)) is { } found ? path[..^found.Length] : null;
+
+    private static bool IsDataFolder(string folder) => IsStore(Path.Join(folder, JournalStore.FileName)) || IsIdentity(Path.Join(folder, IdentityName));
+
+    private static bool IsStore(string path) => IsHeld(path) || ApplicationOf(path) == SqliteSchema.ApplicationId;
+
+    // The lock stays when a node stops. It also marks a store whose first page is damaged, and the file of a tracker.
+    private static bool IsHeld(string path) =>
+        File.Exists(path + StoreLock.Suffix) && (Path.GetFileName(path) == JournalStore.FileName || File.Exists(path + StoreLock.HolderSuffix));
+
+    // Null for a file that is no database. SQLite has to look: closing a file in any other way drops this process's POSIX locks on it.
+    private static long? ApplicationOf(string path)
+    {
+        if (LengthOf(path) < DatabaseBytesMin) return null;
+        try
+        {
+            using var database = new SqliteSession(RealPath.Of(path), SqliteOpenMode.ReadOnly, CacheKibibytes, salvage: true, frozen: true);
+            return database.Number("PRAGMA application_id");
+        }
+        catch (JournalException unread)
+        {
+            return unread.Fault == JournalFault.Corrupt ? 0 : null;
+        }
+    }
+
+    private static bool IsIdentity(string path)
+    {
+        if (LengthOf(path) is 0 or > IdentityBytesMax || ApplicationOf(path) is not null) return false;
+        try
+        {
+            return LiteralReader.TryRead(File.ReadAllBytes(path), out var json, out _) && json is Literal.Map fields
+                && fields.Has("suite") && (fields.Has("secretKey") || fields.Has("sealedKey"));
+        }
+        catch (Exception unread) when (unread is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+
+    // Pipes and devices have 0, so they are never opened.
+    private static long LengthOf(string path) => new FileInfo(RealPath.Of(path)) is { Exists: true } file ? file.Length : 0;
+
+    private static readonly string[] LogEndings = ["-wal", "-shm", "-journal"];
+    private static readonly string[] StoreEndings = [StoreLock.Suffix, StoreLock.HolderSuffix, ".key", SqliteBackup.RestoringSuffix];
+    private static readonly string[] FolderNames = [IdentityName, KeyFile.FileName, "control.sock"];
+
+    private const string IdentityName = "identity.json";
+    private const int DatabaseBytesMin = 512;
+    private const int IdentityBytesMax = 4096;
+    private const int CacheKibibytes = 64;
+}
+
+/// <summary>Refusal of a path by <see cref="GuardedFiles"/>. Nothing was written.</summary>
+internal sealed class GuardedFileException(string path, string kind) : IOException($"{path} is {kind}: name another file")
+{
+    /// <summary>The kind of file that is there, such as "the identity of a node".</summary>
+    public string Kind => kind;
+}
