@@ -12,7 +12,7 @@ internal static class Values
     public static Option<bool> JsonOption() => new("--json-value") { Description = "Values are JSON: a number, text, array, object, true or false" };
 
     /// <summary>What was typed, as a value.</summary>
-    public static Literal Parse(string text, bool asJson) => asJson ? Json(text, $"the value '{text}'") : text;
+    public static Literal Parse(string text, bool asJson) => asJson ? Json(text, $"the value '{Reject.Excerpt(text)}'") : text;
 
     /// <summary>Whether a text is JSON of something else than a text.</summary>
     public static bool IsJson(string text) => LiteralReader.TryReadInput(Encoding.UTF8.GetBytes(text), out var literal, out _) && literal is not Literal.String;
@@ -26,4 +26,7 @@ internal static class Values
 
     /// <summary>A text as it is, anything else as JSON; harmless to a terminal.</summary>
     public static string Text(Literal value) => Report.Visible(value is Literal.String text ? text.Value : value.ToString());
+
+    /// <summary>The beginning of that, for a refusal.</summary>
+    public static string Excerpt(Literal value) => Report.Visible(Reject.Excerpt(value is Literal.String text ? text.Value : value.ToString()));
 }

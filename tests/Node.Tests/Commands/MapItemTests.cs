@@ -32,6 +32,26 @@ public sealed class MapItemTests
     }
 
     [Fact]
+    public async Task An_empty_key_or_column_is_refused_and_the_map_stays_a_map()
+    {
+        using var data = new DataFolder();
+        await ImportAsync(data);
+        await TypeCommandsTests.Fails(data, ExitCode.BadInput, "'' cannot be a key", "set", "people", "", "Paid", "yes");
+        await TypeCommandsTests.Fails(data, ExitCode.BadInput, "the name of the column is empty", "set", "people", "ann", "", "yes");
+        foreach (string name in (string[])["", "/Paid", "ann/", "cid"])
+            await TypeCommandsTests.Fails(data, ExitCode.BadInput, "is no cell of this map", "set", "people", name, "yes");
+        await TypeCommandsTests.Do(data, "set", "people", "cid", """{"Name": "Cid"}""", "--json-value");
+        await TypeCommandsTests.Do(data, "set", "people", "cid", "Paid", "yes");
+        Assert.Equal("key,Name,Paid\nann,Ann,no\nbob,Bob,no\ncid,Cid,yes\n", await ExportAsync(data));
+
+        // Older releases wrote such fields.
+        await TypeCommandsTests.Do(data, "do", "people", "set", "/n=5");
+        await TypeCommandsTests.Fails(data, ExitCode.BadInput, "the field '/n' is in no row", "set", "people", "cid", "Paid", "no");
+        await TypeCommandsTests.Do(data, "remove", "people", "/n");
+        await TypeCommandsTests.Do(data, "set", "people", "cid", "Paid", "no");
+    }
+
+    [Fact]
     public async Task What_is_typed_is_as_the_others_of_its_column_are()
     {
         using var data = new DataFolder();

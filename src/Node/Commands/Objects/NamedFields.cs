@@ -31,12 +31,22 @@ internal sealed class NamedFields
         new(await new RecordHandle(record).FieldsAsync(), (await record.StatusAsync()).Part is not null,
             await record.AskAsync<bool>(new MapMessages.HadItems()));
 
+    // A record with a field such as "docs/" looks like a map of plain values, and takes any other field.
+    private bool HasColumns => _isMap && _items.Values.Any(item => item.Properties.Count > 0);
+
     /// <summary>Whether a field holds a nested object.</summary>
     public bool HoldsObject(string name) => _nested.Contains(name);
 
     /// <summary>The name of what stands in a row of a map under a column.</summary>
-    public string Cell(string key, string column) => _isMap ? StoredItem.Field(key, column.Replace('/', '-'))
-        : throw CommandException.BadInput("only a map has rows and columns: hhs set RECORD FIELD VALUE (quote a value with spaces)");
+    public string Cell(string key, string column)
+    {
+        if (_items.Count > 0 && _fields.Except(_nested).FirstOrDefault(field => StoredItem.Of(field).Key is null) is { } stray)
+            throw CommandException.BadInput($"only a map has rows and columns, and the field '{Values.Excerpt(stray)}' is in no row: remove it first");
+        if (!_isMap) throw CommandException.BadInput("only a map has rows and columns: hhs set RECORD FIELD VALUE (quote a value with spaces)");
+        if (StoredItem.WhyNoKey(key) is { } why) throw CommandException.BadInput(why);
+        if (column.Length == 0) throw CommandException.BadInput($"the name of the column is empty: {SetCell}");
+        return StoredItem.Field(key, column.Replace('/', '-'));
+    }
 
     /// <summary>What somebody has typed for a name: a number where the other items of a map have numbers for that property.</summary>
     public Literal Typed(string name, string text)
@@ -59,11 +69,22 @@ internal sealed class NamedFields
         var (key, property) = StoredItem.Of(name);
         if (key is not null && property.Length > 0 && (_items.TryGetValue(key, out var old) ? old.Properties.Count > 0 : _isMap))
             return Put(Item(key, Literal.Map.Of((property, value))), old is null ? Left(key) : []);
+        bool isNoCell = key is null || property.Length == 0;
+        if (isNoCell && !_items.ContainsKey(name) && HasColumns) return WholeRow(name, value);
         if (_fields.Contains(name) || !_items.TryGetValue(name, out var item)) return new RecordMessages.Set((name, value));
         string[] properties = [.. item.Properties.Entries.ToArray().Select(each => each.Key)];
         if (value is not Literal.Map && properties.Length > 0)
             throw CommandException.BadInput($"'{name}' is an item of a map: name a property, too, such as '{StoredItem.Field(name, properties[0])}'");
         return Put(value is Literal.Map all ? Item(name, all) : new(name, value, Literal.Map.Empty), properties);
+    }
+
+    // A plain field would make the map a record for everybody, and a plain value would take the place of a whole row.
+    private MapMessages.Put WholeRow(string name, Literal value)
+    {
+        string key = name.EndsWith('/') ? name[..^1] : name;
+        if (value is not Literal.Map all) throw CommandException.BadInput($"'{Values.Excerpt(name)}' is no cell of this map: {SetCell}");
+        if (StoredItem.WhyNoKey(key) is { } why) throw CommandException.BadInput(why);
+        return Put(Item(key, all), _items.TryGetValue(key, out var old) ? old.Properties.Entries.ToArray().Select(each => each.Key) : Left(key));
     }
 
     /// <summary>Removes a field, an item or a property.</summary>
@@ -74,7 +95,7 @@ internal sealed class NamedFields
         if (_items.ContainsKey(name)) return new MapMessages.Remove(name);
         var (key, property) = StoredItem.Of(name);
         if (key is not null && _items.TryGetValue(key, out var item) && item.Properties.Has(property)) return Put(Item(key, Literal.Map.Empty), [property]);
-        throw new HhsException(new(RejectCode.InvalidOperation, $"not removed: {Report.Visible(name)}: the record has no such field"));
+        throw new HhsException(new(RejectCode.InvalidOperation, $"not removed: {Values.Excerpt(name)}: the record has no such field"));
     }
 
     private static StoredItem Item(string key, Literal.Map properties) => new(key, true, properties);
@@ -84,4 +105,6 @@ internal sealed class NamedFields
     // What an item that was removed had is no part of one that comes in its place.
     private IEnumerable<string> Left(string key) =>
         _fields.Select(StoredItem.Of).Where(field => field.Key == key && field.Property.Length > 0).Select(field => field.Property);
+
+    private const string SetCell = "write hhs set MAP KEY COLUMN VALUE";
 }
