@@ -60,7 +60,7 @@ internal static class Program
         catch (Exception failure)
         {
             var (code, message) = Failure.Of(failure);
-            Failure.Write(Console.Error, parsed.GetValue(GlobalOptions.Json), code, message);
+            Failure.Write(Console.Error, parsed.GetValue(GlobalOptions.Json), code, LongArguments.Shorten(message, parsed));
             return code;
         }
     }
@@ -178,6 +178,7 @@ internal static class Program
         var root = new RootCommand("Hyper Hyper Space objects: written offline, verified entry by entry, synced between peers.");
         var help = root.Options.OfType<HelpOption>().Single();
         help.Action = new HelpWithExitCodes((HelpAction)help.Action!);
+        root.Options.OfType<VersionOption>().Single().Action = new BuildVersion();
         return WithCommands(root, Commands.Values);
     }
 
@@ -199,7 +200,7 @@ internal static class Program
 
     private static int Misspelled(ParseResult parsed)
     {
-        string message = string.Join(" ", parsed.Errors.Select(e => e.Message));
+        string message = LongArguments.Shorten(string.Join(" ", parsed.Errors.Select(e => e.Message)), parsed);
         Failure.Write(Console.Error, parsed.GetValue(GlobalOptions.Json), ExitCode.BadInput, $"{message} See: {string.Join(' ', Words(parsed))} --help");
         return ExitCode.BadInput;
     }

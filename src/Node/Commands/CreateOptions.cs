@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
+using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Private;
@@ -47,8 +48,18 @@ internal sealed class CreateOptions
     public string Seed(ParseResult parsed) =>
         parsed.GetValue(_seed) ?? $"{parsed.GetValue(Name)} {Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(16))}";
 
+    private bool IsPrivate(ParseResult parsed)
+    {
+        if (parsed.GetValue(_private) && parsed.GetValue(_seed) is not null)
+        {
+            throw CommandException.BadInput("--private and --seed exclude each other: each private object has new keys, so no seed fixes its id. "
+                + "Make it once, and bring others in with 'hhs share'");
+        }
+        return parsed.GetValue(_private);
+    }
+
     /// <summary>Who may do what; null where anybody may do anything.</summary>
-    public AuthorityRules? Authority(ParseResult parsed, ObjectNames names)
+    public AuthorityRules? Authority(ParseResult parsed, IJournal journal, ObjectNames names)
     {
         string[] require = parsed.GetValue(_require)!, advance = parsed.GetValue(_advance)!;
         if (parsed.GetValue(_caps) is not { } caps)
@@ -58,7 +69,11 @@ internal sealed class CreateOptions
             return null;
         }
         if (require.Length == 0) throw CommandException.BadInput("--caps needs at least one --require, such as --require add=write");
-        return new(names.Resolve(caps).ToString(), Requirements(require, "--require", "operation"), advance, RefAdvanceCreators: true);
+        var id = names.Resolve(caps);
+        // No entry of the new object could ever be judged.
+        if (Kinds.Of(ObjectNames.CreatePayload(journal, id).Text("type") ?? "") != Kinds.Caps)
+            throw CommandException.BadInput($"--caps '{caps}' is no capability object: make one with 'hhs create caps NAME --cap write'");
+        return new(id.ToString(), Requirements(require, "--require", "operation"), advance, RefAdvanceCreators: true);
     }
 
     /// <summary>Reads what takes which capability: each action has one.</summary>
@@ -108,9 +123,9 @@ internal sealed class CreateOptions
         var options = new CreateOptions();
         options.AddTo(command, governed);
         command.SetAction((parsed, _) => RunAsync(
-            parsed, parsed.GetValue(options.Name)!, read(parsed), original?.Invoke(parsed), governed && parsed.GetValue(options._private),
+            parsed, parsed.GetValue(options.Name)!, read(parsed), original?.Invoke(parsed), governed && options.IsPrivate(parsed),
             governed ? parsed.GetValue(options._from) : null,
-            (store, names) => new(options.Seed(parsed), Creator: store.PublicKey, Authority: governed ? options.Authority(parsed, names) : null)));
+            (store, names) => new(options.Seed(parsed), Creator: store.PublicKey, Authority: governed ? options.Authority(parsed, store.Journal, names) : null)));
         return command;
     }
 

@@ -1,5 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Hhs.Actors.Node;
+using Hhs.Actors.Private;
+using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Node.Output;
@@ -13,13 +15,16 @@ internal static class Keys
     public static KeyId ParseId(string text) =>
         KeyId.TryParse(Accents.Seen(text), out var id) ? id
         : TryReadKey(text, out var key) ? key.KeyId
-        : throw CommandException.BadInput($"'{text}' is not a key id: expected {ContentHash.TextLength} characters of Base64, as 'hhs id' shows them there");
+        : throw Wrong(text, $"a key id: expected {ContentHash.TextLength} characters of Base64, as 'hhs id' shows them there");
 
     /// <summary>Reads a public key. A key id is Base64 too, and could be taken for a key of some odd suite.</summary>
     public static PublicKey ParseKey(string text) =>
         KeyId.TryParse(Accents.Seen(text), out _) ? throw CommandException.BadInput($"'{text}' is a key id: enrolling needs the public key, which 'hhs id' shows beside it")
         : TryReadKey(text, out var key) ? key
-        : throw CommandException.BadInput($"'{text}' is not a public key: expected what 'hhs id' shows on its owner's machine");
+        : throw Wrong(text, "a public key: expected what 'hhs id' shows on its owner's machine");
+
+    private static CommandException Wrong(string text, string expected) =>
+        CommandException.BadInput(CardText.TryRead(text, out _, out _) ? $"that is a card, not {expected}" : $"'{Reject.Excerpt(text)}' is not {expected}");
 
     // Many a word is Base64 of a key of some suite that nobody has.
     private static bool TryReadKey(string text, [NotNullWhen(true)] out PublicKey? key) =>

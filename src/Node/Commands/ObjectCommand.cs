@@ -110,11 +110,17 @@ internal sealed class ObjectNames(IJournal journal)
     }
 
     /// <summary>Reads an id, with what comes along when it is copied from a page or a chat.</summary>
-    public static bool TryParse(string text, out ContentHash id) => ContentHash.TryParse(Accents.Seen(text), out id);
+    /// <remarks>The line that <c>hhs create</c> prints will do: two spaces and a name follow the id there.</remarks>
+    public static bool TryParse(string text, out ContentHash id)
+    {
+        bool hasName = text.IndexOf("  ", StringComparison.Ordinal) == ContentHash.TextLength;
+        return ContentHash.TryParse(Accents.Seen(hasName ? text[..ContentHash.TextLength] : text), out id);
+    }
 
     /// <summary>Why a text that should be an id is none.</summary>
     public static CommandException BadId(string text) =>
-        CommandException.BadInput($"'{text}' is not an object id: expected {ContentHash.TextLength} characters of Base64, as 'hhs list' shows them");
+        CommandException.BadInput($"'{Values.Excerpt(text)}' is not an object id: "
+            + $"expected {ContentHash.TextLength} characters of Base64, as 'hhs list' shows them");
 
     /// <summary>The create payload of an object in the store.</summary>
     public static Literal.Map CreatePayload(IJournal journal, ContentHash id) =>

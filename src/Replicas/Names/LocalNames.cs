@@ -1,5 +1,6 @@
 using System.Text;
 using Hhs.Actors.Journal;
+using Hhs.Model;
 using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Node;
@@ -29,7 +30,7 @@ internal sealed class LocalNames(IJournal journal)
 
     /// <summary>Why something cannot be a name; null if it can.</summary>
     public static string? WhyNot(string name) => Accents.Seen(name) is var seen && (seen.Length is 0 or > LengthMax || name.Any(char.IsControl) || seen[0] == '-' || ContentHash.TryParse(seen, out _))
-        ? $"'{name}' cannot be a name: 1 to {LengthMax} characters, no control characters, no '-' in front, and not an id" : null;
+        ? $"'{Reject.Excerpt(name)}' cannot be a name: 1 to {LengthMax} characters, no control characters, no '-' in front, and not an id" : null;
 
     private const int LengthMax = 128;
 }

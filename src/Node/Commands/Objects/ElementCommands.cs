@@ -40,11 +40,12 @@ internal static class ElementCommands
     private static RecordMessages.Add Nested(Literal element, Target target)
     {
         if (element is not Literal.String { Value: var text } || text.LastIndexOf('=') is not (> 0 and var at))
-            throw CommandException.BadInput($"'{element}' is not FIELD=TYPE: 'hhs add' makes a nested object in a field of a record, 'hhs set' writes a value");
+            throw CommandException.BadInput($"'{Values.Excerpt(element)}' is not FIELD=TYPE: "
+                + "'hhs add' makes a nested object in a field of a record, 'hhs set' writes a value");
         var (field, kind) = (text[..at], text[(at + 1)..]);
         if (target.Fields!.HoldsObject(field))
             Failure.Warn(Console.Error, target.IsJson, $"'{Report.Visible(field)}' held another object: an empty one takes its place");
-        return new(field, Kinds.Nested(kind, field) ?? throw CommandException.BadInput($"'{text}': no object of type '{kind}' can be in a field; types are {Kinds.Nestable}"));
+        return new(field, Kinds.Nested(kind, field) ?? throw CommandException.BadInput($"'{Values.Excerpt(text)}': no object of type '{Values.Excerpt(kind)}' can be in a field; types are {Kinds.Nestable}"));
     }
 
     // Many writes are under way at once, each told when it is durable.
@@ -112,7 +113,7 @@ internal static class ElementCommands
             lock (_beginning) { }   // after it, nothing more begins
             while (_underWay.Reader.TryRead(out var one) && one is not null) await EndAsync(one.Element, one.Done, patience.Token);
             var (code, message) = Failure.Of(_failure ?? new OperationCanceledException(cancel));
-            throw new CommandException(code, _last is null ? message : $"{message.TrimEnd('.')}. Stored before that: {_stored}, the last of them {Values.Text(_last)}{writes.HowToGoOn()}");
+            throw new CommandException(code, _last is null ? message : $"{message.TrimEnd('.')}. Stored before that: {_stored}, the last of them {Values.Excerpt(_last)}{writes.HowToGoOn()}");
         }
 
         private async Task BeginAsync(IEnumerable<Literal> elements, CancellationToken stop)
@@ -148,7 +149,7 @@ internal static class ElementCommands
             catch (HhsException refused)
             {
                 // The rules speak of an element by its hash; a person knows it by its text.
-                _failure ??= new HhsException(refused.Why with { Detail = $"not {verb}: {Values.Text(element)}: {refused.Message}" });
+                _failure ??= new HhsException(refused.Why with { Detail = $"not {verb}: {Values.Excerpt(element)}: {refused.Message}" });
             }
             catch (Exception failure)
             {

@@ -1,0 +1,22 @@
+using System.CommandLine;
+using System.CommandLine.Invocation;
+using System.Reflection;
+
+namespace Hhs.Node.Output;
+
+/// <summary>Action of <c>--version</c>: the version, and the commit if the build knew it, as in <c>0.1.0+52a02d3c91e7</c>.</summary>
+internal sealed class BuildVersion : SynchronousCommandLineAction
+{
+    public override bool ClearsParseErrors => true;
+
+    public override int Invoke(ParseResult parseResult)
+    {
+        string version = typeof(BuildVersion).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()!.InformationalVersion;
+        // The build puts it into hhs.runtimeconfig.json.
+        string commit = $"{AppContext.GetData("Hhs.Commit")}";
+        parseResult.InvocationConfiguration.Output.WriteLine(commit.Length == 0 ? version : $"{version}+{commit[..Math.Min(commit.Length, ShownMax)]}");
+        return ExitCode.Ok;
+    }
+
+    private const int ShownMax = 12;
+}
