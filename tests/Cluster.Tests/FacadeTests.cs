@@ -122,6 +122,7 @@ public sealed class FacadeTests : IAsyncLifetime
         Assert.False(string.IsNullOrEmpty(refused.Why.Detail));
         Assert.Equal(3, await set.Object.LogAsync(TestContext.Current.CancellationToken).CountAsync(TestContext.Current.CancellationToken));
         await set.Object.ProgressAsync();
+        Assert.Equal(1, (await set.Object.ProgressWithAsync([Here.KeyId.Hash], TestContext.Current.CancellationToken)).Untaken);
     }
 
     [Fact(Timeout = Hang.Test)]

@@ -88,7 +88,8 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
     internal sealed record FetchFailed(string Why);
 
     /// <summary>How far has the object come? Answered by a <see cref="SyncProgress"/>.</summary>
-    internal sealed record GetProgress
+    /// <param name="Keys">The key ids of the peers that count; null for all.</param>
+    internal sealed record GetProgress(ContentHash[]? Keys = null)
     {
         public static readonly GetProgress Instance = new();
     }
@@ -167,7 +168,7 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
         });
         Receive<Leave>(OnLeave);
         Receive<ObjectProtocol.Judged>(OnJudged);
-        Receive<GetProgress>(_ => Sender.Tell(_sync!.ProgressAt(Now)));
+        Receive<GetProgress>(get => Sender.Tell(_sync!.ProgressAt(Now, get.Keys)));
         Receive<TellPart>(tell => Carry(_advance(new SyncInput.PartTold(tell.Peer, tell.Message, Now) { Took = tell.Took })));
         Receive<Retry>(_ => Carry(_advance(new SyncInput.RetryDeferred(Now))));
         Receive<Fetch>(_ => { });   // has been found meanwhile

@@ -138,7 +138,8 @@ internal sealed class NodeLink : IObjectHost
     private bool IsAlone => ((ExtendedActorSystem)System).Provider is LocalActorRefProvider;
 
     private static bool Reads(object message) =>
-        message is ObjectsProtocol.ToObject { Message: ObjectProtocol.Awaited { Question: ObjectProtocol.Ask or ObjectProtocol.GetLog or ObjectProtocol.GetProgress or ObjectProtocol.GetStatus } };
+        message is ObjectsProtocol.ToObject { Message: ObjectProtocol.Awaited { Question: var question } }
+        && question is ObjectProtocol.Ask or ObjectProtocol.GetLog or ObjectProtocol.GetProgress or ObjectProtocol.GetProgressWith or ObjectProtocol.GetStatus;
 
     public Task<T> AskAsync<T>(ContentHash id, object message, CancellationToken cancel = default) => AskAsync<T>(new ObjectsProtocol.ToObject(id, message), null, cancel);
 

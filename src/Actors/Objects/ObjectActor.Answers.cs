@@ -16,6 +16,7 @@ public sealed partial class ObjectActor
         Receive<ObjectProtocol.GetLog>(get => Sender.Tell(_local.Log(get)));
         Receive<ObjectProtocol.GetStatus>(_ => Sender.Tell(_local.Status));
         Receive<ObjectProtocol.GetProgress>(_ => _gossip.Forward(GossipActor.GetProgress.Instance));
+        Receive<ObjectProtocol.GetProgressWith>(get => _gossip.Forward(new GossipActor.GetProgress(get.Keys)));
         Receive<ObjectProtocol.Subscribe>(OnSubscribe);
         Receive<ObjectProtocol.Open>(_ => OnOpen());
         Receive<GossipActor.FetchFailed>(OnFetchFailed);

@@ -12,8 +12,12 @@ namespace Hhs.Node.Commands;
 internal static class Invitations
 {
     /// <summary>Reads a link or words; what a person should know of a mistake is in the message.</summary>
-    public static ObjectInvitation Parse(string text) =>
-        ObjectInvitations.TryRead(text, out var invitation, out string why) ? invitation : throw CommandException.BadInput(why);
+    public static ObjectInvitation Parse(string text)
+    {
+        if (ObjectInvitations.TryRead(text, out var invitation, out string why)) return invitation;
+        // 'hhs share' prints the link in a line of its own, and more below it.
+        return ObjectInvitations.TryRead(text.Split('\n')[0], out invitation, out _) ? invitation : throw CommandException.BadInput(why);
+    }
 
     /// <summary>Whether what was typed is meant as an invitation, and not as an object's id.</summary>
     public static bool IsMeant(string text) =>

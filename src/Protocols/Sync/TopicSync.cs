@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Hhs.Model;
 using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
 using Hhs.Protocols.Parts;
 using Hhs.Protocols.Wire;
 
@@ -66,13 +67,16 @@ public sealed class TopicSync
         && _context.Peers.Values.All(IsQuiet);
 
     /// <summary>How far we have come up with our peers.</summary>
-    public SyncProgress ProgressAt(TimeSpan now)
+    public SyncProgress ProgressAt(TimeSpan now) => ProgressAt(now, keys: null);
+
+    /// <summary>The same with only the peers that have proven one of these keys; null for all peers.</summary>
+    internal SyncProgress ProgressAt(TimeSpan now, IReadOnlyList<ContentHash>? keys)
     {
         int heard = 0, unheard = 0, behind = 0;
         bool inParts = _context.Replica.Count >= _context.Settings.NativeStageEntries;
         foreach (var peer in _context.Peers.Values)
         {
-            if (_context.IsShunned(peer) || peer.IsPart) continue;
+            if (!Counts(peer)) continue;
             if (peer.Announced is not { } announced)
             {
                 if (now - peer.JoinedAt < UnheardFor) unheard++;   // then it has nothing to say, or could not show what it announced
@@ -82,8 +86,10 @@ public sealed class TopicSync
             if (announced.Any(tip => _pending.IsUnknown(tip))) behind++;
             inParts |= announced.Count == WireLimits.HashesMax;
         }
-        int untaken = _context.Replica.Frontier.Count(tip => !_context.Peers.Values.Any(p => p.Announced?.Contains(tip) == true && !p.IsPart && !_context.IsShunned(p)));
+        int untaken = _context.Replica.Frontier.Count(tip => !_context.Peers.Values.Any(p => p.Announced?.Contains(tip) == true && Counts(p)));
         return new(heard, unheard, behind, PendingEntries, _fetcher.IsBusy || (inParts && now - LastActive < NextPartWithin)) { Untaken = untaken };
+
+        bool Counts(SyncPeer peer) => !_context.IsShunned(peer) && !peer.IsPart && (keys is null || (peer.KeyId is { } key && keys.Contains(key.Hash)));
     }
 
     /// <summary>Takes one input; answers what is to be done, in order.</summary>

@@ -132,6 +132,10 @@ public sealed partial class ObjectHandle
     /// <summary>How far the object has come up with its connected peers; for a nested one, how far the root has.</summary>
     public Task<SyncProgress> ProgressAsync(CancellationToken cancel = default) => SendAsync<SyncProgress>(ObjectProtocol.GetProgress.Instance, cancel);
 
+    /// <summary>The same of a whole object, with only the peers that have one of these key ids.</summary>
+    internal Task<SyncProgress> ProgressWithAsync(ContentHash[] keys, CancellationToken cancel) =>
+        SendAsync<SyncProgress>(new ObjectProtocol.GetProgressWith(keys), cancel);
+
     /// <summary>The log's entries in arrival order; a nested object is in its root's log.</summary>
     public async IAsyncEnumerable<Entry> LogAsync([EnumeratorCancellation] CancellationToken cancel = default)
     {

@@ -115,6 +115,9 @@ public static class ObjectProtocol
         public static readonly GetProgress Instance = new();
     }
 
+    /// <summary>The same of a whole object, with only the peers that have one of these key ids.</summary>
+    internal sealed record GetProgressWith(ContentHash[] Keys);
+
     /// <summary>The log's entries from a number on, in arrival order. Answered by <see cref="Log"/>.</summary>
     public sealed record GetLog(int From, int CountMax);
 
@@ -150,7 +153,9 @@ public static class ObjectProtocol
     }
 
     /// <summary>Whether the sender of a message waits for an answer.</summary>
-    internal static bool IsQuestion(object message) => message is Awaited or ShareWith or Apply or Ask or GetLog or GetProgress or GetStatus or Open or Subscribe or CreateWith or Take or ApplyAll;
+    internal static bool IsQuestion(object message) =>
+        message is Awaited or ShareWith or Apply or Ask or GetLog or GetProgress or GetProgressWith or GetStatus or Open or Subscribe or CreateWith or Take
+            or ApplyAll;
 
     /// <summary>Tell the sender, another object, of all that becomes durable here, as <see cref="Grew"/>.</summary>
     internal sealed record Follow

@@ -93,7 +93,7 @@ public sealed class PrivateTests
         string address = JsonDocument.Parse(await relaying.LineWithAsync("listening")).RootElement.GetProperty("addresses")[0].GetString()!;
         await Done(ann, "create", "text", "diary", "--private");
         await Done(ann, "insert", "diary", "0", "zebras");
-        Assert.Contains("until you let him in", (await Done(ann, "share", "diary", "--no-qr", "--peer", address)).Output, StringComparison.Ordinal);
+        Assert.Contains("until you let him in", (await Done(ann, "share", "diary", "--no-qr", "--peer", address)).Errors, StringComparison.Ordinal);
         string invitation = (await Done(ann, "share", "diary", "--write", "--expires", "7d", "--peer", address, "--json")).Json[0].GetProperty("invitation").GetString()!;
         string shown = (await Done(ann, "members", "diary")).Output;
         Assert.Contains("0 of 1", shown, StringComparison.Ordinal);

@@ -29,18 +29,29 @@ public sealed class ShareTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task For_a_person_there_is_a_QR_code_and_what_the_invitation_gives_away()
+    public async Task A_pipe_gets_the_link_alone_and_a_person_a_QR_code_and_what_the_invitation_gives_away()
     {
         using var data = new DataFolder();
         string id = await data.CreateSetAsync("s");
         string peer = $"{id}@wss://node.example";   // any hash will do as a key id
         var shared = await data.HhsAsync("share", "s", "--peer", peer);
         Assert.True(shared.Code == 0, shared.Errors);
-        Assert.StartsWith("hhs:", shared.Output, StringComparison.Ordinal);
-        Assert.Contains("▄▄▄▄▄", shared.Output);
-        Assert.Contains("can fetch the object", shared.Output);
+        Assert.Matches(@"^hhs:[\w-]+\r?\n\z", shared.Output);
+        Assert.Contains("▄▄▄▄▄", shared.Errors);
+        Assert.Contains("can fetch the object", shared.Errors);
         var plain = await data.HhsAsync("share", "s", "--peer", peer, "--no-qr");
-        Assert.DoesNotContain("▄", plain.Output);
+        Assert.DoesNotContain("▄", plain.Output + plain.Errors);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task The_whole_output_of_create_and_of_share_can_be_the_argument_of_the_next_command()
+    {
+        using DataFolder alice = new(), bob = new();
+        string made = (await alice.HhsAsync("create", "set", "s", "--element", "bread")).Output.TrimEnd();
+        await using var serving = alice.StartHere("serve", "--listen", "ws://127.0.0.1:0", "--json");
+        await serving.LineWithAsync("listening");
+        await TypeCommandsTests.Do(bob, "join", (await alice.HhsAsync("share", made, "--words")).Output, "--until-synced");
+        Assert.Contains("bread", (await bob.HhsAsync("show", made)).Output);
     }
 
     [Fact(Timeout = Hang.Test)]

@@ -130,7 +130,7 @@ internal static class JoinCommand
         {
             ThrowIfHopeless(trouble, settings.Peers);
             return await time.IsOverAsync();
-        }, cancel);
+        }, () => NobodyGave(id, settings, trouble, time), cancel);
         if (!untilSynced)
         {
             await WatchAsync(context.Report, node, handle, cancel);

@@ -19,7 +19,8 @@ internal static class LinkDelivery
         for (bool before = false; waited.Elapsed < context.Settings.Objects.FetchTimeout; await Task.Delay(BetweenLooks, cancel))
         {
             bool isConnected = (await node.PeersAsync(cancel)).Any(session => peers.Any(peer => peer.KeyId == session.KeyId.Hash));
-            bool hasIt = isConnected && await handle.ProgressAsync(cancel) is { IsSynced: true, Untaken: 0 };
+            // A running node has other peers, too. A guest does not ask those.
+            bool hasIt = isConnected && await handle.ProgressWithAsync([.. peers.Select(peer => peer.KeyId)], cancel) is { IsSynced: true, Untaken: 0 };
             if (hasIt && before)
             {
                 JoinCommand.KeepInviters(node, handle, context.Settings with { Peers = [.. peers], Trackers = [] });   // a removal asks there first

@@ -3,6 +3,7 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Private;
 using Hhs.Model.Identity;
+using Hhs.Model.Types.Sealed;
 using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Nodes;
@@ -16,9 +17,10 @@ internal static class LinkEntrance
     /// <param name="handle">The object.</param>
     /// <param name="link">The link.</param>
     /// <param name="isOverAsync">Whether it has taken too long; throws where it is hopeless.</param>
+    /// <param name="nobody">Makes the failure for the case that no peer with the object is connected.</param>
     /// <param name="cancel">Ends the wait.</param>
     public static async Task ComeInAsync(
-        Report report, HhsNode node, ObjectHandle handle, SecretKey link, Func<Task<bool>> isOverAsync, CancellationToken cancel)
+        Report report, HhsNode node, ObjectHandle handle, SecretKey link, Func<Task<bool>> isOverAsync, Func<CommandException> nobody, CancellationToken cancel)
     {
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         var coming = handle.ComeInAsync(link, CardOf(node), ending.Token);
@@ -27,7 +29,9 @@ internal static class LinkEntrance
             cancel.ThrowIfCancellationRequested();
             if (!await isOverAsync()) continue;
             await ending.CancelAsync();
-            throw new CommandException(ExitCode.Failed, $"{LinkMessages.NotOpened.Detail}. Then repeat the command");
+            await RequireInAsync(handle, link, nobody, cancel);
+            coming = Task.CompletedTask;
+            break;
         }
         await coming;
         var right = (await handle.StatusAsync(cancel)).Access;
@@ -36,6 +40,18 @@ internal static class LinkEntrance
         report.Write(
             () => new JsonObject { ["event"] = "in", ["id"] = handle.Id.ToString(), ["right"] = right.ToString().ToLowerInvariant() },
             () => $"you are in, and may {may}");
+    }
+
+    // After a wait in vain. A device that came in at an earlier time needs no peer for that.
+    private static async Task RequireInAsync(ObjectHandle handle, SecretKey link, Func<CommandException> nobody, CancellationToken cancel)
+    {
+        var opened = (await handle.AskAsync<LinkList>(new LinkMessages.GetLinks(), null, cancel)).Find(link.KeyId);
+        var given = opened?.Right == Right.Write ? MemberAccess.Write : MemberAccess.Read;
+        if (opened is not null && (await handle.StatusAsync(cancel)).Access >= given) return;
+        var progress = await handle.ProgressAsync(cancel);
+        if (progress.Peers + progress.Unheard == 0) throw nobody();
+        throw new CommandException(ExitCode.Failed, opened is null && progress.IsSynced ? $"{LinkMessages.NotOpened.Detail}. Then repeat the command"
+            : "you are not in yet, since the object is not synced: repeat the command with a longer --timeout; what has come is kept");
     }
 
     /// <summary>Writes what the members lack and the device can give, and closes links that are over. Answers whether that came to anything.</summary>
@@ -49,7 +65,7 @@ internal static class LinkEntrance
         return (await handle.StatusAsync()).Entries > before;
     }
 
-    private static Hhs.Model.Types.Sealed.Card CardOf(HhsNode node) => new OwnPerson(node.Journal, node.Identity).Ensure().Card;
+    private static Card CardOf(HhsNode node) => new OwnPerson(node.Journal, node.Identity).Ensure().Card;
 
     private static readonly TimeSpan Often = TimeSpan.FromMilliseconds(100);
 }

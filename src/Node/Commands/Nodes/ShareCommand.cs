@@ -72,16 +72,13 @@ internal static class ShareCommand
         string hint = string.Join(' ', words.Take(InvitationWords.HintWords));
         report.Write(
             () => new JsonObject { ["invitation"] = link, ["words"] = asWords ? string.Join(' ', words) : null, ["begins"] = hint, ["sent"] = isSent },
-            () => string.Join('\n', Lines()));
+            () => string.Join('\n', [link, .. asWords ? words.Chunk(WordsInLine).Select(line => string.Join(' ', line)) : []]));
+        // A terminal shows both streams, and a pipe gets the invitation alone.
+        if (!report.Json) Report.Try(() => Console.Error.WriteLine(string.Join('\n', Hints())));
 
-        IEnumerable<string> Lines()
+        IEnumerable<string> Hints()
         {
-            yield return link;
             if (asQr) yield return QrCode(link);
-            if (asWords)
-            {
-                foreach (string[] line in words.Chunk(WordsInLine)) yield return string.Join(' ', line);
-            }
             yield return $"It begins with the words: {hint}. 'hhs join' shows them, too: compare them, but all of it is needed to join.";
             yield return whatItGives;
             if (isSent == true) yield return "A peer that it names has the object as it is now, so this device can be off meanwhile.";

@@ -1,0 +1,52 @@
+using System.Text.Json;
+using Hhs.Actors.Tests;
+using Hhs.Node.Output;
+using static Hhs.Node.Tests.Commands.TypeCommandsTests;
+
+namespace Hhs.Node.Tests.Commands;
+
+/// <summary><c>hhs share</c> and <c>hhs join</c> say truly where the link of an invitation is.</summary>
+public sealed class LinkDeliveryTests
+{
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_running_node_says_sent_only_when_a_peer_of_the_invitation_has_the_link()
+    {
+        using DataFolder ann = new(), relay = new(), stranger = new();
+        await Do(ann, "create", "set", "chat", "--private");
+        await using var relaying = relay.StartHere("relay", "--listen", "ws://127.0.0.1:0", "--json");
+        await using var hostingNothing = stranger.StartHere("serve", "--listen", "ws://127.0.0.1:0", "--json");
+        string hosts = await AddressAsync(relaying), hostsNothing = await AddressAsync(hostingNothing);
+        string config = ann.Write("short.conf", "hhs.objects.fetch-timeout = 1s");
+        await using var serving = ann.StartHere("serve", "--peer", hosts, "--peer", hostsNothing, "--config", config, "--json");
+        await serving.LineWithAsync("\"peers\":2");
+
+        // On a slow machine the relay takes longer than that second.
+        await Eventually.Holds(() => IsSentAsync(hosts), "the relay has the link");
+        Assert.False(await IsSentAsync(hostsNothing));
+
+        async Task<bool> IsSentAsync(string peer) =>
+            (await ann.HhsAsync("share", "chat", "--read", "--peer", peer, "--json")).Json[0].GetProperty("sent").GetBoolean();
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Joining_again_without_a_peer_says_that_no_peer_is_reached()
+    {
+        using DataFolder ann = new(), bob = new();
+        await Do(ann, "create", "set", "chat", "--private");
+        await using var serving = ann.StartHere("serve", "--listen", "ws://127.0.0.1:0", "--json");
+        await serving.LineWithAsync("listening");
+        string reads = (await ann.HhsAsync("share", "chat", "--read")).Output, writes = (await ann.HhsAsync("share", "chat", "--write")).Output;
+        await Do(bob, "join", reads, "--until-synced");
+        await serving.StopAsync();
+
+        foreach (var (invitation, isIn) in new[] { (reads, true), (writes, false) })
+        {
+            var again = await bob.HhsAsync("join", invitation, "--until-synced", "--timeout", "1");
+            Assert.Contains("no peer could be reached", again.Errors, StringComparison.Ordinal);
+            Assert.Equal((ExitCode.Network, isIn), (again.Code, again.Output.Contains("you are in", StringComparison.Ordinal)));
+        }
+    }
+
+    private static async Task<string> AddressAsync(InProcess.Ongoing node) =>
+        JsonDocument.Parse(await node.LineWithAsync("listening")).RootElement.GetProperty("addresses")[0].GetString()!;
+}
