@@ -31,7 +31,7 @@ public sealed partial class CommandTests
     public void What_the_containers_read_from_the_output_is_written_to_it() => Assert.Contains("[\"keyId\"] = ", Sources, StringComparison.Ordinal);
 
     private static IEnumerable<string> Texts() => Repository.Files.Where(f =>
-        f.EndsWith(".md", StringComparison.Ordinal) || f.EndsWith(".conf", StringComparison.Ordinal) || f is "docker-compose.yml" || (f.StartsWith("src/", StringComparison.Ordinal) && f.EndsWith(".cs", StringComparison.Ordinal)));
+        f.EndsWith(".md", StringComparison.Ordinal) || f.EndsWith(".conf", StringComparison.Ordinal) || f is "docker-compose.yml" or "deploy/hhs.service" || (f.StartsWith("src/", StringComparison.Ordinal) && f.EndsWith(".cs", StringComparison.Ordinal)));
 
     // CMD ["serve", ...] and command: ["serve", ...].
     private static IEnumerable<string[]> ContainerCalls() =>
@@ -45,7 +45,7 @@ public sealed partial class CommandTests
     private static partial Regex Option();
 
     // At the start of a line, in backticks or quotes, after dotnet run, and in a container.
-    [GeneratedRegex(@"(?:(?:^|[`'(])hhs |run --project src/Node -- |docker compose (?:run --rm|exec) [a-z]+ (?:hhs )?)(?<command>[a-z][a-z-]*)(?<rest>[^\n`'#;&]*)", RegexOptions.Multiline)]
+    [GeneratedRegex(@"(?:(?:^|[`'(]|/opt/hhs/)hhs |run --project src/Node -- |docker compose (?:run --rm|exec) [a-z]+ (?:hhs )?)(?<command>[a-z][a-z-]*)(?<rest>[^\n`'#;&]*)", RegexOptions.Multiline)]
     private static partial Regex Call();
 
     [GeneratedRegex(@"(?<=\s)--[a-z][a-z-]*")]

@@ -15,8 +15,9 @@ internal sealed class StderrLogger : HandlerActor
         Receive<LogEvent>(e =>
         {
             if (!IsNews(e)) return;
-            Console.Error.WriteLine(string.Create(
-                CultureInfo.InvariantCulture, $"{e.Timestamp:HH:mm:ss.fff} {e.LogLevel().ToString()[..^5]} {Visible(e.Message?.ToString() ?? "")}{(e.Cause is { } cause ? $"\n{cause}" : "")}"));
+            string time = e.Timestamp.ToUniversalTime().ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
+            string cause = e.Cause is null ? "" : $"\n{e.Cause}";
+            Console.Error.WriteLine($"{time} {e.LogLevel().ToString()[..^5]} {Visible(e.Message?.ToString() ?? "")}{cause}");
         });
     }
 

@@ -1,0 +1,28 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using Hhs.Actors.Settings;
+
+namespace Hhs.Repository.Tests;
+
+/// <summary>The systemd unit and the nginx section fit each other and the node's defaults.</summary>
+public sealed class ServiceTests
+{
+    private static readonly string Unit = Repository.Read("deploy/hhs.service");
+    private static readonly string Proxy = Repository.Read("deploy/nginx.conf");
+
+    [Fact]
+    public void The_proxy_passes_on_to_where_the_service_listens() =>
+        Assert.Equal(Find(Unit, @"--listen ws://(\S+)"), Find(Proxy, "proxy_pass http://(.+);"));
+
+    [Fact]
+    public void The_data_folder_is_the_one_that_systemd_makes() => Assert.Equal($"/var/lib/{Find(Unit, "StateDirectory=(.+)")}", Find(Unit, @"--data (\S+)"));
+
+    [Fact]
+    public void The_proxy_keeps_an_idle_connection_over_two_pings()
+    {
+        var idle = TimeSpan.FromSeconds(int.Parse(Find(Proxy, @"proxy_read_timeout (\d+)s;"), CultureInfo.InvariantCulture));
+        Assert.True(idle > 2 * new HhsSettings().Transport.KeepAlive);
+    }
+
+    private static string Find(string text, string pattern) => Assert.Single(Regex.Matches(text, pattern)).Groups[1].Value;
+}
