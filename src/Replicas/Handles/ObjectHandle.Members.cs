@@ -55,7 +55,8 @@ public sealed partial class ObjectHandle
         string person = card.Person.KeyId.ToString(), device = card.Device.KeyId.ToString();
         await BringStrikesAsync(person, device, cancel).ConfigureAwait(false);
         var entry = await RootHandle.ApplyAsync(new MemberMessages.LetIn(card, (Right)right), cancel).ConfigureAwait(false);
-        var member = (await AllPeopleAsync(cancel).ConfigureAwait(false)).Member(person);
+        var listed = await RootHandle.AskAsync<MemberList>(new MemberMessages.GetMembers { Only = person }, null, cancel).ConfigureAwait(false);
+        var member = listed.Member(person);
         return member is { IsShutOut: false } && member.Right >= (Right)right && member.Devices.Contains(device) ? new(entry, member)
             : throw NotSo($"the device {device} of {person} is not in");
     }

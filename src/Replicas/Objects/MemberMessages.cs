@@ -125,8 +125,11 @@ internal static class MemberMessages
     /// <summary>Who may do what; answers <see cref="MemberList"/>.</summary>
     public sealed record GetMembers : IObjectQuery
     {
+        /// <summary>Key id of the one person to be listed; null for all.</summary>
+        public string? Only { get; init; }
+
         /// <inheritdoc/>
-        public object Answer(ReplicatedObject target, DagVersion at) => target is SealedObject obj ? MemberList.Of(obj, at) : Open;
+        public object Answer(ReplicatedObject target, DagVersion at) => target is SealedObject obj ? MemberList.Of(obj, at, Only) : Open;
     }
 
     /// <summary>Payloads of entries as readers have them; answers a list of <see cref="Literal"/>, null for what they do not see.</summary>
@@ -183,14 +186,15 @@ internal sealed record MemberList(MemberList.Listed[] Persons)
     /// <summary>The same among all who are or were here.</summary>
     public Listed? Anybody(string key) => Find(Persons, key) ?? Find([.. Late, .. Former], key);
 
-    public static MemberList Of(SealedObject obj, DagVersion at)
+    public static MemberList Of(SealedObject obj, DagVersion at, string? only = null)
     {
         var (judge, roster) = (obj.JudgeFrom(at), new Roster(obj, at));
         string[] Named(string key) => [.. obj.Scope.TagsWithKey(key).Select(tag => tag.Value).Distinct()];
-        var devices = Named(SealedTags.Device).Concat(Named(SealedTags.Guest)).Distinct().Select(id => (Id: id, judge.DeviceOf(id, at)?.Person))
-            .ToLookup(device => device.Person, device => device.Id);
+        var named = only is null ? Named(SealedTags.Device).Concat(Named(SealedTags.Guest)).Distinct() : obj.DevicesNamedBy(only, at);
+        var devices = named.ToLookup(id => judge.DeviceOf(id, at)?.Person);
+        var persons = only is null ? obj.Owners.Keys.Concat(Named(SealedTags.RightOf(Right.Read))).Distinct() : [only];
         var extras = roster.Extras;
-        Listed[] all = [.. obj.Owners.Keys.Concat(Named(SealedTags.RightOf(Right.Read))).Distinct().Order(StringComparer.Ordinal).Select(ListedOf)];
+        Listed[] all = [.. persons.Order(StringComparer.Ordinal).Select(ListedOf)];
         Listed[] late = [.. roster.Late.GroupBy(join => join.Card.Person.KeyId.ToString()).OrderBy(of => of.Key, StringComparer.Ordinal).Select(LateOf)];
         var former = all.Where(one => one.Right == Right.None && obj.Within(at, SealedTags.Person, one.Person).Count > 0);
         return new([.. all.Where(one => one.Right > Right.None)])

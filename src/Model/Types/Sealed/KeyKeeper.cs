@@ -10,27 +10,18 @@ namespace Hhs.Model.Types.Sealed;
 /// </remarks>
 internal sealed class KeyKeeper(SealedObject obj, Keyring keys, MemberSecret own)
 {
-    private (DagVersion From, ContentHash? Epoch, IReadOnlyList<Reader> Missing, IReadOnlyList<Reader> Readers)? _last;
+    private KeyHolders? _last;
 
     /// <summary>The epoch to write under at a version, and who lacks its key; without an epoch a new one has to be made.</summary>
     public (ContentHash? Epoch, IReadOnlyList<Reader> Missing) At(DagVersion at)
     {
         keys.Follow();
         var from = obj.JudgeFrom(at).From;   // nothing above it matters
-        if (_last is var (known, epoch, missing, _) && known.Tips.SequenceEqual(from.Tips)) return (epoch, missing);
-        var readers = Reader.At(obj, at);
-        var ids = readers.Select(reader => reader.Id).Append(ContentHash.Parse(own.Id)).ToHashSet();   // who writes may be one whom others give nothing
-        // Who has a newer epoch has those that it carries: only the newest can be known to fewer.
-        var loose = keys.Loose.ToHashSet();
-        var made = loose.Count > LooseMax ? [] : MadeIn(at).Where(entry => loose.Contains(EpochIn(entry)) && keys.MakerOf(EpochIn(entry)) == entry)
-            .Select(entry => (Entry: entry, Epoch: EpochIn(entry), Knowers: KnowersOf(entry, at))).ToList();
-        var found = made.Find(each => each.Knowers.IsSubsetOf(ids) && !IsSomebodyGoneSince(each.Entry, at));
-        var (usable, has) = found.Knowers is null ? (null, [ContentHash.Parse(own.Id)]) : ((ContentHash?)found.Epoch, found.Knowers);
-        // Several were made apart. Who came since has one of them, and gets the others by a new one that carries them.
-        if (made.Exists(each => each.Epoch != usable && !SureOf(each.Entry, at, ids).IsSupersetOf(readers.Select(reader => reader.Id))))
-            (usable, has) = (null, [ContentHash.Parse(own.Id)]);
-        _last = (from, usable, [.. readers.Where(reader => !has.Contains(reader.Id))], readers);
-        return (usable, _last.Value.Missing);
+        if (_last is { } known && known.From.Tips.SequenceEqual(from.Tips)) return (known.Epoch, known.Missing);
+        var before = _last;
+        _last = null;   // a damaged record can end either way half done
+        _last = before is { Epoch: { } epoch } && keys.Loose.SequenceEqual([epoch]) && before.TryFollow(from, at) ? before : WorkOut(from, at);
+        return (_last.Epoch, _last.Missing);
     }
 
     /// <summary>Keys for readers who lack them, of a new epoch where there is none to use; null if nobody lacks any. Who finds no room gets his in the next
@@ -46,8 +37,9 @@ internal sealed class KeyKeeper(SealedObject obj, Keyring keys, MemberSecret own
         name = epoch ?? Keyring.NameOf(used, own.Id, salt);
         if (epoch is not null && missing.Count == 0) return null;
         // Most have the one that was used before. Who does not read any more may have handed out false ones.
-        var trusted = _last!.Value.Readers.Select(reader => reader.Id).ToHashSet();
-        int? before = MadeIn(at).Where(entry => EpochIn(entry) != epoch && keys.MakerOf(EpochIn(entry)) == entry && trusted.Contains(AuthorOf(entry)))
+        var trusted = _last!.Readers;
+        int? before = _last.AreMissingNew ? null : MadeIn(at)
+            .Where(entry => EpochIn(entry) != epoch && keys.MakerOf(EpochIn(entry)) == entry && trusted.Contains(AuthorOf(entry)))
             .Select(entry => (int?)entry).FirstOrDefault();
         var have = before is { } made ? SureOf(made, at, trusted) : [];
         List<Reader> brief = [], full = [];
@@ -66,7 +58,7 @@ internal sealed class KeyKeeper(SealedObject obj, Keyring keys, MemberSecret own
     /// <summary>Those of some readers who have asked for the key of an epoch that is here, and then those who lack it as far as the log tells.</summary>
     public IReadOnlyList<Reader> WhoLacks(ContentHash epoch, IReadOnlySet<ContentHash> asking, IReadOnlyList<Reader> readers, DagVersion at)
     {
-        var has = SureOf(keys.MakerOf(epoch)!.Value, at, [.. readers.Select(reader => reader.Id)]);
+        var has = SureOf(keys.MakerOf(epoch)!.Value, at, readers.Select(reader => reader.Id).ToHashSet());
         return [.. readers.Where(reader => asking.Contains(reader.Id) || !has.Contains(reader.Id)).OrderByDescending(reader => asking.Contains(reader.Id))];
     }
 
@@ -74,8 +66,24 @@ internal sealed class KeyKeeper(SealedObject obj, Keyring keys, MemberSecret own
     public EpochKeys Give(ContentHash epoch, IReadOnlyList<Reader> to, ContentHash salt) => new(epoch, null, null, [],
         [.. to.Take(BoxesBytesMax / KeyBox.LongBytes).SelectMany(reader => KeyBox.Long(own, salt, reader, keys.SeedOf(epoch)!, epoch, obj.Id))]);
 
+    private KeyHolders WorkOut(DagVersion from, DagVersion at)
+    {
+        var readers = Reader.At(obj, at);
+        var ids = readers.Select(reader => reader.Id).Append(ContentHash.Parse(own.Id)).ToHashSet();   // who writes may be one whom others give nothing
+        // Who has a newer epoch has those that it carries: only the newest can be known to fewer.
+        var loose = keys.Loose.ToHashSet();
+        var made = loose.Count > LooseMax ? [] : MadeIn(at).Where(entry => loose.Contains(EpochIn(entry)) && keys.MakerOf(EpochIn(entry)) == entry)
+            .Select(entry => (Entry: entry, Epoch: EpochIn(entry), Knowers: KnowersOf(entry, at))).ToList();
+        var found = made.Find(each => each.Knowers.IsSubsetOf(ids) && !IsSomebodyGoneSince(each.Entry, at));
+        var (usable, has) = found.Knowers is null ? (null, [ContentHash.Parse(own.Id)]) : ((ContentHash?)found.Epoch, found.Knowers);
+        // Several were made apart. Who came since has one of them, and gets the others by a new one that carries them.
+        if (made.Exists(each => each.Epoch != usable && !SureOf(each.Entry, at, ids).IsSupersetOf(readers.Select(reader => reader.Id))))
+            (usable, has) = (null, [ContentHash.Parse(own.Id)]);
+        return new(obj, from, usable, readers, has);
+    }
+
     // Those who have the key of an epoch that an entry made, unless one of the trusted authors lies.
-    private HashSet<ContentHash> SureOf(int maker, DagVersion at, HashSet<ContentHash> trusted)
+    private HashSet<ContentHash> SureOf(int maker, DagVersion at, IReadOnlySet<ContentHash> trusted)
     {
         var epoch = EpochIn(maker);
         var carriers = CarriersOf(epoch, at).Where(entry => trusted.Contains(AuthorOf(entry))).Select(EpochIn);
@@ -84,7 +92,7 @@ internal sealed class KeyKeeper(SealedObject obj, Keyring keys, MemberSecret own
 
     // Everybody who can have the key of an epoch that an entry made, as far as the log tells: its author, whom those gave it who have it, and whoever got one
     // that carries it. With authors, only their entries count.
-    private HashSet<ContentHash> KnowersOf(int maker, DagVersion at, HashSet<ContentHash>? authors = null)
+    private HashSet<ContentHash> KnowersOf(int maker, DagVersion at, IReadOnlySet<ContentHash>? authors = null)
     {
         var epoch = EpochIn(maker);
         var knowers = new HashSet<ContentHash> { AuthorOf(maker) };

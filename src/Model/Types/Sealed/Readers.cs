@@ -14,14 +14,22 @@ internal sealed record Reader(ContentHash Id, BoxKeys Boxes)
         var judge = obj.JudgeFrom(at);
         var readers = obj.Owners.Select(owner => new Reader(ContentHash.Parse(owner.Key), owner.Value.Boxes)).ToList();
         foreach (string device in Named(SealedTags.Device).Concat(Named(SealedTags.Guest)).Distinct())
-            if (judge.DeviceOf(device, at) is var (person, _) && judge.OfPerson(person, at) >= Right.Read && !IsBackByChance(obj, person, at))
-                readers.Add(new(ContentHash.Parse(device), obj.CardOf(device, at)!.Boxes));
+            if (OfDevice(obj, device, at) is { } reader) readers.Add(reader);
         foreach (string link in Named(SealedTags.Link).Distinct())
             if (judge.Open(link, at) is { } open
                 && obj.Within(at, SealedTags.Joined, link).Count < open.Uses) readers.Add(new(ContentHash.Parse(link), open.Boxes));
         return readers;
 
         IEnumerable<string> Named(string key) => obj.Scope.TagsWithKey(key).Select(tag => tag.Value);
+    }
+
+    /// <summary>A device as a reader; null if it is to have no keys.</summary>
+    public static Reader? OfDevice(SealedObject obj, string device, DagVersion at)
+    {
+        var judge = obj.JudgeFrom(at);
+        if (judge.DeviceOf(device, at) is not var (person, _)) return null;
+        if (judge.OfPerson(person, at) < Right.Read || IsBackByChance(obj, person, at)) return null;
+        return new(ContentHash.Parse(device), obj.CardOf(device, at)!.Boxes);
     }
 
     /// <summary>Whether somebody was sent away, and reads only because who did that has lost the right to it.</summary>

@@ -14,7 +14,8 @@ internal sealed class SealedObject : ReplicatedObject
     private readonly Literal.Map _create;
     private readonly List<RightsJudge> _judges = [];
     private readonly Dictionary<int, SealedEntry> _entries = [];
-    private (int Count, ILookup<uint, ContentHash> Ids)? _named;
+    private readonly Dictionary<uint, HashSet<ContentHash>> _named = [];
+    private (int Count, DagVersion Version) _namedUpTo = (0, DagVersion.Empty);
 
     internal SealedObject(ObjectScope scope, Literal.Map create) : base(scope) => (_create, Owners) = (create, OwnersIn(create, isJudged: true)!);
 
@@ -102,14 +103,13 @@ internal sealed class SealedObject : ReplicatedObject
     /// <summary>The key ids in the log that begin as a box says. Mostly it is one.</summary>
     public IEnumerable<ContentHash> NamedBy(uint hint)
     {
-        if (_named?.Count != Scope.Log.Count)
-        {
-            var ids = ((string[])[SealedTags.Device, SealedTags.Guest, SealedTags.Link]).SelectMany(key => Scope.TagsWithKey(key).Select(tag => tag.Value))
-                .Concat(Owners.Keys);
-            _named = (Scope.Log.Count, ids.Distinct().Select(id => ContentHash.Parse(id)).ToLookup(id => KeyBox.HintIn(id.ToBytes())));
-        }
-        return _named.Value.Ids[hint];
+        if (_namedUpTo.Count != Scope.Log.Count) NameNewKeys();
+        return _named.GetValueOrDefault(hint) ?? [];
     }
+
+    /// <summary>The devices on a person's cards in a history, whoever's they are by now.</summary>
+    public IEnumerable<string> DevicesNamedBy(string person, DagVersion at) => Within(at, SealedTags.Person, person).SelectMany(CardsIn)
+        .Where(card => card.Person.KeyId.ToString() == person).Select(card => card.Device.KeyId.ToString()).Distinct();
 
     /// <summary>A version of at most so many tips, for who writes on more than an entry may name: it has what was taken from whom, then what counts.</summary>
     /// <param name="at">The version.</param>
@@ -161,6 +161,21 @@ internal sealed class SealedObject : ReplicatedObject
         Change.Undoes(var undone) => [new(SealedTags.Undone, undone.ToString())],
         _ => throw new System.Diagnostics.UnreachableException(change.GetType().Name),
     };
+
+    private void NameNewKeys()
+    {
+        var (log, known) = (Scope.Log, _namedUpTo.Version);
+        var ids = ((string[])[SealedTags.Device, SealedTags.Guest, SealedTags.Link]).SelectMany(NewValuesOf).Concat(Owners.Keys);
+        foreach (var id in ids.Select(id => ContentHash.Parse(id)))
+        {
+            uint hint = KeyBox.HintIn(id.ToBytes());
+            if (!_named.TryAdd(hint, [id])) _named[hint].Add(id);
+        }
+        _namedUpTo = (log.Count, log.FrontierVersion);
+
+        IEnumerable<string> NewValuesOf(string key) => log.EntriesBetween(known, log.FrontierVersion, TagFilter.OfKeys(Scope.Tag(key, "").Key))
+            .SelectMany(entry => Scope.TagsOf(entry, key)).Select(tag => tag.Value);
+    }
 
     private static IEnumerable<Tag> RightsUpTo(Right right, string person) =>
         Enumerable.Range(1, (int)right).Select(each => new Tag(SealedTags.RightOf((Right)each), person));

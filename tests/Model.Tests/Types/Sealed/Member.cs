@@ -15,6 +15,7 @@ internal sealed class Member
 {
     private readonly Random _random;
     private readonly MemberSecret _secret;
+    private KeyKeeper? _lasting;
 
     /// <summary>A device with a copy of an object; of a relay, which has no card, as well.</summary>
     public Member(string name, MemberSecret person, Literal.Map create, MemberSecret? secret = null)
@@ -48,6 +49,9 @@ internal sealed class Member
 
     /// <summary>Told of each entry that is written here: its payload, its predecessors, and why it is refused.</summary>
     public Action<Entry, string?>? Written { get; init; }
+
+    /// <summary>Whether a keeper that has followed the log is compared with a new one, as entries come.</summary>
+    public bool ComparesKeepers { get; init; }
 
     /// <summary>A secret that follows from a name.</summary>
     public static MemberSecret SecretOf(string name) => new(SecretKey.FromSeed(ContentHash.Of(Encoding.UTF8.GetBytes(name)).ToBytes()));
@@ -89,6 +93,7 @@ internal sealed class Member
             {
                 var entry = Entry.Make(other.Replica.PayloadOf(other.Replica.Log.HashOf(i)), other.Replica.Log.HeaderOf(i).PrevEntryHashes);
                 Assert.True(Replica.Admit(entry) is Judgement.Admitted or Judgement.Known);
+                if (ComparesKeepers && i % 3 != 0) CompareKeepers();
             }
         }
     }
@@ -124,6 +129,7 @@ internal sealed class Member
         var entry = Entry.Make(payload, on);
         string? refusal = Replica.Admit(entry) is Judgement.Refused(var why) ? why.Detail : null;
         Written?.Invoke(entry, refusal);
+        if (ComparesKeepers) CompareKeepers();
         return refusal;
     }
 
@@ -152,6 +158,18 @@ internal sealed class Member
             if (Admit(payload, Replica.Log.PositionOf(at)) is { } refusal) return refusal;
         }
         return null;
+    }
+
+    private void CompareKeepers()
+    {
+        _lasting ??= new(Sealed, new(Sealed, _secret), _secret);
+        Assert.Equal(Choice(new(Sealed, new(Sealed, _secret), _secret)), Choice(_lasting));
+
+        string Choice(KeyKeeper keeper)
+        {
+            var (epoch, missing) = keeper.At(Replica.Log.FrontierVersion);
+            return $"{epoch}: {string.Join(' ', missing.Select(reader => reader.Id).Order())}";
+        }
     }
 
     private byte[] Random()

@@ -32,7 +32,10 @@ public sealed class PrivateHistoryTests
         MemberSecret[] people = [.. Enumerable.Range(0, 4).Select(i => Member.SecretOf($"{seed} person {i}"))];
         var (create, first) = Member.Begin($"{seed} device 0", people[0], random.Next(2) == 0 ? [people[1]] : []);
         var oracle = new PrivateOracle(first.Sealed.Id, create);
-        List<Member> all = [.. Enumerable.Range(0, 6).Select(i => new Member($"{seed} device {i}", people[i % 4], create) { Written = CompareVerdicts })];
+        List<Member> all = [.. Enumerable.Range(0, 6).Select(i => new Member($"{seed} device {i}", people[i % 4], create)
+        {
+            Written = CompareVerdicts, ComparesKeepers = i < 2,
+        })];
         first = all[0];
         var links = new List<MemberSecret>();
         for (int step = 0; step < 40; step++)

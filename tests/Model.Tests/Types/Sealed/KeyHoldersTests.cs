@@ -1,0 +1,63 @@
+using Hhs.Model.Hashing;
+using Hhs.Model.Types.Sealed;
+
+namespace Hhs.Model.Tests.Types.Sealed;
+
+/// <summary>The readers and their keys are carried forward while people are only let in.</summary>
+public sealed class KeyHoldersTests
+{
+    private readonly MemberSecret _bob = Member.SecretOf("bob");
+    private readonly Member _ann;
+    private readonly Member _phone;
+
+    public KeyHoldersTests()
+    {
+        var person = Member.SecretOf("ann");
+        var create = Member.Begin("laptop", person).Create;
+        _ann = new("laptop", person, create) { ComparesKeepers = true };
+        _phone = new("phone", _bob, create);
+    }
+
+    [Fact]
+    public void Letting_somebody_in_needs_no_look_at_the_other_members()
+    {
+        var holders = Holders();
+        _ann.Decide(new Change.Gives(_bob.Id, Right.Write), new Change.Brings(_phone.Card));
+        Assert.True(Follow(holders));
+        Assert.Contains(ContentHash.Parse(_phone.Id), holders.Readers);
+        Assert.Empty(holders.Missing);
+    }
+
+    [Fact]
+    public void A_removal_needs_one()
+    {
+        _ann.Decide(new Change.Gives(_bob.Id, Right.Write), new Change.Brings(_phone.Card));
+        var holders = Holders();
+        _ann.Decide(new Change.Takes(_bob.Id, Right.Read));
+        Assert.False(Follow(holders));
+    }
+
+    [Fact]
+    public void So_does_a_card_from_elsewhere_that_makes_a_device_nobodys()
+    {
+        _ann.Decide(new Change.Gives(_bob.Id, Right.Write), new Change.Brings(_phone.Card));
+        var cid = Member.SecretOf("cid");
+        var elsewhere = new Member("laptop", _ann.Person, Member.Begin("laptop", _ann.Person).Create);
+        elsewhere.HearFirst(1, _ann);
+        Assert.Null(elsewhere.Decide(new Change.Gives(cid.Id, Right.Write), new Change.Brings(Card.Make(cid, Member.SecretOf("phone")))));
+        var holders = Holders();
+        _ann.Hear(elsewhere);
+        Assert.False(Follow(holders));
+    }
+
+    private KeyHolders Holders()
+    {
+        var (obj, at, secret) = (_ann.Sealed, _ann.Replica.Log.FrontierVersion, Member.SecretOf("laptop"));
+        var readers = Reader.At(obj, at);
+        var epoch = new KeyKeeper(obj, new(obj, secret), secret).At(at).Epoch;
+        return new(obj, obj.JudgeFrom(at).From, epoch, readers, [.. readers.Select(reader => reader.Id)]);
+    }
+
+    private bool Follow(KeyHolders holders) =>
+        holders.TryFollow(_ann.Sealed.JudgeFrom(_ann.Replica.Log.FrontierVersion).From, _ann.Replica.Log.FrontierVersion);
+}
