@@ -134,7 +134,7 @@ internal static class Program
         ["seal"] = new(ReviewCommands.Seal, StoreUse.Served),
         ["serve"] = new(() => ServeCommand.Make(Served), StoreUse.Own),
         ["tracker"] = new(TrackerCommand.Make, StoreUse.Own),
-        ["relay"] = new(() => RelayCommand.Make(Served), StoreUse.Own),
+        ["relay"] = new(() => RelayCommand.Make(Served), StoreUse.ServedOrCopy) { When = parsed => parsed.CommandResult.Command.Name == RelayListCommand.Name },
         ["share"] = new(ShareCommand.Make, StoreUse.Served),
         ["offer"] = new(OfferCommand.Make, StoreUse.Served),
         ["join"] = new(() => JoinCommand.Make(Served), StoreUse.Served) { EndsItself = true },

@@ -47,6 +47,8 @@ internal static class MessageSamples
     [
         new AnnouncerProtocol.Here(["ws://one.example:1", "wss://one.example"], ["wss://tracker.example"]),
         new RelayDeskProtocol.Answered(Id, new(Other)), new RelayDeskProtocol.Asked(Id, new(Other)), new RelayDeskProtocol.Follow(Id, Other), new RelayDeskProtocol.Grew(Id, 1L << 40),
+        new RelayDeskProtocol.Answered(Id, new(Other), RelayLimit.BytesPerKey),
+        new RelayProtocol.Hosted([]) { Refused = [new(new(Id), RelayLimit.Objects, DateTimeOffset.UnixEpoch)] },
         new RelayDeskProtocol.Hello(7), new RelayDeskProtocol.Hosting([(Id, TopicMode.Passive), (Other, TopicMode.Dormant)], 9), new RelayDeskProtocol.Hosts(Id, TopicMode.Active, 3),
         new RelayDeskProtocol.Users([(Id, 0), (Other, 300)], IsAll: true), new RelayDeskProtocol.Wanted(Id, Other), new RelayDeskProtocol.Welcome(-1), new RelayProtocol.Drop(Id), RelayProtocol.GetHosted.Instance,
         new RelayProtocol.Hosted([new(Id, new(Other), DateTimeOffset.UnixEpoch) { Bytes = 5, Users = 2 }, new(Other, new(Id), DateTimeOffset.UnixEpoch.AddDays(1)) { Stopped = RelayStop.KeyBytes }]),

@@ -35,7 +35,7 @@ public sealed class MeshActor : HandlerActor, IWithTimers
     private RelayAccess? _relay;
     private readonly HashSet<KeyId> _lostByMove = [];
     private TimeSpan _movedAt = TimeSpan.MinValue / 2;
-    private long _sessionNumber;
+    private long _sessionNumber, _topicNumber;
     private int _inbound;
 
     /// <summary>Props of a node's mesh.</summary>
@@ -60,7 +60,7 @@ public sealed class MeshActor : HandlerActor, IWithTimers
         Receive<MeshProtocol.Connect>(OnConnect);
         Receive<MeshProtocol.LeaveTopic>(leave => { if (_sessions.TryGetValue(leave.Peer, out var session)) session.Actor.Tell(leave); });
         Receive<MeshProtocol.GetPeers>(_ => Sender.Tell(new MeshProtocol.Peers(
-            [.. _sessions.Values.Where(s => s.Info is not null).Select(s => s.Info!)], _listeners.Addresses, [.. _pool.Blocked])));
+            [.. _sessions.Values.Where(s => s.Info is not null).Select(s => s.Info! with { NoRoomFor = [.. s.NoRoomFor.Values] })], _listeners.Addresses, [.. _pool.Blocked])));
         Receive<Listen>(listen => OnListen(listen.Address));
         Receive<DialTick>(tick => Serve(tick.Address));
         Receive<QueueTick>(_ => DialWaiting());
@@ -117,6 +117,7 @@ public sealed class MeshActor : HandlerActor, IWithTimers
         {
             if (_sessions.TryGetValue(SenderId, out var session) && session.Info is { } info) session.Info = info with { Note = noted.Note };
         });
+        Receive<MeshProtocol.RoomChanged>(OnRoomChanged);
         Receive<MeshProtocol.SessionEnded>(OnSessionEnded);
         Receive<MeshProtocol.ProbePeer>(probe =>
         {
@@ -156,6 +157,7 @@ public sealed class MeshActor : HandlerActor, IWithTimers
         public PeerAddress? Dialled => dialled;
         public MeshProtocol.PeerInfo? Info { get; set; }
         public bool IsRefusedHere { get; set; }
+        public Dictionary<ContentHash, MeshProtocol.RefusedObject> NoRoomFor { get; } = [];
     }
 
     /// <inheritdoc/>
@@ -204,7 +206,7 @@ public sealed class MeshActor : HandlerActor, IWithTimers
             string topic = id.ToString();
             _topics.TryFind(topic, out var before);
             var policy = _dormant.Contains(topic) ? TopicPolicy.Nobody : _policies.GetValueOrDefault(topic, TopicPolicy.Everyone);
-            var now = _channels.TryGetValue(topic, out var channel) ? new CarriedTopic(channel, policy) : null;
+            var now = _channels.TryGetValue(topic, out var channel) ? new CarriedTopic(channel, policy, before?.Rank ?? ++_topicNumber) : null;
             if (before == now || !changed.TryAdd(topic, now)) continue;
             if (before is null) opened.Add(id);
             if (now is null) closed.Add(id);
@@ -385,6 +387,13 @@ public sealed class MeshActor : HandlerActor, IWithTimers
                 break;
             case PoolVerdict.Refused(var why): Close(SenderId, why); break;
         }
+    }
+
+    private void OnRoomChanged(MeshProtocol.RoomChanged changed)
+    {
+        if (!_sessions.TryGetValue(SenderId, out var session)) return;
+        if (changed.Limit is { } limit) session.NoRoomFor[changed.Id] = new(changed.Id, limit);
+        else session.NoRoomFor.Remove(changed.Id);
     }
 
     // What was wanted of the one is wanted of the other.

@@ -5,6 +5,7 @@ using Hhs.Model.Identity;
 using Hhs.Protocols;
 using Hhs.Protocols.Introductions;
 using Hhs.Protocols.Pool;
+using Hhs.Protocols.Relay;
 using Hhs.Protocols.Swarm;
 
 namespace Hhs.Actors.Mesh;
@@ -42,7 +43,16 @@ public static class MeshProtocol
     {
         /// <summary>What the peer cannot take, such as entries that need a newer release; null for nothing.</summary>
         public string? Note { get; init; }
+
+        /// <summary>Objects for which the peer, a relay, has no room. It does not get their changes.</summary>
+        public IReadOnlyList<RefusedObject> NoRoomFor { get; init; } = [];
     }
+
+    /// <summary>An object that a relay does not host, and the limit that the relay has reached.</summary>
+    public sealed record RefusedObject(ContentHash Id, RelayLimit Limit);
+
+    /// <summary>Published on the event stream when a relay says that it has no room for an object. The relay is asked again later.</summary>
+    public sealed record RelayFull(KeyId Relay, RefusedObject Refused);
 
     /// <summary>Published on the event stream when a peer that we dial could not be reached or was turned away; it is dialled again later.</summary>
     /// <param name="Address">The peer.</param>
@@ -59,7 +69,7 @@ public static class MeshProtocol
     /// <summary>This channel carries the topic from now on: peers that have or want it are to be joined to it.</summary>
     internal sealed record OpenTopic(ContentHash Topic, IActorRef Channel);
 
-    /// <summary>The same for many topics at once.</summary>
+    /// <summary>The same for many topics at once. Peers are asked for them in this order.</summary>
     internal sealed record OpenTopics(IReadOnlyList<ContentHash> Topics, IActorRef Channel);
 
     /// <summary>The topic is not carried any more.</summary>
@@ -80,7 +90,7 @@ public static class MeshProtocol
     internal sealed record AskRelay(ContentHash Id, KeyId Key);
 
     /// <summary>From the relay to a session: the topic is here now, or it will not be.</summary>
-    internal sealed record RelayDone(string Topic);
+    internal sealed record RelayDone(string Topic, RelayLimit? Limit = null);
 
     /// <summary>Find out soon whether the connections to this key still work: it was heard of somewhere else.</summary>
     internal sealed record ProbePeer(KeyId KeyId);
@@ -220,6 +230,9 @@ public static class MeshProtocol
 
     /// <summary>What people are to know of the peer; null where that is over.</summary>
     internal sealed record PeerNoted(string? Note);
+
+    /// <summary>The peer, a relay, has no room for an object; without a limit that is over.</summary>
+    internal sealed record RoomChanged(ContentHash Id, RelayLimit? Limit);
 
     /// <summary>The session is over.</summary>
     /// <param name="Why">Why we closed it; null when the remote did.</param>

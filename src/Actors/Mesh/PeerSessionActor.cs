@@ -7,6 +7,7 @@ using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Protocols;
 using Hhs.Protocols.Handshake;
+using Hhs.Protocols.Relay;
 using Hhs.Protocols.Session;
 
 namespace Hhs.Actors.Mesh;
@@ -143,7 +144,7 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
         });
         Receive<MeshProtocol.OfferAll>(_ => _session.Topics.WantAll());
         Receive<MeshProtocol.LeaveTopic>(leave => _session.Topics.Forgo(leave.Topic.ToString()));
-        Receive<MeshProtocol.RelayDone>(done => _session.RelayDone(done.Topic, Now));
+        Receive<MeshProtocol.RelayDone>(done => _session.RelayDone(done.Topic, Now, done.Limit));
         Receive<MeshProtocol.TopicsChanged>(changed =>
         {
             _carried = changed.Topics;
@@ -202,6 +203,7 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
                 break;
             case SessionEffect.Measured(var roundTrip): _setup.Mesh.Tell(new MeshProtocol.RoundTripMeasured(roundTrip)); break;
             case SessionEffect.Message message: PassOn(message); break;
+            case SessionEffect.NoRoom(var topic, var limit): OnNoRoom(ContentHash.Parse(topic), limit); break;
             case SessionEffect.Send(var frame, var messageBytes, var from):
                 _unsent.Add(frame.Length, messageBytes, from as IActorRef);
                 _connection.Send(frame);
@@ -220,6 +222,12 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
         var (channel, credit) = _joined[message.Topic];
         credit.Passed(message.FrameBytes);
         channel.Tell(new MeshProtocol.TopicMessage(message.Topic, _self, message.Payload, () => credit.Processed(message.FrameBytes)));
+    }
+
+    private void OnNoRoom(ContentHash id, RelayLimit? limit)
+    {
+        _setup.Mesh.Tell(new MeshProtocol.RoomChanged(id, limit));
+        if (limit is { } reached) Context.System.EventStream.Publish(new MeshProtocol.RelayFull(_session.Remote!.KeyId, new(id, reached)));
     }
 
     private void OnEntered(SessionPhase phase)

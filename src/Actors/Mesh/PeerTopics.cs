@@ -19,7 +19,7 @@ internal sealed class PeerTopics : IOpenTopics
         Change(topics, topics.ToSome.Keys);
     }
 
-    public IEnumerable<string> All => _topics.ToEveryone.Keys.Concat(_alsoOpen.Keys);
+    public IEnumerable<string> All => _topics.ToEveryone.Concat(_alsoOpen).OrderBy(topic => topic.Value.Rank).Select(topic => topic.Key);
 
     // None was known if the peer was dialled before there was an object.
     public string? First => _setup.FirstTopic.Length > 0 ? _setup.FirstTopic : All.Order(StringComparer.Ordinal).FirstOrDefault();
@@ -27,6 +27,8 @@ internal sealed class PeerTopics : IOpenTopics
     public bool Contains(string topic) => TryFind(topic, out _);
 
     public bool MayFetch(string topic) => _setup.Relay?.Admits(_peer) == true && !_topics.Contains(topic) && ContentHash.TryParse(topic, out _);
+
+    public bool IsStopped(string topic) => _setup.Relay is { } relay && relay.Admits(_peer) && relay.Stopped.ContainsKey(topic);
 
     // The same work, and so the same time, for what is forbidden as for what is not here.
     public bool TryFind(string topic, [NotNullWhen(true)] out CarriedTopic? carried) => _topics.ToEveryone.TryGetValue(topic, out carried) || _alsoOpen.TryGetValue(topic, out carried);

@@ -18,4 +18,5 @@ internal sealed record TopicPolicy(ImmutableHashSet<KeyId>? Keys)
 /// <summary>A topic that this node takes part in.</summary>
 /// <param name="Channel">Who handles its messages.</param>
 /// <param name="Policy">To whom it is open.</param>
-internal sealed record CarriedTopic(IActorRef Channel, TopicPolicy Policy);
+/// <param name="Rank">Its place in the order in which topics were opened. Peers are asked in that order.</param>
+internal sealed record CarriedTopic(IActorRef Channel, TopicPolicy Policy, long Rank = 0);

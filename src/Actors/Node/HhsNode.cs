@@ -233,7 +233,11 @@ public sealed partial class HhsNode : IAsyncDisposable
 
     /// <summary>What this node hosts for others, if it is a relay.</summary>
     public async Task<IReadOnlyList<HostedObject>> HostedAsync(CancellationToken cancel = default) =>
-        (await _link.AskAsync<RelayProtocol.Hosted>(RelayProtocol.GetHosted.Instance, cancel: cancel).ConfigureAwait(false)).Objects;
+        (await HostingAsync(cancel).ConfigureAwait(false)).Objects;
+
+    /// <summary>The same, and the keys for which there was no room.</summary>
+    internal Task<RelayProtocol.Hosted> HostingAsync(CancellationToken cancel = default) =>
+        _link.AskAsync<RelayProtocol.Hosted>(RelayProtocol.GetHosted.Instance, cancel: cancel);
 
     /// <summary>Ids and entry counts of what is stored here.</summary>
     public async Task<IReadOnlyList<(ContentHash Id, long Entries)>> ObjectsAsync(CancellationToken cancel = default) =>

@@ -214,9 +214,10 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
             if (RelayActor.PolicyOf(one.Id, journal, _settings.Relay) is { } policy) _mesh.Tell(policy);
             _discovery.Tell(new DiscoveryActor.SetMode(one.Id, RelayActor.ModeOf(one, _settings.Relay)));
         }
-        var relay = Context.ActorOf(RelayDeskActor.Props(new(
-            journal, _journalActor, _mesh, _discovery, _settings.Relay, _settings.Objects.FetchTimeout, _settings.Clock, hosted, _settings.Singletons)), "relay");
-        _mesh.Tell(new MeshProtocol.SetRelay(new(relay, RelayActor.Allowed(_settings.Relay))));
+        var setup = new RelaySetup(
+            journal, _journalActor, _mesh, _discovery, _settings.Relay, _settings.Objects.FetchTimeout, _settings.Clock, hosted, _settings.Singletons);
+        var relay = Context.ActorOf(RelayDeskActor.Props(setup), "relay");
+        _mesh.Tell(new MeshProtocol.SetRelay(new(relay, RelayActor.Allowed(_settings.Relay), setup.Stopped)));
         return relay;
     }
 

@@ -5,6 +5,7 @@ using Akka.Event;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Parts;
+using Hhs.Actors.Private;
 using Hhs.Actors.Sleepers;
 using Hhs.Actors.Spaces;
 using Hhs.Actors.Telemetry;
@@ -86,7 +87,7 @@ public sealed partial class ObjectsActor : HandlerActor, IWithTimers
         ObjectSummary[] stored = _services.IsShared ? [] : [.. _services.Journal.Objects.Where(o => o.EntryCount > 0)];
         _asleep.UnionWith(stored.Select(o => o.ObjectId));
         _services.Sleepers.Tell(new SleepersProtocol.Asleep(stored));
-        _services.Mesh.Tell(new MeshProtocol.OpenTopics([.. _asleep], _services.Sleepers));
+        _services.Mesh.Tell(new MeshProtocol.OpenTopics([.. PrivateObjects.HomeAndSmallestFirst(stored, _services.Journal)], _services.Sleepers));
         BeginParts();
         Timers.StartPeriodicTimer(nameof(Tick), Tick.Instance, new TimeSpan(Math.Clamp((_services.Settings.PassivateAfter / 4).Ticks, TickEveryMin.Ticks, TickEvery.Ticks)));
     }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Diagnostics;
 using Akka.Actor;
@@ -27,6 +28,7 @@ internal sealed partial class RelayActor : HandlerActor, IWithTimers
     private readonly IActorRef _objects;
     private readonly RelayBook _book;
     private readonly FetchQueue _queue;
+    private readonly RecentRefusals _refusals = new();
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly long _incarnation = Stopwatch.GetTimestamp();
     private readonly Dictionary<IActorRef, long> _desks = [];   // and which changes each had been told by its last hello
@@ -57,7 +59,7 @@ internal sealed partial class RelayActor : HandlerActor, IWithTimers
         Receive<RelayDeskProtocol.Follow>(OnFollow);
         Receive<RelayDeskProtocol.Users>(OnUsers);
         Receive<RelayDeskProtocol.Grew>(grew => OnGrew(grew.Id, grew.Bytes));
-        Receive<RelayProtocol.GetHosted>(_ => Sender.Tell(new RelayProtocol.Hosted([.. _book.Hosted.OrderBy(o => o.Id)])));
+        Receive<RelayProtocol.GetHosted>(_ => Sender.Tell(new RelayProtocol.Hosted([.. _book.Hosted.OrderBy(o => o.Id)]) { Refused = _refusals.All }));
         Receive<RelayProtocol.Drop>(drop => OnDrop(drop.Id));
         Receive<FetchActor.Ended>(OnFetched);
         Receive<ObjectsProtocol.Dropped>(dropped => OnDropped(dropped.Id));
@@ -131,8 +133,8 @@ internal sealed partial class RelayActor : HandlerActor, IWithTimers
 
     private void OnAsked(RelayDeskProtocol.Asked asked)
     {
-        if (TryAsk(asked.Id, asked.Key, null) is { } fetch) fetch.Askers.Add((Sender, asked.Key));
-        else Sender.Tell(new RelayDeskProtocol.Answered(asked.Id, asked.Key));
+        if (TryAsk(asked.Id, asked.Key, null, out var limit) is { } fetch) fetch.Askers.Add((Sender, asked.Key));
+        else Sender.Tell(new RelayDeskProtocol.Answered(asked.Id, asked.Key, limit));
         StartFetches();
     }
 
@@ -141,7 +143,7 @@ internal sealed partial class RelayActor : HandlerActor, IWithTimers
     {
         if (_book.Find(follow.By) is not { } by || (_book.Find(follow.Id) is not null && !_fetches.ContainsKey(follow.Id)) || IsOurs(follow.Id))
             _objects.Forward(new ObjectsProtocol.Follow(follow.Id));
-        else if (TryAsk(follow.Id, by.Owner, follow.By) is { } fetch)
+        else if (TryAsk(follow.Id, by.Owner, follow.By, out _) is { } fetch)
         {
             if (fetch.IsUnderWay) _objects.Forward(new ObjectsProtocol.Follow(follow.Id));
             else fetch.Followers.Add(Sender);
@@ -152,13 +154,16 @@ internal sealed partial class RelayActor : HandlerActor, IWithTimers
     // Stored, and not for somebody else.
     private bool IsOurs(ContentHash id) => _book.Find(id) is null && !_dropping.ContainsKey(id) && _setup.Journal.BytesOf(id) > 0;
 
-    private Fetch? TryAsk(ContentHash id, KeyId key, ContentHash? by)
+    private Fetch? TryAsk(ContentHash id, KeyId key, ContentHash? by, out RelayLimit? limit)
     {
+        limit = null;
         if (IsOurs(id)) return null;
         var verdict = _book.Ask(id, key, Now);
         foreach (var dropped in verdict.Dropped) Drop(dropped);
-        if (verdict is RelayVerdict.Refused(var why, _))
+        if (verdict is RelayVerdict.Refused(var why, _) refused)
         {
+            limit = refused.Limit;
+            if (limit is { } reached) _refusals.Add(new(key, reached, Now));
             RelayMetrics.Requested("refused");
             _log.Info("Object {0} is not hosted for {1}: {2}", id, key.Short, why);
             return null;
@@ -244,4 +249,8 @@ internal sealed partial class RelayActor : HandlerActor, IWithTimers
 /// <param name="Singletons">Where the relay runs.</param>
 internal sealed record RelaySetup(
     IJournal Journal, IActorRef JournalActor, IActorRef Mesh, IActorRef Discovery, RelaySettings Settings, TimeSpan FetchTimeout, TimeProvider Clock,
-    IReadOnlyList<HostedObject> Hosted, ISingletonHost Singletons);
+    IReadOnlyList<HostedObject> Hosted, ISingletonHost Singletons)
+{
+    /// <summary>See <see cref="RelayAccess.Stopped"/>.</summary>
+    public ConcurrentDictionary<string, bool> Stopped { get; } = new(StringComparer.Ordinal);
+}

@@ -39,6 +39,7 @@ internal sealed class RelayDeskActor : HandlerActor, IWithTimers
         ActorNote.Begin(Context, "asks the relay for sessions, counts who takes part");
         _setup = setup;
         _hosted = setup.Hosted.ToDictionary(o => o.Id, o => RelayActor.ModeOf(o, setup.Settings));
+        foreach (var (id, mode) in _hosted) NoteStop(id, mode);
         Receive<RelayProtocol.Begin>(begin =>
         {
             _where = setup.Singletons.Start(Context, "relay", RelayActor.Props(setup, begin.Objects));
@@ -124,7 +125,7 @@ internal sealed class RelayDeskActor : HandlerActor, IWithTimers
     private void OnAnswered(RelayDeskProtocol.Answered answered)
     {
         if (!_asking.Remove((answered.Id, answered.Key), out var asking)) return;
-        foreach (var session in asking.Sessions) session.Tell(new MeshProtocol.RelayDone(answered.Id.ToString()));
+        foreach (var session in asking.Sessions) session.Tell(new MeshProtocol.RelayDone(answered.Id.ToString(), answered.Limit));
     }
 
     private void OnUsers(string topic, PeerId peer, IActorRef? session)
@@ -174,6 +175,7 @@ internal sealed class RelayDeskActor : HandlerActor, IWithTimers
     {
         bool isNew = !_hosted.ContainsKey(id);
         _hosted[id] = mode;
+        NoteStop(id, mode);
         if (isNew && RelayActor.PolicyOf(id, _setup.Journal, _setup.Settings) is { } policy) _setup.Mesh.Tell(policy);
         _setup.Discovery.Tell(new DiscoveryActor.SetMode(id, mode));
         if (isNew && _users.TryGetValue(id, out var users)) _relay?.Tell(new RelayDeskProtocol.Users([(id, users.Count)], IsAll: false));
@@ -183,8 +185,16 @@ internal sealed class RelayDeskActor : HandlerActor, IWithTimers
     {
         if (!_hosted.ContainsKey(id) || RelayRecord.Exists(_setup.Journal, id)) return;   // hosted again: that is still to be heard
         _hosted.Remove(id);
+        NoteStop(id, TopicMode.Active);
         _setup.Discovery.Tell(new DiscoveryActor.SetMode(id, TopicMode.Active));
         if (!_setup.Journal.TryGetSetting(StoreKeys.Audience + id, out _)) _setup.Mesh.Tell(new MeshProtocol.SetPolicy(id, TopicPolicy.Everyone));
+    }
+
+    // Before the topic closes, so that sessions can tell their peers why.
+    private void NoteStop(ContentHash id, TopicMode mode)
+    {
+        if (mode == TopicMode.Dormant) _setup.Stopped[id.ToString()] = true;
+        else _setup.Stopped.TryRemove(id.ToString(), out _);
     }
 
     private void OnWanted(RelayDeskProtocol.Wanted wanted)

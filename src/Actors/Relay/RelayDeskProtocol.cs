@@ -2,6 +2,7 @@ using Hhs.Actors.Discovery;
 using Hhs.Actors.Singletons;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
+using Hhs.Protocols.Relay;
 
 namespace Hhs.Actors.Relay;
 
@@ -32,8 +33,8 @@ internal static class RelayDeskProtocol
     /// <summary>The sender is the relay. One that has started over has another number.</summary>
     internal sealed record Welcome(long Incarnation) : ISingletonMessage;
 
-    /// <summary>The object can be had here now, or will not be hosted for this key.</summary>
-    internal sealed record Answered(ContentHash Id, KeyId Key) : ISingletonMessage;
+    /// <summary>The object can be had here now, or will not be hosted for this key: then a limit says that there is no room.</summary>
+    internal sealed record Answered(ContentHash Id, KeyId Key, RelayLimit? Limit = null) : ISingletonMessage;
 
     /// <summary>How much is to be done for an object from now on: <see cref="TopicMode.Active"/> when it is not hosted any more.</summary>
     /// <param name="Id">The object.</param>

@@ -22,7 +22,11 @@ public static class RelayProtocol
     }
 
     /// <summary>What is hosted or being fetched, in ordinal order of the ids.</summary>
-    public sealed record Hosted(IReadOnlyList<HostedObject> Objects) : ISingletonMessage;
+    public sealed record Hosted(IReadOnlyList<HostedObject> Objects) : ISingletonMessage
+    {
+        /// <summary>The keys for which the relay last had no room.</summary>
+        public IReadOnlyList<RefusedKey> Refused { get; init; } = [];
+    }
 
     /// <summary>Host the object no more, if it is hosted, until somebody asks for it again.</summary>
     internal sealed record Drop(ContentHash Id) : ISingletonMessage;

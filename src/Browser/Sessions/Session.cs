@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Hhs.Actors.Mesh;
+using Hhs.Actors.Private;
 using Hhs.Actors.Settings;
 using Hhs.Browser.Objects;
 using Hhs.Model;
@@ -9,6 +10,7 @@ using Hhs.Protocols;
 using Hhs.Protocols.Handshake;
 using Hhs.Protocols.Introductions;
 using Hhs.Protocols.Pool;
+using Hhs.Protocols.Relay;
 using Hhs.Protocols.Session;
 using Hhs.Protocols.Sync;
 
@@ -26,6 +28,8 @@ internal sealed class Session : ISyncLink, IOpenTopics
     private readonly PeerSession _session;
     private readonly Dictionary<string, TabReplica> _joined = new(StringComparer.Ordinal);
     private readonly Dictionary<SessionTimer, IDisposable> _timers = [];
+    private readonly Dictionary<string, RelayLimit> _noRoom = new(StringComparer.Ordinal);
+    private string? _misfit;
     private TimeSpan? _openSince;
     private bool _isCarryingOut;
 
@@ -77,7 +81,7 @@ internal sealed class Session : ISyncLink, IOpenTopics
     public string? FirstTopic { get; private set; }
 
     /// <summary>What cannot be synced with the peer, and why; null for nothing.</summary>
-    public string? Note { get; private set; }
+    public string? Note => _misfit ?? NoRoomNote();
 
     /// <summary>Why it is over; null while it is not.</summary>
     public Reject? Ending { get; private set; }
@@ -115,7 +119,7 @@ internal sealed class Session : ISyncLink, IOpenTopics
     {
         Do(() => _session.Charge(why, points, _loop.Now));
         if (why.Code != RejectCode.OtherVersion) return;
-        Note = why.Detail;
+        _misfit = why.Detail;
         _owner.Changed();
     }
 
@@ -127,8 +131,16 @@ internal sealed class Session : ISyncLink, IOpenTopics
 
     public void Close(Reject why) => Do(() => _session.Close(why));
 
-    IEnumerable<string> IOpenTopics.All =>
-        _objects.Open.Select(open => open.Id).Concat(_objects.Journal.Objects.Select(stored => stored.ObjectId)).Where(IsOffered).Select(id => id.ToString());
+    // A relay that gets full then has what the recovery phrase leads to, and what the page shows.
+    IEnumerable<string> IOpenTopics.All
+    {
+        get
+        {
+            var home = PrivateObjects.HomeIn(_objects.Journal);
+            var stored = _objects.Journal.Objects.OrderBy(one => one.EntryCount).Select(one => one.ObjectId);
+            return _objects.Open.Select(open => open.Id).Concat(stored).Where(IsOffered).OrderBy(id => id != home).Select(id => id.ToString());
+        }
+    }
 
     // One that is looked for, if possible.
     string? IOpenTopics.First => FirstTopic = _objects.Open.Where(open => open.IsSought && IsOffered(open.Id)).Select(open => open.Topic)
@@ -174,6 +186,7 @@ internal sealed class Session : ISyncLink, IOpenTopics
             case SessionEffect.Introduced(var whom): _owner.Introductions?.Heard(this, whom); break;
             case SessionEffect.Left(var topic): Leave(topic); break;
             case SessionEffect.Message(var topic, var payload, _): _joined[topic].Arrived(Peer, payload); break;
+            case SessionEffect.NoRoom(var topic, var limit): OnNoRoom(topic, limit); break;
             case SessionEffect.Send(var frame, _, var drained): _ = _frames.SendAsync(_loop, frame, drained as Action, Close); break;
             case SessionEffect.Declined or SessionEffect.Dropped or SessionEffect.Entered or SessionEffect.Issue or SessionEffect.Measured: break;
             default: throw new UnreachableException(effect.GetType().Name);   // a new effect must be carried out here
@@ -192,6 +205,19 @@ internal sealed class Session : ISyncLink, IOpenTopics
         if (!_joined.Remove(topic, out var left)) return;
         left.Left(Peer);
         _owner.Introductions?.Left(this, topic);
+    }
+
+    private void OnNoRoom(string topic, RelayLimit? limit)
+    {
+        if (limit is { } reached) _noRoom[topic] = reached;
+        else _noRoom.Remove(topic);
+        _owner.Changed();
+    }
+
+    private string? NoRoomNote()
+    {
+        if (_noRoom.Count == 0) return null;
+        return $"the relay has no room for {_noRoom.Count} {(_noRoom.Count == 1 ? "object" : "objects")}: {_noRoom.Values.First().Reason()}";
     }
 
     private void Arm(SessionTimer timer, TimeSpan after)

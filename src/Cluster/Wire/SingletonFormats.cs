@@ -13,7 +13,9 @@ internal static class SingletonFormats
         Of<AnnouncerProtocol.Here>("here-1",
             (m, to) => { to.Put(m.Addresses, to.Write); to.Put(m.Trackers, to.Write); },
             from => new(from.List(from.ReadString), from.List(from.ReadString))),
-        Of<RelayDeskProtocol.Answered>("answered-1", (m, to) => { to.Put(m.Id); to.Put(m.Key.Hash); }, from => new(from.Hash(), new(from.Hash()))),
+        Of<RelayDeskProtocol.Answered>("answered-2",
+            (m, to) => { to.Put(m.Id); to.Put(m.Key.Hash); to.Write(m.Limit is { } limit ? (int)limit : None); },
+            from => new(from.Hash(), new(from.Hash()), Limit(from))),
         Of<RelayDeskProtocol.Asked>("asked-1", (m, to) => { to.Put(m.Id); to.Put(m.Key.Hash); }, from => new(from.Hash(), new(from.Hash()))),
         Of<RelayDeskProtocol.Follow>("follow-hosted-1", (m, to) => { to.Put(m.Id); to.Put(m.By); }, from => new(from.Hash(), from.Hash())),
         Of<RelayDeskProtocol.Grew>("hosted-grew-1", (m, to) => { to.Put(m.Id); to.Write(m.Bytes); }, from => new(from.Hash(), from.ReadInt64())),
@@ -31,7 +33,9 @@ internal static class SingletonFormats
         Of<RelayDeskProtocol.Welcome>("welcome-1", (m, to) => to.Write(m.Incarnation), from => new(from.ReadInt64())),
         Of<RelayProtocol.Drop>("drop-hosted-1", (m, to) => to.Put(m.Id), from => new(from.Hash())),
         Of("get-hosted-1", RelayProtocol.GetHosted.Instance),
-        Of<RelayProtocol.Hosted>("hosted-1", (m, to) => to.Put(m.Objects, one => Put(to, one)), from => new(from.List(() => Hosted(from)))));
+        Of<RelayProtocol.Hosted>("hosted-2",
+            (m, to) => { to.Put(m.Objects, one => Put(to, one)); to.Put(m.Refused, one => Put(to, one)); },
+            from => new(from.List(() => Hosted(from))) { Refused = from.List(() => Refused(from)) }));
 
     private static void Put(BinaryWriter to, HostedObject hosted)
     {
@@ -40,17 +44,33 @@ internal static class SingletonFormats
         to.Write(hosted.LastUsed.UtcTicks);
         to.Write(hosted.Bytes);
         to.Write(hosted.Users);
-        to.Write(hosted.Stopped is { } stop ? (int)stop : NotStopped);
+        to.Write(hosted.Stopped is { } stop ? (int)stop : None);
     }
 
     private static HostedObject Hosted(BinaryReader from)
     {
         var hosted = new HostedObject(from.Hash(), new(from.Hash()), new(from.ReadInt64(), TimeSpan.Zero)) { Bytes = from.ReadInt64(), Users = from.ReadInt32() };
         int stop = from.ReadInt32();
-        return stop == NotStopped ? hosted : hosted with { Stopped = from.Known<RelayStop>(stop) };
+        return stop == None ? hosted : hosted with { Stopped = from.Known<RelayStop>(stop) };
+    }
+
+    private static void Put(BinaryWriter to, RefusedKey refused)
+    {
+        to.Put(refused.Key.Hash);
+        to.Write((int)refused.Limit);
+        to.Write(refused.At.UtcTicks);
+    }
+
+    private static RefusedKey Refused(BinaryReader from) =>
+        new(new(from.Hash()), from.Known<RelayLimit>(from.ReadInt32()), new(from.ReadInt64(), TimeSpan.Zero));
+
+    private static RelayLimit? Limit(BinaryReader from)
+    {
+        int limit = from.ReadInt32();
+        return limit == None ? null : from.Known<RelayLimit>(limit);
     }
 
     private static TopicMode Mode(BinaryReader from) => from.Known<TopicMode>(from.ReadByte());
 
-    private const int NotStopped = -1;
+    private const int None = -1;
 }

@@ -25,6 +25,16 @@ internal static class Sizes
         return true;
     }
 
+    /// <summary>A size as a person reads it.</summary>
+    public static string Text(double bytes) => bytes switch
+    {
+        < 1 << 10 => $"{Number(bytes)} B",
+        < 1 << 20 => $"{Number(bytes / (1 << 10))} KiB",
+        _ => $"{Number(bytes / (1 << 20))} MiB",
+    };
+
+    private static string Number(double number) => number.ToString(number < 10 ? "0.#" : "0", CultureInfo.InvariantCulture);
+
     private static readonly Dictionary<string, int> Units = new(StringComparer.OrdinalIgnoreCase)
     {
         [""] = 0, ["B"] = 0, ["K"] = 10, ["KiB"] = 10, ["M"] = 20, ["MiB"] = 20, ["G"] = 30, ["GiB"] = 30, ["T"] = 40, ["TiB"] = 40,

@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Text;
 using Hhs.Model;
 using Hhs.Protocols.Pool;
+using Hhs.Protocols.Relay;
 
 namespace Hhs.Protocols.Mux;
 
@@ -11,7 +12,8 @@ namespace Hhs.Protocols.Mux;
 /// Topic data: <c>0x01 || u16 length || topic || payload</c>; control: <c>0x02 || 0x01 interest, 0x02 accept or 0x03 reject ||
 /// topic</c>; between our own nodes also <c>0x02 || 0x10 hello || 16 bytes || abilities</c>, <c>0x02 || 0x11 ping or 0x12 pong ||
 /// u64</c> and <c>0x02 || 0x13 || introduction</c>, where bytes beyond those are ignored, for what may be added. An older node says no abilities:
-/// a byte of bits. Topics are read as browsers read UTF-8: a leading byte order mark goes, bad bytes become U+FFFD.
+/// a byte of bits. A relay also sends <c>0x02 || 0x14 no room || limit || topic</c>.
+/// Topics are read as browsers read UTF-8: a leading byte order mark goes, bad bytes become U+FFFD.
 /// Source: docs/protocol/topics.md.
 /// </remarks>
 public static class MuxCodec
@@ -47,6 +49,7 @@ public static class MuxCodec
                 return hello;
             case MuxFrame.Introduce(var said): return [ControlType, IntroduceSub, .. said.Span];
             case MuxFrame.Interest(var topic): return WriteControl(InterestSub, topic);
+            case MuxFrame.NoRoom(var topic, var limit): return [ControlType, NoRoomSub, (byte)limit, .. Encoding.UTF8.GetBytes(topic)];
             case MuxFrame.Ping(var number): return WriteNumber(PingSub, number);
             case MuxFrame.Pong(var number): return WriteNumber(PongSub, number);
             case MuxFrame.Reject(var topic): return WriteControl(RejectSub, topic);
@@ -96,10 +99,13 @@ public static class MuxCodec
             HelloSub when control.Length > NodeInstance.Length => ReadHello(control[1..]),
             PingSub when control.Length > sizeof(ulong) => new MuxFrame.Ping(BinaryPrimitives.ReadUInt64BigEndian(control[1..])),
             PongSub when control.Length > sizeof(ulong) => new MuxFrame.Pong(BinaryPrimitives.ReadUInt64BigEndian(control[1..])),
-            HelloSub or PingSub or PongSub => TruncatedControl,
+            NoRoomSub when control.Length > 1 => new MuxFrame.NoRoom(BrowserUtf8.Decode(control[2..]), LimitOf(control[1])),
+            HelloSub or PingSub or PongSub or NoRoomSub => TruncatedControl,
             _ => UnknownControl,
         };
     }
+
+    private static RelayLimit LimitOf(byte number) => Enum.IsDefined((RelayLimit)number) ? (RelayLimit)number : RelayLimit.Other;
 
     private static MuxFrame.Hello ReadHello(ReadOnlySpan<byte> hello)
     {
@@ -144,7 +150,7 @@ public static class MuxCodec
     }
 
     private const byte DataType = 1, ControlType = 2;
-    private const byte InterestSub = 1, AcceptSub = 2, RejectSub = 3, HelloSub = 0x10, PingSub = 0x11, PongSub = 0x12, IntroduceSub = 0x13;
+    private const byte InterestSub = 1, AcceptSub = 2, RejectSub = 3, HelloSub = 0x10, PingSub = 0x11, PongSub = 0x12, IntroduceSub = 0x13, NoRoomSub = 0x14;
     private const byte TakesEntries = 1, TakesParts = 2, TakesWide = 4, TakesRfc8785 = 8, TakesIntroductions = 16;
 
     private static readonly MuxFrame.Dropped

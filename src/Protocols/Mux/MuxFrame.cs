@@ -1,4 +1,5 @@
 using Hhs.Protocols.Pool;
+using Hhs.Protocols.Relay;
 
 namespace Hhs.Protocols.Mux;
 
@@ -43,6 +44,9 @@ public abstract record MuxFrame
     /// <summary>Introduces a member.</summary>
     /// <param name="Said">The introduction; when read, a slice of what was given to the reader.</param>
     internal sealed record Introduce(ReadOnlyMemory<byte> Said) : MuxFrame;
+
+    /// <summary>The sender is a relay, and says why it is about to reject the topic.</summary>
+    internal sealed record NoRoom(string Topic, RelayLimit Limit) : MuxFrame;
 
     /// <summary>Asks for a <see cref="Pong"/> of the same number.</summary>
     public sealed record Ping(ulong Number) : MuxFrame;

@@ -51,7 +51,7 @@ public sealed class RelayBook(IReadOnlySet<KeyId>? allowed, RelayQuotaSettings q
             }
             dropped.AddRange(ForgetHomes(now, () => Full(key) is not null, owner => owner == key || ShareFull(key) is null));
         }
-        if (Full(key) is { } why) return new RelayVerdict.Refused(new(RejectCode.OverLimit, why), dropped);
+        if (Full(key) is { } limit) return new RelayVerdict.Refused(new(RejectCode.OverLimit, Describe(limit, key)), dropped) { Limit = limit };
         Put(new(id, key, now));
         return new RelayVerdict.Accepted(dropped);
     }
@@ -142,18 +142,27 @@ public sealed class RelayBook(IReadOnlySet<KeyId>? allowed, RelayQuotaSettings q
         : Bytes > quotas.BytesMax ? RelayStop.AllBytes
         : null;
 
-    private string? Full(KeyId key) => ShareFull(key)
-        ?? (_hosted.Count >= quotas.ObjectsMax ? $"{_hosted.Count} objects are hosted already"
-            : Bytes >= quotas.BytesMax ? $"{Bytes} bytes are hosted already"
-            : null);
+    private RelayLimit? Full(KeyId key)
+    {
+        if (ShareFull(key) is { } limit) return limit;
+        if (_hosted.Count >= quotas.ObjectsMax) return RelayLimit.Objects;
+        return Bytes >= quotas.BytesMax ? RelayLimit.Bytes : null;
+    }
 
-    private string? ShareFull(KeyId key)
+    private RelayLimit? ShareFull(KeyId key)
     {
         var (objects, bytes) = _shares.GetValueOrDefault(key);
-        return objects >= quotas.ObjectsPerKeyMax ? $"the key has {objects} objects hosted already"
-            : bytes >= quotas.BytesPerKeyMax ? $"the key has {bytes} bytes hosted already"
-            : null;
+        if (objects >= quotas.ObjectsPerKeyMax) return RelayLimit.ObjectsPerKey;
+        return bytes >= quotas.BytesPerKeyMax ? RelayLimit.BytesPerKey : null;
     }
+
+    private string Describe(RelayLimit limit, KeyId key) => limit switch
+    {
+        RelayLimit.ObjectsPerKey => $"the key has {_shares.GetValueOrDefault(key).Objects} objects hosted already",
+        RelayLimit.BytesPerKey => $"the key has {_shares.GetValueOrDefault(key).Bytes} bytes hosted already",
+        RelayLimit.Objects => $"{_hosted.Count} objects are hosted already",
+        _ => $"{Bytes} bytes are hosted already",
+    };
 
     private void Put(HostedObject hosted)
     {

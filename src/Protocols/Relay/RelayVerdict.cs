@@ -14,5 +14,9 @@ public abstract record RelayVerdict(IReadOnlyList<ContentHash> Dropped)
     public sealed record Hosted() : RelayVerdict([]);
 
     /// <summary>It is not to be hosted.</summary>
-    public sealed record Refused(Reject Why, IReadOnlyList<ContentHash> Dropped) : RelayVerdict(Dropped);
+    public sealed record Refused(Reject Why, IReadOnlyList<ContentHash> Dropped) : RelayVerdict(Dropped)
+    {
+        /// <summary>The limit that is reached; null for a key that is not allowed.</summary>
+        internal RelayLimit? Limit { get; init; }
+    }
 }

@@ -3,6 +3,7 @@ namespace Hhs.Protocols.Session;
 /// <summary>Topics of this node that are open to the peer of one session.</summary>
 internal interface IOpenTopics
 {
+    /// <summary>The topics, in the order in which the peer is asked for them.</summary>
     IEnumerable<string> All { get; }
 
     /// <summary>The one that a dialled original is asked for before any other; null where there is none left to ask for.</summary>
@@ -12,4 +13,7 @@ internal interface IOpenTopics
 
     /// <summary>Whether a relay may be asked for a topic that is not here.</summary>
     bool MayFetch(string topic);
+
+    /// <summary>Whether a relay that the peer may use has stopped carrying the topic, because its object has grown too large.</summary>
+    bool IsStopped(string topic) => false;
 }

@@ -6,6 +6,7 @@ using Hhs.Protocols.Handshake;
 using Hhs.Protocols.Introductions;
 using Hhs.Protocols.Mux;
 using Hhs.Protocols.Pool;
+using Hhs.Protocols.Relay;
 
 namespace Hhs.Protocols.Session;
 
@@ -120,11 +121,11 @@ internal sealed class PeerSession : SecureLink
         foreach (string topic in topics) Topics.OnChanged(topic, now);
     }
 
-    /// <summary>The relay has the topic here now, or will not.</summary>
-    public void RelayDone(string topic, TimeSpan now)
+    /// <summary>The relay has the topic here now, or will not: then a limit says that it has no room.</summary>
+    public void RelayDone(string topic, TimeSpan now, RelayLimit? limit = null)
     {
         _now = now;
-        if (Phase == SessionPhase.Open) Topics.OnRelayDone(topic);
+        if (Phase == SessionPhase.Open) Topics.OnRelayDone(topic, limit);
         else if (Phase == SessionPhase.Negotiating && _negotiationState is NegotiationState.AwaitingVerdict(var awaited) && awaited == topic) Decide(topic);
     }
 
@@ -271,6 +272,7 @@ internal sealed class PeerSession : SecureLink
             case MuxFrame.Reject(var rejected):
                 if (!Topics.OnReject(rejected)) Charge(new(RejectCode.UnexpectedMessage, "joins and leaves a topic again and again"), 1, _now);
                 break;
+            case MuxFrame.NoRoom(var refused, var limit): Topics.OnNoRoom(refused, limit); break;
             case MuxFrame.Introduce(var said) when Abilities.TakesIntroductions:
                 if (Introduction.TryRead(said.Span, out var whom, out var why)) Add(new SessionEffect.Introduced(whom));
                 else Charge(why, 1, _now);

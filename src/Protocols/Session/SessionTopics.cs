@@ -1,6 +1,7 @@
 using Hhs.Actors.Mesh;
 using Hhs.Model.Hashing;
 using Hhs.Protocols.Mux;
+using Hhs.Protocols.Relay;
 
 namespace Hhs.Protocols.Session;
 
@@ -19,6 +20,7 @@ internal sealed class SessionTopics
     private readonly HashSet<string> _joined = new(StringComparer.Ordinal), _wanted = new(StringComparer.Ordinal), _declinedByUs = new(StringComparer.Ordinal);
     private readonly Dictionary<string, int> _left = new(StringComparer.Ordinal);   // how often the peer has left a topic of late
     private readonly Dictionary<string, bool> _awaited = new(StringComparer.Ordinal);   // of the relay; whether the peer is owed an answer
+    private readonly HashSet<string> _noRoom = new(StringComparer.Ordinal);   // of our own topics alone, which bounds it
     private IOpenTopics? _open;
     private bool _hasDeclinedAll;
 
@@ -89,6 +91,7 @@ internal sealed class SessionTopics
         if (!IsOpen(topic)) return false;
         _joined.Add(topic);
         _changed.Remove(topic);
+        ForgetNoRoom(topic);
         _session.Add(new SessionEffect.Joined(topic));
         return true;
     }
@@ -122,6 +125,14 @@ internal sealed class SessionTopics
         return left <= LeftMax;
     }
 
+    /// <summary>The peer says that it has no room for the topic. It repeats that each time it is asked.</summary>
+    public void OnNoRoom(string topic, RelayLimit limit)
+    {
+        if (!_joined.Contains(topic) && !_questions.Contains(topic)) return;
+        if (!IsOpen(topic) || !_noRoom.Add(topic)) return;
+        _session.Add(new SessionEffect.NoRoom(topic, limit));
+    }
+
     /// <summary>Some time has passed: what the peer has left by now it may leave again.</summary>
     public void TimePassed() => _left.Clear();
 
@@ -142,12 +153,12 @@ internal sealed class SessionTopics
     }
 
     /// <summary>The relay has the topic here now, or will not.</summary>
-    public void OnRelayDone(string topic)
+    public void OnRelayDone(string topic, RelayLimit? limit = null)
     {
         if (!_awaited.Remove(topic, out bool owesAnswer)) return;
         if (!owesAnswer) TryJoin(topic);
         else if (IsOpen(topic)) Accept(topic);
-        else Decline(topic);
+        else Decline(topic, limit);
     }
 
     /// <summary>A topic was opened or closed here, or is open to others than before.</summary>
@@ -155,11 +166,13 @@ internal sealed class SessionTopics
     {
         if (!_joined.Contains(topic) && IsOpen(topic) && IsWanted(topic)) _changed.Add(topic, now);
         else _changed.Remove(topic);
+        if (!IsOpen(topic)) ForgetNoRoom(topic);
         if (_awaited.ContainsKey(topic)) OnRelayDone(topic);
         else if (_joined.Contains(topic))
         {
             if (IsOpen(topic)) return;
             _declinedByUs.Add(topic);   // the peer knows of it: should it come back, it is offered again
+            TellNoRoom(topic, null);
             Part(topic);
         }
         // What the peer has named itself is no secret to it.
@@ -192,13 +205,25 @@ internal sealed class SessionTopics
         TryJoin(topic);
     }
 
-    private void Decline(string topic)
+    private void Decline(string topic, RelayLimit? limit = null)
     {
+        TellNoRoom(topic, limit);
         _session.Send(new MuxFrame.Reject(topic));
         _session.Add(new SessionEffect.Dropped("interest in a topic that is not here"));
         // No charge: whoever has many objects may offer them all.
         if (_declinedByUs.Count >= _declinedMax || !_declinedByUs.Add(topic)) return;
         if (_declinedByUs.Count == _declinedMax) _session.Add(new SessionEffect.Issue($"has asked for {_declinedMax} topics that are not here; further ones are forgotten"));
+    }
+
+    private void TellNoRoom(string topic, RelayLimit? limit)
+    {
+        if (_open!.IsStopped(topic)) limit = RelayLimit.Growth;
+        if (limit is { } reached && _session.Remote!.Kind == PeerKind.Native) _session.Send(new MuxFrame.NoRoom(topic, reached));
+    }
+
+    private void ForgetNoRoom(string topic)
+    {
+        if (_noRoom.Remove(topic)) _session.Add(new SessionEffect.NoRoom(topic, null));
     }
 
     private void Ask(string topic)

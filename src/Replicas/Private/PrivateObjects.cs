@@ -19,7 +19,14 @@ internal static class PrivateObjects
     /// <summary>The home of the person to whom the store belongs: people need not know that there is one. Null if there is none.</summary>
     public static ContentHash? HomeIn(IJournal journal) => HomeBeginning.In(journal) is [var create, ..] ? create.Hash : null;
 
-    /// <summary>That home, and those of this device's earlier recovery phrases.</summary>
+    /// <summary>The order in which peers are offered objects. A relay that gets full then has what the recovery phrase leads to, and most objects.</summary>
+    public static IEnumerable<ContentHash> HomeAndSmallestFirst(IEnumerable<ObjectSummary> stored, IJournal journal)
+    {
+        var home = HomeIn(journal);
+        return stored.OrderBy(one => one.ObjectId != home).ThenBy(one => one.EntryCount).Select(one => one.ObjectId);
+    }
+
+    /// <summary>The person's home, and those of this device's earlier recovery phrases.</summary>
     public static IReadOnlySet<ContentHash> HomesIn(IJournal journal)
     {
         var homes = journal.Settings(StoreKeys.FormerHome).Select(kept => ContentHash.Parse(kept.Key.AsSpan(StoreKeys.FormerHome.Length))).ToHashSet();

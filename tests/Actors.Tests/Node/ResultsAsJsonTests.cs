@@ -67,7 +67,10 @@ public sealed class ResultsAsJsonTests
     [
         true, 1, "text", new Uri("ws://127.0.0.1:4000"), Id, Key, Key.KeyId, Value, Candidate, Disputed,
         new PeerAddress(Id, new("ws://127.0.0.1:4000")), new TrackerAddress(null, new("ws://127.0.0.1:4000")),
-        new MeshProtocol.PeerInfo("session-1", Key.KeyId, PeerKind.Original, "127.0.0.1:1", true, TimeSpan.FromSeconds(1)),
+        new MeshProtocol.PeerInfo("session-1", Key.KeyId, PeerKind.Original, "127.0.0.1:1", true, TimeSpan.FromSeconds(1))
+        {
+            NoRoomFor = [new(Id, RelayLimit.Bytes)],
+        },
         new HostedObject(Id, Key.KeyId, DateTimeOffset.UnixEpoch) { Bytes = 5 }, new ActorInfo("mesh", "dials", "Open", "a peer", 1, 2, TimeSpan.FromSeconds(1), 3, []),
         new Audience.Everyone(), new Audience.Keys([Key.KeyId]), new Audience.Holders(Id, "read"),
         new ObjectProtocol.Status(Id, SetType.Id, 3, [Id]) { Part = new("last 100", Key.KeyId, DateTimeOffset.UnixEpoch, 2) }, new PartSummary(Id, "last 100"), new SyncProgress(1, 2, 3, 4, true), Entry.Make(Value, [Id]), Position.Of(Id),

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Hhs.Actors.Audiences;
 using Hhs.Actors.Journal;
+using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
 using Hhs.Actors.Relay;
 using Hhs.Actors.Settings;
@@ -257,7 +258,45 @@ public sealed class RelayTests : IAsyncLifetime
         await HasAll(relay, small.Id, 2);
         await HasAll(relay, large.Id, 2);
         Assert.Equal(RelayStop.ObjectBytes, (await relay.HostedAsync()).Single(o => o.Id == large.Id).Stopped);
+        await Eventually.Holds(async () => (await NoRoom(alice)).SequenceEqual([new(large.Id, RelayLimit.Growth)]), "Alice is told why");
     }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_full_relay_keeps_the_home_and_the_smallest_objects_and_the_device_hears_of_the_others()
+    {
+        var sets = new List<ContentHash>();
+        ContentHash diary, home;
+        await using (var offline = await _net.StartAsync("offline", new HhsSettings { DataDirectory = Path.Combine(_folders, "phone") }))
+        {
+            var text = await offline.CreatePrivateTextAsync();
+            for (int i = 0; i < 8; i++) await text.InsertAsync(0, "a");
+            await offline.Keeper.CompleteAsync();
+            (diary, home) = (text.Id, offline.Keeper.Home.Id!.Value);
+            foreach (int elements in new[] { 4, 5, 0, 6, 1, 3 })
+            {
+                var set = await MeshNet.NewSet(offline, $"of {elements}");
+                for (int i = 0; i < elements; i++) await set.AddAsync($"{i}");
+                sets.Add(set.Id);
+            }
+        }
+        var relay = await Start(new() { Quotas = new() { ObjectsPerKeyMax = 3 } });
+        var phone = await Client(relay, "phone");
+        await Eventually.Holds(async () => (await NoRoom(phone)).Count == 5, "five objects are refused");
+        Assert.Equal(new[] { home, sets[2], sets[4] }.Order(), (await relay.HostedAsync()).Select(o => o.Id));
+        Assert.Equal(new[] { diary, sets[0], sets[1], sets[3], sets[5] }.Order(), (await NoRoom(phone)).Select(refused => refused.Id).Order());
+        Assert.All(await NoRoom(phone), refused => Assert.Equal(RelayLimit.ObjectsPerKey, refused.Limit));
+        Assert.Equal((phone.KeyId, RelayLimit.ObjectsPerKey), (await relay.HostingAsync()).Refused.Select(one => (one.Key, one.Limit)).Single());
+
+        await phone.DropAsync(sets[0]);
+        await Eventually.Holds(async () => (await NoRoom(phone)).Count == 4, "a dropped object is missed no more");
+        await HasAll(relay, sets[2], 1);
+        await phone.DropAsync(sets[2]);
+        await Eventually.Holds(async () => (await relay.HostedAsync()).Single(o => o.Id == sets[2]).Users == 0, "the relay is done with it");
+        await relay.DropAsync(sets[2]);
+        await Eventually.Holds(async () => (await NoRoom(phone)).Count == 3, "the free place is taken");
+    }
+
+    private static async Task<IReadOnlyList<MeshProtocol.RefusedObject>> NoRoom(HhsNode node) => [.. (await node.PeersAsync()).SelectMany(peer => peer.NoRoomFor)];
 
     [Fact(Timeout = Hang.Test)]
     public async Task What_a_hosted_object_is_judged_by_counts_for_the_same_key()

@@ -127,6 +127,7 @@ internal static partial class Parsers
     private static readonly MuxFrame[] MuxFrames =
     [
         new MuxFrame.Accept("a"), new MuxFrame.Hello(default) { TakesParts = true }, new MuxFrame.Interest("\u00e9"), new MuxFrame.Introduce("c"u8.ToArray()), new MuxFrame.Ping(1), new MuxFrame.Pong(ulong.MaxValue), new MuxFrame.Reject(""), new MuxFrame.TopicData("b", "c"u8.ToArray()),
+        new MuxFrame.NoRoom("d", Hhs.Protocols.Relay.RelayLimit.Bytes),
     ];
 
     private static IEnumerable<byte[]> Invitations()

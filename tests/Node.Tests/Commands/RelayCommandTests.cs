@@ -32,6 +32,35 @@ public sealed class RelayCommandTests
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task A_full_relay_tells_the_device_a_joiner_and_its_operator()
+    {
+        using DataFolder relay = new(), alice = new();
+        await alice.CreateSetAsync("small");
+        await alice.CreateSetAsync("large");
+        await alice.HhsAsync("add", "large", "bread");
+        string key = (await alice.HhsAsync("id", "--json")).Json[0].GetProperty("keyId").GetString()!;
+        await using (var relaying = relay.StartHere("relay", "--listen", "ws://127.0.0.1:0", "--objects-max", "1", "--json"))
+        {
+            string address = Address(await relaying.LineWithAsync("listening"));
+            await using var serving = alice.StartHere("serve", "--peer", address, "--json");
+            await serving.LineWithAsync("listening");
+            while (!(await alice.HhsAsync("peers")).Output.Contains("no room for large: the relay has reached", StringComparison.Ordinal)) { }
+            while ((await relay.HhsAsync("relay", "list", "--json")).Json[0].GetProperty("bytes").GetInt64() == 0) { }
+            Assert.Matches(@" 1 .* now +refused .* by --objects-max", (await relay.HhsAsync("relay", "list")).Output);
+
+            using var bob = new DataFolder();
+            string[] join = ["join", new string('A', 43) + "=", "--peer", address, "--until-synced", "--timeout", "1"];
+            var joined = await bob.HhsAsync(join);
+            while (!joined.Errors.Contains("has no room for it", StringComparison.Ordinal)) joined = await bob.HhsAsync(join);   // its answer came too late
+            Assert.Equal(3, joined.Code);
+            Assert.Equal(0, await serving.StopAsync());
+            Assert.Equal(0, await relaying.StopAsync());
+        }
+        var use = (await relay.HhsAsync("relay", "list", "--json")).Json.Single();
+        Assert.Equal((key, 1), (use.GetProperty("keyId").GetString(), use.GetProperty("objects").GetInt32()));
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task It_says_for_whom_it_hosts()
     {
         using var data = new DataFolder();

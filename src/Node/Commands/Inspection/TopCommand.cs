@@ -82,7 +82,8 @@ internal static class TopCommand
     private static string[] Summary(TopSample s) =>
     [
         $"{Count(s.SessionCount, "session")}, {Count(s.ObjectCount, "object")} ({s.Awake} awake), {s.Entries} entries",
-        $"{Number(s.EntriesPerSecond)} entries/s in {Number(s.CommitsPerSecond)} commits/s{(s.CommitMs is { } ms ? $" of {Number(ms)} ms" : "")}, {Bytes(s.ReceivedPerSecond)}/s in, {Bytes(s.SentPerSecond)}/s out",
+        $"{Number(s.EntriesPerSecond)} entries/s in {Number(s.CommitsPerSecond)} commits/s{(s.CommitMs is { } ms ? $" of {Number(ms)} ms" : "")}, "
+            + $"{Sizes.Text(s.ReceivedPerSecond)}/s in, {Sizes.Text(s.SentPerSecond)}/s out",
     ];
 
     private static readonly string[] SessionColumns = ["peer", "", "address", "round trip"];
@@ -101,11 +102,4 @@ internal static class TopCommand
     private static string Count(int count, string what) => $"{count} {what}{(count == 1 ? "" : "s")}";
 
     private static string Number(double number) => number.ToString(number < 10 ? "0.#" : "0", CultureInfo.InvariantCulture);
-
-    private static string Bytes(double bytes) => bytes switch
-    {
-        < 1 << 10 => $"{Number(bytes)} B",
-        < 1 << 20 => $"{Number(bytes / (1 << 10))} KiB",
-        _ => $"{Number(bytes / (1 << 20))} MiB",
-    };
 }

@@ -15,6 +15,7 @@ using Hhs.Node.Commands.Parts;
 using Hhs.Node.Control;
 using Hhs.Node.Output;
 using Hhs.Protocols.Invitation;
+using Hhs.Protocols.Relay;
 
 namespace Hhs.Node.Commands.Nodes;
 
@@ -275,9 +276,15 @@ internal static class JoinCommand
         if (trouble.Hopeless(peers) is { } why) throw new CommandException(ExitCode.Network, why);
     }
 
-    private static CommandException NobodyGave(ContentHash id, HhsSettings settings, PeerTrouble trouble, SearchTime time) => time.WasConnected || trouble.Declined
-        ? CommandException.NotFound($"no connected peer has object {id}: check the id, or ask whoever gave it to you to run 'hhs serve'")
-        : new(ExitCode.Network, $"no peer could be reached within {settings.Objects.FetchTimeout.TotalSeconds:0} s{(trouble.Any is { } why ? $": {why}" : "")}");
+    private static CommandException NobodyGave(ContentHash id, HhsSettings settings, PeerTrouble trouble, SearchTime time)
+    {
+        if (trouble.NoRoomFor(id) is { } full)
+            return CommandException.NotFound($"no connected peer has object {id}, and the relay has no room for it: {full.Refused.Limit.Reason()}");
+        if (time.WasConnected || trouble.Declined)
+            return CommandException.NotFound($"no connected peer has object {id}: check the id, or ask whoever gave it to you to run 'hhs serve'");
+        string reason = trouble.Any is { } why ? $": {why}" : "";
+        return new(ExitCode.Network, $"no peer could be reached within {settings.Objects.FetchTimeout.TotalSeconds:0} s{reason}");
+    }
 
     private static readonly TimeSpan Often = TimeSpan.FromMilliseconds(100);
     private const int TimeoutSecondsMax = 86_400;

@@ -8,6 +8,7 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Relay;
 using Hhs.Actors.Tracker;
 using Hhs.Model;
+using Hhs.Model.Hashing;
 using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Nodes;
@@ -20,6 +21,8 @@ internal sealed class PeerTrouble
     private readonly ConcurrentDictionary<TrackerAddress, string> _trackers = [];
 
     private readonly ConcurrentDictionary<object, bool> _heardOf = [];
+
+    private readonly ConcurrentDictionary<ContentHash, MeshProtocol.RelayFull> _noRoom = [];
 
     private readonly Dictionary<PeerAddress, string?> _doors = [];
 
@@ -37,6 +40,7 @@ internal sealed class PeerTrouble
         var trouble = new PeerTrouble();
         var listener = node.System.ActorOf(Props.Create(() => new Listener(trouble, json, ofNeighbours)));
         node.System.EventStream.Subscribe(listener, typeof(MeshProtocol.PeerFailed));
+        node.System.EventStream.Subscribe(listener, typeof(MeshProtocol.RelayFull));
         node.System.EventStream.Subscribe(listener, typeof(DoorStanding));
         node.System.EventStream.Subscribe(listener, typeof(TrackerProtocol.TrackerFailed));
         node.System.EventStream.Subscribe(listener, typeof(TrackerProtocol.TrackerAnswered));
@@ -63,6 +67,9 @@ internal sealed class PeerTrouble
 
     /// <summary>Whether a peer proved who it is, and said that it has not what it was asked for.</summary>
     public bool Declined { get; private set; }
+
+    /// <summary>What a relay has said that had no room for the object; null if none has.</summary>
+    public MeshProtocol.RelayFull? NoRoomFor(ContentHash id) => _noRoom.GetValueOrDefault(id);
 
     /// <summary>Whether each of these peers has failed at least once, and each of these trackers has answered or failed.</summary>
     public bool IsHeardOf(IEnumerable<PeerAddress> peers, IEnumerable<TrackerAddress> trackers) =>
@@ -104,6 +111,14 @@ internal sealed class PeerTrouble
         if (news) Output.Failure.Warn(Console.Error, json, text);
     }
 
+    private void Note(MeshProtocol.RelayFull full, bool json)
+    {
+        if (_noRoom.Count < RememberedMax) _noRoom[full.Refused.Id] = full;
+        bool news = !_heardOf.ContainsKey((full.Relay, full.Refused.Limit));
+        HeardOf((full.Relay, full.Refused.Limit));
+        if (news) Output.Failure.Warn(Console.Error, json, NoRoomText.Warning(full));
+    }
+
     private void Note(DoorStanding standing, bool json)
     {
         _doors.TryGetValue(standing.Relay, out string? before);
@@ -135,6 +150,7 @@ internal sealed class PeerTrouble
         public Listener(PeerTrouble trouble, bool json, bool ofNeighbours)
         {
             Receive<MeshProtocol.PeerFailed>(failed => { if (ofNeighbours || !IsNear(failed.Address)) trouble.Note(failed, json); });
+            Receive<MeshProtocol.RelayFull>(full => trouble.Note(full, json));
             Receive<DoorStanding>(standing => trouble.Note(standing, json));
             Receive<TrackerProtocol.TrackerFailed>(failed => trouble.Note(failed, json));
             Receive<TrackerProtocol.TrackerAnswered>(answered => trouble.HeardOf(answered.Tracker));

@@ -27,7 +27,7 @@ internal static class PeersCommand
                 return ExitCode.Ok;
             }
             var peers = await node.PeersAsync();
-            foreach (var peer in peers) context.Report.Write(() => Json(peer), () => Text(peer));
+            foreach (var peer in peers) context.Report.Write(() => Json(peer), () => string.Join('\n', [Text(peer), .. NoRoomText.Lines(peer, node.Journal)]));
             foreach (var trouble in await node.DoorTroublesAsync()) Failure.Warn(Console.Error, context.Report.Json, Report.Visible($"{trouble}"));
             foreach (var key in await node.BlockedAsync())
                 context.Report.Write(() => new JsonObject { ["keyId"] = key.ToString(), ["blocked"] = true }, () => $"{key}  blocked");
@@ -60,6 +60,7 @@ internal static class PeersCommand
     {
         ["keyId"] = peer.KeyId.ToString(), ["remote"] = peer.Remote, ["inbound"] = peer.Inbound,
         ["original"] = peer.Kind == PeerKind.Original, ["roundTripMs"] = peer.RoundTrip?.TotalMilliseconds, ["note"] = peer.Note,
+        ["noRoomFor"] = JsonLine.Array(peer.NoRoomFor, refused => refused.Id.ToString()),
     };
 
     private static string Text(MeshProtocol.PeerInfo peer) =>

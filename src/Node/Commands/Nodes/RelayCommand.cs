@@ -30,6 +30,7 @@ internal static class RelayCommand
         {
             listen, peer, tracker, announce, blind, allow, serveAll, objects, objectsPerKey, bytes, bytesPerKey, objectBytes, retain, health,
         };
+        command.Subcommands.Add(RelayListCommand.Make());
         var tls = new TlsOptions(command, listens: true);
         var cluster = new ClusterOptions(command);
         command.SetAction((parsed, cancel) =>

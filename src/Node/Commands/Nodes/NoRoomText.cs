@@ -1,0 +1,33 @@
+using Hhs.Actors.Journal;
+using Hhs.Actors.Mesh;
+using Hhs.Actors.Private;
+using Hhs.Node.Output;
+using Hhs.Protocols.Relay;
+
+namespace Hhs.Node.Commands.Nodes;
+
+/// <summary>Tells a person which objects a relay has no room for.</summary>
+internal static class NoRoomText
+{
+    /// <summary>A warning for the first object that a relay refuses.</summary>
+    public static string Warning(MeshProtocol.RelayFull full) =>
+        $"the relay {full.Relay} is full and does not keep all your objects: {full.Refused.Limit.Reason()}. 'hhs peers' names them";
+
+    /// <summary>Lines to stand below a peer, one for each limit.</summary>
+    public static IEnumerable<string> Lines(MeshProtocol.PeerInfo peer, IJournal journal)
+    {
+        if (peer.NoRoomFor.Count == 0) yield break;
+        var names = new ObjectNames(journal).All.ToLookup(named => named.Id, named => named.Name);
+        var home = PrivateObjects.HomeIn(journal);
+        foreach (var group in peer.NoRoomFor.Where(refused => refused.Id != home).GroupBy(refused => refused.Limit))
+        {
+            string[] all = [.. group.Select(refused => names[refused.Id].FirstOrDefault() ?? refused.Id.ToString()).Order(StringComparer.Ordinal)];
+            string more = all.Length > NamedMax ? $" and {all.Length - NamedMax} more (--json has all)" : "";
+            yield return $"  no room for {Report.Visible(string.Join(", ", all.Take(NamedMax)))}{more}: {group.Key.Reason()}";
+        }
+        if (peer.NoRoomFor.FirstOrDefault(refused => refused.Id == home) is { } lost)
+            yield return $"  no room for the list of your private objects, so your recovery phrase cannot restore them from there: {lost.Limit.Reason()}";
+    }
+
+    private const int NamedMax = 20;
+}

@@ -1,0 +1,46 @@
+using System.Text.Json.Serialization;
+using Hhs.Model.Json.Converters;
+
+namespace Hhs.Protocols.Relay;
+
+/// <summary>The limit because of which a relay has no room for an object. The numbers are those on the wire.</summary>
+[JsonConverter(typeof(NamedEnumConverter<RelayLimit>))]
+public enum RelayLimit
+{
+    /// <summary>A limit that this version does not know.</summary>
+    Other = 0,
+    /// <summary>The number of objects for one key.</summary>
+    ObjectsPerKey = 1,
+    /// <summary>The bytes of one key's objects.</summary>
+    BytesPerKey = 2,
+    /// <summary>The number of all objects.</summary>
+    Objects = 3,
+    /// <summary>The bytes of all objects.</summary>
+    Bytes = 4,
+    /// <summary>The object was hosted, and has grown beyond one of the limits on bytes.</summary>
+    Growth = 5,
+}
+
+/// <summary>Texts for <see cref="RelayLimit"/>.</summary>
+public static class RelayLimitText
+{
+    /// <summary>The reason and the relay's option, as the user of a refused key reads them.</summary>
+    public static string Reason(this RelayLimit limit) => limit switch
+    {
+        RelayLimit.ObjectsPerKey => $"this device has reached its number of objects there ({limit.Option()})",
+        RelayLimit.BytesPerKey => $"this device has used up its space there ({limit.Option()})",
+        RelayLimit.Objects => $"the relay has reached its number of objects ({limit.Option()})",
+        RelayLimit.Bytes => $"the relay has used up its space ({limit.Option()})",
+        RelayLimit.Growth => "the data has grown beyond a size limit of the relay",
+        _ => "the relay has reached one of its limits",
+    };
+
+    /// <summary>The option of <c>hhs relay</c> that raises a limit on new objects.</summary>
+    public static string Option(this RelayLimit limit) => limit switch
+    {
+        RelayLimit.ObjectsPerKey => "--objects-per-key-max",
+        RelayLimit.BytesPerKey => "--bytes-per-key-max",
+        RelayLimit.Objects => "--objects-max",
+        _ => "--bytes-max",
+    };
+}
