@@ -84,6 +84,21 @@ internal static class MapMessages
         internal override object AnswerFor(ReplicatedRecord target, DagVersion at) => target.FieldsEver.Any(field => StoredItem.Of(field) is (not null, ""));
     }
 
+    /// <summary>The fields of some items and of the first thousand, and those that are of no item; answers a list of <see cref="RecordField"/>.</summary>
+    /// <remarks>That tells the shape of a large map at a fraction of the time that all fields take.</remarks>
+    public sealed record Sample(IReadOnlyList<string> Keys) : ObjectQuery<ReplicatedRecord>
+    {
+        internal override object AnswerFor(ReplicatedRecord target, DagVersion at)
+        {
+            var view = target.View(at);
+            var first = target.FieldsEver.Where(field => StoredItem.Of(field) is (not null, "") && view.Value(field) is not null).Take(SampledItems);
+            var keys = first.Select(field => field[..^1]).Concat(Keys).ToHashSet(StringComparer.Ordinal);
+            return RecordMessages.GetFields.Among(target.FieldsEver.Where(field => StoredItem.Of(field).Key is not { } key || keys.Contains(key)), view);
+        }
+
+        private const int SampledItems = 1_000;
+    }
+
     /// <summary>How many items there are; answers <see cref="int"/>.</summary>
     public sealed record Count : ObjectQuery<ReplicatedRecord>
     {

@@ -29,12 +29,13 @@ public static class RecordMessages
     /// <summary>All fields that hold something; answers a list of <see cref="RecordField"/>.</summary>
     public sealed record GetFields : ObjectQuery<ReplicatedRecord>
     {
-        internal override object AnswerFor(ReplicatedRecord target, DagVersion at)
-        {
-            var view = target.View(at);
-            return (IReadOnlyList<RecordField>)[.. target.FieldsEver.Select(field => new RecordField(field, view.Candidates(field)))
-                .Where(field => field.Candidates is [.., { Value: not null } or { Child: not null }]).OrderBy(field => field.Name, StringComparer.Ordinal)];
-        }
+        internal override object AnswerFor(ReplicatedRecord target, DagVersion at) => Among(target.FieldsEver, target.View(at));
+
+        internal static IReadOnlyList<RecordField> Among(IEnumerable<string> names, RecordView view) =>
+        [
+            .. names.Select(field => new RecordField(field, view.Candidates(field)))
+                .Where(field => field.Candidates is [.., { Value: not null } or { Child: not null }]).OrderBy(field => field.Name, StringComparer.Ordinal),
+        ];
     }
 }
 

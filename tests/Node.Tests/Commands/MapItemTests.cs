@@ -69,6 +69,18 @@ public sealed class MapItemTests
     }
 
     [Fact]
+    public async Task A_cell_beyond_the_first_thousand_rows_gets_its_kind_and_keeps_its_row()
+    {
+        using var data = new DataFolder();
+        var rows = Enumerable.Range(0, 1_010).Select(i => $"p{i},{i}.5,{(i < 1_009 ? "" : "7")}");
+        await TypeCommandsTests.Do(data, "import", data.Write("people.csv", $"key,Fee,Rank\n{string.Join('\n', rows)}\n"));
+        await TypeCommandsTests.Do(data, "set", "people", "p1009", "fee", "31");
+        await TypeCommandsTests.Do(data, "set", "people", "p1005/Rank", "8");
+        var asked = await data.HhsAsync("query", "select key, fee, typeof(fee) as f, rank, typeof(rank) as r from people where rank > 0 order by key", "--csv");
+        Assert.Equal("key,Fee,f,Rank,r\np1005,1005.5,real,8,integer\np1009,31,integer,7,integer\n", asked.Output.ReplaceLineEndings("\n"));
+    }
+
+    [Fact]
     public async Task A_schema_gets_the_number_that_it_asks_for()
     {
         using var data = new DataFolder();

@@ -71,7 +71,7 @@ internal static class EditCommands
 
     private static async Task<(ContentHash?, string)> SetFieldAsync(ObjectHandle record, string[] given, Literal? json)
     {
-        var fields = await NamedFields.OfAsync(record);
+        var fields = await NamedFields.AroundAsync(record, given[0], given.Length == 3 ? given[1] : null);
         var (name, text) = (given is [var key, var column, _] ? fields.Cell(key, column) : given[0], given[^1]);
         var value = json ?? fields.Typed(name, text);
         try

@@ -27,9 +27,23 @@ internal sealed class NamedFields
     }
 
     /// <summary>Looks at what a record has now.</summary>
-    public static async Task<NamedFields> OfAsync(ObjectHandle record) =>
-        new(await new RecordHandle(record).FieldsAsync(), (await record.StatusAsync()).Part is not null,
-            await record.AskAsync<bool>(new MapMessages.HadItems()));
+    public static async Task<NamedFields> OfAsync(ObjectHandle record) => await OfAsync(record, await new RecordHandle(record).FieldsAsync());
+
+    /// <summary>Looks at as much of a record as it takes to set one field, item or cell.</summary>
+    /// <param name="record">The record.</param>
+    /// <param name="name">What was typed for the field, or for the key of the row.</param>
+    /// <param name="column">The column; null where none was typed.</param>
+    public static async Task<NamedFields> AroundAsync(ObjectHandle record, string name, string? column)
+    {
+        var (key, property) = StoredItem.Of(name);
+        var sample = await OfAsync(record, await record.AskAsync<IReadOnlyList<RecordField>>(new MapMessages.Sample([name, key ?? name])));
+        string sought = column?.Replace('/', '-') ?? property;
+        // A column that the first rows lack can have its numbers further down.
+        return sample.ValuesOf(sought).Any() ? sample : await OfAsync(record);
+    }
+
+    private static async Task<NamedFields> OfAsync(ObjectHandle record, IReadOnlyList<RecordField> fields) =>
+        new(fields, (await record.StatusAsync()).Part is not null, await record.AskAsync<bool>(new MapMessages.HadItems()));
 
     // A record with a field such as "docs/" looks like a map of plain values, and takes any other field.
     private bool HasColumns => _isMap && _items.Values.Any(item => item.Properties.Count > 0);
@@ -54,8 +68,7 @@ internal sealed class NamedFields
         if (!_isMap || StoredItem.Of(name) is not (not null, { Length: > 0 } property)) return text;
         try
         {
-            return TypedCell.Read(text, _items.Values.SelectMany(item => item.Properties.Entries.ToArray())
-                .Where(other => other.Key.Equals(property, StringComparison.OrdinalIgnoreCase)).Select(other => other.Value));
+            return TypedCell.Read(text, ValuesOf(property));
         }
         catch (ImportException ambiguous)
         {
@@ -97,6 +110,9 @@ internal sealed class NamedFields
         if (key is not null && _items.TryGetValue(key, out var item) && item.Properties.Has(property)) return Put(Item(key, Literal.Map.Empty), [property]);
         throw new HhsException(new(RejectCode.InvalidOperation, $"not removed: {Values.Excerpt(name)}: the record has no such field"));
     }
+
+    private IEnumerable<Literal> ValuesOf(string property) => _items.Values.SelectMany(item => item.Properties.Entries.ToArray())
+        .Where(other => other.Key.Equals(property, StringComparison.OrdinalIgnoreCase)).Select(other => other.Value);
 
     private static StoredItem Item(string key, Literal.Map properties) => new(key, true, properties);
 
