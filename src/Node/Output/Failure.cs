@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
 using Akka.Actor;
 using Akka.Configuration;
@@ -37,14 +38,22 @@ internal static class Failure
 
     /// <summary>One line for a person, or one JSON object for a script.</summary>
     public static void Write(TextWriter error, bool json, int code, string message) =>
-        Say(error, json, new() { ["error"] = message, ["exitCode"] = code }, message);
+        Say(error, json, message, said => new() { ["error"] = said, ["exitCode"] = code });
 
     /// <summary>Something that does not end the command.</summary>
     public static void Warn(TextWriter error, bool json, string message) =>
-        Say(error, json, new() { ["warning"] = message }, message);
+        Say(error, json, message, said => new() { ["warning"] = said });
 
-    private static void Say(TextWriter error, bool json, JsonObject forScripts, string forPeople) =>
-        Report.Try(() => error.WriteLine(json ? JsonLine.Of(forScripts) : $"hhs: {forPeople}"));
+    // A message can repeat any argument, such as the address of a database in the place of an object.
+    private static void Say(TextWriter error, bool json, string message, Func<string, JsonObject> forScripts)
+    {
+        if (message.Contains("postgres", StringComparison.OrdinalIgnoreCase)) message = WithoutPasswords(message);
+        Report.Try(() => error.WriteLine(json ? JsonLine.Of(forScripts(message)) : $"hhs: {message}"));
+    }
+
+    // By itself, so that other messages load no library: one of them says that no more files can be opened.
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static string WithoutPasswords(string message) => Sql.Postgres.PostgresAddress.ShownIn(message);
 
     private const string NodeStopped = "the node has stopped: start it, and repeat the command; what was acknowledged is stored";
 }
