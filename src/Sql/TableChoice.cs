@@ -12,19 +12,20 @@ public sealed class TableChoice
     public string Name { get; }
 
     /// <summary>The columns that it has in any case, by the names of the properties.</summary>
-    internal IReadOnlyList<(string Property, ColumnValues Holds)> Columns { get; private init; } = [];
+    internal IReadOnlyList<(string Property, CellType? Type)> Columns { get; private init; } = [];
 
     /// <summary>What columns refer to. The table is null for this one; of a space there are several.</summary>
     internal IReadOnlyList<(string? Table, string Column, string Target)> References { get; private init; } = [];
 
     /// <summary>A map or list whose table has a column for each property of a type, also before there are items.</summary>
+    /// <remarks>An edit is taken as the type of its property, or refused. A table that is there gets columns for new properties.</remarks>
     /// <typeparam name="T">The type of the items.</typeparam>
     /// <param name="name">The object's name.</param>
     public static TableChoice Of<T>(string name) where T : notnull => new(name) { Columns = ColumnsOf(new ItemFormat<T>()) };
 
     /// <summary>The columns of a type's items.</summary>
-    internal static IReadOnlyList<(string Property, ColumnValues Holds)> ColumnsOf<T>(ItemFormat<T> format) where T : notnull =>
-        [.. format.Names.Select(property => (property, HoldsOf(format.TypeOf(property))))];
+    internal static IReadOnlyList<(string Property, CellType? Type)> ColumnsOf<T>(ItemFormat<T> format) where T : notnull =>
+        [.. format.Names.Select(property => (property, CellType.Of(format.TypeOf(property))))];
 
     /// <summary>An object whose table has the columns that its contents have.</summary>
     /// <param name="name">The object's name.</param>
@@ -48,11 +49,4 @@ public sealed class TableChoice
 
     /// <inheritdoc cref="Of(string)"/>
     public static implicit operator TableChoice(string name) => Of(name);
-
-    private static ColumnValues HoldsOf(Type? type) =>
-        type == typeof(bool) ? ColumnValues.Truths
-        : type == typeof(decimal) ? ColumnValues.Decimals
-        : type == typeof(string) ? ColumnValues.Texts
-        : type is null || type.IsPrimitive || type.IsEnum || typeof(IFormattable).IsAssignableFrom(type) ? ColumnValues.Any
-        : ColumnValues.Json;
 }

@@ -172,15 +172,15 @@ public sealed class EditTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task What_the_object_refuses_goes_back_with_the_reason_and_the_rest_is_written()
     {
-        var record = await _node.CreateRecordAsync(schema: new Dictionary<string, FieldRule> { ["a/Hours"] = new("number") }, isOpen: true);
+        var record = await _node.CreateRecordAsync(schema: new Dictionary<string, FieldRule> { ["a/Hours"] = new("number", Max: 8) }, isOpen: true);
         new LocalNames(_node.Journal).Give("todos", record.Id);
         var map = await _node.MapAsync<Todo>("todos");
         await map.PutAsync("a", new("milk", false, 1));
         await map.PutAsync("b", new("bread", false, 1));
         await using var tables = await _node.TablesAsync(File, ["todos"], takeEdits: true);
-        Write("update todos set Hours = 'soon'");
+        Write("update todos set Hours = 40");
         await tables.WhenCurrentAsync();
-        Assert.Equal(["a 1", "b soon"], Read("select key, Hours from todos order by key"));
+        Assert.Equal(["a 1", "b 40"], Read("select key, Hours from todos order by key"));
         Assert.Equal(["todos a update"], Read("select source, key, what from hhs_refused where reason like '%a/Hours%'"));
         Assert.Equal(1, Assert.Single(await tables.StatusAsync()).Refused);
     }

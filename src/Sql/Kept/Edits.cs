@@ -67,8 +67,9 @@ internal static class Edits
                 edits.Add((edit.Number, edit, cells));
             }
             if (read.IsDBNull(4) || !columns.TryGetValue(read.GetString(4), out var column)) continue;
-            if (database.Read(column, read.GetValue(5)) is { } value) edits[^1].Cells.Add(new(column.Property, value));
-            else edits[^1].Edit.Trouble = $"{column.Name} is bytes, or a number without end: there is no such value";
+            var (value, why) = database.Read(column, read.GetValue(5));
+            if (value is not null) edits[^1].Cells.Add(new(column.Property, value));
+            else edits[^1].Edit.Trouble = why;
         }
         return [.. edits.Select(each => each.Edit)];
     }

@@ -53,7 +53,7 @@ internal sealed class MemberValue(SpaceMember member, SpaceSnapshot shown)
                 return [text.Length(old.Length, old.Length), .. removed > 0 ? [text.GoesOn(start, old.Substring(start, removed))] : (Requirement[])[]];
             default:
                 var register = (RegisterMember)member;
-                _held = written.Equals(ItemJson.Absent) ? null : ValueEdits.Like(before, written);
+                _held = written.Equals(ItemJson.Absent) ? null : CellValue.Like(before, written);
                 if (_held is null) to.Clear(register);
                 else to.Set(register, _held);
                 if (!_isDisputed) return [before is null ? register.IsAbsent() : register.Is(before)];

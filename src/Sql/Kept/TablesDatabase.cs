@@ -1,5 +1,4 @@
 using System.Data.Common;
-using Hhs.Model.Json;
 
 namespace Hhs.Sql.Kept;
 
@@ -39,8 +38,8 @@ internal abstract class TablesDatabase : IDisposable
     /// <summary>Whether a table has any of them.</summary>
     public abstract bool IsGuarded(string table);
 
-    /// <summary>What an object is to hold that has a value there; null for what it cannot hold.</summary>
-    public abstract Literal? Read(TableColumn column, object value);
+    /// <summary>What an object is to hold that has a value there, or why it cannot.</summary>
+    public abstract CellValue Read(TableColumn column, object value);
 
     /// <summary>Does something that nobody else writes between, all of it or nothing.</summary>
     public abstract Task WriteAsync(Func<Task> work);

@@ -1,5 +1,4 @@
 using System.Numerics;
-using System.Text;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
@@ -54,7 +53,7 @@ internal static class ValueEdits
                 return [.. deleted.Select(operation => new ObjectMessages.Operation(operation)), .. inserted];
             case RegisterType.Id when written.Equals(ItemJson.Absent): return [new RegisterMessages.Clear()];
             case RegisterType.Id:
-                return [new RegisterMessages.Set(Like(await new RegisterHandle(seen).ValueAsync(null, cancel).ConfigureAwait(false), written))];
+                return [new RegisterMessages.Set(CellValue.Like(await new RegisterHandle(seen).ValueAsync(null, cancel).ConfigureAwait(false), written))];
             default: throw Refused($"nobody can write a {Reject.Excerpt(seen.TypeId)} here");
         }
     }
@@ -71,18 +70,6 @@ internal static class ValueEdits
     /// <summary>What was written to a text, or to a counter.</summary>
     public static string TextOf(Literal written) =>
         written is Literal.String { Value: var text } ? text : written.Equals(ItemJson.Absent) ? "" : written.ToString()!;
-
-    /// <summary>What was written to a register, as the value that was there suggests.</summary>
-    /// <remarks>
-    /// SQLite has no truths, and a column of texts nothing else. So what stands in the place of a truth, a number or JSON is one, too, if it can be.
-    /// </remarks>
-    public static Literal Like(Literal? before, Literal written) => (before, written) switch
-    {
-        (Literal.Boolean, Literal.Number { Value: var truth }) when truth is 0 or 1 => truth == 1,
-        (not (null or Literal.String), Literal.String { Value: var text })
-            when LiteralReader.TryReadInput(Encoding.UTF8.GetBytes(text), out var read, out _) => read,
-        _ => written,
-    };
 
     private static HhsException Refused(string why) => new(new(RejectCode.InvalidOperation, why));
 }

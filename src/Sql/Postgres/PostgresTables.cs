@@ -1,10 +1,6 @@
 using System.Data;
 using System.Data.Common;
 using System.Text;
-using System.Text.Json;
-using Hhs.Actors.Collections;
-using Hhs.Actors.Node;
-using Hhs.Model.Json;
 using Hhs.Sql.Kept;
 using Npgsql;
 
@@ -81,19 +77,7 @@ internal sealed class PostgresTables : TablesDatabase
     public override bool IsGuarded(string table) => PostgresTriggers.Of(_database, table).Count > 0;
 
     /// <inheritdoc/>
-    public override Literal? Read(TableColumn column, object value)
-    {
-        var json = JsonDocument.Parse((string)value).RootElement;
-        if (json.ValueKind == JsonValueKind.Null) return ItemJson.Absent;
-        try
-        {
-            return ItemJson.Read(json, column.Name);
-        }
-        catch (HhsException)
-        {
-            return null;
-        }
-    }
+    public override CellValue Read(TableColumn column, object value) => PostgresCells.Read(column, (string)value);
 
     /// <inheritdoc/>
     public override string? WordsOf(DbException failure) =>

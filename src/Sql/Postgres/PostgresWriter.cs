@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Hhs.Model.Json;
@@ -48,7 +47,7 @@ internal sealed partial class PostgresWriter : IRowWriter
     /// <inheritdoc/>
     public void Write(Row row)
     {
-        if (_made == 0) Make();
+        if (_made == 0 || !_columns.IsClosed) Make();
         JsonObject? cells = null;
         if (row.Cells is not null)
         {
@@ -62,7 +61,7 @@ internal sealed partial class PostgresWriter : IRowWriter
     /// <inheritdoc/>
     public void Finish()
     {
-        if (_made == 0) Make();
+        if (_made == 0 || !_columns.IsClosed) Make();
         Flush();
     }
 
@@ -72,9 +71,8 @@ internal sealed partial class PostgresWriter : IRowWriter
 
     private void Make()
     {
-        foreach (var _ in _columns.Close())
-        {
-        }
+        // A column keeps its type: people's views and dashboards stand on it.
+        _columns.Close((i, seen) => i >= _made || TypeOf(seen) == TypeOf(Columns[i]));
         string[] columns = [.. Columns.Select((column, i) => $"{SqlText.Quoted(column.Name)} {(i == 0 ? "text primary key" : TypeOf(column))}")];
         if (_made == 0) _database.Connection.Execute($"create table {_table} ({string.Join(", ", columns)})");
         else foreach (string column in columns[_made..]) _database.Connection.Execute($"alter table {_table} add column {column}");
@@ -114,6 +112,7 @@ internal sealed partial class PostgresWriter : IRowWriter
 
     private static string TypeOf(TableColumn column) => column.Role == ColumnRole.Rest ? "jsonb" : column.Holds switch
     {
+        _ when column.Role == ColumnRole.Key => "text",
         ColumnValues.Truths => "boolean",
         ColumnValues.Numbers or ColumnValues.Decimals => "numeric",
         ColumnValues.Json => "jsonb",
@@ -121,18 +120,18 @@ internal sealed partial class PostgresWriter : IRowWriter
     };
 
     // As long as a column is not made it follows its values.
-    private bool Fits(TableColumn column, Literal value) => !_columns.IsClosed || TypeOf(column) switch
+    private bool Fits(int column, Literal value) => (column >= _made && !_columns.IsClosed) || TypeOf(Columns[column]) switch
     {
         "boolean" => value is Literal.Boolean,
-        "numeric" => value is Literal.Number || (value is Literal.String { Value: var text } && TableColumns.IsDecimal(text)),
+        "numeric" => value is Literal.Number || (value is Literal.String { Value: var text } && NumberCells.IsStoredNumber(text)),
         _ => true,
     };
 
     private static JsonNode? ToJson(TableColumn column, Literal value) => TypeOf(column) switch
     {
         "text" => value is Literal.String { Value: var text } ? text.Replace('\0', '\uFFFD') : TableColumns.Json(value),
-        "numeric" when value is Literal.String { Value: var number } => decimal.Parse(number, CultureInfo.InvariantCulture),
-        _ => JsonNode.Parse(Zero().Replace(TableColumns.Json(value), "$1\uFFFD")),
+        "numeric" when value is Literal.String { Value: var number } => JsonNode.Parse(number),
+        _ => JsonNode.Parse(Zero().Replace(CellJson.Write(column, value), "$1\uFFFD")),
     };
 
     // PostgreSQL has no text with a zero in it.

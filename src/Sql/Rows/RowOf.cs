@@ -13,7 +13,8 @@ internal static class RowOf
     /// <param name="place">Its place in the list.</param>
     public static Row Item(StoredItem item, int? place = null) => new(item.Key, item.Itself is null ? null : CellsOf(item, place));
 
-    public static Row Field(RecordField field) => new(field.Name, [Key(field.Name), Itself(field.Value ?? field.Child!.Value.ToString())]);
+    public static Row Field(RecordField field) =>
+        new(field.Name, [Key(field.Name), Itself(field.Value ?? field.Child!.Value.ToString()) with { IsField = true }]);
 
     public static Row Record(LogRecord record)
     {

@@ -7,11 +7,23 @@ namespace Hhs.Sql;
 /// <summary>Column of a table.</summary>
 /// <param name="Property">What the object calls it.</param>
 /// <param name="Name">What it is called in SQL.</param>
-/// <param name="Holds">What all its values were when it was made.</param>
+/// <param name="Holds">The kinds of its values when its table was last filled.</param>
 internal sealed record TableColumn(string Property, string Name, ColumnValues Holds = ColumnValues.Any)
 {
     /// <summary>The part of an item that it shows. Names say nothing about that: a property can be called key, value or more.</summary>
     public ColumnRole Role { get; init; }
+
+    /// <summary>The type that an app has named for it; null if none has.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public CellType? Type { get; init; }
+
+    /// <summary>Whether it shows items without properties that are meant to be of one kind. The fields of a record are not.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsUniform { get; init; }
+
+    /// <summary>The properties within its JSON that hold texts. In all others '1.10' is a decimal. Null if nobody has looked: then all stay texts.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? NestedTexts { get; init; }
 }
 
 /// <summary>Part of an item that a column shows.</summary>
@@ -41,7 +53,7 @@ internal enum ColumnRole
 [Flags]
 internal enum ColumnValues
 {
-    /// <summary>Different ones, or none yet.</summary>
+    /// <summary>None yet. Earlier releases noted different ones so, too.</summary>
     Any = 0,
 
     /// <summary>True and false.</summary>
@@ -58,6 +70,15 @@ internal enum ColumnValues
 
     /// <summary>Numbers.</summary>
     Numbers = 16,
+
+    /// <summary>Texts such as 2026-12-31.</summary>
+    Dates = 32,
+
+    /// <summary>Texts such as 2026-12-31T18:30:00.</summary>
+    Times = 64,
+
+    /// <summary>The same with a zone.</summary>
+    ZonedTimes = 128,
 }
 
 /// <summary>Columns of one table, which follow from its first rows.</summary>
@@ -67,7 +88,7 @@ internal sealed class TableColumns(Func<string, string> nameOf, IReadOnlyList<Ta
 {
     private readonly Dictionary<(string, ColumnRole), int> _numbers = known.Select((column, i) => (SlotOf(column.Property, column.Role), i)).ToDictionary();
     private readonly List<TableColumn> _all = [.. known];
-    private readonly List<ColumnValues> _seen = [.. known.Select(column => column.Holds)];
+    private readonly List<SeenValues> _seen = [.. known.Select(_ => new SeenValues())];
 
     public IReadOnlyList<TableColumn> All => _all;
 
@@ -86,26 +107,31 @@ internal sealed class TableColumns(Func<string, string> nameOf, IReadOnlyList<Ta
         }
     }
 
-    /// <summary>Makes the columns that rows are to have, whatever they bring. The first column of a table is its key.</summary>
-    public void Begin(IEnumerable<(string Property, ColumnValues Holds)> properties)
+    /// <summary>Makes the columns of an app's properties, whatever rows bring. Those that are there get their types.</summary>
+    public void Begin(IEnumerable<(string Property, CellType? Type)> properties)
     {
-        foreach (var (property, holds) in properties) Begin(property, _all.Count == 0 ? ColumnRole.Key : ColumnRole.Property, holds);
+        foreach (var (property, type) in properties)
+        {
+            Begin(property, ColumnRole.Property, type?.Holds ?? ColumnValues.Any);
+            int column = _numbers[(property, ColumnRole.Property)];
+            _all[column] = _all[column] with { Type = type, Role = ColumnRole.Property };
+        }
     }
 
     /// <summary>The cells of a row by their columns.</summary>
     /// <param name="cells">The cells.</param>
-    /// <param name="fits">Whether a column can hold a value; else that goes to the rest.</param>
-    public IReadOnlyDictionary<int, Literal> Place(IEnumerable<Cell> cells, Func<TableColumn, Literal, bool>? fits = null)
+    /// <param name="fits">Whether the column of that number can hold a value; else that goes to the rest.</param>
+    public IReadOnlyDictionary<int, Literal> Place(IEnumerable<Cell> cells, Func<int, Literal, bool>? fits = null)
     {
         var more = new List<KeyValuePair<string, Literal>>();
         var placed = new Dictionary<int, Literal>();
-        foreach (var (name, value, role) in cells)
+        foreach (var (name, value, role, isField) in cells)
         {
             if (value is null || value.Equals(ItemJson.Null) || value.Equals(ItemJson.Absent)) continue;
-            if ((_numbers.TryGetValue(SlotOf(name, role), out int column) || TryAdd(name, role, out column)) && fits?.Invoke(_all[column], value) != false)
+            if ((_numbers.TryGetValue(SlotOf(name, role), out int column) || TryAdd(name, role, out column)) && fits?.Invoke(column, value) != false)
             {
                 if (!IsClosed && role == ColumnRole.Property && _all[column].Role == ColumnRole.Item) _all[column] = _all[column] with { Role = role };
-                _seen[column] |= KindOf(value);
+                if (!IsClosed) _seen[column].Add(value, isField);
                 placed[column] = value;
             }
             else more.Add(new(name, value));
@@ -115,38 +141,22 @@ internal sealed class TableColumns(Func<string, string> nameOf, IReadOnlyList<Ta
         return placed;
     }
 
-    /// <summary>All first rows are there. Answers the columns in which all texts are numbers, and are to be such.</summary>
-    public IEnumerable<TableColumn> Close()
+    /// <summary>All first rows are there: each column notes what they have shown.</summary>
+    /// <param name="canChange">Whether the column of that number can become the one that its values ask for.</param>
+    public void Close(Func<int, TableColumn, bool>? canChange = null)
     {
         IsClosed = true;
         for (int i = 0; i < _all.Count; i++)
         {
-            var before = _all[i].Holds;
-            _all[i] = _all[i] with { Holds = OnlyKindIn(_seen[i]) };
-            if (_all[i].Holds == ColumnValues.Decimals && before != ColumnValues.Decimals) yield return _all[i];
+            var seen = _seen[i].Describe(_all[i]);
+            if (canChange?.Invoke(i, seen) != false) _all[i] = seen;
         }
     }
 
-    /// <summary>Whether a text is a number that JSON would write otherwise.</summary>
-    public static bool IsDecimal(string text) => text is [.., '0'] and { Length: < 16 } && text.Contains('.', StringComparison.Ordinal)
-        && !text.AsSpan().ContainsAnyExcept("-.0123456789");
+    /// <summary>The columns whose first rows have numbers that are stored as texts.</summary>
+    public IEnumerable<TableColumn> WithStoredNumbers => _all.Where((_, i) => _seen[i].HasStoredNumbers);
 
     public static string Json(Literal value) => System.Text.Encoding.UTF8.GetString(ItemJson.Write(JsonText.Write(value)));
-
-    private static ColumnValues OnlyKindIn(ColumnValues seen) => seen switch
-    {
-        ColumnValues.Truths or ColumnValues.Json or ColumnValues.Numbers or ColumnValues.Texts => seen,
-        ColumnValues.Decimals or (ColumnValues.Decimals | ColumnValues.Numbers) => ColumnValues.Decimals,
-        _ => ColumnValues.Any,
-    };
-
-    private static ColumnValues KindOf(Literal value) => value switch
-    {
-        Literal.Boolean => ColumnValues.Truths,
-        Literal.Number => ColumnValues.Numbers,
-        Literal.String { Value: var text } => IsDecimal(text) ? ColumnValues.Decimals : ColumnValues.Texts,
-        _ => ColumnValues.Json,
-    };
 
     private static (string, ColumnRole) SlotOf(string property, ColumnRole role) => (property, role == ColumnRole.Item ? ColumnRole.Property : role);
 
@@ -154,7 +164,7 @@ internal sealed class TableColumns(Func<string, string> nameOf, IReadOnlyList<Ta
     {
         if (_numbers.ContainsKey(SlotOf(property, role))) return;
         int column = Add(property, role);
-        (_all[column], _seen[column]) = (_all[column] with { Holds = holds }, holds);
+        _all[column] = _all[column] with { Holds = holds };
     }
 
     private bool TryAdd(string property, ColumnRole role, out int column)
@@ -172,7 +182,7 @@ internal sealed class TableColumns(Func<string, string> nameOf, IReadOnlyList<Ta
         if (_all.Exists(other => IsOwn(other) && other.Name.Equals(name, StringComparison.OrdinalIgnoreCase))) name += "_";
         for (int i = 2; _all.Exists(other => other.Name.Equals(name, StringComparison.OrdinalIgnoreCase)); i++) name = $"{nameOf(plain)}_{i}";
         _all.Add(new(property, name) { Role = role });
-        _seen.Add(default);
+        _seen.Add(new());
         return _numbers[SlotOf(property, role)] = _all.Count - 1;
     }
 

@@ -5,9 +5,12 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Parts;
+using Hhs.Actors.Spaces;
 using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
+using Hhs.Model.Json;
+using Hhs.Model.Types.Register;
 using Hhs.Model.Types.Space;
 using Microsoft.Data.Sqlite;
 using SQLitePCL;
@@ -95,11 +98,12 @@ internal sealed class MemoryTables : IAsyncDisposable
 
     /// <summary>Makes the table of a map from rows that somebody has, with some columns in any case; answers its name.</summary>
     public async Task<string> AddAsync(
-        ContentHash map, IEnumerable<(string Property, ColumnValues Holds)> properties, IEnumerable<Row> rows, CancellationToken cancel)
+        ContentHash map, IEnumerable<(string Property, CellType? Type)> properties, IEnumerable<Row> rows, CancellationToken cancel)
     {
         string table = SqliteCells.NameOf(_database, _objects.SelectMany(named => named).FirstOrDefault(named => named.Id == map).Name ?? "items");
         var columns = new TableColumns(name => SqliteCells.NameOf(_database, name), []);
-        columns.Begin([("key", ColumnValues.Any), .. properties]);
+        columns.Open(["key"]);
+        columns.Begin(properties);
         await FillAsync(table, ["key"], rows.ToAsyncEnumerable(), cancel, columns.All).ConfigureAwait(false);
         return table;
     }
@@ -199,8 +203,15 @@ internal sealed class MemoryTables : IAsyncDisposable
     // Objects that are one value: texts, counters, registers; and members of a space that are.
     private async Task FillValuesAsync(CancellationToken cancel)
     {
-        using var filled = new SqliteWriter(_database, ObjectRows.Values);
-        filled.Open(["name", "value"]);
+        _database.Execute($"create table {ObjectRows.Values} (name text primary key, value)");
+        // Each row has a kind of its own: a text that reads 1.10 is no number.
+        void Write(string name, Literal? value, bool isAsStored)
+        {
+            var column = value is null || isAsStored ? new("", "") : SeenValues.ColumnOf(value);
+            bool isNull = value is null || value.Equals(ItemJson.Null) || value.Equals(ItemJson.Absent);
+            _database.Execute($"insert or replace into {ObjectRows.Values} values (@p0, @p1)", name, isNull ? null : SqliteCells.Write(column, value!));
+        }
+
         foreach (var (name, id) in _objects.SelectMany(named => named))
         {
             if (await ReadableAsync(id, cancel).ConfigureAwait(false) is not { } source) continue;
@@ -208,18 +219,14 @@ internal sealed class MemoryTables : IAsyncDisposable
             {
                 var space = await new SpaceHandle(source, null).ReadAsync([], cancel).ConfigureAwait(false);
                 foreach (var member in space.Members.Where(member => MemberRows.Of(member, space) is null))
-                {
-                    string table = MemberRows.TableOf(name, member.Name);
-                    filled.Write(new(table, [("name", table), ("value", MemberRows.ValueOf(space, member))]));
-                }
+                    Write(MemberRows.TableOf(name, member.Name), MemberRows.ValueOf(space, member), member is not RegisterMember);
             }
             else if (await ObjectRows.ValueOfAsync(source, cancel).ConfigureAwait(false) is { } value)
             {
                 Reads?.Invoke(name, await source.StatusAsync(cancel).ConfigureAwait(false));
-                filled.Write(new(name, [("name", name), ("value", value)]));
+                Write(name, value, source.TypeId != RegisterType.Id);
             }
         }
-        filled.Finish();
     }
 
     // The question has not named it, so it does not fail for one that has not come yet, is for others, or has a type that is not known here.
@@ -245,11 +252,10 @@ internal sealed class MemoryTables : IAsyncDisposable
     private static object ValueOf(object? value)
     {
         if (value is null or string or DBNull) return value ?? DBNull.Value;
-        var column = new TableColumn("", "", value is decimal ? ColumnValues.Decimals : ColumnValues.Any);
-        return SqliteCells.Write(column, ItemJson.Read(JsonSerializer.SerializeToElement(value, Json), "a value"));
+        var type = CellType.Of(value.GetType());
+        var column = new TableColumn("", "", value is decimal ? ColumnValues.Decimals : ColumnValues.Any) { NestedTexts = type?.NestedTexts };
+        return SqliteCells.Write(column, ItemJson.Read(JsonSerializer.SerializeToElement(value, CellType.Json), "a value"));
     }
-
-    private static readonly JsonSerializerOptions Json = ItemOptions.Of<object>(null).Options;
 
     private static string? MissingTableOf(SqliteException failure)
     {

@@ -1,7 +1,5 @@
 using System.Globalization;
-using System.Text.Json;
 using Hhs.Actors.Collections;
-using Hhs.Actors.Node;
 using Hhs.Model.Json;
 using Microsoft.Data.Sqlite;
 
@@ -14,22 +12,24 @@ internal static class SqliteCells
     {
         Literal.Boolean truth => truth.Value ? 1L : 0L,
         Literal.Number { Value: var number } => number == Math.Floor(number) && Math.Abs(number) < WholeMax ? (object)(long)number : number,
-        Literal.String { Value: var text } when column.Holds == ColumnValues.Decimals && TableColumns.IsDecimal(text) =>
-            double.Parse(text, CultureInfo.InvariantCulture),
+        Literal.String { Value: var text } when ShowsNumbers(column) && IsNumber(column, text) =>
+            long.TryParse(text, CultureInfo.InvariantCulture, out long whole) ? (object)whole : double.Parse(text, CultureInfo.InvariantCulture),
         Literal.String { Value: var text } => text,
-        _ => TableColumns.Json(value),
+        _ => CellJson.Write(column, value),
     };
 
-    /// <summary>What the object is to hold; null for what it cannot.</summary>
-    public static Literal? Read(TableColumn column, object value) => value switch
+    /// <summary>A text that was written before anything was known of its column, as it would be written now.</summary>
+    public static object Rewrite(TableColumn column, string text) =>
+        Write(column, column.Holds == ColumnValues.Json && CellJson.Read(text) is { } nested ? nested : text);
+
+    /// <summary>The value that the object is to hold, or the reason why there is none.</summary>
+    public static CellValue Read(TableColumn column, object value) => value switch
     {
-        DBNull => ItemJson.Absent,
-        long and (0 or 1) and var truth when column.Holds == ColumnValues.Truths => truth is 1L,
-        long whole => whole is >= -WholeMax and <= WholeMax ? whole : whole.ToString(CultureInfo.InvariantCulture),
-        double number => double.IsFinite(number) ? number : null,
-        string json when column.Holds == ColumnValues.Json => ReadJson(json),
-        string text => text,
-        _ => null,
+        DBNull => CellValue.Of(column, ItemJson.Absent),
+        long whole => CellValue.Of(column, whole is >= -WholeMax and <= WholeMax ? (Literal)whole : whole.ToString(CultureInfo.InvariantCulture)),
+        double number when double.IsFinite(number) => CellValue.Of(column, number),
+        string text => CellValue.Of(column, text),
+        _ => CellValue.Refused(column, "is bytes, or a number without end: there is no such value"),
     };
 
     /// <summary>A name with '_' behind it if SQL reserves it.</summary>
@@ -47,17 +47,11 @@ internal static class SqliteCells
         }
     }
 
-    private static Literal ReadJson(string text)
-    {
-        try
-        {
-            return ItemJson.Read(JsonDocument.Parse(text).RootElement, "a cell");
-        }
-        catch (Exception failure) when (failure is JsonException or HhsException)
-        {
-            return text;
-        }
-    }
+    // Beside real numbers 1.10 is a price, also if some row says 'unknown'. Beside texts alone it is a version.
+    private static bool ShowsNumbers(TableColumn column) =>
+        column.Role != ColumnRole.Key && (column.Holds == ColumnValues.Decimals || column.Holds.HasFlag(ColumnValues.Numbers));
+
+    private static bool IsNumber(TableColumn column, string text) => column.Type is null ? NumberCells.IsDecimal(text) : NumberCells.IsStoredNumber(text);
 
     private const long WholeMax = 1L << 53;
 }

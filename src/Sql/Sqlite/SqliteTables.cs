@@ -1,6 +1,5 @@
 using System.Data;
 using System.Data.Common;
-using Hhs.Model.Json;
 using Hhs.Sql.Kept;
 using Microsoft.Data.Sqlite;
 
@@ -85,7 +84,7 @@ internal sealed class SqliteTables : TablesDatabase
     public override bool IsGuarded(string table) => SqliteTriggers.Of(_database, table).Count > 0;
 
     /// <inheritdoc/>
-    public override Literal? Read(TableColumn column, object value) => SqliteCells.Read(column, value);
+    public override CellValue Read(TableColumn column, object value) => SqliteCells.Read(column, value);
 
     /// <inheritdoc/>
     public override string? WordsOf(DbException failure) =>

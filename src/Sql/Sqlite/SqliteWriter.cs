@@ -11,7 +11,7 @@ internal sealed class SqliteWriter : IRowWriter
     private readonly TableColumns _columns;
     private DbCommand? _write, _remove;
     private int _made;   // columns that the table has
-    private bool _isOpen;
+    private bool _isNew;   // the table is being made, so its columns are known only after its last row
 
     /// <param name="database">Where it is.</param>
     /// <param name="table">Its name.</param>
@@ -26,7 +26,7 @@ internal sealed class SqliteWriter : IRowWriter
     public IReadOnlyList<TableColumn> Columns => _columns.All;
 
     /// <inheritdoc/>
-    public bool LooksFirst => false;
+    public bool LooksFirst => _made > 0;
 
     /// <inheritdoc/>
     public Action<string>? Changed { get; set; }
@@ -37,15 +37,13 @@ internal sealed class SqliteWriter : IRowWriter
     /// <inheritdoc/>
     public void Open(IEnumerable<string> columns)
     {
-        _isOpen = true;
+        _isNew |= _made == 0;
         _columns.IsClosed = false;
         _columns.Open(columns);
     }
 
     /// <inheritdoc/>
-    public void Look(Row row)
-    {
-    }
+    public void Look(Row row) => _columns.Place(row.Cells!);
 
     /// <inheritdoc/>
     public void Write(Row row)
@@ -58,6 +56,7 @@ internal sealed class SqliteWriter : IRowWriter
             return;
         }
         var cells = _columns.Place(row.Cells);
+        if (!_isNew && !_columns.IsClosed) _columns.Close();   // all rows have been looked at
         if (_write is null || _made < Columns.Count)
         {
             Make();
@@ -65,7 +64,7 @@ internal sealed class SqliteWriter : IRowWriter
             _write = _database.Command(OnlyCompares ? Differs : Upsert, new object?[Columns.Count]);
         }
         for (int i = 0; i < Columns.Count; i++)
-            _write.Parameters[i].Value = cells.TryGetValue(i, out var value) ? SqliteCells.Write(Columns[i], value) : DBNull.Value;
+            _write.Parameters[i].Value = cells.TryGetValue(i, out var value) ? SqliteCells.Write(_isNew ? Unknown : Columns[i], value) : DBNull.Value;
         Run(_write, row);
     }
 
@@ -77,10 +76,20 @@ internal sealed class SqliteWriter : IRowWriter
     /// <inheritdoc/>
     public void Finish()
     {
-        if (!_isOpen) return;
+        if (_columns.IsClosed) return;
         Make();
-        foreach (string column in _columns.Close().Select(column => SqlText.Quoted(column.Name)))
-            _database.Execute($"update {_table} set {column} = cast({column} as real) where typeof({column}) = 'text'");
+        _columns.Close();
+        // The rows of hhs_values are objects of their own, so its first one says nothing about the column.
+        if (_isNew && _name != ObjectRows.Values) foreach (var column in _columns.WithStoredNumbers) Rewrite(column);
+        _isNew = false;
+    }
+
+    private void Rewrite(TableColumn column)
+    {
+        string name = SqlText.Quoted(column.Name);
+        _database.CreateFunction("hhs_rewritten", (string text) => SqliteCells.Rewrite(column, text));
+        _database.Execute($"update {_table} set {name} = hhs_rewritten({name}) where typeof({name}) = 'text'");
+        _database.CreateFunction<string, object>("hhs_rewritten", null);
     }
 
     /// <summary>Says what the columns hold, for who compares them: as a key the number 1 of another table is '1'.</summary>
@@ -93,10 +102,10 @@ internal sealed class SqliteWriter : IRowWriter
             $"create table {_table} ({string.Join(", ", columns)})", _name);
     }
 
-    private static string TypeOf(TableColumn column) => column.Holds switch
+    private static string TypeOf(TableColumn column) => CellKinds.Of(column.Holds) switch
     {
-        ColumnValues.Decimals or ColumnValues.Numbers or ColumnValues.Truths => "numeric",
-        ColumnValues.Texts => "text",
+        CellKind.Number or CellKind.Truth => "numeric",
+        CellKind.Text or CellKind.Date or CellKind.Time => "text",
         _ => "",
     };
 
@@ -131,4 +140,6 @@ internal sealed class SqliteWriter : IRowWriter
             return $"{insert} on conflict ({names[0]}) do update set {changed} where {differs}";
         }
     }
+
+    private static readonly TableColumn Unknown = new("", "");
 }

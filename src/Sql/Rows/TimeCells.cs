@@ -1,0 +1,63 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using Hhs.Model.Json;
+
+namespace Hhs.Sql;
+
+/// <summary>Dates and times in cells. SQL writes a blank between date and time; objects store the 'T' of ISO 8601, as JSON does.</summary>
+/// <remarks>Other orders of day and month are refused: nothing tells which one the writer meant.</remarks>
+internal static partial class TimeCells
+{
+    /// <summary>The kind of a text: a date, a time as JSON writes it, or any other text.</summary>
+    public static ColumnValues KindOf(string text)
+    {
+        if (text is not [_, _, _, _, '-', _, _, '-', _, _, ..] || !Stored().IsMatch(text) || !Exists(text)) return ColumnValues.Texts;
+        if (text.Length == DateLength) return ColumnValues.Dates;
+        return text.AsSpan(DateLength).ContainsAny('Z', '+', '-') ? ColumnValues.ZonedTimes : ColumnValues.Times;
+    }
+
+    /// <summary>A date, also from its midnight, as a <see cref="DateTime"/> is written; null for none.</summary>
+    public static Literal? AsDate(string text) =>
+        Written().Match(text) is { Success: true } time && time.Groups["date"].Value is var date && Exists(date)
+            && !(time.Groups["minute"].Value + time.Groups["second"].Value + time.Groups["part"].Value).AsSpan().ContainsAnyExcept("0:") ? (Literal)date : null;
+
+    /// <summary>A date with a time; null for none.</summary>
+    /// <param name="text">The cell.</param>
+    /// <param name="zone">The zone for a time without one, which SQL takes for UTC; empty to leave it without.</param>
+    /// <param name="keepsDates">Whether a date alone stays one. Else it is its midnight.</param>
+    public static Literal? AsTime(string text, string zone, bool keepsDates)
+    {
+        if (Written().Match(text) is not { Success: true } time) return null;
+        string Part(string name, string missing) => time.Groups[name] is { Success: true, Value: var part } ? part : missing;
+
+        if (keepsDates && text.Length == DateLength) return AsDate(text);
+        string part = Part("part", "");
+        if (text.Length <= DateLength || text[DateLength] != 'T') part = part.TrimEnd('0');   // a time that is spelled as in JSON stays as it is
+        if (time.Groups["hours"].Success) zone = $"{Part("hours", "")}:{Part("minutes", "00")}";
+        else if (time.Groups["utc"].Success) zone = "Z";
+        string stored = $"{Part("date", "")}T{Part("minute", "00:00")}:{Part("second", "00")}{(part.Length > 0 ? "." : "")}{part}{zone}";
+        return Exists(stored) ? (Literal)stored : null;
+    }
+
+    /// <summary>A <see cref="TimeOnly"/>; null for none.</summary>
+    public static Literal? AsTimeOfDay(string text) =>
+        TimeOnly.TryParseExact(text, ["H:mm", "H:mm:ss.FFFFFFF"], CultureInfo.InvariantCulture, DateTimeStyles.None, out var time)
+            ? (Literal)time.ToTimeSpan().ToString("c") : null;
+
+    /// <summary>A <see cref="TimeSpan"/>; null for none.</summary>
+    /// <remarks>The formats are exact, since .NET otherwise reads '5' and '24:00:00' as days.</remarks>
+    public static Literal? AsDuration(string text) =>
+        text.Contains(':', StringComparison.Ordinal) && TimeSpan.TryParseExact(text, "c", CultureInfo.InvariantCulture, out var span)
+            ? (Literal)span.ToString("c") : null;
+
+    private static bool Exists(string stored) => DateTimeOffset.TryParse(stored, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out _);
+
+    private const int DateLength = 10;
+
+    [GeneratedRegex(@"^[0-9]{4}-[0-9]{2}-[0-9]{2}(T[0-9]{2}:[0-9]{2}(:[0-9]{2}(\.[0-9]{1,9})?)?(Z|[+-][0-9]{2}:[0-9]{2})?)?\z", RegexOptions.ExplicitCapture)]
+    private static partial Regex Stored();
+
+    [GeneratedRegex(@"^(?<date>[0-9]{4}-[0-9]{2}-[0-9]{2})([ Tt](?<minute>[0-9]{2}:[0-9]{2})(:(?<second>[0-9]{2})(\.(?<part>[0-9]{1,9}))?)?"
+        + @" ?((?<utc>[Zz]|UTC)|(?<hours>[+-][0-9]{2})(:?(?<minutes>[0-9]{2}))?)?)?\z", RegexOptions.ExplicitCapture)]
+    private static partial Regex Written();
+}
