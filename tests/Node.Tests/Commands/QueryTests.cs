@@ -72,6 +72,7 @@ public sealed class QueryTests
     [InlineData("2019-12-31", "")]
     [InlineData("2019-12-31 10:00:00", "")]
     [InlineData("version 1.2", "")]
+    [InlineData("1.10.0", "")]
     public async Task A_date_that_is_compared_as_a_text_is_told(string date, string says)
     {
         using var folder = new DataFolder();

@@ -62,6 +62,7 @@ internal static partial class QueryCommand
 
     // '1.3.2020' is a text, and less than every year.
     private static IEnumerable<string> DatesIn(string sql) => Quoted().Matches(sql).Select(match => match.Groups["text"].Value).Distinct()
+        .Where(text => text is not [.., '.', _])   // a version such as 1.10.0
         .Select(text => (Text: text, Date: DateSpelling.Read(text, dayFirst: true), Other: DateSpelling.Read(text, dayFirst: false)))
         .Where(each => each.Date is not null && !each.Text.StartsWith(each.Date[..IsoLength], StringComparison.Ordinal))
         .Select(each => $"dates are compared as they are stored: '{each.Text}' is '{each.Date}'{(each.Other == each.Date ? "" : $" or '{each.Other}'")} there");
