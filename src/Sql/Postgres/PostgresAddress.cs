@@ -13,7 +13,7 @@ internal static partial class PostgresAddress
     /// <exception cref="ArgumentException">It is written wrong, or has an option that is unknown.</exception>
     public static string Read(string target)
     {
-        var settings = ConnectionText.IsUri(target) ? ConnectionText.Read(target) : null;
+        var settings = ConnectionText.IsUri(target) ? ConnectionText.Read(target, isShown: true) : null;
         if (settings?.Host is not { Length: > 0 } host) throw new ArgumentException(ConnectionText.Form);
         if (host.Contains(',', StringComparison.Ordinal)) settings.TargetSessionAttributes ??= "primary";
         return settings.ToString();

@@ -12,11 +12,13 @@ namespace Hhs.Actors.Journal.Postgres;
 internal static partial class ConnectionText
 {
     /// <summary>The settings that an address names.</summary>
+    /// <param name="address">The address.</param>
+    /// <param name="isShown">Whether a refusal may repeat an option that is unknown. The address of a store is shown nowhere.</param>
     /// <exception cref="ArgumentException">It is written wrong, or has an option that is unknown.</exception>
-    public static NpgsqlConnectionStringBuilder Read(string address)
+    public static NpgsqlConnectionStringBuilder Read(string address, bool isShown = false)
     {
         address = address.Trim();
-        var settings = LibpqOptions.Read(IsUri(address) ? OfUri(address) : IsKeywords(address) ? OfKeywords(address) : OfNpgsql(address));
+        var settings = LibpqOptions.Read(IsUri(address) ? OfUri(address) : IsKeywords(address) ? OfKeywords(address) : OfNpgsql(address), isShown);
         // Messages name the host. One with these signs is some other part of the address.
         return settings.Host is [_, .. var rest] && rest.AsSpan().ContainsAny('@', '=') ? throw new ArgumentException(Form) : settings;
     }

@@ -9,8 +9,10 @@ namespace Hhs.Actors.Journal.Postgres;
 internal static partial class LibpqOptions
 {
     /// <summary>Npgsql's settings for some options. The last value of an option counts.</summary>
+    /// <param name="options">The options.</param>
+    /// <param name="isShown">Whether a refusal may repeat one.</param>
     /// <exception cref="ArgumentException">An option or its value is unknown, or asks for a check that Npgsql cannot make.</exception>
-    public static NpgsqlConnectionStringBuilder Read(IReadOnlyList<(string Name, string Value)> options)
+    public static NpgsqlConnectionStringBuilder Read(IReadOnlyList<(string Name, string Value)> options, bool isShown)
     {
         var settings = new NpgsqlConnectionStringBuilder();
         var given = new Dictionary<string, string>(StringComparer.OrdinalIgnoreCase);
@@ -23,7 +25,7 @@ internal static partial class LibpqOptions
             }
             catch (Exception wrong) when (wrong is ArgumentException or FormatException or InvalidCastException or OverflowException)
             {
-                throw new ArgumentException(WhyNot(name, value, isAfterSecret: given.Keys.Any(IsSecret) || options.Any(HasAt)));
+                throw new ArgumentException(WhyNot(name, value, isHidden: !isShown || given.Keys.Any(IsSecret) || options.Any(HasAt)));
             }
             given[name] = value;
         }
@@ -77,13 +79,13 @@ internal static partial class LibpqOptions
     }
 
     // A '&', ';' or '?' in a password makes its rest look like an option.
-    private static string WhyNot(string name, string value, bool isAfterSecret)
+    private static string WhyNot(string name, string value, bool isHidden)
     {
         if (name.Replace(" ", "", StringComparison.Ordinal).Equals("sslmode", StringComparison.OrdinalIgnoreCase))
             return "sslmode is one of verify-full, verify-ca, require, prefer, allow and disable";
         if (IsName(name)) return $"the option {name} has a value that it does not take";
         const string Known = "no option of libpq or Npgsql, such as sslmode=verify-full";
-        if (isAfterSecret || IsSecret(name)) return $"a part of it is {Known}. That part is not shown, since it may belong to a password";
+        if (isHidden || IsSecret(name)) return $"a part of it is {Known}. That part is not shown, since it may belong to a password";
         return $"'{name}={value}' is {Known}";
     }
 
