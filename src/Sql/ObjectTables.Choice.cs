@@ -54,7 +54,17 @@ public sealed partial class ObjectTables
         columns.Begin(choice.Columns);
         var references = choice.References.Where(each => each.Table is null || _database.NameOf(each.Table) == table.Name);
         table = table with { Columns = columns.All, Refers = references.ToDictionary(each => each.Column, each => _database.NameOf(each.Target)) };
-        if (_database.TryAdd(table)) return table;
+        if (_database.TryAdd(table))
+        {
+            if (choice.Columns.Count == 0) return table;
+            await _database.WriteAsync(() =>
+            {
+                var known = Notes.Single(note => note.Name == table.Name);
+                if (AddColumns(known, choice) is { } more) (known with { Columns = more, Version = null }).Write(_database.Connection);
+                return Task.CompletedTask;
+            }).ConfigureAwait(false);
+            return table;
+        }
         string why = Notes.Any(note => note.Name == table.Name) ? $"the table '{table.Name}' shows another object: 'hhs tables drop {table.Name}' takes it away"
             : $"there is another table '{table.Name}': give the object another name";
         throw new HhsException(new(RejectCode.InvalidOperation, why));

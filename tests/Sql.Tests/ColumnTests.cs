@@ -19,6 +19,10 @@ public sealed class ColumnTests : IAsyncLifetime
 
     private sealed record Setting(string Key, string Value);
 
+    private sealed record Todo(string Text);
+
+    private sealed record NextTodo(string Text, bool Done, int Hours);
+
     private enum Kind { Normal, Urgent }
 
     private sealed record Order(int Count, Kind Kind, Guid Number, DateTimeOffset At, DateTime Due, DateOnly Best, TimeSpan Takes, decimal Price, bool Paid);
@@ -109,6 +113,36 @@ public sealed class ColumnTests : IAsyncLifetime
         Assert.Equal([next, next], (await orders.ToDictionaryAsync()).Values);
         Assert.Equal(DateTimeKind.Utc, (await orders.GetAsync("ef"))!.Due.Kind);
         Assert.Equal(["6 Urgent 2026-01-04T00:00:00Z real"], TextRows.Read(File, "select distinct count, kind, due, typeof(price) from orders"));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_property_of_the_next_version_gets_its_column_while_edits_wait()
+    {
+        await (await _node.MapAsync<Todo>("todos")).PutAsync("a", new("bread"));
+        var todos = await _node.MapAsync<NextTodo>("todos");
+        await using (var first = await _node.TablesAsync(File, [TableChoice.Of<Todo>("todos")], takeEdits: true))
+        {
+            await todos.PutAsync("b", new("milk", Done: true, Hours: 1));
+            await first.WhenCurrentAsync();
+        }
+        TextRows.Read(File, "update todos set text = 'rolls' where key = 'a'");
+        await using var tables = await _node.TablesAsync(File, [TableChoice.Of<NextTodo>("todos")], takeEdits: true);
+        Assert.Equal(["a rolls   ", "b milk 1 1 "], TextRows.Read(File, "select key, text, done, hours, more from todos order by key"));
+        await tables.TransactAsync(db => db.Execute("update todos set done = '1', hours = '3' where key = 'a'"));
+        Assert.Equal(new NextTodo("rolls", true, 3), await todos.GetAsync("a"));
+        await Assert.ThrowsAsync<HhsException>(() => tables.TransactAsync(db => db.Execute("update todos set hours = 2.5")));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_new_property_does_not_take_a_column_that_somebody_has_added()
+    {
+        await (await _node.MapAsync<Todo>("todos")).PutAsync("a", new("bread"));
+        await (await _node.TablesAsync(File, ["todos"])).DisposeAsync();
+        TextRows.Read(File, "alter table todos add column hours default 'mine'");
+        var refused = await Assert.ThrowsAsync<HhsException>(() => _node.TablesAsync(File, [TableChoice.Of<NextTodo>("todos")]));
+        Assert.Contains("duplicate column name", refused.Message, StringComparison.Ordinal);
+        await using var tables = await _node.TablesAsync(File, [TableChoice.Of<Todo>("todos")]);
+        Assert.Equal(["a bread mine"], TextRows.Read(File, "select * from todos"));
     }
 
     private async Task<List<string>> AskAsync(string sql)

@@ -42,6 +42,13 @@ internal sealed partial class PostgresWriter : IRowWriter
     }
 
     /// <inheritdoc/>
+    public void Add(IEnumerable<(string Property, CellType? Type)> properties)
+    {
+        _columns.Begin(properties);
+        if (_made > 0) Make();
+    }
+
+    /// <inheritdoc/>
     public void Look(Row row) => _columns.Place(row.Cells!, Fits);
 
     /// <inheritdoc/>

@@ -18,6 +18,9 @@ internal interface IRowWriter : IDisposable
     /// <summary>Has a table begin with these columns, of which the first names a row; those of its rows follow.</summary>
     void Open(IEnumerable<string> columns);
 
+    /// <summary>Gives an app's properties their columns and types, also in a table that is there. Their cells stay empty until the rows are written.</summary>
+    void Add(IEnumerable<(string Property, CellType? Type)> properties);
+
     /// <summary>Sees what a row needs.</summary>
     void Look(Row row);
 

@@ -43,6 +43,13 @@ internal sealed class SqliteWriter : IRowWriter
     }
 
     /// <inheritdoc/>
+    public void Add(IEnumerable<(string Property, CellType? Type)> properties)
+    {
+        _columns.Begin(properties);
+        if (_made > 0) Make();
+    }
+
+    /// <inheritdoc/>
     public void Look(Row row) => _columns.Place(row.Cells!);
 
     /// <inheritdoc/>

@@ -1,4 +1,7 @@
+using Hhs.Actors.Collections;
+using Hhs.Actors.Node;
 using Hhs.Node.Demo.Clusters;
+using Hhs.Sql;
 using Npgsql;
 
 namespace Hhs.Node.Tests.Commands;
@@ -6,6 +9,10 @@ namespace Hhs.Node.Tests.Commands;
 /// <summary>Addresses of PostgreSQL, and the types of columns there.</summary>
 public sealed class PostgresColumnTests
 {
+    private sealed record Todo(string Text);
+
+    private sealed record NextTodo(string Text, decimal Price);
+
     [Theory]
     [InlineData("tables", "ADDRESS")]
     [InlineData("tables", "add", "ADDRESS", "--to", "postgresql://127.0.0.1:1/shop")]
@@ -47,6 +54,15 @@ public sealed class PostgresColumnTests
         Assert.Contains("\"age\":31,", item, StringComparison.Ordinal);
         Assert.Contains("2024-05-02T09:30:00Z", item, StringComparison.Ordinal);
         await DoneAsync("tables", "check", target);
+
+        // The next version of an app, in the same database.
+        await using var node = await HhsNode.StartAsync(new());
+        Ask("create schema app");
+        string own = $"{target}&options=-c%20search_path%3Dapp";
+        await (await node.MapAsync<Todo>("todos")).PutAsync("a", new("milk"));
+        await (await node.TablesAsync(own, [TableChoice.Of<Todo>("todos")])).DisposeAsync();
+        await using var tables = await node.TablesAsync(own, [TableChoice.Of<NextTodo>("todos")]);
+        Assert.Equal("milk numeric", Ask("select text || ' ' || pg_typeof(price) from app.todos"));
 
         async Task<string> DoneAsync(params string[] arguments) => (await PrivateTests.Done(folder, arguments)).Output;
 
