@@ -9,41 +9,21 @@ namespace Hhs.Actors.Transport;
 internal sealed class ServerCertificate
 {
     private readonly string _certificate, _key;
-    private readonly Lock _lock = new();
-    private (DateTime, DateTime) _written;
-    private SslServerAuthenticationOptions _options;
+    private readonly RenewedFiles<SslServerAuthenticationOptions> _files;
 
+    /// <param name="tls">Names the files.</param>
+    /// <param name="warn">Told of a renewal that cannot be used.</param>
     /// <exception cref="TransportException">There is no certificate, or it cannot be used.</exception>
-    public ServerCertificate(TlsSettings tls)
+    public ServerCertificate(TlsSettings tls, Action<string>? warn)
     {
         _certificate = tls.Certificate ?? throw new TransportException(
             "cannot listen on wss:// without a certificate: give --tls-cert FILE and --tls-key FILE (PEM), or set hhs.transport.tls.certificate and key");
         _key = tls.Key ?? _certificate;
-        _written = Written();
-        _options = Read();
+        _files = new([_certificate, _key], Read, warn);
     }
 
     /// <summary>What TLS needs for a connection that begins now.</summary>
-    public SslServerAuthenticationOptions Current()
-    {
-        lock (_lock)
-        {
-            var written = Written();
-            if (written == _written) return _options;
-            _written = written;
-            try
-            {
-                _options = Read();
-            }
-            catch (TransportException)
-            {
-                // In the middle of a renewal the two files do not fit: the old pair serves until they change again.
-            }
-            return _options;
-        }
-    }
-
-    private (DateTime, DateTime) Written() => (File.GetLastWriteTimeUtc(_certificate), File.GetLastWriteTimeUtc(_key));
+    public SslServerAuthenticationOptions Current() => _files.Current();
 
     private SslServerAuthenticationOptions Read()
     {

@@ -35,10 +35,13 @@ public sealed class WebSocketTransport(ConnectionLimits limits, TlsSettings? tls
     /// <summary>Takes requests whose path is no peer's, from pages of any site; answers null for the others.</summary>
     internal Func<WebSocketRequest, Task?>? Paths { get; init; }
 
+    /// <summary>Told of a renewed certificate that cannot be used, on the thread of a connection.</summary>
+    internal Action<string>? Warn { get; init; }
+
     /// <inheritdoc/>
     public async Task<ITransportListener> ListenAsync(Uri address, Action<IFrameConnection> accepted)
     {
-        var certificate = tls is null ? null : new ServerCertificate(tls);
+        var certificate = tls is null ? null : new ServerCertificate(tls, Warn);
         var (quota, pending) = (new AddressQuota(limits), new PendingUpgrades(PendingUpgrades.MaxFor(limits)));
         var sockets = new WebSocketMiddleware(context => AcceptAsync(context, pending, accepted),
             Options.Create(new WebSocketOptions { KeepAliveInterval = limits.KeepAlive, KeepAliveTimeout = JudgedByUs }), NullLoggerFactory.Instance);

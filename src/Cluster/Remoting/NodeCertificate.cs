@@ -4,6 +4,7 @@ using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Akka.Configuration;
+using Hhs.Actors.Transport;
 using Hhs.Model;
 
 namespace Hhs.Cluster.Remoting;
@@ -17,26 +18,26 @@ internal sealed class NodeCertificate
 {
     private readonly ClusterTlsSettings _tls;
     private readonly TimeProvider _clock;
-    private readonly Lock _lock = new();
-    private (DateTime, DateTime, DateTime) _written;
-    private Files _files;
+    private readonly RenewedFiles<Files> _files;
 
+    /// <param name="tls">Names the files.</param>
+    /// <param name="clock">The time by which the node's own certificate is judged.</param>
+    /// <param name="warn">Told of a renewal that cannot be used.</param>
     /// <exception cref="ConfigurationException">A file is missing or not what it should be; the message says which and why.</exception>
-    public NodeCertificate(ClusterTlsSettings tls, TimeProvider? clock = null)
+    public NodeCertificate(ClusterTlsSettings tls, TimeProvider? clock = null, Action<string>? warn = null)
     {
         (_tls, _clock) = (tls, clock ?? TimeProvider.System);
-        _written = Written();
-        _files = Read();
+        _files = new([tls.Certificate, tls.Key, tls.Ca], Read, warn);
     }
 
     /// <summary>Until when the certificate is good that is in use now.</summary>
-    public DateTimeOffset NotAfter => Current().Own.TargetCertificate.NotAfter;
+    public DateTimeOffset NotAfter => _files.Current().Own.TargetCertificate.NotAfter;
 
     /// <summary>For a connection that begins now, at the end that was called.</summary>
     /// <param name="refused">Told why, where the other is refused.</param>
     public SslServerAuthenticationOptions AsServer(Action<string> refused)
     {
-        var files = Current();
+        var files = _files.Current();
         return new()
         {
             ServerCertificateContext = files.Own,
@@ -54,7 +55,7 @@ internal sealed class NodeCertificate
     /// <param name="refused">Told why, where the other is refused.</param>
     public SslClientAuthenticationOptions AsClient(string host, Action<string> refused)
     {
-        var files = Current();
+        var files = _files.Current();
         return new()
         {
             TargetHost = host,
@@ -94,27 +95,6 @@ internal sealed class NodeCertificate
         return names is not null && (names.EnumerateDnsNames().Any(name => _tls.Names.Contains(name, StringComparer.OrdinalIgnoreCase))
             || names.EnumerateIPAddresses().Any(address => _tls.Names.Any(name => IPAddress.TryParse(name, out var mine) && mine.Equals(address))));
     }
-
-    private Files Current()
-    {
-        lock (_lock)
-        {
-            var written = Written();
-            if (written == _written) return _files;
-            _written = written;
-            try
-            {
-                _files = Read();
-            }
-            catch (ConfigurationException)
-            {
-                // In the middle of a renewal the files do not fit: the old ones serve until they change again.
-            }
-            return _files;
-        }
-    }
-
-    private (DateTime, DateTime, DateTime) Written() => (File.GetLastWriteTimeUtc(_tls.Certificate), File.GetLastWriteTimeUtc(_tls.Key), File.GetLastWriteTimeUtc(_tls.Ca));
 
     private Files Read()
     {

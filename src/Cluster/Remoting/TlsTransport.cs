@@ -38,7 +38,8 @@ internal sealed class TlsTransport : Transport
         _flushWait = system.Settings.Config.GetTimeSpan("akka.remote.flush-wait-on-shutdown");
         _log = Logging.GetLogger(system, typeof(TlsTransport));
         _refusals = new(what => _log.Warning("{0}", what), TimeProvider.System);
-        _certificate = new(ClusterTlsSettings.FromConfig(system.Settings.Config) ?? throw new ConfigurationException($"{ClusterTlsSettings.Section} names no certificate"));
+        var tls = ClusterTlsSettings.FromConfig(system.Settings.Config) ?? throw new ConfigurationException($"{ClusterTlsSettings.Section} names no certificate");
+        _certificate = new(tls, warn: what => _log.Warning("{0}", what));
         var left = _certificate.NotAfter - DateTimeOffset.UtcNow;
         if (left < RenewBefore)
             _log.Warning("The certificate of {0} expires in {1} hours: no node will let this one in then", ClusterTlsSettings.Section, (int)left.TotalHours);

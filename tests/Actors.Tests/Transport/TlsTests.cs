@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
@@ -66,6 +67,43 @@ public sealed class TlsTransportTests : TransportContract, IClassFixture<TestCer
         _certificates.Issue("renewed", day: 0, IPAddress.Loopback);
         File.SetLastWriteTimeUtc(tls.Certificate!, DateTime.UtcNow.AddMinutes(1));   // file systems keep coarse times
         await Connects(server, _certificates.Tls);
+    }
+
+    [Fact]
+    public async Task A_renewal_whose_key_cannot_be_read_is_told_once_and_taken_up_when_it_can_although_no_file_is_newer()
+    {
+        var told = new ConcurrentQueue<string>();
+        var tls = _certificates.Issue("mended", day: -5, IPAddress.Loopback);
+        await using var server = await new WebSocketTransport(new(), tls) { Warn = told.Enqueue }.ListenAsync(Addresses.Free, _ => { });
+        _certificates.Issue("mended", day: 0, IPAddress.Loopback);
+        var (key, renewed) = (File.ReadAllText(tls.Key!), DateTime.UtcNow.AddMinutes(1));
+
+        WriteKey("not to be read");
+        for (int i = 0; i < 2; i++) Assert.Contains("expired", await Refusal(server, _certificates.Tls), StringComparison.Ordinal);
+        Assert.Contains(tls.Key!, Assert.Single(told), StringComparison.Ordinal);
+
+        WriteKey(key);
+        await Connects(server, _certificates.Tls);
+
+        // Rights do not keep root out. As with mended rights, the time stays the same.
+        void WriteKey(string text)
+        {
+            File.WriteAllText(tls.Key!, text);
+            File.SetLastWriteTimeUtc(tls.Key!, renewed);
+        }
+    }
+
+    [Fact]
+    public async Task A_certificate_that_is_renewed_behind_links_is_shown_without_a_restart()
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "a link needs a privilege there");
+        var tls = _certificates.Issue("linked", day: -5, IPAddress.Loopback);
+        await using var server = await Listen(tls with { Certificate = LinkTo(tls.Certificate!), Key = LinkTo(tls.Key!) });
+        _certificates.Issue("linked", day: 0, IPAddress.Loopback);
+        File.SetLastWriteTimeUtc(tls.Certificate!, DateTime.UtcNow.AddMinutes(1));
+        await Connects(server, _certificates.Tls);
+
+        static string LinkTo(string file) => File.CreateSymbolicLink(file + ".link", Path.GetFileName(file)).FullName;
     }
 
     [Fact]

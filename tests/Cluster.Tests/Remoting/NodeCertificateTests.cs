@@ -84,6 +84,31 @@ public sealed class NodeCertificateTests : IDisposable
     }
 
     [Fact]
+    public void A_renewal_that_cannot_be_used_is_told_once_and_taken_up_when_it_can_although_no_file_is_newer()
+    {
+        var told = new List<string>();
+        var node = new NodeCertificate(_ours.For("mended", days: (-1, 10)), warn: told.Add);
+        var before = node.NotAfter;
+        var tls = _ours.For("mended", days: (-1, 90));
+        var (key, renewed) = (File.ReadAllText(tls.Key), DateTime.UtcNow.AddMinutes(1));
+
+        WriteKey("not to be read");
+        Assert.Equal([before, before], [node.NotAfter, node.NotAfter]);
+        Assert.Contains(tls.Key, Assert.Single(told), StringComparison.Ordinal);
+
+        WriteKey(key);
+        Assert.True(node.NotAfter > before.AddDays(70));
+        Assert.Contains("is in use now", told[^1], StringComparison.Ordinal);
+
+        // Rights do not keep root out. As with mended rights, the time stays the same.
+        void WriteKey(string text)
+        {
+            File.WriteAllText(tls.Key, text);
+            File.SetLastWriteTimeUtc(tls.Key, renewed);
+        }
+    }
+
+    [Fact]
     public async Task A_renewed_certificate_and_a_second_authority_count_from_the_next_connection_on()
     {
         var node = new NodeCertificate(_ours.For("node", days: (-1, 10)));
