@@ -24,7 +24,9 @@ public sealed class NeighbourTests
         string his;
         await using (var serving = alice.Begin("serve"))
         {
-            string keyId = (await serving.UntilAsync(line => line.TryGetProperty("lan", out var lan) && lan.GetBoolean())).GetProperty("keyId").GetString()!;
+            var listening = await serving.UntilAsync(line => line.TryGetProperty("lan", out var lan) && lan.GetBoolean());
+            Assert.Equal(24843, listening.GetProperty("lanPort").GetInt32());
+            string keyId = listening.GetProperty("keyId").GetString()!;
             // Once with an address of yesterday, once with none.
             string[] address = ann is null ? [] : ["--peer", $"{keyId}@ws://10.78.0.9:4000"];
             string link = (await alice.DoAsync(["share", "shopping", .. address])).GetProperty("invitation").GetString()!;

@@ -24,7 +24,7 @@ public sealed class JournalActor : HandlerActor
     private string? _waitsFor;   // why the last commit was not possible, where the next may be
     private IActorRef _watcher = ActorRefs.Nobody;
     private bool _folds;   // a Fold is on its way
-    private readonly ICancelable? _looks;
+    private ICancelable? _look;
 
     /// <summary>Props with a thread of the actor's own (dispatcher <c>hhs.journal.dispatcher</c>), since commits block.</summary>
     /// <remarks>The journal stays the caller's to dispose, after the actor has stopped.</remarks>
@@ -37,7 +37,7 @@ public sealed class JournalActor : HandlerActor
         (_journal, _settings) = (journal, settings);
         Become(_note.Enter(Writing));
         FoldLater();
-        if (journal is ILookedAfter) _looks = Context.System.Scheduler.ScheduleTellRepeatedlyCancelable(LookEvery, LookEvery, Self, Look.Instance, Self);
+        LookLater();
     }
 
     private sealed record Look
@@ -94,6 +94,7 @@ public sealed class JournalActor : HandlerActor
         {
             store.Look(write: _waitsFor is not null);
             Resumed();
+            LookLater();
         }
         catch (JournalException e) when (e.MayPass)
         {
@@ -103,6 +104,14 @@ public sealed class JournalActor : HandlerActor
         {
             Fail([], e);
         }
+    }
+
+    // One at a time: a look waits for a server that is away, and writes would stand behind all that piled up.
+    private void LookLater()
+    {
+        if (_journal is not ILookedAfter store) return;
+        _look?.Cancel();
+        _look = Context.System.Scheduler.ScheduleTellOnceCancelable(store.WhyAway is null ? LookEvery : LookWhileAway, Self, Look.Instance, Self);
     }
 
     private void Resumed()
@@ -241,6 +250,7 @@ public sealed class JournalActor : HandlerActor
         _waitsFor = cause.Message;
         foreach (var one in group) one.Sender.Tell(new JournalProtocol.AppendFailed(one.Append.Tag, cause.Fault, cause.Message) { MayPass = true });
         Context.System.EventStream.Publish(new JournalProtocol.JournalFailed(cause.Fault, cause.Message));
+        if (group.Count == 0 || _journal is ILookedAfter { WhyAway: not null }) LookLater();
     }
 
     private void Fail(List<Waiting> group, Exception cause)
@@ -262,7 +272,7 @@ public sealed class JournalActor : HandlerActor
     /// <summary>Commits what was accepted and still waits.</summary>
     protected override void PostStop()
     {
-        _looks?.Cancel();
+        _look?.Cancel();
         while (_failed is null && _waiting.Count > 0) CommitNext();
         if (_waitsFor is not null || _failed is not null) JournalMetrics.Unavailable(-1);
         base.PostStop();
@@ -270,5 +280,6 @@ public sealed class JournalActor : HandlerActor
 
     private const string Dispatcher = "hhs.journal.dispatcher";
     private static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan LookWhileAway = TimeSpan.FromMilliseconds(250);
     private const int EntryOverheadBytes = 256;   // header, keys and checksums of a record, roughly
 }

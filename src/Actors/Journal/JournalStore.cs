@@ -9,6 +9,9 @@ public static class JournalStore
     /// <summary>Name of the SQLite store in a data folder.</summary>
     public const string FileName = "store.db";
 
+    /// <summary>Name of the lock by which the commands of a data folder take turns at a shared store.</summary>
+    internal const string CommandsName = "commands";
+
     /// <summary>Opens the store of a node.</summary>
     /// <param name="settings">Which, and where the database is.</param>
     /// <param name="directory">The data folder; null where there is none.</param>
@@ -41,14 +44,39 @@ public static class JournalStore
 
     private static IJournal OpenAsItIs(JournalSettings settings, string? directory, Action<string>? tell, CancellationToken cancel) => settings.Provider switch
     {
-        JournalProvider.AkkaPersistence => JournalPlugin.AkkaPersistence().Open(settings.AkkaPersistence),
+        JournalProvider.AkkaPersistence => Telling(JournalPlugin.AkkaPersistence().Open(settings.AkkaPersistence), tell),
         JournalProvider.PostgreSql => PostgresJournal.Open(settings.PostgreSql, tell, cancel),
         JournalProvider.Sqlite when directory is not null => SqliteJournal.Open(Path.Combine(directory, FileName), new SqliteOptions { Tell = tell }),
         _ => new MemoryJournal(),
     };
 
+    private static IJournal Telling(IJournal journal, Action<string>? tell)
+    {
+        if (journal is IServerStore store) store.Outage.Tell = tell;
+        return journal;
+    }
+
     /// <summary>Keeps a data folder for one process where the store in it does not do so by itself; null if there is nothing to keep.</summary>
+    /// <remarks>A command on a shared store keeps other commands out, which would take its objects from it. A node can start beside it.</remarks>
     /// <exception cref="JournalException">Another process has it.</exception>
-    internal static IDisposable? Lock(JournalSettings settings, string? directory) =>
-        directory is null || settings.Provider == JournalProvider.Sqlite ? null : StoreLock.Take(Path.Combine(directory, FileName));
+    internal static IDisposable? Lock(JournalSettings settings, string? directory, bool isCommand)
+    {
+        if (directory is null || settings.Provider == JournalProvider.Sqlite) return null;
+        return StoreLock.Take(Path.Combine(directory, isCommand && settings.IsShared ? CommandsName : FileName));
+    }
+
+    /// <summary>Whether a command of a data folder has its turn at the shared store.</summary>
+    internal static bool HasCommand(string directory)
+    {
+        string turn = Path.Combine(directory, CommandsName);
+        try
+        {
+            if (File.Exists(turn + StoreLock.Suffix)) StoreLock.Reserve(turn).Dispose();
+            return false;
+        }
+        catch (JournalException failure)
+        {
+            return failure.Fault == JournalFault.Locked;
+        }
+    }
 }

@@ -8,6 +8,7 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Discovery;
 using Hhs.Actors.Doors;
 using Hhs.Actors.Journal;
+using Hhs.Actors.Journal.Postgres;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Neighbours;
 using Hhs.Actors.Objects;
@@ -322,6 +323,7 @@ public sealed partial class HhsNode : IAsyncDisposable
         if (_borrowed) return;
         await Owed.EndAsync().ConfigureAwait(false);
         await _link.FinishAsync().ConfigureAwait(false);
+        (Journal as IServerStore)?.Outage.EndWaits();
         await Keeper.EndAsync().ConfigureAwait(false);
         // A system that is one of several leaves them first, while the node still runs and can hand its objects over; the node's actors end with it.
         await (_ownsSystem ? _link.System.Terminate() : _link.StopNodeAsync()).ConfigureAwait(false);

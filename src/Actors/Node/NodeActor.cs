@@ -9,6 +9,7 @@ using Hhs.Actors.Discovery;
 using Hhs.Actors.Doors;
 using Hhs.Actors.Introductions;
 using Hhs.Actors.Journal;
+using Hhs.Actors.Journal.Postgres;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Neighbours;
 using Hhs.Actors.Objects;
@@ -32,6 +33,7 @@ namespace Hhs.Actors.Node;
 public sealed class NodeActor : HandlerActor, IWithUnboundedStash
 {
     private readonly ActorNote _note = ActorNote.Begin(Context, "opens the store, starts the others");
+    private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly HhsSettings _settings;
     private readonly List<Uri> _listening = [];
     private readonly List<PeerAddress> _doors = [];
@@ -103,18 +105,20 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
         NodeDispatchers.AddTo(Context.System);
         string? directory = _settings.DataDirectory;
         if (directory is not null) DataFolder.Prepare(directory);
-        _folder = _settings.Store is null ? JournalStore.Lock(_settings.Journal, directory) : null;
-        _journal = JournalStore.OpenForNode(_settings.Store, _settings.Journal, directory, said => Context.GetLogger().Warning("{0}", said), _settings.GivenUp);
-        if (_journal.Opening.LogSetAside is { } log) Context.GetLogger().Warning(SqliteLog.SetAsideMessage, log);
-        _identity = _settings.Identity ?? (IdentityFile.PathOf(_settings) is { } file ? IdentityFile.LoadOrCreate(file, _settings.IdentityPassphrase, said => Context.GetLogger().Warning("{0}", said)) : SecretKey.Generate(SystemRandom.Instance));
+        _folder = _settings.Store is null ? JournalStore.Lock(_settings.Journal, directory, isCommand: _settings.IsOffline) : null;
+        _journal = JournalStore.OpenForNode(_settings.Store, _settings.Journal, directory, Warn, _settings.GivenUp);
+        if (_journal is IServerStore server) Context.ActorOf(OutageEndActor.Props(server.Outage), "outage");
+        WatchCommand(_journal);
+        if (_journal.Opening.LogSetAside is { } log) _log.Warning(SqliteLog.SetAsideMessage, log);
+        _identity = _settings.Identity ?? (IdentityFile.PathOf(_settings) is { } file ? IdentityFile.LoadOrCreate(file, _settings.IdentityPassphrase, Warn) : SecretKey.Generate(SystemRandom.Instance));
         _journalActor = Context.ActorOf(JournalActor.Props(_journal, _settings.Journal), "journal");
         bool isCalled = _settings.Listen.Count > 0 || _settings.Lan;
-        var limits = !isCalled ? _settings.Transport : OpenFiles.Bound(_settings.Transport, less => Context.GetLogger().Warning("{0}", less));
+        var limits = !isCalled ? _settings.Transport : OpenFiles.Bound(_settings.Transport, Warn);
         var doors = StartDoors(limits);
         ITransport[] transports =
         [
-            new WebSocketTransport(limits) { Paths = doors }, new WebSocketTransport(limits, _settings.Tls) { Paths = doors }, new TcpTransport(limits),
-            .. _settings.ExtraTransports,
+            new WebSocketTransport(limits) { Paths = doors }, new WebSocketTransport(limits, _settings.Tls) { Paths = doors, Warn = Warn },
+            new TcpTransport(limits), .. _settings.ExtraTransports,
         ];
         foreach (var transport in transports) _transports[transport.Scheme] = transport;   // a host's own replaces ours
         _mesh = Context.ActorOf(MeshActor.Props(new(
@@ -125,9 +129,9 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
         _discovery = Context.ActorOf(DiscoveryActor.Props(_settings.Discovery, _identity.KeyId, _mesh, [.. _transports.Keys]), "discovery");
         TakeBlocked(BlockedIn(_journal));
         // Before the first object is offered to anybody.
-        foreach (object policy in AudiencesActor.Beforehand(_journal, Context.GetLogger())) _mesh.Tell(policy);
+        foreach (object policy in AudiencesActor.Beforehand(_journal, _log)) _mesh.Tell(policy);
         _audiences = Context.ActorOf(AudiencesActor.Props(_journal, _mesh), "audiences");
-        _relay = StartRelay(_journal);
+        _relay = StartRelay(PatientJournal.Of(_journal));
         _objects = Context.ActorOf(_settings.Registry(new(
             _journal, _journalActor, _relay.IsNobody() ? _mesh : _relay, _identity, _settings.TypesWithRules, SystemRandom.Instance,
             _settings.Sync, _settings.Objects)
@@ -140,6 +144,16 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
         _audiences.Tell(new AudiencesActor.Follow(_objects));
         foreach (var peer in _settings.Peers) _mesh.Tell(new MeshProtocol.AddPeer(peer));
         foreach (var relay in _settings.Via) StandBy(relay, _journal);
+    }
+
+    // Stores and listeners call it on threads of their own, where there is no Context.
+    private void Warn(string said) => _log.Warning("{0}", said);
+
+    // Before the registry lists the objects: what is written between the two counts as grown.
+    private void WatchCommand(IJournal journal)
+    {
+        if (_settings is not { IsOffline: false, Journal.IsShared: true, DataDirectory: { } directory } || !JournalStore.HasCommand(directory)) return;
+        Context.ActorOf(RunningCommandActor.Props(journal, directory, journal.Objects), "command");
     }
 
     // The nodes of a cluster are one peer, which is wherever its operator says.
@@ -248,7 +262,8 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
     private void AddTracker(TrackerAddress tracker)
     {
         if (_trackers.ContainsKey(tracker)) return;
-        var setup = _settings.Singletons.IsShared ? ClientOf(tracker) : ClientOf(tracker) with { Announce = Addresses, Instance = _instance };
+        var setup = Clients()(tracker);
+        if (!_settings.Singletons.IsShared) setup = setup with { Announce = Addresses, Instance = _instance };
         var client = Context.ActorOf(TrackerClientActor.Props(setup), $"tracker-{_trackers.Count + 1}");
         _announced.Tell(new AnnouncedNodeActor.AnnounceTo(tracker));
         _trackers.Add(tracker, client);
@@ -267,12 +282,17 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
 
     private IReadOnlyList<string> Addresses => AnnouncedAddresses.Of(_settings.Announce, _listening, _doors);
 
-    private TrackerClientSetup ClientOf(TrackerAddress tracker) => new(tracker, Handshake, SystemRandom.Instance, _transports, _journal!, [], _settings.TrackerClient);
+    // The announcer calls the answer on its own thread.
+    private Func<TrackerAddress, TrackerClientSetup> Clients()
+    {
+        var (handshake, transports, journal) = (Handshake, _transports, PatientJournal.Of(_journal!));
+        return tracker => new(tracker, handshake, SystemRandom.Instance, transports, journal, [], _settings.TrackerClient);
+    }
 
     private IActorRef StartAnnouncer(ISingletonHost once)
     {
-        var system = Context.System;
-        var announcer = AnnouncerActor.Props(_discovery, tracker => ClientOf(tracker) with { IsSucceeded = () => once.IsSucceeded(system) });
+        var (system, clientOf) = (Context.System, Clients());
+        var announcer = AnnouncerActor.Props(_discovery, tracker => clientOf(tracker) with { IsSucceeded = () => once.IsSucceeded(system) });
         return Context.ActorOf(AnnouncedNodeActor.Props(Addresses, context => once.Start(context, "announcer", announcer)), "announced");
     }
 
@@ -327,7 +347,7 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
             _audiences.Forward(read);
         });
         Receive<BlockedRead>(OnBlockedRead);
-        Receive<NotRead>(failed => Context.GetLogger().Warning("Who is blocked could not be read: {0}", failed.Cause.Message));   // it is read again later
+        Receive<NotRead>(failed => _log.Warning("Who is blocked could not be read: {0}", failed.Cause.Message));   // it is read again later
         Receive<MeshProtocol.GetPeers>(_mesh.Forward);
         Receive<DiscoveryProtocol.AddSource>(_discovery.Forward);
         Receive<DiscoveryActor.SetMode>(_discovery.Forward);
@@ -372,8 +392,9 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
     /// <inheritdoc/>
     protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(failure =>
     {
-        Context.GetLogger().Error(failure, "{0} failed", Sender.Path);
+        _log.Error(failure, "{0} failed", Sender.Path);
         if (failure is ActorInitializationException) return Directive.Stop;   // it would fail again, and again at once
+        if (failure is JournalException { MayPass: true }) return Directive.Resume;   // the store is away, so nothing can begin from it
         return Sender.Equals(_journalActor) || Sender.Equals(_objects) ? Directive.Restart : Directive.Resume;
     });
 

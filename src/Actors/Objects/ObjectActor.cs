@@ -3,6 +3,7 @@ using System.Runtime.ExceptionServices;
 using Akka.Actor;
 using Hhs.Actors.Gossip;
 using Hhs.Actors.Journal;
+using Hhs.Actors.Journal.Postgres;
 using Hhs.Actors.Telemetry;
 using Hhs.Model;
 using Hhs.Model.Hashing;
@@ -26,6 +27,7 @@ public sealed partial class ObjectActor : HandlerActor, IWithTimers, IWithUnboun
     private readonly PayloadStore _payloads;
     private Epoch _epoch;
     private string? _readOnly;
+    private string? _away;   // why it could not be read, until that is tried again
     private object? _received;
     private Reject _stopped = new(RejectCode.Declined, "the object was stopped");
     private readonly ObservedObjects _observed;
@@ -46,7 +48,7 @@ public sealed partial class ObjectActor : HandlerActor, IWithTimers, IWithUnboun
         _payloads = new(id, services.Journal, services.Settings.PayloadCacheBytesMax);
         _observed = new(services);
         var self = Self;
-        _intake = new(() => Replica.Object, () => self.Tell(JudgeNext.Instance), EntryIntake.OnAllCoresAsync, VerifiedTogetherMin);
+        _intake = new EntryIntake(target: () => Replica.Object, () => self.Tell(JudgeNext.Instance), EntryIntake.OnAllCoresAsync, VerifiedTogetherMin);
         _subscribers = new(_observed, (subscriber, what) => subscriber.Tell(what as ObjectProtocol.Refused ?? (object)new ObjectProtocol.Changed(id, what)));
         Become(_note.Enter(Opening));
     }
@@ -78,8 +80,16 @@ public sealed partial class ObjectActor : HandlerActor, IWithTimers, IWithUnboun
 
     private sealed record NotOpened(Exception Cause);
 
+    private sealed record OpenAgain;
+
     /// <inheritdoc/>
-    protected override void PreStart() => StoreThreads.AskAsync(Context.System, Read).PipeTo(Self, success: opened => opened, failure: cause => new NotOpened(cause));
+    protected override void PreStart() => BeginToRead();
+
+    private void BeginToRead()
+    {
+        _away = null;
+        StoreThreads.AskAsync(Context.System, Read).PipeTo(Self, success: opened => opened, failure: cause => new NotOpened(cause));
+    }
 
     // Touches nothing that the actor uses while it waits.
     private Opened Read()
@@ -93,8 +103,23 @@ public sealed partial class ObjectActor : HandlerActor, IWithTimers, IWithUnboun
     private void Opening()
     {
         Receive<Opened>(OnOpened);
-        Receive<NotOpened>(failed => ExceptionDispatchInfo.Throw(failed.Cause));
-        ReceiveAny(_ => Stash.Stash());
+        Receive<NotOpened>(failed => OnNotOpened(failed.Cause));
+        Receive<OpenAgain>(_ => BeginToRead());
+        Receive<Release>(_ => Context.Stop(Self), _ => _away is not null);   // no read is under way that could take it back
+        ReceiveAny(message =>
+        {
+            if (_away is not null && ObjectProtocol.IsQuestion(message)) Sender.Tell(Refusal(RejectCode.NotStored, _away));
+            else Stash.Stash();
+        });
+    }
+
+    // A server that is away is no failure of the object. Those who have waited are told, and peers find the object when the server is back.
+    private void OnNotOpened(Exception cause)
+    {
+        if (cause is not JournalException { MayPass: true } || _services.Journal is not IServerStore) ExceptionDispatchInfo.Throw(cause);
+        _away = cause.Message;
+        Stash.UnstashAll();
+        Timers.StartSingleTimer(nameof(OpenAgain), new OpenAgain(), OpenAgainAfter);
     }
 
     private void OnOpened(Opened opened)
@@ -113,13 +138,16 @@ public sealed partial class ObjectActor : HandlerActor, IWithTimers, IWithUnboun
     /// <inheritdoc/>
     protected override void PostRestart(Exception reason)
     {
-        if (reason is NotStoredException { MayPass: true })
-        {
-            _intake.Pause();
-            Timers.StartSingleTimer(nameof(RoomAgain), RoomAgain.Instance, TryRoomAfter);
-        }
+        if (reason is NotStoredException { MayPass: true } passing) WaitForRoom(passing.Fault);
         else if (reason is NotStoredException { IsOfTheStore: true } refusal) _readOnly = refusal.Message;
         base.PostRestart(reason);
+    }
+
+    private void WaitForRoom(JournalFault fault)
+    {
+        if (_services.Journal is IServerStore && fault != JournalFault.Full) return;   // opening the object waits until the server is back
+        _intake.Pause();
+        Timers.StartSingleTimer(nameof(RoomAgain), RoomAgain.Instance, TryRoomAfter);
     }
 
     // The asker whose message we fail on is told; what stands behind it is answered by the successor, or as a dead letter.
@@ -178,4 +206,6 @@ public sealed partial class ObjectActor : HandlerActor, IWithTimers, IWithUnboun
     private ObjectProtocol.Refused ReadOnly() => Refusal(RejectCode.NotStored, $"the journal takes no more writes: {_readOnly}");
 
     private static ObjectProtocol.Refused Refusal(RejectCode code, string detail) => new(new(code, detail));
+
+    private static readonly TimeSpan OpenAgainAfter = TimeSpan.FromMilliseconds(250);
 }

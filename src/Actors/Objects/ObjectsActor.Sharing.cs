@@ -59,7 +59,9 @@ public sealed partial class ObjectsActor
     {
         if (!_acquiring.ContainsKey(id)) return;   // released meanwhile
         _fencedUntil.Remove(id);
-        StoreThreads.AskAsync(Context.System, () => _services.Journal.BytesOf(id) > 0).PipeTo(Self, success: stored => new Looked(id, stored), failure: cause => new NotLooked(id, cause));
+        var journal = _services.Journal;
+        StoreThreads.AskAsync(Context.System, () => journal.BytesOf(id) > 0)
+            .PipeTo(Self, success: stored => new Looked(id, stored), failure: cause => new NotLooked(id, cause));
     }
 
     private void OnLooked(Looked looked)

@@ -46,8 +46,7 @@ public sealed partial class ObjectsActor : HandlerActor, IWithTimers
         Receive<JournalProtocol.Dropped>(gone => OnDropEnded(gone.ObjectId, new ObjectsProtocol.Dropped(gone.ObjectId)));
         Receive<JournalProtocol.DropFailed>(failed => OnDropEnded(failed.ObjectId, new ObjectsProtocol.DropFailed(failed.ObjectId, failed.Reason)));
         Receive<ObjectsProtocol.ToObject>(OnToObject);
-        Receive<ObjectsProtocol.GetObjects>(_ => Sender.Tell(new ObjectsProtocol.Objects(
-            [.. _services.Journal.Objects.OrderBy(o => o.ObjectId).Select(o => (o.ObjectId, o.EntryCount))])));
+        Receive<ObjectsProtocol.GetObjects>(_ => List(_services.Journal));
         Receive<SleepersProtocol.Wake>(OnWake);
         Receive<ObjectsProtocol.GaveUp>(gaveUp => OnGaveUp(gaveUp.Id));
         Receive<ObjectsProtocol.StaysAwake>(stays => OnStaysAwake(stays.Id));
@@ -104,7 +103,8 @@ public sealed partial class ObjectsActor : HandlerActor, IWithTimers
     /// <inheritdoc/>
     protected override SupervisorStrategy SupervisorStrategy() => new ObjectStrategy(failure =>
     {
-        if (failure is ObjectActor.NotStoredException { MayPass: true }) return Directive.Restart;
+        bool isReleased = _active.Find(Sender) is { } one && _releasing.ContainsKey(one.Id);   // its successor is another node's
+        if (failure is ObjectActor.NotStoredException { MayPass: true }) return isReleased ? Directive.Stop : Directive.Restart;
         if (failure is ObjectActor.ReadAgainException)
         {
             if (_active.Find(Sender) is { } again) Self.Tell(new ObjectsProtocol.StaysAwake(again.Id));
@@ -119,7 +119,7 @@ public sealed partial class ObjectsActor : HandlerActor, IWithTimers
             if (_active.Find(Sender) is { Waiting: null } broken) _active.BeginToSleep(broken);   // whoever asks from now on is for its successor
             return Directive.Stop;
         }
-        if (_active.Find(Sender) is { } releasing && _releasing.ContainsKey(releasing.Id)) return Directive.Stop;   // its successor is another node's
+        if (isReleased) return Directive.Stop;
         if (_services.IsShared && _active.Find(Sender) is { } lost && cause is ObjectActor.NotStoredException { Fault: JournalFault.Fenced })
         {
             OnFenced(lost.Id);
@@ -144,6 +144,12 @@ public sealed partial class ObjectsActor : HandlerActor, IWithTimers
         {
         }
     }
+
+    // On another thread: objects that are awake go on while a server is away.
+    private void List(IJournal journal) => StoreThreads.AskAsync(Context.System, () => journal.Objects).PipeTo(
+        Sender,
+        success: stored => new ObjectsProtocol.Objects([.. stored.OrderBy(o => o.ObjectId).Select(o => (o.ObjectId, o.EntryCount))]),
+        failure: cause => new ObjectProtocol.Refused(new(RejectCode.NotStored, cause.Message)));
 
     private void OnCreate(ObjectsProtocol.Create create)
     {
@@ -178,14 +184,21 @@ public sealed partial class ObjectsActor : HandlerActor, IWithTimers
     {
         _asleep.Remove(id);
         _failed.Remove(id);
-        DropPart(id);
-        if (!_services.IsShared)
-        {
-            StoredReplica.ForgetIndex(_services.Journal, id);
-            new SetAsideChanges(_services.Journal, id).Forget();
-        }
         Forget(id);
-        _services.JournalActor.Tell(new JournalProtocol.Drop(id));
+        try
+        {
+            DropPart(id);
+            if (!_services.IsShared)
+            {
+                StoredReplica.ForgetIndex(_services.Journal, id);
+                new SetAsideChanges(_services.Journal, id).Forget();
+            }
+            _services.JournalActor.Tell(new JournalProtocol.Drop(id));
+        }
+        catch (JournalException away) when (away.MayPass)
+        {
+            Self.Tell(new JournalProtocol.DropFailed(id, away.Message));
+        }
     }
 
     private void OnDropEnded(ContentHash id, object answer)

@@ -23,7 +23,7 @@ internal sealed partial class AkkaPersistenceJournal
             _table.Refresh();
             var ids = _table.Rows(ObjectPrefix).OrderBy(r => NumberOf(r.Value)).Select(r => ContentHash.Parse(r.Key.AsSpan(ObjectPrefix.Length))).ToArray();
             var objects = new ObjectSummary?[ids.Length];
-            Parallel.For(0, ids.Length, new ParallelOptions { MaxDegreeOfParallelism = ReadsAtOnce }, i =>
+            AtOnce(ids.Length, i =>
             {
                 var head = HeadOf(ids[i]);
                 objects[i] = head.Next > 0 ? new(ids[i], head.Entries, head.Frontier) : null;   // dropped meanwhile

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using System.Runtime.ExceptionServices;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Journal.Postgres;
 using Hhs.Actors.Settings;
@@ -18,7 +19,7 @@ namespace Hhs.Cluster.Journal;
 /// question whether it has an entry, reads its index; an object that was acquired and never written leaves an event behind.
 /// Source: docs/decisions/051-akka-persistence-journal.md.
 /// </remarks>
-internal sealed partial class AkkaPersistenceJournal : IJournal
+internal sealed partial class AkkaPersistenceJournal : IServerStore
 {
     private readonly AkkaPersistenceSettings _settings;
     private readonly JournalSystem _system;
@@ -50,6 +51,7 @@ internal sealed partial class AkkaPersistenceJournal : IJournal
         }
         catch
         {
+            _streams?.Outage.Leave();
             _system.Dispose();
             throw;
         }
@@ -57,6 +59,14 @@ internal sealed partial class AkkaPersistenceJournal : IJournal
 
     /// <inheritdoc/>
     public JournalOpening Opening { get; }
+
+    Outage IServerStore.Outage => _streams.Outage;
+
+    void ILookedAfter.Look(bool write)
+    {
+        _table.Refresh();
+        if (write) Put(LookedKey, null);
+    }
 
     private string Index(ContentHash id) => $"{_settings.Prefix}-o-{id}";
 
@@ -164,7 +174,20 @@ internal sealed partial class AkkaPersistenceJournal : IJournal
 
     private static long NumberOf(byte[] place) => BinaryPrimitives.ReadInt64BigEndian(place);
 
-    private void AcquireAtOnce(ContentHash[] ids) => Parallel.ForEach(ids, new ParallelOptions { MaxDegreeOfParallelism = ReadsAtOnce }, id => Acquire(id));
+    private void AcquireAtOnce(ContentHash[] ids) => AtOnce(ids.Length, i => Acquire(ids[i]));
+
+    // Callers tell a database that is away by its JournalException, which Parallel would wrap.
+    private static void AtOnce(int count, Action<int> work)
+    {
+        try
+        {
+            Parallel.For(0, count, new ParallelOptions { MaxDegreeOfParallelism = ReadsAtOnce }, work);
+        }
+        catch (AggregateException failures)
+        {
+            ExceptionDispatchInfo.Throw(failures.InnerExceptions[0]);
+        }
+    }
 
     private Epoch EpochFor(ContentHash id, Epoch asked)
     {
@@ -248,11 +271,13 @@ internal sealed partial class AkkaPersistenceJournal : IJournal
         {
             if (_disposed) return;
             _disposed = true;
+            _streams.Outage.Leave();
             _system.Dispose();
         }
     }
 
     private const int SchemaVersion = 1, ConflictsMax = 100;
     private const int AmongBits = 24;
+    private const string LookedKey = "looked";   // never there: removing it is a write that changes nothing
     private const string VersionKey = "version", SettingPrefix = "s/", ObjectPrefix = "o/", QuarantinePrefix = "q/";
 }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
+using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Persistence;
 using Hhs.Actors.Journal;
@@ -24,6 +25,9 @@ internal sealed record Addition(string Stream, long Sequence, IReadOnlyList<Stor
 internal sealed class Streams(JournalSystem system, TimeSpan giveUpAfter)
 {
     private readonly CancellationTokenSource _closing = new();
+
+    /// <summary>Whether the database is away, as reads find it. A write that fails is always followed by one.</summary>
+    internal Outage Outage { get; } = new(system.Store);
 
     /// <summary>Lets whoever waits give up.</summary>
     internal void Close() => _closing.Cancel();
@@ -57,12 +61,14 @@ internal sealed class Streams(JournalSystem system, TimeSpan giveUpAfter)
     /// <summary>Pauses before something is tried again; throws what it failed with where that is of no use, or the patience is at its end.</summary>
     internal void Pause(Exception failure, long started, ref TimeSpan pause)
     {
-        if (!MayPass(failure) || Stopwatch.GetElapsedTime(started) + pause > giveUpAfter) throw From(failure);
+        if (!MayPass(failure) || IsLate(started, pause) || Outage is { IsEnding: true, Why: not null }) throw From(failure);
         if (_closing.Token.WaitHandle.WaitOne(pause)) throw new ObjectDisposedException(nameof(AkkaPersistenceJournal));
         pause = Backoff.Next(pause, LongestPause);
     }
 
     internal static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(20);
+
+    private bool IsLate(long started, TimeSpan pause) => Stopwatch.GetElapsedTime(started) + pause > giveUpAfter;
 
     private T Patiently<T>(Func<T> work)
     {
@@ -71,10 +77,14 @@ internal sealed class Streams(JournalSystem system, TimeSpan giveUpAfter)
         {
             try
             {
-                return work();
+                var done = work();
+                Outage.End();
+                return done;
             }
             catch (Exception e) when (e is not ObjectDisposedException)
             {
+                // The first failure can be that of a connection from before the server was started again.
+                if ((pause > FirstPause || IsLate(started, pause)) && IsAway(e)) Outage.Begin(e.GetBaseException());
                 Pause(e, started, ref pause);
             }
         }
@@ -108,13 +118,17 @@ internal sealed class Streams(JournalSystem system, TimeSpan giveUpAfter)
         _ => true,
     });
 
+    // The plugin's circuit breaker ends a call that takes too long by cancelling it.
+    private static bool IsAway(Exception failure) => MayPass(failure) && !Causes(failure).Any(PostgresFaults.IsTaken)
+        && Causes(failure).Any(cause => cause is NpgsqlException or IOException or SocketException or TimeoutException or OperationCanceledException);
+
     internal JournalException From(Exception failure)
     {
         var cause = Causes(failure).FirstOrDefault(c => c is SqliteException or PostgresException) ?? Causes(failure).Last();
         if (cause is SqliteException sqlite) return JournalFaults.FromSqlite(sqlite.SqliteErrorCode, sqlite.Message, system.Store, failure);
         if (cause is PostgresException) return PostgresFaults.From(cause, system.Store);
         string said = system.LastError is { } error ? $" ({error})" : "";
-        return PostgresFaults.Of(JournalFault.InputOutput, system.Store, cause.Message.TrimEnd('.') + said, failure);
+        return PostgresFaults.Of(JournalFault.InputOutput, system.Store, cause.Message.TrimEnd('.') + said, failure, mayPass: IsAway(failure));
     }
 
     private static IEnumerable<Exception> Causes(Exception? failure)
@@ -122,7 +136,7 @@ internal sealed class Streams(JournalSystem system, TimeSpan giveUpAfter)
         for (; failure is not null; failure = failure is AggregateException { InnerExceptions: [var first, ..] } ? first : failure.InnerException) yield return failure;
     }
 
-    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan LongestPause = TimeSpan.FromMilliseconds(500);   // a server that is back is found within a second
 
     /// <summary>Stands where a persistent actor would: takes the plugin's answers to one request.</summary>
     private abstract class Caller<T> : ReceiveActor

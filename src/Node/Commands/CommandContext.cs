@@ -77,7 +77,7 @@ internal sealed class CommandContext
     /// <summary>A node on the store; it talks to nobody unless the settings say so. The one that is running, if another process asked it.</summary>
     public Task<HhsNode> StartAsync(HhsSettings settings) => CommandIo.Current is { } io
         ? Task.FromResult(io.Node.Borrow())
-        : InTurnAsync(() => HhsNode.StartAsync(Unlocked(settings), SystemConfig));
+        : InTurnAsync(() => HhsNode.StartAsync(Unlocked(settings), SystemConfig), isShared: settings is { IsOffline: true, Journal.IsShared: true });
 
     /// <summary>Has a key of the configuration say something else; for what <see cref="Settings"/> does not hold.</summary>
     public void Put(string key, string value) => _config = ConfigurationFactory.ParseString($"{key} = {value}").WithFallback(_config ?? Config.Empty);
@@ -96,10 +96,10 @@ internal sealed class CommandContext
     private HhsSettings Unlocked(HhsSettings settings) =>
         IdentityFile.PathOf(settings) is { } file && IdentityFile.HasPassphrase(file) ? settings with { Identity = Identity } : settings;
 
-    private async Task<HhsNode> InTurnAsync(Func<Task<HhsNode>> start)
+    private async Task<HhsNode> InTurnAsync(Func<Task<HhsNode>> start, bool isShared = false)
     {
         DataFolder.Prepare(DataDirectory);
-        using var turn = await StoreTurn.TakeAsync(DataDirectory);
+        using var turn = await (isShared ? StoreTurn.TakeSharedAsync(DataDirectory) : StoreTurn.TakeAsync(DataDirectory));
         return await start();
     }
 

@@ -23,16 +23,34 @@ internal sealed class StoreTurn(bool nodesCanDoIt, TimeSpan patience, Cancellati
     /// <summary>Takes the store for what the running command opens next; disposing of the answer lets go, if nothing was opened.</summary>
     /// <exception cref="JournalException">Somebody has had it for too long, or a node that serves has it and cannot help.</exception>
     /// <exception cref="ServedException">A node that was starting is there now.</exception>
-    public static Task<IDisposable> TakeAsync(string dataDirectory) =>
-        (Ambient.Value ?? new(false, Patience, CancellationToken.None)).TakeStoreAsync(dataDirectory);
+    public static Task<IDisposable> TakeAsync(string dataDirectory) => Current.TakeStoreAsync(dataDirectory, JournalStore.FileName);
 
-    private async Task<IDisposable> TakeStoreAsync(string dataDirectory)
+    /// <summary>The same for a command on a shared store. It takes its turn among commands, and a node can start while it runs.</summary>
+    public static async Task<IDisposable> TakeSharedAsync(string dataDirectory)
+    {
+        var turn = Current;
+        var amongCommands = await turn.TakeStoreAsync(dataDirectory, JournalStore.CommandsName);
+        try
+        {
+            (await turn.TakeStoreAsync(dataDirectory, JournalStore.FileName)).Dispose();   // a node that is starting carries the command out
+            return amongCommands;
+        }
+        catch
+        {
+            amongCommands.Dispose();
+            throw;
+        }
+    }
+
+    private static StoreTurn Current => Ambient.Value ?? new(false, Patience, CancellationToken.None);
+
+    private async Task<IDisposable> TakeStoreAsync(string dataDirectory, string name)
     {
         while (true)
         {
             try
             {
-                return StoreLock.Reserve(Path.Combine(dataDirectory, JournalStore.FileName));
+                return StoreLock.Reserve(Path.Combine(dataDirectory, name));
             }
             catch (JournalException held) when (held.Fault == JournalFault.Locked && HasPatienceWith(held.Message))
             {

@@ -8,9 +8,13 @@ internal sealed class Outage(string store)
 {
     private readonly Lock _changing = new();
     private volatile string? _why;
+    private volatile bool _isEnding;
 
     /// <summary>Why nothing can be stored for the moment; null if the database answers.</summary>
     internal string? Why => _why;
+
+    /// <summary>Whether the node is ending: then a call fails as soon as the database is known to be away.</summary>
+    internal bool IsEnding => _isEnding;
 
     /// <summary>Told when it begins and when it is over, in whole sentences.</summary>
     internal Action<string>? Tell { get; set; }
@@ -32,6 +36,9 @@ internal sealed class Outage(string store)
         if (_why is null) return;
         lock (_changing) if (HasEnded()) Tell?.Invoke($"The journal in {store} answers again");
     }
+
+    /// <summary>The node is ending. A database that answers is used as before.</summary>
+    internal void EndWaits() => _isEnding = true;
 
     /// <summary>Nobody waits for the database any more, whether it answers or not.</summary>
     internal void Leave()

@@ -18,6 +18,9 @@ internal static class PostgresFaults
         PostgresException { SqlState: PostgresErrorCodes.DiskFull or PostgresErrorCodes.OutOfMemory } => false,   // Npgsql would try these again, too
         NpgsqlException { IsTransient: true } => true,
         NpgsqlException { InnerException: IOException or SocketException or TimeoutException } => true,
+        // Of several servers in Host=a,b none takes writes: each has failed, or each is known to be away or a standby.
+        NpgsqlException { InnerException: AggregateException each } => each.InnerExceptions.Any(MayPass),
+        NpgsqlException { InnerException: null } when failure.Message.StartsWith("No suitable host", StringComparison.Ordinal) => true,
         // Thrown where the connection broke between two commands.
         InvalidOperationException or ObjectDisposedException => false,
         _ => failure is IOException or SocketException or TimeoutException,

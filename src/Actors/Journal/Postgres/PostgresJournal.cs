@@ -13,7 +13,7 @@ namespace Hhs.Actors.Journal.Postgres;
 /// refuses it, and it is found there. Settings are of the database: all its nodes have the same.
 /// Errors: beside those of <see cref="IJournal"/>, after <see cref="JournalFault.InputOutput"/> it is not known whether the last commit is stored.
 /// </remarks>
-public sealed partial class PostgresJournal : IJournal, ILookedAfter
+public sealed partial class PostgresJournal : IJournal, IServerStore
 {
     private readonly PostgresLink _link;
     private readonly Lock _writing = new();
@@ -71,7 +71,7 @@ public sealed partial class PostgresJournal : IJournal, ILookedAfter
     /// <inheritdoc/>
     public JournalOpening Opening { get; }
 
-    string? ILookedAfter.WhyAway => _link.Outage.Why;
+    Outage IServerStore.Outage => _link.Outage;
 
     void ILookedAfter.Look(bool write) => _link.Read(connection => write ? PostgresLink.Vouch(connection) : connection.Execute("SELECT 1"));
 

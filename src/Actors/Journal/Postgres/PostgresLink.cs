@@ -31,6 +31,7 @@ internal sealed class PostgresLink : IDisposable
         var text = new NpgsqlConnectionStringBuilder(settings.BoundedConnectionString) { SearchPath = null, TargetSessionAttributes = null };
         text.MaxAutoPrepare = Math.Max(text.MaxAutoPrepare, StatementsPrepared);
         text.AutoPrepareMinUsages = 2;
+        text.HostRecheckSeconds = Math.Min(text.HostRecheckSeconds, 1);   // of several servers, one that was away or a standby is passed over for so long
         _turns = new(text.MaxPoolSize);
         text.NoResetOnClose = true;   // no session is left in a state that another should not find
         text.ApplicationName = "hhs-journal";
@@ -118,7 +119,7 @@ internal sealed class PostgresLink : IDisposable
     // Npgsql lets who finds its pool empty wait for a task, which ends on a thread of the very pool whose threads all wait: so nobody finds it empty.
     private Rented Take()
     {
-        if (!_turns.Wait(_patience)) throw new NpgsqlException("no connection became free");
+        if (!_turns.Wait(_patience)) throw new NpgsqlException("no connection became free", new TimeoutException());
         try
         {
             return new(_pool.OpenConnection(), _turns);
@@ -154,9 +155,10 @@ internal sealed class PostgresLink : IDisposable
             }
             catch (Exception e) when (PostgresFaults.MayPass(e))
             {
-                if (Stopwatch.GetElapsedTime(started) + pause > _patience) throw PostgresFaults.From(e, Store);
+                bool isLate = Stopwatch.GetElapsedTime(started) + pause > _patience;
                 // The first failure can be that of a connection from before the server was started again.
-                if (pause > FirstPause && !PostgresFaults.IsTaken(e)) Outage.Begin(e);
+                if ((isLate || pause > FirstPause) && !PostgresFaults.IsTaken(e)) Outage.Begin(e);
+                if (isLate || Outage is { IsEnding: true, Why: not null }) throw PostgresFaults.From(e, Store);
             }
             catch (Exception e) when (e is NpgsqlException and not PostgresException)
             {
@@ -241,5 +243,5 @@ internal sealed class PostgresLink : IDisposable
     private const int StatementsPrepared = 64;
     private static readonly TimeSpan AtOpening = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(50);
-    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan LongestPause = TimeSpan.FromMilliseconds(500);   // a server that is back is found within a second
 }

@@ -71,13 +71,14 @@ internal static class ServeCommand
         await using var health = healthPort is { } port ? await HealthEndpoint.StartAsync(port, node, metrics!) : null;
         PeerTrouble.Watch(node, context.Report.Json);
         if (PhraseNotes.Warning(node.Journal) is { } phrase) Failure.Warn(Console.Error, context.Report.Json, phrase);
+        int? lanPort = settings.Lan ? (await node.NearAsync(CancellationToken.None)).Port : null;
         context.Report.Tell(() => new JsonObject
         {
             ["event"] = "listening", ["keyId"] = node.KeyId.ToString(), ["addresses"] = JsonLine.Array(Addresses(node), a => a),
-            ["lan"] = settings.Lan, ["health"] = health?.Address,
+            ["lan"] = settings.Lan, ["lanPort"] = lanPort, ["health"] = health?.Address,
         }, () => string.Join('\n', [
             .. Addresses(node).Select(a => $"listening  {a}"), .. health is null ? (string[])[] : [$"health     {health.Address}"],
-            .. settings.Lan ? (string[])["near       peers on the same network find this node without an address"] : [],
+            .. lanPort is { } open ? OnAllNetworks(open) : [],
             .. settings.Relay.Blind ? (string[])["passing    callers on to who runs 'hhs serve --via' with this address"] : [],
             .. settings.Relay.Enabled ? (string[])[$"hosting    for {RelayCommand.Describe(settings.Relay)}"] : []]));
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancel);
@@ -113,6 +114,13 @@ internal static class ServeCommand
         Environment.Exit(why.Code);
     }
 
+    private static string[] OnAllNetworks(int port) =>
+    [
+        "near       peers on the same network find this node without an address",
+        $"open       to all networks of this machine: it listens on port {port}, and announces itself there",
+        "           to turn that off, use --no-lan or HHS_LAN=off, and give an address with --listen",
+    ];
+
     private static IEnumerable<string> Addresses(HhsNode node) =>
         node.Listening.Select((_, i) => node.Address(i).ToString().TrimEnd('/')).Concat(node.Doors.Select(door => $"{door}"));
 
@@ -127,18 +135,32 @@ internal static class ServeCommand
         {
             while (true)
             {
-                var homes = PrivateObjects.HomesIn(node.Journal);
-                var objects = (await node.ObjectsAsync().WaitAsync(cancel)).Where(o => !homes.Contains(o.Id)).ToList();
-                int parts = isInCluster ? 0 : (await node.PartsAsync(cancel)).ExceptBy(objects.Select(o => o.Id), part => part.Id).Count();
-                line.Tell(objects.Count, parts, objects.Sum(o => o.Entries), (await node.PeersAsync().WaitAsync(cancel)).Count);
+                bool isShown = await TryShowAsync(line, node, isInCluster, cancel);
                 // What other nodes of a cluster do is not heard here.
-                if (!isInCluster) await Task.WhenAny(changes.WaitAsync(cancel), node.System.WhenTerminated);
+                if (isShown && !isInCluster) await Task.WhenAny(changes.WaitAsync(cancel), node.System.WhenTerminated);
                 await Task.Delay(isInCluster ? SeldomLook : OftenLook, cancel);
             }
         }
         catch (Exception end) when (end is OperationCanceledException or ObjectDisposedException)   // it was told to stop, or has ended by itself
         {
             line.End();
+        }
+    }
+
+    // A status line is not worth the node. The log says that the store is away, and the line waits for it.
+    private static async Task<bool> TryShowAsync(StatusLine line, HhsNode node, bool isInCluster, CancellationToken cancel)
+    {
+        try
+        {
+            var homes = await Task.Run(() => PrivateObjects.HomesIn(node.Journal), cancel).WaitAsync(cancel);
+            var objects = (await node.ObjectsAsync(cancel)).Where(o => !homes.Contains(o.Id)).ToList();
+            int parts = isInCluster ? 0 : (await node.PartsAsync(cancel)).ExceptBy(objects.Select(o => o.Id), part => part.Id).Count();
+            line.Tell(objects.Count, parts, objects.Sum(o => o.Entries), (await node.PeersAsync(cancel)).Count);
+            return true;
+        }
+        catch (Exception away) when (away is JournalException { MayPass: true } or HhsException)
+        {
+            return false;
         }
     }
 

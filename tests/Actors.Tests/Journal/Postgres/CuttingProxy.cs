@@ -10,6 +10,8 @@ internal sealed class CuttingProxy : IDisposable
     private readonly int _server;
     private readonly List<TcpClient> _open = [];
     private volatile Cut _cut;
+    private bool _isAway;
+    private int _turnedAway;
 
     internal enum Cut
     {
@@ -36,7 +38,22 @@ internal sealed class CuttingProxy : IDisposable
     /// <summary>Told on the proxy's thread, before the client notices.</summary>
     internal event Action? Cutting;
 
+    /// <summary>How many connections were ended at once, since the server was away.</summary>
+    internal int TurnedAway => Volatile.Read(ref _turnedAway);
+
     internal void CutNext(Cut cut) => _cut = cut;
+
+    /// <summary>Ends all connections, and each new one until <see cref="ComeBack"/>.</summary>
+    internal void GoAway()
+    {
+        lock (_open) _isAway = true;
+        CutAll();
+    }
+
+    internal void ComeBack()
+    {
+        lock (_open) _isAway = false;
+    }
 
     /// <summary>Ends all connections, on our side and the server's.</summary>
     internal void CutAll()
@@ -57,7 +74,7 @@ internal sealed class CuttingProxy : IDisposable
                 var client = await _listener.AcceptTcpClientAsync();
                 var server = new TcpClient();
                 await server.ConnectAsync(IPAddress.Loopback, _server);
-                lock (_open) _open.AddRange([client, server]);
+                if (!TryKeep(client, server)) continue;
                 _ = Pump(client, server, fromClient: true);
                 _ = Pump(server, client, fromClient: false);
             }
@@ -65,6 +82,18 @@ internal sealed class CuttingProxy : IDisposable
         catch (Exception e) when (e is SocketException or ObjectDisposedException)
         {
             // The test is over.
+        }
+    }
+
+    private bool TryKeep(TcpClient client, TcpClient server)
+    {
+        lock (_open)
+        {
+            _open.AddRange([client, server]);
+            if (!_isAway) return true;
+            _turnedAway++;
+            CutAll();
+            return false;
         }
     }
 
