@@ -102,6 +102,23 @@ public sealed class NeighbourTests
         File.Delete(hasty);
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task Serve_without_an_address_says_that_it_is_open_to_all_networks_and_how_to_turn_that_off()
+    {
+        Assert.SkipUnless(NetworkHost.WhyNot is null, NetworkHost.WhyNot ?? "");
+        using var host = new NetworkHost();
+        using var ann = new Person(host);
+        var process = ann.Start("serve");
+        await using var serving = new Running(process);
+
+        var said = new StringBuilder();
+        while (await process.StandardOutput.ReadLineAsync(TestContext.Current.CancellationToken) is { } line && !line.StartsWith("0 objects", StringComparison.Ordinal))
+            said.AppendLine(line);
+
+        Assert.Contains("all networks of this machine: it listens on port 24843", $"{said}", StringComparison.Ordinal);
+        Assert.Contains("--no-lan", $"{said}", StringComparison.Ordinal);
+    }
+
     // With these, whatever waits for one of them never happens here.
     private const string NoTimers =
         """
@@ -129,15 +146,17 @@ public sealed class NeighbourTests
             return await running.FailAsync();
         }
 
-        public Running Begin(params string[] command)
+        public Running Begin(params string[] command) => new(Start([.. command, "--json"]));
+
+        public Process Start(params string[] command)
         {
             string hhs = Path.Combine(AppContext.BaseDirectory, "hhs");
-            var start = new ProcessStartInfo("ip", ["netns", "exec", host.Name, hhs, .. command, "--json", "--data", _folder])
+            var start = new ProcessStartInfo("ip", ["netns", "exec", host.Name, hhs, .. command, "--data", _folder])
             {
                 RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true,
             };
             start.Environment["HHS_LAN"] = "on";   // this network is the test's own
-            return new(Process.Start(start)!);
+            return Process.Start(start)!;
         }
 
         public void Dispose() => Directory.Delete(_folder, recursive: true);
