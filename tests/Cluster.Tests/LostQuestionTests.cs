@@ -12,13 +12,7 @@ public sealed class LostQuestionTests
     [Fact(Timeout = Hang.Test)]
     public async Task A_question_that_was_lost_is_asked_again_and_a_write_is_not()
     {
-        using var system = ActorSystem.Create("lost", ConfigurationFactory.ParseString(
-            """
-            akka.actor.provider = remote
-            akka.remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0 }
-            akka.loglevel = OFF
-            akka.stdout-loglevel = OFF
-            """));
+        using var system = ActorSystem.Create("lost", Remote);
         var counter = system.ActorOf<LosesTheFirst>();
         var link = new NodeLink(system, counter, TimeSpan.Zero);
         Assert.Equal(2, await link.AskAsync<int>(ContentHash.Of("one"u8), ObjectProtocol.GetProgress.Instance, TestContext.Current.CancellationToken));
@@ -27,6 +21,22 @@ public sealed class LostQuestionTests
         Assert.Equal(3, await counter.Ask<int>("how many", TestContext.Current.CancellationToken));
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task An_object_whose_opening_was_lost_is_asked_for_again()
+    {
+        using var system = ActorSystem.Create("lost", Remote);
+        var link = new NodeLink(system, system.ActorOf<LosesTheFirst>(), TimeSpan.Zero);
+        Assert.Equal(2, await link.AskAsync<int>(new ObjectsProtocol.Open(ContentHash.Of("one"u8)), Hang.Wait, TestContext.Current.CancellationToken));
+    }
+
+    private static readonly Config Remote = ConfigurationFactory.ParseString(
+        """
+        akka.actor.provider = remote
+        akka.remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0 }
+        akka.loglevel = OFF
+        akka.stdout-loglevel = OFF
+        """);
+
     private sealed class LosesTheFirst : ReceiveActor
     {
         private readonly HashSet<ContentHash> _known = [];
@@ -34,12 +44,15 @@ public sealed class LostQuestionTests
 
         public LosesTheFirst()
         {
-            Receive<ObjectsProtocol.ToObject>(to =>
-            {
-                _count++;
-                if (!_known.Add(to.Id)) Sender.Tell(_count);
-            });
+            Receive<ObjectsProtocol.ToObject>(to => OnAsked(to.Id));
+            Receive<ObjectsProtocol.Open>(open => OnAsked(open.Id));
             Receive<string>(_ => Sender.Tell(_count));
+        }
+
+        private void OnAsked(ContentHash id)
+        {
+            _count++;
+            if (!_known.Add(id)) Sender.Tell(_count);
         }
     }
 }

@@ -19,7 +19,12 @@ public sealed class SessionsTests : IAsyncDisposable
     private static readonly ContentHash Id = ContentHash.Of("object"u8);
     private static readonly string Topic = Id.ToString();
     private static readonly PeerId Peer = new("session-1");
-    private readonly ActorSystem _system = ActorSystem.Create("sessions", ConfigurationFactory.ParseString("akka.loglevel = OFF\nakka.stdout-loglevel = OFF"));
+    private readonly ActorSystem _system = ActorSystem.Create("sessions", ConfigurationFactory.ParseString(
+        """
+        akka.loglevel = OFF
+        akka.stdout-loglevel = OFF
+        akka.coordinated-shutdown.phases.cluster-sharding-shutdown-region.timeout = 1h
+        """));
     private readonly Probe _session, _topics, _channel;
     private readonly IActorRef _proxies, _region;
     private IActorRef _remote;
@@ -152,6 +157,28 @@ public sealed class SessionsTests : IAsyncDisposable
         await _channel.NextAsync<MeshProtocol.PeerLeft>();
         _system.Stop(_session.Ref);
         await watcher.NextAsync<Terminated>();
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_node_that_leaves_gives_its_region_no_joins_to_wait_for()
+    {
+        var region = new Probe(_system, "region");
+        _remote = _system.ActorOf(RemoteSessionsActor.Props(region.Ref, _topics.Ref, new(10, Hang.Wait, Hang.Wait, Hang.Wait)));
+        var (begun, handedOver) = (new TaskCompletionSource(), new TaskCompletionSource<Akka.Done>());
+        var shutdown = CoordinatedShutdown.Get(_system);
+        shutdown.AddTask(CoordinatedShutdown.PhaseClusterShardingShutdownRegion, "hand over", () =>
+        {
+            begun.SetResult();
+            return handedOver.Task;
+        });
+        _ = shutdown.Run(CoordinatedShutdown.ClusterLeavingReason.Instance);
+        await begun.Task;
+
+        Join();
+        _remote.Tell(new Identify("after the join"), region.Ref);
+
+        Assert.IsType<ActorIdentity>(await region.NextAsync<object>());
+        handedOver.SetResult(Akka.Done.Instance);
     }
 
     private void Join() => _remote.Tell(new MeshProtocol.PeerJoined(Topic, Peer, new KeyId(Id), PeerKind.Native, _session.Ref), _session.Ref);

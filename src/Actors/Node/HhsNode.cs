@@ -314,6 +314,9 @@ public sealed partial class HhsNode : IAsyncDisposable
     /// <summary>Says to all who listen for changes that no more will come. All else goes on.</summary>
     internal void EndChanges() => _link.EndChanges();
 
+    /// <summary>Has the node's end wait for no call that is under way. In a cluster such a call may be lost, and never end.</summary>
+    internal void AbandonCalls() => _link.AreCallsOver = true;
+
     /// <summary>The same node for somebody who must not stop it: disposing of what is answered does nothing.</summary>
     public HhsNode Borrow() => new(_link, _ready, _settings, _named) { _keeper = Keeper };
 

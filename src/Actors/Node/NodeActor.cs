@@ -40,6 +40,7 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
     private readonly Dictionary<PeerAddress, DoorStanding> _doorTroubles = [];
     private readonly HashSet<KeyId> _blocked = [];
     private long _blockedChanges;
+    private bool _isReadingBlocked, _isToReadAgain;
     private IJournal? _journal;
     private IDisposable? _folder;
     private SecretKey _identity = null!;
@@ -206,17 +207,23 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
         _blocked.UnionWith(stored);
     }
 
-    // A database that is away is not to hold up what the node is asked meanwhile.
+    // A database that is away is not to hold up what the node is asked meanwhile. One read at a time: each keeps a thread of the store waiting.
     private void ReadBlocked()
     {
+        _isToReadAgain = _isReadingBlocked;
+        if (_isReadingBlocked) return;
+        _isReadingBlocked = true;
         var (journal, changes) = (_journal!, _blockedChanges);
         StoreThreads.AskAsync(Context.System, () => BlockedIn(journal)).PipeTo(Self, success: stored => new BlockedRead(stored, changes), failure: cause => new NotRead(cause));
     }
 
     private void OnBlockedRead(BlockedRead read)
     {
-        if (read.Changes == _blockedChanges) TakeBlocked(read.Stored);
-        else ReadBlocked();   // somebody was blocked or unblocked here meanwhile
+        _isReadingBlocked = false;
+        _audiences.Tell(SharedSettings.Read.Instance);   // only now: while the database is away, they would pile up there
+        bool isStale = read.Changes != _blockedChanges;   // somebody was blocked or unblocked here meanwhile
+        if (!isStale) TakeBlocked(read.Stored);
+        if (isStale || _isToReadAgain) ReadBlocked();
     }
 
     private IActorRef StartRelay(IJournal journal)
@@ -341,13 +348,13 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
             _mesh.Forward(unblock);
             Context.System.EventStream.Publish(SharedSettings.Changed.Instance);
         });
-        Receive<SharedSettings.Read>(read =>
-        {
-            ReadBlocked();
-            _audiences.Forward(read);
-        });
+        Receive<SharedSettings.Read>(_ => ReadBlocked());
         Receive<BlockedRead>(OnBlockedRead);
-        Receive<NotRead>(failed => _log.Warning("Who is blocked could not be read: {0}", failed.Cause.Message));   // it is read again later
+        Receive<NotRead>(failed =>
+        {
+            _isReadingBlocked = false;
+            _log.Warning("Who is blocked could not be read: {0}", failed.Cause.Message);   // it is read again later
+        });
         Receive<MeshProtocol.GetPeers>(_mesh.Forward);
         Receive<DiscoveryProtocol.AddSource>(_discovery.Forward);
         Receive<DiscoveryActor.SetMode>(_discovery.Forward);

@@ -42,6 +42,9 @@ internal sealed class NodeLink : IObjectHost
     /// <summary>Whether peers or trackers were named while the node ran.</summary>
     public bool KnowsPeers { get; set; }
 
+    /// <summary>Whether nobody waits for an answer any more, so that the node's end need not wait for one.</summary>
+    public bool AreCallsOver { get; set; }
+
     /// <summary>The node for apps, as soon as it runs: only then it knows its addresses, and can invite others.</summary>
     public HhsNode? Facade { get; set; }
 
@@ -59,7 +62,7 @@ internal sealed class NodeLink : IObjectHost
     /// <summary>Done when what apps have asked for is answered, or at the latest after <see cref="FinishWithin"/>.</summary>
     public async Task FinishAsync()
     {
-        if (Volatile.Read(ref _unanswered) == 0) return;
+        if (AreCallsOver || Volatile.Read(ref _unanswered) == 0) return;
         long began = Stopwatch.GetTimestamp();
         int silent = 0;   // looks in turn: one call can ask several times, and others can wait for their turn behind it
         while (silent < LooksAtSilence && Stopwatch.GetElapsedTime(began) < FinishWithin)
@@ -117,27 +120,39 @@ internal sealed class NodeLink : IObjectHost
         }
     }
 
-    // What is on its way to another node when that dies is lost. Who only reads can ask again, and need not wait until his patience ends.
+    // A message to another node is lost when that dies, or when its object moves. A question is asked again, and does not wait until its patience ends.
     private async Task<object> AnswerAsync(object asked, TimeSpan patience, CancellationToken cancel)
     {
-        var first = Node.Ask(asked, patience, cancel);
-        if (IsAlone || !Reads(asked) || patience <= AskAgainAfter) return await first.ConfigureAwait(false);
-        try
+        var answer = Node.Ask(asked, patience, cancel);
+        if (IsAlone || !Reads(asked)) return await answer.ConfigureAwait(false);
+        for (var pause = AskAgainAfter; pause < patience; pause = 2 * AskAgainAfter)
         {
-            return await first.WaitAsync(AskAgainAfter, cancel).ConfigureAwait(false);
+            try
+            {
+                return await answer.WaitAsync(pause, cancel).ConfigureAwait(false);
+            }
+            catch (TimeoutException)
+            {
+                patience -= pause;
+                answer = EarlierAsync(answer, Node.Ask(asked, patience, cancel));
+            }
         }
-        catch (TimeoutException)
-        {
-            var second = Node.Ask(asked, patience - AskAgainAfter, cancel);
-            var earlier = await Task.WhenAny(first, second).ConfigureAwait(false);
-            _ = (earlier == first ? second : first).ContinueWith(static late => late.Exception, CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Default);
-            return await earlier.ConfigureAwait(false);
-        }
+        return await answer.ConfigureAwait(false);
+    }
+
+    private static async Task<object> EarlierAsync(Task<object> first, Task<object> second)
+    {
+        var earlier = await Task.WhenAny(first, second).ConfigureAwait(false);
+        _ = (earlier == first ? second : first)
+            .ContinueWith(static late => late.Exception, CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Default);
+        return await earlier.ConfigureAwait(false);
     }
 
     private bool IsAlone => ((ExtendedActorSystem)System).Provider is LocalActorRefProvider;
 
-    private static bool Reads(object message) =>
+    private static bool Reads(object message) => message is ObjectsProtocol.Open || AsksObject(message);
+
+    private static bool AsksObject(object message) =>
         message is ObjectsProtocol.ToObject { Message: ObjectProtocol.Awaited { Question: var question } }
         && question is ObjectProtocol.Ask or ObjectProtocol.GetLog or ObjectProtocol.GetProgress or ObjectProtocol.GetProgressWith or ObjectProtocol.GetStatus;
 

@@ -102,8 +102,10 @@ internal sealed class RemoteSessionsActor : ReceiveActor, IWithTimers
         Ask(route);
     }
 
+    // The region of a node that leaves ends only when it has passed on all that it holds. A join would hold it until the object has a new place.
     private void Ask(Route route)
     {
+        if (CoordinatedShutdown.Get(Context.System).ShutdownReason is not null) return;
         route.AskAgainAt = Now + (AskAgainAfter * (1 << Math.Min(route.Asked++, DoublingsMax)));
         var peer = route.Peer;
         var join = new Join(route.Topic, route.Number, peer.Peer, peer.KeyId, peer.Kind, peer.TakesEntries, peer.TakesParts, peer.TakesWide, peer.TakesRfc8785);

@@ -65,6 +65,7 @@ internal static class ServeCommand
         using var metrics = healthPort is null ? null : new MetricsText();
         using var exporter = Exporter.Start();
         await using var node = await StartAsync(context, settings);
+        if (context.IsInCluster) node.AbandonCalls();   // commands have had their time when the control socket is closed
         node.Keeper.FetchAll();
         await using var tables = context.IsInCluster ? null : KeptFiles.Start(node, trouble => Failure.Warn(Console.Error, context.Report.Json, trouble));
         await using var control = ControlServer.Start(node, settings, commands);

@@ -131,6 +131,7 @@ internal sealed class ClusterRun(IReadOnlyList<ServeProcess> nodes, IReadOnlyLis
     private async Task ReturnAsync(ServeProcess node, CancellationToken cancel)
     {
         var clock = Stopwatch.StartNew();
+        node.FindBy(nodes.Except([node]));
         await node.StartAsync(cancel);
         var picture = await UntilBalancedAsync(cancel);
         _returns.Add((node.Name, clock.Elapsed));

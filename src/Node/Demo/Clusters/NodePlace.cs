@@ -20,6 +20,9 @@ internal sealed record NodePlace(string Folder, int ClusterPort, int PeerPort)
         return [.. Enumerable.Range(0, count).Select(i => new NodePlace(Path.Combine(folder, $"node-{i + 1}"), ports[2 * i], ports[(2 * i) + 1]))];
     }
 
+    /// <summary>The node's configuration.</summary>
+    public string ConfigFile => Path.Combine(Folder, "hhs.conf");
+
     /// <summary>Writes a node's configuration: what docs/operations/clusters.md shows, and times that suit a demo.</summary>
     /// <param name="all">All nodes.</param>
     /// <param name="connectionString">Of the database.</param>
@@ -27,8 +30,7 @@ internal sealed record NodePlace(string Folder, int ClusterPort, int PeerPort)
     public string WriteConfig(IReadOnlyList<NodePlace> all, string connectionString, string? more)
     {
         Directory.CreateDirectory(Folder);
-        string file = Path.Combine(Folder, "hhs.conf");
-        File.WriteAllText(file, $$"""
+        File.WriteAllText(ConfigFile, $$"""
             {{(more is null ? "" : File.ReadAllText(more))}}
             hhs {
               data-directory = "{{Folder}}"
@@ -43,7 +45,7 @@ internal sealed record NodePlace(string Folder, int ClusterPort, int PeerPort)
             }
             {{Times}}
             """);
-        return file;
+        return ConfigFile;
     }
 
     /// <summary>How the times differ from those that operators get, in words.</summary>

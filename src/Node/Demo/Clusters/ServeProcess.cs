@@ -17,6 +17,10 @@ internal sealed class ServeProcess(string name, NodePlace place, string configFi
     /// <summary>It was seen up in its cluster.</summary>
     public void SeenUp() => (IsUp, Doing) = (true, "up");
 
+    /// <summary>Has it find the cluster by these from its next start on. As first seed it would make a second cluster if they are slow to answer.</summary>
+    public void FindBy(IEnumerable<ServeProcess> others) =>
+        File.AppendAllText(place.ConfigFile, $"\nhhs.cluster.seeds = [{string.Join(", ", others.Select(other => $"\"{other.Node}\""))}]\n");
+
     /// <summary>Starts it; answers when it listens, which is before it is up in its cluster.</summary>
     public override async Task StartAsync(CancellationToken cancel)
     {
