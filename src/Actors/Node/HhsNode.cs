@@ -15,6 +15,7 @@ using Hhs.Actors.Objects;
 using Hhs.Actors.Private;
 using Hhs.Actors.Relay;
 using Hhs.Actors.Settings;
+using Hhs.Actors.Telemetry;
 using Hhs.Actors.Tracker;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
@@ -104,6 +105,7 @@ public sealed partial class HhsNode : IAsyncDisposable
 
     private static async Task<HhsNode> StartNodeAsync(ActorSystem system, HhsSettings settings, CancellationToken cancel)
     {
+        if (!settings.IsOffline) ZeroMetrics.OfNode();
         var node = system.ActorOf(NodeActor.Props(settings with { GivenUp = cancel }), "hhs");
         var link = new NodeLink(system, node, settings.Objects.FetchTimeout);
         try

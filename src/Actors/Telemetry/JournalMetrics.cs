@@ -14,6 +14,12 @@ internal static class JournalMetrics
     private static readonly Counter<long> Batches = HhsMeter.Instance.CreateCounter<long>("hhs.journal.fenced", "{batch}", "Batches refused because another node has taken over their object.");
     private static readonly Histogram<double> Duration = HhsMeter.Instance.CreateHistogram<double>("hhs.journal.commit.duration", "s", "Time a commit took, flush included.", tags: null, HhsMeter.Seconds);
 
+    internal static void Zero()
+    {
+        foreach (var counter in (Counter<long>[])[Commits, Entries, Bytes, Failures, Records, Batches]) counter.Add(0);
+        Away.Add(0);
+    }
+
     internal static void Committed(long entries, long bytes, TimeSpan took)
     {
         Commits.Add(1);

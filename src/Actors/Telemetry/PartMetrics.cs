@@ -9,6 +9,13 @@ internal static class PartMetrics
     private static readonly UpDownCounter<long> Followers = HhsMeter.Instance.CreateUpDownCounter<long>("hhs.parts.followers", "{peer}", "Peers that hold a part of an object that is here whole, once for each object.");
     private static readonly Counter<long> Moves = HhsMeter.Instance.CreateCounter<long>("hhs.parts.taken", "{state}", "States that parts were taken from, the first one of each part and later ones.");
 
+    internal static void Zero()
+    {
+        Parts.Add(0);
+        Followers.Add(0);
+        Moves.Add(0);
+    }
+
     internal static void Held(int more) => Parts.Add(more);
 
     internal static void Followed(int more) => Followers.Add(more);

@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using Hhs.Protocols.Relay;
 
 namespace Hhs.Actors.Telemetry;
 
@@ -10,6 +11,14 @@ internal static class RelayMetrics
     private static readonly Counter<long> Requests = HhsMeter.Instance.CreateCounter<long>("hhs.relay.requests", "{request}", "Requests for objects that were not here, by outcome: accepted, refused, missing (nobody who was connected had it).");
     private static readonly Counter<long> Gone = HhsMeter.Instance.CreateCounter<long>("hhs.relay.dropped", "{object}", "Hosted objects that were dropped because nobody used them.");
     private static readonly Counter<long> Stops = HhsMeter.Instance.CreateCounter<long>("hhs.relay.stopped", "{object}", "Hosted objects that are carried no more because they grew, by the bound.");
+
+    internal static void Zero()
+    {
+        Hosts(0, 0);
+        Gone.Add(0);
+        Requests.Zero("outcome", "accepted", "refused", "missing");
+        Stops.Zero("bound", Enum.GetNames<RelayStop>());
+    }
 
     internal static void Hosts(long objects, long bytes)
     {

@@ -7,5 +7,7 @@ internal static class SpaceMetrics
 {
     private static readonly Counter<long> Contradictions = HhsMeter.Instance.CreateCounter<long>("hhs.spaces.contradicted", "{space}", "Spaces whose seal authority contradicts itself.");
 
+    internal static void Zero() => Contradictions.Add(0);
+
     internal static void Contradicted() => Contradictions.Add(1);
 }

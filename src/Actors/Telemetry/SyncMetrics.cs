@@ -13,6 +13,13 @@ internal static class SyncMetrics
 
     private static readonly Counter<long> Refused = HhsMeter.Instance.CreateCounter<long>("hhs.connections.refused", "{connection}", "Inbound connections that got no session, by reason.");
 
+    internal static void Zero()
+    {
+        Open.Add(0);
+        Faults.Zero("kind", Enum.GetNames<RejectCode>());
+        Closed.Zero("kind", [.. Enum.GetNames<RejectCode>(), "Remote"]);
+    }
+
     internal static void ConnectionRefused(string reason) => Refused.Add(1, new KeyValuePair<string, object?>("reason", reason));
 
     internal static void Misbehaved(RejectCode code) => Faults.Add(1, new KeyValuePair<string, object?>("kind", code.ToString()));

@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using Hhs.Model;
 
 namespace Hhs.Actors.Telemetry;
 
@@ -13,6 +14,17 @@ internal static class TrackerMetrics
     private static readonly Counter<long> Crowded = HhsMeter.Instance.CreateCounter<long>("hhs.tracker.crowded", "{announcement}", "Announcements that found no room in a full tracker, or made it for others.");
     private static readonly Counter<long> SaveFailures = HhsMeter.Instance.CreateCounter<long>("hhs.tracker.save_failures", "{failure}", "Snapshots of a tracker's announcements that could not be written.");
     private static readonly Counter<long> Exchanges = HhsMeter.Instance.CreateCounter<long>("hhs.tracker_client.exchanges", "{exchange}", "Requests of this node to trackers, by outcome: answered, refused, failed.");
+
+    internal static void Zero()
+    {
+        Open.Add(0);
+        SaveFailures.Add(0);
+        Requests.Zero("type", "announce", "query", "leave", "error");
+        Faults.Zero("kind", [.. Enum.GetNames<RejectCode>(), "Remote"]);
+        Crowded.Zero("outcome", "turned away", "displaced");
+    }
+
+    internal static void ZeroOfClient() => Exchanges.Zero("outcome", "answered", "refused", "failed");
 
     internal static void Requested(string type) => Requests.Add(1, new KeyValuePair<string, object?>("type", type));
 

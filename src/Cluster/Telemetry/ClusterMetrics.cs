@@ -18,6 +18,7 @@ internal static class ClusterMetrics
     {
         Members.Add(up);
         Unreachable.Add(unreachable);
+        Objects.Add(0);   // a node without objects has the series, too
     }
 
     public static void TakenUp() => Objects.Add(1);

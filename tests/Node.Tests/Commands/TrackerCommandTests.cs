@@ -17,7 +17,7 @@ public sealed class TrackerCommandTests
 
         using var http = new HttpClient();
         string metrics = await http.GetStringAsync(new Uri($"{shown.RootElement.GetProperty("health").GetString()}/metrics"), TestContext.Current.CancellationToken);
-        Assert.Contains("hhs_tracker_requests_total", metrics, StringComparison.Ordinal);
+        Assert.Contains("hhs_tracker_requests_total{type=\"announce\"} 0\n", metrics, StringComparison.Ordinal);
 
         var second = await data.HhsAsync("tracker", "--listen", "ws://127.0.0.1:0");
         Assert.Equal(4, second.Code);
