@@ -34,9 +34,11 @@ public sealed class LinkDeliveryTests
         using DataFolder ann = new(), bob = new();
         await Do(ann, "create", "set", "chat", "--private");
         await using var serving = ann.StartHere("serve", "--listen", "ws://127.0.0.1:0", "--json");
-        await serving.LineWithAsync("listening");
-        string reads = (await ann.HhsAsync("share", "chat", "--read")).Output, writes = (await ann.HhsAsync("share", "chat", "--write")).Output;
-        await Do(bob, "join", reads, "--until-synced");
+        // The node's own port can be another test's once it has stopped.
+        string address = await AddressAsync(serving), nowhere = $"{address.Split('@')[0]}@ws://127.0.0.1:1";
+        string reads = (await ann.HhsAsync("share", "chat", "--read", "--peer", nowhere)).Output;
+        string writes = (await ann.HhsAsync("share", "chat", "--write", "--peer", nowhere)).Output;
+        await Do(bob, "join", reads, "--peer", address, "--until-synced");
         await serving.StopAsync();
 
         foreach (var (invitation, isIn) in new[] { (reads, true), (writes, false) })
