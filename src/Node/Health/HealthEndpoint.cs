@@ -8,46 +8,57 @@ using Microsoft.AspNetCore.Http;
 
 namespace Hhs.Node.Health;
 
-/// <summary>HTTP for supervisors and Prometheus, on 127.0.0.1 only: /health/live, /health/ready, /metrics, /actors, and in a cluster /cluster/members.</summary>
+/// <summary>HTTP for supervisors and Prometheus: /health/live, /health/ready, /metrics, /actors, and in a cluster /cluster/members.</summary>
 internal sealed class HealthEndpoint : IAsyncDisposable
 {
     private readonly HhsNode? _node;
     private readonly MetricsText _metrics;
+    private readonly IPAddress _listening;
     private WebServer? _server;
 
-    private HealthEndpoint(HhsNode? node, MetricsText metrics) => (_node, _metrics) = (node, metrics);
+    private HealthEndpoint(IPAddress listening, HhsNode? node, MetricsText metrics) => (_listening, _node, _metrics) = (listening, node, metrics);
 
     /// <summary>Where it answers.</summary>
     public string Address => $"{_server!.Address}".TrimEnd('/');
 
-    public static async Task<HealthEndpoint> StartAsync(int port, HhsNode? node, MetricsText metrics)
+    public static async Task<HealthEndpoint> StartAsync(IPEndPoint address, HhsNode? node, MetricsText metrics)
     {
-        if (port is < 0 or > IPEndPoint.MaxPort) throw CommandException.BadInput("--health must be a port between 0 and 65535");
-        var endpoint = new HealthEndpoint(node, metrics);
+        var endpoint = new HealthEndpoint(address.Address, node, metrics);
         try
         {
             endpoint._server = await WebServer.StartAsync(kestrel =>
             {
                 kestrel.AddServerHeader = false;
                 kestrel.Limits.MaxConcurrentConnections = 64;
-                kestrel.Listen(IPAddress.Loopback, port);
+                kestrel.Listen(address);
             }, endpoint.AnswerAsync);
         }
         catch (Exception failure) when (failure is IOException or SocketException)
         {
-            string advice = ListenAddress.Advice((failure as SocketException)?.SocketErrorCode ?? SocketError.AddressAlreadyInUse, port);
-            throw new CommandException(ExitCode.Network, $"cannot listen on 127.0.0.1:{port} for --health: {failure.Message.TrimEnd('.')}. {advice}");
+            string advice = ListenAddress.Advice((failure as SocketException)?.SocketErrorCode ?? SocketError.AddressAlreadyInUse, address.Port);
+            throw new CommandException(ExitCode.Network, $"cannot listen on {address} for --health: {failure.Message.TrimEnd('.')}. {advice}");
         }
         return endpoint;
     }
 
     private async Task AnswerAsync(HttpContext context)
     {
-        var (status, type, text) = !IsForThisMachine(context.Request.Host) ? (StatusCodes.Status403Forbidden, Plain, "ask by an IP address or localhost\n")
-            : HttpMethods.IsGet(context.Request.Method) ? await AnswerAsync($"{context.Request.Path}".TrimEnd('/')) : (StatusCodes.Status405MethodNotAllowed, Plain, "");
+        string path = $"{context.Request.Path}".TrimEnd('/');
+        string? refusal = WhyForbidden(_listening, context.Connection.RemoteIpAddress, context.Request.Host, path);
+        var (status, type, text) = refusal is not null ? (StatusCodes.Status403Forbidden, Plain, $"{refusal}\n")
+            : HttpMethods.IsGet(context.Request.Method) ? await AnswerAsync(path) : (StatusCodes.Status405MethodNotAllowed, Plain, "");
         context.Response.StatusCode = status;
         context.Response.ContentType = type;
         await context.Response.WriteAsync(text);
+    }
+
+    /// <summary>The reason why a request is not answered; null if it is.</summary>
+    internal static string? WhyForbidden(IPAddress listening, IPAddress? caller, HostString asked, string path)
+    {
+        // Probes and Prometheus on other machines ask by a name. These paths say nothing of single peers or objects.
+        if (!IPAddress.IsLoopback(listening) && path is "/health/live" or "/health/ready" or "/metrics") return null;
+        if (caller is null || !IPAddress.IsLoopback(caller)) return "other machines get /health/live, /health/ready and /metrics";
+        return IsForThisMachine(asked) ? null : "ask by an IP address or localhost";
     }
 
     // A web page can have its own name resolved to 127.0.0.1, and would then read what is answered here. Tools that name no host are no browsers.

@@ -3,6 +3,7 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Relay;
 using Hhs.Model.Identity;
 using Hhs.Node.Control;
+using Hhs.Node.Health;
 using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Nodes;
@@ -25,7 +26,7 @@ internal static class RelayCommand
         var bytesPerKey = new Option<string?>("--bytes-per-key-max") { Description = "Bytes hosted for one key", HelpName = "SIZE" };
         var objectBytes = new Option<string?>("--object-bytes-max") { Description = "Bytes of one object", HelpName = "SIZE" };
         var retain = new Option<int?>("--retain") { Description = "Days after which an object that nobody has used is dropped", HelpName = "DAYS", CustomParser = Numbers.Optional("--retain", "90", 1, 36_500) };
-        var health = new Option<int?>("--health") { Description = "Port on 127.0.0.1 for /health/live, /health/ready and /metrics; 0 takes a free one", HelpName = "PORT", CustomParser = Numbers.Optional("--health", "8080", 0, 65_535) };
+        var health = HealthOption.Make();
         var command = new Command("relay", "Host any object that peers ask for, until Ctrl-C")
         {
             listen, peer, tracker, announce, blind, allow, serveAll, objects, objectsPerKey, bytes, bytesPerKey, objectBytes, retain, health,

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Net;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Neighbours;
@@ -29,7 +30,7 @@ internal static class ServeCommand
         var noLan = new Option<bool>("--no-lan") { Description = "Say nothing to the local network" };
         var tracker = Trackers.Option();
         var announce = new Option<string[]>("--announce") { Description = "Address that trackers are to give to others; without it, those listened on; repeat for more", HelpName = "ws://HOST:PORT", DefaultValueFactory = _ => [] };
-        var health = new Option<int?>("--health") { Description = "Port on 127.0.0.1 for /health/live, /health/ready and /metrics; 0 takes a free one", HelpName = "PORT", CustomParser = Numbers.Optional("--health", "8080", 0, 65_535) };
+        var health = HealthOption.Make();
         var command = new Command("serve", "Serve and sync all objects of the store until Ctrl-C") { listen, peer, via, lan, noLan, tracker, announce, health };
         var tls = new TlsOptions(command, listens: true);
         var cluster = new ClusterOptions(command);
@@ -59,17 +60,17 @@ internal static class ServeCommand
     }
 
     /// <summary>Runs a node until it is told to stop.</summary>
-    public static async Task<int> RunAsync(CommandContext context, HhsSettings settings, StoreCommands commands, int? healthPort, CancellationToken cancel)
+    public static async Task<int> RunAsync(CommandContext context, HhsSettings settings, StoreCommands commands, IPEndPoint? healthAt, CancellationToken cancel)
     {
         // Counts from the first event on, so it listens before there is a node.
-        using var metrics = healthPort is null ? null : new MetricsText();
+        using var metrics = healthAt is null ? null : new MetricsText();
         using var exporter = Exporter.Start();
         await using var node = await StartAsync(context, settings);
         if (context.IsInCluster) node.AbandonCalls();   // commands have had their time when the control socket is closed
         node.Keeper.FetchAll();
         await using var tables = context.IsInCluster ? null : KeptFiles.Start(node, trouble => Failure.Warn(Console.Error, context.Report.Json, trouble));
         await using var control = ControlServer.Start(node, settings, commands);
-        await using var health = healthPort is { } port ? await HealthEndpoint.StartAsync(port, node, metrics!) : null;
+        await using var health = healthAt is null ? null : await HealthEndpoint.StartAsync(healthAt, node, metrics!);
         PeerTrouble.Watch(node, context.Report.Json);
         if (PhraseNotes.Warning(node.Journal) is { } phrase) Failure.Warn(Console.Error, context.Report.Json, phrase);
         int? lanPort = settings.Lan ? (await node.NearAsync(CancellationToken.None)).Port : null;

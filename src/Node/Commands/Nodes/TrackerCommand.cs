@@ -1,9 +1,11 @@
 using System.CommandLine;
+using System.Net;
 using System.Text.Json.Nodes;
 using Akka.Actor;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
+using Hhs.Actors.Telemetry;
 using Hhs.Actors.Tracker;
 using Hhs.Actors.Transport;
 using Hhs.Node.Health;
@@ -21,7 +23,7 @@ internal static class TrackerCommand
         var announcements = new Option<int?>("--max-announcements") { Description = "Announcements held in all", HelpName = "N" };
         var peers = new Option<int?>("--max-peers") { Description = "Peers held for one topic", HelpName = "N" };
         var connections = new Option<int?>("--max-connections") { Description = "Connections at once", HelpName = "N" };
-        var health = new Option<int?>("--health") { Description = "Port on 127.0.0.1 for /health/live, /health/ready and /metrics; 0 takes a free one", HelpName = "PORT" };
+        var health = HealthOption.Make();
         var command = new Command("tracker", "Tell peers where others are, until Ctrl-C") { listen, announcements, peers, connections, health };
         var tls = new TlsOptions(command, listens: true, dials: false);
         command.SetAction((parsed, cancel) =>
@@ -51,10 +53,12 @@ internal static class TrackerCommand
         _ => throw CommandException.BadInput($"{option.Name} must be above zero"),
     };
 
-    private static async Task<int> RunAsync(CommandContext context, TrackerServerSettings settings, TlsSettings tls, Uri[] listen, int? healthPort, CancellationToken cancel)
+    private static async Task<int> RunAsync(
+        CommandContext context, TrackerServerSettings settings, TlsSettings tls, Uri[] listen, IPEndPoint? healthAt, CancellationToken cancel)
     {
-        using var metrics = healthPort is null ? null : new MetricsText();
+        using var metrics = healthAt is null ? null : new MetricsText();
         using var exporter = Exporter.Start();
+        TrackerMetrics.Zero();
         var identity = context.Identity;
         OpenFiles.Require(OpenFiles.ForNodes);
         var limits = OpenFiles.Bound(TrackerActor.LimitsOf(settings, context.Settings.Transport), less => Output.Failure.Warn(Console.Error, context.Report.Json, less));
@@ -67,7 +71,7 @@ internal static class TrackerCommand
                 transports.ToDictionary(t => t.Scheme), listen, context.DataDirectory, settings, TimeProvider.System)), "tracker");
             object answer = await tracker.Ask(TrackerProtocol.GetReady.Instance, cancel);
             if (answer is Status.Failure failure) throw failure.Cause;
-            await using var health = healthPort is { } port ? await HealthEndpoint.StartAsync(port, null, metrics!) : null;
+            await using var health = healthAt is null ? null : await HealthEndpoint.StartAsync(healthAt, null, metrics!);
             Tell(context.Report, (TrackerProtocol.Ready)answer, health?.Address);
             await Stopped(cancel);
             await tracker.GracefulStop(StopWithin);
