@@ -6,6 +6,7 @@ using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Model.Hashing;
 using Hhs.Sql.Kept;
+using Hhs.Sql.Postgres;
 
 namespace Hhs.Sql;
 
@@ -44,7 +45,11 @@ internal sealed class KeptFiles : IAsyncDisposable
         {
             try
             {
-                Open(path);
+                if (await Open(path).WhyNotKeptAsync(_end.Token).ConfigureAwait(false) is { } why) warn($"{PostgresAddress.Shown(path)}: {why}");
+                return;
+            }
+            catch (Exception failure) when (failure is DbException or OperationCanceledException)   // it is open, and goes on by itself
+            {
                 return;
             }
             catch (HhsException failure)
@@ -96,20 +101,51 @@ internal sealed class KeptFiles : IAsyncDisposable
         }
     }
 
-    /// <summary>Adds a table to a file, or of a space one for each member; answers their names.</summary>
-    /// <exception cref="HhsException">There is no such object, or the file has another table of that name.</exception>
-    public async Task<IReadOnlyList<string>> AddAsync(string path, TableChoice choice, ContentHash? id, bool isWritten, CancellationToken cancel)
+    /// <summary>Adds tables to a file, of a space one for each member; answers their names. After a refusal no new table stays.</summary>
+    /// <param name="path">The file.</param>
+    /// <param name="chosen">The objects.</param>
+    /// <param name="isWritten">Whether the tables take edits.</param>
+    /// <param name="refers">The columns that have the keys of other tables.</param>
+    /// <param name="isSure">Whether this node takes over from another one although edits wait.</param>
+    /// <param name="cancel">Ends the wait.</param>
+    /// <exception cref="HhsException">There is no such object or column, or the file has another table of that name.</exception>
+    public async Task<IReadOnlyList<string>> AddAsync(string path, IReadOnlyList<(TableChoice Choice, ContentHash? Id)> chosen, bool isWritten,
+        IReadOnlyList<(string Table, string Column, string Target)> refers, bool isSure, CancellationToken cancel)
     {
+        var tables = Open(path);
+        var (added, before) = (new Dictionary<string, Noted>(), (IReadOnlyList<TableStatus>?)null);
         try
         {
-            var tables = (await Open(path).AddAsync(choice, id, isWritten, cancel).ConfigureAwait(false)).ToDictionary(table => table.Name, Noted.Of);
-            Note(path, [.. NotedIn(path).Where(each => !tables.ContainsKey(each.Key)), .. tables]);
-            return [.. tables.Keys];
+            await tables.TakeOverAsync(isSure, cancel).ConfigureAwait(false);
+            before = await tables.StatusAsync(cancel).ConfigureAwait(false);
+            if (refers.Count > 0)
+            {
+                // Only a filled table says which columns it has. Those that are there stay as they are until all references are known to be right.
+                foreach (var (choice, id) in chosen) await tables.AddAsync(choice, id, null, cancel).ConfigureAwait(false);
+                await tables.FollowAsync(cancel).ConfigureAwait(false);
+                await tables.RequireReferencesAsync(refers, cancel).ConfigureAwait(false);
+            }
+            foreach (var (choice, id) in chosen)
+            {
+                var referring = refers.Aggregate(choice, (one, each) => one.Refers(each.Table, each.Column, each.Target));
+                foreach (var table in await tables.AddAsync(referring, id, isWritten, cancel).ConfigureAwait(false)) added[table.Name] = Noted.Of(table);
+            }
+            return [.. added.Keys];
         }
-        catch
+        catch (HhsException) when (before is not null)
         {
-            await LeaveAsync(path).ConfigureAwait(false);
+            var now = await tables.StatusAsync(cancel).ConfigureAwait(false);
+            foreach (var table in now.ExceptBy(before.Select(table => table.Name), table => table.Name))
+            {
+                await tables.DropAsync(table.Name, cancel).ConfigureAwait(false);
+                added.Remove(table.Name);
+            }
             throw;
+        }
+        finally
+        {
+            if (added.Count > 0) Note(path, [.. NotedIn(path).Where(each => !added.ContainsKey(each.Key)), .. added]);
+            await LeaveAsync(path).ConfigureAwait(false);
         }
     }
 
@@ -123,7 +159,7 @@ internal sealed class KeptFiles : IAsyncDisposable
         return wasThere;
     }
 
-    // A file without tables is somebody's own again: he can delete it, and it stays away.
+    // A file without tables is somebody's own again: it can be deleted, and stays away.
     private async Task LeaveAsync(string path)
     {
         if (!_isRunning && Running.TryGetValue(_node.Journal, out var running)) await running.LeaveAsync(path).ConfigureAwait(false);

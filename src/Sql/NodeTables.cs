@@ -22,7 +22,7 @@ public static class NodeTables
     /// <param name="takeEdits">Whether what programs write to the tables is written to the objects, in the name of this node. It can be undone there.</param>
     /// <param name="cancel">Ends the wait.</param>
     /// <returns>The tables, filled.</returns>
-    /// <exception cref="HhsException">There is no such object, or the file cannot have its table.</exception>
+    /// <exception cref="HhsException">There is no such object, the file cannot have its table, or edits wait there for another node.</exception>
     public static async Task<ObjectTables> TablesAsync(
         this HhsNode node, string target, IEnumerable<TableChoice> objects, bool takeEdits = false, CancellationToken cancel = default)
     {
@@ -33,7 +33,10 @@ public static class NodeTables
         {
             var names = new LocalNames(node.Journal);
             foreach (var choice in objects)
+            {
+                await tables.TakeOverAsync(isSure: false, cancel).ConfigureAwait(false);
                 await tables.AddAsync(choice, names.TryFind(choice.Name, out var id) ? id : null, takeEdits, cancel).ConfigureAwait(false);
+            }
             tables.Begin();
             await tables.WhenCurrentAsync(cancel).ConfigureAwait(false);
             return tables;

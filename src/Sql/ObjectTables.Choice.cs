@@ -11,9 +11,13 @@ namespace Hhs.Sql;
 public sealed partial class ObjectTables
 {
     /// <summary>Adds a table that shows an object, or of a space one for each member.</summary>
+    /// <param name="choice">The object's name, and what else is said of its table.</param>
+    /// <param name="found">The object; null where the name is that of a space's member.</param>
+    /// <param name="isWritten">Whether the table takes edits; null to leave one that is there as it is.</param>
+    /// <param name="cancel">Ends the wait.</param>
     /// <returns>What is noted of them.</returns>
     /// <exception cref="HhsException">There is no such object, or the file has another table of that name.</exception>
-    internal async Task<IReadOnlyList<TableNote>> AddAsync(TableChoice choice, ContentHash? found, bool isWritten, CancellationToken cancel)
+    internal async Task<IReadOnlyList<TableNote>> AddAsync(TableChoice choice, ContentHash? found, bool? isWritten, CancellationToken cancel)
     {
         if (found is not { } id)
         {
@@ -31,67 +35,92 @@ public sealed partial class ObjectTables
                 added.Add(await AddAsync(choice.For(MemberRows.TableOf(choice.Name, member.Name)), id, member, isWritten, cancel).ConfigureAwait(false));
             return added;
         }
-        if (isWritten && (await source.StatusAsync(cancel).ConfigureAwait(false)).IsPrivate)
+        if (isWritten == true && (await source.StatusAsync(cancel).ConfigureAwait(false)).IsPrivate)
             throw new HhsException(new(RejectCode.InvalidOperation, $"'{choice.Name}' is private: its table can only be read"));
         var own = (await ObjectRows.OfAsync(source, cancel).ConfigureAwait(false))?.Columns ?? [];
-        return [await AddAsync(choice, new(_database.NameOf(choice.Name), id) { IsWritten = isWritten }, own, cancel).ConfigureAwait(false)];
+        return [await AddAsync(choice, id, null, own, isWritten, cancel).ConfigureAwait(false)];
     }
 
-    private async Task<TableNote> AddAsync(TableChoice choice, ContentHash space, SpaceMember member, bool isWritten, CancellationToken cancel)
+    private Task<TableNote> AddAsync(TableChoice choice, ContentHash space, SpaceMember member, bool? isWritten, CancellationToken cancel)
     {
+        string[] own = member is ListMember ? ["key", "place"] : member is LogMember ? ["key", "author"] : ["key"];
+        return AddAsync(choice, space, member.Id, own, isWritten, cancel);
+    }
+
+    private async Task<TableNote> AddAsync(
+        TableChoice choice, ContentHash id, ContentHash? part, IEnumerable<string> own, bool? isWritten, CancellationToken cancel)
+    {
+        using var turn = await InTurnAsync(cancel).ConfigureAwait(false);
         string first = _database.NameOf(choice.Name), name = first;
         // Members can have the same name.
-        for (int i = 2; Notes.Any(note => note.Name == name && note.Object == space && note.Part != member.Id); i++) name = $"{first}_{i}";
-        string[] own = member is ListMember ? ["key", "place"] : member is LogMember ? ["key", "author"] : ["key"];
-        return await AddAsync(choice, new(name, space) { Part = member.Id, IsWritten = isWritten }, own, cancel).ConfigureAwait(false);
+        for (int i = 2; part is not null && Notes.Any(note => note.Name == name && note.Object == id && note.Part != part); i++) name = $"{first}_{i}";
+        // The columns of an earlier release get their roles in a round.
+        if (Known() is { Kind: null, Version: not null }) await RoundAsync(areAll: true, cancel).ConfigureAwait(false);
+        var references = choice.References.Where(each => each.Table is null || _database.NameOf(each.Table) == name);
+        var refers = references.ToDictionary(each => each.Column, each => _database.NameOf(each.Target));
+        var table = Known();
+        if (table is not null && ReferenceEquals(Chosen(table), table) && HasColumns(table, choice)) return table;
+        await _database.WriteAsync(() =>
+        {
+            table = Chosen(Known() ?? New());
+            if (AddColumns(table, choice) is { } more) table = table with { Columns = more, Owed = Owed.Columns };
+            _database.Note(table);
+        }).ConfigureAwait(false);
+        return table!;
+
+        TableNote? Known() => Notes.FirstOrDefault(note => note.Name == name) is not { } known ? null
+            : (known.Object, known.Part) == (id, part) ? known
+            : throw EditPlanner.Refusal($"the table '{name}' shows another object: 'hhs tables drop {name}' takes it away");
+
+        TableNote Chosen(TableNote known)
+        {
+            var chosen = known with { IsWritten = isWritten ?? known.IsWritten, Refers = refers.Count > 0 ? refers : known.Refers, Owed = Owed.Columns };
+            return chosen.IsWritten == known.IsWritten && chosen.Refers.ToHashSet().SetEquals(known.Refers) ? known : chosen;
+        }
+
+        // A table with our triggers has lost its note, and says its columns itself.
+        TableNote New()
+        {
+            bool isThere = _database.Has(name);
+            if (isThere && !_database.IsOurs(name)) throw EditPlanner.Refusal($"there is another table '{name}': give the object another name");
+            var columns = new TableColumns(_database.NameOf, []);
+            if (choice.Columns.Count > 0) columns.Open(own);
+            columns.Begin(choice.Columns);
+            return new(name, id) { Part = part, Columns = isThere ? [] : columns.All, Keeper = _node.KeyId.ToString() };
+        }
     }
 
-    private async Task<TableNote> AddAsync(TableChoice choice, TableNote table, IEnumerable<string> own, CancellationToken cancel)
+    /// <summary>Checks that columns and tables are there of which it is said that one refers to the other.</summary>
+    /// <exception cref="HhsException">One is not.</exception>
+    internal async Task RequireReferencesAsync(IEnumerable<(string Table, string Column, string Target)> said, CancellationToken cancel)
     {
         using var turn = await InTurnAsync(cancel).ConfigureAwait(false);
-        var columns = new TableColumns(_database.NameOf, []);
-        if (choice.Columns.Count > 0) columns.Open(own);
-        columns.Begin(choice.Columns);
-        var references = choice.References.Where(each => each.Table is null || _database.NameOf(each.Table) == table.Name);
-        table = table with { Columns = columns.All, Refers = references.ToDictionary(each => each.Column, each => _database.NameOf(each.Target)) };
-        if (_database.TryAdd(table))
-        {
-            if (choice.Columns.Count == 0) return table;
-            await _database.WriteAsync(() =>
-            {
-                var known = Notes.Single(note => note.Name == table.Name);
-                if (AddColumns(known, choice) is { } more) (known with { Columns = more, Version = null }).Write(_database.Connection);
-                return Task.CompletedTask;
-            }).ConfigureAwait(false);
-            return table;
-        }
-        string why = Notes.Any(note => note.Name == table.Name) ? $"the table '{table.Name}' shows another object: 'hhs tables drop {table.Name}' takes it away"
-            : $"there is another table '{table.Name}': give the object another name";
-        throw new HhsException(new(RejectCode.InvalidOperation, why));
-    }
-
-    /// <summary>Why something that was said to refer to another table does not; null if all does.</summary>
-    internal string? WhyNoReference(IEnumerable<(string Table, string Column, string Target)> said)
-    {
         var notes = Notes.ToDictionary(note => note.Name, StringComparer.OrdinalIgnoreCase);
-        return (from each in said
-            let target = _database.NameOf(each.Target)
-            let note = notes.GetValueOrDefault(_database.NameOf(each.Table))
-            select note is null ? $"there is no table '{each.Table}' here"
-                : !notes.ContainsKey(target) ? $"{each.Table}.{each.Column} refers to '{each.Target}', which is no table here yet: add it, too"
-                : note.References.Any(reference => reference.Target == target) ? null
-                : $"'{each.Table}' has no column '{each.Column}' yet: 'hhs tables rebuild' takes in new ones").FirstOrDefault(why => why is not null);
+        foreach (var (table, column, target) in said)
+        {
+            string? why = notes.GetValueOrDefault(_database.NameOf(table)) is not { } note ? $"there is no table '{table}' here"
+                : !notes.ContainsKey(_database.NameOf(target)) ? $"{table}.{column} refers to '{target}', which is no table here yet: add it, too"
+                : note.ColumnOf(column) is null ? $"'{table}' has no column '{column}' yet: 'hhs tables rebuild' takes in new ones" : null;
+            if (why is not null) throw EditPlanner.Refusal(why);
+        }
     }
 
-    /// <summary>Adds a table that the file had, where it has lost it.</summary>
-    internal void Restore(TableNote table) => _database.TryAdd(table);
+    /// <summary>Has a table come back that the file had, if it has lost it.</summary>
+    internal void Restore(TableNote table) => _noted.TryAdd(table.Name, table);
 
-    /// <summary>Takes a table away; the object stays as it is. False if there is none.</summary>
+    /// <summary>Takes a table away, after its waiting edits were taken; the object stays as it is. False if there is none.</summary>
+    /// <exception cref="HhsException">Another node keeps it.</exception>
     internal async Task<bool> DropAsync(string table, CancellationToken cancel)
     {
-        using var turn = await InTurnAsync(cancel).ConfigureAwait(false);
-        if (Notes.All(note => note.Name != table)) return false;
-        await _database.WriteAsync(() => Task.Run(() => _database.Drop(table), cancel)).ConfigureAwait(false);
-        return true;
+        bool wasThere = false;
+        if ((await StatusAsync(cancel).ConfigureAwait(false)).Any(status => status.Name == table && status.Waiting > 0))
+            await FollowAsync(cancel).ConfigureAwait(false);
+        await ChangeAsync(() =>
+        {
+            wasThere = _noted.TryRemove(table, out _);
+            if (wasThere) _database.Drop(table);
+            return Task.CompletedTask;
+        }, cancel).ConfigureAwait(false);
+        return wasThere;
     }
 }

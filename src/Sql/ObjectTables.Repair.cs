@@ -7,11 +7,19 @@ namespace Hhs.Sql;
 public sealed partial class ObjectTables
 {
     /// <summary>Fills tables anew, with columns for all that their objects have by now.</summary>
+    /// <exception cref="HhsException">A table cannot follow its object.</exception>
     internal async Task RebuildAsync(CancellationToken cancel)
     {
-        await FollowAsync(cancel).ConfigureAwait(false);   // edits stand on what is shown
-        using (await InTurnAsync(cancel).ConfigureAwait(false))
-            foreach (var note in Notes) (note with { Version = null }).Write(_database.Connection);
+        await ChangeAsync(async () =>
+        {
+            foreach (var notes in Groups(Notes))
+            {
+                // A version that the store lacks is given up, unless edits stand on it.
+                bool isGivenUp = IsHere(notes[0].Object) && !notes.Any(note => Edits.Any(_database.Connection, note.Name))
+                    && await (await KeptAsync(notes, cancel).ConfigureAwait(false)).IsStoreOlderAsync(cancel).ConfigureAwait(false);
+                foreach (var note in notes) (note with { Owed = Owed.Columns, Version = isGivenUp ? null : note.Version }).Write(_database.Connection);
+            }
+        }, cancel).ConfigureAwait(false);
         await WhenCurrentAsync(cancel).ConfigureAwait(false);
     }
 
@@ -21,30 +29,23 @@ public sealed partial class ObjectTables
     /// <exception cref="HhsException">A table cannot follow its object.</exception>
     internal async Task<IReadOnlyList<(string Table, int Rows)>> CheckAsync(bool isRepaired, CancellationToken cancel)
     {
-        List<(string, int)>? differ = null;
-        while (differ is null)
+        var differ = new List<(string, int)>();
+        await WhenCurrentAsync(cancel).ConfigureAwait(false);
+        await ChangeAsync(async () =>
         {
-            await WhenCurrentAsync(cancel).ConfigureAwait(false);
-            using var turn = await InTurnAsync(cancel).ConfigureAwait(false);
-            await _database.WriteAsync(async () =>
-            {
-                if (Shown.Any(AreEdited)) return;   // somebody has written just now, and his rows are right to differ
-                var found = new List<(string, int)>();
-                _database.Connection.Execute("savepoint checked");
-                foreach (var notes in Shown) found.AddRange(await CheckAsync(notes, cancel).ConfigureAwait(false));
-                if (!isRepaired) _database.Connection.Execute("rollback to savepoint checked");
-                differ = found;
-            }).ConfigureAwait(false);
-        }
+            foreach (var notes in Groups(Notes))
+                differ.AddRange(await (await KeptAsync(notes, cancel).ConfigureAwait(false)).CheckAsync(isRepaired, cancel).ConfigureAwait(false));
+        }, cancel).ConfigureAwait(false);
         return differ;
     }
 
-    private async Task<IReadOnlyList<(string Table, int Rows)>> CheckAsync(TableNote[] notes, CancellationToken cancel)
+    private async Task ChangeAsync(Func<Task> work, CancellationToken cancel)
     {
-        var source = await _node.OpenAsync(notes[0].Object, cancel).ConfigureAwait(false);
-        if (notes[0].Part is not null) return await new KeptSpace(_database, notes, source, _node.KeyId).CheckAsync(cancel).ConfigureAwait(false);
-        var table = new KeptTable(_database, notes[0]);
-        await table.CheckAsync(source, cancel).ConfigureAwait(false);
-        return [(notes[0].Name, table.Changed)];
+        using var turn = await InTurnAsync(cancel).ConfigureAwait(false);
+        await _database.WriteAsync(() =>
+        {
+            RequireKeeper();
+            return work();
+        }).ConfigureAwait(false);
     }
 }

@@ -15,10 +15,7 @@ public sealed partial class ObjectTables
     /// <exception cref="HhsException">Somebody has added a column of that name to the table.</exception>
     private IReadOnlyList<TableColumn>? AddColumns(TableNote known, TableChoice choice)
     {
-        bool IsThere((string Property, CellType? Type) wanted) => known.Columns.Any(column =>
-            column.Role == ColumnRole.Property && column.Property == wanted.Property && CellType.AreSame(column.Type, wanted.Type));
-
-        if (known.Columns is not [{ Property: "key" }, ..] || choice.Columns.All(IsThere)) return null;
+        if (HasColumns(known, choice)) return null;
         try
         {
             using var writer = _database.Writer(known.Name, known.Columns);
@@ -30,4 +27,8 @@ public sealed partial class ObjectTables
             throw new HhsException(new(RejectCode.InvalidOperation, $"the table '{known.Name}' cannot get the columns of its type: {why}"));
         }
     }
+
+    private static bool HasColumns(TableNote known, TableChoice choice) => known.Columns is not [{ Property: "key", Role: ColumnRole.Key }, ..]
+        || choice.Columns.All(wanted => known.Columns.Any(column =>
+            column.Role == ColumnRole.Property && column.Property == wanted.Property && CellType.AreSame(column.Type, wanted.Type)));
 }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Data.Common;
 using System.Runtime.CompilerServices;
 using Hhs.Actors.Node;
@@ -8,7 +9,9 @@ using Hhs.Sql.Kept;
 namespace Hhs.Sql;
 
 /// <summary>Objects of a node as tables of a database, kept current for as long as this is not disposed of.</summary>
-/// <remarks>After each commit there, every table shows what its object holds at the version that <c>hhs_tables</c> names. Source: docs/tables.md.</remarks>
+/// <remarks>
+/// After each commit there, every table shows its object at the version that <c>hhs_tables</c> names, and the edits that wait. Source: docs/tables.md.
+/// </remarks>
 public sealed partial class ObjectTables : IAsyncDisposable
 {
     private readonly HhsNode _node;
@@ -18,7 +21,9 @@ public sealed partial class ObjectTables : IAsyncDisposable
     private readonly EditListeners _listeners = new();
     private readonly Dictionary<ContentHash, Task> _watched = [];
     private Task _running = Task.CompletedTask, _watcher = Task.CompletedTask;
-    private IReadOnlyList<TableNote> _noted = [];
+    private readonly ConcurrentDictionary<string, TableNote> _noted = new(StringComparer.Ordinal);   // they come back if the database loses them
+    private readonly ConcurrentDictionary<string, string?> _transactions = new(StringComparer.Ordinal);   // those under way, and why they were refused
+    private bool _isBegun;
     private TaskCompletionSource _nextCommit = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     internal ObjectTables(HhsNode node, TablesDatabase database) => (_node, _database) = (node, database);
@@ -27,10 +32,16 @@ public sealed partial class ObjectTables : IAsyncDisposable
     public async Task<IReadOnlyList<TableStatus>> StatusAsync(CancellationToken cancel = default)
     {
         using var turn = await InTurnAsync(cancel).ConfigureAwait(false);
-        return [.. Notes.Select(note => new TableStatus(note.Name, note.Object, note.Version, note.Trouble)
+        var (all, notKept) = (new List<TableStatus>(), WhyNotKept);
+        foreach (var note in Notes)
         {
-            Refused = Edits.RefusedOf(_database.Connection, note.Name),
-        })];
+            all.Add(new(note.Name, note.Object, note.Version, notKept ?? note.Trouble)
+            {
+                Refused = Edits.RefusedOf(_database.Connection, note.Name), Waiting = Edits.Count(_database.Connection, note.Name),
+                IsCurrent = notKept is null && await AreCurrentAsync([note], cancel).ConfigureAwait(false),
+            });
+        }
+        return all;
     }
 
     /// <summary>Brings all that is stored here by now into the tables.</summary>
@@ -70,15 +81,27 @@ public sealed partial class ObjectTables : IAsyncDisposable
     /// <summary>Writes to several tables: all of it, or nothing. What is written to members of a space is one transaction there.</summary>
     /// <param name="write">Writes over a connection that is in a transaction.</param>
     /// <param name="cancel">Ends the wait.</param>
-    /// <exception cref="HhsException">An object did not take it; the message says why, or who was first. Its rows are as they were.</exception>
+    /// <exception cref="HhsException">
+    /// With <see cref="RejectCode.Declined"/> an object did not take it; the message says why, or who was first. Its rows are as they were.
+    /// With <see cref="RejectCode.TimedOut"/> it waits in a table that is in trouble, and is taken later: do not write it again.
+    /// </exception>
     public async Task TransactAsync(Func<DbConnection, Task> write, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(write);
-        string together = await _database.TransactAsync(write, cancel).ConfigureAwait(false);
-        await WhenCurrentAsync(cancel).ConfigureAwait(false);
-        using var turn = await InTurnAsync(cancel).ConfigureAwait(false);
-        if (_database.Connection.Texts("select reason from hhs_refused where together = @p0 order by number", together) is [var why, ..])
-            throw new HhsException(new(RejectCode.Declined, why));
+        string together = "";
+        try
+        {
+            await _database.TransactAsync((connection, id) =>
+            {
+                _transactions[together = id] = null;
+                return write(connection);
+            }, cancel).ConfigureAwait(false);
+            await WhenSettledAsync(together, cancel).ConfigureAwait(false);
+        }
+        finally
+        {
+            _transactions.TryRemove(together, out _);
+        }
     }
 
     /// <inheritdoc cref="TransactAsync(Func{DbConnection, Task}, CancellationToken)"/>
@@ -88,9 +111,46 @@ public sealed partial class ObjectTables : IAsyncDisposable
         return Task.CompletedTask;
     }, cancel);
 
+    // The edits are committed. A caller that heard of a busy database now would write them again.
+    private async Task WhenSettledAsync(string together, CancellationToken cancel)
+    {
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancel, _end.Token);
+        for (bool isSettled = false; !isSettled;)
+        {
+            try
+            {
+                await FollowAsync(areAll: false, either.Token).ConfigureAwait(false);
+                using var turn = await InTurnAsync(either.Token).ConfigureAwait(false);
+                var waiting = _database.Connection.Texts("select distinct source from hhs_edits where together = @p0", together);
+                if (Notes.FirstOrDefault(note => waiting.Contains(note.Name) && note.Trouble is not null && !HasNewEdit(note, true)) is { } stuck)
+                    throw new HhsException(new(RejectCode.TimedOut, $"table {stuck.Name}: {stuck.Trouble}{StillWaits}"));
+                isSettled = !Notes.Any(note => waiting.Contains(note.Name));
+                var refused = _database.Connection.Texts("select reason from hhs_refused where together = @p0 order by number", together);
+                if (isSettled && (_transactions[together] ?? (refused is [var first, ..] ? first : null)) is { } why)
+                    throw new HhsException(new(RejectCode.Declined, why));
+            }
+            catch (DbException)
+            {
+                await Task.Delay(ShortestPause, either.Token).ConfigureAwait(false);
+            }
+            catch (HhsException notKept) when (notKept.Why.Code == RejectCode.InvalidOperation)
+            {
+                throw new HhsException(new(RejectCode.TimedOut, notKept.Message + StillWaits));
+            }
+        }
+    }
+
+    // hhs_refused has only the last thousand, so a transaction hears of its own refusals here.
+    private void Tell(IReadOnlyList<Fate> fates)
+    {
+        foreach (var (edit, together) in fates.Where(fate => fate.Together is not null)) _transactions.TryUpdate(together!, edit.Reason, null);
+        _listeners.Tell([.. fates.Select(fate => fate.Edit)]);
+    }
+
     /// <summary>Goes on until it is disposed of.</summary>
     internal ObjectTables Begin()
     {
+        _isBegun = true;
         _running = RunAsync();
         _watcher = WatchAsync();
         return this;
@@ -129,13 +189,18 @@ public sealed partial class ObjectTables : IAsyncDisposable
         EndCommit();
         await _running.ConfigureAwait(false);
         await _watcher.ConfigureAwait(false);
-        await Task.WhenAll(_watched.Values).ConfigureAwait(false);
+        _isBegun = false;
+        await Task.WhenAll([.. _watched.Values]).ConfigureAwait(false);
     }
 
     private IReadOnlyList<TableNote> Notes => TableNote.In(_database.Connection);
 
-    // Members of a space change together, and so do their tables.
-    private IEnumerable<TableNote[]> Shown => Notes.GroupBy(note => note.Part is null ? note.Name : note.Object.ToString()).Select(notes => notes.ToArray());
+    private IReadOnlyList<TableNote> Remember()
+    {
+        var notes = Notes;
+        foreach (var note in notes) _noted[note.Name] = note;
+        return notes;
+    }
 
     private async Task<Turn> InTurnAsync(CancellationToken cancel)
     {
@@ -144,8 +209,13 @@ public sealed partial class ObjectTables : IAsyncDisposable
         try
         {
             // What somebody has deleted is made again.
-            if (_database.Reconnect()) foreach (var note in _noted) _database.TryAdd(note with { Version = null });
-            _noted = Notes;
+            _database.Connect();
+            if (Remember().Count == _noted.Count || OtherKeeper is not null) return turn;
+            await _database.WriteAsync(() =>
+            {
+                foreach (var note in _noted.Values.ExceptBy(Notes.Select(note => note.Name), note => note.Name))
+                    _database.Note(note with { Version = null, Owed = Owed.Columns, Trouble = null });
+            }).ConfigureAwait(false);
             return turn;
         }
         catch
@@ -159,4 +229,6 @@ public sealed partial class ObjectTables : IAsyncDisposable
     {
         public void Dispose() => Of.Release();
     }
+
+    private const string StillWaits = ". The edits wait there, and are taken later: do not write them again";
 }

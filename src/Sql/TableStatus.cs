@@ -12,4 +12,10 @@ public sealed record TableStatus(string Name, ContentHash Object, Position? Vers
 {
     /// <summary>How many edits the object did not take: the table <c>hhs_refused</c> has the last thousand, and why.</summary>
     public int Refused { get; init; }
+
+    /// <summary>How many edits wait in <c>hhs_edits</c>.</summary>
+    public int Waiting { get; init; }
+
+    /// <summary>Whether it is up to date: no edit waits, every trigger is there, and its version is all that the object has.</summary>
+    public bool IsCurrent { get; init; }
 }

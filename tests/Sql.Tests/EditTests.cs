@@ -130,7 +130,7 @@ public sealed class EditTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Rows_of_a_sequence_are_known_by_their_places()
+    public async Task Rows_of_a_sequence_are_changed_moved_and_deleted()
     {
         var (steps, tasks) = (await _node.CreateSequenceAsync(), await _node.CreateSequenceAsync());
         new LocalNames(_node.Journal).Give("steps", steps.Id);
@@ -138,14 +138,14 @@ public sealed class EditTests : IAsyncLifetime
         await steps.InsertAsync(0, "a", "b", "c", "d");
         await tasks.InsertAsync(0, Literal.Map.Of(("text", "mix"), ("done", false)));
         await using var tables = await _node.TablesAsync(File, ["steps", "tasks"], takeEdits: true);
-        Assert.Equal(["1 1 a", "2 2 b", "3 3 c", "4 4 d"], Read("select * from steps order by place"));
+        Assert.Equal(["1 a", "2 b", "3 c", "4 d"], Read("select place, value from steps order by place"));
         Write("delete from steps where value = 'b'; update steps set place = 1 where value = 'd'; update steps set value = 'C' where value = 'c'; "
             + "insert into steps (place, value) values (2, 'new'); insert into steps (value) values ('x'), ('y'), ('gone'); delete from steps where value = 'gone'");
         Write("update tasks set done = 1; insert into tasks (text) values ('bake')");
         await tables.WhenCurrentAsync();
         string[] now = ["d", "new", "a", "C", "x", "y"];
         Assert.Equal(now, (await steps.ItemsAsync()).Select(item => item.ToString().Trim('"')));
-        Assert.Equal(now.Select((item, i) => $"{i + 1} {i + 1} {item}"), Read("select * from steps order by place"));
+        Assert.Equal(now.Select((item, i) => $"{i + 1} {item}"), Read("select place, value from steps order by place"));
         Assert.Equal(["{\"done\":true,\"text\":\"mix\"}", "{\"text\":\"bake\"}"], (await tasks.ItemsAsync()).Select(item => item.ToString()));
 
         Write($"insert into steps (value) select value from {Numbers(5_001)}; update steps set value = '{new string('x', 70_000)}' where value = 'a'; delete from steps where place = 1");

@@ -74,7 +74,7 @@ public sealed class SpaceTests : IAsyncLifetime
         Assert.Empty(Read("select * from hhs_refused"));
         var now = await _theatre.ReadAsync();
         Assert.Equal(("ann", true, 21, 20), (now.ValueOf(seats, 12)!.ToString().Trim('"'), now.Has(guests, "ann"), now.ItemOf(plays, "hamlet")!.Hour, now.ItemOf(plays, "faust")!.Hour));
-        Assert.Equal(["1 Bob", "2 cid", "3 dan"], Read("select place, value from theatre_queue order by key"));
+        Assert.Equal(["1 Bob", "2 cid", "3 dan"], Read("select place, value from theatre_queue order by place"));
 
         // Without both each row is by itself; without an end the transaction is none.
         Read("update theatre_plays set hour = 8");
@@ -399,7 +399,7 @@ public sealed class SpaceTests : IAsyncLifetime
     private static readonly string[] Questions =
     [
         "select key, value from theatre_seats order by key", "select key, value from theatre_guests order by key", "select key, value from theatre_notes order by key",
-        "select key, place, value from theatre_queue order by place", "select key, title, hour from theatre_plays order by key",
+        "select place, value from theatre_queue order by place", "select key, title, hour from theatre_plays order by key",
     ];
 
     private async Task<int> CountAsync() => await _theatre.Object.LogAsync().CountAsync();

@@ -28,5 +28,5 @@ internal static class Dangling
 
     private static string KeyOf(TableNote note) => SqlText.Quoted(note.Columns[0].Name);
 
-    private static string Text(string name) => $"cast('{name.Replace("'", "''", StringComparison.Ordinal)}' as text)";
+    private static string Text(string name) => $"cast({TableRules.Text(name)} as text)";
 }

@@ -1,25 +1,27 @@
 using Hhs.Actors.Collections;
 using Hhs.Model.Json;
-using Hhs.Model.Types.Record;
 
 namespace Hhs.Sql.Kept;
 
-/// <summary>Item of a map or list after all edits of its row.</summary>
+/// <summary>Item after some edits of its row.</summary>
 internal sealed class EditedItem
 {
     private readonly Dictionary<string, Literal> _cells = new(StringComparer.Ordinal);
 
-    public EditedItem(IReadOnlyList<Edit> edits, bool isInList)
+    public EditedItem(params IReadOnlyList<Edit> edits)
     {
         Edits = edits;
         foreach (var edit in edits)
         {
             if (edit.What != "update") _cells.Clear();
             (IsGone, IsNew) = (edit.What == "delete", edit.What == "insert" || (IsNew && edit.What == "update"));
-            foreach (var (name, value) in edit.Cells) _cells[name] = value;
+            Index = edit.What == "update" ? edit.Index ?? Index : edit.Index;
+            foreach (var (name, value) in edit.Cells)
+            {
+                if (IsNew && value.Equals(ItemJson.Absent)) _cells.Remove(name);
+                else _cells[name] = value;
+            }
         }
-        if (isInList && _cells.Remove("place", out var place) && place is Literal.Number { Value: var number })
-            Index = (int)Math.Clamp(number - 1, 0, int.MaxValue);
     }
 
     public IReadOnlyList<Edit> Edits { get; }
@@ -35,35 +37,46 @@ internal sealed class EditedItem
     public int? Index { get; }
 
     /// <summary>The value of an item that has no properties; null for NULL.</summary>
-    public Literal? Value => _cells.GetValueOrDefault("value") is { } value && !value.Equals(ItemJson.Absent) ? value : null;
+    public Literal? Value => _cells.GetValueOrDefault(TableColumns.Value) is { } value && !value.Equals(ItemJson.Absent) ? value : null;
 
-    public bool IsChanged => !IsGone && !IsNew && _cells.Count > 0;
+    /// <summary>Whether it is new, or has other values than before.</summary>
+    public bool IsWritten => IsNew || _cells.Count > 0;
 
-    /// <summary>What is to be written.</summary>
-    /// <param name="arePlain">Whether items are values, and have no properties.</param>
-    public StoredItem ToStored(bool arePlain) => arePlain && Value is { } value
-        ? new(Key, value, Literal.Map.Empty) : new(Key, true, Literal.Map.FromPairs([.. _cells]));
+    /// <summary>Whether it is a change of an item that has to be there.</summary>
+    public bool NeedsOld => !IsNew && !IsGone && !Edits.All(edit => edit.IsEmpty || edit.IsOverwritten);
 
-    /// <summary>What is to be written where items are whole: one that changes is another one.</summary>
-    /// <param name="old">What was there; null for nothing.</param>
-    /// <param name="arePlain">Whether items are values, and have no properties.</param>
-    public Literal ToElement(Literal? old, bool arePlain) => arePlain ? Value ?? old ?? ""
-        : StoredItem.From(Key, old as Literal.Map ?? Literal.Map.Empty, [.. ToStored(false).Properties.Entries]).Properties;
+    /// <summary>The items of some edits.</summary>
+    public static IEnumerable<EditedItem> Of(IEnumerable<Edit> edits) =>
+        edits.GroupBy(edit => edit.Key, StringComparer.Ordinal).Select(of => new EditedItem([.. of]));
 
-    /// <summary>Changed items as one operation each writes them: an item takes a field for itself, and one for each property.</summary>
-    public static IEnumerable<IReadOnlyList<StoredItem>> Together(IEnumerable<StoredItem> changed)
+    /// <summary>The change of a map's item. One that was a value stays one, and one with properties keeps them.</summary>
+    /// <param name="old">The item that was there; null for none.</param>
+    /// <param name="arePlain">Whether new items are values, and have no properties.</param>
+    public StoredItem ToStored(StoredItem? old, bool arePlain)
     {
-        var (together, fields) = (new List<StoredItem>(), 0);
-        foreach (var item in changed)
-        {
-            if (together.Count > 0 && fields + item.Properties.Count + 1 > RecordPayloads.FieldsMax)
-            {
-                foreach (var batch in ItemBatches.Of(together)) yield return batch;
-                (together, fields) = ([], 0);
-            }
-            together.Add(item);
-            fields += item.Properties.Count + 1;
-        }
-        foreach (var batch in ItemBatches.Of(together)) yield return batch;
+        if (IsNew) old = null;
+        var plain = old?.Itself is { } itself && !itself.Equals(Literal.Boolean.True) ? itself : null;
+        bool isPlain = plain is not null || (arePlain && old?.Properties.Count is null or 0);
+        if (isPlain && _cells.Count == 1 && Value is { } value) return new(Key, value, Literal.Map.Empty);
+        return new(Key, true, Literal.Map.FromPairs(plain is null ? [.. _cells] : [new(TableColumns.Value, plain), .. _cells]));
     }
+
+    /// <summary>The whole item, for a log, set or sequence; null if all its cells are NULL.</summary>
+    /// <param name="old">The item that was there; null for none.</param>
+    /// <param name="arePlain">Whether new items are values, and have no properties.</param>
+    public Literal? ToElement(Literal? old, bool arePlain)
+    {
+        if (IsNew) old = null;
+        if (_cells.Count == 0) return old;
+        bool isPlain = old is null ? arePlain : old is not Literal.Map { Count: > 0 };
+        if (isPlain && _cells.Keys.All(name => name == TableColumns.Value)) return Value;
+        var had = old is null ? Literal.Map.Empty : isPlain ? Literal.Map.Of((TableColumns.Value, old)) : old;
+        return StoredItem.From(Key, had, [.. _cells]).Properties is { Count: > 0 } properties ? properties : null;
+    }
+
+    /// <summary>Reason for which a row without any value is refused.</summary>
+    public const string NoValue = "the row has only NULL, and that is no value: write one, or delete the row";
+
+    /// <summary>Reason for which a change of a missing item is refused.</summary>
+    public const string NoItem = "the object has no such item: it is gone, or its insert was refused";
 }

@@ -6,28 +6,41 @@ using Hhs.Model.Json;
 namespace Hhs.Sql.Kept;
 
 /// <summary>Edit that somebody has made in a table, by whatever program.</summary>
+/// <param name="Number">Its place among all edits.</param>
 /// <param name="Id">Names it, so that nothing is written twice.</param>
+/// <param name="Table">The table.</param>
 /// <param name="What">insert, update or delete.</param>
-/// <param name="Key">The row's key; of what a log or set takes a provisional one.</param>
-/// <param name="Cells">What was written, by the names that the object has for it; <see cref="ItemJson.Absent"/> for NULL.</param>
-internal sealed record Edit(string Id, string What, string Key, IReadOnlyList<KeyValuePair<string, Literal>> Cells)
+/// <param name="Key">The row's key. That of a new row in a log, set or sequence is provisional.</param>
+internal sealed record Edit(long Number, string Id, string Table, string What, string Key)
 {
+    /// <summary>The cells that were written, by the names that the object has for them; <see cref="ItemJson.Absent"/> for NULL.</summary>
+    public List<KeyValuePair<string, Literal>> Cells { get; } = [];
+
+    /// <summary>The index in a list that was written; null for none.</summary>
+    public int? Index { get; set; }
+
+    /// <summary>Its size, roughly.</summary>
+    public int Bytes { get; set; } = 32;
+
     /// <summary>Why it can be no operation; null if it can.</summary>
     public string? Trouble { get; set; }
-
-    /// <summary>Its place among all edits.</summary>
-    public long Number { get; init; }
-
-    /// <summary>The table.</summary>
-    public string Table { get; init; } = "";
 
     /// <summary>What the edits of one transaction have in common, with '?' in front as long as that has no end; null for one by itself.</summary>
     public string? Together { get; init; }
 
-    /// <summary>What was inserted, for an object whose rows stay as they are.</summary>
-    /// <param name="arePlain">Whether that is a value, and has no properties.</param>
-    public Literal ToValue(bool arePlain) => arePlain ? Cells.FirstOrDefault().Value ?? "" : Literal.Map.FromPairs([.. Cells]);
+    /// <summary>Whether an insert of its row follows. A trigger of the user that changes a new row can be noted before the insert.</summary>
+    public bool IsOverwritten { get; set; }
+
+    /// <summary>Whether it is an update of none of our columns.</summary>
+    public bool IsEmpty => What == "update" && Cells.Count == 0 && Index is null && Trouble is null;
+
+    /// <summary>Its fate.</summary>
+    /// <param name="whyNot">The reason for which it is refused; null if it is taken.</param>
+    public Fate Settled(string? whyNot) => new(new(Table, Key, What, whyNot is null ? EditFate.Taken : EditFate.Refused, whyNot), Together?.TrimStart('?'));
 }
+
+/// <summary>Fate of an edit, and the transaction that it was in.</summary>
+internal readonly record struct Fate(TableEdit Edit, string? Together);
 
 /// <summary>Edits that triggers have noted in a database, and what became of them.</summary>
 internal static class Edits
@@ -35,69 +48,74 @@ internal static class Edits
     /// <summary>Whether there are any of a table.</summary>
     public static bool Any(DbConnection database, string table) => database.Texts("select id from hhs_edits where source = @p0 limit 1", table).Count > 0;
 
-    /// <summary>Has some of each table be those that are taken next, also if this process is killed: then they make the same entries once more.</summary>
-    /// <param name="database">The database.</param>
-    /// <param name="placed">Tables whose rows are known by their places. Of these all are taken: the next ones would name other rows then.</param>
-    public static void Choose(DbConnection database, IReadOnlySet<string> placed)
+    /// <summary>How many wait, of one table or of all.</summary>
+    public static int Count(DbConnection database, string? table = null) => int.Parse(table is null
+        ? database.Texts("select cast(count(*) as text) from hhs_edits where source in (select name from hhs_tables)")[0]
+        : database.Texts("select cast(count(*) as text) from hhs_edits where source = @p0", table)[0], CultureInfo.InvariantCulture);
+
+    /// <summary>The id of a table's last one; empty if there is none.</summary>
+    public static string Last(DbConnection database, string table) =>
+        string.Concat(database.Texts("select id from hhs_edits where source = @p0 order by number desc limit 1", table));
+
+    /// <summary>The numbers and ids of all of a table, and whether an earlier release has chosen them.</summary>
+    public static IEnumerable<(long Number, string Id, bool IsChosen)> Ids(DbConnection database, string table)
     {
-        foreach (string table in database.Texts("select source from hhs_edits group by source having max(is_taken) is null"))
-        {
-            database.Execute("update hhs_edits set is_taken = 1 where number in "
-                + "(select number from hhs_edits where source = @p0 order by number limit @p1)", table, placed.Contains(table) ? int.MaxValue : AtOnce);
-        }
+        using var command = database.Command("select number, id, is_taken from hhs_edits where source = @p0 order by number", table);
+        using var read = command.ExecuteReader();
+        while (read.Read()) yield return (read.GetInt64(0), read.GetString(1), !read.IsDBNull(2));
     }
 
-    /// <summary>The chosen ones of a table, or all, in their order.</summary>
-    public static IReadOnlyList<Edit> Of(TablesDatabase database, TableNote table, bool all = false)
+    /// <summary>The next ones of a table, in their order: as many as are taken at once, or fewer large ones.</summary>
+    public static List<Edit> After(TablesDatabase database, TableNote table, long number)
     {
-        var columns = table.Columns.ToDictionary(column => column.Name, StringComparer.Ordinal);
-        using var command = database.Connection.Command("select number, id, what, key, name, value, together "
-            + $"from hhs_edits left join hhs_cells on edit = number where source = @p0{(all ? "" : " and is_taken = 1")} order by number", table.Name);
+        var columns = table.Columns.Where(column => column.Role is ColumnRole.Property or ColumnRole.Item or ColumnRole.Place)
+            .ToDictionary(column => column.Name, StringComparer.Ordinal);
+        const string Next = "where source = @p0 and number > @p1";
+        using var command = database.Connection.Command("select number, id, what, key, name, value, together from hhs_edits left join hhs_cells "
+            + $"on edit = number {Next} and number <= (select max(number) from (select number from hhs_edits {Next} order by number limit @p2) n) "
+            + "order by number", table.Name, number, database.EditsAtOnce);
         using var read = command.ExecuteReader();
-        var edits = new List<(long Number, Edit Edit, List<KeyValuePair<string, Literal>> Cells)>();
-        while (read.Read())
+        var edits = new List<Edit>();
+        for (long bytes = 0; read.Read();)
         {
             if (edits.Count == 0 || edits[^1].Number != read.GetInt64(0))
             {
-                var cells = new List<KeyValuePair<string, Literal>>();
-                var edit = new Edit(read.GetString(1), read.GetString(2), read.IsDBNull(3) ? "" : read.GetString(3), cells)
+                if (edits.Count > 0 && (bytes += edits[^1].Bytes) > BytesAtOnce) break;
+                edits.Add(new(read.GetInt64(0), read.GetString(1), table.Name, read.GetString(2), read.IsDBNull(3) ? "" : read.GetString(3))
                 {
-                    Number = read.GetInt64(0), Table = table.Name, Together = read.IsDBNull(6) ? null : read.GetString(6),
-                };
-                edits.Add((edit.Number, edit, cells));
+                    Together = read.GetValue(6) as string, Trouble = table is { Version: null, Kind: RowKind.Value } ? NoVersion : null,
+                });
             }
-            if (read.IsDBNull(4) || !columns.TryGetValue(read.GetString(4), out var column)) continue;
-            var (value, why) = database.Read(column, read.GetValue(5));
-            if (value is not null) edits[^1].Cells.Add(new(column.Property, value));
-            else edits[^1].Edit.Trouble = why;
+            if (!read.IsDBNull(4) && columns.TryGetValue(read.GetString(4), out var column)) Add(edits[^1], column, read.GetValue(5), database);
         }
-        return [.. edits.Select(each => each.Edit)];
+        var inserted = new HashSet<string>(StringComparer.Ordinal);
+        foreach (var edit in Enumerable.Reverse(edits))
+        {
+            if (edit.What == "insert") inserted.Add(edit.Key);
+            else edit.IsOverwritten = inserted.Contains(edit.Key);
+        }
+        return edits;
     }
 
-    /// <summary>The chosen ones of a table are done with, or all.</summary>
-    public static void Finish(DbConnection database, string table, bool all = false)
+    /// <summary>Those of a table up to a number are done with.</summary>
+    public static void Finish(DbConnection database, string table, long last = long.MaxValue)
     {
-        string which = $"select number from hhs_edits where source = @p0{(all ? "" : " and is_taken = 1")}";
-        database.Execute($"delete from hhs_cells where edit in ({which})", table);
-        database.Execute($"delete from hhs_edits where number in ({which})", table);
+        database.Execute("delete from hhs_cells where edit in (select number from hhs_edits where source = @p0 and number <= @p1)", table, last);
+        database.Execute("delete from hhs_edits where source = @p0 and number <= @p1", table, last);
     }
 
-    /// <summary>Notes what became of some: the object has taken those that it has not refused.</summary>
-    public static void Settle(TablesDatabase database, IEnumerable<Edit> edits, IReadOnlyList<(Edit Edit, string Why)> refused)
+    /// <summary>Notes what became of some. The last thousand that were not taken are kept in <c>hhs_refused</c>.</summary>
+    public static void Settle(TablesDatabase database, IReadOnlyList<Fate> fates)
     {
-        foreach (var (edit, why) in refused) Refuse(database, edit, why);
-        var taken = edits.ExceptBy(refused.Select(each => each.Edit.Number), edit => edit.Number);
-        database.Settled.AddRange(taken.Select(edit => new TableEdit(edit.Table, edit.Key, edit.What, EditFate.Taken, null)));
-    }
-
-    /// <summary>Notes that one was refused, or has lost later.</summary>
-    public static void Refuse(TablesDatabase database, Edit edit, string why, EditFate fate = EditFate.Refused)
-    {
-        database.Settled.Add(new(edit.Table, edit.Key, edit.What, fate, why));
-        string now = DateTime.UtcNow.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
-        database.Connection.Execute("insert into hhs_refused (source, key, what, reason, at, together) values (@p0, @p1, @p2, @p3, @p4, @p5)",
-            edit.Table, edit.Key, edit.What, why, now, edit.Together?.TrimStart('?'));
-        database.Connection.Execute("delete from hhs_refused where number <= (select max(number) from hhs_refused) - @p0", RefusedMax);
+        database.Settled.AddRange(fates);
+        Fate[] refused = [.. fates.Where(fate => fate.Edit.Reason is not null).TakeLast(RefusedMax)];
+        foreach (var (edit, together) in refused)
+        {
+            database.Connection.Execute("insert into hhs_refused (source, key, what, reason, at, together) values (@p0, @p1, @p2, @p3, @p4, @p5)",
+                edit.Table, edit.Key, edit.What, edit.Reason, TableNote.Now, together);
+        }
+        if (refused.Length == 0) return;
+        database.Connection.Execute("delete from hhs_refused where number not in (select number from hhs_refused order by number desc limit @p0)", RefusedMax);
     }
 
     /// <summary>Notes that a transaction has won after all.</summary>
@@ -105,12 +123,23 @@ internal static class Edits
     {
         using var command = database.Connection.Command("delete from hhs_refused where together = @p0 returning source, key, what", together);
         using var won = command.ExecuteReader();
-        while (won.Read()) database.Settled.Add(new(won.GetString(0), won.GetString(1), won.GetString(2), EditFate.Taken, null));
+        while (won.Read()) database.Settled.Add(new(new(won.GetString(0), won.GetString(1), won.GetString(2), EditFate.Taken, null), null));
     }
 
     /// <summary>How many of a table were refused, of the last thousand.</summary>
     public static int RefusedOf(DbConnection database, string table) => database.Texts("select reason from hhs_refused where source = @p0", table).Count;
 
-    private const int AtOnce = 5_000;
+    private static void Add(Edit edit, TableColumn column, object cell, TablesDatabase database)
+    {
+        var (value, why) = database.Read(column, cell);
+        edit.Bytes += column.Name.Length + 8 + ((cell as string)?.Length ?? 0);
+        if (value is null) edit.Trouble ??= why;
+        else if (column.Role != ColumnRole.Place) edit.Cells.Add(new(column.Property, value));
+        else if (value is Literal.Number { Value: var place }) edit.Index = (int)Math.Clamp(place - 1, 0, int.MaxValue);
+        else if (!value.Equals(ItemJson.Absent)) edit.Trouble ??= $"{column.Name} is a number, from 1";
+    }
+
+    private const string NoVersion = "hhs_tables has lost the version that this edit stood on: look, and write it again";
+    private const int BytesAtOnce = 2 << 20;
     private const int RefusedMax = 1_000;
 }

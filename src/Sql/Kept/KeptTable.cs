@@ -1,168 +1,209 @@
 using System.Data.Common;
+using System.Globalization;
+using System.Text.Json;
 using Hhs.Actors.Node;
 using Hhs.Model.Dag;
-using Hhs.Model.Json;
-using Hhs.Model.Types.Sequence;
 
 namespace Hhs.Sql.Kept;
 
-/// <summary>A table that shows an object, and how it comes from one version to the next.</summary>
+/// <summary>One table in one round: the edits that were settled, and the rows that are written.</summary>
 /// <param name="database">Where it is.</param>
 /// <param name="note">What is said of it there.</param>
 internal sealed class KeptTable(TablesDatabase database, TableNote note)
 {
-    /// <summary>Number of rows that were written when all were looked at.</summary>
-    public int Changed { get; private set; }
+    private readonly List<Fate> _fates = [];
+    private long _lastSettled;
 
-    /// <summary>Writes the rows that are not as the object held them at the version that the table shows.</summary>
-    public async Task CheckAsync(ObjectHandle source, CancellationToken cancel)
+    /// <summary>What is to be said of it from now on.</summary>
+    public TableNote Note { get; set; } = note;
+
+    /// <summary>The keys that the object has given to edited rows, by the keys that these have here.</summary>
+    public Dictionary<string, string> Renamed { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>The keys of the rows whose edits were settled, before and after they were renamed.</summary>
+    public IEnumerable<string> Edited => _fates.Select(fate => fate.Edit.Key).Concat(Renamed.Values).Distinct();
+
+    /// <summary>Whether edits of it wait.</summary>
+    public bool IsWaiting => Edits.Any(database.Connection, Note.Name);
+
+    /// <summary>Whether it has no rows to take its columns from yet.</summary>
+    public bool IsEmpty => Note.Kind != RowKind.Value && Note.ArePlain && Note.Columns.All(column => column.Role != ColumnRole.Rest)
+        && (Note.Columns.All(column => column.Role != ColumnRole.Item) || database.Connection.Texts($"select 'yes' from {Table} limit 1").Count == 0);
+
+    private string Table => SqlText.Quoted(Note.Table);
+
+    private string Key => SqlText.Quoted(Note.Columns[0].Name);
+
+    /// <summary>Makes it fit for a round: it is new, of an earlier release, or has lost its note or a trigger.</summary>
+    /// <param name="rows">Its object's rows at the version that it shows.</param>
+    /// <param name="at">That version.</param>
+    /// <param name="wasUnguarded">Whether a trigger was missing. Each row that differs is named in <c>hhs_refused</c> then.</param>
+    /// <param name="cancel">Ends the wait.</param>
+    /// <exception cref="HhsException">The table of its name is not ours.</exception>
+    public async Task PrepareAsync(IObjectRows rows, Position at, bool wasUnguarded, CancellationToken cancel)
     {
-        if (await RowsAsync(source, cancel).ConfigureAwait(false) is { } rows) await CheckAsync(rows, cancel).ConfigureAwait(false);
-        else Show(await ObjectRows.ValueOfAsync(source.At(note.Version!), cancel).ConfigureAwait(false), note.Version!);
-    }
-
-    /// <summary>The same for a member of a space.</summary>
-    public Task CheckAsync(IObjectRows rows, CancellationToken cancel) => ReplaceAsync(rows, note.Version!, cancel);
-
-    /// <summary>Brings in what has changed; answers what is to be said of it from now on.</summary>
-    /// <exception cref="HhsException">The object cannot be read, or lacks the version that the table shows.</exception>
-    /// <exception cref="DbException">Something that people have added to the table stands against it.</exception>
-    public async Task<TableNote> FollowAsync(ObjectHandle source, CancellationToken cancel)
-    {
-        if (await RowsAsync(source, cancel).ConfigureAwait(false) is not { } rows) return await FollowValueAsync(source, cancel).ConfigureAwait(false);
-        if (note.Version is { } shown) return await MoveAsync(rows, shown, null, false, cancel).ConfigureAwait(false);
-        return await ReplaceAsync(rows, (await source.StatusAsync(cancel).ConfigureAwait(false)).Frontier, cancel).ConfigureAwait(false);
-    }
-
-    /// <summary>The same for a member of a space, from the version that the table shows to another one.</summary>
-    public Task<TableNote> FollowAsync(IObjectRows rows, Position at, CancellationToken cancel) =>
-        note.Version is { } shown ? MoveAsync(rows, shown, at, false, cancel) : ReplaceAsync(rows, at, cancel);
-
-    /// <summary>Writes what people have edited there to the object; answers what is to be said of the table from now on.</summary>
-    /// <exception cref="HhsException">It cannot be stored now.</exception>
-    public async Task<TableNote> TakeAsync(ObjectHandle source, CancellationToken cancel)
-    {
-        var edits = Edits.Of(database, note);
-        if (edits.Count == 0) return note;
-        var shown = note.Version ?? (await source.StatusAsync(cancel).ConfigureAwait(false)).Frontier;
-        if (await RowsAsync(source, cancel).ConfigureAwait(false) is not { } rows)
-            return await TakeValueAsync(source, edits, shown, cancel).ConfigureAwait(false);
-        bool arePlain = note.Columns.Select(column => column.Property).Except(rows.Columns).SequenceEqual([Value]);
-        var (at, refused) = await WriteAsync(source, rows.Kind, arePlain, shown, edits, cancel).ConfigureAwait(false);
-        Edits.Settle(database, edits, refused);
-        Edits.Finish(database.Connection, note.Name);
-        using (var writer = database.Writer(note.Name, note.Columns))
+        bool isFormer = Note.Columns is [{ Role: not ColumnRole.Key }, ..];
+        Note = Note with { Kind = rows.Kind };
+        bool isThere = database.Has(Note.Table);
+        if (isThere && !database.IsOurs(Note.Table)) throw EditPlanner.Refusal(Replaced);
+        if (rows.Kind == RowKind.Value) Note = Note with { Columns = ValueRows.Shared };
+        else if (isFormer || (isThere && Note.Columns.Count == 0))
+            Note = Note with { Columns = await FoundColumns.OfAsync(database, Note, rows, at, cancel).ConfigureAwait(false) };
+        if (!isThere)
         {
-            var provisional = edits.Where(edit => edit.What == "insert" && rows.Kind is RowKind.Log or RowKind.Set);
-            foreach (var edit in provisional) writer.Write(new(edit.Key, null));
-            writer.Finish();
+            Note = Note with { Owed = Owed.Columns };
+            return;
         }
-        return await MoveAsync(rows, shown, at, refused.Count > 0 || note.Version is null, cancel).ConfigureAwait(false);
-    }
-
-    private static async Task<(Position At, IReadOnlyList<(Edit Edit, string Why)> Refused)> WriteAsync(
-        ObjectHandle source, RowKind kind, bool arePlain, Position shown, IReadOnlyList<Edit> edits, CancellationToken cancel)
-    {
-        if (source.TypeId == SequenceType.Id)
+        if (wasUnguarded) Edits.Settle(database, [.. (await DifferingAsync(rows, at, cancel).ConfigureAwait(false)).Select(Unnoticed)]);
+        if (!database.IsGuarded(Note)) database.Guard(Note);
+        // Earlier releases knew the items of a sequence by their places.
+        if (isFormer && rows is NamedRows named)
         {
-            var placed = new SequenceEdits(source, arePlain, shown);
-            return (await placed.WriteAsync(edits, cancel).ConfigureAwait(false), placed.Refused);
+            var names = await named.NamesAsync(at, cancel).ConfigureAwait(false);
+            Rename(names.Index().ToDictionary(each => (each.Index + 1).ToString(CultureInfo.InvariantCulture), each => each.Item));
         }
-        var taken = new ObjectEdits(source, kind, arePlain, shown);
-        return (await taken.WriteAsync(edits, cancel).ConfigureAwait(false), taken.Refused);
     }
 
-    // A sequence was one value in earlier versions, and is still where it was added by one.
-    private async Task<IObjectRows?> RowsAsync(ObjectHandle source, CancellationToken cancel) =>
-        note.Columns is [{ Property: "name" }, ..] ? null : await ObjectRows.OfAsync(source, cancel).ConfigureAwait(false);
-
-    private async Task<TableNote> MoveAsync(IObjectRows rows, Position from, Position? until, bool isWrong, CancellationToken cancel)
+    /// <summary>Takes note of what became of an edit. Nothing is written until <see cref="Finish"/>.</summary>
+    public void Settle(Edit edit, string? whyNot)
     {
-        var (changed, at) = await rows.SinceAsync(from, until, cancel).ConfigureAwait(false);
-        if (changed is null || isWrong || IsBegun(rows)) return await ReplaceAsync(rows, at, cancel).ConfigureAwait(false);
-        using var writer = database.Writer(note.Name, note.Columns);
-        foreach (var row in changed) writer.Write(row);
-        writer.Finish();
-        await NoteDisputedAsync(rows, [.. changed.Select(row => row.Key)], at, cancel).ConfigureAwait(false);
-        return Noted(rows, writer, at);
+        _fates.Add(edit.Settled(whyNot));
+        _lastSettled = Math.Max(_lastSettled, edit.Number);
     }
 
-    // Rows that stay as they are are not written, so this costs little more than to read them.
-    private async Task<TableNote> ReplaceAsync(IObjectRows rows, Position at, CancellationToken cancel)
+    /// <summary>Removes the settled edits, and notes those that were refused.</summary>
+    public void Finish()
     {
-        using var writer = database.Writer(note.Name, note.Columns);
-        writer.Changed = _ => Changed++;
-        bool isOpen = note.Version is null || IsBegun(rows);
-        if (isOpen) writer.Open(rows.Columns);
-        if (isOpen && writer.LooksFirst) await foreach (var row in rows.AllAsync(at, cancel).ConfigureAwait(false)) writer.Look(row);
-        var keys = new HashSet<string>(StringComparer.Ordinal);
-        await foreach (var row in rows.AllAsync(at, cancel).ConfigureAwait(false))
+        if (_fates.Count == 0) return;
+        Edits.Settle(database, _fates);
+        Edits.Finish(database.Connection, Note.Name, _lastSettled);
+    }
+
+    /// <summary>The most rows that its edits can have deleted unnoticed: <c>or replace</c> runs no trigger for a row that is in the way.</summary>
+    public long ReplacedMax => _fates.Count == 0 || Note.Owed != Owed.Nothing || database.OtherUniqueIndexes(Note.Table) is not (> 0 and var indexes) ? 0
+        : (long)indexes * (_fates.Count(fate => fate.Edit is { What: not "delete", Reason: null }) + Edits.Count(database.Connection, Note.Name));
+
+    /// <summary>Notes a delete for each row that is missing. If edits cannot have replaced so many, the rows are put back instead.</summary>
+    /// <param name="shown">The rows at the version that it showed before the edits.</param>
+    /// <param name="cancel">Ends the wait.</param>
+    public async Task NoteReplacedAsync(IAsyncEnumerable<Row> shown, CancellationToken cancel)
+    {
+        var missing = await shown.Select(row => row.Key).ToHashSetAsync(StringComparer.Ordinal, cancel).ConfigureAwait(false);
+        foreach (var (edit, _) in _fates)
         {
-            writer.Write(row);
-            keys.Add(row.Key);
+            if (edit.What == "delete") missing.Remove(edit.Key);
+            else if (edit is { What: "insert", Reason: null }) missing.Add(edit.Key);
         }
-        // Else nobody could write the first row there, and who asks for what is in an empty set would hear of a mistake.
-        if (isOpen && (note.IsWritten || rows.Kind == RowKind.Set) && writer.Columns.Count == rows.Columns.Count) writer.Open([Value]);
-        writer.Finish();
-        var there = database.Connection.Texts($"select {SqlText.Quoted(writer.Columns[0].Name)} from {SqlText.Quoted(note.Name)}");
-        foreach (string gone in there.Where(key => !keys.Contains(key))) writer.Write(new(gone, null));
-        writer.Finish();
-        await NoteDisputedAsync(rows, null, at, cancel).ConfigureAwait(false);
-        return Noted(rows, writer, at);
+        missing.ExceptWith(Keys());
+        missing.ExceptWith(database.Connection.Texts("select key from hhs_edits where source = @p0 and what = 'delete'", Note.Name));
+        if (missing.Count > ReplacedMax) Note = Note with { Owed = Owed.Rows };
+        else foreach (string key in missing) database.Connection.Execute(Deleted, Note.Name, key);
     }
 
-    // One that was empty gets its columns from the first rows that come.
-    private bool IsBegun(IObjectRows rows) => note.Columns.Skip(rows.Columns.Count).All(column => column.Property == Value)
-        && (note.Columns.Count == rows.Columns.Count || database.Connection.Texts($"select 'yes' from {SqlText.Quoted(note.Name)} limit 1").Count == 0);
+    /// <summary>Gives rows other keys in place. People's own columns stay, and a statement that waits for us still finds its row.</summary>
+    public void Rename(IReadOnlyDictionary<string, string> keys)
+    {
+        var renamed = keys.Where(each => each.Key != each.Value).DistinctBy(each => each.Value).ToList();
+        if (renamed.Count == 0 || !database.Has(Note.Table)) return;
+        database.Silence(Note.Name);
+        string pairs = $"with hhs_pairs as materialized (select key as was, value as becomes from {database.Pairs("@p0")})";
+        foreach (string some in renamed.Chunk(RenamedAtOnce).Select(some => JsonSerializer.Serialize(some.ToDictionary())))
+        {
+            database.Connection.Execute($"{pairs} update {Table} set {Key} = hhs_pairs.becomes from hhs_pairs where {Table}.{Key} = hhs_pairs.was "
+                + $"and not exists (select 1 from {Table} hhs_other where hhs_other.{Key} = hhs_pairs.becomes)", some);
+            database.Connection.Execute($"{pairs} update hhs_edits set key = becomes from hhs_pairs where source = @p1 and key = was", some, Note.Name);
+        }
+    }
+
+    /// <summary>Writes rows, except those with waiting edits.</summary>
+    /// <param name="rows">Its object's rows.</param>
+    /// <param name="at">The version that it is to show.</param>
+    /// <param name="some">The rows that may differ; null for all.</param>
+    /// <param name="isOpen">Whether it gets a column for each property. This takes all rows.</param>
+    /// <param name="cancel">Ends the wait.</param>
+    /// <exception cref="DbException">A constraint of the user stops a row.</exception>
+    /// <exception cref="HhsException">A trigger of the user changes a row each time.</exception>
+    public async Task ShowAsync(IObjectRows rows, Position at, IReadOnlyList<Row>? some, bool isOpen, CancellationToken cancel)
+    {
+        var before = Note;
+        Note = Note with { Kind = rows.Kind, Version = at };
+        if (some is [] && Note.Kind == before.Kind) return;
+        database.Silence(Note.Name);
+        long? touched = database.HasOtherTriggers(Note.Table) ? database.Touched(Note.Table) : null;
+        int changed = (await WriteAsync(rows, at, some, isOpen ? Pass.Open : Pass.Write, cancel).ConfigureAwait(false)).Count;
+        // The user's triggers and foreign keys can change what we write, and other rows, too.
+        var doubtful = touched is null || database.Touched(Note.Table) - touched == changed ? some : null;
+        if (touched is not null && await WriteAsync(rows, at, doubtful, Pass.Compare, cancel).ConfigureAwait(false) is [_, ..])
+        {
+            await WriteAsync(rows, at, null, Pass.Write, cancel).ConfigureAwait(false);
+            if (await DifferingAsync(rows, at, cancel).ConfigureAwait(false) is [var key, ..]) throw EditPlanner.Refusal($"{Altered} '{key}'");
+        }
+        await NoteDisputedAsync(rows, rows.Kind == RowKind.Record ? null : some?.Select(row => row.Key).ToList(), at, cancel).ConfigureAwait(false);
+        bool isSame = before.Owed == Owed.Nothing && Note.Kind == before.Kind && Note.Columns.SequenceEqual(before.Columns);
+        if (!isSame && !database.IsGuarded(Note)) database.Guard(Note);
+    }
+
+    /// <summary>The keys of the rows that are not as the object has them at a version, except those with waiting edits.</summary>
+    public Task<List<string>> DifferingAsync(IObjectRows rows, Position at, CancellationToken cancel) => WriteAsync(rows, at, null, Pass.Compare, cancel);
+
+    /// <summary>The keys of its rows.</summary>
+    public IReadOnlyList<string> Keys() => Note.Kind == RowKind.Value || !database.Has(Note.Table) ? []
+        : database.Connection.Texts($"select {Key} from {Table} where {Key} is not null");
+
+    // Rows that stay as they are are not written. Rows go before others come, which may have the same value in a unique index.
+    private async Task<List<string>> WriteAsync(IObjectRows rows, Position at, IReadOnlyList<Row>? some, Pass pass, CancellationToken cancel)
+    {
+        var changed = new List<string>();
+        using var writer = database.Writer(Note.Table, Note.Columns);
+        (writer.Changed, writer.OnlyCompares) = (changed.Add, pass == Pass.Compare);
+        var there = some?.Where(row => row.Cells is not null).ToAsyncEnumerable() ?? rows.AllAsync(at, cancel);
+        var gone = (some?.Where(row => row.Cells is null).Select(row => row.Key) ?? Keys()).ToHashSet(StringComparer.Ordinal);
+        bool looks = pass == Pass.Open && writer.LooksFirst;
+        if (pass == Pass.Open) writer.Open(rows.Columns);
+        await foreach (var row in (looks || gone.Count > 0 ? there : AsyncEnumerable.Empty<Row>()).ConfigureAwait(false))
+        {
+            gone.Remove(row.Key);
+            if (looks) writer.Look(row);
+        }
+        var waiting = Waiting(some);
+        foreach (string key in gone.Except(waiting)) writer.Write(new(key, null));
+        await foreach (var row in there.ConfigureAwait(false)) if (!waiting.Contains(row.Key)) writer.Write(row);
+        // Else nobody could write the first row there, and a query of an empty set would fail.
+        bool needsValue = (Note.IsWritten || rows.Kind == RowKind.Set) && writer.Columns.Count == rows.Columns.Count;
+        if (pass == Pass.Open && needsValue) writer.Open([TableColumns.Value]);
+        writer.Finish();
+        if (rows.Kind != RowKind.Value) Note = Note with { Columns = writer.Columns };
+        return changed;
+    }
+
+    private HashSet<string> Waiting(IReadOnlyList<Row>? among)
+    {
+        const string All = "select key from hhs_edits where source = @p0 and key is not null";
+        if (!IsWaiting) return [];
+        if (among is null) return [.. database.Connection.Texts(All, Note.Name)];
+        string keys = JsonSerializer.Serialize(among.DistinctBy(row => row.Key).ToDictionary(row => row.Key, _ => ""));
+        return [.. database.Connection.Texts($"{All} and key in (select key from {database.Pairs("@p1")})", Note.Name, keys)];
+    }
 
     private async Task NoteDisputedAsync(IObjectRows rows, IReadOnlyList<string>? keys, Position at, CancellationToken cancel)
     {
-        var known = database.Connection.Texts("select key from hhs_conflicts where source = @p0", note.Name).ToHashSet(StringComparer.Ordinal);
+        var known = database.Connection.Texts("select key from hhs_conflicts where source = @p0", Note.Name).ToHashSet(StringComparer.Ordinal);
         foreach (string key in keys is null ? known : known.Intersect(keys))
-            database.Connection.Execute("delete from hhs_conflicts where source = @p0 and key = @p1", note.Name, key);
+            database.Connection.Execute("delete from hhs_conflicts where source = @p0 and key = @p1", Note.Name, key);
         foreach (var (key, property, shown, other, author) in await rows.DisputedAsync(keys, at, cancel).ConfigureAwait(false))
         {
             database.Connection.Execute("insert into hhs_conflicts (source, key, field, shown, other, author) values (@p0, @p1, @p2, @p3, @p4, @p5)",
-                note.Name, key, property, shown, other, author);
+                Note.Name, key, property, shown, other, author);
         }
     }
 
-    private TableNote Noted(IObjectRows rows, IRowWriter writer, Position at)
-    {
-        var now = note with { Version = at, Columns = writer.Columns, Trouble = null };
-        if (note.Version is null || writer.Columns.Count != note.Columns.Count) database.Guard(now, rows.Kind);
-        return now;
-    }
+    private Fate Unnoticed(string key) => new(new(Note.Name, key, "write", EditFate.Refused, TriggersWereOff), null);
 
-    private async Task<TableNote> FollowValueAsync(ObjectHandle source, CancellationToken cancel)
-    {
-        var at = (await source.StatusAsync(cancel).ConfigureAwait(false)).Frontier;
-        return Show(await ObjectRows.ValueOfAsync(source, cancel).ConfigureAwait(false), at);
-    }
+    private enum Pass { Write, Open, Compare }
 
-    private async Task<TableNote> TakeValueAsync(ObjectHandle source, IReadOnlyList<Edit> edits, Position shown, CancellationToken cancel)
-    {
-        var (at, why) = await ValueEdits.WriteAsync(source, shown, edits, cancel).ConfigureAwait(false);
-        Edits.Settle(database, edits, why is null ? [] : [.. edits.Select(edit => (edit, why))]);
-        Edits.Finish(database.Connection, note.Name);
-        // A later edit stands on what was there, until it is taken as well.
-        if (Edits.Any(database.Connection, note.Name)) return note with { Version = at };
-        return Show(await ObjectRows.ValueOfAsync(source.At(at), cancel).ConfigureAwait(false), at);
-    }
-
-    /// <summary>Shows an object that is one value: texts, counters and registers share a table.</summary>
-    public TableNote Show(Literal? value, Position at)
-    {
-        TableColumn[] columns = [new("name", "name", ColumnValues.Texts) { Role = ColumnRole.Key }, new("value", "value") { Role = ColumnRole.Item }];
-        bool isThere = database.Has(ObjectRows.Values);
-        using var writer = database.Writer(ObjectRows.Values, isThere ? columns : []);
-        if (!isThere) writer.Open(["name", "value"]);
-        writer.Changed = _ => Changed++;
-        writer.Write(RowOf.Single(note.Name, value));
-        writer.Finish();
-        if (!isThere || note.Version is null || note.Columns.Count == 0) database.Guard(new(ObjectRows.Values, default) { Columns = columns }, RowKind.Value);
-        return note with { Version = at, Columns = columns, Trouble = null };
-    }
-
-    private const string Value = "value";
+    private const string Deleted = "insert into hhs_edits (source, what, key) values (@p0, 'delete', @p1)";
+    private const string Replaced = "another program has put a table of its own in this place: rename it, or drop it, and ours comes back";
+    private const string Altered = "a trigger that is not ours alters what is shown, in the row";
+    private const string TriggersWereOff = "the row was changed while our triggers were missing or off, and is put back: write it again";
+    private const int RenamedAtOnce = 20_000;
 }

@@ -1,8 +1,6 @@
-using System.Globalization;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
-using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Record;
@@ -25,16 +23,17 @@ internal sealed class MemberEdits
     /// <param name="table">The table.</param>
     /// <param name="member">The member.</param>
     /// <param name="shown">What the space held at the version that the table shows.</param>
-    public MemberEdits(TableNote table, SpaceMember member, SpaceSnapshot shown)
+    /// <param name="keys">The keys of a list's items at that version.</param>
+    public MemberEdits(TableNote table, SpaceMember member, SpaceSnapshot shown, IReadOnlyList<string> keys)
     {
         (Table, Member) = (table, member);
         if (member is CounterMember or RegisterMember or TextMember) _value = new(member, shown);
         object? held = shown.PlainOf(member);
         _kind = MemberRows.KindOf(member, held);
-        _arePlain = table.Columns.Select(column => column.Property).Except(["key", "place", "author"]).SequenceEqual(["value"]);
+        _arePlain = table.ArePlain;
         if (_kind == RowKind.Record && !_arePlain) _kind = RowKind.Map;   // one without items yet
         foreach (var field in held as IReadOnlyList<RecordField> ?? []) Put(field.Name, field.Candidates);
-        if (_kind == RowKind.List) _items.AddRange(((IReadOnlyList<Literal>)held!).Select((item, i) => ((i + 1).ToString(CultureInfo.InvariantCulture), item)));
+        if (_kind == RowKind.List) _items.AddRange(keys.Zip((IReadOnlyList<Literal>)held!));
         if (_kind == RowKind.Set) foreach (var element in (IReadOnlyList<Literal>)held!) _elements[KeyOf(element)] = element;
     }
 
@@ -44,10 +43,24 @@ internal sealed class MemberEdits
     /// <summary>The member.</summary>
     public SpaceMember Member { get; }
 
+    /// <summary>The values that were written to a log, set or list, by the keys that their rows have in the table.</summary>
+    public Dictionary<string, Literal> Added { get; } = new(StringComparer.Ordinal);
+
     /// <summary>Why an edit can be no operation; null if it can.</summary>
-    public string? WhyNot(Edit edit) => edit.Trouble ?? _value?.WhyNot(edit.Cells[^1].Value)
-        ?? (Member is RecordMember ? StoredItem.WhyNoKey(edit.Key)
-            : Member is GrowSetMember && edit.What == "delete" ? "nothing is taken out of a set that only grows" : null);
+    public string? WhyNot(Edit edit) => edit.Trouble ?? Member switch
+    {
+        _ when _value is not null => _value.WhyNot(edit.Cells[^1].Value),
+        RecordMember => StoredItem.WhyNoKey(edit.Key),
+        GrowSetMember when edit.What == "delete" => "nothing is taken out of a set that only grows",
+        LogMember when edit.What == "delete" => TableRules.LogsGrow,
+        _ => new EditedItem(edit) is { IsWritten: true } item && (item.IsNew || _arePlain) && item.ToElement(null, _arePlain) is null ? EditedItem.NoValue : null,
+    };
+
+    /// <summary>Hears of an edit that is refused with its transaction. Later edits of its row were made from its values.</summary>
+    public void PassOver(Edit edit)
+    {
+        if (Member is RecordMember or CounterMember or RegisterMember && WhyNot(edit) is null) Write([edit], new());
+    }
 
     /// <summary>That a row is there, to which another one refers; null where nobody can ask.</summary>
     public Requirement? Has(string key) => Member is RecordMember record ? record.IsPresent(_kind == RowKind.Map ? StoredItem.Field(key, "") : key) : null;
@@ -58,25 +71,21 @@ internal sealed class MemberEdits
         if (_value is not null) return _value.Write(edits.Last().Cells[^1].Value, to);
         if (Member is ListMember list) return WriteItems(list, edits, to);
         if (Member is RecordMember record) return WriteFields(record, edits, to);
-        // The key of what was inserted is a provisional one: if it was taken away again at once, there was nothing.
-        var all = edits.ToLookup(edit => edit.What == "delete" && !ContentHash.TryParse(edit.Key, out _) && !_elements.ContainsKey(edit.Key));
-        var undone = all[true].Select(edit => edit.Key).ToHashSet(StringComparer.Ordinal);
         var conditions = new List<Requirement>();
-        foreach (var edit in all[false].Where(edit => !undone.Contains(edit.Key)))
+        foreach (var item in Member is LogMember ? edits.Select(edit => new EditedItem(edit)) : EditedItem.Of(edits))
         {
-            var value = edit.ToValue(_arePlain);
+            // An element goes with the last row that has it.
+            Added.Remove(item.Key);
+            if (_elements.Remove(item.Key, out var old) && Member is SetMember set && !Added.ContainsValue(old) && !_elements.ContainsKey(KeyOf(old)))
+            {
+                conditions.Add(set.Has(old));
+                to.Remove(set, old);
+            }
+            if (item.ToElement(null, _arePlain) is not { } value) continue;
+            _elements[item.Key] = Added[item.Key] = value;
             if (Member is LogMember log) to.Append(log, value);
-            else if (edit.What == "insert")
-            {
-                _elements[edit.Key] = _elements[KeyOf(value)] = value;
-                if (Member is GrowSetMember growing) to.Add(growing, value);
-                else to.Add((SetMember)Member, value);
-            }
-            else if (_elements.Remove(edit.Key, out var element))
-            {
-                conditions.Add(((SetMember)Member).Has(element));
-                to.Remove((SetMember)Member, element);
-            }
+            else if (Member is GrowSetMember growing) to.Add(growing, value);
+            else to.Add((SetMember)Member, value);
         }
         return conditions;
     }
@@ -84,7 +93,7 @@ internal sealed class MemberEdits
     private List<Requirement> WriteFields(RecordMember record, IEnumerable<Edit> edits, Transaction to)
     {
         var (written, removed, seen) = (new List<(string Name, Literal Value)>(), new List<string>(), new HashSet<string>(StringComparer.Ordinal));
-        foreach (var item in ItemsOf(edits))
+        foreach (var item in EditedItem.Of(edits))
         {
             if (_kind == RowKind.Record)
             {
@@ -104,8 +113,10 @@ internal sealed class MemberEdits
                 seen.UnionWith(properties.Select(property => StoredItem.Field(item.Key, property)).Append(itself));
                 continue;
             }
-            var stored = item.ToStored(_arePlain);
-            var whole = isThere ? _fields[itself][^1].Value as Literal.Map : null;
+            var added = StoredItem.AddedAs(_fields.GetValueOrDefault(itself, []));
+            var changed = properties.Select(name => KeyValuePair.Create(name, StoredItem.ChangedTo(_fields[StoredItem.Field(item.Key, name)])!));
+            var stored = item.ToStored(isThere ? StoredItem.From(item.Key, added, [.. changed]) : null, _arePlain);
+            var whole = added as Literal.Map;
             if (item.IsNew) stored = stored.WithoutOthers(properties.Union((whole ?? Literal.Map.Empty).Entries.ToArray().Select(property => property.Key)));
             int before = written.Count;
             bool isNew = new ItemFields(field => _fields.GetValueOrDefault(field, []), item.Key, properties).Write(stored, written, room: 0);
@@ -137,7 +148,7 @@ internal sealed class MemberEdits
     private List<Requirement> WriteItems(ListMember list, IEnumerable<Edit> edits, Transaction to)
     {
         var (before, conditions, added) = (_items.ToList(), new List<Requirement>(), new SortedDictionary<int, List<Literal>>());
-        foreach (var item in ItemsOf(edits))
+        foreach (var item in EditedItem.Of(edits))
         {
             int at = before.FindIndex(each => each.Key == item.Key);
             if (at >= 0)
@@ -145,9 +156,10 @@ internal sealed class MemberEdits
                 conditions.Add(list.ElementAt(at, before[at].Value));
                 to.Delete(list, at, 1);
             }
-            if (!item.IsGone)
+            if (!item.IsGone && (at >= 0 || item.IsNew))
             {
-                var value = item.ToElement(at < 0 || item.IsNew ? null : before[at].Value, _arePlain);
+                var old = at < 0 ? null : before[at].Value;
+                var value = Added[item.Key] = item.ToElement(old, _arePlain) ?? old ?? Literal.Map.Empty;
                 int place = item.Index is not { } wanted ? at : at >= 0 && at < wanted ? wanted + 1 : wanted;   // where it was there is one less then
                 if (place < 0 || place > before.Count) place = before.Count;
                 if (!added.TryGetValue(place, out var there)) added.Add(place, there = []);
@@ -163,9 +175,6 @@ internal sealed class MemberEdits
         foreach (var (place, values) in added) to.Insert(list, place, values);
         return conditions;
     }
-
-    private IEnumerable<EditedItem> ItemsOf(IEnumerable<Edit> edits) =>
-        edits.GroupBy(edit => edit.Key, StringComparer.Ordinal).Select(of => new EditedItem([.. of], _kind == RowKind.List));
 
     private void Put(string field, IReadOnlyList<ConflictCandidate> candidates)
     {

@@ -1,85 +1,86 @@
-using System.Globalization;
+using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Model;
-using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
 using Hhs.Model.Json;
+using Hhs.Model.Types.Sequence;
 
 namespace Hhs.Sql.Kept;
 
-/// <summary>Edits of a sequence's table as operations, at the version that the table shows.</summary>
-/// <remarks>
-/// Items are known by their places there, and are whole: one that changes is another one. Nonces follow from the edits, as in <see cref="ObjectEdits"/>.
-/// </remarks>
-/// <param name="source">The sequence.</param>
-/// <param name="arePlain">Whether its items are values, and have no properties.</param>
-/// <param name="shown">The version that the table shows.</param>
-internal sealed class SequenceEdits(ObjectHandle source, bool arePlain, Position shown)
+/// <summary>Edits of a sequence's table. A key is the lasting name of an item, and a changed item is another one.</summary>
+/// <param name="table">The table.</param>
+internal sealed class SequenceEdits(KeptTable table) : EditPlanner(table)
 {
-    private readonly Dictionary<string, (int Place, Literal Value)> _shown = new(StringComparer.Ordinal);
-    private ObjectHandle _seen = source.At(shown);
-    private List<string> _order = [];   // keys of the items that there are by now
-    private string _why = "";
-
-    /// <summary>Those that the sequence does not take, and why.</summary>
-    public List<(Edit Edit, string Why)> Refused { get; } = [];
-
-    /// <summary>Writes them; answers the version that they lead to.</summary>
-    /// <exception cref="HhsException">They cannot be stored now.</exception>
-    public async Task<Position> WriteAsync(IReadOnlyList<Edit> edits, CancellationToken cancel)
+    /// <inheritdoc/>
+    public override async Task<IReadOnlyList<Run>> PlanAsync(IReadOnlyList<Edit> edits, ObjectHandle seen, CancellationToken cancel)
     {
-        foreach (var item in await source.AskAsync<IReadOnlyList<Literal>>(new SequenceMessages.GetItems(), shown, cancel).ConfigureAwait(false))
-            _shown.Add((_shown.Count + 1).ToString(CultureInfo.InvariantCulture), (_shown.Count, item));
-        _order = [.. _shown.Keys];
-        Refused.AddRange(edits.Where(edit => edit.Trouble is not null).Select(edit => (edit, edit.Trouble!)));
-        EditedItem[] items = [.. edits.Where(edit => edit.Trouble is null).GroupBy(edit => edit.Key, StringComparer.Ordinal)
-            .Select(of => new EditedItem([.. of], isInList: true))];
-        if (!await TryAsync(items, cancel).ConfigureAwait(false))
-        {
-            // Those before the one that was refused are written, and are found again.
-            _seen = source.At(shown);
-            foreach (var item in items)
-                if (!await TryAsync([item], cancel).ConfigureAwait(false)) Refused.AddRange(item.Edits.Select(edit => (edit, _why)));
-        }
-        return _seen.Version!;
-    }
-
-    private async Task<bool> TryAsync(IReadOnlyList<EditedItem> items, CancellationToken cancel)
-    {
-        var (order, commands) = (_order.ToList(), new List<IObjectCommand>());
+        EditedItem[] items = [.. ItemsOf(edits)];
+        var find = new TableMessages.FindItems([.. items.Select(NameOf).Distinct()]);
+        var found = await seen.AskAsync<IReadOnlyList<(string Name, int Index, Literal Item)>>(find, null, cancel).ConfigureAwait(false);
+        var old = found.ToDictionary(each => each.Name, each => (each.Index, each.Item), StringComparer.Ordinal);
+        var splices = new List<Splice>();
+        bool isShifted = false;   // an item may have come between two that were neighbours
+        long bytes = 0;
         foreach (var item in items)
         {
-            var own = await CommandsAsync(item, order, cancel).ConfigureAwait(false);
-            commands.AddRange(own.Select((command, i) => new ObjectMessages.Marked($"{item.Edits[0].Id}.{i}", command)));
+            if (bytes > BytesMax) break;
+            string? name = old.TryGetValue(NameOf(item), out var was) ? NameOf(item) : null;
+            if (name is null && item.NeedsOld) throw Refusal(EditedItem.NoItem);
+            bool isPut = item.IsNew || (item.IsWritten && name is not null);
+            var (how, slot) = (name is null, isPut) switch
+            {
+                (true, true) => (How.Insert, item.Index ?? End),
+                (false, true) when item.Index is null => (isShifted ? How.Alone : How.Replace, was.Index),
+                (false, false) when item.IsGone => (How.Delete, End),
+                _ => (How.Alone, End),
+            };
+            if (splices is not [.., var open] || !open.GoesOnWith(how, slot)) splices.Add(open = new(how, slot, name, name is null ? slot : item.Index));
+            open.Edits.AddRange(item.Edits);
+            if (isPut) open.Items.Add(item.ToElement(was.Item, ArePlain) ?? throw Refusal(EditedItem.NoValue));
+            if (isPut) bytes += JsonText.Write(open.Items[^1]).Length;
+            if ((isPut || item.IsGone) && ElementId.TryParse(name, out var id)) open.Removed.Add(id);
+            isShifted |= item.Index is not null;
         }
-        try
+        return [.. splices.Select(splice => new Run(splice.Edits, [.. splice.Commands()]))];
+    }
+
+    /// <inheritdoc/>
+    public override void Written(IReadOnlyList<Edit> run, ContentHash entry)
+    {
+        foreach (var (offset, item) in ItemsOf(run).Where(item => item.IsWritten).Index()) Renamed[item.Key] = new ElementId(entry, offset).ToString();
+    }
+
+    private string NameOf(EditedItem item) => Renamed.GetValueOrDefault(item.Key, item.Key);
+
+    // Up to a row that comes again: its item has another name by then.
+    private static IEnumerable<EditedItem> ItemsOf(IReadOnlyList<Edit> edits)
+    {
+        var keys = new HashSet<string>(StringComparer.Ordinal);
+        return EditedItem.Of(edits.TakeWhile((edit, i) => keys.Add(edit.Key) || edits[i - 1].Key == edit.Key));
+    }
+
+    private enum How { Insert, Replace, Delete, Alone }
+
+    // Neighbouring items that one operation inserts, and the items that go instead.
+    private sealed class Splice(How kind, int first, string? old, int? index)
+    {
+        public List<Edit> Edits { get; } = [];
+
+        public List<Literal> Items { get; } = [];
+
+        public List<ElementId> Removed { get; } = [];
+
+        public bool GoesOnWith(How how, int slot) => how == kind && how != How.Alone && Edits.Count < SequencePayloads.ItemsMax
+            && slot == (first == End ? End : first + Items.Count);
+
+        public IEnumerable<IObjectCommand> Commands()
         {
-            if (commands.Count > 0) await _seen.ApplyAllAsync(commands, cancel).ConfigureAwait(false);
-            _order = order;
-            return true;
-        }
-        catch (HhsException refused) when (refused.Why.Code is not (RejectCode.TimedOut or RejectCode.NotStored))
-        {
-            _why = refused.Message;
-            return false;
+            bool isMoved = old is not null && index is not null && Removed.Count == 0;
+            if (Items.Count > 0 || isMoved) yield return new TableMessages.PlaceItems(Items, old, index);
+            foreach (var payload in SequencePayloads.Delete(Removed)) yield return new ObjectMessages.Operation(payload);
         }
     }
 
-    // What an item takes where the others are in an order, which it changes.
-    private async Task<IReadOnlyList<IObjectCommand>> CommandsAsync(EditedItem item, List<string> order, CancellationToken cancel)
-    {
-        int at = order.IndexOf(item.Key);
-        if (at < 0 && !item.IsNew) return [];
-        if (at >= 0) order.RemoveAt(at);
-        int place = Math.Min(item.Index ?? (at < 0 ? order.Count : at), order.Count);
-        if (!item.IsGone) order.Insert(place, item.Key);
-        int before = at >= 0 && place > at ? place + 1 : place;   // it is still where it was
-        if (item is { IsGone: false, IsNew: false, IsChanged: false }) return place == at ? [] : [new SequenceMessages.Move(at, before)];
-        var old = _shown.GetValueOrDefault(item.Key);
-        IObjectCommand[] added = item.IsGone ? [] : [new SequenceMessages.Insert(before, item.ToElement(item.IsNew ? null : old.Value, arePlain))];
-        if (at < 0) return added;
-        // What was there goes last: if the new one is refused, it stays.
-        var deleted = await source.AskAsync<IReadOnlyList<Literal.Map>>(new SequenceMessages.PlanDelete(old.Place, 1), shown, cancel).ConfigureAwait(false);
-        return [.. added, .. deleted.Select(operation => new ObjectMessages.Operation(operation))];
-    }
+    private const int BytesMax = 512 << 10;   // one more item still fits into an operation
+    private const int End = int.MaxValue;
 }

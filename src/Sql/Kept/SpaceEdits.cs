@@ -19,32 +19,37 @@ internal sealed class SpaceEdits(SpaceHandle space, IReadOnlyDictionary<string, 
     private readonly List<(List<Edit> Of, Task<ContentHash> Answer)> _sent = [];
     private SpaceSnapshot? _now;
 
-    /// <summary>Those that the space does not take, and why.</summary>
-    public List<(Edit Edit, string Why)> Refused { get; } = [];
+    /// <summary>Those that the space does not take, and why, by their numbers.</summary>
+    public Dictionary<long, string> Refused { get; } = [];
 
     /// <summary>Writes them.</summary>
     /// <param name="edits">The edits.</param>
     /// <param name="known">The nonces of those that were written before.</param>
     /// <param name="cancel">Ends the wait.</param>
     /// <exception cref="HhsException">They cannot be stored now.</exception>
-    public async Task WriteAsync(IEnumerable<Edit> edits, IReadOnlySet<string> known, CancellationToken cancel)
+    public async Task WriteAsync(IEnumerable<Edit> edits, ILookup<string, ContentHash> known, CancellationToken cancel)
     {
         // Who has seen the rows of another one has written his last row after it.
-        var groups = edits.OrderBy(edit => edit.Number).GroupBy(edit => edit.Together ?? edit.Id).Select(group => group.ToList());
+        var groups = edits.Where(edit => !edit.IsEmpty).OrderBy(edit => edit.Number).GroupBy(edit => edit.Together ?? edit.Id).Select(group => group.ToList());
         foreach (var group in groups.OrderBy(group => group[^1].Number))
         {
-            if (group[0].Together is ['?', ..]) Refuse(group, "the transaction has a 'begin' in hhs_together, and no 'end'");
-            else if (group.Select(edit => tables[edit.Table].WhyNot(edit)).FirstOrDefault(why => why is not null) is { } wrong) Refuse(group, wrong);
+            string? wrong = group[0].Together is ['?', ..] ? "the transaction has a 'begin' in hhs_together, and no 'end'"
+                : group.Select(edit => tables[edit.Table].WhyNot(edit)).FirstOrDefault(why => why is not null);
+            if (wrong is not null)
+            {
+                Refuse(group, wrong);
+                foreach (var edit in group) tables[edit.Table].PassOver(edit);
+            }
             else
             {
                 var transaction = new Transaction();
                 var conditions = group.GroupBy(edit => edit.Table).SelectMany(of => tables[of.Key].Write(of, transaction)).Concat(References(group)).ToArray();
-                if (transaction.Operations.Count == 0 || known.Contains(Mark + group[0].Id)) continue;
+                if (transaction.Operations.Count == 0 || known.Contains(Run.Mark + group[0].Id)) continue;
                 // There is room for as many conditions as for parts of one.
                 if (conditions.Length > Limits.ConditionPartsMax)
                     conditions = [.. conditions.Chunk(Limits.ConditionPartsMax - 1).Select(some => Requirement.AllOf(some))];
                 var command = new SpaceMessages.Transact(conditions, transaction.Operations, OnConflict.Review);
-                _sent.Add((group, space.Object.ApplyAsync(command, Mark + group[0].Id, cancel)));
+                _sent.Add((group, space.Object.ApplyAsync(command, Run.Mark + group[0].Id, cancel)));
                 if (_sent.Count == AtOnce) await HearAsync(cancel).ConfigureAwait(false);
             }
         }
@@ -71,7 +76,7 @@ internal sealed class SpaceEdits(SpaceHandle space, IReadOnlyDictionary<string, 
             {
                 await answer.ConfigureAwait(false);
             }
-            catch (HhsException refused) when (refused.Why.Code is not (RejectCode.TimedOut or RejectCode.NotStored))
+            catch (HhsException refused) when (EditWriter.IsRefusal(refused))
             {
                 Refuse(group, refused is TransactionRefusedException lost ? await WhyAsync(lost, cancel).ConfigureAwait(false)
                     : refused.Why.Code == RejectCode.OverLimit ? $"{refused.Message}: write fewer rows in one transaction" : refused.Message);
@@ -80,7 +85,7 @@ internal sealed class SpaceEdits(SpaceHandle space, IReadOnlyDictionary<string, 
         _sent.Clear();
     }
 
-    private void Refuse(List<Edit> group, string why) => Refused.AddRange(group.Select(edit => (edit, why)));
+    private void Refuse(List<Edit> group, string why) => group.ForEach(edit => Refused[edit.Number] = why);
 
     // Who was first, where a condition says what is there instead.
     private async Task<string> WhyAsync(TransactionRefusedException lost, CancellationToken cancel)
@@ -96,9 +101,6 @@ internal sealed class SpaceEdits(SpaceHandle space, IReadOnlyDictionary<string, 
             ? $"{table} {field.TrimEnd('/')} has {SpaceText.Argument(winner.Value!)} by now: {winner.Author} was first"
             : $"{table} has no {field.TrimEnd('/')}";
     }
-
-    /// <summary>What the nonces of edits begin with.</summary>
-    public const string Mark = "sql.";
 
     private const int AtOnce = 500;
 }

@@ -14,8 +14,17 @@ internal sealed record TableNote(string Name, ContentHash Object)
     /// <summary>The member, where the object is a space; null for the object itself.</summary>
     public ContentHash? Part { get; init; }
 
-    /// <summary>The version that the table shows; null for one that is to be filled.</summary>
+    /// <summary>The version that the table shows, and that its edits stand on; null before it is filled.</summary>
     public Position? Version { get; init; }
+
+    /// <summary>The kind of its object; null in a new note, and in one of an earlier release.</summary>
+    public RowKind? Kind { get; init; }
+
+    /// <summary>The work that it needs besides the changes since its version.</summary>
+    public Owed Owed { get; init; } = Owed.Columns;
+
+    /// <summary>Key id of the node that keeps it; null as long as none has.</summary>
+    public string? Keeper { get; init; }
 
     /// <summary>Its columns, with what the object calls them.</summary>
     public IReadOnlyList<TableColumn> Columns { get; init; } = [];
@@ -25,7 +34,7 @@ internal sealed record TableNote(string Name, ContentHash Object)
 
     /// <summary>The same for the columns that there are by now.</summary>
     public IEnumerable<(TableColumn Column, string Target)> References => from reference in Refers
-        let column = Columns.FirstOrDefault(column => IsName(column.Name, reference.Key) || IsName(column.Property, reference.Key))
+        let column = ColumnOf(reference.Key)
         where column is not null
         select (column, reference.Value);
 
@@ -35,22 +44,34 @@ internal sealed record TableNote(string Name, ContentHash Object)
     /// <summary>Why it does not follow its object; null if it does.</summary>
     public string? Trouble { get; init; }
 
+    /// <summary>The table that has its rows: objects that are one value share one.</summary>
+    public string Table => Kind == RowKind.Value ? ObjectRows.Values : Name;
+
+    /// <summary>Whether a new row is a value, and has no properties.</summary>
+    public bool ArePlain => Columns.All(column => column.Role != ColumnRole.Property);
+
+    /// <summary>A column by its name in SQL or in the object; null if there is none.</summary>
+    public TableColumn? ColumnOf(string name) => Columns.FirstOrDefault(column => IsName(column.Name, name) || IsName(column.Property, name));
+
     /// <summary>All of them, by name.</summary>
     public static IReadOnlyList<TableNote> In(DbConnection database)
     {
-        using var command = database.Command("select name, object, version, columns, trouble, is_written, part, refers from hhs_tables order by name");
+        using var command = database.Command($"select name, {string.Join(", ", Fields)} from hhs_tables order by name");
         using var read = command.ExecuteReader();
+        string? Text(string field) => read[field] as string;
         var notes = new List<TableNote>();
         while (read.Read())
         {
-            notes.Add(new(read.GetString(0), ContentHash.Parse(read.GetString(1)))
+            notes.Add(new(Text("name")!, ContentHash.Parse(Text("object")))
             {
-                Version = read.IsDBNull(2) ? null
-                    : Position.Of([.. JsonSerializer.Deserialize<string[]>(read.GetString(2))!.Select(entry => ContentHash.Parse(entry))]),
-                Columns = JsonSerializer.Deserialize<TableColumn[]>(read.GetString(3))!,
-                Trouble = read.IsDBNull(4) ? null : read.GetString(4), IsWritten = read.GetInt64(5) != 0,
-                Part = read.IsDBNull(6) ? null : ContentHash.Parse(read.GetString(6)),
-                Refers = read.IsDBNull(7) ? new Dictionary<string, string>() : JsonSerializer.Deserialize<Dictionary<string, string>>(read.GetString(7))!,
+                Version = Text("version") is { } version
+                    ? Position.Of([.. JsonSerializer.Deserialize<string[]>(version)!.Select(entry => ContentHash.Parse(entry))]) : null,
+                Columns = JsonSerializer.Deserialize<TableColumn[]>(Text("columns")!)!,
+                Trouble = Text("trouble"), IsWritten = read["is_written"] is not 0L, Keeper = Text("keeper"),
+                Part = Text("part") is { } part ? ContentHash.Parse(part) : null,
+                Refers = JsonSerializer.Deserialize<Dictionary<string, string>>(Text("refers") ?? "{}")!,
+                Kind = Text("kind") is { } kind ? Enum.Parse<RowKind>(kind) : null,
+                Owed = Text("owed") is { } owed ? Enum.Parse<Owed>(owed) : Owed.Rows,
             });
         }
         return notes;
@@ -60,13 +81,29 @@ internal sealed record TableNote(string Name, ContentHash Object)
     public void Write(DbConnection database)
     {
         string? version = Version is null ? null : JsonSerializer.Serialize(Version.Select(entry => entry.ToString()));
-        string now = DateTime.UtcNow.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
-        database.Execute("delete from hhs_tables where name = @p0", Name);
-        database.Execute("insert into hhs_tables (name, object, version, at, columns, trouble, is_written, part, refers) "
-            + "values (@p0, @p1, @p2, @p3, @p4, @p5, @p6, @p7, @p8)",
-            Name, Object.ToString(), version, now, JsonSerializer.Serialize(Columns), Trouble, IsWritten ? 1L : 0L, Part?.ToString(),
-            Refers.Count == 0 ? null : JsonSerializer.Serialize(Refers));
+        database.Execute($"insert into hhs_tables (name, {string.Join(", ", Fields)}) values (@p0{string.Concat(Fields.Select((_, i) => $", @p{i + 1}"))}) "
+            + $"on conflict (name) do update set {string.Join(", ", Fields.Select(field => $"{field} = excluded.{field}"))}",
+            Name, Object.ToString(), version, Now, JsonSerializer.Serialize(Columns), Trouble, IsWritten ? 1L : 0L, Part?.ToString(),
+            Refers.Count == 0 ? null : JsonSerializer.Serialize(Refers), Keeper, Kind?.ToString(), Owed.ToString());
     }
 
+    /// <summary>The time, as our tables have it.</summary>
+    public static string Now => DateTime.UtcNow.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
+
     private static bool IsName(string one, string other) => one.Equals(other, StringComparison.OrdinalIgnoreCase);
+
+    private static readonly string[] Fields = ["object", "version", "at", "columns", "trouble", "is_written", "part", "refers", "keeper", "kind", "owed"];
+}
+
+/// <summary>Work that a table needs besides the changes since its version.</summary>
+internal enum Owed
+{
+    /// <summary>None.</summary>
+    Nothing,
+
+    /// <summary>All its rows are compared with the object.</summary>
+    Rows,
+
+    /// <summary>It also gets a column for each property that its object has by now.</summary>
+    Columns,
 }

@@ -3,7 +3,6 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Model;
-using Hhs.Model.Dag;
 using Hhs.Model.Json;
 using Hhs.Model.Parts;
 using Hhs.Model.Types.Counter;
@@ -12,40 +11,44 @@ using Hhs.Model.Types.Text;
 
 namespace Hhs.Sql.Kept;
 
-/// <summary>Edits of an object that is one value, as operations at the version that its row shows.</summary>
-/// <remarks>They say what differs there, so that it merges with what others write.</remarks>
-internal static class ValueEdits
+/// <summary>Edits of an object that is one value. Their operations say what differs, so they merge with what others write.</summary>
+/// <param name="table">The table.</param>
+/// <param name="type">The id of the object's type.</param>
+internal sealed class ValueEdits(KeptTable table, string type) : EditPlanner(table)
 {
-    /// <summary>Writes what the row has in the end.</summary>
-    /// <returns>The version that this leads to, and why the object does not take it; null if it does.</returns>
-    /// <exception cref="HhsException">It cannot be stored now.</exception>
-    public static async Task<(Position At, string? Why)> WriteAsync(ObjectHandle source, Position shown, IReadOnlyList<Edit> edits, CancellationToken cancel)
+    private readonly Dictionary<long, BigInteger> _before = [];   // the whole number that an edit has found in the row, where another edit had put it
+    private BigInteger? _last;
+
+    /// <inheritdoc/>
+    public override bool AddsUp => type == CounterType.Id;
+
+    /// <inheritdoc/>
+    public override Task SeeAsync(IReadOnlyList<Edit> edits, ObjectHandle shown, CancellationToken cancel)
     {
-        if (edits[^1].Trouble is { } trouble) return (shown, trouble);
-        var seen = source.At(shown);
-        try
+        foreach (var edit in AddsUp ? edits : [])
         {
-            var operations = await OperationsAsync(seen, edits[^1].Cells[0].Value, cancel).ConfigureAwait(false);
-            // Nonces that follow from the edit: taken once more, after a crash, it makes the entries that are there already.
-            var marked = operations.Select((operation, i) => new ObjectMessages.Marked($"{edits[0].Id}.{i}", operation));
-            if (operations.Count > 0) await seen.ApplyAllAsync([.. marked], cancel).ConfigureAwait(false);
-            return (seen.Version!, null);
+            if (_last is { } before) _before[edit.Number] = before;
+            _last = edit.Cells is [var cell] && BigInteger.TryParse(TextOf(cell.Value), out var total) ? total : null;
         }
-        catch (HhsException refused) when (refused.Why.Code is not (RejectCode.TimedOut or RejectCode.NotStored))
-        {
-            return (shown, refused.Message);
-        }
+        return Task.CompletedTask;
     }
 
-    private static async Task<IReadOnlyList<IObjectCommand>> OperationsAsync(ObjectHandle seen, Literal written, CancellationToken cancel)
+    /// <inheritdoc/>
+    public override async Task<IReadOnlyList<Run>> PlanAsync(IReadOnlyList<Edit> edits, ObjectHandle seen, CancellationToken cancel) =>
+        [new(edits, await OperationsAsync(edits, seen, cancel).ConfigureAwait(false))];
+
+    private async Task<IReadOnlyList<IObjectCommand>> OperationsAsync(IReadOnlyList<Edit> edits, ObjectHandle seen, CancellationToken cancel)
     {
-        string text = TextOf(written);
-        switch (seen.TypeId)
+        var written = edits[^1].Cells[0].Value;
+        switch (type)
         {
             case CounterType.Id:
-                long more = Difference(await new CounterHandle(seen).ValueAsync(null, cancel).ConfigureAwait(false), written);
-                return more == 0 ? [] : [new CounterMessages.Increment(more)];
+                foreach (var edit in edits) Whole(edit.Cells[0].Value);
+                // A correction of what was no number counts from the total.
+                if (!_before.TryGetValue(edits[0].Number, out var was)) was = await new CounterHandle(seen).ValueAsync(null, cancel).ConfigureAwait(false);
+                return Difference(was, written) is var more and not 0 ? [new CounterMessages.Increment(more)] : [];
             case TextType.Id:
+                string text = TextOf(written);
                 var (start, removed, added) = RunEdits.Between(await new TextHandle(seen).TextAsync(null, cancel).ConfigureAwait(false), text);
                 var deleted = removed == 0 ? []
                     : await seen.AskAsync<IReadOnlyList<Literal.Map>>(new TextMessages.PlanDelete(start, removed), null, cancel).ConfigureAwait(false);
@@ -54,7 +57,7 @@ internal static class ValueEdits
             case RegisterType.Id when written.Equals(ItemJson.Absent): return [new RegisterMessages.Clear()];
             case RegisterType.Id:
                 return [new RegisterMessages.Set(CellValue.Like(await new RegisterHandle(seen).ValueAsync(null, cancel).ConfigureAwait(false), written))];
-            default: throw Refused($"nobody can write a {Reject.Excerpt(seen.TypeId)} here");
+            default: throw Refusal($"nobody can write a {Reject.Excerpt(type)} here");
         }
     }
 
@@ -62,14 +65,14 @@ internal static class ValueEdits
     /// <exception cref="HhsException">Nothing does.</exception>
     public static long Difference(BigInteger before, Literal written)
     {
-        if (!BigInteger.TryParse(TextOf(written), out var total)) throw Refused("a counter is a whole number");
-        if (BigInteger.Abs(total - before) > long.MaxValue) throw Refused("one operation adds no more than 64 bits have room for");
-        return (long)(total - before);
+        var more = Whole(written) - before;
+        return BigInteger.Abs(more) <= long.MaxValue ? (long)more : throw Refusal("one operation adds no more than 64 bits have room for");
     }
 
     /// <summary>What was written to a text, or to a counter.</summary>
     public static string TextOf(Literal written) =>
         written is Literal.String { Value: var text } ? text : written.Equals(ItemJson.Absent) ? "" : written.ToString()!;
 
-    private static HhsException Refused(string why) => new(new(RejectCode.InvalidOperation, why));
+    private static BigInteger Whole(Literal written) =>
+        BigInteger.TryParse(TextOf(written), out var total) ? total : throw Refusal("a counter is a whole number");
 }

@@ -1,5 +1,6 @@
 using System.Data;
 using System.Data.Common;
+using System.Globalization;
 using System.Text;
 using Hhs.Sql.Kept;
 using Npgsql;
@@ -12,7 +13,13 @@ internal sealed class PostgresTables : TablesDatabase
     private readonly NpgsqlConnection _database;
     private readonly string _settings;   // an open connection forgets its password
 
-    private PostgresTables(string settings) => (_database, _settings) = (new(settings), settings);
+    private PostgresTables(string settings)
+    {
+        // A router drops an idle connection without a word, and we would hear of no edit.
+        var kept = new NpgsqlConnectionStringBuilder(settings);
+        if (kept.KeepAlive == 0) kept.KeepAlive = KeepAliveSeconds;
+        (_database, _settings) = (new(kept.ToString()), kept.ToString());
+    }
 
     /// <summary>Opens one, in the schema that comes first for whoever connects.</summary>
     /// <exception cref="NpgsqlException">It cannot be reached, or nothing can be made there.</exception>
@@ -21,10 +28,7 @@ internal sealed class PostgresTables : TablesDatabase
         var tables = new PostgresTables(settings);
         try
         {
-            tables._database.Open();
-            tables._database.Execute(PostgresTriggers.Begin);
-            const string HasPart = "select 'yes' from pg_attribute where attrelid = 'hhs_tables'::regclass and attname = 'part'";
-            if (tables._database.Texts(HasPart).Count == 0) tables._database.Execute(PostgresTriggers.Later);
+            tables.Connect();
             return tables;
         }
         catch
@@ -38,11 +42,20 @@ internal sealed class PostgresTables : TablesDatabase
     public override DbConnection Connection => _database;
 
     /// <inheritdoc/>
-    public override bool Reconnect()
+    public override bool HasTypes => true;
+
+    /// <inheritdoc/>
+    public override void Connect()
     {
-        if (_database.State == ConnectionState.Open) return false;
-        _database.Open();
-        return true;
+        if (_database.State != ConnectionState.Open) _database.Open();
+        if (_database.Texts(Whole, (object)OwnTables.ToArray()).Count > 0) return;
+        using var all = _database.BeginTransaction();
+        _database.Execute($"set local lock_timeout = '2s'; select pg_advisory_xact_lock(hashtext('hhs_tables')); {PostgresTriggers.Tables}");
+        foreach (var (table, column) in LaterColumns) _database.Execute($"alter table {table} add column if not exists {column} text");
+        _database.Execute($"alter table hhs_edits alter together set default txid_current()::text; {CompareAll}");
+        string schema = _database.Texts("select relnamespace::regnamespace::text from pg_class where oid = 'hhs_tables'::regclass")[0];
+        _database.Execute(PostgresTriggers.Functions(schema));
+        all.Commit();
     }
 
     /// <inheritdoc/>
@@ -61,7 +74,7 @@ internal sealed class PostgresTables : TablesDatabase
         var words = plain.SelectMany((c, i) => i > 0 && char.IsUpper(c) && char.IsLower(plain[i - 1]) ? (char[])['_', c] : [c]);
         string lower = string.Concat(words).ToLowerInvariant();
         while (Encoding.UTF8.GetByteCount(lower) > NameBytesMax) lower = lower[..^1];
-        return _database.Texts("select word from pg_get_keywords() where word = @p0 and catcode in ('R', 'T')", lower).Count > 0 ? lower + "_" : lower;
+        return _database.Texts(Reserved, lower).Count > 0 ? lower + "_" : lower;
     }
 
     /// <inheritdoc/>
@@ -71,13 +84,30 @@ internal sealed class PostgresTables : TablesDatabase
     public override IRowWriter Writer(string table, IReadOnlyList<TableColumn> known) => new PostgresWriter(this, table, known);
 
     /// <inheritdoc/>
-    public override void Guard(TableNote note, RowKind kind) => new PostgresTriggers(_database, note, kind).Make();
+    public override void Guard(TableNote note) => new PostgresTriggers(_database, note).Make();
 
     /// <inheritdoc/>
-    public override bool IsGuarded(string table) => PostgresTriggers.Of(_database, table).Count > 0;
+    public override bool IsGuarded(TableNote note) => new PostgresTriggers(_database, note).AreThere;
 
     /// <inheritdoc/>
-    public override CellValue Read(TableColumn column, object value) => PostgresCells.Read(column, (string)value);
+    public override bool IsOurs(string table) => PostgresTriggers.Of(_database, table).Count > 0;
+
+    /// <inheritdoc/>
+    public override bool HasOtherTriggers(string table) =>
+        _database.Texts("select tgname::text from pg_trigger where tgrelid = to_regclass(@p0) and tgname not like 'hhs\\_%'", SqlText.Quoted(table)).Count > 0;
+
+    /// <inheritdoc/>
+    public override long Touched(string table) => long.Parse(_database.Texts("select (pg_stat_get_xact_tuples_inserted(t) + pg_stat_get_xact_tuples_updated(t) "
+        + "+ pg_stat_get_xact_tuples_deleted(t))::text from to_regclass(@p0) t", SqlText.Quoted(table))[0], CultureInfo.InvariantCulture);
+
+    /// <inheritdoc/>
+    public override void Silence(string table) => _database.Execute("select set_config('hhs.own', @p0, true)", table);
+
+    /// <inheritdoc/>
+    public override string Pairs(string parameter) => $"jsonb_each_text({parameter}::jsonb)";
+
+    /// <inheritdoc/>
+    public override CellValue Read(TableColumn column, object value) => PostgresCells.Read(column, value as string ?? "null");
 
     /// <inheritdoc/>
     public override string? WordsOf(DbException failure) =>
@@ -89,30 +119,30 @@ internal sealed class PostgresTables : TablesDatabase
 
     /// <inheritdoc/>
     protected override IEnumerable<string> Own =>
-        [.. base.Own, "function hhs_wait()", "function hhs_key()", "function hhs_note()", "function hhs_value()", "function hhs_refuse()"];
+        [$"table {string.Join(", ", OwnTables)}", "function hhs_wait(), hhs_key(), hhs_note(), hhs_value(), hhs_refuse()"];
 
     /// <inheritdoc/>
     /// <remarks>
-    /// Whoever writes has a share of the lock before he locks a row. We give way sooner than PostgreSQL looks for deadlocks, so nobody else has to.
+    /// Each writer has a share of the lock before it locks a row. We give way sooner than PostgreSQL looks for deadlocks, so nobody else has to.
+    /// If this machine loses its power meanwhile, the server notices within a minute, and frees the lock.
     /// </remarks>
     public override async Task WriteAsync(Func<Task> work)
     {
-        await using var all = await _database.BeginTransactionAsync().ConfigureAwait(false);
-        _database.Execute("set local lock_timeout = '500ms'; lock table hhs_edits in exclusive mode; set local hhs.own = 'on'");
+        await using var all = await _database.BeginTransactionAsync(IsolationLevel.ReadCommitted).ConfigureAwait(false);
+        _database.Execute("set local tcp_keepalives_idle = 20; set local tcp_keepalives_interval = 10; set local tcp_keepalives_count = 3; "
+            + "set local lock_timeout = '500ms'; lock table hhs_edits in exclusive mode");
         await work().ConfigureAwait(false);
         await all.CommitAsync().ConfigureAwait(false);
     }
 
     /// <inheritdoc/>
-    public override async Task<string> TransactAsync(Func<DbConnection, Task> write, CancellationToken cancel)
+    public override async Task TransactAsync(Func<DbConnection, string, Task> write, CancellationToken cancel)
     {
         await using var other = new NpgsqlConnection(_settings);
         await other.OpenAsync(cancel).ConfigureAwait(false);
         await using var all = await other.BeginTransactionAsync(cancel).ConfigureAwait(false);
-        string together = other.Texts("select txid_current()::text")[0];
-        await write(other).ConfigureAwait(false);
+        await write(other, other.Texts("select txid_current()::text")[0]).ConfigureAwait(false);
         await all.CommitAsync(cancel).ConfigureAwait(false);
-        return together;
     }
 
     /// <inheritdoc/>
@@ -126,7 +156,16 @@ internal sealed class PostgresTables : TablesDatabase
         while (true) await other.WaitAsync(end).ConfigureAwait(false);
     }
 
-    private const int NameBytesMax = 59;
+    private const int NameBytesMax = 59, KeepAliveSeconds = 15;
+
+    // Every table has columns such as ctid and xmin of itself.
+    private const string Reserved = "select word from pg_get_keywords() where word = @p0 and catcode in ('R', 'T') "
+        + "union all select attname::text from pg_attribute where attrelid = 'pg_class'::regclass and attnum < 0 and attname = @p0";
+
+    // Earlier releases make their own functions whenever they open the database.
+    private const string Whole = "select 'yes' where not exists (select from unnest(@p0) t where to_regclass(t) is null) "
+        + "and exists (select from pg_attribute where attrelid = to_regclass('hhs_tables') and attname = 'owed') "
+        + "and exists (select from pg_proc where oid = to_regproc('hhs_note') and prosrc like '%stands%')";
 
     private static readonly string[] ForNow =
         [PostgresErrorCodes.DiskFull, PostgresErrorCodes.LockNotAvailable, PostgresErrorCodes.DeadlockDetected, PostgresErrorCodes.AdminShutdown];

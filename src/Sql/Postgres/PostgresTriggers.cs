@@ -1,67 +1,61 @@
+using System.Security.Cryptography;
+using System.Text;
 using Hhs.Sql.Kept;
 using Npgsql;
+using static Hhs.Sql.Kept.TableRules;
 
 namespace Hhs.Sql.Postgres;
 
 /// <summary>Triggers of a table in PostgreSQL: they note what others write, or refuse it.</summary>
+/// <remarks>They note a row as it stands, also under <c>session_replication_role</c>. A name ends with the hash of its definition.</remarks>
 /// <param name="database">Where it is.</param>
 /// <param name="note">The table.</param>
-/// <param name="kind">What its object is.</param>
-internal sealed class PostgresTriggers(NpgsqlConnection database, TableNote note, RowKind kind)
+internal sealed class PostgresTriggers(NpgsqlConnection database, TableNote note)
 {
-    private readonly string _table = SqlText.Quoted(note.Name), _key = SqlText.Quoted(note.Columns[0].Name);
-    private int _count;
+    private readonly string _table = SqlText.Quoted(note.Table);
+    private readonly TableRules _rules = new(note, "is distinct from");
+
+    /// <summary>Whether the table has just these, and each is enabled.</summary>
+    public bool AreThere => database.Texts($"select tgname::text || tgenabled::text {Ours}", _table).ToHashSet(StringComparer.Ordinal)
+        .SetEquals(Named().Select(each => each.Name + "A"));
 
     /// <summary>Makes them, in the place of those that the table has.</summary>
-    public void Make()
+    public void Make() => database.Execute(string.Concat(Of(database, note.Table).Select(old => $"drop trigger {SqlText.Quoted(old)} on {_table}; "))
+        + string.Concat(Named().Select(each => $"create trigger {each.Name} {each.Definition}; alter table {_table} enable always trigger {each.Name}; ")));
+
+    /// <summary>The names of those that a table has.</summary>
+    public static IReadOnlyList<string> Of(NpgsqlConnection database, string table) => database.Texts($"select tgname::text {Ours}", SqlText.Quoted(table));
+
+    private IEnumerable<(string Name, string Definition)> Named() => All().Select((definition, i) =>
+        ($"hhs_{i:00}_{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(definition)), 0, 4)}", definition));
+
+    private IEnumerable<string> All()
     {
-        foreach (string old in Of(database, note.Name)) database.Execute($"drop trigger {SqlText.Quoted(old)} on {_table}");
-        Create("before truncate", "statement", "true", "hhs_refuse('truncate would tell us nothing: say ''delete from'' instead')");
-        if (kind == RowKind.Value)
+        string key = Text(note.Columns[0].Name), changed = _rules.Changed(_rules.Edited);
+        yield return $"before truncate on {_table} execute function hhs_refuse('truncate would tell us nothing: say ''delete from'' instead')";
+        foreach (var (what, why, when) in _rules.Refusals())
         {
-            Create("before update", "statement", "true", "hhs_wait()");
-            Refuse("insert or delete", "''hhs tables'' adds and drops its rows");
-            Refuse("update", "a row keeps its name", $"old.{_key} is distinct from new.{_key}");
-            Create("after update", "row", "old.value is distinct from new.value", "hhs_value()");
-            return;
+            yield return OfRows($"before {what}", when, $"hhs_refuse({Text(why)})");
+            // A trigger of the user can change the row after that.
+            if (what == "update") yield return OfRows("after update", when, $"hhs_refuse({Text(why)})");
         }
-        if (!note.IsWritten)
-        {
-            Refuse("insert or update or delete", "it is only read here: change the object, or add the table with --write");
-            return;
-        }
-        Create("before insert or update or delete", "statement", "true", "hhs_wait()");
-        Create("before insert", "row", "true", $"hhs_key('{note.Columns[0].Name}')");
-        Create("after insert or update or delete", "row", "true", $"hhs_note('{note.Columns[0].Name}'{(kind == RowKind.Log ? ", 'author'" : "")})");
-        if (kind is RowKind.Log or RowKind.Set) Refuse("update", "its rows stay as they are");
-        else Refuse("update", "a row keeps its key: insert another one", $"old.{_key} is distinct from new.{_key}");
-        if (kind == RowKind.Log) Refuse("delete", "nothing is taken out of a log");
-        if (note.Columns.FirstOrDefault(column => column.Property == TableColumns.More) is not { } more) return;
-        string rest = SqlText.Quoted(more.Name);
-        Refuse("insert", $"''hhs tables rebuild'' makes columns of what is in {more.Name}", $"new.{rest} is not null");
-        Refuse("update", $"''hhs tables rebuild'' makes columns of what is in {more.Name}", $"old.{rest} is distinct from new.{rest}");
+        if (note.Kind != RowKind.Value && !note.IsWritten) yield break;
+        yield return $"before insert or update or delete on {_table} execute function hhs_wait()";
+        yield return OfRows("after update", changed, note.Kind == RowKind.Value ? "hhs_value()" : $"hhs_note({key})");
+        if (note.Kind == RowKind.Value) yield break;
+        yield return OfRows("before insert", $"new.{SqlText.Quoted(note.Columns[0].Name)} is null", $"hhs_key({key})");
+        yield return OfRows("after insert or delete", "true", $"hhs_note({key})");
     }
 
-    /// <summary>Those that a table has.</summary>
-    public static IReadOnlyList<string> Of(NpgsqlConnection database, string table) =>
-        database.Texts("select tgname::text from pg_trigger where tgrelid = to_regclass(@p0) and tgname like 'hhs\\_%'", SqlText.Quoted(table));
+    private string OfRows(string at, string when, string function)
+    {
+        string source = note.Kind != RowKind.Value ? Text(note.Name) : at.EndsWith("insert", StringComparison.Ordinal) ? "new.name" : "old.name";
+        return $"{at} on {_table} for each row when (coalesce(current_setting('hhs.own', true), '') not in ('on', {source}) and {when}) "
+            + $"execute function {function}";
+    }
 
-    private void Refuse(string what, string why, string when = "true") => Create($"before {what}", "row", when, $"hhs_refuse('{why}')");
-
-    private void Create(string at, string each, string when, string what) =>
-        database.Execute($"create trigger hhs_{_count++:00} {at} on {_table} for each {each} "
-            + $"when (coalesce(current_setting('hhs.own', true), '') <> 'on' and ({when})) execute function {what}");
-
-    /// <summary>What databases of earlier versions lack.</summary>
-    public const string Later = """
-        alter table hhs_tables add column part text;
-        alter table hhs_tables add column refers text;
-        alter table hhs_edits add column together text default txid_current()::text;
-        alter table hhs_refused add column together text;
-        """;
-
-    /// <summary>What all tables share. Whoever may write one of them may do so without a right to anything else here.</summary>
-    public const string Begin = """
+    /// <summary>Our own tables, as the first release had them.</summary>
+    public const string Tables = """
         create table if not exists hhs_tables
             (name text primary key, object text not null, version text, at text, columns text not null, trouble text, is_written bigint not null);
         create table if not exists hhs_edits (number bigint generated always as identity primary key,
@@ -69,9 +63,16 @@ internal sealed class PostgresTriggers(NpgsqlConnection database, TableNote note
         create table if not exists hhs_cells (edit bigint, name text, value jsonb, primary key (edit, name));
         create table if not exists hhs_conflicts (source text, key text, field text, shown text, other text, author text);
         create table if not exists hhs_refused (number bigint generated always as identity primary key, source text, key text, what text, reason text, at text);
-        create or replace function hhs_wait() returns trigger language plpgsql security definer set search_path from current as $$
+        """;
+
+    /// <summary>The functions that all tables share. A role that may write one table needs no right to anything else here.</summary>
+    /// <remarks>They run as their owner. So temporary tables come last in their path, and no other role can put them on a table.</remarks>
+    /// <param name="schema">The schema of our tables, quoted.</param>
+    public static string Functions(string schema) => $$"""
+        create or replace function hhs_wait() returns trigger language plpgsql security definer set search_path = {{schema}}, pg_temp as $$
             begin
                 lock table hhs_edits in row exclusive mode;
+                if current_setting('synchronous_commit') = 'off' then perform set_config('synchronous_commit', 'on', true); end if;
                 return null;
             end $$;
         create or replace function hhs_key() returns trigger language plpgsql as $$
@@ -81,21 +82,23 @@ internal sealed class PostgresTriggers(NpgsqlConnection database, TableNote note
                 end if;
                 return new;
             end $$;
-        create or replace function hhs_note() returns trigger language plpgsql security definer set search_path from current as $$
+        create or replace function hhs_note() returns trigger language plpgsql security definer set search_path = {{schema}}, pg_temp as $$
             declare
                 was jsonb := case when tg_op = 'INSERT' then '{}' else to_jsonb(old) end;
                 now jsonb := case when tg_op = 'DELETE' then '{}' else to_jsonb(new) end;
+                row_key text := coalesce(now->>tg_argv[0], was->>tg_argv[0]);
+                stands jsonb;
                 edit bigint;
             begin
-                if was = now then return null; end if;
-                insert into hhs_edits (source, what, key)
-                    values (tg_table_name, lower(tg_op), coalesce(now->>tg_argv[0], was->>tg_argv[0])) returning number into edit;
-                insert into hhs_cells select edit, c.key, c.value from jsonb_each(now) c
-                    where c.key <> tg_argv[0] and c.key <> coalesce(tg_argv[1], '') and c.value <> coalesce(was->c.key, 'null');
+                execute format('select to_jsonb(t.*) from %I.%I t where t.%I = $1', tg_table_schema, tg_table_name, tg_argv[0]) into stands using row_key;
+                if (stands is null) <> (tg_op = 'DELETE') then return null; end if;
+                insert into hhs_edits (source, what, key) values (tg_table_name, lower(tg_op), row_key) returning number into edit;
+                insert into hhs_cells select edit, c.key, c.value from jsonb_each(stands) c
+                    where c.key <> tg_argv[0] and case when tg_op = 'INSERT' then c.value <> 'null' else now->c.key <> was->c.key end;
                 notify hhs_edits;
                 return null;
             end $$;
-        create or replace function hhs_value() returns trigger language plpgsql security definer set search_path from current as $$
+        create or replace function hhs_value() returns trigger language plpgsql security definer set search_path = {{schema}}, pg_temp as $$
             declare
                 edit bigint;
             begin
@@ -103,7 +106,7 @@ internal sealed class PostgresTriggers(NpgsqlConnection database, TableNote note
                     raise exception '% is only read here: change the object, or add it with --write', new.name;
                 end if;
                 insert into hhs_edits (source, what, key) values (new.name, 'update', new.name) returning number into edit;
-                insert into hhs_cells values (edit, 'value', to_jsonb(new.value));
+                insert into hhs_cells select edit, 'value', to_jsonb(v.value) from hhs_values v where v.name = new.name;
                 notify hhs_edits;
                 return null;
             end $$;
@@ -111,5 +114,8 @@ internal sealed class PostgresTriggers(NpgsqlConnection database, TableNote note
             begin
                 raise exception '% shows an object of hhs: %', tg_table_name, tg_argv[0];
             end $$;
+        revoke execute on function hhs_wait(), hhs_note(), hhs_value() from public;
         """;
+
+    private const string Ours = "from pg_trigger where tgrelid = to_regclass(@p0) and tgname like 'hhs\\_%'";
 }

@@ -2,15 +2,22 @@ using System.Data;
 using System.Data.Common;
 using Hhs.Sql.Kept;
 using Microsoft.Data.Sqlite;
+using SQLitePCL;
 
 namespace Hhs.Sql.Sqlite;
 
 /// <summary>SQLite file with tables that show objects.</summary>
+/// <remarks>
+/// It is in WAL mode while we have it open, so readers go on while we write. Afterwards it has the mode that it had before:
+/// a user who may only read cannot open a file in WAL mode that nobody else has open.
+/// </remarks>
 internal sealed class SqliteTables : TablesDatabase
 {
     private readonly string _path;
     private readonly SqliteConnection _database;
-    private string _journal = "";   // how the file was written before us; empty if there was none
+    private string? _journal;   // the mode that it is to have after us; null for WAL
+    private bool _isNew;
+    private (string Table, long Rows) _touched = ("", 0);
 
     private SqliteTables(string path)
     {
@@ -35,28 +42,40 @@ internal sealed class SqliteTables : TablesDatabase
         }
     }
 
-    private void Connect()
-    {
-        bool isNew = !File.Exists(_path);
-        _database.Open();
-        _journal = isNew ? "" : _database.Texts("pragma journal_mode")[0];
-        _database.Execute("pragma journal_mode = wal");   // who reads goes on while we write
-        _database.Execute("pragma synchronous = normal");
-        _database.Execute("pragma secure_delete = on");   // what is dropped can be private, and would stay in free pages
-        _database.Execute(Begin);
-        if (_database.Texts("select name from pragma_table_info('hhs_tables') where name = 'part'").Count == 0) _database.Execute(Later);
-    }
-
     /// <inheritdoc/>
     public override DbConnection Connection => _database;
 
     /// <inheritdoc/>
-    public override bool Reconnect()
+    public override bool HasTypes => false;
+
+    /// <inheritdoc/>
+    public override void Connect()
     {
-        if (_database.State == ConnectionState.Open && File.Exists(_path)) return false;
-        _database.Close();
-        Connect();
-        return true;
+        if (!File.Exists(_path)) _database.Close();
+        if (_database.State != ConnectionState.Open)
+        {
+            (_isNew, _journal) = (!File.Exists(_path), null);
+            _database.Open();
+            // What is dropped can be private, and would stay in free pages.
+            _database.Execute("pragma busy_timeout = 250; pragma synchronous = normal; pragma secure_delete = on");
+            if (Has("hhs_file")) _journal = _database.Texts("select journal from hhs_file") is [var owed, ..] ? owed : null;
+            else if (Has("hhs_tables") && _database.Texts(OthersTables).Count == 0) _journal = "delete";   // an earlier release has made the file
+        }
+        string mode = _database.Texts("pragma journal_mode")[0];
+        if (mode == "wal" && IsWhole) return;
+        if (mode != "wal") _journal = mode;
+        _database.Execute("pragma journal_mode = wal");
+        using var all = _database.BeginTransaction(deferred: false);
+        bool isWhole = IsWhole;
+        _database.Execute(Tables);
+        foreach (var (table, column) in LaterColumns)
+        {
+            if (_database.Texts("select name from pragma_table_info(@p0) where name = @p1", table, column).Count == 0)
+                _database.Execute($"alter table {table} add column {column} text");
+        }
+        if (!isWhole) _database.Execute($"{Together} {CompareAll}");
+        _database.Execute("delete from hhs_file; insert into hhs_file select @p0 where @p0 is not null", _journal);
+        all.Commit();
     }
 
     /// <inheritdoc/>
@@ -78,10 +97,47 @@ internal sealed class SqliteTables : TablesDatabase
     public override IRowWriter Writer(string table, IReadOnlyList<TableColumn> known) => new SqliteWriter(_database, table, known);
 
     /// <inheritdoc/>
-    public override void Guard(TableNote note, RowKind kind) => new SqliteTriggers(_database, note, kind).Make();
+    public override void Guard(TableNote note) => new SqliteTriggers(_database, note).Make();
 
     /// <inheritdoc/>
-    public override bool IsGuarded(string table) => SqliteTriggers.Of(_database, table).Count > 0;
+    public override bool IsGuarded(TableNote note) =>
+        new SqliteTriggers(_database, note).AreThere && _database.Texts("select 'off' from hhs_own where is_writing = 1").Count == 0;
+
+    /// <inheritdoc/>
+    public override bool IsOurs(string table) => SqliteTriggers.Of(_database, table).Count > 0;
+
+    /// <inheritdoc/>
+    public override bool HasOtherTriggers(string table) => _database.Texts("select name from sqlite_master where type = 'trigger' "
+        + "and tbl_name = @p0 collate nocase and substr(name, 1, 4) <> 'hhs_' union all select 'key' from pragma_foreign_key_list(@p0)", table).Count > 0;
+
+    /// <inheritdoc/>
+    public override long Touched(string table)
+    {
+        _touched.Table = table;
+        raw.sqlite3_update_hook(_database.Handle, (object _, int _, string _, string of, long _) => _touched.Rows += of == _touched.Table ? 1 : 0, null);
+        return _touched.Rows;
+    }
+
+    /// <inheritdoc/>
+    public override int OtherUniqueIndexes(string table) =>
+        _database.Texts("select name from pragma_index_list(@p0) where \"unique\" and origin <> 'pk'", table).Count;
+
+    /// <inheritdoc/>
+    public override void Silence(string table) => _database.Execute("delete from hhs_own; insert into hhs_own values (@p0)", table);
+
+    /// <inheritdoc/>
+    /// <remarks>Other programs may commit without a flush. SQLite has no locks on this file, which a second handle would release.</remarks>
+    public override void Flush()
+    {
+        string path = _database.DataSource + "-wal";
+        if (!File.Exists(path)) return;   // the file system has no WAL mode, and each commit is flushed
+        using (var wal = File.OpenHandle(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete))
+            RandomAccess.FlushToDisk(wal);
+        Stepped?.Invoke(RoundStep.Flushed);
+    }
+
+    /// <inheritdoc/>
+    public override string Pairs(string parameter) => $"json_each({parameter})";
 
     /// <inheritdoc/>
     public override CellValue Read(TableColumn column, object value) => SqliteCells.Read(column, value);
@@ -94,41 +150,59 @@ internal sealed class SqliteTables : TablesDatabase
     protected override string NewView => $"drop view if exists {Dangling.View}; create view";
 
     /// <inheritdoc/>
-    protected override IEnumerable<string> Own => [.. base.Own, "table hhs_own", "table hhs_together"];
+    protected override IEnumerable<string> Own => OwnTables.Concat(OnlyHere).Select(table => $"table {table}");
 
     /// <inheritdoc/>
-    protected override void Restore()
+    public override void Dispose()
     {
-        if (_journal.Length > 0) _database.Execute($"pragma journal_mode = {_journal}");
         // One that has been there for a while is somebody's, who can have put another in its place.
-        else if (!HasShown && _database.Texts("select name from sqlite_master").Count == 0)
+        bool isOpen = _database.State == ConnectionState.Open && File.Exists(_path), isUnused = isOpen && HasLeft && _isNew && !HasShown;
+        try
         {
-            _database.Close();
-            File.Delete(_path);
+            isUnused = isUnused && _database.Texts("select name from sqlite_master").Count == 0;
+            if (isOpen) RestoreMode();
         }
+        catch (SqliteException)   // another program has it open, or it is no database: hhs_file keeps the mode for the next time
+        {
+        }
+        base.Dispose();
+        if (isUnused) File.Delete(_path);
     }
+
+    private void RestoreMode()
+    {
+        _database.Execute($"pragma busy_timeout = {(HasLeft ? 1_000 : 0)}");
+        // Commands of ADO.NET would wait for 30 seconds.
+        bool isRestored = _journal is not null && raw.sqlite3_exec(_database.Handle, $"pragma journal_mode = {SqlText.Quoted(_journal)}") == raw.SQLITE_OK;
+        if (HasLeft) return;
+        if (isRestored) raw.sqlite3_exec(_database.Handle, "delete from hhs_file");
+        // A user who may only read needs the two files beside it.
+        else if (raw.sqlite3_exec(_database.Handle, "select * from hhs_file; pragma wal_checkpoint(truncate)") == raw.SQLITE_OK)
+            raw.sqlite3_db_config(_database.Handle, NoCheckpointOnClose, 1, out _);
+    }
+
+    private bool IsWhole => _database.Texts("select name from sqlite_master where type = 'table' union all select name from pragma_table_info('hhs_tables')")
+        .ToHashSet(StringComparer.Ordinal).IsSupersetOf([.. OwnTables, .. OnlyHere, "refers", "owed"]);
 
     /// <inheritdoc/>
     public override async Task WriteAsync(Func<Task> work)
     {
         using var all = _database.BeginTransaction(deferred: false);
-        _database.Execute("insert into hhs_own values (1); delete from hhs_together");
+        _database.Execute("delete from hhs_together");
         await work().ConfigureAwait(false);
         _database.Execute("delete from hhs_own");
         await all.CommitAsync().ConfigureAwait(false);
     }
 
     /// <inheritdoc/>
-    public override async Task<string> TransactAsync(Func<DbConnection, Task> write, CancellationToken cancel)
+    public override async Task TransactAsync(Func<DbConnection, string, Task> write, CancellationToken cancel)
     {
         using var other = Another();
         using var all = other.BeginTransaction(deferred: false);
         other.Execute("insert into hhs_together values ('begin')");
-        string together = other.Texts("select substr(what, 2) from hhs_together")[0];
-        await write(other).ConfigureAwait(false);
+        await write(other, other.Texts("select substr(what, 2) from hhs_together")[0]).ConfigureAwait(false);
         other.Execute("insert into hhs_together values ('end')");
         await all.CommitAsync(cancel).ConfigureAwait(false);
-        return together;
     }
 
     /// <inheritdoc/>
@@ -159,35 +233,34 @@ internal sealed class SqliteTables : TablesDatabase
         }
     }
 
-    private const int Full = 13;
+    private const int Full = 13, NoCheckpointOnClose = 1006;
+    private const string OthersTables =
+        "select name from sqlite_master where type = 'table' and name not like 'hhs%' and name not in (select name from hhs_tables)";
+    private static readonly string[] OnlyHere = ["hhs_own", "hhs_together", "hhs_file"];
 
-    // What files of earlier versions lack. Triggers cannot see transactions, so people say where one begins and ends: as long as hhs_together has a row,
-    // edits have what is in it. Without an end it has '?' in front.
-    private const string Later = """
-        alter table hhs_tables add column part text;
-        alter table hhs_tables add column refers text;
-        alter table hhs_edits add column together text;
-        alter table hhs_refused add column together text;
-        create table hhs_together (what text);
-        create trigger hhs_together_said before insert on hhs_together
+    // Triggers cannot see transactions, so people say where one begins and ends: as long as hhs_together has a row, edits have what is in it.
+    // Without an end it has '?' in front.
+    private const string Together = """
+        create trigger if not exists hhs_together_said before insert on hhs_together
             when new.what is not 'begin' and (new.what is not 'end' or not exists (select 1 from hhs_together)) begin
             select raise(abort, 'hhs_together takes ''begin'', and then ''end''');
         end;
-        create trigger hhs_together_begun after insert on hhs_together when new.what = 'begin' begin
+        create trigger if not exists hhs_together_begun after insert on hhs_together when new.what = 'begin' begin
             delete from hhs_together where rowid <> new.rowid;
             update hhs_together set what = '?' || lower(hex(randomblob(8)));
         end;
-        create trigger hhs_together_ended after insert on hhs_together when new.what = 'end' begin
+        create trigger if not exists hhs_together_ended after insert on hhs_together when new.what = 'end' begin
             update hhs_edits set together = substr(together, 2) where together = (select what from hhs_together where rowid <> new.rowid);
             delete from hhs_together;
         end;
-        create trigger hhs_together_edited after insert on hhs_edits when exists (select 1 from hhs_together) begin
+        create trigger if not exists hhs_together_edited after insert on hhs_edits when exists (select 1 from hhs_together) begin
             update hhs_edits set together = (select what from hhs_together) where number = new.number;
         end;
         """;
 
-    // Values are kept as they are, since SQLite's JSON functions cut numbers. hhs_own has a row while we write, which nobody else sees.
-    private const string Begin = """
+    // Values are kept as they are, since SQLite's JSON functions cut numbers. hhs_own names the table that we write, and nobody else sees that.
+    // Triggers of earlier releases fill hhs_cells without naming its columns, so it can get no more.
+    private const string Tables = """
         create table if not exists hhs_tables
             (name text primary key, object text not null, version text, at text, columns text not null, trouble text, is_written integer not null);
         create table if not exists hhs_edits
@@ -196,5 +269,7 @@ internal sealed class SqliteTables : TablesDatabase
         create table if not exists hhs_conflicts (source text, key text, field text, shown text, other text, author text);
         create table if not exists hhs_refused (number integer primary key, source text, key text, what text, reason text, at text);
         create table if not exists hhs_own (is_writing integer);
+        create table if not exists hhs_together (what text);
+        create table if not exists hhs_file (journal text);
         """;
 }

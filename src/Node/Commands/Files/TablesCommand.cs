@@ -34,7 +34,10 @@ internal static class TablesCommand
             Description = "The SQLite file, made if there is none; or a PostgreSQL database: postgresql://USER@HOST/DATABASE",
             HelpName = "FILE", Required = true, CustomParser = Paths.Parse,
         };
-        var isSure = new Option<bool>("--yes") { Description = "Also of a private object, whose table anybody reads who can read the file" };
+        var isSure = new Option<bool>("--yes")
+        {
+            Description = "Also of a private object, whose table anybody reads who can read the file. Also where edits wait for another node",
+        };
         var writes = new Option<bool>("--write")
         {
             Description = "Write to the objects what any program writes to the tables: row by row, and in a space each transaction as a whole",
@@ -97,7 +100,8 @@ internal static class TablesCommand
             return InAsync(new(parsed), path, async files =>
             {
                 await files.Open(path).RebuildAsync(cancel);
-                return $"{PostgresAddress.Shown(path)} is up to date";
+                var behind = (await files.Open(path).StatusAsync(cancel)).FirstOrDefault(table => !table.IsCurrent);
+                return $"{PostgresAddress.Shown(path)} is {(behind is null ? "up to date" : $"filled anew. {behind.Name}: {Standing(behind)}")}";
             });
         });
     }
@@ -174,19 +178,13 @@ internal static class TablesCommand
         await using var files = KeptFiles.Of(node);
         try
         {
-            var added = new List<string>();
-            foreach (var (name, id) in chosen)
-            {
-                var choice = TableChoice.Of(names.All.FirstOrDefault(named => named.Id == id).Name ?? name);
-                foreach (var (table, column, target) in refers) choice = choice.Refers(table, column, target);
-                added.AddRange(await files.AddAsync(path, choice, id, isWritten, cancel));
-            }
+            var choices = chosen.Select(each => (TableChoice.Of(names.All.FirstOrDefault(named => named.Id == each.Id).Name ?? each.Name), each.Id));
+            var added = await files.AddAsync(path, [.. choices], isWritten, refers, isSure, cancel);
             foreach (var table in (await files.FollowAsync(path, cancel)).Where(table => added.Contains(table.Name)))
             {
                 string stands = table.Trouble is null ? $"{table.Name} is a table of {PostgresAddress.Shown(path)}" : $"{table.Name}: {table.Trouble}";
                 context.Report.Write(() => Told(path, table), () => stands);
             }
-            if (files.Open(path).WhyNoReference(refers) is { } unknown) throw CommandException.BadInput(unknown);
         }
         catch (Exception failure) when (failure is HhsException or DbException)
         {
@@ -195,13 +193,18 @@ internal static class TablesCommand
         return ExitCode.Ok;
     }
 
-    private static string Standing(TableStatus table) =>
-        table.Trouble ?? (table.Refused == 0 ? "up to date" : $"up to date; {table.Refused} edits were refused: select * from hhs_refused");
+    private static string Standing(TableStatus table)
+    {
+        string stands = table.Trouble ?? (table.IsCurrent ? "up to date" : table.Waiting > 0 ? "" : "behind its object");
+        string waiting = table.Waiting == 0 || table.IsCurrent ? "" : table.Waiting == 1 ? "1 edit waits" : $"{table.Waiting} edits wait";
+        string refused = table.Refused == 0 ? "" : $"{table.Refused} edits were refused: select * from hhs_refused";
+        return string.Join("; ", ((string[])[stands, waiting, refused]).Where(part => part.Length > 0));
+    }
 
     private static JsonObject Told(string path, TableStatus table) => new()
     {
         ["file"] = PostgresAddress.Shown(path), ["table"] = table.Name, ["object"] = table.Object.ToString(),
-        ["trouble"] = table.Trouble, ["refused"] = table.Refused,
+        ["trouble"] = table.Trouble, ["refused"] = table.Refused, ["waiting"] = table.Waiting, ["current"] = table.IsCurrent,
     };
 
     private static CommandException Refusal(string path, Exception failure) => failure is DbException

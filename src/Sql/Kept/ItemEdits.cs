@@ -1,0 +1,105 @@
+using Hhs.Actors.Collections;
+using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
+using Hhs.Model.Json;
+using Hhs.Model.Types.Record;
+
+namespace Hhs.Sql.Kept;
+
+/// <summary>Edits of the table of a map, or of a list with keys. Neighbouring rows share an operation.</summary>
+/// <param name="table">The table.</param>
+/// <param name="isList">Whether the items have an order.</param>
+internal sealed class ItemEdits(KeptTable table, bool isList) : EditPlanner(table)
+{
+    /// <inheritdoc/>
+    public override async Task<IReadOnlyList<Run>> PlanAsync(IReadOnlyList<Edit> edits, ObjectHandle seen, CancellationToken cancel)
+    {
+        Task<IReadOnlyList<T>> AskAsync<T>(IObjectQuery query) => seen.AskAsync<IReadOnlyList<T>>(query, null, cancel);
+
+        var runs = Parted(edits);
+        var items = EditedItem.Of(runs.SelectMany(run => run)).ToDictionary(item => item.Key, StringComparer.Ordinal);
+        EditedItem[] added = [.. items.Values.Where(item => item.IsNew)];
+        if (added.Select(item => StoredItem.WhyNoKey(item.Key)).FirstOrDefault(why => why is not null) is { } noKey) throw Refusal(noKey);
+        var old = ByKeys(await AskAsync<StoredItem>(new MapMessages.Get([.. items.Keys])).ConfigureAwait(false));
+        if (items.Values.Any(item => item.NeedsOld && !old.ContainsKey(item.Key))) throw Refusal(EditedItem.NoItem);
+        var whole = new MapMessages.New([.. added.Select(item => item.ToStored(null, ArePlain))], AreWhole: true);
+        var written = ByKeys(added.Length == 0 ? [] : await AskAsync<StoredItem>(whole).ConfigureAwait(false));
+        foreach (var item in items.Values.Where(item => item is { IsNew: false, IsWritten: true } && old.ContainsKey(item.Key)))
+            written.Add(item.Key, item.ToStored(old[item.Key], ArePlain));
+        var gone = old.Keys.Where(key => items[key].IsGone).ToHashSet(StringComparer.Ordinal);
+        var forgotten = (isList && gone.Count > 0 ? await AskAsync<(string Key, Literal.Map Payload)>(new TableMessages.PlanForget([.. gone]))
+            .ConfigureAwait(false) : []).ToLookup(each => each.Key, each => new ObjectMessages.Operation(each.Payload), StringComparer.Ordinal);
+        return [.. runs.Select(RunOf)];
+
+        Run RunOf(List<Edit> run)
+        {
+            string[] keys = [.. run.Select(edit => edit.Key).Distinct()], removed = [.. keys.Where(gone.Contains)];
+            var puts = keys.Where(written.ContainsKey).ToLookup(key => !old.ContainsKey(key) && IsOneField(items[key], written[key]), key => written[key]);
+            List<IObjectCommand> commands = [.. ItemBatches.Of(puts[true]).Concat(ByFields(puts[false])).Select(batch => new MapMessages.Put(batch))];
+            if (removed.Length > 0) commands.Add(new RecordMessages.Remove([.. removed.Select(key => StoredItem.Field(key, ""))]));
+            return new(run, isList ? [.. commands, .. removed.SelectMany(key => forgotten[key]), .. Placed(run, old)] : commands);
+        }
+    }
+
+    // A row is in one run only: an edit that would be in a later one needs the item as it is by then. Places count without the rows deleted before.
+    private List<List<Edit>> Parted(IReadOnlyList<Edit> edits)
+    {
+        var (runs, runOf, rows) = (new List<List<Edit>>(), new Dictionary<string, int>(StringComparer.Ordinal), 0);
+        foreach (var edit in edits)
+        {
+            bool isKnown = runOf.TryGetValue(edit.Key, out int its);
+            bool isApart = runs.Count == 0 || (isList && (edit.What == "delete") != (runs[^1][0].What == "delete"));
+            if (isKnown && (isApart || its < runs.Count)) break;
+            if (isApart || (!isKnown && rows == RowsMax))
+            {
+                runs.Add([]);
+                rows = 0;
+            }
+            if (runOf.TryAdd(edit.Key, runs.Count)) rows++;
+            runs[^1].Add(edit);
+        }
+        return runs;
+    }
+
+    private static List<IObjectCommand> Placed(List<Edit> run, Dictionary<string, StoredItem> old)
+    {
+        var (commands, added) = (new List<IObjectCommand>(), new HashSet<string>(StringComparer.Ordinal));
+        foreach (var edit in run)
+        {
+            bool isThere = old.ContainsKey(edit.Key) || added.Contains(edit.Key);
+            if (isThere && edit.Index is { } index) commands.Add(new ListMessages.Move(edit.Key, index));
+            if (isThere || edit.What != "insert") continue;
+            added.Add(edit.Key);
+            if (edit.Index is null && commands is [.., ListMessages.Insert { Index: End } last]) commands[^1] = last with { Keys = [.. last.Keys, edit.Key] };
+            else commands.Add(new ListMessages.Insert(edit.Index ?? End, [edit.Key]));
+        }
+        return commands;
+    }
+
+    // A small item takes one field, where no earlier item with its key has left properties.
+    private static bool IsOneField(EditedItem item, StoredItem written) =>
+        item.Edits.Sum(edit => edit.Bytes) < OneFieldBytes && !written.Properties.Entries.ToArray().Any(property => property.Value.Equals(ItemJson.Absent));
+
+    // Other items take a field for themselves, and up to one for each property.
+    private static IEnumerable<IReadOnlyList<StoredItem>> ByFields(IEnumerable<StoredItem> items)
+    {
+        var (together, fields) = (new List<StoredItem>(), 0);
+        foreach (var item in items)
+        {
+            if (together.Count > 0 && fields + item.Properties.Count + 1 > RecordPayloads.FieldsMax)
+            {
+                foreach (var batch in ItemBatches.Of(together)) yield return batch;
+                (together, fields) = ([], 0);
+            }
+            together.Add(item);
+            fields += item.Properties.Count + 1;
+        }
+        foreach (var batch in ItemBatches.Of(together)) yield return batch;
+    }
+
+    private static Dictionary<string, StoredItem> ByKeys(IEnumerable<StoredItem> items) => items.ToDictionary(item => item.Key, StringComparer.Ordinal);
+
+    private const int RowsMax = RecordPayloads.FieldsMax / 2;   // so many changes of one cell fit into an operation
+    private const int OneFieldBytes = 1_000;
+    private const int End = int.MaxValue;
+}

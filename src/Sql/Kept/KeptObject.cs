@@ -1,0 +1,64 @@
+using Hhs.Actors.Collections;
+using Hhs.Actors.Node;
+using Hhs.Model.Dag;
+using Hhs.Model.Json;
+using Hhs.Model.Types.Sequence;
+
+namespace Hhs.Sql.Kept;
+
+/// <summary>The table of an object that is no space.</summary>
+/// <param name="database">Where it is.</param>
+/// <param name="note">What is said of it there.</param>
+/// <param name="source">The object.</param>
+internal sealed class KeptObject(TablesDatabase database, TableNote note, ObjectHandle source) : KeptTables(database, [note], source)
+{
+    private IObjectRows? _rows;
+
+    /// <inheritdoc/>
+    protected override async Task<Position?> WriteAsync(Position shown, CancellationToken cancel)
+    {
+        var table = Tables[0];
+        if (!table.IsWaiting) return shown;
+        // An empty record counts as a map, so the kind is asked for anew.
+        EditPlanner planner = (await RowsAsync(cancel).ConfigureAwait(false))?.Kind switch
+        {
+            null => new ValueEdits(table, Source.TypeId),
+            RowKind.Record => new FieldEdits(table),
+            RowKind.Log => new LogEdits(table),
+            RowKind.Set => new SetEdits(table),
+            _ when Source.TypeId == SequenceType.Id => new SequenceEdits(table),
+            var kind => new ItemEdits(table, kind == RowKind.List),
+        };
+        return await new EditWriter(Database, table, planner, Source, shown).WriteAsync(cancel).ConfigureAwait(false);
+    }
+
+    /// <inheritdoc/>
+    protected override async Task<IReadOnlyList<IObjectRows>> RowsAsync(IReadOnlyList<KeptTable> tables, Position at, CancellationToken cancel)
+    {
+        if (await RowsAsync(cancel).ConfigureAwait(false) is not { } rows)
+            return [new ValueRows(tables[0].Note.Name, await ObjectRows.ValueOfAsync(Source.At(at), cancel).ConfigureAwait(false))];
+        return [Source.TypeId == SequenceType.Id && IsNamed(tables[0]) ? new NamedRows(rows, Source, null) : rows];
+    }
+
+    /// <inheritdoc/>
+    protected override async Task<IEnumerable<Row>> FindAsync(IObjectRows rows, HashSet<string> keys, Position at, CancellationToken cancel)
+    {
+        Task<IReadOnlyList<T>> AskAsync<T>(Actors.Objects.IObjectQuery query) => Source.AskAsync<IReadOnlyList<T>>(query, at, cancel);
+
+        return rows.Kind switch
+        {
+            RowKind.Map when !await IsPartAsync(cancel).ConfigureAwait(false) =>
+                (await AskAsync<StoredItem>(new MapMessages.Get([.. keys])).ConfigureAwait(false)).Select(item => RowOf.Item(item)),
+            RowKind.Set => (await AskAsync<Literal>(new TableMessages.FindElements([.. SetEdits.HashesIn(keys)])).ConfigureAwait(false)).Select(RowOf.Element),
+            RowKind.Log when !SetEdits.HashesIn(keys).Any() => [],
+            _ => await base.FindAsync(rows, keys, at, cancel).ConfigureAwait(false),
+        };
+    }
+
+    // A part refuses questions about the keys that it does not hold.
+    private async Task<bool> IsPartAsync(CancellationToken cancel) => (await Source.StatusAsync(cancel).ConfigureAwait(false)).Part is not null;
+
+    // A sequence was one value in earlier releases, and still is where one of them has added it.
+    private async Task<IObjectRows?> RowsAsync(CancellationToken cancel) =>
+        Tables[0].Note.Columns is [{ Property: "name" }, ..] ? null : _rows ??= await ObjectRows.OfAsync(Source, cancel).ConfigureAwait(false);
+}

@@ -1,0 +1,32 @@
+using Hhs.Actors.Node;
+
+namespace Hhs.Sql.Tests.Rounds;
+
+/// <summary>Histories of one table from a seed: statements, changes on another node, kills after each step, power cuts and copies that are put back.</summary>
+public sealed class SeededRoundTests
+{
+    [Fact(Timeout = Hang.Test)]
+    public Task No_edit_is_lost_doubled_or_misplaced() => RunAsync(1, 4 * Subject.Count);
+
+    /// <remarks>HHS_SEEDS=FIRST,COUNT runs others.</remarks>
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]
+    public async Task The_same_holds_for_thousands_of_seeds()
+    {
+        int[] seeds = [.. (Environment.GetEnvironmentVariable("HHS_SEEDS") ?? "1000,2000").Split(',').Select(number => int.Parse(number, null))];
+        foreach (int[] some in Enumerable.Range(seeds[0], seeds[1]).Chunk(100)) await RunAsync(some[0], some.Length);
+    }
+
+    // The nodes are not connected: entries get from one to the other only when the seed says so.
+    private static async Task RunAsync(int first, int count)
+    {
+        await using var ann = await HhsNode.StartAsync(new());
+        await using var bob = await HhsNode.StartAsync(new());
+        var failures = new List<string>();
+        for (int seed = first; seed < first + count && failures.Count < 3; seed++)
+        {
+            await using var history = new History(seed, ann, bob);
+            if (await Record.ExceptionAsync(history.RunAsync) is { } failure) failures.Add($"seed {seed}: {failure}\n{history.Trace}");
+        }
+        Assert.True(failures.Count == 0, string.Join("\n\n", failures));
+    }
+}
