@@ -241,7 +241,7 @@ internal sealed class PostgresLink : IDisposable
     }
 
     private const int StatementsPrepared = 64;
-    private static readonly TimeSpan AtOpening = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan AtOpening = TimeSpan.FromSeconds(50);   // hhs waits a minute for a node to start, and is to hear the reason
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan LongestPause = TimeSpan.FromMilliseconds(500);   // a server that is back is found within a second
 }
