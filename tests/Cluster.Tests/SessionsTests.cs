@@ -177,8 +177,9 @@ public sealed class SessionsTests : IAsyncDisposable
         Join();
         _remote.Tell(new Identify("after the join"), region.Ref);
 
-        Assert.IsType<ActorIdentity>(await region.NextAsync<object>());
-        handedOver.SetResult(Akka.Done.Instance);
+        object first = await region.NextAsync<object>();
+        handedOver.SetResult(Akka.Done.Instance);   // before the verdict, or the system would not end
+        Assert.IsType<ActorIdentity>(first);
     }
 
     private void Join() => _remote.Tell(new MeshProtocol.PeerJoined(Topic, Peer, new KeyId(Id), PeerKind.Native, _session.Ref), _session.Ref);

@@ -61,11 +61,12 @@ internal static class TrackerCommand
         TrackerMetrics.Zero();
         var identity = context.Identity;
         OpenFiles.Require(OpenFiles.ForNodes);
-        var limits = OpenFiles.Bound(TrackerActor.LimitsOf(settings, context.Settings.Transport), less => Output.Failure.Warn(Console.Error, context.Report.Json, less));
+        void Warn(string said) => Output.Failure.Warn(Console.Error, context.Report.Json, said);
+        var limits = OpenFiles.Bound(TrackerActor.LimitsOf(settings, context.Settings.Transport), Warn);
         var system = ActorSystem.Create("hhs-tracker", context.SystemConfig.WithFallback(HhsNode.Quiet).WithFallback(HhsSettings.Reference));
         try
         {
-            ITransport[] transports = [new WebSocketTransport(limits), new WebSocketTransport(limits, tls), new TcpTransport(limits)];
+            ITransport[] transports = [new WebSocketTransport(limits), new WebSocketTransport(limits, tls) { Warn = Warn }, new TcpTransport(limits)];
             var tracker = system.ActorOf(TrackerActor.Props(new(
                 HandshakeSettings.For(identity, context.Settings.RefuseOriginal), SystemRandom.Instance,
                 transports.ToDictionary(t => t.Scheme), listen, context.DataDirectory, settings, TimeProvider.System)), "tracker");
