@@ -80,6 +80,24 @@ public sealed class FacadeTests : IAsyncLifetime
         Assert.Equal(new("mix", 5, null), (await space.ReadAsync()).ItemOf(stock, "a"));
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task Edits_of_SQL_tables()
+    {
+        var list = await ElsewhereAsync(seed => Here.CreateSequenceAsync(seed), made => made.Object);
+        var (source, before) = (list.Object, (await list.Object.StatusAsync()).Frontier);
+        var first = new TableMessages.Leading(new TableMessages.PlaceItems(["a", "b"], null, int.MaxValue), [new SequenceMessages.Insert(0, "c")]);
+        await source.At(before).ApplyAllAsync([new ObjectMessages.Marked("sql.1.2", first)]);
+        var (name, entry) = Assert.Single((await source.AskAsync<TableMessages.Names>(new TableMessages.NamedSince(before))).Entries!);
+        Assert.Equal(("sql.1.2", $"{entry}.1"), (name, (await source.AskAsync<IReadOnlyList<string>>(new TableMessages.GetItemNames(null)))[1]));
+        await source.ApplyAsync(new TableMessages.PlaceItems([], $"{entry}.1", 0));
+        Assert.Equal([($"{entry}.1", 0, (Literal)"b")], await source.AskAsync<IReadOnlyList<(string, int, Literal)>>(new TableMessages.FindItems([$"{entry}.1", "none"])));
+        Assert.Empty(await source.AskAsync<IReadOnlyList<Literal>>(new TableMessages.FindElements([entry])));
+
+        var record = await ElsewhereAsync(seed => Here.CreateRecordAsync(seed), made => made.Object);
+        await record.Object.ApplyAllAsync([new ListMessages.Begin(), new ListMessages.Insert(0, ["a"])]);
+        Assert.Single(await record.Object.AskAsync<IReadOnlyList<(string, Literal.Map)>>(new TableMessages.PlanForget(["a"])));
+    }
+
     private sealed record Step(string Text, int Minutes, string? Note);
 
     [Fact(Timeout = Hang.Test)]

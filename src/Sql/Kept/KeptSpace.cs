@@ -65,7 +65,8 @@ internal sealed class KeptSpace(TablesDatabase database, IReadOnlyList<TableNote
 
         IObjectRows RowsOf(KeptTable table, SpaceMember member)
         {
-            if (MemberRows.Of(member, now, before) is not { } rows) return new ValueRows(table.Note.Name, MemberRows.ValueOf(now, member));
+            if (table.Note.Kind == RowKind.Value || MemberRows.Of(member, now, before) is not { } rows)
+                return new ValueRows(table.Note.Name, MemberRows.ValueOf(now, member));
             if (rows.AreFirst) _wereEmpty[table] = rows;
             return member is ListMember && IsNamed(table) ? new NamedRows(rows, Source, member.Id) : rows;
         }

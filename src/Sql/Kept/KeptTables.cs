@@ -33,13 +33,17 @@ internal abstract class KeptTables(TablesDatabase database, IReadOnlyList<TableN
     public async Task TakeAsync(IReadOnlySet<string> unguarded, CancellationToken cancel)
     {
         if (await IsStoreOlderAsync(cancel).ConfigureAwait(false)) throw new HhsException(TableMessages.StoreIsOlder);
-        var shown = Shown ?? await NowAsync(cancel).ConfigureAwait(false);
-        foreach (var (table, rows) in await RowsAsync(table => table.Note.Owed != Owed.Nothing, shown, cancel).ConfigureAwait(false))
+        foreach (var same in Tables.Where(table => table.Note.Owed != Owed.Nothing).GroupBy(table => table.Note.Version).ToList())
         {
-            await table.PrepareAsync(rows, shown, unguarded.Contains(table.Note.Name), cancel).ConfigureAwait(false);
-            table.Note.Write(database.Connection);
+            // The member of a new table can be newer than the version that the others show.
+            var at = same.Key ?? await NowAsync(cancel).ConfigureAwait(false);
+            foreach (var (table, rows) in await RowsAsync(same.Contains, at, cancel).ConfigureAwait(false))
+            {
+                await table.PrepareAsync(rows, at, unguarded.Contains(table.Note.Name), cancel).ConfigureAwait(false);
+                table.Note.Write(database.Connection);
+            }
         }
-        _own = await WriteAsync(shown, cancel).ConfigureAwait(false);
+        _own = await WriteAsync(Shown ?? await NowAsync(cancel).ConfigureAwait(false), cancel).ConfigureAwait(false);
     }
 
     /// <summary>Removes the settled edits, and brings the tables to all that the object has. While edits wait, they only get their own.</summary>

@@ -29,11 +29,11 @@ internal sealed class SpaceEdits(SpaceHandle space, IReadOnlyDictionary<string, 
     /// <exception cref="HhsException">They cannot be stored now.</exception>
     public async Task WriteAsync(IEnumerable<Edit> edits, ILookup<string, ContentHash> known, CancellationToken cancel)
     {
-        // Who has seen the rows of another one has written his last row after it.
-        var groups = edits.Where(edit => !edit.IsEmpty).OrderBy(edit => edit.Number).GroupBy(edit => edit.Together ?? edit.Id).Select(group => group.ToList());
-        foreach (var group in groups.OrderBy(group => group[^1].Number))
+        // A transaction that has seen the rows of another one has written its last row after it.
+        foreach (var all in edits.OrderBy(edit => edit.Number).GroupBy(edit => edit.Together ?? edit.Id).OrderBy(all => all.Last().Number))
         {
-            string? wrong = group[0].Together is ['?', ..] ? "the transaction has a 'begin' in hhs_together, and no 'end'"
+            var (name, group) = (Run.Mark + all.First().Id, all.Where(edit => !edit.IsEmpty).ToList());
+            string? wrong = all.Key is ['?', ..] ? "the transaction has a 'begin' in hhs_together, and no 'end'"
                 : group.Select(edit => tables[edit.Table].WhyNot(edit)).FirstOrDefault(why => why is not null);
             if (wrong is not null)
             {
@@ -44,12 +44,12 @@ internal sealed class SpaceEdits(SpaceHandle space, IReadOnlyDictionary<string, 
             {
                 var transaction = new Transaction();
                 var conditions = group.GroupBy(edit => edit.Table).SelectMany(of => tables[of.Key].Write(of, transaction)).Concat(References(group)).ToArray();
-                if (transaction.Operations.Count == 0 || known.Contains(Run.Mark + group[0].Id)) continue;
+                if (transaction.Operations.Count == 0 || known.Contains(name)) continue;
                 // There is room for as many conditions as for parts of one.
                 if (conditions.Length > Limits.ConditionPartsMax)
                     conditions = [.. conditions.Chunk(Limits.ConditionPartsMax - 1).Select(some => Requirement.AllOf(some))];
                 var command = new SpaceMessages.Transact(conditions, transaction.Operations, OnConflict.Review);
-                _sent.Add((group, space.Object.ApplyAsync(command, Run.Mark + group[0].Id, cancel)));
+                _sent.Add((group, space.Object.ApplyAsync(command, name, cancel)));
                 if (_sent.Count == AtOnce) await HearAsync(cancel).ConfigureAwait(false);
             }
         }

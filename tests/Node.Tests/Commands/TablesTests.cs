@@ -195,6 +195,36 @@ public sealed class TablesTests
         Assert.Equal(["c", "e"], Read(file, sql[1]).Order());
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task Commands_change_only_what_they_say_and_say_what_is()
+    {
+        using var folder = new DataFolder();
+        using var other = new DataFolder();
+        string file = Path.Combine(folder.Path, "shop.db");
+        await folder.HhsAsync("import", folder.Write("people.csv", "key,name\na,Ann\n"));
+        await folder.HhsAsync("create", "set", "tags");
+        await folder.HhsAsync("create", "counter", "visits");
+        await folder.HhsAsync("tables", "add", "people", "visits", "--to", file, "--write");
+
+        Assert.Equal(2, (await folder.HhsAsync("tables", "add", "people", "tags", "--to", file, "--refers", "people.none=tags")).Code);
+        Assert.Equal(["people", "visits"], Read(file, "update people set name = 'Eve'; select name from hhs_tables order by 1"));
+
+        await other.HhsAsync("create", "set", "mine");
+        Assert.Contains("edits wait for it", (await other.HhsAsync("tables", "add", "mine", "--to", file)).Errors, StringComparison.Ordinal);
+
+        Read(file, "drop table hhs_tables; create table visits (day)");
+        await folder.HhsAsync("import", folder.Write("more.csv", "key,name\nb,Bob\n"), "--into", "people");
+        Assert.Contains("is up to date", (await folder.HhsAsync("tables", "rebuild", file)).Output, StringComparison.Ordinal);
+        Assert.Equal(["Eve", "Bob"], Read(file, "select name from people order by key"));
+        Assert.Equal(0, (await folder.HhsAsync("tables", "drop", "visits", "--from", file)).Code);
+        Assert.Empty(Read(file, "select * from visits union all select name from hhs_values"));
+
+        Read(file, "update people set name = 'Ann'");
+        Assert.Equal(0, (await other.HhsAsync("tables", "add", "mine", "--to", file, "--yes")).Code);
+        Assert.Contains("keeps these tables", (await folder.HhsAsync("tables")).Output, StringComparison.Ordinal);
+        Assert.Contains("2 edits wait", (await other.HhsAsync("tables")).Output, StringComparison.Ordinal);
+    }
+
     private static string[] Read(string file, string sql = "select value from shopping order by 1")
     {
         using var database = new SqliteConnection($"Data Source={file};Pooling=false");
