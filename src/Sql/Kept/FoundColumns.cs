@@ -40,7 +40,8 @@ internal static class FoundColumns
         {
             (TableColumns.Value, false) when column.Type is null => column with { Role = ColumnRole.Item },
             (TableColumns.More, false) when column.Type is null => column with { Role = ColumnRole.Rest },
-            (TableColumns.More, true) when database.HasTypes => column with { Holds = ColumnValues.Json },
+            // It was made as a column of JSON, whatever its values.
+            (TableColumns.More, true) when database.HasTypes => column with { Holds = ColumnValues.Json, Type = new(CellKind.Any) },
             _ => column,
         };
     }

@@ -32,7 +32,7 @@ public sealed class BusyTablesTests
             await bob.HhsAsync("inc", "sold", "1000000");
             await bob.HhsAsync("insert", "steps", "0", $"other{life}");
             await SyncAsync(ann, bob, address);
-            await MoreAsync(random.Next(100, 400), writers);
+            await MoreAsync(random.Next(400, 1_200), writers);
             if (life % 3 == 1 && target.Server is { } server)
             {
                 server.Kill();
@@ -85,7 +85,7 @@ public sealed class BusyTablesTests
         {
             try
             {
-                database ??= target.Open();
+                if (database is null) SqlTarget.Ask(database = target.Open(), target.Server is null ? Patient : "select 1");
                 SqlTarget.Ask(database, begin);
                 Write(database, target.Server is null, random, writer, n);
                 SqlTarget.Ask(database, "commit");
@@ -150,13 +150,14 @@ public sealed class BusyTablesTests
         }
     }
 
-    private const int Writers = 8, Lives = 5;
+    private const int Writers = 8, Lives = 3;
+    private const string Patient = "pragma busy_timeout = 5000; pragma synchronous = normal";
     private static readonly string[] Objects = ["products", "sold", "steps", "notes", "tags"];
 
     private static readonly (string Table, string Model)[] Questions =
     [
         ("select stock, city from products where key = 'pen'", $"select -count(*), 'city{Lives - 1}' from said where what = 'sale'"),
-        ("select cast(value as integer) from hhs_values", $"select {Lives} * 1000000 + count(*) from said where what = 'sold'"),
+        ("select cast(value as integer) from hhs_values where name = 'sold'", $"select {Lives} * 1000000 + count(*) from said where what = 'sold'"),
         ("select key, email from products where key <> 'pen' order by 1", "select key, email from model order by 1"),
         ("select value from notes order by 1", "select value from said where what = 'note' order by 1"),
         ("select value from tags order by 1", "select distinct value from model_tags order by 1"),
