@@ -7,7 +7,7 @@ namespace Hhs.Actors.Journal.Postgres;
 /// <summary>Parser of PostgreSQL addresses: libpq's URIs and <c>host=db dbname=shop</c>, and Npgsql's <c>Host=db;Database=shop</c>.</summary>
 /// <remarks>
 /// No message repeats a password or a part of one, also where an address is written wrong. <see cref="Uri"/> is not used: it refuses several hosts,
-/// and rewrites the characters of a password. Source: PostgreSQL's manual, "Connection Strings".
+/// and rewrites the characters of a password. See PostgreSQL's manual, "Connection Strings".
 /// </remarks>
 internal static partial class ConnectionText
 {

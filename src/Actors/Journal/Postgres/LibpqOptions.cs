@@ -5,7 +5,7 @@ using Npgsql;
 namespace Hhs.Actors.Journal.Postgres;
 
 /// <summary>Connection options by libpq's names, as psql and hosting providers write them, or by Npgsql's.</summary>
-/// <remarks>Source: PostgreSQL's manual, "Parameter Key Words".</remarks>
+/// <remarks>See PostgreSQL's manual, "Parameter Key Words".</remarks>
 internal static partial class LibpqOptions
 {
     /// <summary>Npgsql's settings for some options. The last value of an option counts.</summary>
