@@ -96,6 +96,8 @@ public sealed class FacadeTests : IAsyncLifetime
         var record = await ElsewhereAsync(seed => Here.CreateRecordAsync(seed), made => made.Object);
         await record.Object.ApplyAllAsync([new ListMessages.Begin(), new ListMessages.Insert(0, ["a"])]);
         Assert.Single(await record.Object.AskAsync<IReadOnlyList<(string, Literal.Map)>>(new TableMessages.PlanForget(["a"])));
+        await record.SetAsync("a/", Literal.Map.Of(("n", 1)));
+        Assert.Equal("a", Assert.Single(await record.Object.AskAsync<IReadOnlyList<StoredItem>>(new TableMessages.FindBare(["a", "b"]))).Key);
     }
 
     private sealed record Step(string Text, int Minutes, string? Note);

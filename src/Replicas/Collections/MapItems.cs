@@ -17,7 +17,8 @@ internal sealed class MapItems
 
     private readonly ReplicatedRecord _record;
     private readonly Dictionary<string, byte[]?> _items = new(StringComparer.Ordinal);   // by all keys there ever were, in the order of their arrival; null: not read yet; empty: not there
-    private readonly Dictionary<string, HashSet<string>> _changed = new(StringComparer.Ordinal);   // properties that have fields, by the keys of their items
+    private readonly Dictionary<string, ICollection<string>> _changed = new(StringComparer.Ordinal);   // properties that have fields, by the keys of their items
+    private readonly HashSet<string> _names = new(StringComparer.Ordinal);   // of those properties: items share one text for each
     private readonly HashSet<string> _spelledTwice = new(StringComparer.Ordinal);
     private DagVersion _at = DagVersion.Empty;
     private RecordView _view;
@@ -62,7 +63,7 @@ internal sealed class MapItems
     }
 
     /// <summary>The properties of an item, there or not, that were ever changed.</summary>
-    public IReadOnlyCollection<string> ChangedOf(string key) => _changed.TryGetValue(key, out var properties) ? properties : [];
+    public IReadOnlyCollection<string> ChangedOf(string key) => _changed.TryGetValue(key, out var properties) ? (IReadOnlyCollection<string>)properties : [];
 
     /// <summary>Whether an item that was read has a property in two spellings, of which one was written later.</summary>
     public bool IsSpelledTwice(string key) => _spelledTwice.Contains(key);
@@ -73,14 +74,19 @@ internal sealed class MapItems
     private void MoveTo(DagVersion at)
     {
         if (at.Tips.SequenceEqual(_at.Tips)) return;
+        bool isFirst = _items.Count == 0;   // then each field comes once
         foreach (string field in _at.Tips.Length == 0 ? _record.FieldsEver : _record.FieldsBetween(_at, at))
         {
             var (key, property) = StoredItem.Of(field);
             if (key is null) continue;
             _items[key] = null;
             if (property.Length == 0) continue;
-            if (!_changed.TryGetValue(key, out var properties)) _changed.Add(key, properties = new(StringComparer.Ordinal));
-            properties.Add(property);
+            if (!_changed.TryGetValue(key, out var properties)) _changed.Add(key, properties = new List<string>());
+            if (!isFirst && properties.Contains(property)) continue;
+            // A list takes a quarter of the memory of a set.
+            if (properties is List<string> { Count: ListedMax }) _changed[key] = properties = properties.ToHashSet(StringComparer.Ordinal);
+            if (!_names.TryGetValue(property, out string? name)) _names.Add(name = property);
+            properties.Add(name);
         }
         (_at, _view) = (at, _record.View(at));
     }
@@ -119,4 +125,6 @@ internal sealed class MapItems
         int at = _view.Entries(StoredItem.Field(key, property))[^1], otherAt = _view.Entries(StoredItem.Field(key, other))[^1];
         return log.Includes(log.VersionOf(at), otherAt) || (!log.Includes(log.VersionOf(otherAt), at) && log.HashOf(at).CompareTo(log.HashOf(otherAt)) > 0);
     }
+
+    private const int ListedMax = 512;
 }

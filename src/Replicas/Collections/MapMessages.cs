@@ -189,8 +189,9 @@ internal static class MapMessages
             return (IReadOnlyList<Conflict>)[.. from key in Keys
                 from property in known.ChangedOf(key).Prepend("")
                 let field = StoredItem.Field(key, property)
+                where view.Entries(field).Count > 1
                 let candidates = view.Candidates(field)
-                where candidates.Count > 1 && Conflict.IsAmong(candidates)
+                where Conflict.IsAmong(candidates)
                 select new Conflict(field, candidates)];
         }
     }

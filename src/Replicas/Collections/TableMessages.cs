@@ -69,6 +69,20 @@ internal static class TableMessages
         }
     }
 
+    /// <summary>Items of a map without their properties, which can be hundreds; answers a list of those that are there.</summary>
+    public sealed record FindBare(IReadOnlyList<string> Keys) : ObjectQuery<ReplicatedRecord>
+    {
+        internal override object AnswerFor(ReplicatedRecord target, DagVersion at)
+        {
+            MapItems.At(target, at);   // a write looks there for the spellings of properties
+            var view = target.View(at);
+            return (IReadOnlyList<StoredItem>)[.. from key in Keys
+                let added = StoredItem.AddedAs(view.Candidates(StoredItem.Field(key, "")))
+                where added is not null
+                select StoredItem.From(key, added, []).With(Literal.Map.Empty)];
+        }
+    }
+
     /// <summary>The lasting names of a sequence's items, in their order; answers a list of <see cref="string"/>.</summary>
     /// <param name="Member">The member, where the object is a space.</param>
     public sealed record GetItemNames(ContentHash? Member) : IObjectQuery

@@ -20,7 +20,9 @@ internal sealed class ItemEdits(KeptTable table, bool isList) : EditPlanner(tabl
         var items = EditedItem.Of(runs.SelectMany(run => run)).ToDictionary(item => item.Key, StringComparer.Ordinal);
         EditedItem[] added = [.. items.Values.Where(item => item.IsNew)];
         if (added.Select(item => StoredItem.WhyNoKey(item.Key)).FirstOrDefault(why => why is not null) is { } noKey) throw Refusal(noKey);
-        var old = ByKeys(await AskAsync<StoredItem>(new MapMessages.Get([.. items.Keys])).ConfigureAwait(false));
+        // Only in a table of values does it matter whether an item has properties.
+        IObjectQuery find = ArePlain ? new MapMessages.Get([.. items.Keys]) : new TableMessages.FindBare([.. items.Keys]);
+        var old = ByKeys(await AskAsync<StoredItem>(find).ConfigureAwait(false));
         if (items.Values.Any(item => item.NeedsOld && !old.ContainsKey(item.Key))) throw Refusal(EditedItem.NoItem);
         var whole = new MapMessages.New([.. added.Select(item => item.ToStored(null, ArePlain))], AreWhole: true);
         var written = ByKeys(added.Length == 0 ? [] : await AskAsync<StoredItem>(whole).ConfigureAwait(false));
