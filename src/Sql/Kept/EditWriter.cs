@@ -115,6 +115,9 @@ internal sealed class EditWriter(TablesDatabase database, KeptTable table, EditP
         try
         {
             runs = [.. await planner.PlanAsync(edits, seen, cancel).ConfigureAwait(false)];
+            // No entry would name them, and after a kill each of them alone would look refused. So they are sent one by one.
+            if (runs.Any(run => run.Commands is [] && run.Edits.CountBy(edit => edit.Key).Any(row => row.Value > 1)))
+                throw EditPlanner.Refusal("the edits undo each other");
             var commands = runs.SelectMany(run => run.Named).ToArray();
             // Later edits are in the object already, so these were refused or changed nothing.
             if (commands.Length > 0 && _done.Count > 0) throw EditPlanner.Refusal("it was refused, and the reason was lost when hhs ended");

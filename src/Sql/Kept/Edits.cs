@@ -88,7 +88,11 @@ internal static class Edits
             }
             if (!read.IsDBNull(4) && columns.TryGetValue(read.GetString(4), out var column)) Add(edits[^1], column, read.GetValue(5), database);
         }
+        read.Close();
         var inserted = new HashSet<string>(StringComparer.Ordinal);
+        // The insert of the last row can be the first of the next edits.
+        const string Inserted = $"select key from hhs_edits {Next} and key = @p2 and what = 'insert' limit 1";
+        if (edits is [.., { What: "update" } last]) inserted.UnionWith(database.Connection.Texts(Inserted, table.Name, last.Number, last.Key));
         foreach (var edit in Enumerable.Reverse(edits))
         {
             if (edit.What == "insert") inserted.Add(edit.Key);
