@@ -7,7 +7,7 @@ internal static class Deflate
 {
     public static byte[] Compress(ReadOnlySpan<byte> bytes)
     {
-        using var compressed = new MemoryStream(bytes.Length);
+        using var compressed = new MemoryStream(bytes.Length / 8);   // texts of one log shrink to a fraction
         using (var deflate = new DeflateStream(compressed, CompressionLevel.Optimal, leaveOpen: true)) deflate.Write(bytes);
         return compressed.ToArray();
     }

@@ -92,6 +92,7 @@ internal static class EntriesWriter
     {
         if (entries.Count == 0) return;
         var texts = new TextPacker(outside.Count + entries.Count);
+        texts.Reserve(entries.Sum(entry => entry.Json.Length + 2));   // with its marks; growing by steps would allocate twice as much
         foreach (var name in outside) texts.Know(name);
         foreach (var entry in entries)
         {
