@@ -76,7 +76,8 @@ public sealed partial class ObjectTables
             try
             {
                 // The first change is all that there is, so none is missed before the subscription.
-                await foreach (object _ in source.ChangesAsync<object>(new ObjectMessages.Something(), Position.Empty, _end.Token).ConfigureAwait(false)) Look();
+                var changes = source.ChangesAsync<object>(new ObjectMessages.Something(), Position.Empty, _end.Token);
+                await foreach (object _ in changes.ConfigureAwait(false)) Look();
                 return;   // the node ends
             }
             catch (OperationCanceledException)

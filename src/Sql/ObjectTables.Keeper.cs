@@ -17,7 +17,7 @@ public sealed partial class ObjectTables
         await _database.WriteAsync(() =>
         {
             if (!isSure && OtherKeeper is { } keeper && Edits.Count(_database.Connection) > 0)
-                throw EditPlanner.Refusal($"the node {keeper} keeps these tables, and edits wait for it. 'hhs tables add --yes' takes over, and may count one twice");
+                throw EditPlanner.Refusal($"the node {keeper} keeps these tables, and edits wait for it. {WithYes}");
             _database.Connection.Execute("update hhs_tables set keeper = @p0", _node.KeyId.ToString());
         }).ConfigureAwait(false);
     }
@@ -41,4 +41,6 @@ public sealed partial class ObjectTables
     {
         if (WhyNotKept is { } why) throw EditPlanner.Refusal(why);
     }
+
+    private const string WithYes = "'hhs tables add --yes' takes over, and may count an edit twice";
 }

@@ -53,7 +53,8 @@ internal sealed class MemberEdits
         RecordMember => StoredItem.WhyNoKey(edit.Key),
         GrowSetMember when edit.What == "delete" => "nothing is taken out of a set that only grows",
         LogMember when edit.What == "delete" => TableRules.LogsGrow,
-        _ => new EditedItem(edit) is { IsWritten: true } item && (item.IsNew || _arePlain) && item.ToElement(null, _arePlain) is null ? EditedItem.NoValue : null,
+        _ when new EditedItem(edit) is { IsWritten: true } item && (item.IsNew || _arePlain) && item.ToElement(null, _arePlain) is null => EditedItem.NoValue,
+        _ => null,
     };
 
     /// <summary>Hears of an edit that is refused with its transaction. Later edits of its row were made from its values.</summary>

@@ -35,8 +35,11 @@ internal sealed class TableRules(TableNote note, string differsFrom)
     }
 
     /// <summary>The condition that an update has changed one of some columns.</summary>
-    public string Changed(params IEnumerable<TableColumn> columns) =>
-        $"({string.Join(" or ", columns.Select(column => SqlText.Quoted(column.Name)).Select(name => $"old.{name} {differsFrom} new.{name}").Append("1 = 0"))})";
+    public string Changed(params IEnumerable<TableColumn> columns)
+    {
+        var each = columns.Select(column => SqlText.Quoted(column.Name)).Select(name => $"old.{name} {differsFrom} new.{name}");
+        return $"({string.Join(" or ", each.Append("1 = 0"))})";
+    }
 
     /// <summary>A text in a statement.</summary>
     public static string Text(string text) => $"'{text.Replace("'", "''", StringComparison.Ordinal)}'";
