@@ -126,6 +126,33 @@ public sealed class RoundTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task A_row_that_a_replace_deletes_by_another_index_is_deleted_in_the_object()
+    {
+        var people = await MapAsync("people", ("a", [("name", "Ann")]), ("b", [("name", "Bob")]), ("c", [("name", "Cem")]));
+        Read("create unique index one_name on people (name); insert or replace into people values ('d', 'Ann'); update or replace people set name = 'Bob' where key = 'c'");
+        await _tables.WhenCurrentAsync();
+        Assert.Equal(["{\"name\":\"Ann\"}", "{\"name\":\"Bob\"}"], await ItemsAsync(people));
+        Assert.Equal(["c Bob", "d Ann"], Read("select * from people order by 1"));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Edits_of_a_copy_that_were_taken_with_later_ones_are_refused()
+    {
+        var counter = await _node.CreateCounterAsync();
+        await AddAsync("sold", counter.Id);
+        using var copy = new SqliteConnection("Data Source=:memory:");
+        await copy.OpenAsync();
+        Read("update hhs_values set value = value + 1");
+        ((SqliteConnection)_database.Connection).BackupDatabase(copy);
+        Read("update hhs_values set value = value + 10");
+        await _tables.WhenCurrentAsync();
+        copy.BackupDatabase((SqliteConnection)_database.Connection);
+        await _tables.WhenCurrentAsync();
+        Assert.Equal(11, await counter.ValueAsync());
+        Assert.Contains("this file is older", Assert.Single(Read("select reason from hhs_refused")), StringComparison.Ordinal);
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task Rows_that_no_replace_can_have_deleted_are_put_back()
     {
         var people = await MapAsync("people", ("a", [("name", "Ann")]), ("b", [("name", "Bob")]), ("c", [("name", "Cem")]));
