@@ -161,6 +161,7 @@ public sealed class EveryMessageTests : IAsyncLifetime
 
     private object ValueOf(Type type, string name, Target target)
     {
+        type = Nullable.GetUnderlyingType(type) ?? type;
         if (type == typeof(ContentHash)) return target.Hash;
         if (type == typeof(Position)) return Position.Of(target.Object.Id);
         if (type == typeof(int)) return name is "Count" or "Most" or "Take" ? 1 : 0;

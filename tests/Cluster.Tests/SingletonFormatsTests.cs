@@ -22,10 +22,14 @@ public sealed class SingletonFormatsTests
     [MemberData(nameof(Names))]
     public void Every_message_comes_back_as_it_was(string name)
     {
-        var message = All.Single(m => m.GetType().Name == name);
-        object read = SingletonFormats.All.Read(SingletonFormats.All.Write(message), SingletonFormats.All.Manifest(message));
-        Assert.Equivalent(message, read, strict: true);
-        Assert.Equal(SingletonFormats.All.Write(message), SingletonFormats.All.Write(read));
+        var messages = All.Where(m => m.GetType().Name == name).ToList();
+        Assert.NotEmpty(messages);
+        foreach (var message in messages)
+        {
+            object read = SingletonFormats.All.Read(SingletonFormats.All.Write(message), SingletonFormats.All.Manifest(message));
+            Assert.Equivalent(message, read, strict: true);
+            Assert.Equal(SingletonFormats.All.Write(message), SingletonFormats.All.Write(read));
+        }
     }
 
     [Fact]

@@ -98,7 +98,7 @@ public sealed class SqliteDamageTests : IDisposable
         {
             var wrong = Entry("right") with { Payload = "{\"text\":\"wrong\"}"u8.ToArray() };
             var unreadable = Entry("json") with { Payload = "{\"text\":"u8.ToArray() };
-            journal.Append(ObjectId(3), wrong, unreadable, Entry("fine"));
+            journal.Append(ObjectId(3), Entry("fine"), wrong, unreadable);
             var verified = journal.VerifyAll();
             Assert.Equal(6, verified.Entries);
             Assert.Equal([A.Entry, B.Entry, wrong.Entry, unreadable.Entry], verified.NewlyQuarantined.Select(q => q.Entry!.Value));

@@ -171,11 +171,11 @@ public sealed class FileJournalTests : JournalContract
     [Fact]
     public void A_crash_at_any_byte_of_shrinking_loses_nothing()
     {
-        var chain = Chain(6);
-        foreach (var part in chain.Chunk(2)) Journal.Append(ObjectId(1), part);
-        Journal.Append(ObjectId(2), [.. chain]);
-        Journal.Drop(ObjectId(2));
-        Journal.Append(ObjectId(2), [.. chain[..4]]);
+        List<JournalEntry> chain = Chain(6), other = Chain(6, "other");
+        foreach (var part in chain.Chunk(2)) Journal.Append(chain[0].Entry, part);
+        Journal.Append(other[0].Entry, [.. other]);
+        Journal.Drop(other[0].Entry);
+        Journal.Append(other[0].Entry, [.. other[..4]]);
         foreach (string value in (string[])["old", "new"]) Journal.PutSetting("kept", Encoding.UTF8.GetBytes(value));
         Journal.PutSetting("gone", "value"u8.ToArray());
         Journal.PutSetting("gone", null);
@@ -200,8 +200,8 @@ public sealed class FileJournalTests : JournalContract
                 }
             }
             using var again = new FileJournal(new DiskFile(_path));
-            Assert.Equal(chain.Select(e => e.Entry), again.Names(ObjectId(1)));
-            Assert.Equal(chain[..4].Select(e => e.Entry), again.Names(ObjectId(2)));
+            Assert.Equal(chain.Select(e => e.Entry), again.Names(chain[0].Entry));
+            Assert.Equal(other[..4].Select(e => e.Entry), again.Names(other[0].Entry));
             Assert.True(again.TryGetSetting("kept", out var kept) && kept.Span.SequenceEqual("new"u8));
             Assert.False(again.TryGetSetting("gone", out _));
             if (isCrash) continue;

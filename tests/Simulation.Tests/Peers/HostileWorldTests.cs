@@ -7,7 +7,7 @@ public class HostileWorldTests
     [InlineData(2_002)]
     public void What_honest_peers_write_gets_to_all_of_them(int first) => Run(first, 3);
 
-    [Theory, Trait("Category", "Long")]
+    [Theory, Trait("Category", "Long"), Trait("Category", "Release")]
     [InlineData(10_000)]
     public void So_it_does_with_a_dozen_more_seeds(int first) => Parallel.For(first, first + 12, seed => Run(seed, 1));
 
