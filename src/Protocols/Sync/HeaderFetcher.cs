@@ -107,13 +107,20 @@ internal sealed class HeaderFetcher(SyncContext context, PendingEntries pending,
         int room = _settings.PendingEntriesMax - pending.Weight;
         if (room <= 0 || _walks.Exists(w => w.IsLong)) return false;   // stays due until that changes
         IsDue = false;
-        bool asked = false, isWanted = false;
         SyncPeer[] peers = [.. context.Peers.Values.Where(peer => IsAskable(peer) && (pending.Wanted.Count > 0 || HasNews(peer)))];
         if (peers.Length > 1)
         {
             peers = [.. peers.OrderByDescending(p => p.IsProven).ThenBy(p => p.Kind)
                 .ThenByDescending(p => p.IsProven ? p.Speed.PerSecond : 0).ThenBy(p => p.AskedAt)];
         }
+        bool asked = AskInOrder(peers, isBusy, room);
+        context.NextToAsk = Array.Find(peers, peer => peer.NotBefore <= context.Now && !_walks.Exists(w => w.Peer == peer) && HasNews(peer));
+        return asked;
+    }
+
+    private bool AskInOrder(SyncPeer[] peers, Func<SyncPeer, bool> isBusy, int room)
+    {
+        bool asked = false, isWanted = false;
         foreach (var peer in peers)
         {
             if (_walks.Exists(w => w.Peer == peer) || isBusy(peer)) continue;

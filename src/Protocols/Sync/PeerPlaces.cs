@@ -76,6 +76,7 @@ internal sealed class PeerPlaces(SyncContext context, Action<SyncPeer, SyncInput
     private TimeSpan KeepsUntil(SyncPeer peer)
     {
         bool isInUse = peer.UsefulAt > peer.JoinedAt || peer.Responding is not null || peer.IsPart || peer.Questions.IsFollowing;
+        isInUse |= peer == context.NextToAsk;   // otherwise a crowd could take its place each time just before it is asked
         var until = peer.UsefulAt + (isInUse ? context.Settings.KeepAliveEvery : TurnFor);
         return peer.AskedAt + TurnFor > until ? peer.AskedAt + TurnFor : until;   // it may be about to answer
     }

@@ -30,6 +30,9 @@ internal sealed class SyncContext(ISyncReplica replica, IRandomSource random, Sy
     /// <summary>Size of what was sent to all peers and not drained.</summary>
     public int InFlight { get; set; }
 
+    /// <summary>The peer with news that is asked when the requests under way leave room; null if none waits.</summary>
+    public SyncPeer? NextToAsk { get; set; }
+
     public int Send(SyncPeer to, SyncMessage message)
     {
         var buffer = Buffer();

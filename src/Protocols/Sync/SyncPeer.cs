@@ -8,7 +8,8 @@ namespace Hhs.Protocols.Sync;
 
 /// <summary>Record of a peer since its connection carries the topic. Losing a place among the peers does not clear it.</summary>
 internal readonly record struct PeerRecord(
-    TimeSpan AskedAt, bool IsProven = false, int Charged = 0, int Failures = 0, TimeSpan NotBefore = default, VainWork? Vain = null);
+    TimeSpan AskedAt, bool IsProven = false, int Charged = 0, int Failures = 0, TimeSpan NotBefore = default, VainWork? Vain = null,
+    bool IsAskedAlone = false);
 
 /// <summary>State of one peer in a sync machine.</summary>
 internal sealed class SyncPeer(PeerId id, PeerKind kind, bool takesEntries, SyncSettings settings)
@@ -22,9 +23,9 @@ internal sealed class SyncPeer(PeerId id, PeerKind kind, bool takesEntries, Sync
     /// <summary>What it has done so far, also before it lost a place that it had.</summary>
     public PeerRecord Record
     {
-        get => new(AskedAt, IsProven, Charged, Failures, NotBefore, Vain);
-        init => (AskedAt, IsProven, Charged, Failures, NotBefore, Vain) =
-            (value.AskedAt, value.IsProven, value.Charged, value.Failures, value.NotBefore, value.Vain ?? new());
+        get => new(AskedAt, IsProven, Charged, Failures, NotBefore, Vain, IsAskedAlone);
+        init => (AskedAt, IsProven, Charged, Failures, NotBefore, Vain, IsAskedAlone) =
+            (value.AskedAt, value.IsProven, value.Charged, value.Failures, value.NotBefore, value.Vain ?? new(), value.IsAskedAlone);
     }
 
     /// <summary>Has brought something that was admitted, and not failed since.</summary>

@@ -1,3 +1,4 @@
+using System.Text;
 using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
@@ -281,6 +282,31 @@ public class PackedEntriesTests
             host.Pass(TimeSpan.FromSeconds(1));
         }
         Assert.Contains(host.Sent(peer), asked => asked is SyncMessage.HeaderRequest { MaxHeaders: > 500 });
+    }
+
+    [Theory]
+    [InlineData(33, 300)]
+    [InlineData(40, 1_000)]
+    [InlineData(64, 700)]
+    public void A_peer_with_a_long_history_is_asked_for_it_though_a_crowd_takes_its_place_by_turns(int strangers, int everyMilliseconds)
+    {
+        var host = new Host(settings: SyncSettings.Default with { PeersMax = 32 });
+        PeerId[] crowd = [.. Enumerable.Range(0, strangers).Select(i => host.Join($"silent {i}", takesEntries: true))];
+        var honest = host.Join("honest", takesEntries: true);
+        var copy = PeerCopy.Linear(500);
+        int mostAsked = 0;
+        for (int at = 0; at < 240_000 && mostAsked < 500; at += everyMilliseconds)
+        {
+            foreach (var one in crowd) host.Hear(one, new SyncMessage.NewFrontier(host.Replica.Id, [ContentHash.Of(Encoding.UTF8.GetBytes($"{one} {at}"))]));
+            host.Hear(honest, copy.Frontier());
+            foreach (var asked in host.Sent(honest).OfType<SyncMessage.HeaderRequest>())
+            {
+                mostAsked = Math.Max(mostAsked, asked.MaxHeaders);
+                if (asked.MaxHeaders < 500) host.Hear(honest, EntriesMessageTests.Answer(asked.RequestId, 500, []));   // too many for this request
+            }
+            host.Pass(TimeSpan.FromMilliseconds(everyMilliseconds));
+        }
+        Assert.InRange(mostAsked, 500, int.MaxValue);
     }
 
     [Fact]
