@@ -32,6 +32,7 @@ internal sealed partial class Fetcher
     /// <summary>Part of the answer to a request for entries.</summary>
     public void Answered(SyncPeer peer, EntriesMessage message)
     {
+        peer.Speed.Brought(message.Length);
         if (_payloads.Find(peer, message.RequestId!) is { } payloads)
         {
             Answered(payloads, message);

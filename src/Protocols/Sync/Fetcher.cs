@@ -79,6 +79,7 @@ internal sealed partial class Fetcher(SyncContext context, PendingEntries pendin
     /// <param name="bytes">Size of the whole message, which stands for the memory the payload takes.</param>
     public void Payload(SyncPeer peer, SyncMessage.PayloadMsg message, int bytes)
     {
+        peer.Speed.Brought(bytes);
         if (PayloadsOf(peer, message.RequestId) is not { } fetch) return;
         if (message.Sequence != fetch.NextSequence++ || fetch.Received >= fetch.Announced || !fetch.Expected.Remove(message.Hash))
         {
@@ -224,7 +225,7 @@ internal sealed partial class Fetcher(SyncContext context, PendingEntries pendin
 
     private void JudgeSpeed(SyncPeer peer)
     {
-        if (peer.Kind == PeerKind.Original || peer.Speed.Strikes > 0) BackOff(peer);
+        if (peer.Kind == PeerKind.Original || peer.Speed.IsBehind) BackOff(peer);
         if (peer.Kind == PeerKind.Original || peer.Speed.Strikes == 0) return;
         context.Charge(peer, TooSlow, peer.Speed.Strikes < StrikesMax ? Charges.Silent : Charges.Useless);
     }

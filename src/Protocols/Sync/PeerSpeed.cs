@@ -5,6 +5,7 @@ internal sealed class PeerSpeed
 {
     private double _perSecond = EntriesUnknown / RequestSeconds;
     private bool _isKnown;
+    private long _bytes;   // since the last request ended
     private TimeSpan _doneAt = TimeSpan.MinValue;
 
     /// <summary>Entries a second.</summary>
@@ -22,6 +23,12 @@ internal sealed class PeerSpeed
     /// <summary>Times in a row that it brought next to nothing of what it was asked for.</summary>
     public int Strikes { get; private set; }
 
+    /// <summary>Whether the last request was taken from it with only a few entries, however large these were.</summary>
+    public bool IsBehind { get; private set; }
+
+    /// <summary>Part of an answer has come, also one that comes too late.</summary>
+    public void Brought(int bytes) => _bytes += bytes;
+
     /// <summary>Since when it has been at this request: requests are answered one after the other.</summary>
     public TimeSpan Since(TimeSpan sent) => sent > _doneAt ? sent : _doneAt;
 
@@ -30,7 +37,7 @@ internal sealed class PeerSpeed
     {
         Learn(entries, sent, now);
         _doneAt = now;
-        Strikes = 0;
+        (Strikes, IsBehind, _bytes) = (0, false, 0);
     }
 
     /// <summary>A request was taken from it for taking too long.</summary>
@@ -38,8 +45,9 @@ internal sealed class PeerSpeed
     {
         Learn(entries, sent, now);
         _doneAt = now;
-        if (entries < EntriesMin) Strikes++;
-        else Strikes = 0;
+        IsBehind = entries < EntriesMin;
+        Strikes = IsBehind && _bytes < BytesMin ? Strikes + 1 : 0;   // large entries on a slow line are few, and not nothing
+        _bytes = 0;
     }
 
     // Half old, half new; what came in one read counts as a millisecond.
@@ -50,6 +58,7 @@ internal sealed class PeerSpeed
         _isKnown = true;
     }
 
+    private const int BytesMin = 8 << 10;
     private const int EntriesMax = 1_024;
     private const int EntriesMin = 4;
     private const int EntriesSlow = 16;

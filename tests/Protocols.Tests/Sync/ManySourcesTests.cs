@@ -106,6 +106,33 @@ public class ManySourcesTests
     }
 
     [Fact]
+    public void A_slow_peer_that_brings_one_large_entry_each_time_is_not_charged()
+    {
+        var host = new Host();
+        var copy = MemoryReplica.Fresh();
+        for (int i = 0; i < 700; i++) copy.Write($"{i} {new string('x', 9_000)}");
+        PeerId slow = host.Join("a"), good = host.Join("z");
+        host.Hear(slow, copy.Frontier());
+        host.Sent(good);
+        Begin(host, slow, copy);
+        host.Hear(good, copy.Frontier());
+        int requests = 0;
+        for (int seconds = 0; seconds < 20; seconds++)
+        {
+            foreach (var asked in host.Sent(slow).OfType<SyncMessage.PayloadRequest>())
+            {
+                requests++;
+                host.Hear(slow, new SyncMessage.PayloadResponseMeta(asked.RequestId, asked.Hashes.Count));
+                host.ServePayloads(slow, copy, asked.RequestId, asked.Hashes.Take(1));
+            }
+            host.Pass(SyncSettings.Default.Patience / 2);
+            foreach (var asked in host.Sent(good).OfType<SyncMessage.PayloadRequest>()) host.Answer(good, copy, asked);
+        }
+        Assert.InRange(requests, 3, 20);
+        Assert.Empty(host.Charges);
+    }
+
+    [Fact]
     public void One_that_has_lost_some_payloads_is_not_blamed_when_another_has_them()
     {
         var (host, first, copy) = PeerCopy.Told(300);
