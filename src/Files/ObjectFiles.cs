@@ -43,16 +43,17 @@ public static class ObjectFiles
     /// <returns>How many rows it has, or lines.</returns>
     /// <exception cref="HhsException">The object has neither.</exception>
     /// <exception cref="IOException">The file cannot be written. A node's own files and SQLite databases are never replaced.</exception>
-    public static Task<int> ExportAsync(this ObjectHandle source, string path, ExportOptions? options = null, CancellationToken cancel = default)
+    public static async Task<int> ExportAsync(this ObjectHandle source, string path, ExportOptions? options = null, CancellationToken cancel = default)
     {
         var format = FormatOf(path, options);
         // Spreadsheets take a text without a mark for one of another century.
         var encoding = new UTF8Encoding(encoderShouldEmitUTF8Identifier: format is FileFormat.Csv or FileFormat.Tsv && source.TypeId != TextType.Id);
-        return WholeFile.WriteAsync(path, async file =>
+        var status = await source.StatusAsync(cancel).ConfigureAwait(false);
+        return await WholeFile.WriteAsync(path, isSecret: status.IsPrivate, async file =>
         {
             var text = new StreamWriter(file, encoding);
             await using (text.ConfigureAwait(false)) return await ExportAsync(source, text, (options ?? new()) with { Format = format }, cancel).ConfigureAwait(false);
-        });
+        }).ConfigureAwait(false);
     }
 
     /// <summary>Writes the items of a map into a file: see <see cref="ExportAsync(ObjectHandle, string, ExportOptions?, CancellationToken)"/>.</summary>

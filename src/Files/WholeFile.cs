@@ -5,7 +5,10 @@ namespace Hhs.Files;
 /// <summary>A file that is there as a whole or not at all: a full disk or Ctrl-C leaves the one that was there before.</summary>
 internal static class WholeFile
 {
-    public static async Task<T> WriteAsync<T>(string path, Func<Stream, Task<T>> write)
+    /// <param name="path">The file.</param>
+    /// <param name="isSecret">Whether a new file is for its owner alone.</param>
+    /// <param name="write">Writes it.</param>
+    public static async Task<T> WriteAsync<T>(string path, bool isSecret, Func<Stream, Task<T>> write)
     {
         RequireFolder(path);
         if (Directory.Exists(path)) throw new IOException($"{path} is a folder: name a file in it");
@@ -13,6 +16,7 @@ internal static class WholeFile
         string real = RealPath.Of(path);   // a link stays
         if (IsDevice(path) || !IsPlain(real)) throw new IOException($"{path} is a pipe or a device: name a file, or write to standard output");
         var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.ReadWrite };
+        if (isSecret && !OperatingSystem.IsWindows()) options.UnixCreateMode = DraftFile.OwnerOnly;
         // The new file has the rights of the old one.
         if (File.Exists(real) && !OperatingSystem.IsWindows()) options.UnixCreateMode = File.GetUnixFileMode(real);
         string part = DraftFile.Beside(real);

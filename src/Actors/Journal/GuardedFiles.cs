@@ -81,7 +81,7 @@ internal static class GuardedFiles
     private static long LengthOf(string path) => new FileInfo(RealPath.Of(path)) is { Exists: true } file ? file.Length : 0;
 
     private static readonly string[] LogEndings = ["-wal", "-shm", "-journal"];
-    private static readonly string[] StoreEndings = [StoreLock.Suffix, StoreLock.HolderSuffix, ".key", SqliteBackup.RestoringSuffix];
+    private static readonly string[] StoreEndings = [StoreLock.Suffix, StoreLock.HolderSuffix, ".key", EmptyStore.NewSuffix, SqliteBackup.RestoringSuffix];
     private static readonly string[] FolderNames = [IdentityName, KeyFile.FileName, "control.sock"];
 
     private const string IdentityName = "identity.json";

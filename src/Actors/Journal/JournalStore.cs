@@ -46,7 +46,8 @@ public static class JournalStore
     {
         JournalProvider.AkkaPersistence => Telling(JournalPlugin.AkkaPersistence().Open(settings.AkkaPersistence), tell),
         JournalProvider.PostgreSql => PostgresJournal.Open(settings.PostgreSql, tell, cancel),
-        JournalProvider.Sqlite when directory is not null => SqliteJournal.Open(Path.Combine(directory, FileName), new SqliteOptions { Tell = tell }),
+        JournalProvider.Sqlite when directory is not null =>
+            SqliteJournal.Open(Path.Combine(directory, FileName), new SqliteOptions { Tell = tell, RefusesEmpty = true }),
         _ => new MemoryJournal(),
     };
 

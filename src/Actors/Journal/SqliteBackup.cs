@@ -27,6 +27,7 @@ internal static class SqliteBackup
         string draft = DraftFile.Beside(file);
         try
         {
+            CreateDraft(draft, file);
             using (cancel.Register(store.Interrupt)) store["VACUUM INTO ?"].Bind(draft).Run();
             cancel.ThrowIfCancellationRequested();
             LeaveOutPhrase(draft);
@@ -46,6 +47,18 @@ internal static class SqliteBackup
         finally
         {
             File.Delete(draft);
+        }
+    }
+
+    private static void CreateDraft(string draft, string file)
+    {
+        try
+        {
+            DraftFile.CreateForOwner(draft);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw JournalFaults.Of(JournalFault.Unwritable, file, "the copy cannot be written", e);
         }
     }
 

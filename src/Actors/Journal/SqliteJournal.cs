@@ -87,9 +87,11 @@ public sealed partial class SqliteJournal : IBlockJournal, ILookedAfter
         {
             if (NetworkDrive.Of(path + StoreLock.Suffix) is { } kind)
                 options.Tell?.Invoke($"The store {path} is on a network drive ({kind}). If another machine opens it at the same time, both damage it: use it from one machine alone, or keep it on a disk of this one");
+            if (options.RefusesEmpty) EmptyStore.BeforeOpening(path);
             string? logSetAside = SqliteLog.SetAsideIfForeign(path);
             writer = new(path, SqliteOpenMode.ReadWriteCreate, WriterCacheKibibytes);
             int? migratedFrom = Prepare(writer, path, options.BytesMax);
+            if (options.RefusesEmpty) EmptyStore.AfterOpening(path);
             writer.FoldLogAtClose();
             return new(path, held, writer, frozen: false, migratedFrom, logSetAside, options);
         }

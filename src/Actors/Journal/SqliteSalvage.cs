@@ -32,6 +32,8 @@ public static class SqliteSalvage
 
         var objects = ObjectsOf(old);
         bool hasBlocks = old.Number("PRAGMA user_version") >= SqliteSchema.BlocksSince;
+        Directory.CreateDirectory(Path.GetDirectoryName(Path.GetFullPath(freshPath))!);
+        DraftFile.CreateForOwner(freshPath);
         using var fresh = SqliteJournal.Open(freshPath);
         long lost = 0;
         foreach (var (id, hash, counted) in objects) lost += Math.Max(0, counted - CopyObject(old, id, hash, hasBlocks, fresh));
