@@ -57,9 +57,10 @@ public sealed class NodeMessageFormatsTests : IDisposable
         var status = new ObjectProtocol.Status(Id, "any", 2, [Other])
         {
             Access = Actors.Node.MemberAccess.Ended, EndedBy = new KeyId(Other), EndCause = AccessEnd.Causes.InvitationClosed, OnlyHere = 3,
+            WaitingForKey = 2,
         };
         var read = Assert.IsType<ObjectProtocol.Status>(_facade.FromBinary(_facade.ToBinary(status), FacadeSerializer.Version));
-        Assert.Equal((status.Access, status.End), (read.Access, read.End));
+        Assert.Equal((status.Access, status.End, status.WaitingForKey), (read.Access, read.End, read.WaitingForKey));
     }
 
     [Fact]

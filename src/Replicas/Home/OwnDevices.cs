@@ -91,8 +91,10 @@ internal sealed class OwnDevices(IPersonHost host, PersonHome home)
         if (!member.Devices.Contains(card.Device.KeyId))
             refusal = await TryAsync(handle, new MemberMessages.Decide(new Change.Brings(card)) { By = person }).ConfigureAwait(false);
         // Only an owner's own key has the object's keys. Elsewhere the paper device may have them.
-        if (member.Right < MemberRight.Own && PaperOf(person) is var paper && member.Devices.Contains(paper.Signing.KeyId))
-            await TryAsync(handle, new MemberMessages.Decide() { By = paper }).ConfigureAwait(false);
+        // A device that is in already can lack some, too: a lost device has made them, and its entries came late.
+        var holder = member.Right == MemberRight.Own ? person : PaperOf(person);
+        if (holder == person || member.Devices.Contains(holder.Signing.KeyId))
+            await TryAsync(handle, new MemberMessages.Decide() { By = holder }).ConfigureAwait(false);
         var keys = new MemberKeys(host.Journal, host.Identity).Ids;
         return (await handle.MembersAsync().ConfigureAwait(false)).Any(one => one.Devices.Intersect(keys).Any()) ? null : refusal ?? NoMember;
     }

@@ -95,6 +95,9 @@ public static class ObjectProtocol
         /// <summary>How many changes this device wrote before it heard of its removal. It shows them, and they count for nobody else.</summary>
         public int OnlyHere { get; init; }
 
+        /// <summary>How many changes of a private object are here and not shown, since this device has not got their key yet.</summary>
+        public int WaitingForKey { get; init; }
+
         /// <summary>The objects that a private one goes on as, since its owner has a new recovery phrase; mostly none. With one it is read-only.</summary>
         public IReadOnlyList<ObjectMove> Moves { get; init; } = [];
 

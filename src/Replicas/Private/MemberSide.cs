@@ -1,3 +1,4 @@
+using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
@@ -59,7 +60,11 @@ internal sealed class MemberSide
     /// <summary>The objects that this one goes on as, each with the device that says so; mostly none.</summary>
     public IReadOnlyList<(ContentHash To, string Author)> Moves => Followed().Moves;
 
-    /// <summary>The same for a device that comes by a link. It acts by its newest key, which is on its card, and reads with the link's key at first.</summary>
+    /// <summary>How many changes are not shown, since a key for them, or for one that they build on, is not here.</summary>
+    /// <param name="standing">How this device stands: one that may not read waits for no key.</param>
+    public int WaitingForKeyAt(AccessWatch.Standing standing) => standing.Access >= MemberAccess.Read && Followed().Lacking.Count > 0 ? _contents.Waiting : 0;
+
+    /// <summary>The side of a device that comes by a link. It acts by its newest key, which is on its card, and reads with the link's key at first.</summary>
     public MemberSide With(MemberSecret link) => new(Sealed, _device?.All[^1] ?? Own, link);
 
     /// <summary>Whether what is written here would count, by all that is known.</summary>

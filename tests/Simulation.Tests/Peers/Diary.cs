@@ -158,6 +158,7 @@ internal sealed class Diary
     {
         BringBack(Founder);
         if (Founder.Find(Id)?.Replica is not { Object: SealedObject obj } replica) return;
+        if (IsKeyOnPaperAlone(obj)) Founder.Write(Id, new MemberMessages.Decide() { By = Owner });
         var at = replica.Log.FrontierVersion;
         var judge = obj.JudgeFrom(at);
         var people = People.ToDictionary(person => person.Id);
@@ -208,6 +209,15 @@ internal sealed class Diary
 
     private ContentHash Create(Literal.Map inner, IEnumerable<MemberSecret> owners, byte[] salt) =>
         Founder.Create(SealedWriter.Create(inner, Household.KeysOf(Founder)[^1], [.. owners.Select(Model.Types.Sealed.Owner.Make)], CardOf(Founder), salt));
+
+    // The owner types the phrase again, as 'hhs show' advises. Only where no honest disk has the key: else a device has to hand it over.
+    private bool IsKeyOnPaperAlone(SealedObject obj)
+    {
+        var keys = new Keyring(obj, [.. _world.Honest.SelectMany(Household.KeysOf)]);
+        keys.Follow();
+        return Enumerable.Range(0, obj.Scope.Log.Count).Select(obj.EntryAt)
+            .Any(entry => entry.Content is { } text && IsHonest(entry.Author) && keys.SeedOf(text.Epoch) is null);
+    }
 
     private bool IsStruck(HonestPeer peer, HonestPeer knownAt) => At(knownAt) is { } obj && new Roster(obj, obj.Scope.Log.FrontierVersion).IsStruck(CardOf(peer));
 
