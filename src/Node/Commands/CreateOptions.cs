@@ -140,7 +140,7 @@ internal sealed class CreateOptions
         var create = payload(ask(store, names));
         var source = from is null ? null : await ObjectCommand.OpenAsync(store, from, null);
         var copy = source is null ? null : await source.AskAsync<ObjectCopy>(new ObjectCopy.Get(create));
-        if (source is not null) await EndedAccess.WarnAsync(context.Report, store.Home, await source.StatusAsync(), from!);
+        if (source is not null) await MissingData.WarnAsync(context.Report, store.Home, await source.StatusAsync(), from!, "copied");
         create = copy?.Create ?? create;
         var types = context.Settings.TypesWithRules;
         if (isPrivate && AuthorityRules.Read(create) is not null)

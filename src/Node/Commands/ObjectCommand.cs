@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Parts;
+using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Node.Output;
@@ -15,6 +16,18 @@ internal static class ObjectCommand
     public static Argument<string> Target() => new("OBJECT") { Description = "Name, id, or the first 6 or more characters of an id" };
 
     public static Option<string?> Child() => new("--child") { Description = "Not the object itself, but the nested object with this id", HelpName = "ID" };
+
+    /// <summary>The option that says in which version the indices of a command were counted.</summary>
+    public static Option<string[]> CountedAt() => new("--at")
+    {
+        Description = "Count indices in the version that you saw: repeat it for each entry of 'frontier' in 'hhs show --json'",
+        HelpName = "ENTRY", DefaultValueFactory = _ => [],
+    };
+
+    /// <summary>The version that <c>--at</c> names; null without it.</summary>
+    public static Position? Version(string[] entries) =>
+        entries.Length == 0 ? null : Position.Of([.. entries.Select(e => ContentHash.TryParse(e, out var hash) ? hash
+            : throw CommandException.BadInput($"--at '{e}': expected the {ContentHash.TextLength} characters of an entry, as 'hhs log' shows them"))]);
 
     /// <summary>Opens the object, or what is nested in it.</summary>
     public static async Task<ObjectHandle> OpenAsync(StoredObjects store, string target, string? child)

@@ -16,6 +16,9 @@ internal static class StoreKeys
     /// <summary>The random name of a store that the nodes of a cluster share.</summary>
     public const string ClusterStore = "cluster/store";
 
+    /// <summary>The versions in which <c>hhs conflicts</c> has last numbered the candidates of some objects.</summary>
+    public const string ConflictsShown = "conflicts-shown";
+
     /// <summary>By relay's key: the secret by which this node or tab stands at a door there.</summary>
     public const string Door = "door/";
 

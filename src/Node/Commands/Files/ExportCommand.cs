@@ -1,9 +1,7 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
-using Hhs.Actors.Parts;
 using Hhs.Files;
 using Hhs.Model.Types.Text;
-using Hhs.Node.Commands.Parts;
 using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Files;
@@ -41,10 +39,7 @@ internal static class ExportCommand
         await using var node = await context.OpenOfflineAsync();
         var source = await node.OpenAsync(new ObjectNames(node.Journal).Resolve(name));
         var status = await source.StatusAsync(cancel);
-        await EndedAccess.WarnAsync(context.Report, node.Keeper.Home, status, name);
-        // Who opens the file later cannot see that it is not all.
-        if (status.Part is { } part && part.Holds != PartSelection.All.Text)
-            Failure.Warn(Console.Error, context.Report.Json, $"not all of the object is exported, but {PartText.Of(part)}");
+        await MissingData.WarnAsync(context.Report, node.Keeper.Home, status, name, "exported");
         if (path is null)
         {
             await using var output = new Blocks();

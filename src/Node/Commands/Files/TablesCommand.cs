@@ -134,6 +134,7 @@ internal static class TablesCommand
         var rows = new List<IReadOnlyList<string>>();
         foreach (var (path, tables) in await FollowAllAsync(files, cancel))
         {
+            await WarnOfMissingAsync(context, node, tables, cancel);
             foreach (var table in tables)
             {
                 if (context.Report.Json) context.Report.Write(() => Told(path, table), () => "");
@@ -180,7 +181,9 @@ internal static class TablesCommand
         {
             var choices = chosen.Select(each => (TableChoice.Of(names.All.FirstOrDefault(named => named.Id == each.Id).Name ?? each.Name), each.Id));
             var added = await files.AddAsync(path, [.. choices], isWritten, refers, isSure, cancel);
-            foreach (var table in (await files.FollowAsync(path, cancel)).Where(table => added.Contains(table.Name)))
+            var tables = (await files.FollowAsync(path, cancel)).Where(table => added.Contains(table.Name)).ToList();
+            await WarnOfMissingAsync(context, node, tables, cancel);
+            foreach (var table in tables)
             {
                 string stands = table.Trouble is null ? $"{table.Name} is a table of {PostgresAddress.Shown(path)}" : $"{table.Name}: {table.Trouble}";
                 context.Report.Write(() => Told(path, table), () => stands);
@@ -191,6 +194,16 @@ internal static class TablesCommand
             throw Refusal(path, failure);
         }
         return ExitCode.Ok;
+    }
+
+    // A table in trouble may have no object to ask.
+    private static async Task WarnOfMissingAsync(CommandContext context, HhsNode node, IEnumerable<TableStatus> tables, CancellationToken cancel)
+    {
+        foreach (var table in tables.Where(table => table is { Trouble: null, IsCurrent: true }).DistinctBy(table => table.Object))
+        {
+            var status = await (await node.OpenAsync(table.Object, cancel)).StatusAsync(cancel);
+            await MissingData.WarnAsync(context.Report, node.Keeper.Home, status, table.Name, "in the table");
+        }
     }
 
     private static string Standing(TableStatus table)

@@ -1,7 +1,9 @@
 using System.CommandLine;
 using System.Globalization;
 using System.Text.Json.Nodes;
+using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
+using Hhs.Model.Dag;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Space;
 using Hhs.Node.Commands.Spaces;
@@ -23,12 +25,17 @@ internal static class ConflictCommands
 
     public static Command Resolve()
     {
-        var words = new Argument<string[]>("CHOICE") { Description = "Number of the candidate to keep, as 'hhs conflicts' shows it. Of a space: a transaction, as 'hhs review' shows it, and retry or dismiss", Arity = new ArgumentArity(1, 2) };
+        var words = new Argument<string[]>("CHOICE")
+        {
+            Description = "Number or entry of the candidate to keep, as 'hhs conflicts' shows it. "
+                + "Of a space: a transaction, as 'hhs review' shows it, and retry or dismiss",
+            Arity = new ArgumentArity(1, 2),
+        };
         var subject = new Option<string?>("--subject") { Description = "Which conflict, where there are several, as 'hhs conflicts' shows it", HelpName = "TEXT" };
         return ObjectCommand.Writing(new Command("resolve", "Settle a conflict, or answer a transaction of a space that was not done") { words, subject }, async (parsed, store, handle) =>
         {
             if (handle.TypeId == SpaceType.Id) return await ReviewCommands.ResolveAsync(await SpaceCommand.OpenAsync(handle), parsed.GetValue(words)!);
-            int number = Choice(parsed.GetValue(words)!);
+            string choice = Choice(parsed.GetValue(words)!);
             var all = await handle.ConflictsAsync();
             string? about = parsed.GetValue(subject);
             var fitting = about is null ? all : [.. all.Where(c => Subject(c) == about)];
@@ -36,23 +43,52 @@ internal static class ConflictCommands
                 throw CommandException.NotFound(about is null ? "nothing is in conflict" : $"nothing about '{about}' is in conflict: 'hhs conflicts' lists what is");
             if (fitting.Count > 1)
                 throw CommandException.BadInput($"there are {fitting.Count} conflicts: say which with --subject ({string.Join(", ", fitting.Select(Subject))})");
-            if (number > fitting[0].Candidates.Count)
-                throw CommandException.BadInput($"there is no candidate {number}: choose 1 to {fitting[0].Candidates.Count}");
-            return (await handle.ResolveAsync(fitting[0], number - 1), $"kept {ShownCandidate.Text(fitting[0].Candidates[number - 1])}");
+            int index = IsEntry(choice) ? IndexOfEntry(fitting[0], choice) : await IndexOfNumberAsync(store, handle, fitting[0], choice);
+            return (await handle.ResolveAsync(fitting[0], index), $"kept {ShownCandidate.Text(fitting[0].Candidates[index])}");
         });
     }
 
-    private static int Choice(string[] words) =>
-        words is [var text] && int.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out int number) && number >= 1 ? number
-        : throw CommandException.BadInput($"CHOICE must be a whole number such as 1 or 2, as 'hhs conflicts' shows them: '{string.Join(' ', words)}' is not");
+    private static string Choice(string[] words) => words is [var text] && (IsEntry(text) || NumberOf(text) >= 1) ? text
+        : throw CommandException.BadInput($"CHOICE must be a whole number such as 1 or 2, or an entry, as 'hhs conflicts' shows them: '{string.Join(' ', words)}' is not");
+
+    private static bool IsEntry(string choice) => choice.Length >= EntryLengthMin;
+
+    private static int NumberOf(string choice) => int.TryParse(choice, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out int number) ? number : 0;
+
+    private static int IndexOfEntry(Conflict conflict, string entry) =>
+        conflict.Candidates.Index().Where(each => each.Item.Entry.ToString().StartsWith(entry, StringComparison.Ordinal)).ToList() is [var only] ? only.Index
+        : throw CommandException.BadInput($"'{Values.Excerpt(entry)}' is the entry of no candidate: 'hhs conflicts' shows them");
+
+    private static async Task<int> IndexOfNumberAsync(StoredObjects store, ObjectHandle handle, Conflict conflict, string choice)
+    {
+        if (new ShownConflicts(store.Journal).Of(handle.Id) is { } shown && await HasChangedAsync(handle, conflict, shown))
+            throw new CommandException(ExitCode.Refused, "nothing is resolved: the candidates have changed since 'hhs conflicts' numbered them. Run it again");
+        int number = NumberOf(choice), count = conflict.Candidates.Count;
+        return number <= count ? number - 1 : throw CommandException.BadInput($"there is no candidate {number}: choose 1 to {count}");
+    }
+
+    private static async Task<bool> HasChangedAsync(ObjectHandle handle, Conflict now, Position shown)
+    {
+        try
+        {
+            var then = (await handle.ConflictsAsync(shown)).FirstOrDefault(conflict => Subject(conflict) == Subject(now));
+            return then is not null && !then.Candidates.Select(each => each.Entry).SequenceEqual(now.Candidates.Select(each => each.Entry));
+        }
+        catch (HhsException)   // that version is gone: a part has moved on, or the object was fetched anew
+        {
+            return true;
+        }
+    }
 
     private static async Task<int> ListAsync(CommandContext context, string target, string? child)
     {
         await using var store = await context.OpenStoredAsync();
         var handle = await ObjectCommand.OpenAsync(store, target, child);
+        var version = (await handle.StatusAsync()).Frontier;
         // Of a space: the member's name, then what it is there.
-        IReadOnlyList<Conflict> conflicts = handle.TypeId != SpaceType.Id ? await handle.ConflictsAsync()
+        IReadOnlyList<Conflict> conflicts = handle.TypeId != SpaceType.Id ? await handle.ConflictsAsync(version)
             : [.. (await handle.AskAsync<IReadOnlyList<MemberConflict>>(new SpaceMessages.Conflicts())).Select(each => each.Conflict with { Subject = $"{each.Member.Name}/{each.Conflict.Subject}".TrimEnd('/') })];
+        if (conflicts.Count > 0 && handle.TypeId != SpaceType.Id) new ShownConflicts(store.Journal).Keep(handle.Id, version);
         if (context.Report.Json)
         {
             foreach (var conflict in conflicts)
@@ -68,4 +104,6 @@ internal static class ConflictCommands
     // Of a nested object: the ids on the way to it, then what it is there.
     private static string Subject(Conflict conflict) =>
         string.Join('/', conflict.Path.Select(id => id.ToString()).Append(conflict.Subject).Where(part => part.Length > 0));
+
+    private const int EntryLengthMin = 8;
 }

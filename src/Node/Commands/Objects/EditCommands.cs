@@ -89,38 +89,54 @@ internal static class EditCommands
     {
         var from = new Argument<int>("FROM") { Description = "Index of the first character or item", CustomParser = IndexParser("FROM", 0) };
         var count = new Argument<int>("COUNT") { Description = "How many", DefaultValueFactory = _ => 1, CustomParser = Numbers.Parser("COUNT", "1 or 20", 1, int.MaxValue) };
-        return ObjectCommand.Writing(new Command("delete", "Delete a part of a text or list") { from, count }, async (parsed, _, handle) =>
+        var at = ObjectCommand.CountedAt();
+        return ObjectCommand.Writing(new Command("delete", "Delete a part of a text or list") { from, count, at }, async (parsed, _, handle) =>
         {
             int first = parsed.GetValue(from), many = parsed.GetValue(count);
-            switch (handle.TypeId)
+            var seen = await SeenAsync(handle, parsed.GetValue(at)!);
+            string gone = handle.TypeId switch
             {
-                case TextType.Id:
-                    var text = new TextHandle(handle);
-                    RequirePart(first, many, (await text.TextAsync()).Length);
-                    await text.DeleteAsync(first, many);
-                    break;
-                case SequenceType.Id:
-                    var list = new SequenceHandle(handle);
-                    RequirePart(first, many, (await list.ItemsAsync()).Count);
-                    await list.DeleteAsync(first, many);
-                    break;
-                default: throw Kinds.Wrong(handle, "delete", "text or list");
-            }
-            return (null, $"deleted {many}");
+                TextType.Id => await DeleteAsync(new TextHandle(seen), first, many),
+                SequenceType.Id => await DeleteAsync(new SequenceHandle(seen), first, many),
+                _ => throw Kinds.Wrong(handle, "delete", "text or list"),
+            };
+            return (null, $"deleted {many}: {Values.Excerpt(gone)}");
         });
     }
+
+    private static async Task<string> DeleteAsync(TextHandle text, int first, int count)
+    {
+        string all = await text.TextAsync();
+        RequirePart(first, count, all.Length);
+        await text.DeleteAsync(first, count);
+        return all.Substring(first, count);
+    }
+
+    private static async Task<string> DeleteAsync(SequenceHandle list, int first, int count)
+    {
+        var all = await list.ItemsAsync();
+        RequirePart(first, count, all.Count);
+        await list.DeleteAsync(first, count);
+        return string.Join(", ", all.Skip(first).Take(Math.Min(count, ItemsNamed)).Select(Values.Excerpt)) + (count > ItemsNamed ? ", ..." : "");
+    }
+
+    // One version for reading and writing: a change that comes in between would shift the indices.
+    private static async Task<ObjectHandle> SeenAsync(ObjectHandle handle, string[] at) =>
+        handle.At(ObjectCommand.Version(at) ?? (await handle.StatusAsync()).Frontier);
 
     public static Command Move()
     {
         var from = new Argument<int>("FROM") { Description = "Index of the item to move", CustomParser = IndexParser("FROM", 0) };
         var before = new Argument<int>("BEFORE") { Description = "Index of the item that it shall stand before, as they are now; -1 for the end", CustomParser = IndexParser("BEFORE", -1) };
-        return ObjectCommand.Writing(new Command("move", "Move one item of a list") { from, before }, async (parsed, _, handle) =>
+        var at = ObjectCommand.CountedAt();
+        return ObjectCommand.Writing(new Command("move", "Move one item of a list") { from, before, at }, async (parsed, _, handle) =>
         {
             if (handle.TypeId != SequenceType.Id) throw Kinds.Wrong(handle, "move", "list");
-            var list = new SequenceHandle(handle);
-            int length = (await list.ItemsAsync()).Count;
-            RequirePart(parsed.GetValue(from), 1, length);
-            return (await list.MoveAsync(parsed.GetValue(from), Index(parsed.GetValue(before), length)), "moved 1 item");
+            var list = new SequenceHandle(await SeenAsync(handle, parsed.GetValue(at)!));
+            var items = await list.ItemsAsync();
+            int moved = parsed.GetValue(from);
+            RequirePart(moved, 1, items.Count);
+            return (await list.MoveAsync(moved, Index(parsed.GetValue(before), items.Count)), $"moved 1 item: {Values.Excerpt(items[moved])}");
         });
     }
 
@@ -139,4 +155,6 @@ internal static class EditCommands
     {
         if (from < 0 || count < 1 || from > length - count) throw CommandException.BadInput($"there is no such part: the object has {length}, indices from 0");
     }
+
+    private const int ItemsNamed = 5;
 }

@@ -24,7 +24,8 @@ internal static class InsertCommand
         var index = new Argument<int>("AT") { Description = "Index before which to insert: 0 for the beginning, -1 for the end", CustomParser = EditCommands.IndexParser("AT", -1) };
         var values = new Argument<string[]>("VALUE") { Description = "The text; of a list, one or more items", Arity = ArgumentArity.ZeroOrMore };
         var json = Values.JsonOption();
-        var command = new PreparedCommand("insert", "Insert into a text or list", PrepareAsync) { target, index, values, json, Stdin, Input, child };
+        var seen = ObjectCommand.CountedAt();
+        var command = new PreparedCommand("insert", "Insert into a text or list", PrepareAsync) { target, index, values, json, Stdin, Input, child, seen };
         RepeatableWrites.AddTo(command);
         command.SetAction(async (parsed, cancel) =>
         {
@@ -34,6 +35,7 @@ internal static class InsertCommand
             var context = new CommandContext(parsed);
             await using var store = await context.OpenStoredAsync();
             var handle = await ObjectCommand.OpenAsync(store, parsed.GetValue(target)!, parsed.GetValue(child));
+            if (ObjectCommand.Version(parsed.GetValue(seen)!) is { } version) handle = handle.At(version);
             var writes = await RepeatableWrites.OpenAsync(parsed, store, handle, cancel);
             int at = parsed.GetValue(index);
             var (entry, done) = handle.TypeId switch

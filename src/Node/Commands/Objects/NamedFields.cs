@@ -15,11 +15,13 @@ internal sealed class NamedFields
     private readonly HashSet<string> _fields;
     private readonly HashSet<string> _nested;
     private readonly Dictionary<string, StoredItem> _items;
-    private readonly bool _isPart, _isMap;
+    private readonly string? _part;   // what is here, where that is not all
+    private readonly bool _isMap;
 
-    private NamedFields(IReadOnlyList<RecordField> fields, bool isPart, bool hadItems)
+    private NamedFields(IReadOnlyList<RecordField> fields, string? part, bool hadItems)
     {
-        _isPart = isPart;
+        _part = part;
+        hadItems |= part?.StartsWith("item", StringComparison.Ordinal) == true;   // such a part may hold none
         _fields = [.. fields.Select(field => field.Name)];
         _nested = [.. fields.Where(field => field.Child is not null).Select(field => field.Name)];
         _items = StoredItem.From(fields).ToDictionary(item => item.Key, StringComparer.Ordinal);
@@ -43,7 +45,7 @@ internal sealed class NamedFields
     }
 
     private static async Task<NamedFields> OfAsync(ObjectHandle record, IReadOnlyList<RecordField> fields) =>
-        new(fields, (await record.StatusAsync()).Part is not null, await record.AskAsync<bool>(new MapMessages.HadItems()));
+        new(fields, MissingData.PartOf(await record.StatusAsync()), await record.AskAsync<bool>(new MapMessages.HadItems()));
 
     // A record with a field such as "docs/" looks like a map of plain values, and takes any other field.
     private bool HasColumns => _isMap && _items.Values.Any(item => item.Properties.Count > 0);
@@ -104,11 +106,14 @@ internal sealed class NamedFields
     /// <exception cref="HhsException">There is none of that name.</exception>
     public IObjectCommand Remove(string name)
     {
-        if (_isPart || _fields.Contains(name)) return new RecordMessages.Remove(name);   // of a part nobody knows here what else there is
+        if (_fields.Contains(name)) return new RecordMessages.Remove(name);
         if (_items.ContainsKey(name)) return new MapMessages.Remove(name);
         var (key, property) = StoredItem.Of(name);
         if (key is not null && _items.TryGetValue(key, out var item) && item.Properties.Has(property)) return Put(Item(key, Literal.Map.Empty), [property]);
-        throw new HhsException(new(RejectCode.InvalidOperation, $"not removed: {Values.Excerpt(name)}: the record has no such field"));
+        // A field of a plain record can be removed unseen. In a map the same name would be a row, which stays.
+        if (_part is not null && _fields.Any(field => StoredItem.Of(field).Key is null)) return new RecordMessages.Remove(name);
+        string why = _part is null ? "the record has no such field" : $"it is not in the part that is here ({Report.Visible(_part)}). Join a part that has it";
+        throw new HhsException(new(RejectCode.InvalidOperation, $"not removed: {Values.Excerpt(name)}: {why}"));
     }
 
     private IEnumerable<Literal> ValuesOf(string property) => _items.Values.SelectMany(item => item.Properties.Entries.ToArray())

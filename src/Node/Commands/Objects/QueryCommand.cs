@@ -54,7 +54,7 @@ internal static partial class QueryCommand
         if (asCsv) await WriteCsvAsync(rows, columns, cancel);
         else if (context.Report.Json) await WriteJsonAsync(rows, Apart(columns), cancel);
         else await WriteTableAsync(context.Report, rows, columns, cancel);
-        foreach (var (name, status) in read) await EndedAccess.WarnAsync(context.Report, node.Keeper.Home, status, name);
+        foreach (var (name, status) in read) await MissingData.WarnAsync(context.Report, node.Keeper.Home, status, name, "queried");
         foreach (string date in DatesIn(sql)) Failure.Warn(Console.Error, context.Report.Json, date);
         if (await HasMoreAsync(rows, cancel)) throw CommandException.BadInput("what stands behind the ';' is another question: ask it by itself");
         return ExitCode.Ok;

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
 using Hhs.Model.Types;
 using Hhs.Node.Commands.Parts;
 using Hhs.Node.Output;
@@ -16,7 +15,7 @@ internal static class ShowCommand
         var child = ObjectCommand.Child();
         var at = new Option<string[]>("--at") { Description = "As of this entry of the log; repeat for a version of several", HelpName = "ENTRY", DefaultValueFactory = _ => [] };
         var command = new Command("show", "Show what an object holds") { target, child, at };
-        command.SetAction((parsed, _) => RunAsync(new(parsed), parsed.GetValue(target)!, parsed.GetValue(child), Version(parsed.GetValue(at)!)));
+        command.SetAction((parsed, _) => RunAsync(new(parsed), parsed.GetValue(target)!, parsed.GetValue(child), ObjectCommand.Version(parsed.GetValue(at)!)));
         return command;
     }
 
@@ -39,6 +38,7 @@ internal static class ShowCommand
             };
             if (status.IsPrivate) json["private"] = true;
             if (ended is not null) json["ended"] = ended.Json();
+            if (status.WaitingForKey > 0) json["waitingForKey"] = status.WaitingForKey;
             if (status.Moves.Count > 0) json["movedTo"] = JsonLine.Array(status.Moves, move => move.To.ToString());
             if (original is { Version: not null }) json["original"] = OriginalCommand.Json(original);
             if (status.Part is { } part) json["part"] = PartText.Json(part);
@@ -52,12 +52,9 @@ internal static class ShowCommand
         if (original is { Version: not null }) Console.Out.WriteLine(OriginalCommand.Text(original));
         if (shown.Warning is { } warning) Console.Out.WriteLine(warning);
         if (ended is not null) Console.Out.WriteLine(ended.Text(target));
+        if (MissingData.KeysOf(status) is { } keys) Console.Out.WriteLine(keys);
         await MovedObject.TellAsync(context.Report, store.Home, status);
         if (status.Part is { } held) Console.Out.WriteLine(PartText.Of(held));
         return ExitCode.Ok;
     }
-
-    private static Position? Version(string[] entries) =>
-        entries.Length == 0 ? null : Position.Of([.. entries.Select(e => ContentHash.TryParse(e, out var hash) ? hash
-            : throw CommandException.BadInput($"--at '{e}': expected the {ContentHash.TextLength} characters of an entry, as 'hhs log' shows them"))]);
 }

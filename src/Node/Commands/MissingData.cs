@@ -1,0 +1,37 @@
+using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
+using Hhs.Actors.Parts;
+using Hhs.Node.Output;
+
+namespace Hhs.Node.Commands;
+
+/// <summary>Warnings that a command has read less than the whole object: a sum, a file or a copy does not show that by itself.</summary>
+internal static class MissingData
+{
+    /// <summary>Warns of all that is missing in what was read of an object.</summary>
+    /// <param name="report">The command's output.</param>
+    /// <param name="home">Has your names for people.</param>
+    /// <param name="status">The object's status.</param>
+    /// <param name="name">The object, as it was named.</param>
+    /// <param name="done">What the command does with the object, such as "exported".</param>
+    public static async Task WarnAsync(Report report, PersonHome home, ObjectProtocol.Status status, string name, string done)
+    {
+        await EndedAccess.WarnAsync(report, home, status, name);
+        if (PartOf(status) is { } part)
+            Failure.Warn(Console.Error, report.Json, $"{name}: not all of the object is {done}, only the part that is here ({Report.Visible(part)})");
+        if (KeysOf(status) is { } keys) Failure.Warn(Console.Error, report.Json, $"{name}: {keys}");
+    }
+
+    /// <summary>The part that is here, as it was asked for; null where the object's whole state is.</summary>
+    public static string? PartOf(ObjectProtocol.Status status) => status.Part is { Holds: var holds } && holds != PartSelection.All.Text ? holds : null;
+
+    /// <summary>Sentences about changes that wait for a key; null where none does.</summary>
+    public static string? KeysOf(ObjectProtocol.Status status) => status.WaitingForKey switch
+    {
+        0 => null,
+        1 => $"1 change is not shown, since this device lacks its key. {WayToKeys}",
+        var count => $"{count} changes are not shown, since this device lacks their key. {WayToKeys}",
+    };
+
+    private const string WayToKeys = "Other members' devices send keys when they sync. If none does, run 'hhs device add' with your recovery phrase";
+}

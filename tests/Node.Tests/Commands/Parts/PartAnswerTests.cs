@@ -1,0 +1,36 @@
+using System.Text.Json;
+using Hhs.Node.Output;
+using static Hhs.Node.Tests.Commands.TypeCommandsTests;
+
+namespace Hhs.Node.Tests.Commands.Parts;
+
+/// <summary>Commands on a part of a map do what they say, and say that the rest is not here.</summary>
+public sealed class PartAnswerTests
+{
+    [Fact(Timeout = Hang.Test)]
+    public async Task Rows_of_a_part_are_removed_and_answers_about_it_come_with_a_warning()
+    {
+        using DataFolder desk = new(), phone = new();
+        await Do(desk, "import", desk.Write("costs.csv", "id,total\nann,10\nbob,20\nzoe,900\n"));
+        string id = (await Show(desk, "costs")).GetProperty("id").GetString()!;
+        await using var serving = desk.StartHere("serve", "--listen", "ws://127.0.0.1:0", "--json");
+        using var listening = JsonDocument.Parse(await serving.LineWithAsync("listening"));
+        string address = listening.RootElement.GetProperty("addresses")[0].GetString()!;
+        await Do(phone, "join", id, "--peer", address, "--name", "costs", "--part", "items a..c", "--until-synced");
+
+        await Fails(phone, ExitCode.Refused, "not removed: zoe: it is not in the part that is here (items a..c)", "remove", "costs", "zoe");
+        await Do(phone, "remove", "costs", "bob");
+        await Do(phone, "join", "costs", "--peer", address, "--until-synced");
+        var left = await desk.HhsAsync("query", "select key from costs order by 1", "--json");
+        Assert.Equal(["ann", "zoe"], left.Json.Select(row => row.GetProperty("key").GetString()));
+        Assert.DoesNotContain("part", left.Errors, StringComparison.Ordinal);
+
+        string tables = Path.Combine(phone.Path, "costs.db");
+        string[][] reading =
+        [
+            ["query", "select sum(total) from costs"], ["export", "costs"], ["create", "record", "copy", "--from", "costs"],
+            ["tables", "add", "costs", "--to", tables], ["tables"],
+        ];
+        foreach (string[] command in reading) await Fails(phone, ExitCode.Ok, "only the part that is here (items a..c)", command);
+    }
+}
