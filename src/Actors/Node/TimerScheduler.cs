@@ -24,13 +24,18 @@ internal class TimerScheduler : SchedulerBase, IDateTimeOffsetNowTimeProvider, I
 
     protected override DateTimeOffset TimeNow => DateTimeOffset.Now;
 
+    /// <summary>Ends the timers, and runs the single actions that still wait, as Akka's scheduler does: a dispatcher ends its threads by one.</summary>
     public void Dispose()
     {
+        Waiting[] owed;
         lock (_waiting)
         {
             _ended = true;
+            owed = [.. _waiting.Where(waiting => waiting.IsOwed)];
+            _waiting.Clear();
             Monitor.Pulse(_waiting);
         }
+        foreach (var waiting in owed) Run(waiting);
     }
 
     protected override void InternalScheduleTellOnce(TimeSpan delay, ICanTell receiver, object message, IActorRef sender, ICancelable cancelable) =>
@@ -39,18 +44,20 @@ internal class TimerScheduler : SchedulerBase, IDateTimeOffsetNowTimeProvider, I
     protected override void InternalScheduleTellRepeatedly(TimeSpan initialDelay, TimeSpan interval, ICanTell receiver, object message, IActorRef sender, ICancelable cancelable) =>
         Begin(initialDelay, interval, () => receiver.Tell(message, sender), cancelable);
 
-    protected override void InternalScheduleOnce(TimeSpan delay, Action action, ICancelable cancelable) => Begin(delay, Timeout.InfiniteTimeSpan, action, cancelable);
+    protected override void InternalScheduleOnce(TimeSpan delay, Action action, ICancelable cancelable) =>
+        Begin(delay, Timeout.InfiniteTimeSpan, action, cancelable, isOwed: true);
 
     protected override void InternalScheduleRepeatedly(TimeSpan initialDelay, TimeSpan interval, Action action, ICancelable cancelable) => Begin(initialDelay, interval, action, cancelable);
 
-    protected override void InternalScheduleOnce(TimeSpan delay, IRunnable action, ICancelable cancelable) => Begin(delay, Timeout.InfiniteTimeSpan, action.Run, cancelable);
+    protected override void InternalScheduleOnce(TimeSpan delay, IRunnable action, ICancelable cancelable) =>
+        InternalScheduleOnce(delay, action.Run, cancelable);
 
     protected override void InternalScheduleRepeatedly(TimeSpan initialDelay, TimeSpan interval, IRunnable action, ICancelable cancelable) => Begin(initialDelay, interval, action.Run, cancelable);
 
-    private void Begin(TimeSpan delay, TimeSpan interval, Action action, ICancelable? cancelable)
+    private void Begin(TimeSpan delay, TimeSpan interval, Action action, ICancelable? cancelable, bool isOwed = false)
     {
         if (cancelable is { IsCancellationRequested: true }) return;
-        var waiting = new Waiting(Interlocked.Increment(ref _last), interval, action, MonotonicClock + (delay < Longest ? delay : Longest));
+        var waiting = new Waiting(Interlocked.Increment(ref _last), interval, action, MonotonicClock + (delay < Longest ? delay : Longest)) { IsOwed = isOwed };
         if (cancelable is not null) waiting.Cancelled = cancelable.Token.UnsafeRegister(_ => Remove(waiting), null);
         Add(waiting);
     }
@@ -77,16 +84,18 @@ internal class TimerScheduler : SchedulerBase, IDateTimeOffsetNowTimeProvider, I
 
     private void Run()
     {
-        while (Next() is { } due)
+        while (Next() is { } due) Run(due);
+    }
+
+    private void Run(Waiting due)
+    {
+        try
         {
-            try
-            {
-                due.Action();
-            }
-            catch (Exception failure)
-            {
-                Log.Error(failure, "What was scheduled failed");
-            }
+            due.Action();
+        }
+        catch (Exception failure)
+        {
+            Log.Error(failure, "What was scheduled failed");
         }
     }
 
@@ -136,6 +145,9 @@ internal class TimerScheduler : SchedulerBase, IDateTimeOffsetNowTimeProvider, I
         public CancellationTokenRegistration Cancelled { get; set; }
 
         public bool IsOver { get; set; }
+
+        /// <summary>Whether it runs at the latest when the actor system ends.</summary>
+        public bool IsOwed { get; init; }
 
         /// <summary>Sets the timer for the next time, by its first and not by when it was done: what was late once does not stay late.</summary>
         public void Repeat(TimeSpan now)
