@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Runtime.ExceptionServices;
 using Akka.Actor;
+using Akka.Event;
 using Hhs.Actors.Gossip;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Journal.Postgres;
@@ -124,7 +125,7 @@ public sealed partial class ObjectActor : HandlerActor, IWithTimers, IWithUnboun
 
     private void OnOpened(Opened opened)
     {
-        (_epoch, _local) = (opened.Epoch, new(opened.Replica, _payloads) { Reader = _services.Identity });
+        (_epoch, _local) = (opened.Epoch, new(opened.Replica, _payloads) { Reader = _services.Identity, CallFailed = LogsCalls(Context.GetLogger(), _id) });
         Durable.AdvanceTo(Replica.Log.Count);
         _contradicting = ContradictingSeals;   // whoever stored them has told it
         Become(_note.Enter(Open));
@@ -202,6 +203,9 @@ public sealed partial class ObjectActor : HandlerActor, IWithTimers, IWithUnboun
     /// <inheritdoc/>
     protected override SupervisorStrategy SupervisorStrategy() =>
         new OneForOneStrategy(failure => failure is JournalException ? Directive.Escalate : Directive.Restart);
+
+    /// <summary>Logs the exception of a call, with the stack trace that its caller does not get.</summary>
+    internal static Action<Exception> LogsCalls(ILoggingAdapter log, ContentHash id) => failure => log.Error(failure, "A call to object {0} failed", id);
 
     private ObjectProtocol.Refused ReadOnly() => Refusal(RejectCode.NotStored, $"the journal takes no more writes: {_readOnly}");
 

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Private;
 using Hhs.Model;
@@ -25,6 +26,7 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
     private readonly TipChooser _tips = new(replica, tipsMax);
     private int _own = -1;   // the last entry that was written here
     private List<JournalEntry> _unstored = [];
+    private bool _isAdmitting;   // an exception then may leave half an entry in the log
 
     /// <summary>The object's log and type.</summary>
     public Replica Replica => replica;
@@ -37,6 +39,9 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
 
     /// <summary>Who reads private objects here; null for nobody.</summary>
     public SecretKey? Reader { get; init; }
+
+    /// <summary>Told of an exception in a command, question or delta, whose caller alone is then refused. Null lets the exception pass.</summary>
+    public Action<Exception>? CallFailed { get; init; }
 
     /// <summary>Member's side of a private object; null for an open one, and where nobody reads.</summary>
     public MemberSide? Members => replica.Object is SealedObject obj && Reader is not null
@@ -62,6 +67,29 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
     public Written Write(IReadOnlyList<IObjectCommand> commands, SecretKey author, Func<Entry, Judgement>? admit = null)
     {
         var admitted = new List<ContentHash>(commands.Count);
+        try
+        {
+            return WriteEach(commands, author, admit ?? replica.Admit, admitted);
+        }
+        catch (Exception failure) when (IsOfCall(failure))
+        {
+            return new(admitted, admitted.LastOrDefault(), RefuseCall(failure));
+        }
+    }
+
+    /// <summary>Whether the object can go on after an exception. Trouble of the store and broken invariants are mended by reading it again.</summary>
+    public bool IsOfCall(Exception failure) =>
+        CallFailed is not null && !_isAdmitting && failure is not (JournalException or InvalidDataException or UnreachableException or OutOfMemoryException);
+
+    /// <summary>Reports such an exception, and answers the refusal for its caller.</summary>
+    public ObjectProtocol.Refused RefuseCall(Exception failure)
+    {
+        CallFailed!(failure);
+        return Refusal(RejectCode.InvalidOperation, $"the call failed with {failure.GetType().Name}: {failure.Message}");
+    }
+
+    private Written WriteEach(IReadOnlyList<IObjectCommand> commands, SecretKey author, Func<Entry, Judgement> admit, List<ContentHash> admitted)
+    {
         ContentHash last = default;
         if (WhyNotUsable() is { } unusable) return new([], last, unusable);
         replica.AssumeObserved();
@@ -129,12 +157,16 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
         {
             why = default;
             var entry = Entry.Make(payload, replica.Log.PositionOf(on), replica.Rules.Spelling);
-            switch ((admit ?? replica.Admit)(entry))
+            _isAdmitting = true;
+            var verdict = admit(entry);
+            if (verdict is Judgement.Admitted(_, var tags))
             {
-                case Judgement.Admitted(_, var tags):
-                    admitted.Add(entry.Hash);
-                    _unstored.Add(payloads.Record(entry, tags));
-                    break;
+                admitted.Add(entry.Hash);
+                _unstored.Add(payloads.Record(entry, tags));
+            }
+            _isAdmitting = false;
+            switch (verdict)
+            {
                 case Judgement.Refused(var refusal): why = refusal; return -1;
                 case Judgement.Waiting: why = new(RejectCode.InvalidOperation, "something that the operation depends on is not here yet"); return -1;
             }
@@ -247,6 +279,10 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
         catch (NotHeldException missing)
         {
             return Refusal(RejectCode.Declined, missing.Message);
+        }
+        catch (Exception failure) when (failure is not MissingDependencyException && IsOfCall(failure))
+        {
+            return RefuseCall(failure);
         }
     }
 

@@ -61,6 +61,11 @@ internal sealed class Subscribers<T>(IForeignObjects foreign, Action<T, object> 
                 _all.Remove(subscriber);
                 tell(subscriber, new ObjectProtocol.Refused(new(RejectCode.Declined, missing.Message)));
             }
+            catch (Exception failure) when (local.IsOfCall(failure))
+            {
+                _all.Remove(subscriber);
+                tell(subscriber, local.RefuseCall(failure));
+            }
         }
 
         object? ChangeFor(Subscription its)

@@ -27,6 +27,9 @@ internal sealed class LocalPart(
     /// <summary>The object; null before there is a base.</summary>
     public LocalObject? Object { get; private set; }
 
+    /// <inheritdoc cref="LocalObject.CallFailed"/>
+    public Action<Exception>? CallFailed { get; init; }
+
     /// <summary>The object's create entry, once it is known.</summary>
     public Entry? Create => _create ?? _base?.Create;
 
@@ -177,7 +180,7 @@ internal sealed class LocalPart(
         {
             void Hold(ContentHash name, Literal.Map payload) => payloads.Hold(name, JsonText.Write(payload));
             var replica = Replica.OpenPart(from.Create, from.Claim.Head.Tips, new(from.Ranges, from.Holds), payloads, Hold, types, foreign, random, from.Rules);
-            (Object, _base, _baseCount) = (new(replica, payloads), from, replica.Log.Count);
+            (Object, _base, _baseCount) = (new(replica, payloads) { CallFailed = CallFailed }, from, replica.Log.Count);
             Object.Durable.AdvanceTo(_baseCount);
             return true;
         }

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Hhs.Model.Identity;
 using Akka.Actor;
 using Hhs.Actors.Journal;
@@ -176,7 +177,7 @@ public sealed class ObjectsTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_bug_in_a_command_stops_its_object_alone_and_nobody_waits_in_vain()
+    public async Task A_broken_invariant_stops_its_object_alone_and_nobody_waits_in_vain()
     {
         var id = await Create("one");
         var other = await Create("two");
@@ -188,7 +189,53 @@ public sealed class ObjectsTests : IAsyncLifetime
 
     private sealed record Bug : IObjectCommand
     {
-        public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why) => throw new InvalidOperationException("a bug");
+        public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why) => throw new UnreachableException("a bug");
+    }
+
+    [Fact]
+    public async Task An_exception_in_a_command_question_or_delta_ends_that_call_alone()
+    {
+        var id = await Create("one");
+        var (failing, listening) = (Inbox.Create(_system), Inbox.Create(_system));
+        failing.Send(_objects, new ObjectsProtocol.ToObject(id, new ObjectProtocol.Subscribe(new Failing())));
+        listening.Send(_objects, new ObjectsProtocol.ToObject(id, new ObjectProtocol.Subscribe(new SetMessages.Changes())));
+        foreach (var inbox in new[] { failing, listening }) Assert.IsType<ObjectProtocol.Subscribed>(await inbox.ReceiveAsync(Hang.Wait));
+        object[] calls =
+        [
+            new ObjectProtocol.Apply(new Failing()), new ObjectProtocol.Apply(new Failing(IsBuilt: true)), new ObjectProtocol.Ask(new Failing()),
+            new ObjectProtocol.Apply(null!), new ObjectProtocol.ApplyAll([new SetMessages.Add("before"), new Failing()]),
+        ];
+
+        var asked = calls.Select((call, i) => (Own: Ask(id, call), Other: Add(id, i))).ToArray();
+
+        foreach (var (own, other) in asked)
+        {
+            Assert.StartsWith("the call failed with", Assert.IsType<ObjectProtocol.Refused>(await own).Why.Detail, StringComparison.Ordinal);
+            Assert.IsType<ObjectProtocol.Applied>(await other);
+        }
+        Assert.True(await Has(id, "before"));
+        Assert.Contains("the app's bug", Assert.IsType<ObjectProtocol.Refused>(await failing.ReceiveAsync(Hang.Wait)).Why.Detail, StringComparison.Ordinal);
+        for (int heard = 0; heard <= calls.Length;)
+            heard += ((SetChange)Assert.IsType<ObjectProtocol.Changed>(await listening.ReceiveAsync(Hang.Wait)).Delta).Added.Count;
+        await _log.Says("A call to object");
+    }
+
+    /// <param name="IsBuilt">Whether it makes a payload, which is refused, and fails only when it is asked why.</param>
+    private sealed record Failing(bool IsBuilt = false) : IObjectCommand, IObjectQuery, IObjectDelta
+    {
+        public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why)
+        {
+            why = default;
+            return IsBuilt ? Literal.Map.Empty : throw Failure;
+        }
+
+        public object? Explain(ReplicatedObject target, DagVersion at, SecretKey author) => throw Failure;
+
+        public object Answer(ReplicatedObject target, DagVersion at) => throw Failure;
+
+        public object? Between(ReplicatedObject target, DagVersion before, DagVersion after) => throw Failure;
+
+        private static InvalidOperationException Failure => new("the app's bug");
     }
 
     [Fact]
