@@ -5,10 +5,11 @@ COPY global.json Directory.Build.props Directory.Packages.props ./
 COPY build build
 COPY hocon hocon
 COPY src src
-# For the version, since .git is not here: docker build --build-arg COMMIT=$(git rev-parse HEAD) .
+# For the version, since .git is not here: docker build --build-arg COMMIT=$(git rev-parse HEAD) --build-arg COMMITS=$(git rev-list --count HEAD) .
 ARG COMMIT
+ARG COMMITS
 # Compiled for this platform, a command starts in two thirds of the time.
-RUN dotnet publish src/Node -c Release --use-current-runtime --no-self-contained -p:PublishReadyToRun=true -p:SourceRevisionId=$COMMIT -o /app
+RUN dotnet publish src/Node -c Release --use-current-runtime --no-self-contained -p:PublishReadyToRun=true -p:SourceRevisionId=$COMMIT -p:CommitCount=$COMMITS -o /app
 
 FROM mcr.microsoft.com/dotnet/aspnet:10.0
 # Volumes take their owner from these folders when they are first used.

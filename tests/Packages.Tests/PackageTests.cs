@@ -11,10 +11,13 @@ public sealed partial class PackageTests(Packed packed)
     public void There_are_eight_libraries_and_the_tool_and_nothing_else() => Assert.Equal(["Hhs.Actors", "Hhs.Cluster", "Hhs.Files", "Hhs.Hosting", "Hhs.Model", "Hhs.Protocols", "Hhs.Replicas", "Hhs.Sql", "hhs"], packed.Packages.Keys.Order(StringComparer.Ordinal));
 
     [Fact]
-    public void All_have_the_one_version_of_the_repository()
+    public void All_have_the_number_of_commits_in_their_version_and_need_each_other_in_that_version()
     {
-        string version = XDocument.Load(Repository.Tests.Repository.At("Directory.Build.props")).Descendants("VersionPrefix").Single().Value;
-        Assert.All(packed.Packages.Values, package => Assert.Equal($"{version}-{Packed.Suffix}", package.Text("version")));
+        string series = XDocument.Load(Repository.Tests.Repository.At("Directory.Build.props")).Descendants("VersionSeries").Single().Value;
+        string version = $"{series}.{packed.Commits}-{Packed.Suffix}";
+        Assert.All(packed.Packages.Values, package => Assert.Equal(version, package.Text("version")));
+        var ours = packed.Packages.Values.SelectMany(package => package.Dependencies).Where(needed => packed.Packages.ContainsKey(needed.Key));
+        Assert.All(ours, needed => Assert.Equal(version, needed.Value));
     }
 
     [Theory]

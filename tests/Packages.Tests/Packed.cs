@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Reflection;
 
 namespace Hhs.Packages.Tests;
@@ -12,12 +13,33 @@ public sealed class Packed : IAsyncLifetime
 
     internal IReadOnlyDictionary<string, Package> Packages { get; private set; } = new Dictionary<string, Package>();
 
+    /// <summary>The number of commits of the checkout; 0 where git cannot count them.</summary>
+    internal string Commits { get; private set; } = "";
+
     public async ValueTask InitializeAsync()
     {
+        Commits = await GitAsync("rev-parse", "--is-shallow-repository") == "false" ? await GitAsync("rev-list", "--count", "HEAD", "--") ?? "0" : "0";
         string configuration = typeof(Packed).Assembly.GetCustomAttribute<AssemblyConfigurationAttribute>()!.Configuration;
         Outside.MakeFeed();
         await Outside.DotnetAsync(Repository.Tests.Repository.Root, "pack", "--no-build", "-c", configuration, "--version-suffix", Suffix, "-o", Outside.At("feed"));
         Packages = Directory.GetFiles(Outside.At("feed")).Select(file => new Package(file)).ToDictionary(p => p.Id, StringComparer.Ordinal);
+    }
+
+    // Null where git is missing, or does not take the folder for a repository.
+    private async Task<string?> GitAsync(params string[] arguments)
+    {
+        if (!Path.Exists(Repository.Tests.Repository.At(".git"))) return null;
+        try
+        {
+            using var git = Outside.Start("git", Repository.Tests.Repository.Root, arguments);
+            string said = await git.StandardOutput.ReadToEndAsync();
+            await git.WaitForExitAsync();
+            return git.ExitCode == 0 ? said.Trim() : null;
+        }
+        catch (Win32Exception)
+        {
+            return null;
+        }
     }
 
     /// <summary>Runs a program in a project of its own, with nothing but a package.</summary>

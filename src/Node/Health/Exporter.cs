@@ -28,7 +28,7 @@ internal sealed class Exporter : IDisposable
 
     // What the environment says stands.
     private static void Describe(ResourceBuilder resource) => resource.Clear()
-        .AddService("hhs", serviceVersion: typeof(Exporter).Assembly.GetName().Version!.ToString(3))
+        .AddService("hhs", serviceVersion: BuildVersion.Number)
         .AddAttributes([new("host.name", Environment.MachineName)])
         .AddTelemetrySdk().AddEnvironmentVariableDetector();
 

@@ -15,6 +15,6 @@ for (const file of ['hhs.js', 'hhs.d.ts', 'link.js', 'tabs.js']) cpSync(`${site}
 for (const part of ['worker.js', 'store.js', 'offline.js', '.nojekyll', '_framework']) cpSync(`${site}/${part}`, `${staged}/runtime/${part}`, { recursive: true, filter: from => !isCompressed(from) });
 for (const [from, to] of [['src/Tab/npm/README.md', 'README.md'], ['LICENSE', 'LICENSE']]) cpSync(from, `${staged}/${to}`);
 
-const [, version] = /<VersionPrefix>(.+)<\/VersionPrefix>/.exec(readFileSync('Directory.Build.props', 'utf8'));
+const version = execSync('dotnet msbuild src/Model -t:CountCommits -getProperty:PackageVersion', { encoding: 'utf8' }).trim();
 writeFileSync(`${staged}/package.json`, JSON.stringify({ version, ...JSON.parse(readFileSync('src/Tab/npm/package.json', 'utf8')) }, null, 2));
 run(`npm pack ./${staged} --pack-destination artifacts`);
