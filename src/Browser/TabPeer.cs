@@ -331,6 +331,7 @@ internal sealed partial class TabPeer : IObjectHost, IAsyncDisposable
     // On the event loop. Who has waited goes on at once, before the next one that waits is answered: that may be asked about what this one writes.
     private async Task<T> SayAsync<T>(ContentHash id, Action<TaskCompletionSource<object>> say, TimeSpan within, CancellationToken cancel)
     {
+        cancel.ThrowIfCancellationRequested();
         var answer = new TaskCompletionSource<object>(_call.Value);
         say(answer);
         try

@@ -12,5 +12,5 @@ public sealed partial class HhsNode
     /// <param name="most">How many children of each actor are told; the others are counted.</param>
     /// <returns>Null if there is no such actor: an object that sleeps has none.</returns>
     public ActorInfo? Actors(string path = "", int most = 20) =>
-        ActorTree.Read(path.StartsWith('/') ? ((ExtendedActorSystem)System).Provider.RootGuardian : _link.Node, path, most);
+        ActorTree.Read(Given.NotNull(path).StartsWith('/') ? ((ExtendedActorSystem)System).Provider.RootGuardian : _link.Node, path, most);
 }

@@ -28,6 +28,9 @@ public sealed partial class HhsNode
         return NamedObjects.JoinAsync(this, invitation, cancel);
     }
 
+    /// <summary>The peers that invitations name in the place of this node.</summary>
+    internal HoldingPeers Holders => new(_link, _settings.Peers);
+
     /// <summary>Upkeep of private objects that sleep, and the ends of links. All who share the node have the same.</summary>
     internal OwedWork Owed => LazyInitializer.EnsureInitialized(ref _link.Facade!._owed, _link.Facade.NewOwed);
 

@@ -22,7 +22,8 @@ public sealed partial class HhsNode
     /// <exception cref="ArgumentException">There is no such part.</exception>
     /// <exception cref="HhsException">The whole object is here, or nobody who is believed showed it in time; it is looked for further.</exception>
     public Task<ObjectHandle> TakePartAsync(ContentHash id, string part, IReadOnlyList<KeyId> trusted, CancellationToken cancel = default) =>
-        PartSelection.TryParse(part, out var selection, out string why) ? TakePartAsync(id, [selection], trusted, cancel) : throw new ArgumentException(why, nameof(part));
+        PartSelection.TryParse(Given.NotNull(part), out var selection, out string why) ? TakePartAsync(id, [selection], trusted, cancel)
+            : throw new ArgumentException(why, nameof(part));
 
     /// <summary>The same for several parts of one object.</summary>
     /// <param name="id">The object.</param>
@@ -30,7 +31,8 @@ public sealed partial class HhsNode
     /// <param name="trusted">Whose word is taken for what the object holds.</param>
     /// <param name="cancel">Ends the wait.</param>
     /// <exception cref="HhsException">The whole object is here, or nobody who is believed showed it in time; it is looked for further.</exception>
-    public Task<ObjectHandle> TakePartAsync(ContentHash id, IReadOnlyList<PartSelection> parts, IReadOnlyList<KeyId> trusted, CancellationToken cancel = default) => OpenPartAsync(id, new(parts, trusted), cancel);
+    public Task<ObjectHandle> TakePartAsync(ContentHash id, IReadOnlyList<PartSelection> parts, IReadOnlyList<KeyId> trusted, CancellationToken cancel = default) =>
+        OpenPartAsync(id, new(Given.Items(parts), Given.Items(trusted)), cancel);
 
     private async Task<ObjectHandle> OpenPartAsync(ContentHash id, PartTerms terms, CancellationToken cancel)
     {
@@ -47,7 +49,8 @@ public sealed partial class HhsNode
     /// <param name="trusted">Whose word is taken until then: the key of the peer that has it, as a rule.</param>
     /// <param name="cancel">Ends the wait.</param>
     /// <exception cref="HhsException">It is here already, or nobody who is believed showed it in time; it is looked for further.</exception>
-    public Task<ObjectHandle> OpenByStateAsync(ContentHash id, IReadOnlyList<KeyId> trusted, CancellationToken cancel = default) => OpenPartAsync(id, new([PartSelection.All], trusted) { ThenWhole = true }, cancel);
+    public Task<ObjectHandle> OpenByStateAsync(ContentHash id, IReadOnlyList<KeyId> trusted, CancellationToken cancel = default) =>
+        OpenPartAsync(id, new([PartSelection.All], Given.Items(trusted)) { ThenWhole = true }, cancel);
 
     /// <summary>Operations that were written here on a false state, and that the object's true log refuses, in their order.</summary>
     /// <remarks>Only <see cref="OpenByStateAsync"/> can lead to any. They are kept until the object is deleted.</remarks>

@@ -117,8 +117,11 @@ public sealed partial class HhsNode
     /// <param name="name">1 to 47 characters.</param>
     /// <param name="cancel">Ends the wait.</param>
     /// <exception cref="HhsException">The key is none of your devices, or another key has the name.</exception>
-    public Task NameDeviceAsync(KeyId device, string name, CancellationToken cancel = default) =>
-        OfHomeAsync(home => new OwnDevices(this, home).NameAsync(device, name), cancel);
+    public Task NameDeviceAsync(KeyId device, string name, CancellationToken cancel = default)
+    {
+        ArgumentNullException.ThrowIfNull(name);
+        return OfHomeAsync(home => new OwnDevices(this, home).NameAsync(device, name), cancel);
+    }
 
     /// <summary>A new recovery phrase, to be written down. Nothing changes until <see cref="UseNewWordsAsync"/> is given it.</summary>
     public Task<string> NewWordsAsync(CancellationToken cancel = default) => OfPersonAsync(_ => PersonWords.New(), cancel);

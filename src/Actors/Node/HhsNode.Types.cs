@@ -40,7 +40,8 @@ public sealed partial class HhsNode
     /// <param name="options">Its options.</param>
     /// <param name="forOriginals">Makes the original's type, to be shared with its peers; otherwise ours.</param>
     /// <param name="cancel">Ends the wait.</param>
-    public async Task<SetHandle> CreateSetAsync(SetOptions options, bool forOriginals, CancellationToken cancel = default) => new(await CreateAsync(SetPayloads.Create(options, forOriginals), cancel).ConfigureAwait(false));
+    public async Task<SetHandle> CreateSetAsync(SetOptions options, bool forOriginals, CancellationToken cancel = default) =>
+        new(await CreateAsync(SetPayloads.Create(Given.NotNull(options), forOriginals), cancel).ConfigureAwait(false));
 
     /// <summary>Creates a set of the TypeScript original's type that is shared with one version of it.</summary>
     /// <param name="options">Its options.</param>
@@ -48,7 +49,7 @@ public sealed partial class HhsNode
     /// <param name="cancel">Ends the wait.</param>
     /// <exception cref="ArgumentException">No such version is known here.</exception>
     public async Task<SetHandle> CreateSetAsync(SetOptions options, string original, CancellationToken cancel = default) =>
-        new(await CreateAsync(SetPayloads.Create(options, forOriginals: true), original, cancel).ConfigureAwait(false));
+        new(await CreateAsync(SetPayloads.Create(Given.NotNull(options), forOriginals: true), original, cancel).ConfigureAwait(false));
 
     /// <inheritdoc cref="OpenAsync(ContentHash, CancellationToken)"/>
     public Task<SetHandle> OpenSetAsync(ContentHash id) => OpenSetAsync(id, CancellationToken.None);
@@ -234,7 +235,7 @@ public sealed partial class HhsNode
     /// <param name="cancel">Ends the wait.</param>
     public async Task<CapabilitiesHandle> CreateCapabilitiesAsync(string seed, IReadOnlyDictionary<string, string[]> capabilities, [Optional] bool forOriginals, CancellationToken cancel) =>
         new(await CreateAsync(CapabilityPayloads.Create(
-            forOriginals ? CapabilityType.Original : CapabilityType.Ours, seed, [PublicKey], capabilities), cancel).ConfigureAwait(false));
+            forOriginals ? CapabilityType.Original : CapabilityType.Ours, seed, [PublicKey], Given.NotNull(capabilities)), cancel).ConfigureAwait(false));
 
     /// <summary>Creates a capability object of the TypeScript original's type that is shared with one version of it.</summary>
     /// <param name="seed">Tells objects with equal capabilities apart: <see cref="NewSeed"/> for a new one.</param>
@@ -244,7 +245,8 @@ public sealed partial class HhsNode
     /// <exception cref="ArgumentException">No such version is known here.</exception>
     public async Task<CapabilitiesHandle> CreateCapabilitiesAsync(
         string seed, IReadOnlyDictionary<string, string[]> capabilities, string original, CancellationToken cancel = default) =>
-        new(await CreateAsync(CapabilityPayloads.Create(CapabilityType.Original, seed, [PublicKey], capabilities), original, cancel).ConfigureAwait(false));
+        new(await CreateAsync(CapabilityPayloads.Create(CapabilityType.Original, seed, [PublicKey], Given.NotNull(capabilities)), original, cancel)
+            .ConfigureAwait(false));
 
     /// <inheritdoc cref="OpenAsync(ContentHash, CancellationToken)"/>
     public Task<CapabilitiesHandle> OpenCapabilitiesAsync(ContentHash id) => OpenCapabilitiesAsync(id, CancellationToken.None);
@@ -266,7 +268,9 @@ public sealed partial class HhsNode
     /// <summary>Creates a space.</summary>
     /// <param name="options">Its creators, capabilities, and who may seal.</param>
     /// <param name="cancel">Ends the wait.</param>
-    public async Task<SpaceHandle> CreateSpaceAsync(SpaceOptions options, CancellationToken cancel = default) => await ReadAsync(await CreateAsync(SpacePayloads.Create(options), cancel).ConfigureAwait(false), cancel).ConfigureAwait(false);
+    public async Task<SpaceHandle> CreateSpaceAsync(SpaceOptions options, CancellationToken cancel = default) =>
+        await ReadAsync(await CreateAsync(SpacePayloads.Create(Given.NotNull(options)), cancel).ConfigureAwait(false), CancellationToken.None)
+            .ConfigureAwait(false);
 
     /// <inheritdoc cref="OpenAsync(ContentHash, CancellationToken)"/>
     public Task<SpaceHandle> OpenSpaceAsync(ContentHash id) => OpenSpaceAsync(id, CancellationToken.None);

@@ -54,7 +54,7 @@ public sealed partial class HhsNode : IAsyncDisposable
 
     /// <summary>Props of a node, to be spawned as a child of a host's own actor.</summary>
     /// <remarks>The actor system gets the dispatchers of <see cref="HhsSettings.Reference"/> where its configuration has none of their names.</remarks>
-    public static Props Props(HhsSettings settings) => NodeActor.Props(settings);
+    public static Props Props(HhsSettings settings) => NodeActor.Props(Given.NotNull(settings));
 
     /// <summary>Starts a node in an actor system of its own; answers once it listens.</summary>
     /// <param name="settings">How it runs.</param>
@@ -64,11 +64,12 @@ public sealed partial class HhsNode : IAsyncDisposable
     /// <exception cref="Transport.TransportException">An address cannot be listened on.</exception>
     /// <exception cref="IdentityFileException">The identity cannot be used.</exception>
     public static Task<HhsNode> StartAsync(HhsSettings settings, [Optional] Config? config, CancellationToken cancel) =>
-        StartAsync(settings, config ?? Config.Empty, ActorSystemSetup.Empty, cancel);
+        StartAsync(Given.NotNull(settings), config ?? Config.Empty, ActorSystemSetup.Empty, cancel);
 
     /// <summary>The same for an actor system that is given more than a configuration can hold.</summary>
     internal static async Task<HhsNode> StartAsync(HhsSettings settings, Config config, ActorSystemSetup more, CancellationToken cancel = default)
     {
+        cancel.ThrowIfCancellationRequested();
         var below = settings.Journal.Provider == JournalProvider.AkkaPersistence ? AkkaPersistenceSettings.Dispatcher.WithFallback(Quiet) : Quiet;
         config = config.WithFallback(below).WithFallback(HhsSettings.Reference);
         // With a setup, Akka reads the app.config of .NET Framework beside it, which takes a tenth of a second and is not used.
@@ -98,7 +99,8 @@ public sealed partial class HhsNode : IAsyncDisposable
     /// <exception cref="IdentityFileException">The identity cannot be used.</exception>
     public static async Task<HhsNode> StartInAsync(ActorSystem system, HhsSettings settings, CancellationToken cancel = default)
     {
-        var node = await StartNodeAsync(system, settings, cancel).ConfigureAwait(false);
+        cancel.ThrowIfCancellationRequested();
+        var node = await StartNodeAsync(Given.NotNull(system), Given.NotNull(settings), cancel).ConfigureAwait(false);
         node._link.FinishBeforeSystemEnds();
         return node;
     }
@@ -147,11 +149,22 @@ public sealed partial class HhsNode : IAsyncDisposable
     public ActorSystem System => _link.System;
 
     /// <summary>The address that a peer can be given for this node.</summary>
-    public PeerAddress Address(int index = 0) => new(KeyId.Hash, Listening[index]);
+    /// <param name="index">Which of <see cref="Listening"/>.</param>
+    /// <exception cref="InvalidOperationException">The node does not listen.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">It listens on fewer addresses.</exception>
+    public PeerAddress Address(int index = 0)
+    {
+        if (Listening.Count == 0)
+            throw new InvalidOperationException("the node has no address, since it does not listen: give it one in HhsSettings.Listen (hhs.listen)");
+        ArgumentOutOfRangeException.ThrowIfNegative(index);
+        ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual(index, Listening.Count);
+        return new(KeyId.Hash, Listening[index]);
+    }
 
     /// <summary>Stays connected to a peer from now on.</summary>
     public void AddPeer(PeerAddress address)
     {
+        _link.AddedPeers.TryAdd(Given.NotNull(address), true);
         _link.KnowsPeers = true;
         _link.Node.Tell(new MeshProtocol.AddPeer(address));
     }
@@ -159,6 +172,7 @@ public sealed partial class HhsNode : IAsyncDisposable
     /// <summary>Announces objects to a tracker from now on, and finds peers by it.</summary>
     public void AddTracker(TrackerAddress address)
     {
+        ArgumentNullException.ThrowIfNull(address);
         _link.KnowsPeers = true;
         _link.Node.Tell(new NodeProtocol.AddTracker(address));
     }
@@ -197,14 +211,20 @@ public sealed partial class HhsNode : IAsyncDisposable
     /// <summary>Finds peers in another way beside trackers; see <see cref="DiscoveryProtocol"/> for what the actor is told.</summary>
     /// <param name="source">The actor.</param>
     /// <param name="priority">Lower ones are asked first; trackers have 100.</param>
-    public void AddDiscovery(IActorRef source, int priority) => _link.Node.Tell(new DiscoveryProtocol.AddSource(source, priority));
+    public void AddDiscovery(IActorRef source, int priority) => _link.Node.Tell(new DiscoveryProtocol.AddSource(Given.NotNull(source), priority));
 
     /// <summary>Whether peers are looked for and let in for an object. Not kept over a restart.</summary>
     public void SetMode(ContentHash id, TopicMode mode) => _link.Node.Tell(new DiscoveryActor.SetMode(id, mode));
 
     /// <summary>Offers an object to these alone from now on; kept over restarts.</summary>
     /// <remarks>Whoever has it already keeps it, and can pass it on. It can be said before the object is here.</remarks>
-    public Task OfferToAsync(ContentHash id, Audience audience, CancellationToken cancel = default) => _link.AskAsync<Status.Success>(new AudiencesActor.Set(id, audience), cancel: cancel);
+    public Task OfferToAsync(ContentHash id, Audience audience, CancellationToken cancel = default) =>
+        _link.AskAsync<Status.Success>(new AudiencesActor.Set(id, Given.NotNull(audience) switch
+        {
+            Audience.Keys(var keys) => new Audience.Keys(Given.Items(keys)),
+            Audience.Holders(var authority, var capability) => new Audience.Holders(authority, Given.NotNull(capability)),
+            var everyone => everyone,
+        }), cancel: cancel);
 
     /// <summary>To whom an object is offered.</summary>
     public Task<Audience> AudienceAsync(ContentHash id, CancellationToken cancel = default) => _link.AskAsync<Audience>(new AudiencesActor.Get(id), cancel: cancel);
@@ -256,10 +276,11 @@ public sealed partial class HhsNode : IAsyncDisposable
     /// <param name="cancel">Ends the wait.</param>
     /// <exception cref="ArgumentException">No such version is known here.</exception>
     public Task<ObjectHandle> CreateAsync(Literal.Map createPayload, string original, CancellationToken cancel) =>
-        CreateAsync(new ObjectsProtocol.Create(createPayload) { Rules = OriginalVersion.Find(original) }, cancel);
+        CreateAsync(new ObjectsProtocol.Create(createPayload) { Rules = OriginalVersion.Find(Given.NotNull(original)) }, cancel);
 
     internal async Task<ObjectHandle> CreateAsync(ObjectsProtocol.Create create, CancellationToken cancel = default)
     {
+        ArgumentNullException.ThrowIfNull(create.Payload, "createPayload");
         if (create.IsPrivate && PrivateObjects.WhyNot(create.Payload, _settings.Types) is { } why) throw new HhsException(why);
         var applied = await _link.AskAsync<ObjectProtocol.Applied>(create, cancel: cancel).ConfigureAwait(false);
         if (create.IsPrivate) Keeper.Look();

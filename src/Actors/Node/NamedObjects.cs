@@ -39,6 +39,17 @@ internal sealed class NamedObjects(Func<CancellationToken, Task<HhsNode>> node) 
         return made;
     }, cancel);
 
+    /// <summary>Gives an object that is here a name, unless another object has that name.</summary>
+    public Task GiveAsync(string name, ObjectHandle handle, CancellationToken cancel) => NameAsync(name, async (at, names) =>
+    {
+        var status = await handle.StatusAsync(cancel).ConfigureAwait(false);
+        if (!names.TryFind(name, out _)) names.Give(name, handle.Id);
+        if (names.TryFind(name, out var named) && named != handle.Id) throw Refusal($"'{name}' is the name of object {named} already: take another name");
+        if (status.IsPrivate) at.Keeper.Look();   // home has the name for your other devices
+        handle.TypeId = status.TypeId;
+        return handle;
+    }, cancel);
+
     /// <summary>Goes on with an object that the store knows: dials its inviters, follows it, and comes in by a link that is kept.</summary>
     public async Task<ObjectHandle> ResumeAsync(HhsNode at, ContentHash id, CancellationToken cancel)
     {
@@ -55,10 +66,13 @@ internal sealed class NamedObjects(Func<CancellationToken, Task<HhsNode>> node) 
         PeerAddress[] addresses = [.. at.Reachable.Select(address => new PeerAddress(at.KeyId.Hash, address))];
         var trackers = new List<InvitedTracker>();
         foreach (var address in at.Trackers) trackers.Add(ObjectInvitations.TryEndpoint($"{address.Endpoint}", out var endpoint, out string bad) ? new(address.KeyId?.Hash, endpoint) : throw Refusal(bad));
-        if (addresses.Length + trackers.Count == 0 && !at.IsOnLan)
-            throw Refusal("nobody could find it by an invitation: have the node listen (hhs.listen), or give it a tracker (hhs.trackers)");
         var status = await (await at.OpenAsync(id, cancel).ConfigureAwait(false)).StatusAsync(cancel).ConfigureAwait(false);
-        return ObjectInvitations.TryWrite(id, status.TypeId, at.KeyId.Hash, addresses, trackers, out byte[] bytes, out string why, link)
+        bool isFoundOtherwise = trackers.Count > 0 || at.IsOnLan;
+        if (addresses.Length == 0 && status.Part is null) addresses = await at.Holders.FindAsync(id, !isFoundOtherwise, cancel).ConfigureAwait(false);
+        if (addresses.Length == 0 && !isFoundOtherwise)
+            throw Refusal("nobody could find it by an invitation, since no peer of this node has it: "
+                + "have the node listen (hhs.listen), or give it a relay (hhs.peers) or a tracker (hhs.trackers)");
+        return ObjectInvitations.TryWrite(id, status.TypeId, at.KeyId.Hash, addresses, trackers, out byte[] bytes, out string why, link, at.IsOnLan)
             ? InvitationUri.Write(bytes) : throw Refusal(why);
     }
 
@@ -84,6 +98,7 @@ internal sealed class NamedObjects(Func<CancellationToken, Task<HhsNode>> node) 
     public static async Task<ObjectHandle> JoinAsync(HhsNode at, string invitation, CancellationToken cancel)
     {
         var read = InvitationOf(invitation);
+        cancel.ThrowIfCancellationRequested();
         Dial(at, read);
         var handle = await at.FollowAsync(read.Object, cancel).ConfigureAwait(false);
         await handle.WhenHereAsync(cancel).ConfigureAwait(false);
@@ -122,6 +137,7 @@ internal sealed class NamedObjects(Func<CancellationToken, Task<HhsNode>> node) 
     // One at a time, or two who ask for a new name would make two objects.
     private async Task<NamedTarget> NameAsync(string name, Func<HhsNode, LocalNames, Task<ObjectHandle>> find, CancellationToken cancel)
     {
+        ArgumentNullException.ThrowIfNull(name);
         var at = await node(cancel).ConfigureAwait(false);
         at.ThrowIfStopped();
         if (LocalNames.WhyNot(name) is { } why) throw Refusal(why);

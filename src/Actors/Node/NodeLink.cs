@@ -1,8 +1,10 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 using Akka;
 using Akka.Actor;
+using Hhs.Actors.Mesh;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
 using Hhs.Actors.Telemetry;
@@ -41,6 +43,9 @@ internal sealed class NodeLink : IObjectHost
 
     /// <summary>Whether peers or trackers were named while the node ran.</summary>
     public bool KnowsPeers { get; set; }
+
+    /// <summary>The peers that were named while the node ran.</summary>
+    public ConcurrentDictionary<PeerAddress, bool> AddedPeers { get; } = [];
 
     /// <summary>Whether nobody waits for an answer any more, so that the node's end need not wait for one.</summary>
     public bool AreCallsOver { get; set; }
@@ -96,6 +101,7 @@ internal sealed class NodeLink : IObjectHost
     private async Task<T> SayAsync<T>(object message, TimeSpan? within, CancellationToken cancel)
     {
         ThrowIfStopped();
+        cancel.ThrowIfCancellationRequested();   // Ask would send the message all the same
         using var either = cancel.CanBeCanceled ? CancellationTokenSource.CreateLinkedTokenSource(cancel, _stopped.Token) : null;
         int counted = within is null ? 1 : 0;   // with a patience of his own the asker waits for peers, and nobody waits for those at the end
         Interlocked.Add(ref _unanswered, counted);
@@ -176,6 +182,8 @@ internal sealed class NodeLink : IObjectHost
     public IOwnNotes Notes => Facade!.Owed.Notes;
 
     public Task<string> InviteAsync(ContentHash id, SecretKey? link, CancellationToken cancel) => NamedObjects.InviteAsync(Facade!, id, link, cancel);
+
+    public Task DeliverAsync(string invitation, CancellationToken cancel) => Facade!.Holders.DeliverAsync(invitation, cancel);
 
     public async IAsyncEnumerable<object> ChangesAsync(ContentHash id, IObjectDelta delta, IObjectQuery? first, [EnumeratorCancellation] CancellationToken cancel)
     {

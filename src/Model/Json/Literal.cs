@@ -62,7 +62,8 @@ public abstract class Literal : IEquatable<Literal>
     public sealed class String : Literal
     {
         /// <summary>Wraps a text, replacing lone surrogates by U+FFFD.</summary>
-        public String(string value) => Value = Surrogates.Replace(value);
+        /// <exception cref="ArgumentNullException">The text is null.</exception>
+        public String(string value) => Value = Surrogates.Replace(value ?? throw Null(nameof(value)));
 
         /// <summary>The value, well-formed UTF-16.</summary>
         public string Value { get; }
@@ -81,7 +82,15 @@ public abstract class Literal : IEquatable<Literal>
         private readonly Literal[] _items;
 
         /// <summary>Wraps the items; the array becomes the literal's own.</summary>
-        public Array(params Literal[] items) => _items = items;
+        /// <exception cref="ArgumentNullException">An item is null.</exception>
+        public Array(params Literal[] items)
+        {
+            foreach (var item in items ?? throw Null(nameof(items)))
+            {
+                if (item is null) throw Null(nameof(items));
+            }
+            _items = items;
+        }
 
         /// <summary>The items in natural order.</summary>
         public ReadOnlySpan<Literal> Items => _items;
@@ -122,8 +131,13 @@ public abstract class Literal : IEquatable<Literal>
         }
 
         /// <summary>Makes a map from pairs in any order; the last of equal keys wins. The array becomes the map's own.</summary>
+        /// <exception cref="ArgumentNullException">A key or a value is null.</exception>
         public static Map FromPairs(KeyValuePair<string, Literal>[] pairs)
         {
+            foreach (var (key, value) in pairs ?? throw Null(nameof(pairs)))
+            {
+                if (key is null || value is null) throw Null(key ?? nameof(key));
+            }
             if (pairs.Length == 0) return Empty;
             for (int i = 1; i < pairs.Length; i++)
             {
@@ -215,6 +229,7 @@ public abstract class Literal : IEquatable<Literal>
     }
 
     /// <summary>A text as a literal.</summary>
+    /// <exception cref="ArgumentNullException">The text is null.</exception>
     public static implicit operator Literal(string value) => new String(value);
 
     /// <summary>A truth value as a literal.</summary>
@@ -238,6 +253,8 @@ public abstract class Literal : IEquatable<Literal>
     /// <summary>A decimal number as a literal.</summary>
     /// <exception cref="ArgumentOutOfRangeException">A double would change it, as it does most of more than 15 digits: give it as text.</exception>
     public static implicit operator Literal(decimal value) => NumberText.Keeps(value, out double same) ? new Number(same) : throw Changed(value, same);
+
+    private static ArgumentNullException Null(string name) => new(name, "an object cannot hold null: leave the value out, or give an empty text");
 
     private static ArgumentOutOfRangeException Changed(IFormattable value, double to) =>
         new(nameof(value), $"the number {value.ToString(null, CultureInfo.InvariantCulture)} would become {new Number(to)}: give it as text");

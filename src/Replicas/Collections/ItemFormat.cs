@@ -35,6 +35,9 @@ internal sealed class ItemFormat<T> where T : notnull
         }
     }
 
+    /// <summary>Where values of the type, or of its properties, have several spellings.</summary>
+    public ValuePatterns Patterns => field ??= new(_type.Options);
+
     /// <summary>The names that the type's properties have in JSON.</summary>
     public IEnumerable<string> Names => _type.Properties.Select(p => p.Name);
 
@@ -54,6 +57,7 @@ internal sealed class ItemFormat<T> where T : notnull
     /// <summary>A value as one literal.</summary>
     public Literal Write(T value)
     {
+        ArgumentNullException.ThrowIfNull(value);
         var written = ToLiteral(value);
         if (!written.Equals(Again(() => Read(written)))) throw ItemJson.Refused(typeof(T).Name, Differs);
         return PayloadValue.IsSmall(written) ? written : throw ItemJson.Refused(typeof(T).Name, TooLong);
@@ -120,7 +124,7 @@ internal sealed class ItemFormat<T> where T : notnull
     /// <exception cref="ArgumentException">The expression names no property of the type.</exception>
     public (IReadOnlyList<string> Names, Func<TValue, Literal> Write) Property<TValue>(Expression<Func<T, TValue>> property)
     {
-        if (property.Body is not MemberExpression { Member: var member, Expression: ParameterExpression }
+        if (Given.NotNull(property).Body is not MemberExpression { Member: var member, Expression: ParameterExpression }
             || _type.Properties.FirstOrDefault(p => p.AttributeProvider is MemberInfo own && own.Name == member.Name && !_derived.Contains(p.Name)) is not { } found)
             throw new ArgumentException("name a property that is stored: todo => todo.Done. For other conditions look through all items", nameof(property));
         var options = _type.Options;
@@ -131,6 +135,9 @@ internal sealed class ItemFormat<T> where T : notnull
         }
         return ([found.Name, .. _formerNames.GetValueOrDefault(found.Name, [])], value => ItemJson.Read(JsonSerializer.SerializeToElement(value, options.GetTypeInfo(typeof(TValue))), $"{typeof(T).Name}.{found.Name}"));
     }
+
+    /// <summary>The pattern of a property's value, see <see cref="ValuePatterns"/>; null where the property has a converter of its own.</summary>
+    public Literal? PatternOf<TValue>(string property, TValue value, Literal written) => TypeOf(property) is null ? null : Patterns.Of(value, written);
 
     private static void Check(string key, string name, Literal value, Literal.Map again)
     {

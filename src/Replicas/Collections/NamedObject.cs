@@ -49,7 +49,7 @@ internal sealed class NamedObject(string name, string typeId, Func<string, Liter
     /// <param name="cancel">Ends the wait.</param>
     public async Task JoinAsync(string invitation, IObjectQuery count, string? part, CancellationToken cancel)
     {
-        var (id, type) = objects.Read(invitation);
+        var (id, type) = objects.Read(Given.NotNull(invitation));
         if (type.Length > 0 && type != typeId && type != SealedType.Id)
             throw new HhsException(new(RejectCode.InvalidOperation, $"the invitation is to a {Reject.Excerpt(type)}, and '{name}' is a {typeId}"));
         bool isOther = (await OpenAsync(cancel).ConfigureAwait(false)).Id != id;

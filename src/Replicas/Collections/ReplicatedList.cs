@@ -36,6 +36,7 @@ internal sealed class ReplicatedList<T> : IReplicatedList<T> where T : notnull
     public async Task MoveAsync(string key, int index, CancellationToken cancel = default)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(index);
+        ArgumentNullException.ThrowIfNull(key);
         if ((await _record.AskAsync<IReadOnlyList<StoredItem>>(new MapMessages.Get([key]), cancel).ConfigureAwait(false)).Count == 0)
             throw new HhsException(new(RejectCode.InvalidOperation, $"there is no item '{Reject.Excerpt(key)}'"));
         await BeginAsync(cancel).ConfigureAwait(false);
@@ -47,7 +48,8 @@ internal sealed class ReplicatedList<T> : IReplicatedList<T> where T : notnull
     public async Task<bool> RemoveAsync(string key, CancellationToken cancel = default)
     {
         if (!await _items.RemoveAsync(key, cancel).ConfigureAwait(false)) return false;
-        await _record.TryApplyAsync(new ListMessages.Forget(key), MapMessages.NothingToDo, cancel).ConfigureAwait(false);
+        // The item is gone, so the call is not cancelled any more.
+        await _record.TryApplyAsync(new ListMessages.Forget(key), MapMessages.NothingToDo, CancellationToken.None).ConfigureAwait(false);
         return true;
     }
 

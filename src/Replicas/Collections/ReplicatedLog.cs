@@ -20,7 +20,7 @@ internal sealed class ReplicatedLog<T>(string name, INamedObjects objects, ItemF
     public async Task AppendRangeAsync(IEnumerable<T> items, CancellationToken cancel = default)
     {
         var underWay = new Queue<Task>();
-        foreach (var item in items)
+        foreach (var item in Given.NotNull(items))
         {
             underWay.Enqueue(_log.ApplyAsync(new LogMessages.Append(format.Write(item)), cancel));
             if (underWay.Count >= WritesAtOnce) await underWay.Dequeue().ConfigureAwait(false);
@@ -48,7 +48,8 @@ internal sealed class ReplicatedLog<T>(string name, INamedObjects objects, ItemF
 
     public Task JoinAsync(string invitation, CancellationToken cancel = default) => _log.JoinAsync(invitation, new LogMessages.GetCount(), null, cancel);
 
-    public Task JoinPartAsync(string invitation, string part, CancellationToken cancel = default) => _log.JoinAsync(invitation, new LogMessages.GetCount(), part, cancel);
+    public Task JoinPartAsync(string invitation, string part, CancellationToken cancel = default) =>
+        _log.JoinAsync(invitation, new LogMessages.GetCount(), Given.NotNull(part), cancel);
 
     public async Task<LogHandle> LogAsync(CancellationToken cancel = default) => new(await _log.OpenAsync(cancel).ConfigureAwait(false));
 

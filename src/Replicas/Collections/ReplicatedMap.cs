@@ -2,6 +2,7 @@ using System.Linq.Expressions;
 using System.Runtime.CompilerServices;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
+using Hhs.Actors.Spaces;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Record;
 
@@ -77,6 +78,7 @@ internal sealed class ReplicatedMap<T>(NamedObject record, ItemFormat<T> format)
     public async Task<T?> UpdateAsync(string key, Func<T, T> change, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(key);
+        ArgumentNullException.ThrowIfNull(change);
         var turn = _turns[(uint)key.GetHashCode(StringComparison.Ordinal) % TurnsCount];
         await turn.WaitAsync(cancel).ConfigureAwait(false);
         try
@@ -118,10 +120,14 @@ internal sealed class ReplicatedMap<T>(NamedObject record, ItemFormat<T> format)
         var wanted = write(value);
         // 1.5 and 1.50 are one decimal, and a moment has a text for each time zone: those are compared as values.
         bool hasOneText = (Nullable.GetUnderlyingType(typeof(TValue)) ?? typeof(TValue)) is var type && type != typeof(decimal) && type != typeof(DateTimeOffset);
-        var (found, _) = await ReadAsync(hasOneText ? new MapMessages.Find(names, wanted) : new MapMessages.Get(), cancel).ConfigureAwait(false);
+        var pattern = format.PatternOf(names[0], value, wanted);   // of those that are nested in the value, too
+        IObjectQuery query = hasOneText && pattern is null ? new MapMessages.Find(names, wanted) : new MapMessages.Get();
+        var (found, _) = await ReadAsync(query, cancel).ConfigureAwait(false);
         // An item of an earlier version of the app may lack the property, and then has what the type says.
         var valueOf = property.Compile(preferInterpretation: true);
-        return found.Where(item => valueOf(item.Value) is var its && (hasOneText ? wanted.Equals(write(its)) : EqualityComparer<TValue>.Default.Equals(its, value))).ToDictionary(StringComparer.Ordinal);
+        return found.Where(item => IsWanted(valueOf(item.Value))).ToDictionary(StringComparer.Ordinal);
+
+        bool IsWanted(TValue its) => hasOneText ? EqualValues.Are(wanted, pattern, write(its)) : EqualityComparer<TValue>.Default.Equals(its, value);
     }
 
     public async Task<IReadOnlyDictionary<string, string>> UnreadableAsync(CancellationToken cancel = default) => (await ReadAsync(new MapMessages.Get(), cancel).ConfigureAwait(false)).Unreadable;
@@ -141,13 +147,14 @@ internal sealed class ReplicatedMap<T>(NamedObject record, ItemFormat<T> format)
     }
 
     public async Task ResolveAsync(ItemConflict conflict, int choice, CancellationToken cancel = default) =>
-        await (await record.OpenAsync(cancel).ConfigureAwait(false)).ResolveAsync(conflict.Under, choice, cancel).ConfigureAwait(false);
+        await (await record.OpenAsync(cancel).ConfigureAwait(false)).ResolveAsync(Given.NotNull(conflict).Under, choice, cancel).ConfigureAwait(false);
 
     public Task<string> InviteAsync(CancellationToken cancel = default) => record.InviteAsync(cancel);
 
     public Task JoinAsync(string invitation, CancellationToken cancel = default) => record.JoinAsync(invitation, new MapMessages.Count(), null, cancel);
 
-    public Task JoinPartAsync(string invitation, string part, CancellationToken cancel = default) => record.JoinAsync(invitation, new MapMessages.Count(), part, cancel);
+    public Task JoinPartAsync(string invitation, string part, CancellationToken cancel = default) =>
+        record.JoinAsync(invitation, new MapMessages.Count(), Given.NotNull(part), cancel);
 
     public async Task<RecordHandle> RecordAsync(CancellationToken cancel = default) => new(await record.OpenAsync(cancel).ConfigureAwait(false));
 
@@ -159,7 +166,7 @@ internal sealed class ReplicatedMap<T>(NamedObject record, ItemFormat<T> format)
     }
 
     private async Task<StoredItem?> FindAsync(string key, CancellationToken cancel) =>
-        (await record.AskAsync<IReadOnlyList<StoredItem>>(new MapMessages.Get([key]), cancel).ConfigureAwait(false)).FirstOrDefault();
+        (await record.AskAsync<IReadOnlyList<StoredItem>>(new MapMessages.Get([Given.NotNull(key)]), cancel).ConfigureAwait(false)).FirstOrDefault();
 
     private async Task<(IReadOnlyDictionary<string, T> Items, IReadOnlyDictionary<string, string> Unreadable)> ReadAsync(IObjectQuery query, CancellationToken cancel)
     {
@@ -183,12 +190,12 @@ internal sealed class ReplicatedMap<T>(NamedObject record, ItemFormat<T> format)
         foreach (var half in items.Chunk((items.Count + 1) / 2)) await WriteAsync(half, cancel).ConfigureAwait(false);
     }
 
-    // What is more than one operation holds is judged by the first.
+    // What is more than one operation holds is judged by the first. The others follow it whatever the token says, or half an item would change.
     private async Task<bool> TryChangeAsync(StoredItem seen, StoredItem written, CancellationToken cancel)
     {
         var parts = ItemBatches.Of([written]).ToList();
         if (!await record.TryApplyAsync(new MapMessages.Change(seen, parts[0][0]), MapMessages.ChangedMeanwhile, cancel).ConfigureAwait(false)) return false;
-        foreach (var part in parts.Skip(1)) await record.ApplyAsync(new MapMessages.Put(part), cancel).ConfigureAwait(false);
+        foreach (var part in parts.Skip(1)) await record.ApplyAsync(new MapMessages.Put(part), CancellationToken.None).ConfigureAwait(false);
         return true;
     }
 

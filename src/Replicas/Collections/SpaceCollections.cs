@@ -50,13 +50,15 @@ public static class SpaceCollections
     /// <summary>Writes one property of an item that is there: <c>Set(products, "pen", p => p.Stock, 4)</c>. Require that, if it matters.</summary>
     public static Transaction Set<T, TValue>(this Transaction transaction, MapMember<T> map, string key, Expression<Func<T, TValue>> property, TValue value) where T : notnull
     {
+        ArgumentNullException.ThrowIfNull(key);
         var (names, write) = map.Format.Property(property);
         return map.Format.TellsCaseApart ? transaction.Set(map.Record, StoredItem.Field(key, names[0]), write(value))
             : transaction.Do(new SpaceOperation(map.Record.Id, new SetProperty(key, names[0], write(value))));
     }
 
     /// <summary>Removes an item.</summary>
-    public static Transaction Remove<T>(this Transaction transaction, MapMember<T> map, string key) where T : notnull => transaction.Remove(map.Record, StoredItem.Field(key, ""));
+    public static Transaction Remove<T>(this Transaction transaction, MapMember<T> map, string key) where T : notnull =>
+        transaction.Remove(map.Record, StoredItem.Field(Given.NotNull(key), ""));
 
     /// <summary>Inserts items into a list. The index is that before the transaction; -1 is the end.</summary>
     public static Transaction Insert<T>(this Transaction transaction, ListMember<T> list, int index, params IReadOnlyList<T> items) where T : notnull =>

@@ -1,4 +1,5 @@
 using System.Linq.Expressions;
+using Hhs.Actors.Node;
 using Hhs.Actors.Spaces;
 
 namespace Hhs.Actors.Collections;
@@ -15,16 +16,18 @@ public sealed class MapMember<T> where T : notnull
     internal ItemFormat<T> Format { get; }
 
     /// <summary>There is an item with the key.</summary>
-    public Requirement Has(string key) => Record.IsPresent(StoredItem.Field(key, ""));
+    public Requirement Has(string key) => Record.IsPresent(StoredItem.Field(Given.NotNull(key), ""));
 
     /// <summary>There is no item with the key.</summary>
-    public Requirement Lacks(string key) => Record.IsAbsent(StoredItem.Field(key, ""));
+    public Requirement Lacks(string key) => Record.IsAbsent(StoredItem.Field(Given.NotNull(key), ""));
 
     /// <summary>A property of an item has a value: <c>Is("12", seat => seat.Row, 3)</c>.</summary>
+    /// <remarks>Decimals and moments compare as in C#: 0 is 0.00, and the time zone does not count.</remarks>
     public Requirement Is<TValue>(string key, Expression<Func<T, TValue>> property, TValue value)
     {
         var (names, write) = Format.Property(property);
-        return Record.Is(StoredItem.Field(key, names[0]), write(value));
+        var wanted = write(value);
+        return EqualValues.Note(Record.Is(StoredItem.Field(Given.NotNull(key), names[0]), wanted), Format.PatternOf(names[0], value, wanted));
     }
 }
 
@@ -42,7 +45,11 @@ public sealed class ListMember<T> where T : notnull
     public Requirement Length(int min, int max) => List.Length(min, max);
 
     /// <summary>The item at an index.</summary>
-    public Requirement ElementAt(int index, T item) => List.ElementAt(index, Format.Write(item));
+    public Requirement ElementAt(int index, T item)
+    {
+        var wanted = Format.Write(item);
+        return EqualValues.Note(List.ElementAt(index, wanted), Format.Patterns.Of(item, wanted));
+    }
 }
 
 /// <summary>A log of items of an app's own type in a space.</summary>

@@ -21,31 +21,35 @@ public sealed partial class CapabilitiesHandle(ObjectHandle handle)
     /// <exception cref="InvalidOperationException">These are the capabilities of a space, which governs itself alone.</exception>
     public AuthorityRules Require(params IReadOnlyList<(string Operation, string Capability)> operations) => handle.TypeId == SpaceType.Id
         ? throw new InvalidOperationException("the capabilities of a space govern the space alone: say what it requires when it is made, or its member is added")
-        : new(Id.ToString(), operations.ToDictionary(o => o.Operation, o => o.Capability, StringComparer.Ordinal), [], RefAdvanceCreators: true);
+        : new(Id.ToString(), operations.ToDictionary(o => o.Operation, o => Given.NotNull(o.Capability), StringComparer.Ordinal), [], RefAdvanceCreators: true);
 
     /// <summary>Makes an identity known; a creator may, and holders of the enroll capability.</summary>
-    public Task<ContentHash> AddIdentityAsync(PublicKey key, CancellationToken cancel = default) => handle.ApplyAsync(new CapabilityMessages.AddIdentity(key), cancel);
+    public Task<ContentHash> AddIdentityAsync(PublicKey key, CancellationToken cancel = default) =>
+        handle.ApplyAsync(new CapabilityMessages.AddIdentity(Given.NotNull(key)), cancel);
 
     /// <summary>Makes a capability; creators only.</summary>
     public Task<ContentHash> CreateCapabilityAsync(string name, params IReadOnlyList<string> managedBy) => CreateCapabilityAsync(name, managedBy, CancellationToken.None);
 
     /// <summary>The same, with a token that ends the wait.</summary>
     public Task<ContentHash> CreateCapabilityAsync(string name, IReadOnlyList<string> managedBy, CancellationToken cancel) =>
-        handle.ApplyAsync(new CapabilityMessages.CreateCap(name, managedBy), cancel);
+        handle.ApplyAsync(new CapabilityMessages.CreateCap(Given.NotNull(name), Given.Items(managedBy)), cancel);
 
     /// <summary>Takes a capability away from everybody; creators only.</summary>
-    public Task<ContentHash> DeleteCapabilityAsync(string name, CancellationToken cancel = default) => handle.ApplyAsync(new CapabilityMessages.DeleteCap(name), cancel);
+    public Task<ContentHash> DeleteCapabilityAsync(string name, CancellationToken cancel = default) =>
+        handle.ApplyAsync(new CapabilityMessages.DeleteCap(Given.NotNull(name)), cancel);
 
     /// <summary>Gives a capability to an identity that is known.</summary>
-    public Task<ContentHash> GrantAsync(KeyId to, string capability, CancellationToken cancel = default) => handle.ApplyAsync(new CapabilityMessages.Grant(to, capability), cancel);
+    public Task<ContentHash> GrantAsync(KeyId to, string capability, CancellationToken cancel = default) =>
+        handle.ApplyAsync(new CapabilityMessages.Grant(to, Given.NotNull(capability)), cancel);
 
     /// <summary>Takes a capability from an identity; what it did before stands, what it does concurrently does not.</summary>
     /// <exception cref="HhsException">The key is a creator's, who holds every capability for ever, or is not enrolled here.</exception>
     public Task<ContentHash> RevokeAsync(KeyId from, string capability, CancellationToken cancel = default) =>
-        handle.ApplyAsync(new CapabilityMessages.RevokeKnown(from, capability), cancel);
+        handle.ApplyAsync(new CapabilityMessages.RevokeKnown(from, Given.NotNull(capability)), cancel);
 
     /// <summary>Whether an identity holds a capability, as known here.</summary>
-    public Task<bool> HasAsync(KeyId who, string capability, CancellationToken cancel = default) => handle.AskAsync<bool>(new CapabilityMessages.HasCapability(who, capability), null, cancel);
+    public Task<bool> HasAsync(KeyId who, string capability, CancellationToken cancel = default) =>
+        handle.AskAsync<bool>(new CapabilityMessages.HasCapability(who, Given.NotNull(capability)), null, cancel);
 
     /// <summary>Waits until something of the object is here: at once for all but a followed one.</summary>
     /// <param name="cancel">Ends the wait; the object stays followed.</param>

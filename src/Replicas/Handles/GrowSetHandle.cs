@@ -21,12 +21,14 @@ public sealed partial class GrowSetHandle(ObjectHandle handle) : TypedHandle<Gro
     public async Task<ContentHash> AddAsync(IReadOnlyList<Literal> elements, CancellationToken cancel)
     {
         ContentHash entry = default;
-        foreach (var part in Parts.Of(elements, GrowSetPayloads.ElementsMax)) entry = await Object.ApplyAsync(new GrowSetMessages.Add(part), cancel).ConfigureAwait(false);
+        foreach (var part in Parts.Of(Given.Items(elements), GrowSetPayloads.ElementsMax))
+            entry = await Object.ApplyAsync(new GrowSetMessages.Add(part), cancel).ConfigureAwait(false);
         return entry;
     }
 
     /// <summary>Whether an element is in the set.</summary>
-    public Task<bool> ContainsAsync(Literal element, [Optional] Position? at, CancellationToken cancel) => Object.AskAsync<bool>(new GrowSetMessages.Contains(element), at, cancel);
+    public Task<bool> ContainsAsync(Literal element, [Optional] Position? at, CancellationToken cancel) =>
+        Object.AskAsync<bool>(new GrowSetMessages.Contains(Given.NotNull(element)), at, cancel);
 
     /// <summary>The elements, in ordinal order of their hashes.</summary>
     /// <param name="at">A version of the past; null for all that is known.</param>

@@ -22,6 +22,9 @@ internal interface IObjectHost
     /// <param name="cancel">Ends the wait.</param>
     Task<string> InviteAsync(ContentHash id, SecretKey? link, CancellationToken cancel);
 
+    /// <summary>Waits until a peer that an invitation names has the opening of its link. A host that stays connected need not wait.</summary>
+    Task DeliverAsync(string invitation, CancellationToken cancel) => Task.CompletedTask;
+
     /// <summary>An object's changes from now on; with a question, its answer is among them, at its place.</summary>
     IAsyncEnumerable<object> ChangesAsync(ContentHash id, IObjectDelta delta, IObjectQuery? first, CancellationToken cancel);
 }

@@ -14,7 +14,8 @@ public sealed partial class LogHandle(ObjectHandle handle) : TypedHandle<LogDelt
     public LogHandle At(Position version) => new(Object.At(version));
 
     /// <summary>Appends a record.</summary>
-    public Task<ContentHash> AppendAsync(Literal value, CancellationToken cancel = default) => Object.ApplyAsync(new LogMessages.Append(value), cancel);
+    public Task<ContentHash> AppendAsync(Literal value, CancellationToken cancel = default) =>
+        Object.ApplyAsync(new LogMessages.Append(Given.NotNull(value)), cancel);
 
     /// <summary>Number of records.</summary>
     public Task<int> CountAsync([Optional] Position? at, CancellationToken cancel) => Object.AskAsync<int>(new LogMessages.GetCount(), at, cancel);

@@ -80,8 +80,9 @@ public sealed partial class ObjectHandle
     }
 
     /// <summary>An invitation for others, by which they find the object. Whoever joins a private one by it reads nothing until he is let in.</summary>
+    /// <remarks>A node that nobody can dial names its peers that have the object, such as a relay. The call waits until one has it.</remarks>
     /// <param name="cancel">Ends the wait.</param>
-    /// <exception cref="HhsException">Nobody could find the object by an invitation of this node: it neither listens nor has a tracker.</exception>
+    /// <exception cref="HhsException">Nobody could find the object: the node neither listens nor has a tracker, and no peer has the object.</exception>
     public Task<string> InviteAsync(CancellationToken cancel = default) => _host.InviteAsync(Root, null, cancel);
 
     /// <summary>An invitation that lets others into a private object, whether this node runs or not: whoever joins by it reads, or writes, at once.</summary>
@@ -146,6 +147,7 @@ public sealed partial class ObjectHandle
         var link = SecretKey.Generate(SystemRandom.Instance);
         string invitation = await _host.InviteAsync(Root, link, cancel).ConfigureAwait(false);   // a link that nobody is told of is not opened
         await OpenLinkAsync(link, terms, cancel).ConfigureAwait(false);
+        await _host.DeliverAsync(invitation, cancel).ConfigureAwait(false);
         return invitation;
     }
 

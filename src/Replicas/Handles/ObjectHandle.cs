@@ -49,7 +49,7 @@ public sealed partial class ObjectHandle
     /// <param name="version">As <see cref="ObjectDelta.Version"/> or <see cref="ObjectProtocol.Status.Frontier"/> name it.</param>
     public ObjectHandle At(Position version) => new(_host, Id)
     {
-        Root = Root, Path = Path, TypeId = TypeId, Followed = Followed, _seen = new(version), _isPrivate = _isPrivate,
+        Root = Root, Path = Path, TypeId = TypeId, Followed = Followed, _seen = new(Given.NotNull(version)), _isPrivate = _isPrivate,
     };
 
     /// <summary>Writes an operation; answers the entry's hash once it is durable.</summary>
@@ -58,7 +58,7 @@ public sealed partial class ObjectHandle
 
     /// <summary>Writes an operation; answers the entry's hash once it is durable.</summary>
     /// <param name="command">What makes the operation.</param>
-    /// <param name="cancel">Ends the wait: whether it is written then is not known.</param>
+    /// <param name="cancel">Ends the wait: whether it is written then is not known. If it is cancelled before the call, nothing is written.</param>
     /// <exception cref="HhsException">The operation is refused, or could not be stored.</exception>
     public Task<ContentHash> ApplyAsync(IObjectCommand command, CancellationToken cancel) => WriteAsync(new ObjectProtocol.Apply(Whole(command)), cancel);
 
@@ -82,7 +82,7 @@ public sealed partial class ObjectHandle
     /// <exception cref="HhsException">The question does not fit the object, or there is no such version here.</exception>
     public async Task<T> AskAsync<T>(IObjectQuery query, Position? at, CancellationToken cancel)
     {
-        var whole = Path.Reverse().Aggregate(query, (inner, child) => new ObjectMessages.AskNested(child, inner));
+        var whole = Path.Reverse().Aggregate(Given.NotNull(query), (inner, child) => new ObjectMessages.AskNested(child, inner));
         if (IsAsMembersSee) whole = new AccessMessages.AsMembersSee(whole);
         var answer = (await SendAsync<ObjectProtocol.Answered>(new ObjectProtocol.Ask(whole, at ?? Version), cancel).ConfigureAwait(false)).Value;
         return answer is Reject why ? throw new HhsException(why) : (T)answer;
@@ -105,13 +105,15 @@ public sealed partial class ObjectHandle
     /// <param name="choice">Index of the candidate to keep.</param>
     /// <param name="cancel">Ends the wait.</param>
     /// <exception cref="HhsException">There is no such candidate, the conflict has changed, or a capability is missing.</exception>
-    public Task<ContentHash> ResolveAsync(Conflict conflict, int choice, CancellationToken cancel = default) => ApplyAsync(new ObjectMessages.Resolve(conflict, choice), cancel);
+    public Task<ContentHash> ResolveAsync(Conflict conflict, int choice, CancellationToken cancel = default) =>
+        ApplyAsync(new ObjectMessages.Resolve(Given.NotNull(conflict), choice), cancel);
 
     /// <summary>Makes the state of the object's capability object, as known here, count for this one.</summary>
     public Task<ContentHash> AdvanceReferenceAsync(CancellationToken cancel = default) => ApplyAsync(new CapabilityMessages.AdvanceReference(), cancel);
 
     /// <summary>Which entries count, in the order asked: one whose author has lost the right concurrently does not.</summary>
-    public Task<IReadOnlyList<bool>> CountingAsync(IReadOnlyList<ContentHash> entries, CancellationToken cancel = default) => AskAsync<IReadOnlyList<bool>>(new ObjectMessages.Counting(entries), null, cancel);
+    public Task<IReadOnlyList<bool>> CountingAsync(IReadOnlyList<ContentHash> entries, CancellationToken cancel = default) =>
+        AskAsync<IReadOnlyList<bool>>(new ObjectMessages.Counting(Given.Items(entries)), null, cancel);
 
     /// <summary>How the object stands here; for a nested one, how the root stands.</summary>
     public async Task<ObjectProtocol.Status> StatusAsync(CancellationToken cancel = default) =>
@@ -127,7 +129,7 @@ public sealed partial class ObjectHandle
     /// <param name="cancel">Ends the wait.</param>
     /// <exception cref="HhsException">There is no such version, or its log shows another: make a new object, and write the contents again.</exception>
     public Task ShareWithOriginalAsync(string original, CancellationToken cancel = default) =>
-        SendAsync<ObjectProtocol.Applied>(new ObjectProtocol.ShareWith(original), cancel);
+        SendAsync<ObjectProtocol.Applied>(new ObjectProtocol.ShareWith(Given.NotNull(original)), cancel);
 
     /// <summary>How far the object has come up with its connected peers; for a nested one, how far the root has.</summary>
     public Task<SyncProgress> ProgressAsync(CancellationToken cancel = default) => SendAsync<SyncProgress>(ObjectProtocol.GetProgress.Instance, cancel);
@@ -181,7 +183,7 @@ public sealed partial class ObjectHandle
     /// <remarks>Those of a followed object begin with all that is here, as one change from nothing, as soon as there is something.</remarks>
     /// <exception cref="HhsException">The object has stopped, or it moves to another node, or its node is gone: subscribe again, and read what may have been missed.</exception>
     public IAsyncEnumerable<T> ChangesAsync<T>(IObjectDelta delta, CancellationToken cancel = default) =>
-        Followed is null ? SubscribeAsync<T>(delta, null, cancel) : ChangesAsync<T>(delta, Position.Empty, cancel);
+        Followed is null ? SubscribeAsync<T>(Given.NotNull(delta), null, cancel) : ChangesAsync<T>(delta, Position.Empty, cancel);
 
     /// <summary>All changes since a version that somebody has kept, as one, and then each until cancelled: for programs that go on where they were.</summary>
     /// <param name="delta">The form in which it is told.</param>
@@ -191,6 +193,7 @@ public sealed partial class ObjectHandle
     public async IAsyncEnumerable<T> ChangesAsync<T>(
         IObjectDelta delta, Position since, [EnumeratorCancellation] CancellationToken cancel = default)
     {
+        ArgumentNullException.ThrowIfNull(delta);
         ArgumentNullException.ThrowIfNull(since);
         await WhenHereAsync(cancel).ConfigureAwait(false);
         bool begun = false;
@@ -219,7 +222,7 @@ public sealed partial class ObjectHandle
     private IObjectCommand Whole(IObjectCommand command)
     {
         var marked = command as ObjectMessages.Marked;
-        var whole = marked?.Command ?? command;
+        var whole = marked?.Command ?? Given.NotNull(command);
         for (int i = Path.Count - 1; i >= 0; i--) whole = new ObjectMessages.Update(Path[i], whole);
         if (marked is not null) whole = marked with { Command = whole };
         return _seen is null ? whole : new ObjectMessages.At(_seen.Version, whole);

@@ -15,7 +15,8 @@ public sealed partial class RegisterHandle(ObjectHandle handle) : TypedHandle<Re
     public RegisterHandle At(Position version) => new(Object.At(version));
 
     /// <summary>Writes a value.</summary>
-    public Task<ContentHash> SetAsync(Literal value, CancellationToken cancel = default) => Object.ApplyAsync(new RegisterMessages.Set(value), cancel);
+    public Task<ContentHash> SetAsync(Literal value, CancellationToken cancel = default) =>
+        Object.ApplyAsync(new RegisterMessages.Set(Given.NotNull(value)), cancel);
 
     /// <summary>Takes the value away.</summary>
     public Task<ContentHash> ClearAsync(CancellationToken cancel = default) => Object.ApplyAsync(new RegisterMessages.Clear(), cancel);

@@ -25,7 +25,7 @@ public sealed partial class SequenceHandle(ObjectHandle handle) : TypedHandle<Se
     {
         ContentHash entry = default;
         int length = 0;
-        foreach (var part in Parts.Of(items, SequencePayloads.ItemsMax))
+        foreach (var part in Parts.Of(Given.Items(items), SequencePayloads.ItemsMax))
         {
             entry = await write(part, length == 0 ? new SequenceMessages.Insert(index, part) : new ObjectMessages.Operation(SequencePayloads.InsertBehind(new(entry, length - 1), part))).ConfigureAwait(false);
             length = part.Length;

@@ -17,8 +17,9 @@ public sealed class SequenceTyping : IAsyncDisposable
     /// <exception cref="HhsException">It is refused, with all that was inserted in one go with it.</exception>
     public Task InsertAsync(int index, params IReadOnlyList<Literal> items)
     {
-        ArgumentOutOfRangeException.ThrowIfZero(items.Count, nameof(items));
-        return _strokes.InsertAsync(index, [.. items]);
+        var inserted = Given.Items(items);
+        ArgumentOutOfRangeException.ThrowIfZero(inserted.Length, nameof(items));
+        return _strokes.InsertAsync(index, inserted);
     }
 
     /// <summary>Deletes items.</summary>

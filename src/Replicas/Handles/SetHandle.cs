@@ -21,31 +21,34 @@ public sealed partial class SetHandle(ObjectHandle handle)
     public ContentHash Id => handle.Id;
 
     /// <summary>Adds an element; done when it is durable. Answers the entry's hash, which for a nested object is its id.</summary>
-    public Task<ContentHash> AddAsync(Literal element, [Optional] bool barrier, CancellationToken cancel) => handle.ApplyAsync(new SetMessages.Add(element, barrier), cancel);
+    public Task<ContentHash> AddAsync(Literal element, [Optional] bool barrier, CancellationToken cancel) =>
+        handle.ApplyAsync(new SetMessages.Add(Given.NotNull(element), barrier), cancel);
 
     /// <summary>Removes an element; done when it is durable.</summary>
     public Task<ContentHash> RemoveAsync(Literal element, [Optional] bool barrier, CancellationToken cancel) =>
-        handle.ApplyAsync(SetMessages.RemoveAny(element, barrier), cancel);
+        handle.ApplyAsync(SetMessages.RemoveAny(Given.NotNull(element), barrier), cancel);
 
     /// <summary>Removes an element by its hash, or a nested object by its id.</summary>
     public Task<ContentHash> RemoveByHashAsync(ContentHash element, [Optional] bool barrier, CancellationToken cancel) => handle.ApplyAsync(new SetMessages.Remove(element, barrier), cancel);
 
     /// <summary>Whether an element is in the set.</summary>
     public async Task<bool> ContainsAsync(Literal element, CancellationToken cancel = default) =>
-        (await handle.AskAsync<IReadOnlyList<bool>>(new SetMessages.ContainsAll([element]), null, cancel).ConfigureAwait(false))[0];
+        (await handle.AskAsync<IReadOnlyList<bool>>(new SetMessages.ContainsAll([Given.NotNull(element)]), null, cancel).ConfigureAwait(false))[0];
 
     /// <summary>All elements with their hashes.</summary>
     public Task<SetContents> ContentsAsync(CancellationToken cancel = default) => handle.AskAsync<SetContents>(new SetMessages.Contents(), null, cancel);
 
     /// <summary>Adds a nested set; answers its id.</summary>
-    public Task<ContentHash> AddNestedSetAsync(SetOptions options, CancellationToken cancel = default) => AddAsync(SetPayloads.Create(options), cancel: cancel);
+    public Task<ContentHash> AddNestedSetAsync(SetOptions options, CancellationToken cancel = default) =>
+        AddAsync(SetPayloads.Create(Given.NotNull(options)), cancel: cancel);
 
     /// <summary>Adds an element to a nested set.</summary>
-    public Task<ContentHash> AddToNestedAsync(ContentHash child, Literal element, CancellationToken cancel = default) => handle.ApplyAsync(new SetMessages.Update(child, new SetMessages.Add(element)), cancel);
+    public Task<ContentHash> AddToNestedAsync(ContentHash child, Literal element, CancellationToken cancel = default) =>
+        handle.ApplyAsync(new SetMessages.Update(child, new SetMessages.Add(Given.NotNull(element))), cancel);
 
     /// <summary>Removes an element from a nested set.</summary>
     public Task<ContentHash> RemoveFromNestedAsync(ContentHash child, Literal element, CancellationToken cancel = default) =>
-        handle.ApplyAsync(new SetMessages.Update(child, SetMessages.RemoveAny(element)), cancel);
+        handle.ApplyAsync(new SetMessages.Update(child, SetMessages.RemoveAny(Given.NotNull(element))), cancel);
 
     /// <summary>All elements of a nested set.</summary>
     public Task<SetContents> NestedContentsAsync(ContentHash child, CancellationToken cancel = default) => handle.AskAsync<SetContents>(new SetMessages.AskNested(child, new SetMessages.Contents()), null, cancel);

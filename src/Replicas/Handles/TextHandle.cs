@@ -23,7 +23,7 @@ public sealed partial class TextHandle(ObjectHandle handle) : TypedHandle<TextDe
     {
         ContentHash entry = default;
         int length = 0;
-        foreach (string part in Parts.Of(text))
+        foreach (string part in Parts.Of(Given.NotNull(text)))
         {
             entry = await write(part, length == 0 ? new TextMessages.Insert(index, part) : new ObjectMessages.Operation(TextPayloads.InsertBehind(new(entry, length - 1), part))).ConfigureAwait(false);
             length = part.Length;

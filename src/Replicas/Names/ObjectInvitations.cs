@@ -31,9 +31,10 @@ internal static class ObjectInvitations
     /// <param name="bytes">The invitation.</param>
     /// <param name="why">The reason.</param>
     /// <param name="link">What lets its holder into a private object; null where it does not.</param>
+    /// <param name="isOwnerNear">Whether the owner is found on the local network by the key alone, and so is named beside others.</param>
     public static bool TryWrite(
         ContentHash id, string typeId, ContentHash owner, IReadOnlyList<PeerAddress> addresses, IReadOnlyList<InvitedTracker> trackers,
-        out byte[] bytes, out string why, SecretKey? link = null)
+        out byte[] bytes, out string why, SecretKey? link = null, bool isOwnerNear = false)
     {
         bytes = [];
         var peers = new List<InvitedPeer>();
@@ -47,7 +48,7 @@ internal static class ObjectInvitations
             }
             peers.Add(new(of.Key, endpoints));
         }
-        if (peers.Count == 0) peers.Add(new(owner, []));
+        if (peers.Count == 0 || (isOwnerNear && peers.TrueForAll(peer => peer.KeyId != owner))) peers.Add(new(owner, []));
         bool isWritten = InvitationCodec.TryWrite(new(id, TypeName(typeId), peers, trackers) { Link = link }, out bytes, out var reason);
         why = isWritten ? "" : $"the invitation cannot be written: {reason.Detail}";
         return isWritten;

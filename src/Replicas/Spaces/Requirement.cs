@@ -1,3 +1,4 @@
+using Hhs.Actors.Node;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
@@ -9,6 +10,9 @@ namespace Hhs.Actors.Spaces;
 /// <param name="Literal">The condition as the space's entries have it (docs/types/conditions.md).</param>
 public sealed record Requirement(Literal Literal)
 {
+    /// <summary>The parts in which equal values can have several spellings, as <see cref="EqualValues.Note"/> writes them; null for none.</summary>
+    internal Literal.Array? ByValue { get; init; }
+
     /// <summary>Every part holds.</summary>
     public static Requirement AllOf(params IReadOnlyList<Requirement> parts) => Composed("allOf", parts);
 
@@ -22,5 +26,10 @@ public sealed record Requirement(Literal Literal)
     public static Requirement Holds(KeyId who, string capability) =>
         new(SpacePayloads.Condition(SpacePayloads.Capabilities, "holds", Literal.Map.Of(("keyId", who.ToString()), ("capability", capability))));
 
-    private static Requirement Composed(string kind, IReadOnlyList<Requirement> parts) => new(Literal.Map.Of((kind, new Literal.Array([.. parts.Select(part => part.Literal)]))));
+    private static Requirement Composed(string kind, IReadOnlyList<Requirement> parts)
+    {
+        var whole = new Requirement(Literal.Map.Of((kind, new Literal.Array([.. Given.Items(parts).Select(part => part.Literal)]))));
+        Literal[] notes = [.. parts.SelectMany(part => part.ByValue?.Items.ToArray() ?? [])];
+        return notes.Length == 0 ? whole : whole with { ByValue = new(notes) };
+    }
 }

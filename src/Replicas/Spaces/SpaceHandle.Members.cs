@@ -21,7 +21,8 @@ public sealed partial class SpaceHandle
 {
     /// <summary>Adds a member of any type from its create payload.</summary>
     public async Task<SpaceMember> AddMemberAsync(string name, Literal.Map create, [Optional] IReadOnlyDictionary<string, string>? requires, CancellationToken cancel) =>
-        SpaceMember.Of(await WriteAsync(SpacePayloads.Member(name, create, requires), cancel).ConfigureAwait(false), name, create.Text("type") ?? "");
+        SpaceMember.Of(await WriteAsync(SpacePayloads.Member(name, Given.NotNull(create), requires), cancel).ConfigureAwait(false),
+            name, create.Text("type") ?? "");
 
     /// <summary>Adds a counter (action <c>add</c>).</summary>
     public Task<CounterMember> AddCounterAsync(string name, [Optional] long initial, [Optional] IReadOnlyDictionary<string, string>? requires, CancellationToken cancel) =>
@@ -60,6 +61,7 @@ public sealed partial class SpaceHandle
     /// <exception cref="HhsException">There is none, or several.</exception>
     public async Task<T> MemberAsync<T>(string name, CancellationToken cancel = default) where T : SpaceMember
     {
+        ArgumentNullException.ThrowIfNull(name);
         T[] fitting = [.. (await MembersAsync(cancel).ConfigureAwait(false)).OfType<T>().Where(member => member.Name == name)];
         return fitting is [var only] ? only : throw new HhsException(new(RejectCode.InvalidOperation, fitting.Length == 0
             ? $"the space has no such member '{name}' here" : $"{fitting.Length} members are called '{name}': use an id"));

@@ -49,24 +49,26 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
     /// <param name="onConflict">What becomes of it where it meets another one and loses.</param>
     /// <param name="cancel">Ends the wait.</param>
     /// <exception cref="TransactionRefusedException">Something that is required does not hold here, or a capability is missing.</exception>
-    /// <exception cref="HhsException">An operation, a condition or a limit is wrong, or nothing could be stored.</exception>
+    /// <exception cref="HhsException">It has no operation, an operation, a condition or a limit is wrong, or nothing could be stored.</exception>
     public Task<TransactionOutcome> TransactAsync(Action<Transaction> build, [Optional, DefaultParameterValue(OnConflict.Void)] OnConflict onConflict, CancellationToken cancel)
     {
         var transaction = new Transaction();
-        build(transaction);
+        Given.NotNull(build)(transaction);
         return TransactAsync(transaction, onConflict, cancel);
     }
 
     /// <summary>Does a transaction that is put together already.</summary>
     public async Task<TransactionOutcome> TransactAsync(Transaction transaction, [Optional, DefaultParameterValue(OnConflict.Void)] OnConflict onConflict, CancellationToken cancel)
     {
+        ArgumentNullException.ThrowIfNull(transaction);
         _create ??= await Object.AskAsync<SpaceCreate>(new SpaceMessages.GetCreate(), null, cancel).ConfigureAwait(false);
         var entry = await Object.ApplyAsync(new SpaceMessages.Transact([.. transaction.Requirements], [.. transaction.Operations], onConflict), cancel).ConfigureAwait(false);
-        return new(this, await ExplainAsync(entry, cancel).ConfigureAwait(false));
+        return new(this, await ExplainAsync(entry, CancellationToken.None).ConfigureAwait(false));   // it is written, so the call is not cancelled any more
     }
 
     /// <summary>Writes one operation on a member that requires nothing: it stays beside what is concurrent, as the member's type merges it.</summary>
-    public Task<ContentHash> ApplyAsync(SpaceMember member, Literal.Map payload, CancellationToken cancel = default) => WriteAsync(SpacePayloads.Op(member.Id.ToString(), payload), cancel);
+    public Task<ContentHash> ApplyAsync(SpaceMember member, Literal.Map payload, CancellationToken cancel = default) =>
+        WriteAsync(SpacePayloads.Op(Given.NotNull(member).Id.ToString(), Given.NotNull(payload)), cancel);
 
     /// <summary>Reads members, all at one version.</summary>
     /// <param name="members">The members; none for all there are.</param>
@@ -81,7 +83,8 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
     public Task<SpaceSnapshot> ReadAtAsync(Position? at, params IReadOnlyList<SpaceMember> members) => ReadAtAsync(at, members, CancellationToken.None);
 
     /// <summary>The same, with a token that ends the wait.</summary>
-    public Task<SpaceSnapshot> ReadAtAsync(Position? at, IReadOnlyList<SpaceMember> members, CancellationToken cancel) => Object.AskAsync<SpaceSnapshot>(new SpaceMessages.Read(members), at, cancel);
+    public Task<SpaceSnapshot> ReadAtAsync(Position? at, IReadOnlyList<SpaceMember> members, CancellationToken cancel) =>
+        Object.AskAsync<SpaceSnapshot>(new SpaceMessages.Read(Given.Items(members)), at, cancel);
 
     /// <summary>The transactions that were not done and that nobody has answered, in the settled order: why, who won, what they would have done.</summary>
     /// <param name="skip">How many to leave out at the beginning.</param>
@@ -126,7 +129,7 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
     /// <param name="cancel">Ends it.</param>
     public async IAsyncEnumerable<TransactionFate> FatesAsync(Explanation since, [EnumeratorCancellation] CancellationToken cancel = default)
     {
-        var last = since;
+        var last = Given.NotNull(since);
         await foreach (object told in Object.SubscribeAsync<object>(new SpaceMessages.FateOf(since.Entry), new SpaceMessages.Explain(since.Entry), cancel).ConfigureAwait(false))
         {
             if (told is not Explanation now) throw new HhsException((Model.Reject)told);

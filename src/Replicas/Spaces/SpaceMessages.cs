@@ -26,8 +26,9 @@ public static class SpaceMessages
         {
             var now = space.Settle(at);
             var operations = Operations.SelectMany(op => op.Make(now.Member(op.Member) ?? throw new ArgumentException($"the space has no member {op.Member}"))
-                .Select(payload => (op.Member.ToString(), payload)));
-            return SpacePayloads.Transact(Require.Select(r => r.Literal), operations, OnConflict == OnConflict.Review);
+                .Select(payload => (op.Member.ToString(), payload))).ToList();
+            if (operations.Count == 0) throw new ArgumentException("the transaction does nothing: give it at least one operation");
+            return SpacePayloads.Transact(Require.Select(r => EqualValues.Spelled(r, now)), operations, OnConflict == OnConflict.Review);
         }
     }
 

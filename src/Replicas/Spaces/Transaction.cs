@@ -1,3 +1,4 @@
+using Hhs.Actors.Node;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Counter;
@@ -33,7 +34,7 @@ public sealed class Transaction
     /// <summary>Asks for what must hold where the transaction is done.</summary>
     public Transaction Require(params IReadOnlyList<Requirement> conditions)
     {
-        _require.AddRange(conditions);
+        _require.AddRange(Given.Items(conditions));
         return this;
     }
 
@@ -59,29 +60,29 @@ public sealed class Transaction
     public Transaction Add(SetMember set, Literal element) => Do(set, SetPayloads.Add(element));
 
     /// <summary>Removes an element from a set.</summary>
-    public Transaction Remove(SetMember set, Literal element) => Do(set, SetPayloads.Delete(CanonicalJson.Hash(element)));
+    public Transaction Remove(SetMember set, Literal element) => Do(set, SetPayloads.Delete(CanonicalJson.Hash(Given.NotNull(element))));
 
     /// <summary>Adds elements to a grow-only set.</summary>
-    public Transaction Add(GrowSetMember set, params IReadOnlyList<Literal> elements) => Do(set, GrowSetPayloads.Add([.. elements]));
+    public Transaction Add(GrowSetMember set, params IReadOnlyList<Literal> elements) => Do(set, GrowSetPayloads.Add(Given.Items(elements)));
 
     /// <summary>Appends a record to a log.</summary>
     public Transaction Append(LogMember log, Literal value) => Do(log, LogPayloads.Append(value));
 
     /// <summary>Inserts into a text. The index is that before the transaction; -1 is the end.</summary>
-    public Transaction Insert(TextMember text, int index, string inserted) => Do(SpaceOperation.OnPlaces(text.Id, "insert", index, inserted));
+    public Transaction Insert(TextMember text, int index, string inserted) => Do(OnPlaces(text, "insert", index, inserted));
 
     /// <summary>Deletes a part of a text. The index is that before the transaction.</summary>
-    public Transaction Delete(TextMember text, int index, int count) => Do(SpaceOperation.OnPlaces(text.Id, "delete", index, count));
+    public Transaction Delete(TextMember text, int index, int count) => Do(OnPlaces(text, "delete", index, count));
 
     /// <summary>Inserts into a list. The index is that before the transaction; -1 is the end.</summary>
     public Transaction Insert(ListMember list, int index, params IReadOnlyList<Literal> items) =>
-        Do(SpaceOperation.OnPlaces(list.Id, "insert", [index, .. items]));
+        Do(OnPlaces(list, "insert", [index, .. Given.Items(items)]));
 
     /// <summary>Deletes a part of a list. The index is that before the transaction.</summary>
-    public Transaction Delete(ListMember list, int index, int count) => Do(SpaceOperation.OnPlaces(list.Id, "delete", index, count));
+    public Transaction Delete(ListMember list, int index, int count) => Do(OnPlaces(list, "delete", index, count));
 
     /// <summary>Any operation of a member, as its type's payloads have it.</summary>
-    public Transaction Do(SpaceMember member, Literal.Map payload) => Do(SpaceOperation.Of(member.Id, payload));
+    public Transaction Do(SpaceMember member, Literal.Map payload) => Do(SpaceOperation.Of(Given.NotNull(member).Id, Given.NotNull(payload)));
 
     /// <summary>An operation of a member in the words of its type.</summary>
     /// <param name="member">The member.</param>
@@ -89,12 +90,15 @@ public sealed class Transaction
     /// <param name="arguments">What it takes.</param>
     /// <exception cref="ArgumentException">It does not take that.</exception>
     public Transaction Do(SpaceMember member, TypeOperation operation, params Literal[] arguments) =>
-        operation.IsOnPlaces ? Do(SpaceOperation.OnPlaces(member.Id, operation.Word, arguments))
-            : operation.Make(arguments).Aggregate(this, (all, payload) => all.Do(member, payload));
+        Given.NotNull(operation).IsOnPlaces ? Do(OnPlaces(member, operation.Word, arguments))
+            : operation.Make(Given.Items(arguments)).Aggregate(this, (all, payload) => all.Do(member, payload));
 
     internal Transaction Do(SpaceOperation operation)
     {
         _operations.Add(operation);
         return this;
     }
+
+    private static SpaceOperation OnPlaces(SpaceMember member, string word, params Literal[] arguments) =>
+        SpaceOperation.OnPlaces(Given.NotNull(member).Id, word, Given.Items(arguments));
 }

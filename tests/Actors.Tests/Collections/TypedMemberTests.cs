@@ -47,6 +47,46 @@ public sealed class TypedMemberTests
         Assert.Equal(new() { ["c"] = 1 }, now.ItemOf(notes, "1/2"));
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task Conditions_compare_decimals_and_moments_by_value_and_texts_as_they_are()
+    {
+        await using var node = await HhsNode.StartAsync(new());
+        var bank = await node.CreateSpaceAsync();
+        var (accounts, queue, done) = (await bank.AddMapAsync<Account>("accounts"), await bank.AddListAsync<Sale>("queue"), await bank.AddCounterAsync("done"));
+        await bank.TransactAsync(tx => tx.Put(accounts, "ann", Ann).Insert(queue, 0, Ann.Last));
+        Requirement[] holding =
+        [
+            accounts.Is("ann", a => a.Balance, 0m), accounts.Is("ann", a => a.Balance, 0.0000m), accounts.Is("ann", a => a.Limit, 5.00m),
+            accounts.Is("ann", a => a.Opened, Ann.Opened.ToUniversalTime()), accounts.Is("ann", a => a.Last, new("1.10", 1.1m)),
+            accounts.Is("ann", a => a.Rates, [0.5m]), queue.ElementAt(0, new("1.10", 1.100m)),
+            Requirement.AnyOf(accounts.Lacks("ann"), Requirement.AllOf(accounts.Has("ann"), accounts.Is("ann", a => a.Balance, 0m))),
+        ];
+        Requirement[] failing =
+        [
+            accounts.Is("ann", a => a.Balance, 0.001m), accounts.Is("ann", a => a.Limit, null), accounts.Is("bob", a => a.Balance, 0m),
+            accounts.Is("ann", a => a.Opened, Ann.Opened.AddTicks(1)), accounts.Is("ann", a => a.Version, "1.1"),
+            accounts.Is("ann", a => a.Last, new("1.1", 1.10m)), accounts.Is("ann", a => a.Rates, [0.5m, 0.5m]), queue.ElementAt(1, Ann.Last),
+        ];
+
+        foreach (var condition in holding) Assert.True((await bank.TransactAsync(tx => tx.Require(condition).Increment(done))).IsLive);
+        foreach (var condition in failing)
+            await Assert.ThrowsAsync<TransactionRefusedException>(() => bank.TransactAsync(tx => tx.Require(condition).Increment(done)));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_map_finds_nested_decimals_by_value()
+    {
+        await using var node = await HhsNode.StartAsync(new());
+        var accounts = await node.MapAsync<Account>("accounts");
+        await accounts.PutAsync("ann", Ann);
+        Assert.Single(await accounts.WhereAsync(a => a.Last, new("1.10", 1.1m)));
+        Assert.Empty(await accounts.WhereAsync(a => a.Last, new("1.1", 1.1m)));
+    }
+
+    private static readonly Account Ann = new(0.00m, 5m, new(2026, 1, 2, 3, 4, 5, TimeSpan.FromHours(2)), "1.10", new("1.10", 1.10m), [0.50m]);
+
+    private sealed record Account(decimal Balance, decimal? Limit, DateTimeOffset Opened, string Version, Sale Last, decimal[] Rates);
+
     private sealed record Product(string Name, decimal Price, int Stock);
 
     private sealed record Sale(string Product, decimal Price);

@@ -1,0 +1,56 @@
+using Hhs.Actors.Node;
+using Hhs.Actors.Settings;
+using Hhs.Model.Hashing;
+
+namespace Hhs.Actors.Tests.Node;
+
+public sealed class NameTests : IDisposable
+{
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("hhs-names-");
+
+    public void Dispose() => _folder.Delete(recursive: true);
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task An_object_is_found_by_its_name_after_a_restart()
+    {
+        var settings = new HhsSettings { DataDirectory = _folder.FullName };
+        ContentHash id;
+        await using (var first = await HhsNode.StartAsync(settings))
+        {
+            id = (await first.CreateSpaceAsync()).Id;
+            Assert.Null(await first.IdOfAsync("theatre"));
+            await first.NameAsync(id, "theatre");
+        }
+        await using var node = await HhsNode.StartAsync(settings);
+        Assert.Equal(id, await node.IdOfAsync("theatre"));
+        await node.NameAsync(id, "theatre");
+        Assert.Equal([("theatre", id)], new LocalNames(node.Journal).All);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_name_is_refused_if_it_is_taken_or_is_none_or_its_object_is_not_here()
+    {
+        await using var node = await HhsNode.StartAsync(new());
+        var todos = await node.MapAsync<string>("todos");
+        await todos.PutAsync("1", "bread");
+        var set = await node.CreateSetAsync();
+
+        Assert.Contains("already", (await Assert.ThrowsAsync<HhsException>(() => node.NameAsync(set.Id, "todos"))).Message, StringComparison.Ordinal);
+        await Assert.ThrowsAsync<HhsException>(() => node.NameAsync(set.Id, "-x"));
+        var entry = await set.AddAsync("no object");
+        await Assert.ThrowsAsync<ObjectNotHereException>(() => node.NameAsync(entry, "tags"));
+
+        Assert.Equal([("todos", (await todos.RecordAsync()).Id)], new LocalNames(node.Journal).All);
+        Assert.Equal("bread", await todos.GetAsync("1"));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_collection_opens_the_object_that_was_given_its_name()
+    {
+        await using var node = await HhsNode.StartAsync(new());
+        var record = await node.CreateRecordAsync();
+        await record.SetAsync("1/", "bread");
+        await node.NameAsync(record.Id, "todos");
+        Assert.Equal("bread", await (await node.MapAsync<string>("todos")).GetAsync("1"));
+    }
+}
