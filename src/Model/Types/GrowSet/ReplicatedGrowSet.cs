@@ -95,8 +95,17 @@ public sealed class GrowSetView
         [.. _set.Scope.TagsWithKey(ReplicatedGrowSet.ElementsKey).Select(tag => tag.ValueAsHash!.Value).Where(HasByHash).Order()];
 
     /// <summary>The elements, in ordinal order of their hashes.</summary>
-    public IEnumerable<Literal> Elements() =>
-        ElementHashes().Select(hash => _set.ElementsIn(AddsOf(hash)[0]).First(element => CanonicalJson.Hash(element) == hash));
+    public IEnumerable<Literal> Elements()
+    {
+        var hashes = ElementHashes();
+        var elements = new Dictionary<ContentHash, Literal>(hashes.Count);
+        // An add has up to a thousand elements. Each add is read once, in the order in which they were stored.
+        foreach (int entry in hashes.Select(hash => AddsOf(hash)[0]).Distinct().Order())
+        {
+            foreach (var element in _set.ElementsIn(entry)) elements.TryAdd(CanonicalJson.Hash(element), element);
+        }
+        return hashes.Select(hash => elements[hash]);
+    }
 
     internal IReadOnlyList<int> AddsOf(ContentHash element)
     {

@@ -14,14 +14,8 @@ internal sealed class SetCollections
     private readonly ReplicatedSet _set;
     private readonly DagVersion _at;
     private readonly SetView _view;
-    private readonly Lazy<Dictionary<ContentHash, Literal>> _initial;   // by hash: there can be a thousand, and each is looked for
 
-    private SetCollections(ReplicatedSet set, DagVersion at)
-    {
-        (_set, _at, _view) = (set, at, set.View(at));
-        _initial = new(() => set.Create.InitialElements.SelectMany(element => set.NamesOf(element).Select(name => (name, element)))
-            .DistinctBy(each => each.name).ToDictionary(each => each.name, each => each.element), isThreadSafe: false);
-    }
+    private SetCollections(ReplicatedSet set, DagVersion at) => (_set, _at, _view) = (set, at, set.View(at));
 
     public static IEnumerable<StateCollection> Of(ReplicatedSet set, DagVersion at)
     {
@@ -64,7 +58,7 @@ internal sealed class SetCollections
     }
 
     private StateItem ItemOf(ContentHash element, int entry) =>
-        CollectionItems.Element(element, _set.Scope.PayloadOf(entry) is var payload && payload.Text("action") == "add" ? payload["element"]! : _initial.Value[element]);
+        CollectionItems.Element(element, _set.Scope.PayloadOf(entry) is var payload && payload.Text("action") == "add" ? payload["element"]! : _view.Initial[element]);
 
     // Membership can differ only by an entry above the revision bound: see SetDelta.
     private IEnumerable<ContentHash> Touched(DagVersion before, string key) => _set.Scope.EntriesSince(_set.Authority, before, _at, key)

@@ -102,15 +102,17 @@ public sealed class SetView(ReplicatedSet set, DagVersion at, DagVersion from)
         var deletes = _scope.Tag(ReplicatedSet.DeletesKey, element);
         foreach (int entry in _scope.Log.Cover(version, TagFilter.Of(_scope.Tag(ReplicatedSet.ElementsKey, element)), e => !IsDelete(e, deletes)))
         {
+            if (Initial.TryGetValue(element, out var initial)) return initial;   // first: the payload that has it has all others, too
             var payload = _scope.PayloadOf(entry);
             if (payload.Text("action") == "add") return payload["element"];
-            foreach (var initial in set.Create.InitialElements)
-            {
-                if (set.NamesOf(initial).Contains(element)) return initial;
-            }
         }
         return null;
     }
+
+    /// <summary>The elements that the set began with, by hash: there can be a thousand, and each is looked for.</summary>
+    internal Dictionary<ContentHash, Literal> Initial => field ??= set.Create.InitialElements
+        .SelectMany(element => set.NamesOf(element).Select(name => (name, element)))
+        .DistinctBy(each => each.name).ToDictionary(each => each.name, each => each.element);
 
     private TagFilter BarrierOn(Tag elements) => TagFilter.Of(elements, _scope.Tag(ReplicatedSet.BarrierTag.Key, ReplicatedSet.BarrierTag.Value));
 
