@@ -165,7 +165,7 @@ internal static class MapMessages
         }
     }
 
-    /// <summary>The items that changed; a list, in which those that are gone have nothing in them.</summary>
+    /// <summary>The items that changed, new ones in the order of <see cref="Get"/>; a list, in which those that are gone have nothing in them.</summary>
     public sealed record Changes : IObjectDelta
     {
         /// <inheritdoc/>

@@ -45,23 +45,27 @@ public sealed class ReplicatedRecord : GuardedObject, IConflictView
         {
             if (TryGetChild(ContentHash.Parse(id), out var child) && child.Delta(start, end) is { IsEmpty: false } delta) children.Add(child.Id, delta);
         }
-        return new(FieldsBetween(start, end, bound), children, bound);
+        return new([.. Changed(Touched(FieldKey, bound, start, end), start, end)], children, bound);
     }
 
-    /// <summary>The fields of a delta, without a look into nested objects.</summary>
-    internal IReadOnlyList<string> FieldsBetween(DagVersion start, DagVersion end) => FieldsBetween(start, end, RevisionBoundOf(start, end));
+    /// <summary>The fields of a delta, without a look into nested objects. They are in the order of their arrival, as <see cref="FieldsEver"/> are.</summary>
+    internal IReadOnlyList<string> FieldsBetween(DagVersion start, DagVersion end) =>
+        [.. Changed(Written(FieldKey, RevisionBoundOf(start, end), start, end).Distinct(), start, end)];
 
-    private string[] FieldsBetween(DagVersion start, DagVersion end, DagVersion bound)
+    private IEnumerable<string> Changed(IEnumerable<string> fields, DagVersion start, DagVersion end)
     {
         RecordView before = View(start), after = View(end);
-        return [.. Touched(FieldKey, bound, start, end).Where(f => !before.Entries(f).SequenceEqual(after.Entries(f)))];
+        return fields.Where(f => !before.Entries(f).SequenceEqual(after.Entries(f)));
     }
 
-    private SortedSet<string> Touched(string key, DagVersion bound, DagVersion start, DagVersion end)
+    private SortedSet<string> Touched(string key, DagVersion bound, DagVersion start, DagVersion end) =>
+        new(Written(key, bound, start, end), StringComparer.Ordinal);
+
+    private IEnumerable<string> Written(string key, DagVersion bound, DagVersion start, DagVersion end)
     {
         var filter = TagFilter.OfKeys(Scope.Tag(key, "").Key);
         var entries = Scope.Log.EntriesBetween(bound, start, filter).Union(Scope.Log.EntriesBetween(bound, end, filter));
-        return new(entries.SelectMany(entry => Scope.TagsOf(entry, key)).Select(tag => tag.Value), StringComparer.Ordinal);
+        return entries.Order().SelectMany(entry => Scope.TagsOf(entry, key)).Select(tag => tag.Value);
     }
 
     /// <inheritdoc/>
