@@ -20,6 +20,9 @@ internal sealed class TabNames(TabPeer peer)
 
     public IReadOnlyList<(string Name, ContentHash Id)> All => _names.All;
 
+    /// <summary>The way into private objects by links.</summary>
+    public TabEntrance Entrance { get; } = new(peer);
+
     /// <summary>Makes an object, with a name if one is given.</summary>
     /// <exception cref="HhsException">It cannot be a name, or another object has it.</exception>
     public async Task<ObjectHandle> CreateAsync(Literal.Map create, string? name, RuleSet? rules = null, bool isPrivate = false)
@@ -67,7 +70,7 @@ internal sealed class TabNames(TabPeer peer)
         string text = invitation[(invitation.IndexOf(InvitationUri.Prefix, StringComparison.OrdinalIgnoreCase) is > 0 and var at ? at : 0)..];
         if (!ObjectInvitations.TryRead(text, out var read, out string why)) throw Refused(why);
         if (name is not null) RequireFree(name, read.Object);
-        if (read.Link is { } link && part is null) Links.Keep(read.Object, link);
+        if (read.Link is { } link && part is null) Entrance.Keep(read.Object, link);
         await peer.KeepInvitersAsync(read.Object, [.. read.Peers.Select(inviter => new KeyId(inviter.KeyId))]).ConfigureAwait(false);
         if (InvitationCodec.TryWrite(read with { Link = null }, out byte[] bytes, out _)) new Inviters(peer.Journal).Keep(read.Object, bytes);
         Dial(read);
@@ -75,8 +78,25 @@ internal sealed class TabNames(TabPeer peer)
         if (part is not null)
             return await peer.TakePartAsync(read.Object, new([selection], [.. read.Peers.Select(inviter => new KeyId(inviter.KeyId))])).ConfigureAwait(false);
         var handle = await peer.FollowAsync(read.Object).ConfigureAwait(false);
-        if (read.Link is not null) ComeIn(handle);
+        if (read.Link is not null) Entrance.ComeIn(handle);
         return handle;
+    }
+
+    /// <summary>The object of an invitation. The first time it waits until all is here that the connected peers have.</summary>
+    /// <param name="invitation">The invitation.</param>
+    /// <param name="name">The name that it gets once it is here; with a number behind it where an object that was written has that.</param>
+    /// <param name="requireAsync">Refuses an object that is not as the page expects it. That one gets no name.</param>
+    /// <exception cref="HhsException">It is no invitation, or its link does not let this device in.</exception>
+    public async Task<(ObjectHandle Handle, string Name)> OpenInvitedAsync(string invitation, string name, Func<ObjectHandle, Task> requireAsync)
+    {
+        Check(name);
+        var handle = await JoinAsync(invitation, null).ConfigureAwait(false);
+        bool wasHere = handle.TypeId.Length > 0;
+        await Entrance.WhenHereAsync(handle).ConfigureAwait(false);
+        await requireAsync(handle).ConfigureAwait(false);
+        if (!wasHere) await handle.WhenSyncedAsync().ConfigureAwait(false);
+        await peer.Loop.DoAsync(() => name = GiveFree(name, handle.Id)).ConfigureAwait(false);
+        return (handle, name);
     }
 
     /// <summary>Stays connected to those who are named in an invitation.</summary>
@@ -87,15 +107,7 @@ internal sealed class TabNames(TabPeer peer)
     }
 
     /// <summary>Goes on coming into private objects whose links are kept.</summary>
-    public void ComeInKept()
-    {
-        foreach (var id in Links.Objects) ComeIn(new(peer, id) { Followed = "" });
-    }
-
-    // The log may come much later.
-    private void ComeIn(ObjectHandle handle) => _ = Task.Run(() => Links.ComeInAsync(handle));
-
-    private PendingLinks Links => new(peer.Journal, peer.Identity);
+    public void ComeInKept() => Entrance.ComeInKept();
 
     /// <summary>An invitation to an object. It names those that the tab is connected to and that have the object, and the tab's own doors.</summary>
     /// <exception cref="HhsException">There is none, or the addresses cannot stand in an invitation.</exception>
@@ -142,13 +154,25 @@ internal sealed class TabNames(TabPeer peer)
         if (LocalNames.WhyNot(name) is { } why) throw Refused(why);
     }
 
-    // One in which nothing was ever written gives its name up: apps make their objects when they start, and may join somebody's later.
     private void RequireFree(string name, ContentHash id)
     {
         Check(name);
-        if (_names.TryFind(name, out var known) && known != id && peer.Objects.Any(stored => stored.ObjectId == known && stored.EntryCount > 1))
-            throw Refused($"'{name}' is the name of another object here, which has been written: take another name");
+        if (IsTaken(name, id))
+            throw Refused($"'{name}' is the name of another object here, which has been written: take another name. "
+                + $"With an invitation, a call such as hhs.map('{name}', {{ invitation }}) finds a free one");
     }
+
+    private string GiveFree(string wanted, ContentHash id)
+    {
+        string name = wanted;
+        for (int number = 2; IsTaken(name, id); number++) name = $"{wanted}-{number}";
+        if (!_names.TryFind(name, out var known) || known != id) _names.Give(name, id);
+        return name;
+    }
+
+    // One in which nothing was ever written gives its name up: apps make their objects when they start, and may join somebody's later.
+    private bool IsTaken(string name, ContentHash id) =>
+        _names.TryFind(name, out var known) && known != id && peer.Objects.Any(stored => stored.ObjectId == known && stored.EntryCount > 1);
 
     private static HhsException Refused(string why) => new(new(RejectCode.InvalidOperation, why));
 }

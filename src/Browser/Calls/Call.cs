@@ -32,8 +32,16 @@ internal sealed class Call(TabPeer peer, Literal.Map arguments)
     public Literal Tell(ObjectHandle handle, string? name = null) =>
         Literal.Map.Of(("id", Told.Of(handle.Id)), ("type", NameOf(handle.TypeId)), ("name", Told.OrNothing(name)));
 
-    /// <summary>Writes an operation; answers the entry.</summary>
-    public async Task<Literal> ApplyAsync(IObjectCommand command) => Told.Of(await (await ObjectAsync().ConfigureAwait(false)).ApplyAsync(command).ConfigureAwait(false));
+    /// <summary>The object at the version that the call names: a write there overrides nothing that came later.</summary>
+    public async Task<ObjectHandle> ShownAsync()
+    {
+        var handle = await ObjectAsync().ConfigureAwait(false);
+        return At is { } shown ? handle.At(shown) : handle;
+    }
+
+    /// <summary>Writes an operation at the version that the call names; answers the entry.</summary>
+    public async Task<Literal> ApplyAsync(IObjectCommand command) =>
+        Told.Of(await (await ShownAsync().ConfigureAwait(false)).ApplyAsync(command).ConfigureAwait(false));
 
     /// <summary>Writes an operation in the words of the object's type; answers the entry.</summary>
     public Task<Literal> DoAsync(string word, params IReadOnlyList<Literal> arguments) => ApplyAsync(new ObjectMessages.Do(word, arguments));

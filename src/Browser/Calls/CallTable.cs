@@ -18,7 +18,20 @@ internal static class CallTable
     /// <summary>Does what is asked for, after all that was asked for before; the answer is <see cref="ItemJson.Null"/> where there is nothing to say.</summary>
     /// <exception cref="HhsException">It is refused, makes no sense, or there is no such call.</exception>
     public static Task<Literal> DoAsync(TabPeer peer, string name, Literal.Map arguments) =>
-        ByName.TryGetValue(name, out var call) ? peer.InOneGoAsync(async () => await call.DoAsync(new(peer, arguments)).ConfigureAwait(false)) : throw new HhsException(new(RejectCode.Unsupported, $"there is no call '{Reject.Excerpt(name)}'"));
+        ByName.TryGetValue(name, out var call) ? peer.InOneGoAsync(() => DoAsync(call, new(peer, arguments)))
+            : throw new HhsException(new(RejectCode.Unsupported, $"there is no call '{Reject.Excerpt(name)}'"));
+
+    private static async Task<Literal> DoAsync(PageCall asked, Call call)
+    {
+        try
+        {
+            return await asked.DoAsync(call).ConfigureAwait(false);
+        }
+        catch (HhsException refused) when (call.Has("id") && call.Peer.Names.Entrance.Explain(refused, call.Id("id")) is { } explained)
+        {
+            throw explained;
+        }
+    }
 }
 
 /// <summary>One call of a page, by name.</summary>

@@ -6,6 +6,7 @@ using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Log;
 using Hhs.Model.Types.Record;
+using Hhs.Model.Types.Sealed;
 using Hhs.Model.Types.Sequence;
 using Hhs.Model.Types.Space;
 using Hhs.Model.Types.Text;
@@ -26,13 +27,15 @@ internal static class Changes
             await foreach (var status in handle.AccessChangesAsync(cancel).ConfigureAwait(false)) yield return Access(status);
             yield break;
         }
+        // An object that cannot be read yet is one change from nothing, as soon as it can.
+        var since = call.Flag("all") ? Position.Empty : call.Version("since") ?? (handle.TypeId == SealedType.Id ? Position.Empty : null);
+        await peer.Names.Entrance.WhenHereAsync(handle, cancel).ConfigureAwait(false);
         IObjectDelta delta = (call.TextOrNothing("as") ?? call.NameOf(handle.TypeId)) switch
         {
-            "map" => new MapMessages.Changes(),
+            "map" => new ItemChanges(),
             "set" => new SetMessages.Changes(),
             _ => new ObjectMessages.Changes(),
         };
-        var since = call.Flag("all") ? Position.Empty : call.Version("since");
         var changes = since is null ? handle.SubscribeAsync<object>(delta, null, cancel) : handle.ChangesAsync<object>(delta, since, cancel);
         await foreach (object change in changes.ConfigureAwait(false)) yield return Tell(change);
     }
@@ -51,4 +54,11 @@ internal static class Changes
         SpaceDelta space => Literal.Map.Of(("members", Told.List(space.Members.Select(Told.Of))), ("fates", space.Fates.Count)),
         _ => Literal.Map.Empty,   // no delta for this type: the page reads the whole value again
     };
+
+    // The change from nothing is told of an empty map, too: a page that waits for its items has them then.
+    private sealed record ItemChanges : IObjectDelta
+    {
+        public object? Between(ReplicatedObject target, DagVersion before, DagVersion after) =>
+            new MapMessages.Changes().Between(target, before, after) ?? (before.Tips.Length == 0 ? Array.Empty<StoredItem>() : null);
+    }
 }

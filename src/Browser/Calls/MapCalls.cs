@@ -54,7 +54,7 @@ internal static class MapCalls
 
     private static async Task<Literal> WriteAsync(Call call, StoredItem item, bool isWhole)
     {
-        var record = await call.ObjectAsync().ConfigureAwait(false);
+        var record = await call.ShownAsync().ConfigureAwait(false);
         var changed = await record.AskAsync<IReadOnlyList<StoredItem>>(new MapMessages.New([item], isWhole)).ConfigureAwait(false);
         foreach (var part in ItemBatches.Of(changed)) await record.ApplyAsync(new MapMessages.Put(part)).ConfigureAwait(false);
         return Told.Nothing;

@@ -14,13 +14,9 @@ internal static class ObjectCalls
     public static readonly IReadOnlyList<PageCall> All =
     [
         Idempotent("object.status", async call => Status(call, await (await call.ObjectAsync().ConfigureAwait(false)).StatusAsync().ConfigureAwait(false))),
-        Idempotent("object.whenHere", async call =>
-        {
-            var handle = await call.ObjectAsync().ConfigureAwait(false);
-            await handle.WhenHereAsync().ConfigureAwait(false);
-            return call.Tell(handle);
-        }),
-        Idempotent("object.whenSynced", async call => await Told.DoneAsync((await call.ObjectAsync().ConfigureAwait(false)).WhenSyncedAsync()).ConfigureAwait(false)),
+        Idempotent("object.whenHere", async call => call.Tell(await WhenHereAsync(call).ConfigureAwait(false))),
+        Idempotent("object.whenSynced", async call =>
+            await Told.DoneAsync((await WhenHereAsync(call).ConfigureAwait(false)).WhenSyncedAsync()).ConfigureAwait(false)),
         // Of any type, as it describes itself: a page needs no code of its own for a type.
         Idempotent("object.value", call => call.ValueAsync()),
         Once("object.do", call => call.DoAsync(call.Text("what"), call.List("with"))),
@@ -33,6 +29,13 @@ internal static class ObjectCalls
         // to: key ids; without it, everyone.
         Once("object.offer", async call => await Told.DoneAsync(call.Peer.OfferAsync(call.Id("id"), call.Has("to") ? call.Keys("to") : null)).ConfigureAwait(false)),
     ];
+
+    private static async Task<ObjectHandle> WhenHereAsync(Call call)
+    {
+        var handle = await call.ObjectAsync().ConfigureAwait(false);
+        await call.Peer.Names.Entrance.WhenHereAsync(handle).ConfigureAwait(false);
+        return handle;
+    }
 
     private static Literal Status(Call call, ObjectProtocol.Status status) => Literal.Map.Of(
         ("id", Told.Of(status.Id)), ("type", call.NameOf(status.TypeId)), ("entries", status.Entries), ("frontier", Told.Version(status.Frontier)),

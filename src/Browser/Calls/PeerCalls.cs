@@ -16,8 +16,8 @@ internal static class PeerCalls
         Idempotent("peer.id", call => Task.FromResult<Literal>(Literal.Map.Of(("keyId", call.Peer.Identity.KeyId.ToString()), ("publicKey", call.Peer.Identity.PublicKey.ToBase64())))),
         Idempotent("peer.objects", call => Task.FromResult(Objects(call))),
         Once("peer.create", CreateAsync),
-        // The object with a name, made where there is none.
-        Idempotent("peer.named", OpenAsync),
+        // The object with a name, made where there is none; or that of an invitation.
+        Idempotent("peer.named", call => call.TextOrNothing("invitation") is { Length: > 0 } invitation ? OpenInvitedAsync(call, invitation) : OpenAsync(call)),
         Idempotent("peer.open", async call => call.Tell(await call.Peer.FollowAsync(call.Id("id")).ConfigureAwait(false))),
         Once("peer.join", async call => call.Tell(await call.Peer.Names.JoinAsync(call.Text("invitation"), call.TextOrNothing("name"), call.TextOrNothing("part")).ConfigureAwait(false), call.TextOrNothing("name"))),
         Idempotent("peer.invite", async call => await call.Peer.Names.InviteAsync(await call.ObjectAsync().ConfigureAwait(false)).ConfigureAwait(false)),
@@ -42,6 +42,20 @@ internal static class PeerCalls
         string name = call.Text("name");
         var found = await call.Peer.Names.OpenAsync(name, () => NewObjects.Create(call), NewObjects.Original(call), call.Flag("private")).ConfigureAwait(false);
         return call.Tell(found, name);
+    }
+
+    private static async Task<Literal> OpenInvitedAsync(Call call, string invitation)
+    {
+        string wanted = call.Text("type");
+        var (found, name) = await call.Peer.Names.OpenInvitedAsync(invitation, call.Text("name"), RequireAsync).ConfigureAwait(false);
+        return call.Tell(found, name);
+
+        Task RequireAsync(ObjectHandle handle)
+        {
+            if (call.NameOf(handle.TypeId) is { Length: > 0 } type && type != wanted)
+                throw Call.Wrong("invitation", $"is to an object of the type {Reject.Excerpt(type)}, not {wanted}");
+            return call.Flag("private") ? handle.OnlyPrivate().CheckPrivateAsync(default) : Task.CompletedTask;
+        }
     }
 
     private static Literal Objects(Call call)

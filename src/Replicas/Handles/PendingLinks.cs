@@ -1,3 +1,4 @@
+using System.Text;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Private;
 using Hhs.Model;
@@ -22,28 +23,48 @@ internal sealed class PendingLinks(IJournal journal, SecretKey identity)
         var seed = new byte[SecretKey.SeedBytes];
         link.CopySeedTo(seed);
         journal.PutSetting(StoreKeys.Link + id, Hidden(seed, id));
+        Remove(StoreKeys.LinkRefused + id);
     }
 
-    /// <summary>Forgets the link to an object.</summary>
+    /// <summary>Forgets the link to an object, and why it was refused.</summary>
     public void Forget(ContentHash id)
     {
-        if (journal.TryGetSetting(StoreKeys.Link + id, out _)) journal.PutSetting(StoreKeys.Link + id, null);
+        Remove(StoreKeys.Link + id);
+        Remove(StoreKeys.LinkRefused + id);
     }
+
+    /// <summary>Why the last link to an object has not let this device in; null where none has failed.</summary>
+    public Reject? WhyNotIn(ContentHash id) =>
+        journal.TryGetSetting(StoreKeys.LinkRefused + id, out var why) ? new Reject(RejectCode.Declined, Explained(Encoding.UTF8.GetString(why.Span))) : null;
 
     /// <summary>Comes into an object by the link that is kept for it, if there is one. Done when the device is in, or cannot come that way any more.</summary>
     public async Task ComeInAsync(ObjectHandle handle, CancellationToken cancel = default)
     {
         var id = handle.Root;
         if (!journal.TryGetSetting(StoreKeys.Link + id, out var kept)) return;
+        string? why = null;
         try
         {
             var link = SecretKey.FromSeed(Hidden(kept.Span, id));
             await handle.ComeInAsync(link, new OwnPerson(journal, identity).Ensure().Card, cancel).ConfigureAwait(false);
         }
-        catch (HhsException refused) when (refused.Why.Code == RejectCode.InvalidOperation)   // whoever asks what it says is told that he is no member
+        catch (HhsException refused) when (refused.Why.Code == RejectCode.InvalidOperation)
         {
+            why = refused.Why.Detail;
         }
-        Forget(id);
+        // Another invitation may have come meanwhile.
+        if (!journal.TryGetSetting(StoreKeys.Link + id, out var now) || !now.Span.SequenceEqual(kept.Span)) return;
+        if (why is not null) journal.PutSetting(StoreKeys.LinkRefused + id, Encoding.UTF8.GetBytes(why));
+        Remove(StoreKeys.Link + id);
+    }
+
+    private static string Explained(string refusal) => refusal.Contains("is not open any more", StringComparison.Ordinal)
+        ? "the invitation is used up or closed, so this device is no member: ask for a new one"
+        : $"the invitation does not let this device in: {refusal}";
+
+    private void Remove(string key)
+    {
+        if (journal.TryGetSetting(key, out _)) journal.PutSetting(key, null);
     }
 
     // The store has no passphrase, and the identity can have one.

@@ -58,6 +58,9 @@ internal static class StoreKeys
     /// <summary>By object and link: when it ends that this device has opened.</summary>
     public const string LinkEnd = "link-end/";
 
+    /// <summary>By object: why its link has not let this device in.</summary>
+    public const string LinkRefused = "link-refused/";
+
     /// <summary>By number and key: a member key of this device beside the node's own.</summary>
     public const string Member = "member/";
 

@@ -1,0 +1,128 @@
+using Hhs.Actors.Journal;
+using Hhs.Actors.Node;
+using Hhs.Actors.Settings;
+using Hhs.Browser.Calls;
+using Hhs.Model.Json;
+
+namespace Hhs.Browser.Tests.Calls;
+
+/// <summary>A page that is opened with somebody's invitation.</summary>
+public sealed class InvitationCallsTests : IAsyncLifetime
+{
+    private readonly MemoryJournal _store = new();
+    private HhsNode _ann = null!;
+    private TabPeer _tab = null!;
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    public async ValueTask InitializeAsync()
+    {
+        _ann = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
+        _tab = new(_store, WebSocketFrames.ConnectAsync);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _tab.DisposeAsync();
+        await _ann.DisposeAsync();
+    }
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData(false, "todos")]
+    [InlineData(true, "todos-2")]
+    public async Task The_list_of_a_link_comes_whole_beside_the_own_one_and_opens_again_without_a_network(bool hasList, string name)
+    {
+        var todos = await _ann.MapAsync<string>("todos", cancel: Cancel);
+        for (int i = 0; i < 20; i++) await todos.AddAsync($"item {i}", Cancel);
+        string link = $"#{await todos.InviteAsync(Cancel)}";
+        var own = await NamedAsync("record", "");
+        if (hasList) await DoAsync("map.add", own, ("item", "eggs"));
+
+        var invited = await NamedAsync("record", link);
+        Assert.Equal((name, 20), (invited.Text("name"), await CountAsync(invited)));
+        await ReloadOfflineAsync();
+        Assert.Equal(invited, await NamedAsync("record", link));
+        Assert.Equal(hasList ? 1 : 20, await CountAsync(await NamedAsync("record", "")));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_link_to_something_else_is_refused_and_takes_no_name()
+    {
+        string link = await (await _ann.MapAsync<string>("todos", cancel: Cancel)).InviteAsync(Cancel);
+        Assert.Contains("of the type record, not text", await RefusalAsync(NamedAsync("text", link)), StringComparison.Ordinal);
+        Assert.Contains("is not private", await RefusalAsync(NamedAsync("record", link, ("private", true))), StringComparison.Ordinal);
+        Assert.Empty(_tab.Names.All);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_guest_can_read_when_the_object_is_here()
+    {
+        var joined = await JoinAsync(await (await DiaryAsync()).InviteAsync(MemberRight.Write, cancel: Cancel));
+        Assert.Equal("text", ((Literal.Map)await DoAsync("object.whenHere", joined)).Text("type"));
+        Assert.Equal("zebras", ((Literal.Map)await DoAsync("text.all", joined)).Text("value"));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_private_object_is_here_for_a_stranger_who_has_no_link()
+    {
+        _tab.AddPeer(_ann.Address());
+        var followed = Literal.Map.Of(("id", (await DiaryAsync()).Id.ToString()));
+        Assert.Equal("", ((Literal.Map)await DoAsync("object.whenHere", followed)).Text("type"));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task An_invitation_that_is_used_up_says_so_to_each_call_also_after_a_reload_until_a_new_one_lets_in()
+    {
+        var diary = await DiaryAsync();
+        string link = await diary.InviteAsync(MemberRight.Write, cancel: Cancel);
+        await using (var bob = await HhsNode.StartAsync(new HhsSettings()))
+        {
+            await bob.JoinAsync(link, Cancel);
+            await Actors.Tests.Eventually.Holds(async () => (await diary.MembersAsync(Cancel)).Count == 2, "Ann has heard of Bob");
+        }
+        Assert.Contains("used up", await RefusalAsync(NamedAsync("text", link)), StringComparison.Ordinal);
+        Assert.Empty(_tab.Names.All);
+        var joined = await JoinAsync(link);
+        await EachCallSaysSoAsync();
+        await ReloadOfflineAsync();
+        await EachCallSaysSoAsync();
+
+        await _tab.DisposeAsync();
+        _tab = new(_store, WebSocketFrames.ConnectAsync);
+        await NamedAsync("text", await diary.InviteAsync(MemberRight.Read, cancel: Cancel));
+        Assert.Equal("zebras", ((Literal.Map)await DoAsync("text.all", joined)).Text("value"));
+
+        async Task EachCallSaysSoAsync()
+        {
+            foreach (string call in (string[])["object.whenHere", "object.whenSynced", "text.all", "text.insert"])
+                Assert.Contains("used up", await RefusalAsync(DoAsync(call, joined, ("index", 0), ("text", "a"))), StringComparison.Ordinal);
+            var changes = Changes.Of(_tab, Literal.Map.Of(("id", joined["id"]!)), Cancel);
+            Assert.Contains("used up", await RefusalAsync(changes.FirstAsync(Cancel).AsTask()), StringComparison.Ordinal);
+        }
+    }
+
+    private async Task<ObjectHandle> DiaryAsync()
+    {
+        var diary = await _ann.CreatePrivateTextAsync(Cancel);
+        await diary.InsertAsync(0, "zebras");
+        return diary.Object;
+    }
+
+    private async Task ReloadOfflineAsync()
+    {
+        await _tab.DisposeAsync();
+        _tab = new(_store, _ => throw new IOException("nobody is there"));
+    }
+
+    private async Task<Literal.Map> JoinAsync(string link) => (Literal.Map)await CallTable.DoAsync(_tab, "peer.join", Literal.Map.Of(("invitation", link)));
+
+    private async Task<Literal.Map> NamedAsync(string type, string link, params (string, Literal)[] more) =>
+        (Literal.Map)await CallTable.DoAsync(_tab, "peer.named", Literal.Map.Of([("type", type), ("name", "todos"), ("invitation", link), .. more]));
+
+    private Task<Literal> DoAsync(string call, Literal.Map of, params (string, Literal)[] more) =>
+        CallTable.DoAsync(_tab, call, Literal.Map.Of([("id", of["id"]!), .. more]));
+
+    private async Task<int> CountAsync(Literal.Map of) => ((Literal.Array)await DoAsync("map.all", of)).Items.Length;
+
+    private static async Task<string> RefusalAsync(Task refused) => (await Assert.ThrowsAsync<HhsException>(() => refused)).Message;
+}
