@@ -26,6 +26,7 @@ internal sealed class PlaygroundPage : IAsyncDisposable
         page.Request += (_, asked) => _ = peer is not null && asked.Request.Url.EndsWith("/peer.json", StringComparison.Ordinal)
             ? asked.Request.RespondAsync(new() { ContentType = "application/json", Body = JsonSerializer.Serialize(new { peers = new[] { peer } }) })
             : asked.Request.ContinueAsync();
+        await page.EvaluateExpressionOnNewDocumentAsync("window.refused = []; addEventListener('securitypolicyviolation', event => refused.push(event.violatedDirective));");
         await page.GoToAsync(address.ToString());
         var opened = new PlaygroundPage(page, "");
         await opened.UntilAsync("!document.getElementById('main').hidden && document.body.dataset.equal === 'true'");

@@ -42,6 +42,56 @@ public sealed class PlaygroundTests(ChromiumFixture chromium) : IClassFixture<Ch
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task Under_the_documented_policy_nobody_types_over_others_and_keys_stay_with_their_rows()
+    {
+        var browser = await chromium.StartAsync();
+        string policy = File.ReadLines(Checkout.At("docs/browser.md")).Single(line => line.StartsWith("Content-Security-Policy: ", StringComparison.Ordinal));
+        await using var site = await Site.StartAsync(before: context =>
+        {
+            context.Response.Headers.ContentSecurityPolicy = policy.Split(": ", 2)[1];
+            return Task.FromResult(false);
+        });
+        await using var page = await PlaygroundPage.OpenAsync(browser, site.Address, peer: null);
+        var alice = page.Card("Alice");
+
+        await alice.PressAsync("li:nth-child(1) .line", "x");
+        await page.Page.EvaluateExpressionAsync("hhs.bob.shown.update('1', { text: 'Call the doctor' }).then(() => hhs.bob.shown.remove('3'))");
+        await page.UntilAsync("document.querySelectorAll('[aria-label=Alice] li').length === 2");
+        await page.Page.Keyboard.PressAsync("Enter");
+        await page.UntilAsync("[...document.querySelectorAll('.trouble')].filter(asked => asked.textContent.includes('Call the doctor')).length === 2");
+        Assert.Equal("To-do", await FocusedAsync());
+
+        await page.MakeAsync("list");
+        await alice.PressAsync("[aria-label='Move down: wake up']", "Enter");
+        await ShowsAsync("have breakfast,wake up,go out");
+        await page.Page.EvaluateExpressionAsync("hhs.bob.shown.insert(0, 'dream')");
+        await ShowsAsync("dream,have breakfast,wake up,go out");
+        Assert.Equal("Move down: wake up", await FocusedAsync());
+        await alice.PressAsync("[aria-label='Remove: have breakfast']", "Enter");
+        await ShowsAsync("dream,wake up,go out");
+        Assert.StartsWith("wake up", await page.Page.EvaluateExpressionAsync<string>("document.activeElement.textContent"), StringComparison.Ordinal);
+        await page.Page.EvaluateFunctionAsync("""
+            () => {
+              const clipboardData = new DataTransfer();
+              clipboardData.setData('text/plain', 'one\r\ntwo\n\nthree\n');
+              document.querySelector('[aria-label=Alice] .adder input').dispatchEvent(new ClipboardEvent('paste', { clipboardData, cancelable: true }));
+            }
+            """);
+        await ShowsAsync("dream,wake up,go out,one,two,three");
+
+        await page.MakeAsync("guarded");
+        await alice.PressAsync(".people input", " ");
+        await page.UntilAsync("document.querySelector('[aria-label=Bob] .people input')?.checked === false && document.body.dataset.equal === 'true'");
+        Assert.True(await page.Page.EvaluateExpressionAsync<bool>("document.activeElement.matches('[aria-label=Alice] .people input')"));
+        Assert.Empty(await page.Page.EvaluateExpressionAsync<string[]>("refused"));
+
+        Task<string> FocusedAsync() => page.Page.EvaluateExpressionAsync<string>("document.activeElement.ariaLabel");
+
+        Task ShowsAsync(string items) =>
+            page.UntilAsync($"[...document.querySelectorAll('[aria-label=Alice] .value')].map(item => item.textContent).join() === '{items}'");
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task A_seat_that_two_sell_while_they_are_apart_is_sold_once_and_the_other_is_asked()
     {
         await using var page = await OpenAsync();

@@ -4,7 +4,7 @@ export function h(tag, properties = {}, ...children) {
   const element = document.createElement(tag);
   for (const [name, value] of Object.entries(properties)) {
     if (name.startsWith('on')) element.addEventListener(name.slice(2), value);
-    else if (name === 'style') for (const [key, one] of Object.entries(value)) element.style.setProperty(key, one);
+    else if (name === 'style') setStyle(element, value);
     else if (typeof value === 'boolean') element.toggleAttribute(name, value);
     else if (value !== null && value !== undefined) element.setAttribute(name, value);
   }
@@ -14,10 +14,16 @@ export function h(tag, properties = {}, ...children) {
 
 export function svg(tag, properties = {}, ...children) {
   const element = document.createElementNS('http://www.w3.org/2000/svg', tag);
-  for (const [name, value] of Object.entries(properties)) element.setAttribute(name, value);
+  for (const [name, value] of Object.entries(properties)) {
+    if (name === 'style') setStyle(element, value);
+    else element.setAttribute(name, value);
+  }
   element.append(...children);
   return element;
 }
+
+/** Property by property: a content security policy refuses the attribute. */
+export function setStyle(element, style) { for (const [name, value] of Object.entries(style)) element.style.setProperty(name, value); }
 
 export const byId = id => document.getElementById(id);
 

@@ -1,5 +1,5 @@
 // The log as a graph: a lane for each peer, a column for each step, lines to what an entry was written after.
-import { h, svg } from './dom.js';
+import { h, setStyle, svg } from './dom.js';
 import { describe } from './describe.js';
 
 export class Graph {
@@ -39,7 +39,7 @@ export class Graph {
       const to = places.get(entry.id), later = log.shown !== null && entry.depth > log.shown ? ' later' : '';
       for (const id of entry.after) {
         const from = places.get(id) ?? { x: 0, y: to.y }, middle = (from.x + to.x) / 2;
-        lines.push(svg('path', { d: `M${from.x} ${from.y}C${middle} ${from.y} ${middle} ${to.y} ${to.x} ${to.y}`, class: later, style: `stroke:${log.colourOf(entry.id)}` }));
+        lines.push(svg('path', { d: `M${from.x} ${from.y}C${middle} ${from.y} ${middle} ${to.y} ${to.x} ${to.y}`, class: later, style: { stroke: log.colourOf(entry.id) } }));
       }
       this.#place(entry, to, later);
     }
@@ -76,9 +76,8 @@ export class Graph {
     if (!this.#elements.has(entry.id)) this.#elements.set(entry.id, this.#entries.appendChild(this.#make(entry)));
     const element = this.#elements.get(entry.id), kind = `entry${isShared ? '' : ' alone'}${isVoid ? ' void' : ''}${later}`;
     if (element.getAttribute('class') !== kind) set(element, { class: kind, 'aria-label': `${this.#authorOf(entry)}: ${describe(entry, this.#app)}${isVoid ? ', does not count' : ''}` });
-    set(element, {
-      transform: `translate(${x} ${y})`, style: `--own:${entry.by?.colour ?? 'var(--peer-other)'}`, tabindex: (this.#current ?? this.#nodes.at(-1).id) === entry.id ? 0 : -1,
-    });
+    set(element, { transform: `translate(${x} ${y})`, tabindex: (this.#current ?? this.#nodes.at(-1).id) === entry.id ? 0 : -1 });
+    setStyle(element, { '--own': entry.by?.colour ?? 'var(--peer-other)' });
   }
 
   #make(entry) {

@@ -9,7 +9,7 @@ import { counter, record, register } from './editors/values.js';
 export const kinds = {
   todos: {
     title: 'to-do list', edit: todos, example: "add({ text: 'milk', done: false })",
-    hint: 'Items merge property by property. Where two rewrite the same text while they are apart, you choose.',
+    hint: 'Items merge property by property. Where two rewrite the same text at once, or while they are apart, you choose.',
     async make(first, others) {
       // Equal seeds make equal objects, so that every peer knows it by this name.
       const name = `todos ${newKey()}`, open = ({ peer }) => peer.map(name, { seed: name });

@@ -20,9 +20,10 @@ export class Log {
 
   countOf(replica) { return this.#counts.get(replica) ?? 0; }
 
-  /** Takes in what a peer has. Where later entries can make earlier ones void, all are read again. */
+  /** Takes in what a peer has. Where later entries can make earlier ones void, all are read again. Answers the peer's version. */
   async read(replica) {
     const { object } = replica, isAnew = this.#app.kind.isJudgedAnew;
+    const { frontier } = await object.status();
     let from = isAnew ? 0 : this.countOf(replica), page;
     do {
       page = await object.entries({ from });
@@ -31,6 +32,7 @@ export class Log {
       from += page.entries.length;
     } while (page.entries.length > 0 && from < page.total);
     this.#counts.set(replica, from);
+    return frontier;
   }
 
   /** What a peer had at the shown version: its latest entries then. Null for now. */

@@ -168,6 +168,7 @@ class Playground {
   }
 
   #listen() {
+    addEventListener('hashchange', () => invitation() && location.reload());   // a link that is pasted where the page is open
     for (const isPrivate of [false, true]) byId('kind').append(h('optgroup', { label: isPrivate ? 'private' : 'open' },
       Object.entries(kinds).filter(([, kind]) => isPrivate === (kind.isPrivate ?? false)).map(([name, { title }]) => h('option', { value: name }, title))));
     byId('make').addEventListener('submit', event => {

@@ -1,6 +1,7 @@
 // One peer of the page, and the card that shows its copy.
 import { open } from '../hhs.js';
 import { h } from './dom.js';
+import { rest } from './editors/parts.js';
 import { Trouble } from './trouble.js';
 
 export const names = ['Alice', 'Bob', 'Carol', 'Dave', 'Erin', 'Frank'];
@@ -107,10 +108,10 @@ export class Replica {
 
   async #readOnce(object) {
     const isClosed = object.type === '';   // private, and this peer has not been let in yet
-    if (isClosed && (await object.whenHere()).type !== '') return this.show(...this.#asked);
-    await this.#app.log.read(this);
+    if (isClosed && (await object.status()).type !== '') return this.show(...this.#asked);
+    const now = await this.#app.log.read(this);
     const at = this.#app.log.versionOf(this), isPast = at !== null, wasThere = at?.length !== 0;
-    const value = wasThere && !isClosed ? await object.all(isPast ? { at } : {}) : null;
+    const value = wasThere && !isClosed ? await object.all({ at: at ?? now }) : null;
     if (this.object !== object) {   // something else is shown by now
       this.#again = true;
       return;
@@ -118,8 +119,10 @@ export class Replica {
     this.then.hidden = !isPast;
     this.body.inert = isPast;
     this.body.hidden = !wasThere;
-    if (wasThere) await this.#editor.show(value, isPast);
+    const focused = this.card.contains(document.activeElement) ? document.activeElement : null;
+    if (wasThere) await this.#editor.show(value, isPast, at ?? now);
     await this.trouble.read(object, isPast);
+    if (focused?.isConnected === false && document.activeElement === document.body) rest(this.body);
   }
 
   async #listen(object) {

@@ -1,8 +1,9 @@
 // What only people can decide: writes that disagree, and transactions that were undone.
 import { h, short, textOf } from './dom.js';
+import { rest } from './editors/parts.js';
 
 export class Trouble {
-  node = h('div', { class: 'troubles' });
+  node = h('div', { class: 'troubles', 'aria-live': 'polite' });
   #replica;
   #app;
   #shown = '';
@@ -24,12 +25,14 @@ export class Trouble {
     const now = JSON.stringify([conflicts, lost]);
     if (now === this.#shown) return;   // whoever is about to press a button finds it where it was
     this.#shown = now;
+    const hadFocus = this.node.contains(document.activeElement);
     this.node.replaceChildren(...conflicts.map(conflict => this.#conflict(conflict)), ...lost.map(one => this.#lost(one)));
+    if (hadFocus) rest(this.node.firstChild ?? this.#replica.body);
   }
 
   #conflict(conflict) {
     const writers = [...new Set(conflict.candidates.map(candidate => this.#app.log.entries.get(candidate.entry)?.by?.name ?? 'somebody else'))].join(' and ');
-    return h('fieldset', { class: 'trouble' }, h('legend', {}, `${writers} wrote ${nameOf(conflict)} while they were apart. Which stays?`), ...conflict.candidates.map((candidate, i) => h('button', {
+    return h('fieldset', { class: 'trouble' }, h('legend', {}, `${writers} wrote ${nameOf(conflict)} without seeing each other. Which stays?`), ...conflict.candidates.map((candidate, i) => h('button', {
       type: 'button', style: { '--own': this.#app.log.colourOf(candidate.entry) },
       onclick: () => this.#replica.attempt(() => this.#replica.object.resolve(conflict, i)),
     }, candidate.value === null ? 'nothing' : short(textOf(candidate.value)))));

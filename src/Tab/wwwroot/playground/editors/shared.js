@@ -1,13 +1,14 @@
 // Objects that are judged together: seats in a space, and notes that not everybody may write.
 import { h, textOf } from '../dom.js';
 import { set } from './collections.js';
+import { choices, keyed } from './parts.js';
 
 /** A hall with a few seats: each is sold once, also where two sell it while they are apart. */
 export function space(object, attempt, replica) {
   const seats = h('div', { class: 'seats', role: 'group', 'aria-label': 'Seats' }), others = h('dl', { class: 'members' });
   const buttons = Array.from({ length: SeatCount }, (_, i) => h('button', {
     type: 'button', class: 'seat',
-    onclick: () => attempt(() => object.transact({
+    onclick: () => buttons[i].ariaDisabled === 'true' || attempt(() => object.transact({
       require: [['seats', 'absent', `${i + 1}`], ['tickets', 'atLeast', '1']], do: [['seats', 'set', `${i + 1}`, replica.name], ['tickets', 'add', -1]], review: true,
     })),
   }, `${i + 1}`));
@@ -19,7 +20,7 @@ export function space(object, attempt, replica) {
       seats.hidden = !sold;
       buttons.forEach((button, i) => {
         const owner = sold?.[i + 1];
-        button.disabled = isPast || owner !== undefined;
+        button.ariaDisabled = isPast || owner !== undefined;   // a disabled button loses the focus
         button.setAttribute('aria-label', owner === undefined ? `Seat ${i + 1}: free` : `Seat ${i + 1}: ${owner}`);
         button.replaceChildren(`${i + 1}`, h('small', {}, owner === undefined ? 'free' : textOf(owner)));
         button.style.setProperty('--owner', replica.colourOf(owner));
@@ -34,47 +35,42 @@ export const SeatCount = 8;
 
 /** A set, and who may write it: that is for its creator to say. */
 export function guarded(object, attempt, replica) {
-  const notes = set(object, attempt), people = h('fieldset', { class: 'people' });
+  const notes = set(object, attempt), people = choices('Who else may write');
   return {
-    node: h('div', {}, notes.node, people),
+    node: h('div', {}, notes.node, people.node),
     async show(all, isPast) {
       notes.show(all);
       const { creators, capabilities } = await replica.rights.all();
       const holders = capabilities.find(capability => capability.name === 'write')?.holders ?? [];
       const isCreator = creators.includes(replica.peer.keyId);
-      people.replaceChildren(h('legend', {}, 'Who else may write'), ...replica.others(creators).map(other => {
-        const box = h('input', {
-          type: 'checkbox', disabled: !isCreator || isPast,
-          onchange: () => attempt(async () => {
-            if (box.checked) await replica.rights.grant(other.keyId, 'write');
-            else await replica.rights.revoke(other.keyId, 'write');
-            await object.advance();
-          }),
-        });
-        box.checked = holders.includes(other.keyId);
-        return h('label', {}, box, ` ${other.name}`);
-      }));
+      people.show(replica.others(creators).map(({ name, keyId }) => [keyId, {
+        label: name, isChecked: holders.includes(keyId), isDisabled: !isCreator || isPast,
+        change: may => attempt(async () => {
+          if (may) await replica.rights.grant(keyId, 'write');
+          else await replica.rights.revoke(keyId, 'write');
+          await object.advance();
+        }),
+      }]));
     },
   };
 }
 
 export function capabilities(object, attempt, replica) {
-  const table = h('div', { class: 'people' });
+  const table = h('div'), show = keyed(table, name => choices(`May “${name}”`));
   return {
     node: table,
     show({ creators, identities, capabilities: named }, isPast) {
-      table.replaceChildren(...named.map(({ name, holders }) => h('fieldset', {}, h('legend', {}, `May “${name}”`), ...replica.others([]).map(other => {
+      show(named.map(({ name, holders }) => [name, replica.others([]).map(other => {
         const isCreator = creators.includes(other.keyId);
-        const box = h('input', {
-          type: 'checkbox', disabled: isPast || isCreator || !creators.includes(replica.peer.keyId),
-          onchange: () => attempt(async () => {
+        return [other.keyId, {
+          label: `${other.name}${isCreator ? ' (made it)' : ''}`,
+          isChecked: isCreator || holders.includes(other.keyId), isDisabled: isPast || isCreator || !creators.includes(replica.peer.keyId),
+          change: may => attempt(async () => {
             if (!identities.includes(other.keyId)) await object.enroll(other.publicKey);
-            await (box.checked ? object.grant(other.keyId, name) : object.revoke(other.keyId, name));
+            await (may ? object.grant(other.keyId, name) : object.revoke(other.keyId, name));
           }),
-        });
-        box.checked = isCreator || holders.includes(other.keyId);
-        return h('label', {}, box, ` ${other.name}${isCreator ? ' (made it)' : ''}`);
-      }))));
+        }];
+      })]));
     },
   };
 }
