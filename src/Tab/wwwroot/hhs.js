@@ -1,14 +1,14 @@
 // Replicated data in a web page: kept by the browser, written offline, synced with peers that nobody has to trust. Types: hhs.d.ts.
 
-import { HhsError, OwnLink } from './link.js';
-import { SharedLink } from './tabs.js';
+import { Feed, HhsError, OwnLink, watched } from './link.js';
+import { defaultStore, SharedLink } from './tabs.js';
 
 export { HhsError };
 
 /** Opens the store of this site, and starts a peer, or joins the one that another tab has started. */
-export async function open({ store = 'hhs', peers = [], via = [], keep = true, runtime, onLoading } = {}) {
+export async function open({ store, peers = [], via = [], keep = true, runtime, onLoading } = {}) {
   const from = folder(runtime), [why] = await Promise.all([whyNothingIsKept(keep), refresh(from)]);
-  const link = why ? new OwnLink(from, why, onLoading) : new SharedLink(from, store, onLoading);
+  const link = why ? new OwnLink(from, why, onLoading) : new SharedLink(from, store ?? await defaultStore(from), onLoading);
   const { notKept } = await link.ready;
   // After sleep, too: a connection may look open through which nothing comes any more.
   const dial = () => link.call('peer.dial').catch(() => {});
@@ -68,6 +68,7 @@ class Hhs {
     this.keyId = keyId;
     this.publicKey = publicKey;
     this.notKept = notKept || null;
+    link.onCleared(() => Object.assign(this, link.identity));
   }
 
   map(name, options) { return this.#named(name, 'record', options, ReplicatedMap); }
@@ -104,6 +105,7 @@ class Hhs {
   disconnect(address) { return this.#link.wish(`peer ${address}`, 'peer.disconnect', { address }); }
   goOnline(online = true) { return this.#link.wish('online', 'peer.online', { online }); }
   onPeers(told) { return this.#link.onPeers(told); }
+  onCleared(told) { return this.#link.onCleared(told); }
 
   /** Connects two peers that one page has, such as those of the playground. */
   meet(other) {
@@ -115,13 +117,19 @@ class Hhs {
   close() { return this.#link.close(); }
 
   async #named(name, type, options, kind = kinds[type]) {
-    const told = await this.#link.call('peer.named', { ...options, name: normal(name), type });
-    if (told.type && told.type !== type) throw new HhsError('InvalidOperation', `'${told.name}' is of the type ${told.type}, not ${type}`);
-    return this.#object({ ...told, private: options?.private }, kind);   // what was joined may still have to come, and be open
+    const asked = { ...options, name: normal(name), type };
+    const find = async () => {
+      const told = await this.#link.call('peer.named', asked);
+      if (!told.type || told.type === type) return told;
+      throw new HhsError('InvalidOperation', `'${told.name}' is of the type ${told.type}, not ${type}. ${OtherApp}`);
+    };
+    return this.#object({ ...await find(), private: options?.private, find }, kind);   // what was joined may still have to come, and be open
   }
 
   #object(told, kind = kinds[told.type] ?? ReplicatedObject) { return new kind(this.#link, told); }
 }
+
+const OtherApp = 'Another app of this site may have made it: give each app a store of its own, by open({ store })';
 
 // One spelling for each name, however it was typed.
 const normal = name => typeof name === 'string' ? name.normalize() : name;
@@ -129,18 +137,32 @@ const normal = name => typeof name === 'string' ? name.normalize() : name;
 export class ReplicatedObject {
   #link;
   #about;
+  #find;            // opens it by its name; none for one that was opened by its id
+  #store;           // the key id of the store in which it was found
+  #finding = null;
+  #reads = { begun: 0, answered: 0 };   // calls of all(), by number
 
-  constructor(link, { id, type, name, private: isPrivate }, path = []) {
-    this.#link = link;
+  constructor(link, { id, type, name, private: isPrivate, find }, path = []) {
+    [this.#link, this.#find, this.#store] = [link, find, link.identity?.keyId];
     this.#about = { id, ...(path.length > 0 && { path }), ...(isPrivate && { private: true }) };
     this.id = path.at(-1) ?? id;
     this.type = type;
     this.name = name ?? null;
   }
 
-  ask(call, args) { return this.#link.call(call, { ...args, ...this.#about }); }
+  ask(call, args) {
+    const send = () => this.#link.call(call, { ...args, ...this.#about });
+    return (this.#foundAgain()?.then(send) ?? send()).catch(failure => this.#goesOn(failure) ? this.ask(call, args) : Promise.reject(failure));
+  }
 
-  all({ at } = {}) { return this.ask('object.value', { at }); }
+  /** Reads all of it. A loop over changes that does so needs no round for those that have come before. */
+  async askAll(call, { at, ...args } = {}) {
+    const number = ++this.#reads.begun, all = await this.ask(call, { ...args, at });
+    if (!at && !args.skip && args.take === undefined) this.#reads.answered = number;
+    return all;
+  }
+
+  all({ at } = {}) { return this.askAll('object.value', { at }); }
   do(what, ...args) { return this.ask('object.do', { what, with: args }); }
 
   status() { return this.ask('object.status'); }
@@ -166,11 +188,16 @@ export class ReplicatedObject {
 
   /** Tells what this device may do in a private object, now and after each change of that. Answers a function that ends it. */
   onAccess(told) {
-    const listen = ({ access, by, onlyHere }) => told({ access, by, onlyHere });
-    return this.#link.listen({ id: this.#about.id, as: 'access' }, listen, () => {});
+    let stop, isOver = false;
+    const tell = ({ access, by, onlyHere }) => told({ access, by, onlyHere });
+    const listen = () => { if (!isOver) stop = this.#link.listen({ id: this.#about.id, as: 'access' }, tell, ended); };
+    const ended = why => { if (this.#goesOn(why)) Promise.resolve(this.#foundAgain()).then(listen).catch(() => {}); };
+    if (this.#foundAgain()) this.#finding.then(listen).catch(() => {});
+    else listen();
+    return () => { isOver = true; stop?.(); };
   }
 
-  /** Waits until something of the object is here, and answers it as what it is. */
+  /** Waits until something of the object is here, and can be read if an invitation lets in. Answers it as what it is. */
   async whenHere() {
     const told = await this.ask('object.whenHere');
     return this.constructor === ReplicatedObject ? new (kinds[told.type] ?? ReplicatedObject)(this.#link, { ...told, private: this.#about.private, name: this.name }) : this;
@@ -186,39 +213,79 @@ export class ReplicatedObject {
    * all that is here.
    */
   async *changes({ all = false, since, signal } = {}) {
-    const waiting = [];
-    let wake, isOver = signal?.aborted, trouble;
-    const end = why => { isOver = true; trouble = why; wake?.(); };
-    const stop = this.#link.listen({ ...this.#about, all, since, as: this.listensAs }, change => { waiting.push(change); wake?.(); }, end);
-    const abort = () => end();
-    signal?.addEventListener('abort', abort);
-    try {
-      while (!isOver || (waiting.length > 0 && !signal?.aborted)) {
-        if (waiting.length > 0) yield waiting.shift();
-        else await new Promise(next => { wake = next; });
+    for await (const [told, feed] of this.told({ all, since }, signal)) {
+      for (const change of this.rounds(told)) {
+        const [waiting, reads] = [feed.length, this.#reads.begun];
+        let isSeen = false;
+        yield watched(change, name => {
+          isSeen ||= name !== 'isAnew';
+          this.seen?.(name, change);
+        });
+        if (signal?.aborted) return;
+        if (isSeen || this.#reads.answered <= reads) continue;
+        feed.skip(waiting);   // the loop has not looked at the change, and has read all
+        break;
       }
-      if (trouble) throw trouble;
-    } finally {
-      signal?.removeEventListener('abort', abort);
-      stop();
     }
   }
+
+  /** Changes as the peer tells them, each with the feed of those behind it. */
+  async *told(from, signal) {
+    for (let isCleared = false; ; [isCleared, from] = [true, { all: true }]) {
+      if (this.#foundAgain()) await this.#finding;
+      const feed = new Feed(this.#link, { ...this.#about, ...from, as: this.listensAs }, signal);
+      try {
+        if (isCleared) yield [{ ...this.nothing?.(), isAnew: true }, feed];
+        for (let told; told = await feed.next();) yield [told, feed];
+        return;
+      } catch (failure) {
+        if (!this.#goesOn(failure)) throw failure;
+      } finally {
+        feed.close();
+      }
+    }
+  }
+
+  rounds(told) { return [told]; }
+
+  // Once the browser has deleted the store, the name is that of a new object. Calls wait for that one, in their order.
+  #foundAgain() {
+    const store = this.#link.identity?.keyId;
+    if (!this.#find || this.#store === store) return this.#finding;
+    const take = ({ id, name }) => {
+      [this.#store, this.#about.id, this.id, this.name] = [this.#link.identity?.keyId, id, id, name];
+      this.forget?.();
+    };
+    return this.#finding ??= this.#find().then(take).finally(() => { this.#finding = null; });
+  }
+
+  #goesOn(failure) { return failure?.code === 'Cleared' && !!this.#find; }
 }
 
 class ReplicatedMap extends ReplicatedObject {
   listensAs = 'map';
   add(item) { return this.ask('map.add', { item }); }
-  put(key, item) { return this.ask('map.put', { key, item }); }
-  update(key, item) { return this.ask('map.update', { key, item }); }
+  put(key, item, options) { return this.ask('map.put', { key, item, at: options?.at }); }
+  update(key, item, options) { return this.ask('map.update', { key, item, at: options?.at }); }
   remove(key) { return this.ask('map.remove', { key }); }
   get(key) { return this.ask('map.get', { key }); }
-  async all({ at } = {}) { return new Map((await this.ask('map.all', { at })).map(({ key, item }) => [key, item])); }
+  async all({ at } = {}) { return new Map((await this.askAll('map.all', { at })).map(({ key, item }) => [key, item])); }
 
-  async *changes(options) {
-    for await (const { items, ...rest } of super.changes(options)) {
-      for (const [i, { key, item, removed }] of items.entries()) yield { key, item: item ?? null, removed: removed === true, ...(i === 0 && rest) };
+  /** All items, now and after each change. Only what has changed is read. */
+  async *watch({ signal } = {}) {
+    let items = new Map();   // with those that are gone: one that comes back has its old place, as in all()
+    for await (const [told, feed] of this.told({ all: true }, signal)) {
+      if (told.isAnew) items = new Map();
+      for (const { key, item, removed } of told.items) items.set(key, removed ? undefined : item ?? null);
+      if (feed.length === 0) yield new Map([...items].filter(([, item]) => item !== undefined));
     }
   }
+
+  *rounds({ items, ...rest }) {
+    for (const [i, { key, item, removed }] of items.entries()) yield { key, item: item ?? null, removed: removed === true, ...(i === 0 && rest) };
+  }
+
+  nothing() { return { items: [{ key: '', removed: true }] }; }
 }
 
 class ReplicatedSet extends ReplicatedObject {
@@ -226,29 +293,31 @@ class ReplicatedSet extends ReplicatedObject {
   add(element) { return this.ask('set.add', { element }); }
   remove(element) { return this.ask('set.remove', { element }); }
   has(element) { return this.ask('set.has', { element }); }
-  all({ at } = {}) { return this.ask('set.all', { at }); }
+  all({ at } = {}) { return this.askAll('set.all', { at }); }
+  nothing() { return { added: [], removed: [] }; }
 }
 
 class GrowSet extends ReplicatedObject {
   add(...elements) { return this.ask('growset.add', { elements }); }
-  all({ at } = {}) { return this.ask('growset.all', { at }); }
+  all({ at } = {}) { return this.askAll('growset.all', { at }); }
 }
 
 class Register extends ReplicatedObject {
-  set(value) { return this.ask('register.set', { value }); }
-  clear() { return this.ask('register.clear'); }
-  all({ at } = {}) { return this.ask('register.value', { at }); }
+  set(value, options) { return this.ask('register.set', { value, at: options?.at }); }
+  clear(options) { return this.ask('register.clear', { at: options?.at }); }
+  all({ at } = {}) { return this.askAll('register.value', { at }); }
 }
 
 class Counter extends ReplicatedObject {
   add(amount = 1) { return this.ask('counter.add', { amount }); }
-  async all({ at } = {}) { return BigInt(await this.ask('counter.value', { at })); }
+  async all({ at } = {}) { return BigInt(await this.askAll('counter.value', { at })); }
 }
 
 class ReplicatedRecord extends ReplicatedObject {
-  set(fields) { return this.ask('record.set', { fields }); }
+  set(fields, options) { return this.ask('record.set', { fields, at: options?.at }); }
   remove(...fields) { return this.ask('record.remove', { fields }); }
-  all({ at } = {}) { return this.ask('record.all', { at }); }
+  all({ at } = {}) { return this.askAll('record.all', { at }); }
+  nothing() { return { fields: [], children: [] }; }
 }
 
 /** What has positions. They are meant in what the page shows: what it was told last, with what it has written since, whatever has come meanwhile. */
@@ -263,15 +332,15 @@ class Positions extends ReplicatedObject {
     return it;
   }
 
-  async *changes(options) {
-    for await (const { splices, ...change } of super.changes(options)) {
-      const show = () => { this.#shown = change.version; };
-      yield { ...change, get splices() { show(); return splices; } };   // who does not look at them reads all again
-    }
-  }
+  // A page that does not look at the splices reads all again.
+  seen(name, { version }) { if (name === 'splices') this.#shown = version; }
+
+  nothing() { return { splices: [], version: [this.id] }; }
+
+  forget() { this.#show(null); }
 
   async read(call, at) {
-    const { value, version } = await this.ask(call, { at });
+    const { value, version } = await this.askAll(call, { at });
     if (!at) this.#show(version);
     return value;
   }
@@ -313,7 +382,8 @@ class ReplicatedList extends Positions {
 
 class ReplicatedLog extends ReplicatedObject {
   append(value) { return this.ask('log.append', { value }); }
-  all({ at, skip, take } = {}) { return this.ask('log.all', { at, skip, take }); }
+  all({ at, skip, take } = {}) { return this.askAll('log.all', { at, skip, take }); }
+  nothing() { return { added: [], removed: 0 }; }
 }
 
 class Capabilities extends ReplicatedObject {
@@ -321,7 +391,7 @@ class Capabilities extends ReplicatedObject {
   define(capability, managedBy) { return this.ask('capabilities.define', { capability, managedBy }); }
   grant(key, capability) { return this.ask('capabilities.grant', { key, capability }); }
   revoke(key, capability) { return this.ask('capabilities.revoke', { key, capability }); }
-  all({ at } = {}) { return this.ask('capabilities.all', { at }); }
+  all({ at } = {}) { return this.askAll('capabilities.all', { at }); }
 }
 
 class Space extends ReplicatedObject {
@@ -330,7 +400,8 @@ class Space extends ReplicatedObject {
     // A counter's bounds are texts, since they can be larger than a number of JavaScript holds.
     return this.ask('space.transact', { ...rest, require: require?.map(([member, kind, value]) => [member, kind, /^at(Least|Most)$/.test(kind) ? String(value) : value ?? true]) });
   }
-  all({ at } = {}) { return this.ask('space.all', { at }); }
+  all({ at } = {}) { return this.askAll('space.all', { at }); }
+  nothing() { return { members: [], fates: 0 }; }
   review() { return this.ask('space.review'); }
   explain(entry) { return this.ask('space.explain', { entry }); }
   retry(entry) { return this.ask('space.retry', { entry }); }

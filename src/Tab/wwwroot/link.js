@@ -14,11 +14,15 @@ export class Link {
   #calls = new Map();
   #listeners = new Map();
   #onPeers = new Set();
+  #onCleared = new Set();
   #wishes = new Map();
   #last = 0;
   #idempotent = new Set();
   #ending = new AbortController();
   #left;
+
+  /** The keys of the store. Another store has others. */
+  identity;
 
   /** Aborted when the page has closed its store. */
   get ending() { return this.#ending.signal; }
@@ -29,7 +33,7 @@ export class Link {
 
   async call(call, args) {
     this.#checkOpen();
-    const its = { message: { n: ++this.#last, call, args: write(args) } };
+    const its = { message: { n: ++this.#last, call, args: write(args) }, isOfObject: args?.id !== undefined };
     its.answered = new Promise((done, failed) => { Object.assign(its, { done, failed }); });
     this.#calls.set(its.message.n, its);
     this.send(its.message);
@@ -59,6 +63,11 @@ export class Link {
     return () => this.#onPeers.delete(told);
   }
 
+  onCleared(told) {
+    this.#onCleared.add(told);
+    return () => this.#onCleared.delete(told);
+  }
+
   take({ n, answer, change, heard }) {
     const call = this.#calls.get(n), listener = this.#listeners.get(n);
     if (n === 0) this.#onPeers.forEach(told => told());
@@ -80,20 +89,32 @@ export class Link {
   }
 
   /** Whoever answered has gone, and another does from now on. Whoever listens is told all anew. */
-  beginAnew() {
+  beginAnew(identity) {
+    const isCleared = !!(identity && this.identity) && identity.keyId !== this.identity.keyId;
+    this.identity = identity;
     for (const [n, call] of [...this.#calls]) {
-      if (!call.isHeard || this.#idempotent.has(call.message.call)) {
+      const isRepeatable = !call.isHeard || this.#idempotent.has(call.message.call);
+      if (isRepeatable && !(isCleared && call.isOfObject)) {
         call.isHeard = false;
         this.send(call.message);
       } else {
         this.#calls.delete(n);
-        call.failed(new HhsError('Unknown', 'the tab that kept the store was closed or suspended: it is not known whether this write counts. Read before you write again'));
+        call.failed(isRepeatable ? cleared() : new HhsError('Unknown', isCleared ? NotInNewStore : FateUnknown));
       }
     }
+    if (isCleared) return this.#tellCleared();
     for (const [n, listener] of this.#listeners) {
       listener.isAnew = true;
       this.send({ n, listen: write({ ...listener.args, all: true }) });
     }
+  }
+
+  #tellCleared() {
+    console.info(`hhs: ${cleared().message}`);
+    const listeners = [...this.#listeners.values()];
+    this.#listeners.clear();
+    for (const told of this.#onCleared) queueMicrotask(told);   // one that throws stops no other
+    for (const { ended } of listeners) ended(cleared());
   }
 
   /** Whoever was asked cannot say any more what was done. */
@@ -128,6 +149,63 @@ export class Link {
 }
 
 const closed = () => new HhsError('Closed', 'the page has closed this store: open it again');
+const cleared = () => new HhsError('Cleared', 'the browser has deleted the data of this site, and the page goes on with an empty store');
+const FateUnknown = 'the tab that kept the store was closed or suspended: it is not known whether this write counts. Read before you write again';
+const NotInNewStore = 'the browser has deleted the data of this site, and this write with them. The page goes on with an empty store';
+
+/** The changes of an object that have come, and that a loop has yet to take. */
+export class Feed {
+  #waiting = [];
+  #wake;
+  #isOver = false;
+  #trouble;
+  #signal;
+  #stop;
+  #abort = () => this.#end();
+
+  constructor(link, args, signal) {
+    this.#signal = signal;
+    this.#stop = link.listen(args, change => { this.#waiting.push(change); this.#wake?.(); }, why => this.#end(why));
+    signal?.addEventListener('abort', this.#abort);
+  }
+
+  get length() { return this.#waiting.length; }
+
+  /** The next change; nothing at the end. */
+  async next() {
+    while (!this.#signal?.aborted) {
+      if (this.#waiting.length > 0) return this.#waiting.shift();
+      if (this.#trouble) throw this.#trouble;
+      if (this.#isOver) return;
+      await new Promise(next => { this.#wake = next; });
+    }
+  }
+
+  /** Leaves out the first changes, up to one that tells all anew. */
+  skip(count) {
+    const anew = this.#waiting.findIndex(change => change.isAnew);
+    this.#waiting.splice(0, anew < 0 ? count : Math.min(anew, count));
+  }
+
+  close() {
+    this.#signal?.removeEventListener('abort', this.#abort);
+    this.#stop();
+  }
+
+  #end(why) {
+    [this.#isOver, this.#trouble] = [true, why];
+    this.#wake?.();
+  }
+}
+
+/** A copy of a change that calls back with the name of each property that is read. */
+export function watched(change, read) {
+  const copy = {};
+  for (let [name, value] of Object.entries(change)) {
+    Object.defineProperty(copy, name, { enumerable: true, configurable: true, get: () => { read(name); return value; }, set: other => { value = other; } });
+  }
+  return copy;
+}
 
 /** The worker in which a peer runs. */
 export class PeerWorker {

@@ -31,9 +31,25 @@ async function newest(event) {
   } catch (failure) {
     trouble = failure;
   }
-  const kept = await cache.match(request.url, { ignoreSearch: isPage }) ?? (isPage && await cache.match(registration.scope));
+  let kept = await cache.match(request.url, { ignoreSearch: isPage });
+  if (isPage) for (const start of startPages(request.url)) kept ??= await cache.match(start);
   if (kept || answer) return kept || answer;
   throw trouble;
+}
+
+// The folders above a page, the nearest first. An app is started at one of them, and its page there stands for addresses that were never visited.
+function startPages(page) {
+  const folders = [];
+  for (let at = new URL('.', page); at.href.startsWith(registration.scope) && !folders.includes(at.href); at = new URL('..', at)) folders.push(at.href);
+  return folders;
+}
+
+// A server may have no page there, or send people elsewhere. A browser takes no answer for a page that hides a redirection.
+async function keepStartPage(cache, start) {
+  const answer = await fetch(start).catch(() => null);
+  if (!answer?.ok || new URL(answer.url).origin !== location.origin) return;
+  await cache.put(answer.url, new Response(answer.body, answer));
+  if (answer.url !== start) await cache.put(start, Response.redirect(answer.url));
 }
 
 // A page gets what was fetched, whether there is room to keep it or not.
@@ -44,7 +60,7 @@ async function take(event, cache) {
   return answer;
 }
 
-// The files that a page has loaded, and the runtime. That one comes last: where it is kept all was, and stays while there is no network.
+// A page, the files that it has loaded, and the runtime. That one comes last: where it is kept all was, and stays while there is no network.
 async function keep({ runtime, files }) {
   const cache = await caches.open(store), wanted = new Set(files.map(file => file.split('#')[0]).filter(file => new URL(file).origin === location.origin && !ofRuntime(file)));
   try {
@@ -52,6 +68,7 @@ async function keep({ runtime, files }) {
       const answer = await fetch(file);
       if (answer.ok) await cache.put(file, answer);   // a page may name files that are not there
     }));
+    await Promise.all(startPages(files[0]).filter(start => !wanted.has(start)).map(start => keepStartPage(cache, start)));
     await keepRuntime(runtime);
     // Apps have names with versions, too: what the site has no more would pile up.
     for (const { url } of await cache.keys()) if (!wanted.has(url) && !hasVersion(url) && (await fetch(url, { method: 'HEAD' })).status === 404) await cache.delete(url);

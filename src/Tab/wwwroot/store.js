@@ -27,10 +27,13 @@ export async function open(store, { isKept, locks: its = [] }) {
 /** Whether all that was written counts: not where another tab has taken over, or the browser has deleted the data of this site. */
 export const isOurs = () => proof ??= (async () => {
   if (!file) return true;
-  const isThere = folder.getFileHandle(name).then(() => true, failure => failure.name !== 'NotFoundError');
+  const stays = isThere();
   const { held } = await navigator.locks.query(), holders = new Set(locks.map(name => held.find(lock => lock.name === name)?.clientId));
-  return holders.size < 2 && isThere;
+  return holders.size < 2 && stays;
 })();
+
+/** False once the browser has deleted the file. */
+export const isThere = () => folder.getFileHandle(name).then(() => true, failure => failure.name !== 'NotFoundError');
 
 /**
  * Reads NAME.key, the second half of the recovery phrase; `isNeeded`: makes it if there is none. False if that fails: a new phrase is then stored whole.

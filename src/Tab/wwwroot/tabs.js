@@ -1,6 +1,32 @@
 // All tabs of a site have one store. One of them has it open, and the connections, and answers for all.
 import { HhsError, Link, PeerWorker } from './link.js';
 
+/**
+ * The store of a page that names none. The first app of a site has 'hhs'. Another one in a top folder of its own, with its own copy of the runtime,
+ * gets a store of its own: so are the projects of an account at GitHub Pages. A store that was there before apps were told apart stays that of all.
+ */
+export async function defaultStore(runtime) {
+  const app = topFolder(runtime), own = `hhs ${app}`;
+  if (!app) return Shared;
+  const choose = async () => {
+    const folder = await navigator.storage.getDirectory(), files = [];
+    for await (const file of folder.keys()) files.push(file);
+    const has = store => files.some(file => file.startsWith(`${encodeURIComponent(store)}.hhs`)), isApart = topFolder(location) === app;
+    if (isApart && has(own)) return own;
+    const mark = files.find(file => file.endsWith(FirstApp)), first = mark && new URL(decodeURIComponent(mark.slice(0, -FirstApp.length)), runtime);
+    if (mark ? !isApart || topFolder(first) === app : has(Shared)) return Shared;
+    if (mark && !await hasMoved(first)) return own;
+    await folder.getFileHandle(encodeURIComponent(runtime.pathname) + FirstApp, { create: true });
+    if (mark) await folder.removeEntry(mark);
+    return Shared;
+  };
+  return navigator.locks.request('hhs default store', choose).catch(() => Shared);   // without files nothing is kept under any name
+}
+
+const topFolder = ({ pathname }) => /^\/[^/]+\//.exec(pathname)?.[0];
+const hasMoved = runtime => fetch(new URL('worker.js', runtime), { method: 'HEAD', cache: 'no-store', signal: AbortSignal.timeout(LoadMs) })
+  .then(answer => answer.status === 404, () => false);
+
 /** Asks the tab that has the store, or is it. When that one is closed, killed or suspended, the next takes over. */
 export class SharedLink extends Link {
   #runtime;
@@ -92,15 +118,16 @@ export class SharedLink extends Link {
     peer.take = message => this.#pass(message);
     [this.#spare, this.#leader, this.#unanswered] = [null, null, 0];
     this.#announce();
+    let identity;
     try {
-      [this.#notKept, this.idempotent] = await turn.open(this.#store, this.#notKept === '');
+      [this.#notKept, this.idempotent, identity] = await turn.open(this.#store, this.#notKept === '');
     } catch (failure) {
       if (this.#turn !== turn) return;
       throw failure;
     }
+    this.beginAnew(identity);
     this.#announce();
     this.#settle.done({ notKept: this.#notKept });
-    this.beginAnew();
     for (const [, { call, args }] of this.wishes) this.call(call, args).catch(() => {});
     await peer.over;
     if (this.#turn === turn) this.#turn = null;
@@ -134,23 +161,25 @@ export class SharedLink extends Link {
   // A tab that is suspended may hear still, but gets no answers from the browser.
   async #announce() {
     const turn = this.#turn;
-    if (await turn?.isOurs()) this.#channel.postMessage(turn.isOpen ? { leads: turn.id, notKept: this.#notKept, idempotent: this.idempotent, wishes: this.wishes, isHidden: document.hidden } : { starts: true });
+    if (!await turn?.isOurs()) return;
+    const store = { notKept: this.#notKept, idempotent: this.idempotent, identity: this.identity, wishes: this.wishes };
+    this.#channel.postMessage(turn.isOpen ? { leads: turn.id, ...store, isHidden: document.hidden } : { starts: true });
   }
 
-  #hear({ who, starts, leads, isHidden = false, wish, notKept, idempotent, wishes, peers, to, from, message }) {
+  #hear({ who, starts, leads, isHidden = false, wish, peers, to, from, message, ...store }) {
     if (starts || leads) [this.#unanswered, this.#isHidden] = [0, isHidden];
     if (who) this.#announce();
     else if (wish) this.hearWish(...wish);
     else if (peers) this.take({ n: 0 });
-    else if (leads && leads !== this.#leader && !this.#turn) this.#follow(leads, notKept, idempotent, wishes);
+    else if (leads && leads !== this.#leader && !this.#turn) this.#follow(leads, store);
     else if (from && to === this.#turn?.id) this.#turn.do(from, message);
     else if (!from && to === this.#id) this.take(message);
   }
 
-  #follow(leader, notKept, idempotent, wishes) {
+  #follow(leader, { notKept, idempotent, identity, wishes }) {
     [this.#leader, this.#notKept, this.idempotent] = [leader, notKept, idempotent];
     for (const one of wishes) this.hearWish(...one);
-    this.beginAnew();
+    this.beginAnew(identity);
     if (this.#spare?.isAlive) return;
     this.#spare = new PeerWorker(this.#runtime);
     const patience = new Promise(next => setTimeout(next, LoadMs));
@@ -187,9 +216,9 @@ class Turn {
   constructor(peer, locks, tell) { [this.#peer, this.#locks, this.#tell] = [peer, locks, tell]; }
 
   async open(store, isKept) {
-    const { notKept, idempotent } = await this.#peer.open({ store, isKept, locks: this.#locks });
+    const { notKept, idempotent, identity } = await this.#peer.open({ store, isKept, locks: this.#locks });
     this.isOpen = true;
-    return [notKept, idempotent];
+    return [notKept, idempotent, identity];
   }
 
   async isOurs() {
@@ -231,4 +260,5 @@ class Turn {
 
 const tabLock = id => `hhs tab ${id}`;
 const Suspended = 'the tab that has the store does not answer';
+const Shared = 'hhs', FirstApp = '.first-app';   // an empty file, whose name has the folder of that app's runtime
 const LookMs = 1000, LoadMs = 5000;

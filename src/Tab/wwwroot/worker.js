@@ -1,6 +1,6 @@
 // The peer itself: judges, stores and syncs. A worker, so that the page stays quick, and so that the browser's file system answers at once.
 import { dotnet } from './_framework/dotnet.js';
-import { calls as fileCalls, erasure, isOurs, open, openKey } from './store.js';
+import { calls as fileCalls, erasure, isOurs, isThere, open, openKey } from './store.js';
 
 const ports = new Map(), listeners = new Map();
 let page, started, last = 0;
@@ -82,7 +82,10 @@ async function start({ store, notKept, isWatched, ...how }) {
   runtime.setModuleImports('ports', portCalls);
   page = (await runtime.getAssemblyExports('Hhs.Tab.dll')).Hhs.Tab.Page;
   const hasKeyFile = why === '' && await openKey(store, page.Load());
-  postMessage({ ready: true, notKept: why, idempotent: page.Open(hasKeyFile).split(' ') });
+  const idempotent = page.Open(hasKeyFile).split(' '), identity = JSON.parse((await page.Call('peer.id', '{}')).slice(1));
+  postMessage({ ready: true, notKept: why, idempotent, identity });
+  // A browser does not tell a page that the data of its site were deleted.
+  if (why === '') setInterval(async () => { if (!await isThere()) postMessage({ lost: true }); }, LookMs);
 }
 
 async function verify(keys, signatures, messages, lengths) {
@@ -129,4 +132,5 @@ function connect({ port, dialled }) {
   page.Connect(n, dialled ?? '');
 }
 
+const LookMs = 2000;
 const RuntimeBytes = 7_300_000;   // a little more than there are

@@ -17,6 +17,7 @@ public sealed partial class CallTests(ChromiumFixture chromium) : IClassFixture<
             await h.goOnline(false);
             await h.goOnline();
             h.onPeers(() => {})();
+            h.onCleared(() => {})();
             const set = await a.set('met');
             await set.add('here');
             const met = new Promise(done => { const end = b.onPeers(() => { end(); done(); }); });
@@ -97,8 +98,8 @@ public sealed partial class CallTests(ChromiumFixture chromium) : IClassFixture<
             const key = await it.add({ title: 'milk', done: false });
             await it.put('b', 'bread');
             const was = [await it.update(key, { done: true }), await it.update('none', {}), await it.get('none'), await it.remove('b'), await it.remove('b')];
-            return [...was, await it.get(key), [...await it.all()].length];
-            """, """[true,false,null,true,false,{"done":true,"title":"milk"},1]"""),
+            for await (const all of it.watch()) return [...was, await it.get(key), [...await it.all()].length, all.size];
+            """, """[true,false,null,true,false,{"done":true,"title":"milk"},1,1]"""),
         ("ReplicatedSet", """
             const it = await h.set('set');
             await it.add('a');
@@ -187,7 +188,7 @@ public sealed partial class CallTests(ChromiumFixture chromium) : IClassFixture<
     [Theory(Timeout = Hang.Test)]
     [InlineData("(await h.set('of numbers')).add(NaN)", "InvalidOperation NaN is no number that can be stored")]
     [InlineData("(await h.set('of numbers')).add()", "InvalidOperation 'element' is missing")]
-    [InlineData("h.text('of numbers')", "InvalidOperation 'of numbers' is of the type set, not text")]
+    [InlineData("h.text('of numbers')", "InvalidOperation 'of numbers' is of the type set, not text. Another app of this site may have made it: *open({ store })")]
     [InlineData("(await h.map('of values')).put('a', { due: new Date(0) })", "InvalidOperation 'due' is a Date: store its text, toISOString()")]
     [InlineData("(await h.map('of values')).put('a', new Map())", "InvalidOperation 'item' is a Map: store texts, numbers, booleans, arrays and plain objects")]
     [InlineData("(await h.log('of more values')).append([1n])", "InvalidOperation '0' is a BigInt: store a number, or its text")]

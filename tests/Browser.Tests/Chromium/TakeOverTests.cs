@@ -67,8 +67,10 @@ public sealed class TakeOverTests(ChromiumFixture chromium) : IClassFixture<Chro
     {
         var page = await OpenAsync(await chromium.StartAsync());
         await page.Client.SendAsync("Storage.clearDataForOrigin", new { origin = chromium.Origin, storageTypes = "all" });
-        Assert.Equal("Unknown", await page.EvaluateFunctionAsync<string>("() => set.add('lost').then(() => 'stored', refused => refused.code)"));
-        Assert.Equal("kept", await page.EvaluateFunctionAsync<string>("async () => { const anew = await h.set('shared'); await anew.add('kept'); return (await anew.all()).join(); }"));
+        // The page may have noticed already: then the write goes into the new store.
+        string answer = await page.EvaluateFunctionAsync<string>("() => set.add('first').then(() => 'stored', refused => refused.code)");
+        string all = await page.EvaluateFunctionAsync<string>("async () => { await set.add('kept'); return (await (await h.set('shared')).all()).sort().join(); }");
+        Assert.Contains((answer, all), ((string, string)[])[("Unknown", "kept"), ("stored", "first,kept")]);
     }
 
     private async Task<IPage> OpenAsync(IBrowserContext browser, Uri? site = null)
