@@ -31,6 +31,8 @@ internal sealed class CsvExport(ExportRows rows, char separator, char decimalMar
             if (areMaps) foreach (var (name, value) in ((Literal.Map)row).Entries.ToArray()) Look(ColumnOf(name), value);
         }
         bool isTable = _isMap || (areMaps && _columns.Count > 1);
+        // Plain values such as 1.10 are texts, but not beside the numbers of a log. In a set 1.10 and 1.1 would become one element.
+        _only.HasTexts |= !_only.HasValues || rows.ValueName != LogWriter.RecordColumn;
         var csv = CsvWriter.Create(to, new() { Separator = separator, WriteByteOrderMark = false }, leaveOpen: true);
         await using (csv.ConfigureAwait(false))
         {
@@ -69,15 +71,14 @@ internal sealed class CsvExport(ExportRows rows, char separator, char decimalMar
         _ when _isMap && value.Equals(ItemJson.Null) => "",
         Literal.Boolean truth => truth.Value ? "true" : "false",
         Literal.Number number => NumberSpelling.Write(number.Value, decimalMark),
-        Literal.String text when !column.HasTexts && IsDecimal(text) => text.Value.Replace('.', decimalMark),
+        Literal.String text when !column.HasTexts && IsDecimal(text) => NumberSpelling.Write(text.Value, decimalMark),
         // Beside numbers every text is marked, so that it is known which they are.
         Literal.String text => column.HasValues ? CellText.Mark + text.Value : CellText.Write(text.Value),
         _ => value.ToString(),
     };
 
     // A property of decimals has 1.10 as text, see ItemJson, and 1.25 as a number.
-    private bool IsDecimal(Literal.String text) =>
-        _isMap && text.Value is [.., '0'] && text.Value.Contains('.', StringComparison.Ordinal) && text.Value.Length < 16 && NumberSpelling.TryRead(text.Value, '.', out _) && !text.Value.AsSpan().ContainsAnyExcept("-.0123456789");
+    private static bool IsDecimal(Literal.String text) => NumberSpelling.Decimal(text.Value) is not null;
 
     // Also around what another program, or the import, could take for a separator.
     private static void Write(CsvWriter csv, string cell) => csv.WriteField(cell, cell.AsSpan().ContainsAny(",;|\t") || cell is [' ', ..] or [.., ' '] ? CsvQuoting.Always : CsvQuoting.WhenNeeded);

@@ -9,8 +9,20 @@ namespace Hhs.Files.Reading;
 /// <param name="skip">How many lines to leave out: one that names the separator.</param>
 internal sealed class CsvRows(TextFile file, char separator, int skip) : IEnumerable<SheetRow>
 {
+    private long? _behindQuote;
+
+    /// <summary>Doubts about the quotes in the lines that have been read, a sentence each.</summary>
+    public IEnumerable<string> Notes
+    {
+        get
+        {
+            if (HasBackslashes) yield return "a backslash before a quote or another backslash is left out, as MySQL and others mean it";
+            if (_behindQuote is { } line) yield return $"line {line} has text behind a closing quote: a quote may be missing, or should be doubled";
+        }
+    }
+
     /// <summary>The lines of a text whose separator is found out: by a line <c>sep=;</c>, or as the one that gives the most lines as many cells.</summary>
-    public static (IEnumerable<SheetRow> Rows, char Separator) Open(TextFile file, char? asked)
+    public static (CsvRows Rows, char Separator) Open(TextFile file, char? asked)
     {
         char[] first = new char[6];
         using (var text = file.Open()) Array.Resize(ref first, text.ReadBlock(first));
@@ -18,8 +30,22 @@ internal sealed class CsvRows(TextFile file, char separator, int skip) : IEnumer
         char? named = isNamed && CanSeparate(first[4]) ? first[4] : null;
         if (asked is { } other && !CanSeparate(other))
             throw new ImportException($"'{other}' cannot stand between cells", nameof(ImportOptions.Separator), "a character of ASCII that is no quote");
-        char separator = asked ?? named ?? Find(file);
-        return (new CsvRows(file, separator, named is null ? 0 : 1), separator);
+        int skip = named is null ? 0 : 1;
+        if (BackslashQuotes.AreIn(file))
+        {
+            char likely = asked ?? named ?? Find(file, hasBackslashes: true);
+            // "C:\files\" is good CSV as it stands.
+            if (!AreQuotesPaired(hasBackslashes: false) && AreQuotesPaired(hasBackslashes: true))
+                return (new(file, likely, skip) { HasBackslashes = true }, likely);
+
+            bool AreQuotesPaired(bool hasBackslashes)
+            {
+                var trial = new CsvRows(file, likely, skip) { IsTrial = true, HasBackslashes = hasBackslashes };
+                return trial.All(_ => trial._behindQuote is null) && trial._behindQuote is null;
+            }
+        }
+        char separator = asked ?? named ?? Find(file, hasBackslashes: false);
+        return (new(file, separator, skip), separator);
     }
 
     /// <summary>Whether a character can stand between the cells of a line.</summary>
@@ -27,12 +53,13 @@ internal sealed class CsvRows(TextFile file, char separator, int skip) : IEnumer
 
     public IEnumerator<SheetRow> GetEnumerator()
     {
-        using var text = file.Open();
-        for (int i = 0; i < skip; i++) text.ReadLine();
+        using var whole = file.Open();
+        for (int i = 0; i < skip; i++) whole.ReadLine();
+        using var text = HasBackslashes ? new BackslashQuotes(whole) : whole;
         var options = new CsvReaderOptions
         {
             Separator = separator, HasHeader = false, TrimWhitespace = true, TrackLineNumbers = true, MaxRecordSize = SheetRow.BytesMax,
-            OnMalformedRecord = record => { if (record.Reason == CsvMalformedReason.UnterminatedQuote) throw new ImportException($"line {record.LineNumber + skip} has a quote that is never closed"); },
+            OnMalformedRecord = Malformed,
         };
         using var csv = CsvReader.Create(text, options);
         while (Next(csv)) yield return new((int)csv.LineNumber + skip, CellsOf(csv));
@@ -40,6 +67,16 @@ internal sealed class CsvRows(TextFile file, char separator, int skip) : IEnumer
 
     /// <summary>Whether it is only tried how the file reads with this separator: with another one a line can be one long cell.</summary>
     private bool IsTrial { get; init; }
+
+    /// <summary>Whether a quote in a value has a backslash before it.</summary>
+    private bool HasBackslashes { get; init; }
+
+    private void Malformed(CsvMalformedRecord record)
+    {
+        if (record.Reason == CsvMalformedReason.UnterminatedQuote && !IsTrial)
+            throw new ImportException($"line {record.LineNumber + skip} has a quote that is never closed");
+        if (record.Reason is CsvMalformedReason.UnterminatedQuote or CsvMalformedReason.TextAfterClosingQuote) _behindQuote ??= record.LineNumber + skip;
+    }
 
     private Cell[] CellsOf(CsvReader csv)
     {
@@ -62,12 +99,13 @@ internal sealed class CsvRows(TextFile file, char separator, int skip) : IEnumer
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
-    private static char Find(TextFile file)
+    private static char Find(TextFile file, bool hasBackslashes)
     {
         var best = (Share: 0.5, Width: 1, Separator: NoSeparator);
         foreach (char candidate in "\t;|,")
         {
-            int[] widths = [.. new CsvRows(file, candidate, 0) { IsTrial = true }.Where(row => row.Filled > 0).Take(HeaderRow.RowsMax).Select(row => row.Cells.Length)];
+            var trial = new CsvRows(file, candidate, 0) { IsTrial = true, HasBackslashes = hasBackslashes };
+            int[] widths = [.. trial.Where(row => row.Filled > 0).Take(HeaderRow.RowsMax).Select(row => row.Cells.Length)];
             if (widths.Length == 0 || widths.GroupBy(w => w).OrderByDescending(g => g.Count()).ThenByDescending(g => g.Key).First() is not { Key: > 1 } usual)
                 continue;
             double share = (double)usual.Count() / widths.Length;

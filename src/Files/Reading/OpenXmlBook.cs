@@ -82,7 +82,8 @@ internal sealed partial class OpenXmlBook : IWorkbook
             else if (xml.LocalName == "xf" && isOfCells)
             {
                 string id = xml.GetAttribute("numFmtId") ?? "0";
-                if (!known.TryGetValue(id, out var format)) known.Add(id, format = new(OfEverybody(id)));
+                if (!known.TryGetValue(id, out var format))
+                    known.Add(id, format = OfOneLanguage(id) is { } local ? new(local) { IsLocal = true } : new(OfEverybody(id)));
                 _formats.Add(format);
             }
             isOfCells |= xml.LocalName == "cellXfs";   // after those of styles
@@ -212,6 +213,19 @@ internal sealed partial class OpenXmlBook : IWorkbook
         "45" => "mm:ss",
         "46" => "[h]:mm:ss",
         "47" => "mm:ss.0",
+        _ => null,
+    };
+
+    // More formats of East Asia, and from 71 on those of Thailand.
+    private static string? OfOneLanguage(string id) => id switch
+    {
+        "32" or "75" => "h:mm",
+        "33" or "76" => "h:mm:ss",
+        "34" or "35" or "55" or "56" or "77" => "d h:mm",
+        "71" or "72" or "73" or "74" or "81" => "d",
+        "78" => "mm:ss",
+        "79" => "[h]:mm:ss",
+        "80" => "mm:ss.0",
         _ => null,
     };
 

@@ -37,11 +37,18 @@ internal sealed class Table : IImportSource
         CellText.Kind? KindOf(string name) => texts.Contains(name) ? CellText.Kind.Word : amounts.Contains(name) ? CellText.Kind.Number : kindOf?.Invoke(name);
     }
 
+    /// <summary>Notes of the reader that has made the lines.</summary>
+    public IEnumerable<string> NotesOfFile { get; init; } = [];
+
     /// <inheritdoc/>
     public IReadOnlyList<ImportColumn> Columns => [.. Used.Select(i => new ImportColumn(_columns[i].Name, _columns[i].Kind))];
 
     /// <inheritdoc/>
-    public IReadOnlyList<string> Notes => [.. _header.Notes, .. _hasRows ? (string[])[] : [$"no row is below the columns' names in line {_header.Line}"], .. _leftOut.Select(line => $"line {line.Key} is left out: {line.Value}"), .. _columns.Select(c => c.Surprise).OfType<string>()];
+    public IReadOnlyList<string> Notes =>
+    [
+        .. NotesOfFile, .. _header.Notes, .. _hasRows ? (string[])[] : [$"no row is below the columns' names in line {_header.Line}"],
+        .. _leftOut.Select(line => $"line {line.Key} is left out: {line.Value}"), .. _columns.Select(c => c.Surprise).OfType<string>(),
+    ];
 
     /// <inheritdoc/>
     public IEnumerable<ImportRow> Rows()
@@ -55,8 +62,14 @@ internal sealed class Table : IImportSource
                 continue;
             }
             var fields = new KeyValuePair<string, Literal?>[used.Length];
-            for (int i = 0; i < used.Length; i++) fields[i] = new(_columns[used[i]].Name, used[i] < row.Cells.Length ? _columns[used[i]].Read(row.Cells[used[i]]) : null);
-            yield return new(row.Line, fields, used.Length == 1 ? fields[0].Value : null);
+            string[] texts = new string[used.Length];
+            for (int i = 0; i < used.Length; i++)
+            {
+                var cell = used[i] < row.Cells.Length ? row.Cells[used[i]] : new("");
+                fields[i] = new(_columns[used[i]].Name, _columns[used[i]].Read(cell));
+                texts[i] = cell.Serial ?? cell.Text.Trim(CellText.Blanks);
+            }
+            yield return new(row.Line, fields, used.Length == 1 ? fields[0].Value : null) { Texts = texts };
         }
     }
 
@@ -97,7 +110,7 @@ internal sealed class Table : IImportSource
     private bool HasTotals(SheetRow row)
     {
         string[] texts = [.. row.Cells.Where(cell => !cell.IsEmpty).Select(cell => cell.Text.Trim(CellText.Blanks))];
-        return texts.Length > 1 && texts.Length < _columns.Length && TotalWords.Contains(texts[0].TrimEnd(':'))
+        return texts.Length > 1 && texts.Length < _columns.Length && TotalWords.Contains(texts[0].TrimEnd(':', '：'))
             && texts.Any(text => CellText.Of(text) == CellText.Kind.Number || NumberSpelling.HasUnit(text));
     }
 
@@ -114,7 +127,10 @@ internal sealed class Table : IImportSource
                 throw new ImportException($"'{number}' in line {numberLine}, column '{column.Name}', can be a thousand and more, or a number with three decimals", nameof(ImportOptions.Decimal), nameof(DecimalMark.Point), nameof(DecimalMark.Comma));
             if (dayFirst is null && column.AmbiguousDate is var (dateLine, date))
                 throw new ImportException($"'{date}' in line {dateLine}, column '{column.Name}', can begin with the day or with the month", nameof(ImportOptions.Dates), nameof(DateOrder.DayFirst), nameof(DateOrder.MonthFirst));
-            column.Settle(options.Decimal is null ? column.OwnMark ?? mark ?? '.' : mark!.Value, options.Dates is null ? column.OwnDayFirst ?? dayFirst ?? true : dayFirst!.Value);
+            // 15.000 is fifteen thousand in much of the world, also in a file with commas between its cells or with a time such as 8.30.
+            bool isGuessed = options.Decimal is null && (mark is null || (mark == '.' && !hasPoint && column.AmbiguousNumber?.Text.Contains('.') == true));
+            char ownMark = options.Decimal is null ? column.OwnMark ?? mark ?? '.' : mark!.Value;
+            column.Settle(ownMark, options.Dates is null ? column.OwnDayFirst ?? dayFirst ?? true : dayFirst!.Value, isGuessed);
         }
     }
 
@@ -122,7 +138,11 @@ internal sealed class Table : IImportSource
     private static bool IsFence(SheetRow row) => row.Filled == 1 && row.Cells[0].Text.StartsWith("```", StringComparison.Ordinal);
 
     private const int NamesMax = 20;
-    private static readonly HashSet<string> TotalWords = new(StringComparer.OrdinalIgnoreCase) { "total", "totals", "grand total", "sum", "summe", "gesamt", "somme", "suma", "totale", "totaal" };
+    private static readonly HashSet<string> TotalWords = new(StringComparer.OrdinalIgnoreCase)
+    {
+        "total", "totals", "grand total", "sum", "summe", "gesamt", "somme", "suma", "totale", "totaal", "gesamtsumme", "total général", "total geral",
+        "summa", "totalt", "razem", "toplam", "genel toplam", "итого", "всего", "合計", "合计", "总计", "総計", "합계", "कुल", "รวม", "المجموع", "الإجمالي", "جمع کل",
+    };
 }
 
 /// <summary>A file that has been looked at as a whole, and can be read row by row.</summary>

@@ -15,7 +15,7 @@ internal static class TypedCell
     public static Literal Read(string text, IEnumerable<Literal> others)
     {
         if (KindOf(others) is not { } kind) return text;
-        var column = new Column("", kind, hasDates: true);
+        var column = new Column("", kind, hasDates: true) { IsTyped = true };
         var cell = new Cell(kind == CellText.Kind.Number && NumberSpelling.HasUnit(text) ? NumberSpelling.WithoutUnit(text) : text);
         column.Look(cell, 1);
         if ((column.AmbiguousNumber ?? column.AmbiguousDate) is (_, var odd))

@@ -7,6 +7,9 @@ namespace Hhs.Files.Reading;
 /// <param name="Value">What a workbook has it as: a number, or true or false, or a date as text. Null for a text that can be anything.</param>
 internal readonly record struct Cell(string Text, Literal? Value = null)
 {
+    /// <summary>The number behind a date or time with a <see cref="Spelling.NumberFormat.IsLocal"/> format. Earlier releases stored that.</summary>
+    public string? Serial { get; init; }
+
     /// <summary>Whether nothing stands in it.</summary>
     public bool IsEmpty => Value is null && Text.AsSpan().Trim(Spelling.CellText.Blanks).IsEmpty;
 
@@ -53,6 +56,9 @@ internal readonly record struct SheetRow(int Line, Cell[] Cells)
 /// <param name="Problem">Why it cannot be taken; null for nothing.</param>
 internal sealed record ImportRow(int Line, IReadOnlyList<KeyValuePair<string, Literal?>>? Fields, Literal? Value, string? Problem = null)
 {
+    /// <summary>The text of each field's cell, without blanks around it; null for JSON.</summary>
+    public IReadOnlyList<string>? Texts { get; init; }
+
     /// <summary>The row as one value; null for an empty one.</summary>
     public Literal? Whole => Value ?? (Fields is { Count: > 1 } ? Literal.Map.FromPairs([.. Fields.Where(f => f.Value is not null).Select(f => KeyValuePair.Create(f.Key, f.Value!))]) : null);
 }

@@ -18,13 +18,16 @@ internal static partial class CellText
     /// <param name="text">Its text, without blanks around it.</param>
     public static Kind Of(string text)
     {
-        if (text.Length == 0 || NoValue.Contains(text)) return Kind.Nothing;
+        if (IsNothing(text)) return Kind.Nothing;
         if (text[0] == Mark && NeedsMark(text[1..])) return Kind.Marked;
-        if (NumberSpelling.TryRead(text, '.', out _) || NumberSpelling.TryRead(text, ',', out _)) return Kind.Number;
+        if (NumberSpelling.IsNumber(text)) return Kind.Number;
         if (Truth(text) is not null) return Kind.Boolean;
         if (Json(text) is not null) return Kind.Json;
         return DateSpelling.Read(text, dayFirst: true) is not null || DateSpelling.Read(text, dayFirst: false) is not null ? Kind.Date : Kind.Word;
     }
+
+    /// <summary>Whether a text says that there is no value, such as n/a.</summary>
+    public static bool IsNothing(string text) => text.Length == 0 || NoValue.Contains(text);
 
     /// <summary>Whether a text has to be marked, or somebody would take it for something else.</summary>
     public static bool NeedsMark(string text)
@@ -44,7 +47,13 @@ internal static partial class CellText
     public static string Write(string text) => NeedsMark(text) ? Mark + text : text;
 
     /// <summary>The text of a cell that is one.</summary>
-    public static string Read(string cell) => cell is [Mark, .. var rest] && NeedsMark(rest) ? rest : cell.Trim(Blanks);
+    public static string Read(string cell) => cell switch
+    {
+        [Mark, .. var rest] when NeedsMark(rest) => rest,
+        // Shops and banks write ="007", so that a spreadsheet keeps the zeros.
+        ['=', '"', .. var inner, '"'] when !inner.Contains('"') => inner,
+        _ => cell.Trim(Blanks),
+    };
 
     /// <summary>True or false, as spreadsheets in several languages say it; null for anything else.</summary>
     public static bool? Truth(string text) =>
@@ -63,12 +72,16 @@ internal static partial class CellText
     private static readonly HashSet<string> NoValue = new(StringComparer.OrdinalIgnoreCase)
     {
         "n/a", "na", "nan", "null", "-", "–", "—", "#n/a", "#div/0!", "#ref!", "#value!", "#name?", "#num!", "#null!", "#spill!", "#calc!",
+        "\\N", "#nv", "#wert!", "#valeur!", "#valor!", "#n/d", "#н/д", "#дел/0!", "#знач!",
     };
 
     // In capitals, as spreadsheets have them: Vero is also a name.
-    private static readonly HashSet<string> True = new(StringComparer.Ordinal) { "WAHR", "VRAI", "VERDADERO", "VERDADEIRO", "VERO", "WAAR" };
+    private static readonly HashSet<string> True = new(StringComparer.Ordinal)
+    {
+        "WAHR", "VRAI", "VERDADERO", "VERDADEIRO", "VERO", "WAAR", "SANT", "PRAWDA", "DOĞRU", "ИСТИНА",
+    };
 
-    private static readonly HashSet<string> False = new(StringComparer.Ordinal) { "FALSCH", "FAUX", "FALSO", "ONWAAR" };
+    private static readonly HashSet<string> False = new(StringComparer.Ordinal) { "FALSCH", "FAUX", "FALSO", "ONWAAR", "FALSKT", "FAŁSZ", "YANLIŞ", "ЛОЖЬ" };
 
     // 007 would lose its zeros, and 3-4, 10:12, 12 a or SEPT2 become dates and times.
     [GeneratedRegex(@"^([0-9]+([.,:/-][0-9]+){0,2}( [ap]m?)?|(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*[ -]?[0-9]{1,4}|[0-9]{1,4}[ -]?(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*)$", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]

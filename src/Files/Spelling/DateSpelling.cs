@@ -4,13 +4,15 @@ using System.Text.RegularExpressions;
 namespace Hhs.Files.Spelling;
 
 /// <summary>Dates as people and spreadsheets write them, as ISO 8601 has them: 2024-12-31, or 2024-12-31T14:30:00.</summary>
-/// <remarks>A time with an offset keeps that, as it is written.</remarks>
+/// <remarks>A time with an offset keeps that.</remarks>
 internal static partial class DateSpelling
 {
     /// <summary>The date of a cell; null if it is none in this order of day and month.</summary>
     public static string? Read(string text, bool dayFirst)
     {
-        if (text.Length is < 6 or > LengthMax || !text.AsSpan().ContainsAnyInRange('0', '9')) return null;
+        if (text.Length is < 6 or > LengthMax) return null;
+        text = Digits.Plain(text);
+        if (!text.AsSpan().ContainsAnyInRange('0', '9')) return null;
         if (text is [_, _, _, _, '-', _, _, '-', _, _] && DateOnly.TryParseExact(text, "yyyy-MM-dd", CultureInfo.InvariantCulture, DateTimeStyles.None, out _)) return text;   // most are so
         int year, month, day;
         Match match;
@@ -22,10 +24,13 @@ internal static partial class DateSpelling
             else if (match.Groups["a"].Length > 2 || match.Groups["c"].Length == 3 || (match.Groups["c"].Length < 3 && match.Groups["s"].Value == "-")) return null;
             else (year, month, day) = dayFirst || match.Groups["s"].Value == "." ? (Year(third), second, first) : (Year(third), first, second);
         }
+        else if (char.IsAsciiDigit(text[0]) && (match = Spaced().Match(text)).Success)
+        {
+            (year, month, day) = (Number(match, "y"), Number(match, "m"), Number(match, "d"));
+        }
         else if ((match = Named().Match(text)).Success)
         {
-            month = Array.FindIndex(Months, m => m.StartsWith(match.Groups["m"].Value, StringComparison.OrdinalIgnoreCase)) + 1;
-            (year, day) = (Year(Number(match, "y")), Number(match, "d"));
+            (year, month, day) = (Year(Number(match, "y")), MonthNames.Find(match.Groups["m"].Value), Number(match, "d"));
         }
         else return null;
         if (year is < 1000 or > 2999 || month is < 1 or > 12 || day < 1 || day > DateTime.DaysInMonth(year, month)) return null;
@@ -35,6 +40,12 @@ internal static partial class DateSpelling
 
     /// <summary>Whether a date can be a version, such as 1.2.10.</summary>
     public static bool CanBeVersion(string text) => Version().IsMatch(text);
+
+    /// <summary>Whether the offset of a date's time can be a second time, as in 2024-12-31 10:00-11:00.</summary>
+    public static bool CanBePeriod(string text) => Period().IsMatch(text);
+
+    /// <summary>Whether a date that ends with a short year can also begin with one, such as 24/12/25.</summary>
+    public static bool CanBeginWithYear(string text) => ShortYear().IsMatch(text);
 
     /// <summary>A date of a workbook.</summary>
     public static string Write(DateTime date) =>
@@ -49,28 +60,55 @@ internal static partial class DateSpelling
             if (hour is < 1 or > 12) return null;
             hour = (hour % 12) + (half[0] is 'p' or 'P' ? 12 : 0);
         }
+        string part = match.Groups["part"].Value.Replace(',', '.');
         return hour > 23 || minute > 59 || second > 59 ? null
-            : string.Create(CultureInfo.InvariantCulture, $"{hour:00}:{minute:00}:{second:00}{match.Groups["part"].Value.Replace(',', '.')}{match.Groups["offset"].Value}");
+            : string.Create(CultureInfo.InvariantCulture, $"{hour:00}:{minute:00}:{second:00}{part}{Offset(match.Groups["offset"].Value.TrimStart())}");
     }
+
+    private static string Offset(string text) => text switch
+    {
+        "UTC" or "GMT" => "Z",
+        { Length: 3 } => $"{text}:00",
+        { Length: 5 } => text.Insert(3, ":"),
+        _ => text,
+    };
 
     private static int Number(Match match, string group) => int.Parse(match.Groups[group].ValueSpan, CultureInfo.InvariantCulture);
 
     // As spreadsheets take two digits.
     private static int Year(int year) => year < 30 ? 2000 + year : year < 100 ? 1900 + year : year;
 
-    private static readonly string[] Months = ["January", "February", "March", "April", "May", "June", "July", "August", "September", "October", "November", "December"];
-
     private const int LengthMax = 48;
+    private const RegexOptions Plain = RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture;
 
-    [GeneratedRegex(@"^[1-9][0-9]?\.[1-9][0-9]?\.[0-9][0-9]$", RegexOptions.CultureInvariant)]
+    // Russian and Bulgarian have a word for "year" behind it.
+    private const string End = @"(?:\s?г\.)?(?:,? +(?<time>[0-9].*))?$";
+
+    [GeneratedRegex(@"^(?:[1-9][0-9]?\.[1-9][0-9]?\.[0-9][0-9]|[0-9]{1,2}[./][0-9]{1,2}[./][0-9])$", Plain)]
     private static partial Regex Version();
+
+    [GeneratedRegex(" [0-9]{1,2}:[0-9][0-9]-[0-9][0-9]:[0-9][0-9]$", Plain)]
+    private static partial Regex Period();
+
+    [GeneratedRegex("^[0-9][0-9][./](?:0?[1-9]|1[0-2])[./](?:0[1-9]|[12][0-9]|3[01])(?![0-9])", Plain)]
+    private static partial Regex ShortYear();
 
     [GeneratedRegex(@"^(?<a>[0-9]{1,4})(?<s>[-/.])(?<b>[0-9]{1,2})\k<s>(?<c>[0-9]{1,4})(?:(?:T|,? +)(?<time>[0-9].*))?$", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex Numeric();
 
-    [GeneratedRegex(@"^(?:(?<d>[0-9]{1,2})[ -](?<m>[A-Za-z]{3,9})\.?[ -]|(?<m>[A-Za-z]{3,9})\.? (?<d>[0-9]{1,2}), ?)(?<y>[0-9]{4}|[0-9]{2})(?:,? +(?<time>[0-9].*))?$", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
+    // 2024年12月31日, 2024. 12. 31. and 31. 12. 2024
+    [GeneratedRegex(@"^(?:(?<y>[0-9]{4})[.年년] ?(?<m>[0-9]{1,2})[.月월] ?(?<d>[0-9]{1,2})[.日일]?"
+        + @"|(?<d>[0-9]{1,2})\. ?(?<m>[0-9]{1,2})\. ?(?<y>[0-9]{4})\.?)" + End, Plain)]
+    private static partial Regex Spaced();
+
+    // 31 Dec 2024, 31. Dezember 2024, 31 de dezembro de 2024, 31DEC2024 and December 31st, 2024
+    [GeneratedRegex(@"^(?:(?<d>[0-9]{1,2})(?:\.|st|nd|rd|th|er)?[ /-](?:de )?(?<m>\p{L}{3,10})\.?[ /-](?:de )?"
+        + @"|(?<d>[0-9]{2})(?<m>[A-Za-z]{3})(?=[0-9]{4})"
+        + @"|(?<m>\p{L}{3,10})\.? (?<d>[0-9]{1,2})(?:st|nd|rd|th)?(?:, ?| (?=[0-9]{4})))(?<y>[0-9]{4}|[0-9]{2})" + End, Plain)]
     private static partial Regex Named();
 
-    [GeneratedRegex(@"^(?<h>[0-9]{1,2}):(?<m>[0-9][0-9])(?::(?<s>[0-9][0-9])(?<part>[.,][0-9]{1,7})?)?(?: ?(?<half>[AaPp])\.?[Mm]\.?)?(?<offset>Z|[+-][0-9][0-9]:[0-9][0-9])?$", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
+    // Only a time with seconds has a short offset: 10:00-11 is an hour.
+    [GeneratedRegex(@"^(?<h>[0-9]{1,2}):(?<m>[0-9][0-9])(?::(?<s>[0-9][0-9])(?<part>[.,][0-9]{1,7})?)?(?:\s?(?<half>[AaPp])\.?[Mm]\.?)?"
+        + @"(?<offset>Z| UTC| GMT|[+-][0-9][0-9]:[0-9][0-9]|(?(s) ?[+-](?:0[0-9]|1[0-4])(?::?[0-9][0-9])?|(?!)))?$", Plain)]
     private static partial Regex Clock();
 }

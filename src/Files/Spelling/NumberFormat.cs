@@ -16,11 +16,19 @@ internal sealed partial class NumberFormat(string? format)
     private readonly string _plain = Literals().Replace(Known(format), "").Split(';')[0].ToLowerInvariant();
     private Kind? _kind;
 
+    /// <summary>Whether the workbook has only the number of this format, which the language of the spreadsheet explains.</summary>
+    public bool IsLocal { get; init; }
+
     /// <summary>A number as somebody sees it.</summary>
     /// <param name="value">What the workbook has.</param>
     /// <param name="from1904">Whether its days are counted from 1904, as old Macs did.</param>
-    public Cell Show(double value, bool from1904 = false) => (_kind ??= Find()) switch
+    public Cell Show(double value, bool from1904 = false) =>
+        IsLocal ? Shown(value, from1904) with { Serial = value.ToString(CultureInfo.InvariantCulture) } : Shown(value, from1904);
+
+    private Cell Shown(double value, bool from1904) => (_kind ??= Find()) switch
     {
+        // One number is a format of dates in Japan, and of times in China.
+        Kind.DateAndTime when IsLocal && value is >= 0 and < 1 => new(Time(Milliseconds(value))),
         Kind.Date or Kind.DateAndTime when value is >= 0 and < DaysMax => Date(value + (from1904 ? DaysTo1904 : 0)),
         Kind.Time when value >= 0 => new(Time(Milliseconds(value) % Milliseconds(1))),
         Kind.Duration when Math.Abs(value) < DaysMax => new((value < 0 ? "-" : "") + Time(Milliseconds(Math.Abs(value)))),

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Files.Reading;
@@ -12,7 +13,7 @@ namespace Hhs.Files.Writing;
 /// <summary>Rows as records of a log.</summary>
 /// <remarks>
 /// A log may have two equal records, so that one is there says nothing. The nonce of each operation says of which import it is, what it writes, and as the
-/// how manyth of its kind: the same import finds it again, whoever has begun it.
+/// how manyth of its kind: the same import finds it again, whoever has begun it. A row that it does not find so can be there in another spelling.
 /// </remarks>
 internal sealed class LogWriter(ObjectHandle log, ItemType? type, string name, ImportOptions options) : RowWriter(options)
 {
@@ -20,30 +21,89 @@ internal sealed class LogWriter(ObjectHandle log, ItemType? type, string name, I
     private readonly PropertyNames _names = new();
     private readonly HashSet<ulong> _stored = [], _byOthers = [];
     private readonly Dictionary<ulong, uint> _count = [];
+    private readonly StoredRows _storedRows = new(options), _rowsByOthers = new(options);
     private int _twice;
 
+    /// <summary>The name of the only column of a log's export.</summary>
+    public const string RecordColumn = "record";
+
     /// <inheritdoc/>
-    public override string? ValueName => "record";
+    public override string? ValueName => RecordColumn;
 
     /// <inheritdoc/>
     public override async Task BeginAsync(IImportSource source, CancellationToken cancel)
     {
         foreach (string property in type?.Properties ?? []) _names.Add(property);
-        await foreach (var entry in log.LogAsync(cancel).ConfigureAwait(false))
+        if (HasProperties) Notes.AddRange(_names.Assign(ColumnsOf(source), (_, _) => true));
+        await foreach (var (record, isOwn, _) in ImportedAsync(cancel).ConfigureAwait(false)) (isOwn ? _stored : _byOthers).Add(record);
+        if (_stored.Count + _byOthers.Count > 0) await FindRespelledAsync(source, cancel).ConfigureAwait(false);
+    }
+
+    private bool HasProperties => type is { Properties.Count: > 0 };
+
+    private async IAsyncEnumerable<(ulong Record, bool IsOwn, Literal? Value)> ImportedAsync([EnumeratorCancellation] CancellationToken cancel)
+    {
+        // The nonce of a nested log's operation is in the entry of its root. The entries of a private object are encrypted.
+        var root = new ObjectHandle(log.Host, log.Root);
+        bool isPrivate = (await root.StatusAsync(cancel).ConfigureAwait(false)).IsPrivate;
+        await foreach (var page in root.LogAsync(cancel).Chunk(PageEntries).WithCancellation(cancel).ConfigureAwait(false))
         {
-            if ((entry.Payload as Literal.Map)?.Text(GuardedObject.Nonce) is { Length: MarkLength + 16 } nonce
-                && ulong.TryParse(nonce.AsSpan(MarkLength), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out ulong record))
-                (nonce.StartsWith(_mark, StringComparison.Ordinal) ? _stored : _byOthers).Add(record);
+            var payloads = !isPrivate ? [.. page.Select(entry => entry.Payload)]
+                : await root.AskAsync<IReadOnlyList<Literal?>>(new MemberMessages.GetOperations([.. page.Select(entry => entry.Hash)]), null, cancel)
+                    .ConfigureAwait(false);
+            foreach (var payload in payloads.OfType<Literal.Map>())
+            {
+                if (payload.Text(GuardedObject.Nonce) is { Length: MarkLength + 16 } nonce
+                    && ulong.TryParse(nonce.AsSpan(MarkLength), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out ulong record))
+                    yield return (record, nonce.StartsWith(_mark, StringComparison.Ordinal), Appended(payload));
+            }
         }
     }
+
+    // The operations of other nested logs are in the root's entries, too.
+    private Literal? Appended(Literal.Map payload)
+    {
+        string owner = log.Root.ToString();
+        while (payload["updatePayload"] is Literal.Map inner) (owner, payload) = (payload.Text("elementHash") ?? "", inner);
+        return owner == log.Id.ToString() ? payload["value"] : null;
+    }
+
+    // A log can be long. Only those records are kept in memory that no row finds by its nonce, and that one can be the same as.
+    private async Task FindRespelledAsync(IImportSource source, CancellationToken cancel)
+    {
+        HashSet<ulong> found = [];
+        HashSet<int> sought = [];
+        foreach (var row in source.Rows().Select(Named))
+        {
+            cancel.ThrowIfCancellationRequested();
+            if (ValueOf(row) is not { } value) continue;
+            ulong record = Next(value);
+            found.Add(record);
+            if (!_stored.Contains(record)) sought.UnionWith(_storedRows.HashesOf(row, value));
+        }
+        _count.Clear();
+        if (sought.Count == 0) return;
+        HashSet<(ulong, bool)> kept = [];   // two devices can have written one record at the same time
+        await foreach (var (record, isOwn, value) in ImportedAsync(cancel).ConfigureAwait(false))
+        {
+            if (value is null || found.Contains(record) || !sought.Contains(_storedRows.HashOf(value))) continue;
+            if (kept.Add((record, isOwn))) (isOwn ? _storedRows : _rowsByOthers).Add(value);
+        }
+    }
+
+    private ImportRow Named(ImportRow row) =>
+        HasProperties && row.Fields is { } fields ? row with { Fields = [.. fields.Select(f => KeyValuePair.Create(_names.Of(f.Key), f.Value))] } : row;
+
+    private Literal? ValueOf(ImportRow row) => HasProperties && row.Fields is { } fields
+        ? Literal.Map.FromPairs([.. fields.Where(f => f.Value is not null).Select(f => KeyValuePair.Create(f.Key, f.Value!))]) : row.Whole;
 
     /// <inheritdoc/>
     public override async Task TakeAsync(IReadOnlyList<ImportRow> rows, CancellationToken cancel)
     {
         var records = new List<(int Line, IObjectCommand Append)>();
-        foreach (var row in rows)
+        foreach (var row in rows.Select(Named))
         {
-            var value = type is { Properties.Count: > 0 } && row.Fields is { } fields ? Literal.Map.FromPairs([.. fields.Where(f => f.Value is not null).Select(f => KeyValuePair.Create(_names.Of(f.Key), f.Value!))]) : row.Whole;
+            var value = ValueOf(row);
             if ((value is null ? row.Problem ?? "it is empty" : WhyNot(value) ?? type?.WhyNot(value)) is { } why)
             {
                 Refuse(row.Line, why);
@@ -51,10 +111,15 @@ internal sealed class LogWriter(ObjectHandle log, ItemType? type, string name, I
             }
             Show(() => value!);
             ulong record = Next(value!);
-            bool isStored = _stored.Contains(record);
-            if (!isStored && _byOthers.Contains(record)) _twice++;
-            if (isStored) Keep();
-            else records.Add((row.Line, new ObjectMessages.Marked(string.Create(CultureInfo.InvariantCulture, $"{_mark}{record:x16}"), new LogMessages.Append(value!))));
+            if (_stored.Contains(record)) Keep();
+            else if (_storedRows.Take(row, value!)) KeepRespelled(row.Line);
+            else if (_storedRows.TakeUnsigned(row)) Refuse(row.Line, StoredRows.Unsigned);
+            else
+            {
+                if (_byOthers.Contains(record) || _rowsByOthers.Take(row, value!)) _twice++;
+                string nonce = string.Create(CultureInfo.InvariantCulture, $"{_mark}{record:x16}");
+                records.Add((row.Line, new ObjectMessages.Marked(nonce, new LogMessages.Append(value!))));
+            }
         }
         foreach (var some in records.Chunk(OperationsAtOnce)) await WriteAsync(() => log.ApplyAllAsync([.. some.Select(r => r.Append)]), some[^1].Line, some.Length).ConfigureAwait(false);
     }
@@ -75,4 +140,5 @@ internal sealed class LogWriter(ObjectHandle log, ItemType? type, string name, I
     }
 
     private const int MarkLength = 12;   // 72 bits
+    private const int PageEntries = 256;
 }

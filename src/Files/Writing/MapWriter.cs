@@ -3,6 +3,7 @@ using System.Text;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Files.Reading;
+using Hhs.Files.Spelling;
 using Hhs.Model;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Record;
@@ -42,11 +43,52 @@ internal sealed class MapWriter(ObjectHandle? map, ItemType? type, ImportOptions
     {
         foreach (string name in type?.Properties ?? []) _names.Add(name);
         if (Map is not null) await LookAtItemsAsync(Map, cancel).ConfigureAwait(false);
-        string[] columns = [.. source.Columns.Select(c => c.Name)];
-        if (columns.Length == 0) columns = [.. source.Rows().FirstOrDefault(row => row.Fields is not null)?.Fields!.Select(f => f.Key) ?? []];
+        string[] columns = ColumnsOf(source);
         _key = Options.Key is { } asked ? PropertyNames.Find(columns, asked) : columns.Contains(KeyBesideKey) ? KeyBesideKey : PropertyNames.Find(columns, KeyColumn) ?? PropertyNames.Find(columns, "id");
         if (_key is null) throw Options.Key is null ? NoKey(source, columns, cancel) : new($"there is no column '{Options.Key}'", nameof(ImportOptions.Key), columns);
         _keyIsProperty = _key != KeyBesideKey && (_key != KeyColumn) && (!PropertyNames.AreSame(_key, KeyColumn) || _names.Has(KeyColumn));
+        string[] properties = [.. columns.Distinct().Where(column => column != ItselfColumn && (column != _key || _keyIsProperty))];
+        if (properties.GroupBy(WithoutSlash).FirstOrDefault(same => same.Count() > 1) is { } twins)
+            throw new ImportException($"'{string.Join("' and '", twins.Take(2).Select(Reject.Excerpt))}' would be one property: rename one of these columns");
+        Notes.AddRange(_names.Assign([.. properties.Select(WithoutSlash)], IsMeant));
+
+        bool IsMeant(string column, string property) => type?.Properties.Contains(property) == true || HasValuesOf(source, column, property, cancel);
+    }
+
+    // A field of the record is KEY/PROPERTY.
+    private static string WithoutSlash(string column) => column.Replace('/', '-');
+
+    // Earlier releases wrote Price € into Price. The same file then goes there again, since it overwrites nothing.
+    private bool HasValuesOf(IImportSource source, string column, string property, CancellationToken cancel)
+    {
+        bool hasAny = false;
+        foreach (var row in source.Rows().Where(row => row.Fields is not null).DistinctBy(KeyIn))
+        {
+            cancel.ThrowIfCancellationRequested();
+            var (at, cell) = row.Fields!.Index().FirstOrDefault(field => WithoutSlash(field.Item.Key) == column);
+            if (cell.Key is null || !_items.TryGetValue(KeyIn(row), out var item)) continue;
+            var stored = item.Properties[property];
+            if (!IsSame(stored, cell.Value) && !(stored is Literal.String text && text.Value == row.Texts?[at])) return false;
+            hasAny |= stored is not null;
+        }
+        return hasAny;
+    }
+
+    // A key that is there counts before the value of the cell: 12.50 is a text in one file, and 12.5 in the next.
+    private string KeyIn(ImportRow row)
+    {
+        int at = row.Fields!.Count - 1;
+        while (at >= 0 && row.Fields[at].Key != _key) at--;
+        if (at < 0) return "";
+        string key = KeyOf(row.Fields[at].Value);
+        if (_items.Count == 0 || key.Length == 0) return key;
+        string? cell = row.Texts?[at];
+        if (cell is [not CellText.Mark, ..] && _items.ContainsKey(cell)) return cell;
+        // A Mac has letters with accents as two characters.
+        if (!Ascii.IsValid(key) && Accents.Spellings(key).FirstOrDefault(_items.ContainsKey) is { } spelled) return spelled;
+        if (cell != key) return key;
+        string?[] dates = [DateSpelling.Read(key, dayFirst: true), DateSpelling.Read(key, dayFirst: false)];
+        return dates.OfType<string>().Distinct().ToArray() is [var only] && _items.ContainsKey(only) ? only : key;
     }
 
     // Offers the columns that have another value in each row.
@@ -67,7 +109,7 @@ internal sealed class MapWriter(ObjectHandle? map, ItemType? type, ImportOptions
     private async Task LookAtItemsAsync(ObjectHandle record, CancellationToken cancel)
     {
         foreach (var item in await record.AskAsync<IReadOnlyList<StoredItem>>(new MapMessages.Get(), null, cancel).ConfigureAwait(false)) _items.Add(item.Key, item);
-        foreach (var item in _items.Values.Take(KnownMax)) foreach (var (name, _) in item.Properties.Entries) _names.Add(name);
+        foreach (var item in _items.Values) foreach (var (name, _) in item.Properties.Entries) _names.Add(name);
         var fields = _items.Count > 0 ? [] : await new RecordHandle(record).FieldsAsync(cancel: cancel).ConfigureAwait(false);
         if (fields.Any(field => StoredItem.Of(field.Name).Key is null)) throw new ImportException("the record has fields of its own, and is no map: import into another object");
         _isEmpty = _items.Count + fields.Count == 0;
@@ -110,6 +152,8 @@ internal sealed class MapWriter(ObjectHandle? map, ItemType? type, ImportOptions
         var known = old?.Properties ?? Literal.Map.Empty;
         var itself = properties.Find(p => p.Key == ItselfColumn).Value ?? old?.Itself ?? Literal.Boolean.True;
         properties.RemoveAll(p => p.Key == ItselfColumn);
+        // A spreadsheet has saved the barcode as 4.00638E+12, and the item still has all its digits.
+        properties.RemoveAll(p => p.Value is Literal.String text && RoundedCode.IsOf(text.Value, known[p.Key]));
         if (type?.WhyNot(itself.Equals(Literal.Boolean.True) ? MapOf([.. known.Entries.ToArray().Select(p => KeyValuePair.Create(p.Key, (Literal?)p.Value)), .. properties]) : itself) is { } unfit)
         {
             Refuse(row.Line, unfit);
@@ -147,13 +191,16 @@ internal sealed class MapWriter(ObjectHandle? map, ItemType? type, ImportOptions
         if (row.Problem is not null) return false;
         why = "it is no map of names and values";
         if (row.Fields is null) return false;
+        key = KeyIn(row);
+        if (IsRounded(key, row))
+        {
+            why = $"'{_key}' is {key}: a spreadsheet has cut digits off this key";
+            return false;
+        }
         foreach (var (column, value) in row.Fields)
         {
-            // A Mac has letters with accents as two characters.
-            if (column == _key) key = KeyOf(value) is var given && Ascii.IsValid(given) ? given : Accents.Spellings(given).FirstOrDefault(_items.ContainsKey) ?? given;
             if (column == _key && !_keyIsProperty) continue;
-            // A field of the record is KEY/PROPERTY.
-            string name = column == ItselfColumn ? column : _names.Of(column.Replace('/', '-'));
+            string name = column == ItselfColumn ? column : _names.Of(WithoutSlash(column));
             why = $"'{Reject.Excerpt(column)}' cannot be a property: it has no name, or one that is too long";
             if (name.Length is 0 or >= RecordPayloads.NameUnitsMax) return false;
             if (value is not null && WhyNot(value) is { } large)
@@ -168,6 +215,10 @@ internal sealed class MapWriter(ObjectHandle? map, ItemType? type, ImportOptions
             : _keys.Add(key) ? "" : $"'{_key}' is '{Reject.Excerpt(key)}', as in a line before";
         return why.Length == 0;
     }
+
+    // A key that is marked or named as a text is meant as it stands.
+    private bool IsRounded(string key, ImportRow row) =>
+        RoundedCode.Is(key) && !_items.ContainsKey(key) && row.Texts?.Contains(key) == true && !Options.Text.Contains(_key, StringComparer.OrdinalIgnoreCase);
 
     /// <summary>The key that a value stands for.</summary>
     public static string KeyOf(Literal? value) => value switch { null => "", Literal.String text => text.Value, _ => value.ToString() };
@@ -184,6 +235,4 @@ internal sealed class MapWriter(ObjectHandle? map, ItemType? type, ImportOptions
     // Apps keep 1.10 as text, see ItemJson.
     private static bool IsSameNumber(Literal? number, Literal? text) =>
         number is Literal.Number { Value: var value } && text is Literal.String { Value: var written } && double.TryParse(written, NumberStyles.Float, CultureInfo.InvariantCulture, out double same) && same == value;
-
-    private const int KnownMax = 100;
 }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Hhs.Files.Reading;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
@@ -12,7 +13,7 @@ internal abstract class RowWriter(ImportOptions options)
 
     private readonly List<ImportProblem> _problems = [];
     private readonly List<Literal> _first = [];
-    private int _added, _changed, _unchanged, _notTaken;
+    private int _added, _changed, _unchanged, _notTaken, _respelled, _respelledLine;
 
     /// <summary>What the only column of the object's export is called; null for a map.</summary>
     public abstract string? ValueName { get; }
@@ -30,8 +31,18 @@ internal abstract class RowWriter(ImportOptions options)
     public ImportReport Report(IImportSource source) => new()
     {
         Added = _added, Changed = _changed, Unchanged = _unchanged, NotTaken = _notTaken, Problems = _problems, First = _first, Line = Writes.Line, Columns = source.Columns,
-        Notes = Doubt is { } doubt ? [.. source.Notes, doubt] : source.Notes,
+        Notes = [.. source.Notes, .. Notes, .. ((string?[])[Respelled, Doubt]).OfType<string>()],
     };
+
+    /// <summary>Decisions about the columns, a sentence each.</summary>
+    protected List<string> Notes { get; } = [];
+
+    /// <summary>The names of a file's columns; of JSON, those in its first row.</summary>
+    protected static string[] ColumnsOf(IImportSource source) => source.Columns.Count > 0 ? [.. source.Columns.Select(column => column.Name)]
+        : [.. source.Rows().FirstOrDefault(row => row.Fields is not null)?.Fields!.Select(field => field.Key) ?? []];
+
+    private string? Respelled => _respelled == 0 ? null : string.Create(CultureInfo.InvariantCulture,
+        $"{_respelled} of the rows are stored in another spelling, and are not added again: the first is in line {_respelledLine}");
 
     /// <summary>What may be wrong with the rows that were taken; null for nothing.</summary>
     protected virtual string? Doubt => null;
@@ -45,6 +56,13 @@ internal abstract class RowWriter(ImportOptions options)
 
     /// <summary>A row is there already.</summary>
     protected void Keep() => _unchanged++;
+
+    /// <summary>A row is there already, but with a text for one of its numbers, or the like.</summary>
+    protected void KeepRespelled(int line)
+    {
+        if (_respelled++ == 0) _respelledLine = line;
+        Keep();
+    }
 
     /// <summary>Writes a row or several by one operation, unless it is only asked what would be.</summary>
     protected Task WriteAsync(Func<Task> write, int line, int added, int changed = 0)

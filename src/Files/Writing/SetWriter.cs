@@ -11,6 +11,7 @@ namespace Hhs.Files.Writing;
 internal sealed class SetWriter(ObjectHandle set, ImportOptions options) : RowWriter(options)
 {
     private readonly HashSet<ContentHash> _seen = [];
+    private StoredRows? _before;
 
     /// <inheritdoc/>
     public override string? ValueName => "element";
@@ -21,21 +22,24 @@ internal sealed class SetWriter(ObjectHandle set, ImportOptions options) : RowWr
     /// <inheritdoc/>
     public override async Task TakeAsync(IReadOnlyList<ImportRow> rows, CancellationToken cancel)
     {
-        var elements = new List<(int Line, Literal Element)>();
+        var elements = new List<(ImportRow Row, Literal Element)>();
         foreach (var row in rows)
         {
             if ((row.Whole is null ? row.Problem ?? "it is empty" : WhyNot(row.Whole)) is { } why) Refuse(row.Line, why);
-            else if (_seen.Add(CanonicalJson.Hash(row.Whole!))) elements.Add((row.Line, row.Whole!));
+            else if (_seen.Add(CanonicalJson.Hash(row.Whole!))) elements.Add((row, row.Whole!));
             else Keep();
         }
         Literal[] asked = [.. elements.Select(e => e.Element)];
         var known = await set.AskAsync<IReadOnlyList<bool>>(set.TypeId == GrowSetType.Id ? new GrowSetMessages.ContainsAll(asked) : new SetMessages.ContainsAll(asked), null, cancel).ConfigureAwait(false);
         var missing = new List<(int Line, Literal Element)>();
-        foreach (var ((line, element), isThere) in elements.Zip(known))
+        foreach (var ((row, element), isThere) in elements.Zip(known))
         {
             Show(() => element);
+            if (!isThere && row.Texts is not null) _before ??= await ElementsAsync(cancel).ConfigureAwait(false);
             if (isThere) Keep();
-            else missing.Add((line, element));
+            else if (_before?.Take(row, element) == true) KeepRespelled(row.Line);
+            else if (_before?.TakeUnsigned(row) == true) Refuse(row.Line, StoredRows.Unsigned);
+            else missing.Add((row.Line, element));
         }
         if (set.TypeId != GrowSetType.Id)
         {
@@ -49,5 +53,16 @@ internal sealed class SetWriter(ObjectHandle set, ImportOptions options) : RowWr
             written += part.Length;
             await WriteAsync(() => set.ApplyAsync(new GrowSetMessages.Add(part)), missing[written - 1].Line, part.Length).ConfigureAwait(false);
         }
+    }
+
+    // Asked at the first row that is missing, and so before the first write.
+    private async Task<StoredRows> ElementsAsync(CancellationToken cancel)
+    {
+        var stored = new StoredRows(Options);
+        if ((await set.AskAsync<PlainValue>(new ObjectMessages.GetValue(), null, cancel).ConfigureAwait(false)).Value is Literal.Array elements)
+        {
+            foreach (var element in elements.Items) stored.Add(element);
+        }
+        return stored;
     }
 }

@@ -165,6 +165,20 @@ public sealed class TableTests
     }
 
     [Theory]
+    [InlineData("Итого:")]
+    [InlineData("合計")]
+    [InlineData("Toplam")]
+    public void Totals_are_known_in_other_languages(string word) => Assert.Equal(2, Rows($"id,name,price\n1,Ann,1.5\n2,Bob,2.5\n{word},,4\n").Length);
+
+    [Fact]
+    public void Times_and_versions_do_not_decide_in_silence_what_a_point_means()
+    {
+        var source = File("id;start;sum\n1;8.30;1.234\n").Look(new(), null, CancellationToken.None);
+        Assert.Equal(["'sum' is read with a decimal point: 1.234 in line 2 is taken for 1.234"], source.Notes);
+        Assert.Equal(nameof(ImportOptions.Decimal), Refused(File("id;version;sum\n1;1.9;1.234\n2;1.10;5\n")).Option);
+    }
+
+    [Theory]
     [InlineData("id;x\n1;-23,45\n2;1.250\n3;7,5\n", -23.45, 1250, 7.5)]
     [InlineData("id;x\n1;1.250\n2;1.000.000\n3;0,5\n", 1250, 1_000_000, 0.5)]
     [InlineData("id;x\n1;23.45\n2;1,250\n3;7.5\n", 23.45, 1250, 7.5)]

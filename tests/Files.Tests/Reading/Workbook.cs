@@ -11,6 +11,9 @@ internal sealed record Workbook(params (string Name, bool IsHidden, object?[][] 
     /// <summary>A number, or a text, in a cell with a format.</summary>
     public sealed record Shown(object Value, string Format);
 
+    /// <summary>A number in a cell whose format the workbook has only the id of.</summary>
+    public sealed record BuiltIn(double Value, int Id);
+
     /// <summary>A date or time as strict workbooks have it.</summary>
     public sealed record Iso(string Value, string Format);
 
@@ -44,7 +47,7 @@ internal sealed record Workbook(params (string Name, bool IsHidden, object?[][] 
             Add(zip, "xl/workbook.xml", $"""<workbook xmlns="{Main}" xmlns:r="{Office}"><workbookPr date1904="{(From1904 ? 1 : 0)}"/><sheets>{string.Concat(Sheets.Select((s, i) => $"""<sheet name="{s.Name}" sheetId="{i + 1}" state="{(s.IsHidden ? "hidden" : "visible")}" r:id="rId{i + 1}"/>"""))}</sheets><calcPr fullCalcOnLoad="{(IsCalculatedLater ? 1 : 0)}"/></workbook>""");
             Add(zip, "xl/_rels/workbook.xml.rels", Relations([.. Sheets.Select((_, i) => ("worksheet", $"worksheets/sheet{i + 1}.xml")), ("styles", "styles.xml")]));
             foreach (var (i, sheet) in Sheets.Index()) Add(zip, $"xl/worksheets/sheet{i + 1}.xml", $"""<worksheet xmlns="{Main}"><sheetData>{string.Concat(sheet.Rows.Select(Row))}</sheetData>{(Merged.Length == 0 ? "" : $"<mergeCells>{string.Concat(Merged.Select(m => $"<mergeCell ref=\"{m}\"/>"))}</mergeCells>")}</worksheet>""");
-            Add(zip, "xl/styles.xml", $"""<styleSheet xmlns="{Main}"><numFmts>{string.Concat(_formats.Select((f, i) => $"<numFmt numFmtId=\"{170 + i}\" formatCode=\"{SecurityElement.Escape(f)}\"/>"))}</numFmts><cellStyleXfs><xf numFmtId="0"/></cellStyleXfs><cellXfs>{string.Concat(_formats.Select((_, i) => $"<xf numFmtId=\"{170 + i}\"/>"))}</cellXfs></styleSheet>""");
+            Add(zip, "xl/styles.xml", $"""<styleSheet xmlns="{Main}"><numFmts>{string.Concat(_formats.Select((f, i) => $"<numFmt numFmtId=\"{170 + i}\" formatCode=\"{SecurityElement.Escape(f)}\"/>"))}</numFmts><cellStyleXfs><xf numFmtId="0"/></cellStyleXfs><cellXfs>{string.Concat(_formats.Select((f, i) => $"<xf numFmtId=\"{(f is ['i', 'd', .. var id] ? id : $"{170 + i}")}\"/>"))}</cellXfs></styleSheet>""");
         }
         return bytes.ToArray();
     }
@@ -56,6 +59,7 @@ internal sealed record Workbook(params (string Name, bool IsHidden, object?[][] 
         null => "",
         bool truth => $"""<c r="{at}" t="b"><v>{(truth ? 1 : 0)}</v></c>""",
         Shown { Value: string text } shown => $"""<c r="{at}" s="{Style(shown.Format)}" t="inlineStr"><is><t>{text}</t></is></c>""",
+        BuiltIn built => Cell(at, new Shown(built.Value, $"id{built.Id}")),
         Iso iso => $"""<c r="{at}" s="{Style(iso.Format)}" t="d"><v>{iso.Value}</v></c>""",
         Shown shown => string.Create(CultureInfo.InvariantCulture, $"""<c r="{at}" s="{Style(shown.Format)}"><v>{shown.Value}</v></c>"""),
         Formula formula => $"""<c r="{at}"><f>B2*2</f>{(formula.Result is null ? "" : $"<v>{formula.Result}</v>")}</c>""",

@@ -70,6 +70,14 @@ public sealed class WorkbookTests
         Assert.Equal([Json(("id", 1), ("x", seen))], Rows(File(new Workbook(("A", false, [["id", "x"], [1, new Workbook.Shown(value, format)]])).ToBytes(), "a.xlsx")));
 
     [Theory]
+    [InlineData(45657, 56, "2024-12-31")]
+    [InlineData(0.354166666666667, 55, "8:30")]
+    [InlineData(0.354166666666667, 32, "8:30")]
+    [InlineData(45657, 71, "2024-12-31")]
+    public void Dates_and_times_of_East_Asia_and_Thailand_are_known_by_the_id_of_their_format(double value, int id, string seen) =>
+        Assert.Equal([Json(("id", 1), ("x", seen))], Rows(File(new Workbook(("A", false, [["id", "x"], [1, new Workbook.BuiltIn(value, id)]])).ToBytes(), "a.xlsx")));
+
+    [Theory]
     [InlineData("10:59:59.9999999999984025", "h:mm", "11:00")]
     [InlineData("1900-01-01T02:30:00", "[h]:mm", "26:30")]
     [InlineData("2024-12-31", "d/m/yyyy", "2024-12-31")]

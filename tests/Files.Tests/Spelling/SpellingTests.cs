@@ -51,6 +51,8 @@ public sealed class SpellingTests
     [InlineData(1234567890123456)]
     [InlineData(9007199254740991)]
     [InlineData(123456789012345)]
+    [InlineData(1.5e18)]
+    [InlineData(1e21)]
     public void A_number_that_is_written_can_be_read_in_one_way_alone(double number)
     {
         foreach (char mark in ".,")
@@ -58,6 +60,7 @@ public sealed class SpellingTests
             string text = NumberSpelling.Write(number, mark);
             Assert.True(NumberSpelling.TryRead(text, mark, out double same), text);
             Assert.Equal(number, same);
+            Assert.False(RoundedCode.Is(text), text);
             if (NumberSpelling.TryRead(text, mark == '.' ? ',' : '.', out double other)) Assert.Equal(number, other);
         }
     }
@@ -80,7 +83,7 @@ public sealed class SpellingTests
     [InlineData("31.12", null, null)]
     [InlineData("1.2.3.4", null, null)]
     [InlineData("12 Main Street", null, null)]
-    [InlineData("２０24-12-31", null, null)]
+    [InlineData("２０24-12-31", "2024-12-31", "2024-12-31")]
     public void A_date_is_read_by_the_order_of_day_and_month(string text, string? dayFirst, string? monthFirst)
     {
         Assert.Equal(dayFirst, DateSpelling.Read(text, dayFirst: true));

@@ -16,7 +16,9 @@ internal static partial class Parsers
         {
             string text = Text(bytes);
             NumberSpelling.HasUnit(text);
-            NumberSpelling.Decimals(text, '.');
+            NumberSpelling.WithoutUnit(text);
+            NearValue.Is(text);
+            RoundedCode.IsOf(text, 1);
             NumberSpelling.TryRead(text, ',', out _);
             return NumberSpelling.TryRead(text, '.', out double value) ? Reading.Taken(() => Utf8(NumberSpelling.Write(value, '.')), $"{value == Math.Floor(value)}") : Reading.No;
         }) { BytesPerByte = 200 },

@@ -1,0 +1,49 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+
+namespace Hhs.Files.Spelling;
+
+/// <summary>A number with a currency or another unit around it, such as -$12.50 or 60,00 €.</summary>
+/// <param name="Before">The text before the number.</param>
+/// <param name="Number">The number, without a sign.</param>
+/// <param name="Behind">The text behind the number.</param>
+internal readonly partial record struct Amount(string Before, string Number, string Behind)
+{
+    /// <summary>The parts of a text; null if there is not exactly one number in it.</summary>
+    public static Amount? In(string text)
+    {
+        text = Digits.Plain(text);
+        int first = text.AsSpan().IndexOfAnyInRange('0', '9'), last = text.AsSpan().LastIndexOfAnyInRange('0', '9');
+        if (first < 0) return null;
+        if (first > 0 && text[first - 1] is '.' or ',' && (first == 1 || !char.IsLetter(text[first - 2]))) first--;   // .5 kg, and not Fr.5
+        string number = text[first..(last + 1)];
+        if (!NumberSpelling.IsNumber(number)) number = number.Replace(' ', '\u00a0');   // an amount is no telephone number
+        return NumberSpelling.IsNumber(number) ? new(text[..first], number, text[(last + 1)..]) : null;
+    }
+
+    /// <summary>The number with its sign. Null where the text around it changes the value, as in 1.5k, 12.50 DR or &lt;5.</summary>
+    public string? Signed => Changing().IsMatch($"{Before} {Behind}") || IsMillions || CanBeCents ? null : IsNegative ? $"-{Number}" : Number;
+
+    /// <summary>The letters and signs of the unit; empty for none.</summary>
+    public string Unit => string.Concat((Before + Behind).Where(unit => char.IsLetter(unit) || IsCurrency(unit) || unit is '%' or '‰'));
+
+    // 12,- and 12:- and 500/- have no cents.
+    private bool IsNegative => Before.AsSpan().ContainsAny("-(") || Behind is ['-', ..] or [.., not ('.' or ',' or ':' or '/' or '-'), '-'];
+
+    // 5 m are metres, and £5m are not.
+    private bool IsMillions => Behind.Trim() is "m" or "b" && Before.Any(IsCurrency);
+
+    // Fr. -.50 is half a franc.
+    private bool CanBeCents => Before.EndsWith('-') && Number[0] is '.' or ',' && Before.Any(char.IsLetter);
+
+    private static bool IsCurrency(char unit) => char.GetUnicodeCategory(unit) == UnicodeCategory.CurrencySymbol;
+
+    // Debit and credit have opposite signs for a bank and for its customer. A triangle is a loss in Japan, and a gain in a list of shares.
+    private const string Sides = "[SHDC]|(?i:dr|cr|db|debit|credit|soll|haben|af|bij)";
+
+    private const string Multiples = "[kKMB]|[kKMT](?:EUR|CHF|USD|SEK)|T(?=€)|(?i:mn|bn|mio|mrd|mln|mld|mds?|mil|tsd|tkr|mkr|bin|rb|jt|lakhs?|lacs?|crores?"
+        + "|thousands?|[mb]illi[oa]\\p{L}+|milh\\p{L}+|mill[oó]n\\p{L}*|mily\\p{L}+|тыс|млн|млрд|ألف|مليون|هزار|میلیون|लाख|करोड़)";
+
+    [GeneratedRegex($@"[<>≤≥▲△▼▽千万萬億亿兆만억천]|ล้าน|(?<![\p{{L}}°/])(?:{Sides}|{Multiples})(?![\p{{L}}$/])", RegexOptions.CultureInvariant)]
+    private static partial Regex Changing();
+}

@@ -1,0 +1,41 @@
+using System.Text;
+
+namespace Hhs.Files.Spelling;
+
+/// <summary>Digits of any script, and the signs between them, as ASCII has them: ١٢٫٥, १२.५ and １２．５ are 12.5.</summary>
+internal static class Digits
+{
+    /// <summary>A text with such digits and signs, and without marks of the writing direction. A text without digits stays as it is.</summary>
+    public static ReadOnlySpan<char> Plain(ReadOnlySpan<char> text)
+    {
+        if (Ascii.IsValid(text) || !AreIn(text)) return text;
+        var plain = new StringBuilder(text.Length);
+        for (int i = 0; i < text.Length; i++)
+        {
+            // In Switzerland –.50 is half a franc.
+            if (text[i..] is ['–', '.' or ',', ..]) plain.Append('–');
+            else if (!Directions.Contains(text[i])) plain.Append(Plain(text[i]));
+        }
+        return plain.ToString();
+    }
+
+    /// <summary>The same for a string.</summary>
+    public static string Plain(string text) => Plain(text.AsSpan()) is var plain && plain.SequenceEqual(text) ? text : plain.ToString();
+
+    private static bool AreIn(ReadOnlySpan<char> text)
+    {
+        foreach (char unit in text) if (char.IsDigit(unit)) return true;
+        return false;
+    }
+
+    private static char Plain(char unit) => unit switch
+    {
+        >= '！' and <= '～' => (char)(unit - '！' + '!'),   // as wide as a Chinese character
+        '−' or '–' or '\u2010' or '\u2011' or '\u2012' => '-',
+        '\u066b' => '.',    // Arabic decimal separator
+        '\u066c' => '\'',   // Arabic thousands separator
+        _ => char.IsDigit(unit) ? (char)('0' + (int)char.GetNumericValue(unit)) : unit,
+    };
+
+    private const string Directions = "\u061c\u200e\u200f\u202a\u202b\u202c\u202d\u202e\u2066\u2067\u2068\u2069";
+}

@@ -1,0 +1,36 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using Hhs.Model.Json;
+
+namespace Hhs.Files.Spelling;
+
+/// <summary>A long code whose last digits are gone: a spreadsheet shows the barcode 4006381333931 as 4.00638E+12, and saves that.</summary>
+internal static partial class RoundedCode
+{
+    /// <summary>Whether a text is written so, with fewer digits than the code had.</summary>
+    public static bool Is(string text) => Parts(text) is not null;
+
+    /// <summary>Whether a spreadsheet can have made a text of a value.</summary>
+    public static bool IsOf(string text, Literal? value)
+    {
+        if (Parts(text) is not var (rounded, lastPlace)) return false;
+        double whole = value switch
+        {
+            Literal.Number number => number.Value,
+            Literal.String digits when double.TryParse(digits.Value, NumberStyles.None, CultureInfo.InvariantCulture, out double number) => number,
+            _ => double.NaN,
+        };
+        return Math.Abs(whole - rounded) <= lastPlace / 2;
+    }
+
+    private static (double Value, double LastPlace)? Parts(string text)
+    {
+        if (!text.Contains("E+", StringComparison.Ordinal) || Shape().Match(text) is not { Success: true } match) return null;
+        int missing = int.Parse(match.Groups["power"].ValueSpan, CultureInfo.InvariantCulture) - match.Groups["decimals"].Length;
+        return missing > 0 ? (double.Parse(text.Replace(',', '.'), CultureInfo.InvariantCulture), Math.Pow(10, missing)) : null;
+    }
+
+    // Codes of 12 to 22 digits: spreadsheets show shorter ones whole, and the numbers of parcels are the longest.
+    [GeneratedRegex(@"^[1-9](?:[.,](?<decimals>[0-9]{1,14}))?E\+0?(?<power>1[1-9]|2[01])\z", RegexOptions.ExplicitCapture)]
+    private static partial Regex Shape();
+}

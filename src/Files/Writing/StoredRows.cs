@@ -1,0 +1,146 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using Hhs.Files.Reading;
+using Hhs.Files.Spelling;
+using Hhs.Model.Json;
+
+namespace Hhs.Files.Writing;
+
+/// <summary>Rows that a log or set has, to be found again by a file whose columns are taken for something else.</summary>
+/// <remarks>
+/// The reference 4712 is a number in one bank statement, and a text in the next, where F-19 stands below it. A later release can also read
+/// more spellings than the one that stored a row. So a cell is the same as a stored value if its text can be read as that value.
+/// </remarks>
+/// <param name="options">The options of the import.</param>
+internal sealed partial class StoredRows(ImportOptions options)
+{
+    private readonly Dictionary<int, List<(Literal Value, int Count)>> _byHash = [];
+    private readonly Dictionary<string, string> _plainNames = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _withUnits = [.. options.Number.Select(PropertyNames.Plain)];
+
+    /// <summary>Adds a stored row.</summary>
+    public void Add(Literal value)
+    {
+        int hash = HashOf(value);
+        if (!_byHash.TryGetValue(hash, out var rows)) _byHash.Add(hash, rows = new(1));
+        int at = rows.FindIndex(row => row.Value.Equals(value));
+        if (at < 0) rows.Add((value, 1));
+        else rows[at] = (value, rows[at].Count + 1);
+    }
+
+    /// <summary>Whether a stored row is the same as one of the file. Each is found once, since a file can have two equal rows.</summary>
+    /// <param name="row">The file's row.</param>
+    /// <param name="value">The value that would be stored for it.</param>
+    public bool Take(ImportRow row, Literal value)
+    {
+        if (_byHash.Count == 0) return false;
+        foreach (var rows in HashesOf(row, value).Select(hash => _byHash.GetValueOrDefault(hash) ?? []))
+        {
+            int at = rows.FindIndex(stored => stored.Count > 0 && (stored.Value.Equals(value) || IsSame(stored.Value, row)));
+            if (at < 0) continue;
+            rows[at] = (rows[at].Value, rows[at].Count - 1);
+            return true;
+        }
+        return false;
+    }
+
+    /// <summary>Whether a row is stored without a minus that earlier releases overlooked, as in –£5 and 5 €-. It is found once.</summary>
+    public bool TakeUnsigned(ImportRow row)
+    {
+        if (_withUnits.Count == 0 || _byHash.Count == 0 || row is not { Fields: { } fields, Texts: { } texts }) return false;
+        KeyValuePair<string, Literal?>[] unsigned = [.. fields.Select((field, i) =>
+            field.Value is Literal.Number { Value: < 0 and var value } && !PlainMinus().IsMatch(texts[i]) ? new(field.Key, -value) : field)];
+        var earlier = row with { Fields = unsigned, Value = unsigned.Length == 1 ? unsigned[0].Value : null };
+        return !unsigned.SequenceEqual(fields) && Take(earlier, earlier.Whole!);
+    }
+
+    /// <summary>The reason why such a row is not taken.</summary>
+    public const string Unsigned = "it is stored without its minus, which earlier releases overlooked: correct the stored row";
+
+    /// <summary>The hashes that a stored row can have if it is the same as one of the file.</summary>
+    public IEnumerable<int> HashesOf(ImportRow row, Literal value)
+    {
+        yield return HashOf(value);
+        if (row is not { Fields: { } fields, Texts: { } texts }) yield break;
+        yield return fields.Count == 1 ? HashOf(texts[0]) : fields.Select((field, i) => HashOf(field.Key, texts[i])).Aggregate((sum, hash) => sum ^ hash);
+    }
+
+    /// <summary>A hash that is the same for all the ways to read a row.</summary>
+    public int HashOf(Literal row)
+    {
+        if (row is not Literal.Map map) return HashOf(row, _withUnits.Count > 0);
+        int hash = 0;
+        foreach (var (name, value) in map.Entries) hash ^= HashOf(name, value);
+        return hash;
+    }
+
+    private int HashOf(string name, Literal value) => HashOf(value, HasUnits(name)) is not 0 and var hash ? HashCode.Combine(PlainOf(name), hash) : 0;
+
+    // Without the place of the decimal mark, the sign, and the order of day and month; 0 for no value.
+    private static int HashOf(Literal value, bool hasUnits)
+    {
+        if (value is Literal.String text)
+        {
+            string cell = CellText.Read(text.Value);
+            if (CellText.IsNothing(cell)) return 0;
+            if ((DateSpelling.Read(cell, dayFirst: true) ?? DateSpelling.Read(cell, dayFirst: false)) is { } date)
+                return HashCode.Combine(date[..4], HashCode.Combine(date[5], date[6]) + HashCode.Combine(date[8], date[9]), date[10..]);
+            value = ValuesOf(hasUnits ? Amount.In(cell)?.Number ?? cell : cell).FirstOrDefault() ?? Unquoted(cell);
+        }
+        if (value is not Literal.Number number) return value.GetHashCode();
+        return HashCode.Combine(Math.Abs(number.Value).ToString("E14", CultureInfo.InvariantCulture)[..16]);
+    }
+
+    private bool IsSame(Literal stored, ImportRow row)
+    {
+        if (row is not { Fields: { } fields, Texts: { } texts }) return false;   // JSON says what its values are
+        if (fields.Count == 1) return IsSame(stored, fields[0].Value, texts[0], HasUnits(fields[0].Key));
+        if (stored is not Literal.Map map) return false;
+        var left = map.Entries.ToArray().ToDictionary(StringComparer.Ordinal);
+        foreach (var (i, (column, value)) in fields.Index().OrderBy(field => map.Has(field.Item.Key) ? 0 : 1))
+        {
+            string name = map.Has(column) ? column : left.Keys.FirstOrDefault(other => PlainOf(other) == PlainOf(column)) ?? column;
+            left.Remove(name, out var old);
+            if (!IsSame(old, value, texts[i], HasUnits(column))) return false;
+        }
+        return left.Count == 0;
+    }
+
+    private static bool IsSame(Literal? stored, Literal? value, string cell, bool hasUnits)
+    {
+        if (stored is null) return value is null || CellText.IsNothing(cell);
+        if (stored.Equals(value) || stored.Equals((Literal)cell)) return true;
+        // An app's decimal 800.50 is stored as a text, and exported as a number.
+        if (value is Literal.Number number)
+            return stored is Literal.String written && cell.EndsWith('0') && NumberSpelling.Decimal(written.Value) == number.Value;
+        if (value is not Literal.String text) return false;
+        if (stored is Literal.String old) return IsSame(old.Value, text.Value, cell);
+        if (ValuesOf(cell).Contains(stored)) return true;
+        // Earlier releases took 12.50 DR for 12.5.
+        return hasUnits && stored is Literal.Number was && Amount.In(cell) is { } amount && ValuesOf(amount.Number).Contains((Literal)Math.Abs(was.Value));
+    }
+
+    private static bool IsSame(string stored, string value, string cell)
+    {
+        // Earlier releases read a quote behind a backslash as the end of the value.
+        if (stored.Contains('\\') && value.Contains('"') && Unquoted(stored) == Unquoted(value)) return true;
+        return value == cell && (stored == DateSpelling.Read(cell, dayFirst: true) || stored == DateSpelling.Read(cell, dayFirst: false));
+    }
+
+    private static IEnumerable<Literal> ValuesOf(string cell)
+    {
+        if (NumberSpelling.TryRead(cell, '.', out double withPoint)) yield return withPoint;
+        if (NumberSpelling.TryRead(cell, ',', out double withComma)) yield return withComma;
+        if (CellText.Truth(cell) is { } truth) yield return truth;
+        if (CellText.Json(cell) is { } json) yield return json;
+    }
+
+    private static string Unquoted(string text) => text.Replace("\\", "", StringComparison.Ordinal).Replace("\"", "", StringComparison.Ordinal);
+
+    private bool HasUnits(string name) => _withUnits.Contains(PlainOf(name));
+
+    private string PlainOf(string name) => _plainNames.TryGetValue(name, out string? plain) ? plain : _plainNames[name] = PropertyNames.Plain(name);
+
+    [GeneratedRegex("^[^0-9]*[-−(]|[0-9][-−]")]
+    private static partial Regex PlainMinus();
+}
