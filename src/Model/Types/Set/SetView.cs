@@ -10,6 +10,7 @@ public sealed class SetView(ReplicatedSet set, DagVersion at, DagVersion from)
 {
     private readonly ObjectScope _scope = set.Scope;
     private readonly Lazy<Func<int, bool>?> _counts = new(() => set.Scope.Counting(set.Authority, from), isThreadSafe: false);
+    private int _beginning = -1;   // an entry with many tags and no delete: that of the initial elements, each of which asks about it
 
     /// <summary>Whether an entry counts in this view; always, in a set without an authority.</summary>
     /// <exception cref="MissingDependencyException">The capability object is not here, or lacks an entry.</exception>
@@ -116,5 +117,13 @@ public sealed class SetView(ReplicatedSet set, DagVersion at, DagVersion from)
 
     private TagFilter BarrierOn(Tag elements) => TagFilter.Of(elements, _scope.Tag(ReplicatedSet.BarrierTag.Key, ReplicatedSet.BarrierTag.Value));
 
-    private bool IsDelete(int entry, Tag deletes) => _scope.Log.TagsOf(entry).Contains(deletes);
+    private bool IsDelete(int entry, Tag deletes)
+    {
+        if (entry == _beginning) return false;
+        var tags = _scope.Log.TagsOf(entry);
+        if (tags.Count > FewTags && !tags.Any(tag => tag.Key == deletes.Key)) _beginning = entry;
+        return tags.Contains(deletes);
+    }
+
+    private const int FewTags = 16;
 }
