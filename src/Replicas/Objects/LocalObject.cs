@@ -293,6 +293,7 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
         {
             IsPrivate = replica.Object is SealedObject, Access = Standing.Access,
             EndedBy = Standing.End?.By, EndCause = Standing.End?.Cause ?? default, OnlyHere = Standing.End?.OnlyHere ?? 0,
+            WaitingForKey = Members?.WaitingForKeyAt(Standing) ?? 0,
             Moves = Members?.Moves is [_, ..] moves ? moves.Select(move => new ObjectMove(move.To, KeyId.Parse(move.Author))).ToArray() : [],
         };
 

@@ -67,6 +67,28 @@ public sealed class OwnDeviceTests : IAsyncDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task Late_texts_of_a_lost_device_are_counted_and_the_phrase_opens_them()
+    {
+        HhsNode lost = await _devices.NewAsync(), phone = await _devices.NewAsync();
+        var diary = await TextAsync(lost, "diary", "zebras");
+        var bob = await _devices.MemberAsync(lost, diary);
+        string words = await WriteDownAsync(lost);
+        await CarryAsync(lost, phone);
+        await phone.AddDeviceAsync(words, Cancel);
+
+        // The lost device never hears of the phone, so the key that it makes now is for itself and the phrase.
+        await (await lost.OpenAsync(diary, Cancel)).RemoveMemberAsync(PersonOf(bob), Cancel);
+        await WriteAsync(lost, diary, "no ");
+        await CarryAsync(lost, phone, diary);
+        Assert.Equal(("zebras", 1), (await ReadAsync(phone, diary), await WaitingAsync()));
+
+        await phone.AddDeviceAsync(words, Cancel);
+        Assert.Equal(("no zebras", 0), (await ReadAsync(phone, diary), await WaitingAsync()));
+
+        async Task<int> WaitingAsync() => (await (await phone.OpenAsync(diary, Cancel)).StatusAsync(Cancel)).WaitingForKey;
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task A_removal_that_leaves_the_device_reading_an_object_says_so()
     {
         HhsNode laptop = await _devices.NewAsync(), bob = await _devices.NewAsync();
