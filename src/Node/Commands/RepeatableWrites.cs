@@ -51,16 +51,17 @@ internal sealed class RepeatableWrites
             throw CommandException.BadInput("a set made with --for-originals has no room for the name of an import: leave --import out");
         string name = given ?? parsed.GetValue(Fresh) ?? NewName();
         var writes = new RepeatableWrites(handle, name, Short(new Literal.Array(handle.Id.ToString(), store.PublicKey.KeyId.ToString(), parsed.CommandResult.Command.Name, name)), isFound);
-        if (given is not null) await writes.FindAsync(cancel);
+        if (given is not null) await writes.FindAsync(handle.Id == handle.Root ? handle : await store.OpenAsync(handle.Root), cancel);
         return writes;
     }
 
-    private async Task FindAsync(CancellationToken cancel)
+    // The nonce is in the root's entry, also where that writes to a nested object.
+    private async Task FindAsync(ObjectHandle root, CancellationToken cancel)
     {
-        await foreach (var page in _handle.LogAsync(cancel).Chunk(PageEntries).WithCancellation(cancel))
+        await foreach (var page in root.LogAsync(cancel).Chunk(PageEntries).WithCancellation(cancel))
         {
             ContentHash[] entries = [.. page.Select(entry => entry.Hash)];
-            var operations = await _handle.AskAsync<IReadOnlyList<Literal?>>(new MemberMessages.GetOperations(entries), null, cancel);
+            var operations = await root.AskAsync<IReadOnlyList<Literal?>>(new MemberMessages.GetOperations(entries), null, cancel);
             foreach (var (i, said) in operations.Index()) Find(entries[i], said);
         }
     }

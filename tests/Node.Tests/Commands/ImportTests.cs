@@ -48,6 +48,16 @@ public sealed partial class ImportTests
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task An_import_into_a_nested_object_is_not_made_twice()
+    {
+        using var data = new DataFolder();
+        await TypeCommandsTests.Do(data, "create", "record", "page");
+        string log = (await data.HhsAsync("add", "page", "notes=log", "--json")).Json[0].GetProperty("entry").GetString()!;
+        for (int run = 0; run < 2; run++) await TypeCommandsTests.Do(data, "add", "page", "--child", log, "one", "two", "--import", "March");
+        Assert.Equal(2, (await TypeCommandsTests.Show(data, "page", "--child", log)).GetProperty("records").GetArrayLength());
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task Every_command_that_takes_many_things_knows_what_it_has_done()
     {
         using var data = new DataFolder();
