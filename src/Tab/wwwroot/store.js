@@ -14,15 +14,23 @@ export async function open(store, { isKept, locks: its = [] }) {
     folder = null;
     try {
       folder = await navigator.storage.getDirectory();
-      await openNewest(`${encodeURIComponent(store)}.hhs`, waited > LetGoMs);
-      return '';
+      await openNewest(`${encodeURIComponent(store)}.hhs`, waited > LetGoMs, `${encodeURIComponent(store)}.made`);
+      break;
     } catch (failure) {
       // In its private windows Safari says the same as of a fault that passes.
       if (!folder && !isKept && (failure.name === 'SecurityError' || waited > LetGoMs)) return `this browser keeps no files for this page (${failure.name})`;
       if (waited > GiveUpMs) throw new Error(`the store '${store}' does not open, its data is not touched: ${failure.name}, ${failure.message}`);
     }
   }
+  if (file.getSize() > 0 || !await has(`${encodeURIComponent(store)}.made`)) return '';
+  file.close();
+  throw new Error(`the store '${store}' has 0 bytes, so all that it held is gone. Delete this site's data in the browser to start empty`);
 }
+
+/** Marks the store as made. A tab that is closed while it first starts leaves an empty file, too, but no such mark. */
+export const markAsMade = store => folder.getFileHandle(`${encodeURIComponent(store)}.made`, { create: true }).catch(() => {});
+
+const has = one => folder.getFileHandle(one).then(() => true, () => false);
 
 /** Whether all that was written counts: not where another tab has taken over, or the browser has deleted the data of this site. */
 export const isOurs = () => proof ??= (async () => {
@@ -77,13 +85,14 @@ async function writeKey(bytes) {
 }
 
 // Nobody else can open a file that is open, and a tab that is suspended does not let go of it. Then its store goes on in a copy: NAME.hhs.2, .3 and so on.
-async function openNewest(first, isCopied) {
+async function openNewest(first, isCopied, mark) {
   const nameOf = number => number > 1 ? `${first}.${number}` : first, numbers = [1];
   for await (const one of folder.keys()) if (one.startsWith(`${first}.`) && +one.slice(first.length + 1) > 1) numbers.push(+one.slice(first.length + 1));
   numbers.sort((a, b) => a - b);
   let whole = numbers.length - 1;
   while (whole > 0 && await isCutOff(nameOf(numbers[whole]))) whole--;
   name = nameOf(numbers[whole]);
+  if (!await has(name)) await folder.removeEntry(mark).catch(() => {});   // the store was deleted on purpose
   try {
     for (const cutOff of numbers.slice(whole + 1)) await folder.removeEntry(nameOf(cutOff));
     file = await (await folder.getFileHandle(name, { create: true })).createSyncAccessHandle();

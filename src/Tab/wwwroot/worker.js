@@ -1,6 +1,6 @@
 // The peer itself: judges, stores and syncs. A worker, so that the page stays quick, and so that the browser's file system answers at once.
 import { dotnet } from './_framework/dotnet.js';
-import { calls as fileCalls, erasure, isOurs, isThere, open, openKey } from './store.js';
+import { calls as fileCalls, erasure, isOurs, isThere, markAsMade, open, openKey } from './store.js';
 
 const ports = new Map(), listeners = new Map();
 let page, started, last = 0;
@@ -83,6 +83,7 @@ async function start({ store, notKept, isWatched, ...how }) {
   page = (await runtime.getAssemblyExports('Hhs.Tab.dll')).Hhs.Tab.Page;
   const hasKeyFile = why === '' && await openKey(store, page.Load());
   const idempotent = page.Open(hasKeyFile).split(' '), identity = JSON.parse((await page.Call('peer.id', '{}')).slice(1));
+  if (why === '') await markAsMade(store);
   postMessage({ ready: true, notKept: why, idempotent, identity });
   // A browser does not tell a page that the data of its site were deleted.
   if (why === '') setInterval(async () => { if (!await isThere()) postMessage({ lost: true }); }, LookMs);

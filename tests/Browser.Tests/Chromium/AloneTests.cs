@@ -92,6 +92,29 @@ public sealed class AloneTests(ChromiumFixture chromium) : IClassFixture<Chromiu
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task A_store_that_has_lost_all_its_bytes_is_refused()
+    {
+        // The second worker finds the file emptied.
+        await using var site = await Site.StartAsync(workerBegins: """
+            const create = FileSystemFileHandle.prototype.createSyncAccessHandle;
+            FileSystemFileHandle.prototype.createSyncAccessHandle = async function () {
+              const file = await create.call(this);
+              file.truncate(0);
+              return file;
+            };
+
+            """);
+        var page = await ChromiumFixture.NewPageAsync(await chromium.StartAsync());
+        await page.GoToAsync($"{site.Address}blank.html");
+        Assert.Contains("the store 'hhs' has 0 bytes", await page.EvaluateFunctionAsync<string>("""
+            async () => {
+              await (await hhs.open()).close();
+              return hhs.open().then(() => 'it opens', failure => failure.message);
+            }
+            """), StringComparison.Ordinal);
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task A_page_can_show_why_a_peer_is_not_connected()
     {
         var browser = await chromium.StartAsync();
