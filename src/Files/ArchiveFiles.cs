@@ -19,7 +19,8 @@ public static class ArchiveFiles
     /// <exception cref="Hhs.Actors.Journal.JournalException">One of them is not here.</exception>
     /// <exception cref="IOException">The file cannot be written. A node's own files and SQLite databases are never replaced.</exception>
     public static Task<ArchiveReport> ExportArchiveAsync(this HhsNode node, IReadOnlyList<ContentHash> objects, string path, IProgress<long>? progress = null, CancellationToken cancel = default) =>
-        Task.Run(() => WholeFile.WriteAsync(path, isSecret: true, file => new ArchiveExport(node.Journal, file, progress, cancel).WriteAsync(objects)), cancel);
+        Task.Run(() => WholeFile.WriteAsync(path, isSecret: true,
+            file => new ArchiveExport(node.Journal, file, progress, cancel).WriteAsync(Given.Items(objects))), cancel);
 
     /// <summary>Takes the objects of an archive.</summary>
     /// <remarks>Each entry is checked and judged as if a peer had sent it. The same archive can be taken up after a stop: what is here is not taken again.</remarks>

@@ -45,7 +45,7 @@ public static class ObjectFiles
     /// <exception cref="IOException">The file cannot be written. A node's own files and SQLite databases are never replaced.</exception>
     public static async Task<int> ExportAsync(this ObjectHandle source, string path, ExportOptions? options = null, CancellationToken cancel = default)
     {
-        var format = FormatOf(path, options);
+        var format = FormatOf(Given.NotNull(path), options);
         // Spreadsheets take a text without a mark for one of another century.
         var encoding = new UTF8Encoding(encoderShouldEmitUTF8Identifier: format is FileFormat.Csv or FileFormat.Tsv && source.TypeId != TextType.Id);
         var status = await source.StatusAsync(cancel).ConfigureAwait(false);

@@ -29,6 +29,7 @@ public static class NodeQueries
         this HhsNode node, string sql, IReadOnlyList<object?>? parameters = null, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(node);
+        ArgumentNullException.ThrowIfNull(sql);
         return AskAsync(node, _ => Task.FromResult(sql), parameters ?? [], cancel);
     }
 

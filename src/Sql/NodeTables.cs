@@ -27,12 +27,13 @@ public static class NodeTables
         this HhsNode node, string target, IEnumerable<TableChoice> objects, bool takeEdits = false, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(node);
-        ArgumentNullException.ThrowIfNull(objects);
+        var chosen = Given.Items(objects);
+        cancel.ThrowIfCancellationRequested();
         var tables = Open(node, target);
         try
         {
             var names = new LocalNames(node.Journal);
-            foreach (var choice in objects)
+            foreach (var choice in chosen)
             {
                 await tables.TakeOverAsync(isSure: false, cancel).ConfigureAwait(false);
                 await tables.AddAsync(choice, names.TryFind(choice.Name, out var id) ? id : null, takeEdits, cancel).ConfigureAwait(false);

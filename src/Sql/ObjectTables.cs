@@ -105,11 +105,15 @@ public sealed partial class ObjectTables : IAsyncDisposable
     }
 
     /// <inheritdoc cref="TransactAsync(Func{DbConnection, Task}, CancellationToken)"/>
-    public Task TransactAsync(Action<DbConnection> write, CancellationToken cancel = default) => TransactAsync(connection =>
+    public Task TransactAsync(Action<DbConnection> write, CancellationToken cancel = default)
     {
-        write(connection);
-        return Task.CompletedTask;
-    }, cancel);
+        ArgumentNullException.ThrowIfNull(write);
+        return TransactAsync(connection =>
+        {
+            write(connection);
+            return Task.CompletedTask;
+        }, cancel);
+    }
 
     // The edits are committed. A caller that heard of a busy database now would write them again.
     private async Task WhenSettledAsync(string together, CancellationToken cancel)

@@ -21,7 +21,7 @@ public sealed partial class SpaceHandle
 {
     /// <summary>Adds a member of any type from its create payload.</summary>
     public async Task<SpaceMember> AddMemberAsync(string name, Literal.Map create, [Optional] IReadOnlyDictionary<string, string>? requires, CancellationToken cancel) =>
-        SpaceMember.Of(await WriteAsync(SpacePayloads.Member(name, Given.NotNull(create), requires), cancel).ConfigureAwait(false),
+        SpaceMember.Of(await WriteAsync(SpacePayloads.Member(NameOf(name), Given.NotNull(create), requires), cancel).ConfigureAwait(false),
             name, create.Text("type") ?? "");
 
     /// <summary>Adds a counter (action <c>add</c>).</summary>
@@ -72,6 +72,9 @@ public sealed partial class SpaceHandle
     public async Task<T> MemberAsync<T>(ContentHash id, CancellationToken cancel = default) where T : SpaceMember =>
         (await MembersAsync(cancel).ConfigureAwait(false)).OfType<T>().FirstOrDefault(member => member.Id == id)
         ?? throw new HhsException(new(RejectCode.InvalidOperation, $"the space has no such member {id} here"));
+
+    private static string NameOf(string name) => Given.NotNull(name).Length is > 0 and <= SpaceFormats.NameUnitsMax ? name
+        : throw new HhsException(new(RejectCode.InvalidOperation, $"the name of a member has 1 to {SpaceFormats.NameUnitsMax} characters"));
 
     private async Task<T> AddAsync<T>(string name, Literal.Map create, IReadOnlyDictionary<string, string>? requires, CancellationToken cancel) where T : SpaceMember =>
         (T)await AddMemberAsync(name, create, requires, cancel).ConfigureAwait(false);

@@ -68,13 +68,15 @@ public sealed class PublicCallTests
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_node_without_a_listener_and_an_empty_transaction_say_what_is_missing()
+    public async Task A_node_without_a_listener_an_empty_transaction_and_a_nameless_member_say_what_is_missing()
     {
         await using var node = await HhsNode.StartAsync(new());
         Assert.Contains("does not listen", Assert.Throws<InvalidOperationException>(() => node.Address()).Message, StringComparison.Ordinal);
         var space = await node.CreateSpaceAsync();
         var refused = await Assert.ThrowsAsync<HhsException>(() => space.TransactAsync(_ => { }));
         Assert.Equal("the transaction does nothing: give it at least one operation", refused.Why.Detail);
+        refused = await Assert.ThrowsAsync<HhsException>(() => space.AddCounterAsync(""));
+        Assert.StartsWith("the name of a member has 1 to", refused.Why.Detail, StringComparison.Ordinal);
     }
 
     private static async Task<string[]> HeldAsync(HhsNode node)
