@@ -24,7 +24,7 @@ internal sealed class TabEntrance(TabPeer peer)
         foreach (var id in Links.Objects) ComeIn(new(peer, id) { Followed = "" });
     }
 
-    /// <summary>Waits until something of an object is here. Of a private one also until it can be read, or nothing is under way that lets this device in.</summary>
+    /// <summary>Waits until something of an object is here. Of a private one also until it can be read, or nothing lets this device in.</summary>
     /// <exception cref="HhsException">The link of its invitation does not let this device in.</exception>
     public async Task WhenHereAsync(ObjectHandle handle, CancellationToken cancel = default)
     {
@@ -36,11 +36,12 @@ internal sealed class TabEntrance(TabPeer peer)
             idle = await IsUnderWayAsync(handle, cancel).ConfigureAwait(false) ? 0 : idle + 1;
             handle.TypeId = (await handle.StatusAsync(cancel).ConfigureAwait(false)).TypeId;
         }
-        if (handle.TypeId == SealedType.Id && Links.WhyNotIn(handle.Root) is { } why) throw new HhsException(why);
+        if (handle.TypeId == SealedType.Id && Links.RefusalFor(handle.Root) is { } refusal) throw refusal;
     }
 
-    /// <summary>The reason why a link has not let this device in, in the place of a refusal that says only that it is no member; else null.</summary>
-    public HhsException? Explain(HhsException refused, ContentHash id) => refused.Why == LocalObject.NotForUs && Links.WhyNotIn(id) is { } why ? new(why) : null;
+    /// <summary>The refusal of a device that is no member, with the reason why its link has failed; null for all other refusals.</summary>
+    public HhsException? Explain(HhsException refused, ContentHash id) =>
+        refused.Why == LocalObject.NotForUs ? Links.RefusalFor(id) : null;
 
     private async Task<bool> IsUnderWayAsync(ObjectHandle handle, CancellationToken cancel)
     {

@@ -111,6 +111,11 @@ internal sealed class NodeLink : IObjectHost
             object asked = message is ObjectsProtocol.ToObject to ? to with { Message = ObjectProtocol.Awaited.For(to.Message, patience) } : message;
             return Expect<T>(message, await AnswerAsync(asked, patience, either?.Token ?? _stopped.Token).ConfigureAwait(false));
         }
+        catch (HhsException refused) when (refused.Why == LocalObject.NotForUs && message is ObjectsProtocol.ToObject to && Facade is { } node
+            && new PendingLinks(node.Journal, node.Identity).RefusalFor(to.Id) is { } explained)
+        {
+            throw explained;
+        }
         catch (AskTimeoutException)
         {
             throw new HhsException(new(RejectCode.TimedOut, "the node did not answer in time; its log says why" + (Writes(message) ? NotKnown : "")));

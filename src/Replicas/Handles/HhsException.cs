@@ -4,10 +4,18 @@ using Hhs.Model.Hashing;
 namespace Hhs.Actors.Node;
 
 /// <summary>An operation was refused.</summary>
-public class HhsException(Reject why) : Exception(why.Detail)
+public class HhsException : Exception
 {
+    /// <summary>A refusal.</summary>
+    public HhsException(Reject why) : this(why, why.Detail)
+    {
+    }
+
+    /// <summary>A refusal whose message tells people more than the reason that code compares.</summary>
+    internal HhsException(Reject why, string message) : base(message) => Why = why;
+
     /// <summary>Why.</summary>
-    public Reject Why { get; } = why;
+    public Reject Why { get; }
 }
 
 /// <summary>Nothing of the object is here yet, so it can be neither read nor written.</summary>

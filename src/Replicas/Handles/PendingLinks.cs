@@ -1,5 +1,6 @@
 using System.Text;
 using Hhs.Actors.Journal;
+using Hhs.Actors.Objects;
 using Hhs.Actors.Private;
 using Hhs.Model;
 using Hhs.Model.Hashing;
@@ -33,9 +34,9 @@ internal sealed class PendingLinks(IJournal journal, SecretKey identity)
         Remove(StoreKeys.LinkRefused + id);
     }
 
-    /// <summary>Why the last link to an object has not let this device in; null where none has failed.</summary>
-    public Reject? WhyNotIn(ContentHash id) =>
-        journal.TryGetSetting(StoreKeys.LinkRefused + id, out var why) ? new Reject(RejectCode.Declined, Explained(Encoding.UTF8.GetString(why.Span))) : null;
+    /// <summary>The refusal of a device that is no member, with the reason why its last link has failed; null where none has.</summary>
+    public HhsException? RefusalFor(ContentHash id) =>
+        journal.TryGetSetting(StoreKeys.LinkRefused + id, out var why) ? new(LocalObject.NotForUs, Explained(Encoding.UTF8.GetString(why.Span))) : null;
 
     /// <summary>Comes into an object by the link that is kept for it, if there is one. Done when the device is in, or cannot come that way any more.</summary>
     public async Task ComeInAsync(ObjectHandle handle, CancellationToken cancel = default)
@@ -52,8 +53,11 @@ internal sealed class PendingLinks(IJournal journal, SecretKey identity)
         {
             why = refused.Why.Detail;
         }
-        // Another invitation may have come meanwhile.
-        if (!journal.TryGetSetting(StoreKeys.Link + id, out var now) || !now.Span.SequenceEqual(kept.Span)) return;
+        if (!journal.TryGetSetting(StoreKeys.Link + id, out var now) || !now.Span.SequenceEqual(kept.Span))
+        {
+            await ComeInAsync(handle, cancel).ConfigureAwait(false);   // another invitation may have come meanwhile
+            return;
+        }
         if (why is not null) journal.PutSetting(StoreKeys.LinkRefused + id, Encoding.UTF8.GetBytes(why));
         Remove(StoreKeys.Link + id);
     }

@@ -122,6 +122,23 @@ public sealed class LinkTests
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task A_collection_that_was_joined_by_a_closed_link_says_so_until_a_new_one_lets_in()
+    {
+        await using var ann = await HhsNode.StartAsync(Listening);
+        await using var bob = await HhsNode.StartAsync(new());
+        var shared = (await (await ann.PrivateMapAsync<string>("notes", cancel: Cancel)).RecordAsync(Cancel)).Object;
+        string closed = await shared.InviteAsync(MemberRight.Write, cancel: Cancel);
+        await shared.CloseLinkAsync(KeyId.Parse((await shared.AllLinksAsync(Cancel)).Links.Single().Link), Cancel);
+        var notes = await bob.PrivateMapAsync<string>("notes", cancel: Cancel);
+        await notes.JoinAsync(closed, Cancel);
+        await Eventually.Holds(() => new PendingLinks(bob.Journal, bob.Identity).Objects.Count == 0, "the link is refused");
+        Assert.Contains("used up or closed", (await Assert.ThrowsAsync<HhsException>(() => notes.CountAsync(Cancel))).Message, StringComparison.Ordinal);
+
+        await bob.JoinAsync(await shared.InviteAsync(MemberRight.Write, cancel: Cancel), Cancel);
+        Assert.Equal(0, await notes.CountAsync(Cancel));
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task A_link_is_closed_when_its_time_is_over_and_a_peer_is_there()
     {
         await using var ann = await HhsNode.StartAsync(Listening);
