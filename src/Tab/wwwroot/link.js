@@ -90,7 +90,7 @@ export class Link {
 
   /** Whoever answered has gone, and another does from now on. Whoever listens is told all anew. */
   beginAnew(identity) {
-    const isCleared = !!(identity && this.identity) && identity.keyId !== this.identity.keyId;
+    const isCleared = this.isOtherStore(identity);
     this.identity = identity;
     for (const [n, call] of [...this.#calls]) {
       const isRepeatable = !call.isHeard || this.#idempotent.has(call.message.call);
@@ -108,6 +108,8 @@ export class Link {
       this.send({ n, listen: write({ ...listener.args, all: true }) });
     }
   }
+
+  isOtherStore(identity) { return !!(identity && this.identity) && identity.keyId !== this.identity.keyId; }
 
   #tellCleared() {
     console.info(`hhs: ${cleared().message}`);

@@ -44,6 +44,7 @@ export class SharedLink extends Link {
   #unanswered = 0;   // how often that one was asked in vain whether it is there
   #isHidden = true;  // that one: browsers suspend such tabs
   #takeOver;
+  #frame = null;     // whose locks this tab uses, once the data of the site were deleted
 
   constructor(runtime, store, onLoading) {
     super();
@@ -72,13 +73,34 @@ export class SharedLink extends Link {
     await this.#turn?.close();
     this.#stay.abort();
     await this.#over;
+    this.#frame?.remove();
+  }
+
+  get #locks() { return (this.#frame?.contentWindow ?? window).navigator.locks; }
+
+  // Chromium deletes the locks of a site with its data. A page that was open keeps the old ones, which new tabs do not see: two would have the store.
+  // A new frame has the new ones. Answers whether this stay has ended.
+  async #renewLocks() {
+    const [stay, mine] = [this.#stay, tabLock(this.#id)], frame = document.createElement('iframe');
+    frame.style.display = 'none';
+    document.documentElement.append(frame);
+    const isSeen = await frame.contentWindow?.navigator.locks?.query().then(({ held }) => held.some(lock => lock.name === mine), () => true) ?? true;
+    if (isSeen || stay.signal.aborted) frame.remove();
+    else {
+      const before = this.#frame;
+      this.#over.then(() => before?.remove());
+      this.#frame = frame;
+      this.#endStay();
+      this.#enter();
+    }
+    return stay.signal.aborted;
   }
 
   #enter() {
     const { signal } = this.#stay = new AbortController(), channel = this.#channel = new BroadcastChannel(`hhs ${this.#store}`);
     this.#id = crypto.randomUUID();
     // Held as long as this tab stays: so the others see when it is gone.
-    this.#over = navigator.locks.request(tabLock(this.#id), async () => {
+    this.#over = this.#locks.request(tabLock(this.#id), async () => {
       channel.onmessage = ({ data }) => this.#hear(data);
       const looking = setInterval(() => this.#look(), LookMs);
       for (let steal = false; !signal.aborted;) steal = await this.#queue(signal, steal);
@@ -90,7 +112,12 @@ export class SharedLink extends Link {
 
   #exit() {
     this.assumeHeard();   // nobody hears the answers
+    this.#endStay();
+  }
+
+  #endStay() {
     this.#lose();
+    this.#leader = null;
     this.#stay.abort();
   }
 
@@ -101,7 +128,7 @@ export class SharedLink extends Link {
     this.#takeOver = () => waiting.abort(Suspended);
     this.#channel.postMessage({ who: true });
     try {
-      await navigator.locks.request(`hhs ${this.#store}`, steal ? { steal } : { signal: waiting.signal }, () => this.#lead());
+      await this.#locks.request(`hhs ${this.#store}`, steal ? { steal } : { signal: waiting.signal }, () => this.#lead());
     } catch (why) {
       if (why === Suspended) return true;
       this.#lose();   // to another tab, if it was here
@@ -114,7 +141,9 @@ export class SharedLink extends Link {
 
   // Has the store until it is closed, or lost.
   async #lead() {
-    const peer = this.#spare?.isAlive ? this.#spare : new PeerWorker(this.#runtime, this.#onLoading), turn = this.#turn = new Turn(peer, [`hhs ${this.#store}`, tabLock(this.#id)], (tab, message) => this.#tell(tab, message));
+    if (this.identity && await this.#renewLocks()) return;
+    const peer = this.#spare?.isAlive ? this.#spare : new PeerWorker(this.#runtime, this.#onLoading);
+    const turn = this.#turn = new Turn(peer, this.#locks, [`hhs ${this.#store}`, tabLock(this.#id)], (tab, message) => this.#tell(tab, message));
     peer.take = message => this.#pass(message);
     [this.#spare, this.#leader, this.#unanswered] = [null, null, 0];
     this.#announce();
@@ -171,12 +200,14 @@ export class SharedLink extends Link {
     if (who) this.#announce();
     else if (wish) this.hearWish(...wish);
     else if (peers) this.take({ n: 0 });
-    else if (leads && leads !== this.#leader && !this.#turn) this.#follow(leads, store);
+    else if ((starts || leads) && this.#turn) this.#renewLocks();
+    else if (leads && leads !== this.#leader) this.#follow(leads, store);
     else if (from && to === this.#turn?.id) this.#turn.do(from, message);
     else if (!from && to === this.#id) this.take(message);
   }
 
-  #follow(leader, { notKept, idempotent, identity, wishes }) {
+  async #follow(leader, { notKept, idempotent, identity, wishes }) {
+    if (this.isOtherStore(identity) && (await this.#renewLocks() || this.#turn || leader === this.#leader)) return;
     [this.#leader, this.#notKept, this.idempotent] = [leader, notKept, idempotent];
     for (const one of wishes) this.hearWish(...one);
     this.beginAnew(identity);
@@ -207,13 +238,14 @@ class Turn {
   id = crypto.randomUUID();
   isOpen = false;
   #peer;
+  #manager;
   #locks;   // of the store, and of this tab: the same holder has both
   #tell;
   #sure = null;
   #others = new Set();
   #ending = new AbortController();
 
-  constructor(peer, locks, tell) { [this.#peer, this.#locks, this.#tell] = [peer, locks, tell]; }
+  constructor(peer, manager, locks, tell) { [this.#peer, this.#manager, this.#locks, this.#tell] = [peer, manager, locks, tell]; }
 
   async open(store, isKept) {
     const { notKept, idempotent, identity } = await this.#peer.open({ store, isKept, locks: this.#locks });
@@ -222,7 +254,7 @@ class Turn {
   }
 
   async isOurs() {
-    const { held } = await navigator.locks.query(), [one, other] = this.#locks.map(name => held.find(lock => lock.name === name)?.clientId);
+    const { held } = await this.#manager.query(), [one, other] = this.#locks.map(name => held.find(lock => lock.name === name)?.clientId);
     return one === other;
   }
 
@@ -254,7 +286,7 @@ class Turn {
   #watch(tab) {
     if (this.#others.has(tab)) return;
     this.#others.add(tab);
-    navigator.locks.request(tabLock(tab), { signal: this.#ending.signal }, () => this.#peer.send({ gone: tab })).catch(() => {});   // granted when that tab is gone
+    this.#manager.request(tabLock(tab), { signal: this.#ending.signal }, () => this.#peer.send({ gone: tab })).catch(() => {});   // granted when that tab is gone
   }
 }
 

@@ -1,5 +1,4 @@
 using Microsoft.AspNetCore.Http;
-using PuppeteerSharp;
 
 namespace Hhs.Browser.Tests.Chromium;
 

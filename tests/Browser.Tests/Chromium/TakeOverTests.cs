@@ -73,6 +73,19 @@ public sealed class TakeOverTests(ChromiumFixture chromium) : IClassFixture<Chro
         Assert.Contains((answer, all), ((string, string)[])[("Unknown", "kept"), ("stored", "first,kept")]);
     }
 
+    [Fact(Timeout = Hang.Test), Trait("Category", "Release")]
+    public async Task Tabs_from_before_and_after_the_data_of_the_site_were_deleted_have_one_store()
+    {
+        var browser = await chromium.StartAsync();
+        var (first, second) = (await OpenAsync(browser), await OpenAsync(browser));
+        foreach (var page in (IPage[])[first, second])
+            await page.EvaluateFunctionAsync("() => { window.cleared = new Promise(told => h.onCleared(told)); }");
+        await first.Client.SendAsync("Storage.clearDataForOrigin", new { origin = chromium.Origin, storageTypes = "all" });
+        IPage[] pages = [first, second, await OpenAsync(browser)];
+        foreach (var (i, page) in pages.Index()) await page.EvaluateFunctionAsync("async i => { await window.cleared; await set.add(i); }", i);
+        foreach (var page in pages) Assert.Equal("0,1,2", await page.EvaluateFunctionAsync<string>("async () => (await set.all()).sort().join()"));
+    }
+
     private async Task<IPage> OpenAsync(IBrowserContext browser, Uri? site = null)
     {
         var page = await ChromiumFixture.NewPageAsync(browser);
