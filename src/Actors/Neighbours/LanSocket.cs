@@ -8,22 +8,19 @@ namespace Hhs.Actors.Neighbours;
 internal sealed class LanSocket : IDisposable
 {
     private readonly Socket _socket;
-    private readonly IPEndPoint _anybody;
     private readonly HashSet<long> _joined = [];
-    private readonly byte[] _buffer = new byte[Announcement.Length + 1];   // what is longer is seen to be so
 
     /// <exception cref="SocketException">Another program has the port for itself.</exception>
     /// <exception cref="InvalidOperationException">The environment forbids it.</exception>
     public LanSocket(AddressFamily family)
     {
         if (LanSwitch.IsOff) throw new InvalidOperationException("HHS_LAN is off");
-        _anybody = new(family == AddressFamily.InterNetwork ? IPAddress.Any : IPAddress.IPv6Any, Port);
         _socket = new(family, SocketType.Dgram, ProtocolType.Udp) { ExclusiveAddressUse = false };
         _socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.ReuseAddress, true);
         if (family == AddressFamily.InterNetwork) _socket.EnableBroadcast = true;
         try
         {
-            _socket.Bind(_anybody);
+            _socket.Bind(Anybody(family));
         }
         catch
         {
@@ -32,11 +29,27 @@ internal sealed class LanSocket : IDisposable
         }
     }
 
-    /// <summary>The next that somebody says. To be called again when that has been looked at: what comes faster is lost.</summary>
-    public async Task<(byte[] Bytes, IPAddress From)> HearAsync()
+    /// <summary>The next announcement. To be called again when that has been looked at: what comes faster is lost.</summary>
+    public Task<(Announcement Said, IPAddress From)> HearAsync() => HearAsync(_socket);
+
+    /// <summary>The next announcement at a socket. Other packets are passed over.</summary>
+    /// <exception cref="SocketException">The socket itself has failed.</exception>
+    internal static async Task<(Announcement Said, IPAddress From)> HearAsync(Socket socket)
     {
-        var heard = await _socket.ReceiveFromAsync(_buffer, _anybody).ConfigureAwait(false);
-        return (_buffer[..heard.ReceivedBytes], ((IPEndPoint)heard.RemoteEndPoint).Address);
+        byte[] buffer = new byte[Announcement.Length + 1];   // a longer packet is seen to be so
+        while (true)
+        {
+            try
+            {
+                // Yields, so that a flood does not keep the caller's thread.
+                var heard = await socket.ReceiveFromAsync(buffer, Anybody(socket.AddressFamily)).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+                if (Announcement.TryRead(buffer.AsSpan(0, heard.ReceivedBytes), out var said, out _)) return (said, ((IPEndPoint)heard.RemoteEndPoint).Address);
+            }
+            catch (SocketException failure) when (failure.SocketErrorCode is SocketError.MessageSize or SocketError.ConnectionReset or SocketError.NetworkReset)
+            {
+                // Windows reports a long packet, and an ICMP answer to one of ours, as a failure to receive.
+            }
+        }
     }
 
     /// <summary>Says something to all of a network, and hears them from then on; false where it cannot be reached just now.</summary>
@@ -57,6 +70,8 @@ internal sealed class LanSocket : IDisposable
     }
 
     public void Dispose() => _socket.Dispose();
+
+    private static IPEndPoint Anybody(AddressFamily family) => new(family == AddressFamily.InterNetwork ? IPAddress.Any : IPAddress.IPv6Any, Port);
 
     /// <summary>The port, for UDP; nodes are called at the same one of TCP if it is free.</summary>
     public const int Port = 24843;

@@ -56,6 +56,7 @@ internal sealed class NeighboursActor : HandlerActor, IWithTimers
         Receive<SayTick>(_ => Say());
         Receive<HearTick>(tick => Hear(tick.Socket));
         Receive<Heard>(OnHeard);
+        Receive<Deaf>(deaf => Timers.StartSingleTimer(deaf.Socket, new HearTick(deaf.Socket), HearAgainAfter));
     }
 
     /// <summary>These take part in an object that is to be found: whoever is near is asked to announce himself.</summary>
@@ -63,6 +64,9 @@ internal sealed class NeighboursActor : HandlerActor, IWithTimers
     /// <param name="Keys">Who.</param>
     /// <param name="IsToBegin">Whether to speak to the local network for that although the settings do not say so.</param>
     internal sealed record Seek(ContentHash Topic, IReadOnlyList<KeyId> Keys, bool IsToBegin);
+
+    /// <summary>Members say that a key takes part in these objects; none if it is forgotten.</summary>
+    internal sealed record Introduced(KeyId Key, IReadOnlyList<ContentHash> Topics);
 
     /// <summary>Who is heard. Answered by <see cref="Near"/>.</summary>
     internal sealed record GetNear;
@@ -89,7 +93,9 @@ internal sealed class NeighboursActor : HandlerActor, IWithTimers
 
     private sealed record NotAnswering(string Why);
 
-    private sealed record Heard(LanSocket Socket, byte[] Bytes, IPAddress From);
+    private sealed record Heard(LanSocket Socket, Announcement Said, IPAddress From);
+
+    private sealed record Deaf(LanSocket Socket);
 
     private sealed record HearTick(LanSocket Socket);
 
@@ -128,6 +134,10 @@ internal sealed class NeighboursActor : HandlerActor, IWithTimers
         Receive<DiscoveryProtocol.Carried>(OnCarried);
         Receive<MeshProtocol.AddPeer>(add => _neighbourhood.LearnForAll(new(add.Address.KeyId)));
         Receive<MeshProtocol.TopicJoined>(OnJoined);
+        Receive<Introduced>(introduced =>
+        {
+            if (_neighbourhood.Introduce(introduced.Key, introduced.Topics)) foreach (var topic in introduced.Topics) Name(topic);
+        });
         Receive<Seek>(seek =>
         {
             foreach (var key in seek.Keys) _neighbourhood.Learn(key, seek.Topic);
@@ -247,14 +257,14 @@ internal sealed class NeighboursActor : HandlerActor, IWithTimers
     }
 
     private void Hear(LanSocket socket) =>
-        socket.HearAsync().PipeTo(Self, success: heard => new Heard(socket, heard.Bytes, heard.From), failure: _ => new Heard(socket, [], IPAddress.None));
+        socket.HearAsync().PipeTo(Self, success: heard => new Heard(socket, heard.Said, heard.From), failure: _ => new Deaf(socket));
 
     private void OnHeard(Heard heard)
     {
-        if (heard.Bytes.Length == 0) Timers.StartSingleTimer(heard.Socket, new HearTick(heard.Socket), HearAgainAfter);
-        else Hear(heard.Socket);
+        Hear(heard.Socket);
+        var said = heard.Said;
         // What was sent from elsewhere must not make us call there.
-        if (!Announcement.TryRead(heard.Bytes, out var said, out _) || !_networks.Any(network => network.Has(heard.From))) return;
+        if (!_networks.Any(network => network.Has(heard.From))) return;
         string host = heard.From.AddressFamily == AddressFamily.InterNetwork ? $"{heard.From}" : $"[{heard.From}]";
         if (_neighbourhood.Hear(host, said, Now) is { } key)
         {

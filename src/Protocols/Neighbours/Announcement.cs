@@ -3,6 +3,7 @@ using System.Buffers.Text;
 using System.Diagnostics.CodeAnalysis;
 using Hhs.Model;
 using Hhs.Model.Identity;
+using Hhs.Protocols.Swarm;
 
 namespace Hhs.Protocols.Neighbours;
 
@@ -59,7 +60,7 @@ internal sealed class Announcement
     public static string KnockOf(KeyId called, ReadOnlySpan<byte> nonce) => Base64Url.EncodeToString(KeyProof.Of(called, KnockPurpose, nonce));
 
     /// <summary>The first part of that path.</summary>
-    public const string KnockPath = "near";
+    public const string KnockPath = SwarmCandidate.KnockPath;
 
     private static ReadOnlySpan<byte> Magic => "hhs1"u8;
     private static ReadOnlySpan<byte> Purpose => "hhs-actors/lan/1\0"u8;

@@ -13,6 +13,7 @@ namespace Hhs.Protocols.Neighbours;
 internal sealed class Neighbourhood(KeyId self)
 {
     private readonly KnownKeys _known = new(KeysMax);
+    private readonly Dictionary<KeyId, HashSet<ContentHash>> _introduced = [];   // apart, so that hearsay takes no known key's place
     private readonly Dictionary<(string Host, int Port), Heard> _heard = [];
     private TimeSpan _countedFrom;
     private int _computed;
@@ -33,7 +34,7 @@ internal sealed class Neighbourhood(KeyId self)
             return null;
         }
         if (!MayCompute(now) || said.IsOf(self)) return null;
-        var key = _known.Find(said.IsOf);
+        var key = _known.Find(said.IsOf) ?? _introduced.Keys.Where(said.IsOf).Cast<KeyId?>().FirstOrDefault();
         foreach (var (silent, heard) in _heard) if (now - heard.At > HeardLasts) _heard.Remove(silent);
         // Nobody takes a neighbour's place by using his address.
         if (key is null && _heard.GetValueOrDefault(place)?.Key is not null) return null;
@@ -56,10 +57,20 @@ internal sealed class Neighbourhood(KeyId self)
         _known.AddForAll(key);
     }
 
+    /// <summary>Members say that a key takes part in these objects, and in no others. Answers whether it has been heard here.</summary>
+    public bool Introduce(KeyId key, IReadOnlyCollection<ContentHash> topics)
+    {
+        _introduced.Remove(key, out var before);
+        if (topics.Count == 0 || _introduced.Count >= KeysMax) return false;
+        if (before is null) Recognize(key);
+        _introduced.Add(key, [.. topics]);
+        return _heard.Values.Any(heard => heard.Key == key);
+    }
+
     /// <summary>The object is not here any more.</summary>
     public void Forget(ContentHash topic) => _known.Forget(topic);
 
-    public bool TakesPart(KeyId key, ContentHash topic) => _known.TakesPart(key, topic);
+    public bool TakesPart(KeyId key, ContentHash topic) => _known.TakesPart(key, topic) || _introduced.GetValueOrDefault(key)?.Contains(topic) == true;
 
     /// <summary>Who of those that are near takes part in an object, and where each is called.</summary>
     public IReadOnlyList<SwarmCandidate> Near(ContentHash topic, TimeSpan now) =>
@@ -67,7 +78,7 @@ internal sealed class Neighbourhood(KeyId self)
         .. from place in _heard
            let heard = place.Value
            where now - heard.At <= HeardLasts
-           from key in heard.Key is { } known && _known.TakesPart(known, topic) ? [known] : (KeyId[])[]
+           from key in heard.Key is { } known && TakesPart(known, topic) ? [known] : (KeyId[])[]
            select new SwarmCandidate(key, AddressOf(place.Key.Host, heard.Said, key)),
     ];
 
@@ -93,7 +104,7 @@ internal sealed class Neighbourhood(KeyId self)
     private bool MayCompute(TimeSpan now)
     {
         if (now - _countedFrom >= TimeSpan.FromSeconds(1)) (_countedFrom, _computed) = (now, 0);
-        return (_computed += 1 + _known.Count) <= ProofsPerSecondMax;
+        return (_computed += 1 + _known.Count + _introduced.Count) <= ProofsPerSecondMax;
     }
 
     private sealed class Heard(Announcement said, KeyId? key, TimeSpan at)

@@ -60,6 +60,8 @@ public sealed class TopicSwarm(KeyId self, SwarmSettings settings)
             known.NamedAt = now;
             return;
         }
+        // After a night a neighbour would have dozens, and dialling them would keep all others waiting.
+        foreach (var (old, attempts) in _candidates) if (!attempts.IsDialling && candidate.Renews(old)) _candidates.Remove(old);
         if (_candidates.Count >= settings.CandidatesMax)
         {
             var worst = _candidates.Where(c => !c.Value.IsDialling && c.Value.Failures > 0).OrderByDescending(c => c.Value.Failures).FirstOrDefault();

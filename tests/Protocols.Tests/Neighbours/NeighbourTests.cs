@@ -114,6 +114,31 @@ public class NeighbourTests
         Assert.InRange(announcer.Knocks.Count, 2, 10);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void An_introduced_key_is_recognized_for_its_objects_alone_until_it_is_forgotten(bool isHeardFirst)
+    {
+        var here = new Neighbourhood(Ann);
+        var said = Announcement.Make(Bob, Nonce, 7, asks: false);
+        if (isHeardFirst) Assert.Null(here.Hear("10.0.0.2", said, default));
+        Assert.Equal(isHeardFirst, here.Introduce(Bob, [Shopping]));
+        if (!isHeardFirst) Assert.Equal(Bob, here.Hear("10.0.0.2", said, default));
+        Assert.Equal(Bob, Assert.Single(here.Near(Shopping, default)).KeyId);
+        Assert.Empty(here.Near(Diary, default));
+        here.Introduce(Bob, []);
+        Assert.Empty(here.Near(Shopping, default));
+    }
+
+    [Fact]
+    public void Introduced_keys_take_no_known_keys_place()
+    {
+        var here = new Neighbourhood(Ann);
+        here.Learn(Bob, Shopping);
+        for (int i = 0; i <= Neighbourhood.KeysMax; i++) here.Introduce(KeyOf($"{i}"), [Shopping]);
+        Assert.Equal(Bob, here.Hear("10.0.0.2", Announcement.Make(Bob, Nonce, 7, asks: false), default));
+    }
+
     private static List<(int Second, bool Asks)> Said(Announcer announcer, int from, int until)
     {
         var said = new List<(int, bool)>();

@@ -229,6 +229,18 @@ public class TopicSwarmTests
         Assert.Equal([Candidate(3)], Dials(swarm.Advance(new SwarmInput.DialFailed(Candidate(1), At(60)))));
     }
 
+    [Fact]
+    public void Of_a_neighbours_knocks_at_one_place_only_the_newest_is_dialled()
+    {
+        var swarm = Swarm(Minutely with { DialsMax = 10 });
+        SwarmCandidate Knock(int port, int number) => Candidate(0) with { Address = $"ws://10.0.0.2:{port}/near/{number}" };
+        swarm.Advance(new SwarmInput.CandidatesFound([Knock(1, 1)], At(0)));
+        for (int i = 1; i <= 5; i++) swarm.Advance(new SwarmInput.CandidatesFound([Knock(2, i)], At(i)));
+        var dialled = Dials(swarm.Advance(new SwarmInput.Activated(At(10)))).ToList();
+        for (int second = 11; second < 20; second++) dialled.AddRange(Dials(swarm.Advance(new SwarmInput.TimerFired(At(second)))));
+        Assert.Equal([Knock(2, 5), Knock(1, 1)], dialled);
+    }
+
     private static TopicSwarm Swarm(SwarmSettings? settings = null) => new(Self, settings ?? Minutely);
 
     private static IEnumerable<SwarmCandidate> Dials(IEnumerable<SwarmEffect> effects) => effects.OfType<SwarmEffect.Dial>().Select(d => d.Candidate);
