@@ -10,6 +10,7 @@ internal sealed class HostsOnOneNetwork : IDisposable
     private readonly TunDevice _third;
     private readonly Thread _recording;
     private volatile bool _stopped;
+    private int _ports;
 
     public HostsOnOneNetwork()
     {
@@ -31,12 +32,18 @@ internal sealed class HostsOnOneNetwork : IDisposable
     {
         var host = new NetworkHost();
         _hosts.Add(host);
-        string port = $"port{_hosts.Count}";
-        _bridge.Inside("link", "add", port, "type", "veth", "peer", "name", "card", "netns", host.Name);
-        Connect(port);
-        if (address is not null) host.Inside("addr", "add", $"{address}/24", "broadcast", "+", "dev", "card");
-        host.Inside("link", "set", "card", "up");
+        Plug(host, "card", address);
         return host;
+    }
+
+    /// <summary>Gives a host a card on this network.</summary>
+    public void Plug(NetworkHost host, string card, string? address)
+    {
+        string port = $"port{++_ports}";
+        _bridge.Inside("link", "add", port, "type", "veth", "peer", "name", card, "netns", host.Name);
+        Connect(port);
+        if (address is not null) host.Inside("addr", "add", $"{address}/24", "broadcast", "+", "dev", card);
+        host.Inside("link", "set", card, "up");
     }
 
     public void Dispose()

@@ -12,8 +12,12 @@ internal sealed class NetworkCommand : IAsyncDisposable
     public static NetworkCommand Start(NetworkHost host, string data, params string[] arguments)
     {
         // 'ip netns exec' becomes the command: its process is the command's.
-        string[] all = ["netns", "exec", host.Name, host.Hhs, .. arguments, "--data", data];
-        return new(Process.Start(new ProcessStartInfo("ip", all) { RedirectStandardOutput = true })!);
+        // It also gives the command mounts of its own, so nobody else sees the list of names.
+        string[] names = host.HostsFile is { } file ? ["sh", "-c", "mount --bind \"$0\" /etc/hosts && exec \"$@\"", file] : [];
+        string[] all = ["netns", "exec", host.Name, .. names, host.Hhs, .. arguments, "--data", data];
+        var start = new ProcessStartInfo("ip", all) { RedirectStandardOutput = true };
+        if (host.HasLan) start.Environment["HHS_LAN"] = "on";
+        return new(Process.Start(start)!);
     }
 
     /// <summary>Runs a command to its end, and answers what it says.</summary>
@@ -27,13 +31,14 @@ internal sealed class NetworkCommand : IAsyncDisposable
     }
 
     /// <summary>The rest of the next line that begins with a text.</summary>
-    public async Task<string> AfterAsync(string start)
+    public async Task<string> AfterAsync(string start) =>
+        (await UntilAsync(line => line.StartsWith(start, StringComparison.Ordinal)))[start.Length..].Trim();
+
+    /// <summary>The next line of which something holds.</summary>
+    public async Task<string> UntilAsync(Predicate<string> isIt)
     {
-        while (await _process.StandardOutput.ReadLineAsync(TestContext.Current.CancellationToken) is { } line)
-        {
-            if (line.StartsWith(start, StringComparison.Ordinal)) return line[start.Length..].Trim();
-        }
-        throw new InvalidOperationException($"no line begins with '{start}'");
+        while (await _process.StandardOutput.ReadLineAsync(TestContext.Current.CancellationToken) is { } line) if (isIt(line)) return line;
+        throw new InvalidOperationException("the command has ended without the line that is waited for");
     }
 
     public async Task StopAsync()

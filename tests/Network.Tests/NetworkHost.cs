@@ -20,6 +20,12 @@ internal sealed class NetworkHost : IDisposable
     /// <summary>The executable that people run here.</summary>
     public string Hhs { get; init; } = Path.Combine(AppContext.BaseDirectory, "hhs");
 
+    /// <summary>Whether commands here may speak to the local network, which is the test's own.</summary>
+    public bool HasLan { get; set; }
+
+    /// <summary>A file that commands here see as the system's list of host names; null for the system's own.</summary>
+    public string? HostsFile { get; set; }
+
     /// <summary>Runs <c>ip</c> inside.</summary>
     public void Inside(params string[] arguments) => Ip(["-n", Name, .. arguments]);
 

@@ -76,7 +76,7 @@ internal sealed class StandbyActor : SecureLinkActor
         }
         switch (message)
         {
-            case DoorMessage.Standing:
+            case DoorMessage.Standing when !_isStanding:
                 Stay();
                 _isStanding = true;
                 _log.Info("Callers come by {0}", _setup.Relay);
@@ -100,6 +100,8 @@ internal sealed class StandbyActor : SecureLinkActor
         });
         Receive<NetworkChanged>(_ =>
         {
+            // After a sleep the relay may have given the connection up. A word shows that sooner than the next ping.
+            if (_isStanding && !IsStranded) Say(new DoorMessage.Stand(_setup.Secret).Write());
             if (!IsStranded) return;
             _trouble = "this machine has another address now";
             Context.Stop(Self);

@@ -4,6 +4,7 @@ using Akka.Event;
 using Hhs.Actors.Discovery;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
+using Hhs.Actors.Neighbours;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Private;
 using Hhs.Actors.Telemetry;
@@ -25,6 +26,8 @@ internal sealed class IntroductionsActor : HandlerActor, IWithTimers
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly long _started = Stopwatch.GetTimestamp();
     private readonly NetworkWatch _watch;
+    private readonly FirstWords _firstWords = new();
+    private IActorRef _neighbours = ActorRefs.Nobody;
     private Listening _listening = new([], []);
     private IReadOnlyList<AddressRange> _networks = [];
     private string _place = "";
@@ -43,7 +46,17 @@ internal sealed class IntroductionsActor : HandlerActor, IWithTimers
         ReceiveNews<DiscoveryProtocol.Carried>(carried => _introducer.Carry(carried.Topics, Now));
         ReceiveNews<MeshProtocol.TopicJoined>(OnJoined);
         ReceiveNews<MeshProtocol.TopicLeft>(OnLeft);
-        ReceiveNews<MeshProtocol.Introduced>(introduced => _introducer.Heard(introduced.Peer, introduced.Whom, Now, Today));
+        ReceiveNews<MeshProtocol.Introduced>(introduced =>
+        {
+            _introducer.Heard(introduced.Peer, introduced.Whom, Now, Today);
+            _firstWords.Done(introduced.Peer);
+        });
+        ReceiveNews<AwaitFirstWords>(_ => _firstWords.Await(Sender, Now));
+        ReceiveNews<OnLan>(lan =>
+        {
+            (_neighbours, _introducer.IsNear) = (lan.Neighbours, true);
+            TellNeighbours(_introducer.Keys);
+        });
         ReceiveNews<Listening>(listening =>
         {
             _listening = listening;
@@ -58,6 +71,12 @@ internal sealed class IntroductionsActor : HandlerActor, IWithTimers
 
     /// <summary>The node accepts connections there, and relays pass callers on to it.</summary>
     internal sealed record Listening(IReadOnlyList<Uri> Addresses, IReadOnlyList<PeerAddress> Doors);
+
+    /// <summary>The node speaks to the local network from now on, by this actor.</summary>
+    internal sealed record OnLan(IActorRef Neighbours);
+
+    /// <summary>Answered by <see cref="Status.Success"/> when the peers that were dialled have introduced the others, or have had time for it.</summary>
+    internal sealed record AwaitFirstWords;
 
     /// <summary>The object is dropped here.</summary>
     internal sealed record Forget(ContentHash Id);
@@ -88,6 +107,7 @@ internal sealed class IntroductionsActor : HandlerActor, IWithTimers
     protected override void PostStop()
     {
         _watch.Dispose();
+        _introducer.DayIs(Today);
         try
         {
             Keep(TakeChanged());
@@ -101,6 +121,7 @@ internal sealed class IntroductionsActor : HandlerActor, IWithTimers
     // All that comes may be a reason to tell, to dial or to store. What comes together is looked at together.
     private void ReceiveNews<T>(Action<T> handler) => Receive<T>(message =>
     {
+        _introducer.DayIs(Today);
         handler(message);
         LookAt(Now + GatherFor);
     });
@@ -122,28 +143,42 @@ internal sealed class IntroductionsActor : HandlerActor, IWithTimers
         if (!_isKeeping && _introducer.Changed.Count > 0)
         {
             _isKeeping = true;
+            TellNeighbours(_introducer.Changed);
             var changed = TakeChanged();
             StoreThreads.AskAsync(Context.System, () => Keep(changed)).PipeTo(Self, failure: _ => new Kept());   // they are met again
         }
         if (_introducer.NextAt is { } next) LookAt(next);
+        if (_firstWords.Look(Now) is { } until) LookAt(until);
+    }
+
+    private void TellNeighbours(IEnumerable<KeyId> keys)
+    {
+        if (_neighbours.IsNobody()) return;
+        foreach (var key in keys) _neighbours.Tell(new NeighboursActor.Introduced(key, [.. _introducer.Find(key)?.Objects ?? []]));
     }
 
     private void OnJoined(MeshProtocol.TopicJoined joined)
     {
         if (!ContentHash.TryParse(joined.Topic, out var id)) return;
-        _introducer.Joined(joined.Peer, joined.KeyId, id, joined.Dialled, joined.IsThroughDoor, Now, Today);
-        if (_introducer.Has(joined.Peer)) _sessions[joined.Peer] = Sender;
+        _introducer.Joined(joined.Peer, joined.KeyId, id, joined.Dialled, joined.IsThroughDoor, Now, Today, joined.TakesIntroductions);
+        if (!_introducer.Has(joined.Peer)) return;
+        // Peers on this machine alone have no addresses to tell.
+        bool mayIntroduce = joined is { TakesIntroductions: true, Dialled: { } at } && !new Uri(at).IsLoopback;
+        if (mayIntroduce && !_sessions.ContainsKey(joined.Peer)) _firstWords.Expect(joined.Peer, Now);
+        _sessions[joined.Peer] = Sender;
     }
 
     private void OnLeft(MeshProtocol.TopicLeft left)
     {
         if (ContentHash.TryParse(left.Topic, out var id)) _introducer.Left(left.Peer, id, Now);
-        if (!_introducer.Has(left.Peer)) _sessions.Remove(left.Peer);
+        if (_introducer.Has(left.Peer)) return;
+        _sessions.Remove(left.Peer);
+        _firstWords.Done(left.Peer);
     }
 
     private void LookAtNetworks()
     {
-        _networks = OwnPlaces.Networks();
+        _networks = OwnAddress.Networks();
         var addresses = OwnPlaces.Addresses(_setup.Announce, _listening.Addresses, _listening.Doors, _networks);
         string place = string.Join(' ', _networks.Select(network => Convert.ToHexString(network.One.Span)).Concat(addresses));
         if (place == _place) return;
@@ -192,9 +227,11 @@ internal sealed class IntroductionsActor : HandlerActor, IWithTimers
 
     private List<(KeyId Key, byte[]? Known)> TakeChanged()
     {
-        var changed = _introducer.Changed.Select(key => (key, _introducer.Find(key) is { HasAddress: true } member ? member.Write() : null)).ToList();
+        var changed = _introducer.Changed.Select(key => (key, ToKeep(_introducer.Find(key)))).ToList();
         _introducer.Changed.Clear();
         return changed;
+
+        byte[]? ToKeep(Acquaintance? member) => member?.CanBeFound(_setup.Self) == true ? member.Write() : null;
     }
 
     private Kept Keep(List<(KeyId Key, byte[]? Known)> changed)

@@ -134,6 +134,9 @@ public static class MeshProtocol
 
         /// <summary>Whether a relay passes on what is said.</summary>
         public bool IsThroughDoor { get; init; }
+
+        /// <summary>Whether both ends take introductions.</summary>
+        public bool TakesIntroductions { get; init; }
     }
 
     internal sealed record TopicLeft(string Topic, PeerId Peer);

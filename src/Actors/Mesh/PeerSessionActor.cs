@@ -254,7 +254,7 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
         });
         TellWatchers(new MeshProtocol.TopicJoined(topic, _self, remote.KeyId)
         {
-            Dialled = _setup.Dialled?.Endpoint.OriginalString, IsThroughDoor = _setup.IsThroughDoor,
+            Dialled = _setup.Dialled?.Endpoint.OriginalString, IsThroughDoor = _setup.IsThroughDoor, TakesIntroductions = abilities.TakesIntroductions,
         });
     }
 

@@ -89,9 +89,6 @@ public sealed partial class HhsNode
         return log;
     }
 
-    /// <summary>The addresses that others can dial, as far as this node knows.</summary>
-    internal IReadOnlyList<Uri> Reachable => [.. AnnouncedAddresses.Of(_settings.Announce, Listening, Doors).Select(address => new Uri(address))];
-
     /// <summary>Whether several nodes have one store.</summary>
     internal bool IsShared => _settings.Singletons.IsShared;
 

@@ -149,6 +149,7 @@ public sealed partial class HhsNode : IAsyncDisposable
     public ActorSystem System => _link.System;
 
     /// <summary>The address that a peer can be given for this node.</summary>
+    /// <remarks>For <c>0.0.0.0</c> or <c>[::]</c> it has the announced address, a name of the certificate, or the machine's first address.</remarks>
     /// <param name="index">Which of <see cref="Listening"/>.</param>
     /// <exception cref="InvalidOperationException">The node does not listen.</exception>
     /// <exception cref="ArgumentOutOfRangeException">It listens on fewer addresses.</exception>
@@ -158,7 +159,7 @@ public sealed partial class HhsNode : IAsyncDisposable
             throw new InvalidOperationException("the node has no address, since it does not listen: give it one in HhsSettings.Listen (hhs.listen)");
         ArgumentOutOfRangeException.ThrowIfNegative(index);
         ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual(index, Listening.Count);
-        return new(KeyId.Hash, Listening[index]);
+        return AddressesOf(Listening[index]).First();
     }
 
     /// <summary>Stays connected to a peer from now on.</summary>

@@ -67,8 +67,9 @@ internal sealed class NamedObjects(Func<CancellationToken, Task<HhsNode>> node) 
         var trackers = new List<InvitedTracker>();
         foreach (var address in at.Trackers) trackers.Add(ObjectInvitations.TryEndpoint($"{address.Endpoint}", out var endpoint, out string bad) ? new(address.KeyId?.Hash, endpoint) : throw Refusal(bad));
         var status = await (await at.OpenAsync(id, cancel).ConfigureAwait(false)).StatusAsync(cancel).ConfigureAwait(false);
-        bool isFoundOtherwise = trackers.Count > 0 || at.IsOnLan;
-        if (addresses.Length == 0 && status.Part is null) addresses = await at.Holders.FindAsync(id, !isFoundOtherwise, cancel).ConfigureAwait(false);
+        bool isFoundOtherwise = addresses.Length + trackers.Count > 0 || at.IsOnLan;
+        if (!at.HasNamedAddress && status.Part is null)
+            addresses = [.. addresses, .. await at.Holders.FindAsync(id, !isFoundOtherwise, cancel).ConfigureAwait(false)];
         if (addresses.Length == 0 && !isFoundOtherwise)
             throw Refusal("nobody could find it by an invitation, since no peer of this node has it: "
                 + "have the node listen (hhs.listen), or give it a relay (hhs.peers) or a tracker (hhs.trackers)");

@@ -3,7 +3,6 @@ using System.Text;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
-using Akka.Pattern;
 using Hhs.Actors.Audiences;
 using Hhs.Actors.Discovery;
 using Hhs.Actors.Doors;
@@ -183,13 +182,14 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
 
     private void StandBy(PeerAddress relay, IJournal journal)
     {
-        _doors.Add(DoorSecrets.AddressOf(_identity.KeyId, relay, journal));
+        // A relay that is named by 0.0.0.0 is on this machine.
+        var forCallers = relay with { Endpoint = DialableAddresses.Of(relay.Endpoint, [], _settings.Tls)[0] };
+        _doors.Add(DoorSecrets.AddressOf(_identity.KeyId, forCallers, journal));
         if (_settings.IsOffline) return;
         var (mesh, secret) = (_settings.Mesh, DoorSecrets.For(relay, journal));
         var transport = _transports[relay.Endpoint.Scheme];
-        var standby = StandbyActor.Props(new(relay, secret, Handshake, SystemRandom.Instance, transport, _mesh, mesh.HandshakeTimeout));
-        var again = Backoff.OnStop(standby, "connection", mesh.RedialMin, mesh.RedialMax, 0.25, maxNrOfRetries: -1).WithAutoReset(mesh.RedialMax);
-        Context.ActorOf(BackoffSupervisor.Props(again), $"standby-{_doors.Count}");
+        var standby = new StandbySetup(relay, secret, Handshake, SystemRandom.Instance, transport, _mesh, mesh.HandshakeTimeout);
+        Context.ActorOf(StandbyKeeperActor.Props(standby, mesh.RedialMin, mesh.RedialMax), $"standby-{_doors.Count}");
     }
 
     private static HashSet<KeyId> BlockedIn(IJournal journal)
@@ -285,6 +285,7 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
         var setup = new NeighboursSetup(_identity.KeyId, named, SystemRandom.Instance, _settings.Transport, _mesh, _discovery, _journal!) { AnswerAfter = answerAfter };
         _neighbours = Context.ActorOf(NeighboursActor.Props(setup), "neighbours");
         _discovery.Tell(new DiscoveryProtocol.AddSource(_neighbours, NeighbourPriority));
+        _introductions.Tell(new IntroductionsActor.OnLan(_neighbours));
     }
 
     private IReadOnlyList<string> Addresses => AnnouncedAddresses.Of(_settings.Announce, _listening, _doors);
@@ -372,6 +373,11 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
         Receive<ObjectsProtocol.TakePart>(_objects.Forward);
         Receive<ObjectsProtocol.Drop>(_objects.Forward);
         Receive<IntroductionsActor.Forget>(_introductions.Forward);
+        Receive<IntroductionsActor.AwaitFirstWords>(wait =>
+        {
+            if (_introductions.IsNobody()) Sender.Tell(new Status.Success(null));
+            else _introductions.Forward(wait);
+        });
         Receive<ObjectsProtocol.DropPart>(_objects.Forward);
         Receive<ObjectsProtocol.GetParts>(_objects.Forward);
         Receive<ObjectsProtocol.ToObject>(_objects.Forward);

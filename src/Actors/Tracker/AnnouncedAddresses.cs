@@ -1,5 +1,5 @@
-using System.Net;
 using Hhs.Actors.Mesh;
+using Hhs.Actors.Transport;
 using Hhs.Protocols.Tracker;
 
 namespace Hhs.Actors.Tracker;
@@ -14,9 +14,6 @@ public static class AnnouncedAddresses
 
     /// <summary>The same, and those at which relays pass callers on.</summary>
     internal static IReadOnlyList<string> Of(IReadOnlyList<Uri> announce, IReadOnlyList<Uri> listening, IReadOnlyList<PeerAddress> doors) =>
-        [.. (announce.Count > 0 ? announce : listening.Where(IsOneAddress)).Concat(doors.Select(door => door.Endpoint))
+        [.. (announce.Count > 0 ? announce : listening).Where(address => !DialableAddresses.IsUnspecified(address)).Concat(doors.Select(door => door.Endpoint))
             .Select(a => a.OriginalString.TrimEnd('/')).Where(DialAddress.IsValid).Distinct(StringComparer.Ordinal).Take(TrackerLimits.AddressesMax)];
-
-    private static bool IsOneAddress(Uri address) =>
-        !IPAddress.TryParse(address.DnsSafeHost, out var ip) || !(ip.Equals(IPAddress.Any) || ip.Equals(IPAddress.IPv6Any));
 }

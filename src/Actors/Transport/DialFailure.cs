@@ -6,12 +6,14 @@ namespace Hhs.Actors.Transport;
 /// <summary>Failures of dials in words: the system's own do not always say what is wrong.</summary>
 internal static class DialFailure
 {
-    public static string WordsOf(Exception failure)
+    public static string WordsOf(Exception failure, Uri address)
     {
         for (var cause = failure; cause is not null; cause = cause.InnerException)
         {
             switch (cause)
             {
+                case SocketException when DialableAddresses.IsUnspecified(address):
+                    return $"{address.Host} is for listening, and leads to no other machine: put that machine's address or name in its place";
                 case SocketException { SocketErrorCode: SocketError.HostNotFound or SocketError.TryAgain or SocketError.NoData }:
                     return "no machine of that name is found: check the name, and whether this machine is online";
                 case AuthenticationException { InnerException: null } when cause.Message.Contains("frame", StringComparison.Ordinal):

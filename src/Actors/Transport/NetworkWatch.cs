@@ -2,17 +2,19 @@ using System.Net.NetworkInformation;
 
 namespace Hhs.Actors.Transport;
 
-/// <summary>Watch on the addresses of this machine: tells when one comes or goes, until it is disposed.</summary>
+/// <summary>Watch on the networks of this machine: tells when an address, a link or a gateway comes or goes, until it is disposed.</summary>
 internal sealed class NetworkWatch : IDisposable
 {
-    private readonly NetworkAddressChangedEventHandler _changed;
+    private readonly Action _changed;
+    private Task<string> _links = Task.Run(Links);   // a node's start does not wait for it
 
     public NetworkWatch(Action changed)
     {
-        _changed = (_, _) => changed();
+        _changed = changed;
         try
         {
-            NetworkChange.NetworkAddressChanged += _changed;
+            NetworkChange.NetworkAddressChanged += OnAddress;
+            NetworkChange.NetworkAvailabilityChanged += OnAvailability;
         }
         catch (NetworkInformationException)
         {
@@ -20,5 +22,37 @@ internal sealed class NetworkWatch : IDisposable
         }
     }
 
-    public void Dispose() => NetworkChange.NetworkAddressChanged -= _changed;
+    public void Dispose()
+    {
+        NetworkChange.NetworkAddressChanged -= OnAddress;
+        NetworkChange.NetworkAvailabilityChanged -= OnAvailability;
+    }
+
+    private void OnAddress(object? sender, EventArgs args) => _changed();
+
+    // A cable or a laptop's Wi-Fi can come back with the same address. Linux reports that here, and every other change of a route, too.
+    private void OnAvailability(object? sender, NetworkAvailabilityEventArgs args)
+    {
+        string now = Links();
+        var before = Interlocked.Exchange(ref _links, Task.FromResult(now));
+        if (before is not { IsCompletedSuccessfully: true } || before.Result != now) _changed();
+    }
+
+    private static string Links()
+    {
+        try
+        {
+            return string.Join('\n',
+                from card in NetworkInterface.GetAllNetworkInterfaces()
+                where card.OperationalStatus is OperationalStatus.Up or OperationalStatus.Unknown
+                let properties = card.GetIPProperties()
+                from own in properties.UnicastAddresses
+                where !own.Address.IsIPv6LinkLocal   // every card that comes up gives itself one
+                select $"{own.Address} {string.Join(' ', properties.GatewayAddresses.Select(gateway => gateway.Address))}");
+        }
+        catch (NetworkInformationException)
+        {
+            return "";
+        }
+    }
 }

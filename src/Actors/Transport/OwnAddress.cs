@@ -1,5 +1,7 @@
 using System.Net;
+using System.Net.NetworkInformation;
 using System.Net.Sockets;
+using Hhs.Protocols.Introductions;
 
 namespace Hhs.Actors.Transport;
 
@@ -8,6 +10,17 @@ internal static class OwnAddress
 {
     /// <summary>This machine's end of a connection.</summary>
     public static IPAddress Of(Socket socket) => ((IPEndPoint)socket.LocalEndPoint!).Address;
+
+    /// <summary>The networks that the machine is in at present, each by its own address there.</summary>
+    public static IReadOnlyList<AddressRange> Networks() =>
+    [
+        .. from card in NetworkInterface.GetAllNetworkInterfaces()
+           where card.OperationalStatus is OperationalStatus.Up or OperationalStatus.Unknown && card.NetworkInterfaceType != NetworkInterfaceType.Loopback
+           let properties = card.GetIPProperties()
+           from own in properties.UnicastAddresses
+           orderby properties.GatewayAddresses.Count == 0, own.Address.AddressFamily   // those of containers and the like come last
+           select new AddressRange(own.Address.GetAddressBytes(), own.PrefixLength),
+    ];
 
     /// <summary>Whether the machine has an address at present. The system is asked: no list of interfaces has all that may be used.</summary>
     public static bool Has(IPAddress address)

@@ -38,20 +38,8 @@ internal static class PlainUpgrade
 
     /// <summary>A TCP connection.</summary>
     /// <exception cref="SocketException">Nobody can be reached there.</exception>
-    public static async Task<NetworkStream> ConnectAsync(string host, int port, CancellationToken cancel)
-    {
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        try
-        {
-            await socket.ConnectAsync(host, port, cancel).ConfigureAwait(false);
-            return new(socket, ownsSocket: true);
-        }
-        catch
-        {
-            socket.Dispose();
-            throw;
-        }
-    }
+    public static async Task<NetworkStream> ConnectAsync(string host, int port, CancellationToken cancel) =>
+        new(await HappyEyeballs.ConnectAsync(host, port, static socket => socket.NoDelay = true, cancel).ConfigureAwait(false), ownsSocket: true);
 
     private static string Request(Uri address, string key)
     {

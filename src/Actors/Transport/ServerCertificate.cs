@@ -22,6 +22,23 @@ internal sealed class ServerCertificate
         _files = new([_certificate, _key], Read, warn);
     }
 
+    /// <summary>The names and IP addresses that the certificate is for, without wildcards; none if it cannot be read.</summary>
+    public static IReadOnlyList<string> NamesIn(TlsSettings tls)
+    {
+        if (tls.Certificate is null) return [];
+        try
+        {
+            using var own = X509Certificate2.CreateFromPem(File.ReadAllText(tls.Certificate));
+            return [.. own.Extensions.OfType<X509SubjectAlternativeNameExtension>()
+                .SelectMany(names => names.EnumerateDnsNames().Concat(names.EnumerateIPAddresses().Select(address => $"{address}")))
+                .Where(name => Uri.CheckHostName(name) != UriHostNameType.Unknown)];
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException)
+        {
+            return [];   // the listener says why
+        }
+    }
+
     /// <summary>What TLS needs for a connection that begins now.</summary>
     public SslServerAuthenticationOptions Current() => _files.Current();
 

@@ -44,17 +44,15 @@ public sealed class TcpTransport(ConnectionLimits limits) : ITransport
         if (address.Port < 0) throw new TransportException($"cannot connect to {address}: name the port, such as tcp://192.0.2.7:4001");
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         deadline.CancelAfter(limits.DialTimeout);
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
         try
         {
-            ProbeIdle(socket);
-            await socket.ConnectAsync(address.DnsSafeHost, address.Port, deadline.Token).ConfigureAwait(false);
+            var socket = await HappyEyeballs.ConnectAsync(address.DnsSafeHost, address.Port, ProbeIdle, deadline.Token).ConfigureAwait(false);
             return new TcpFrameConnection(socket, address.Authority, limits, ended: null) { Local = OwnAddress.Of(socket) };
         }
         catch (Exception failure) when (failure is SocketException or OperationCanceledException)
         {
-            socket.Dispose();
-            string why = cancel.IsCancellationRequested ? "the dial was cancelled" : failure is SocketException ? DialFailure.WordsOf(failure) : $"no answer in {limits.DialTimeout.TotalSeconds} s";
+            string why = cancel.IsCancellationRequested ? "the dial was cancelled"
+                : failure is SocketException ? DialFailure.WordsOf(failure, address) : $"no answer in {limits.DialTimeout.TotalSeconds} s";
             throw new TransportException($"cannot connect to {address}: {why}", failure);
         }
     }

@@ -98,7 +98,7 @@ public sealed class WebSocketTransport(ConnectionLimits limits, TlsSettings? tls
         catch (Exception failure) when (failure is WebSocketException or SocketException or IOException or OperationCanceledException)
         {
             string why = trust?.Refusal ?? (cancel.IsCancellationRequested ? "the dial was cancelled"
-                : failure is OperationCanceledException ? $"no answer in {limits.DialTimeout.TotalSeconds} s" : DialFailure.WordsOf(failure));
+                : failure is OperationCanceledException ? $"no answer in {limits.DialTimeout.TotalSeconds} s" : DialFailure.WordsOf(failure, address));
             throw new TransportException($"cannot connect to {address}: {why}", failure);
         }
     }

@@ -27,6 +27,8 @@ internal sealed class DoorBook<TNode>(DoorSettings settings, IRandomSource rando
     private readonly Dictionary<string, Place> _waiting = new(StringComparer.Ordinal);   // by the tickets of the calls
     private readonly ConnectionPlaces<TNode> _places = new(settings.NodesMax, settings.NodesPerNetworkMax);
     private readonly RequestQuota<string> _calls = new(settings.CallsPerMinuteMax, TimeSpan.FromMinutes(1));
+    // Counted apart: a home that calls friends who are away must get through to one who is back.
+    private readonly RequestQuota<string> _misses = new(settings.CallsPerMinuteMax, TimeSpan.FromMinutes(1));
     private int _passed;
 
     /// <summary>Nodes that stand by.</summary>
@@ -70,10 +72,12 @@ internal sealed class DoorBook<TNode>(DoorSettings settings, IRandomSource rando
     public (TNode Node, string Ticket)? Call(string door, string network, TimeSpan now, out CallRefusal why)
     {
         why = CallRefusal.TooManyCalls;
+        if (!_doors.TryGetValue(door, out var place))
+        {
+            if (_misses.TryTake(network, now)) why = CallRefusal.Nobody;
+            return null;
+        }
         if (!_calls.TryTake(network, now)) return null;
-        why = CallRefusal.Nobody;
-        if (!_doors.TryGetValue(door, out var place)) return null;
-        why = CallRefusal.TooManyCalls;
         if (place.Waiting >= settings.WaitingMax) return null;
         why = CallRefusal.TooManyPassed;
         if (_passed >= settings.PassedMax || place.Passed >= settings.PassedPerNodeMax) return null;

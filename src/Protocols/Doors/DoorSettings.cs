@@ -18,7 +18,7 @@ public sealed record DoorSettings
     /// <summary>How long a node may take to answer.</summary>
     public TimeSpan AnswerWithin { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>Calls from one network in a minute.</summary>
+    /// <summary>Calls from one network in a minute. Those at doors where nobody stands are counted apart.</summary>
     public int CallsPerMinuteMax { get; init; } = 60;
 
     /// <summary>Connections that are passed on at once.</summary>

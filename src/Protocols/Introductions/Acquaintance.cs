@@ -27,10 +27,19 @@ internal sealed class Acquaintance(KeyId key)
     /// <summary>When he is to be dialled again, unless he is connected.</summary>
     public TimeSpan DialAt { get; set; } = TimeSpan.MaxValue;
 
+    /// <summary>The last dial while the member was away, and at how many addresses; null if there is none to repeat.</summary>
+    public (TimeSpan At, int Addresses)? Tried { get; set; }
+
+    /// <summary>When the last connection of this run ended.</summary>
+    public TimeSpan LeftAt { get; set; } = TimeSpan.MinValue;
+
+    /// <summary>Whether the member takes part in introductions, so that its key may be told without an address.</summary>
+    public bool HasAgreed => _said.ContainsKey(key);
+
     /// <summary>What is said of him, by those who say it.</summary>
     public IReadOnlyDictionary<KeyId, Introduction> Said => _said;
 
-    /// <summary>Whether somebody has named an address: without one there is nothing to keep.</summary>
+    /// <summary>Whether somebody has named an address.</summary>
     public bool HasAddress => _said.Values.Any(said => said.Addresses.Count > 0);
 
     /// <summary>The objects in which he takes part, as far as anybody says.</summary>
@@ -50,6 +59,12 @@ internal sealed class Acquaintance(KeyId key)
         _said[teller] = said;
         return true;
     }
+
+    /// <summary>Keeps that the member takes part in introductions; false if that was known. Its addresses stay.</summary>
+    public bool Agree() => _said.TryAdd(key, new(key, [], []));
+
+    /// <summary>Whether there is a way to find the member: an address, or a key that was introduced.</summary>
+    public bool CanBeFound(KeyId self) => HasAddress || _said.Keys.Any(teller => teller != self);
 
     /// <summary>Forgets that he took part in an object; false if nobody says so.</summary>
     public bool Forget(ContentHash id)

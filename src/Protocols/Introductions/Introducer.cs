@@ -1,6 +1,5 @@
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
-using Hhs.Protocols.Doors;
 using Hhs.Protocols.Swarm;
 using Hhs.Protocols.Tracker;
 
@@ -27,10 +26,20 @@ internal sealed class Introducer(KeyId self, int peersWanted)
     private readonly Dictionary<PeerId, Companion> _company = [];
     private readonly Dictionary<ContentHash, int> _peers = [];   // connections that carry an object
     private readonly RequestQuota<KeyId> _dials = new(DialsPerMinuteMax, TimeSpan.FromMinutes(1));
+    private readonly RequestQuota<KeyId> _hearsayRedials = new(DialsPerMinuteMax / 2, TimeSpan.FromMinutes(1));   // the rest is for the teller's news
+    private readonly RequestQuota<KeyId> _provenDials = new(ProvenDialsPerMinuteMax, TimeSpan.FromMinutes(1));
     private readonly RequestQuota<KeyId> _told = new(ToldPerMinuteMax, TimeSpan.FromMinutes(1));
     private HashSet<ContentHash> _carried = [];
     private IReadOnlyList<string> _own = [];
     private long _news;
+    private int _today;
+
+    /// <summary>Whether this node speaks to the local network.</summary>
+    /// <remarks>There a key is enough to find a member, so members without an address are introduced, too.</remarks>
+    public bool IsNear { get; set; }
+
+    /// <summary>The keys of all members that are known.</summary>
+    public IEnumerable<KeyId> Keys => _known.Keys;
 
     /// <summary>Members that are known.</summary>
     public int Count => _known.Count;
@@ -87,7 +96,8 @@ internal sealed class Introducer(KeyId self, int peersWanted)
     /// <param name="isThroughDoor">Whether a relay passes on what is said.</param>
     /// <param name="now">The time.</param>
     /// <param name="today">The day.</param>
-    public void Joined(PeerId peer, KeyId key, ContentHash id, string? dialled, bool isThroughDoor, TimeSpan now, int today)
+    /// <param name="takesIntroductions">Whether its hello says so.</param>
+    public void Joined(PeerId peer, KeyId key, ContentHash id, string? dialled, bool isThroughDoor, TimeSpan now, int today, bool takesIntroductions = false)
     {
         if (key == self) return;
         if (!_company.TryGetValue(peer, out var companion)) _company.Add(peer, companion = new(key, isThroughDoor) { TellAt = now + TellFirstAfter });
@@ -95,7 +105,8 @@ internal sealed class Introducer(KeyId self, int peersWanted)
         _peers[id] = _peers.GetValueOrDefault(id) + 1;
         var member = MemberOf(key, today);
         if (See(member, id, dialled) || member.Day != today) Changed.Add(key);
-        member.Day = today;
+        if (IsNear && takesIntroductions && member.Agree()) Changed.Add(key);
+        (member.Day, member.Tried) = (today, null);
         var circle = CircleOf(id);
         circle.Members.Add(member);
         circle.Version++;   // that he is here is news, too
@@ -109,7 +120,21 @@ internal sealed class Introducer(KeyId self, int peersWanted)
         if (--_peers[id] == 0) _peers.Remove(id);
         if (companion.Objects.Count > 0) return;
         _company.Remove(peer);
-        if (_known.TryGetValue(companion.Key, out var member)) DialSoon(member, now + LostAgainAfter);
+        if (!_known.TryGetValue(companion.Key, out var member)) return;
+        member.LeftAt = now;
+        DialSoon(member, now + LostAgainAfter);
+    }
+
+    /// <summary>Connected members count as met today. Else one whose connection has lasted for a month would be forgotten when it ends.</summary>
+    public void DayIs(int today)
+    {
+        if (today == _today) return;
+        _today = today;
+        foreach (var member in _company.Values.Select(one => Find(one.Key)).OfType<Acquaintance>().Where(member => member.Day != today))
+        {
+            member.Day = today;
+            Changed.Add(member.Key);
+        }
     }
 
     /// <summary>A peer has introduced somebody, or himself.</summary>
@@ -119,10 +144,11 @@ internal sealed class Introducer(KeyId self, int peersWanted)
         bool isOwnWord = said.Key == teller.Key;
         // In what he takes part himself is seen.
         var about = isOwnWord ? new(said.Key, said.Addresses, []) : new Introduction(said.Key, said.Addresses, said.Objects.Where(_carried.Contains));
-        if (!isOwnWord && (about.Objects.Count == 0 || about.Addresses.Count == 0)) return;
+        if (!isOwnWord && about.Objects.Count == 0) return;
         var member = MemberOf(said.Key, today);
         DialSoon(member, now);   // also where it is no news: he may be back
-        if (!member.Take(teller.Key, self, about)) return;
+        bool isNews = isOwnWord && about.Addresses.Count == 0 ? member.Agree() : member.Take(teller.Key, self, about);
+        if (!isNews) return;
         member.Day = today;
         Changed.Add(member.Key);
         if (!isOwnWord) return;
@@ -140,7 +166,9 @@ internal sealed class Introducer(KeyId self, int peersWanted)
     public IReadOnlyList<(ContentHash Object, bool HasOthers)> NewsFor(PeerId peer, TimeSpan now, int today)
     {
         if (!_company.TryGetValue(peer, out var to)) return [];
-        to.Pace.Made(now);
+        if (!to.IsJudgedAgain) to.Pace.Made(now);
+        (to.LookedAt, to.IsJudgedAgain) = (now, false);
+        to.Looks++;
         (to.Heard, to.TellAt) = (_news, to.Pace.NextAt > now + TellAgainAfter ? to.Pace.NextAt : now + TellAgainAfter);
         return [.. from id in to.Objects
                    where HasNews(to, id)
@@ -159,18 +187,21 @@ internal sealed class Introducer(KeyId self, int peersWanted)
         foreach (var id in objects)
         {
             if (!_circles.TryGetValue(id, out var circle)) continue;
-            to.Told[id] = circle.Version;
-            if (!isMember(id, to.Key)) continue;
+            bool mayKnow = isMember(id, to.Key);
+            // An invited guest connects first, and comes in a moment later.
+            if (!mayKnow && isMember(id, self) && to.Looks <= GuestLooksMax) (to.IsJudgedAgain, to.TellAt) = (true, to.LookedAt + TellFirstAfter);
+            else to.Told[id] = circle.Version;
+            if (!mayKnow) continue;
             maySeeUs = true;
             var others = circle.Members.Where(member => member.Key != to.Key && IsToldOf(member, today) && isMember(id, member.Key));
-            foreach (var member in others.OrderBy(member => Distance(member.Key, to.Key)).Take(OthersMax))
+            foreach (var member in others.OrderBy(member => (member.ProvenAddresses(self).Count == 0, Distance(member.Key, to.Key))).Take(OthersMax))
             {
                 if (!about.TryGetValue(member, out var shared)) about.Add(member, shared = []);
                 shared.Add(id);
             }
         }
         if (to.Objects.Any(id => HasNews(to, id))) to.Heard = -1;   // the rest has its turn later
-        Introduction[] us = maySeeUs && _own.Count > 0 ? [new(self, _own, [])] : [];
+        Introduction[] us = maySeeUs && (_own.Count > 0 || IsNear) ? [new(self, _own, [])] : [];
         return [.. us, .. about.Select(one => new Introduction(one.Key.Key, one.Key.ProvenAddresses(self), one.Value))];
     }
 
@@ -181,6 +212,7 @@ internal sealed class Introducer(KeyId self, int peersWanted)
     {
         var dials = new List<MemberDial>();
         foreach (var member in _known.Values.Where(member => member.DialAt <= now).ToList()) Dial(member, networks, now, dials);
+        HastenMissed();
         return dials;
     }
 
@@ -201,27 +233,53 @@ internal sealed class Introducer(KeyId self, int peersWanted)
         bool isForDirect = connections.Count > 0 && connections.All(one => one.IsThroughDoor);
         ContentHash[] wanted = isForDirect ? [.. connections.SelectMany(one => one.Objects).Distinct()]
             : [.. member.Objects.Where(id => _carried.Contains(id) && !connections.Any(one => one.Objects.Contains(id)))];
-        member.DialAt = TimeSpan.MaxValue;
+        (member.DialAt, member.Tried) = (TimeSpan.MaxValue, null);
         if (wanted.Length == 0) return;   // nothing in common, or all of it is shared already
         if (connections.Count == 0) wanted = [.. wanted.Where(id => _peers.GetValueOrDefault(id) < peersWanted)];
-        var addresses = (from one in member.Said
-                         from address in one.Value.Addresses
-                         where ToldAddress.MayBeDialled(address, networks) && !(isForDirect && IsDoor(address))
-                         group one.Key by address into tellers
-                         orderby IsDoor(tellers.Key)
-                         select (Address: tellers.Key, Teller: tellers.First())).ToList();
+        var addresses = MemberAddresses.Of(member, self, _own, networks).Where(one => !(isForDirect && one.IsDoor)).ToList();
         if (addresses.Count == 0) return;
-        if (connections.Count > 0 && !isForDirect) addresses = addresses[..1];   // he is asked over the connection that is there
-        bool isCut = wanted.Length == 0;
-        foreach (var (address, teller) in isCut ? [] : addresses)
-        {
-            if (_dials.TryTake(teller, now)) dials.AddRange(wanted.Select(id => new MemberDial(id, new(member.Key, address), isForDirect)));
-            else isCut = true;
-        }
+        if (connections.Count > 0 && !isForDirect) addresses = [addresses.MinBy(one => one.IsDoor)];   // he is asked over the connection that is there
+        var allowed = wanted.Length == 0 ? [] : addresses.Where(one => MayDial(member, one.Teller, now)).ToList();
+        foreach (var one in allowed.OrderBy(one => one.IsDoor))
+            dials.AddRange(wanted.Select(id => new MemberDial(id, new(member.Key, one.Address), isForDirect)));
         // Who has his turn later because there are peers enough, or his teller has caused dials enough, was not tried.
-        var pause = Pauses[Math.Min(isCut ? 0 : member.Tries++, Pauses.Length - 1)];
-        member.DialAt = now + (pause * (1 + (Distance(self, member.Key) / (4.0 * uint.MaxValue))));   // not at once with everybody else
+        var pause = Pauses[allowed.Count < addresses.Count ? 0 : Math.Min(member.Tries, Pauses.Length - 1)];
+        member.DialAt = now + (pause * (1 + (Spread(member) / 4)));
+        if (wanted.Length > 0) member.Tries++;
+        if (connections.Count == 0) member.Tried = (now, addresses.Count);
     }
+
+    private bool MayDial(Acquaintance member, KeyId teller, TimeSpan now)
+    {
+        if (teller == self) return _provenDials.TryTake(self, now);
+        bool isHearsayAgain = teller != member.Key && member.Tries > 0;
+        return (!isHearsayAgain || _hearsayRedials.TryTake(teller, now)) && _dials.TryTake(teller, now);
+    }
+
+    // Another peer of an object is no reason to wait: it may be cut off from the member, too.
+    private void HastenMissed()
+    {
+        bool canBeCalled = MemberAddresses.CanBeCalled(_own);
+        var missed = from member in _known.Values
+                     where member.Tried is not null
+                     let peers = FewestPeers(member)
+                     where peers < peersWanted
+                     orderby member.Said.ContainsKey(self) descending, peers == 0 descending, member.LeftAt descending, member.Day descending
+                     select member;
+        foreach (var (rank, member) in missed.Index())
+        {
+            var (at, addresses) = member.Tried!.Value;
+            var due = at + (RedialPace.Pause(rank, Math.Max(1, member.Tries), addresses, canBeCalled) * (1 - (Spread(member) / 16)));
+            if (due < member.DialAt) member.DialAt = due;
+        }
+    }
+
+    // Of the objects that the member shares with this node.
+    private int FewestPeers(Acquaintance member) =>
+        member.Objects.Where(_carried.Contains).Select(id => _peers.GetValueOrDefault(id)).DefaultIfEmpty(int.MaxValue).Min();
+
+    // From 0 to 1, so that not everybody dials at one moment.
+    private double Spread(Acquaintance member) => Distance(self, member.Key) / (double)uint.MaxValue;
 
     // Keeps what this node itself has seen of a member; false if it knew that.
     private bool See(Acquaintance member, ContentHash id, string? dialled)
@@ -243,10 +301,8 @@ internal sealed class Introducer(KeyId self, int peersWanted)
 
     private bool HasNews(Companion to, ContentHash id) => _circles.TryGetValue(id, out var circle) && to.Told.GetValueOrDefault(id) != circle.Version;
 
-    private static bool IsDoor(string address) => Door.IsDoor(new(address));
-
     // Only of whom this node can vouch for, and who was here lately.
-    private bool IsToldOf(Acquaintance member, int today) => today - member.Day <= DaysMax && member.ProvenAddresses(self).Count > 0;
+    private bool IsToldOf(Acquaintance member, int today) => today - member.Day <= DaysMax && (member.HasAgreed || member.ProvenAddresses(self).Count > 0);
 
     private IEnumerable<Companion> ConnectionsOf(KeyId key) => _company.Values.Where(one => one.Key == key);
 
@@ -271,7 +327,7 @@ internal sealed class Introducer(KeyId self, int peersWanted)
         if (_known.Count >= KnownMax)
         {
             var connected = _company.Values.Select(one => one.Key).ToHashSet();
-            var gone = _known.Values.MinBy(one => (connected.Contains(one.Key), one.ProvenAddresses(self).Count > 0, one.Day))!;
+            var gone = _known.Values.MinBy(one => (connected.Contains(one.Key), one.ProvenAddresses(self).Count > 0, one.Said.ContainsKey(self), one.Day))!;
             _known.Remove(gone.Key);
             Changed.Add(gone.Key);
             Leave(gone, gone.Objects);
@@ -297,6 +353,9 @@ internal sealed class Introducer(KeyId self, int peersWanted)
         public RequestPace Pace { get; } = new(perMinuteMax: 1, TellAtOnceMax);
         public TimeSpan TellAt { get; set; }
         public long Heard { get; set; } = -1;
+        public long Looks { get; set; }
+        public TimeSpan LookedAt { get; set; }
+        public bool IsJudgedAgain { get; set; }
     }
 
     /// <summary>Members that are remembered.</summary>
@@ -311,9 +370,13 @@ internal sealed class Introducer(KeyId self, int peersWanted)
     /// <summary>Dials for what one teller has told.</summary>
     public const int DialsPerMinuteMax = 8;
 
+    /// <summary>Dials of addresses at which this node has reached a member before, all together.</summary>
+    public const int ProvenDialsPerMinuteMax = 48;
+
     /// <summary>Introductions that are taken of one teller. Further ones are passed over: he tells them again.</summary>
     public const int ToldPerMinuteMax = 256;
 
+    private const int GuestLooksMax = 5;
     private const int TellAtOnceMax = 3;   // times that a peer is told something, and then once a minute
     private static readonly TimeSpan TellAgainAfter = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan TellFirstAfter = TimeSpan.FromSeconds(1);   // most of what both share is known by then

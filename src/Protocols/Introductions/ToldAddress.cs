@@ -1,4 +1,5 @@
 using System.Globalization;
+using Hhs.Protocols.Doors;
 using Hhs.Protocols.Neighbours;
 
 namespace Hhs.Protocols.Introductions;
@@ -11,24 +12,25 @@ namespace Hhs.Protocols.Introductions;
 internal static class ToldAddress
 {
     /// <summary>Whether it is of use to others.</summary>
-    public static bool MayBeTold(string address) => Leads(address, static _ => true);
+    /// <remarks>A door is, also by a name without TLS: others call it at their own relays.</remarks>
+    public static bool MayBeTold(string address) => Leads(address, static uri => uri.Scheme == "wss" || Door.IsDoor(uri), static _ => true);
 
     /// <summary>Whether to dial what somebody has told.</summary>
     /// <param name="address">The address.</param>
     /// <param name="own">The networks that this machine is in, each by its own address there.</param>
-    public static bool MayBeDialled(string address, IReadOnlyList<AddressRange> own) => Leads(address, ip =>
+    public static bool MayBeDialled(string address, IReadOnlyList<AddressRange> own) => Leads(address, static uri => uri.Scheme == "wss", ip =>
     {
         foreach (var network in own) if (network.One.Span.SequenceEqual(ip)) return false;   // this machine, as others call it
         return !IsIn(Private, ip) || IsIn(own, ip);
     });
 
-    private static bool Leads(string address, Func<byte[], bool> isUsable)
+    private static bool Leads(string address, Func<Uri, bool> takesName, Func<byte[], bool> isUsable)
     {
         if (!Uri.TryCreate(address, UriKind.Absolute, out var uri) || !Schemes.Contains(uri.Scheme) || uri.UserInfo.Length + uri.Query.Length > 0) return false;
         if (uri.AbsolutePath.StartsWith(Knock, StringComparison.Ordinal)) return false;   // good for minutes, and for neighbours alone
         return uri.HostNameType switch
         {
-            UriHostNameType.Dns => uri.Scheme == "wss" && IsWholeName(uri.IdnHost),
+            UriHostNameType.Dns => takesName(uri) && IsWholeName(uri.IdnHost),
             UriHostNameType.IPv4 or UriHostNameType.IPv6 => BytesOf(uri) is var ip && !IsIn(Close, ip) && isUsable(ip),
             _ => false,
         };

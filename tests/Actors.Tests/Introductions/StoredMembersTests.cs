@@ -36,7 +36,7 @@ public sealed class StoredMembersTests
         AddressRange[] networks = [.. ((string[])["192.0.2.7", "fe80::1", "2001:db8::1"]).Select(own => new AddressRange(IPAddress.Parse(own).GetAddressBytes(), 24))];
         PeerAddress door = new(Bob.Hash, new("wss://relay.example/to/0123456789abcdefghijkl"));
         Assert.Equal(["ws://192.0.2.7:4000"], OwnPlaces.Addresses([], [new("ws://0.0.0.0:4000"), new("ws://127.0.0.1:4001")], [], networks));
-        Assert.Equal([door.Endpoint.OriginalString, "tcp://192.0.2.7:4000", "tcp://[2001:db8::1]:4000"], OwnPlaces.Addresses([], [new("tcp://[::]:4000")], [door], networks));
+        Assert.Equal([door.Endpoint.OriginalString, "ws://192.0.2.7:4000", "ws://[2001:db8::1]:4000"], OwnPlaces.Addresses([], [new("ws://[::]:4000")], [door], networks));
         Assert.Equal(["wss://node.example"], OwnPlaces.Addresses([new("wss://node.example")], [new("ws://0.0.0.0:4000")], [], networks));
     }
 }

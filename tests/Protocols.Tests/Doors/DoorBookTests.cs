@@ -67,6 +67,19 @@ public class DoorBookTests
     }
 
     [Fact]
+    public void Calls_at_empty_doors_do_not_keep_a_network_from_a_node_that_is_there()
+    {
+        var book = Book(new() { CallsPerMinuteMax = 2 });
+        Assert.Null(book.Stand(new("ann"), Ann, "home", "door", out _));
+        foreach (var expected in (CallRefusal[])[CallRefusal.Nobody, CallRefusal.Nobody, CallRefusal.TooManyCalls])
+        {
+            Assert.Null(book.Call("empty", "street", default, out var why));
+            Assert.Equal(expected, why);
+        }
+        Assert.NotNull(book.Call("door", "street", default, out _));
+    }
+
+    [Fact]
     public void Callers_are_bounded_for_a_node_for_a_network_and_in_all()
     {
         var book = Book(new() { WaitingMax = 2, CallsPerMinuteMax = 4, PassedPerNodeMax = 1 });

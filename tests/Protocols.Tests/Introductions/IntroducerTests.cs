@@ -92,10 +92,11 @@ public class IntroducerTests
     }
 
     [Fact]
-    public void A_told_address_is_dialled_at_once_and_after_one_and_ten_minutes_and_then_every_hour()
+    public void A_direct_address_is_tried_at_once_and_after_one_and_ten_minutes_and_then_every_hour_while_a_door_serves()
     {
         var cid = New(Cid, Shopping);
-        Tell(cid, Bob, AtBob);
+        cid.Joined(ToBob, Bob, Shopping, AtDoor, true, default, 1);
+        cid.Heard(ToBob, new(Bob, [AtBob], []), default, 1);
         var dialled = new List<double>();
         for (var now = TimeSpan.Zero; now < TimeSpan.FromHours(4); now += TimeSpan.FromSeconds(10)) if (cid.Dial(Home, now).Count > 0) dialled.Add(now.TotalMinutes);
         Assert.Equal(0, dialled[0]);
@@ -104,6 +105,63 @@ public class IntroducerTests
         Assert.All(dialled.Skip(3).Zip(dialled.Skip(2)), pair => Assert.InRange(pair.First - pair.Second, 60, 76));
         cid.Move([], TimeSpan.FromHours(4));
         Assert.Single(cid.Dial(Home, TimeSpan.FromHours(4)));
+    }
+
+    [Fact]
+    public void On_a_local_network_members_are_introduced_by_their_keys_alone_unless_they_take_no_introductions()
+    {
+        var ann = New(Ann, Shopping);
+        ann.IsNear = true;
+        ann.Joined(ToBob, Bob, Shopping, null, false, default, 1, takesIntroductions: true);
+        ann.Left(ToBob, Shopping, default);
+        ann.Joined(ToEve, Eve, Shopping, null, false, default, 1, takesIntroductions: false);
+        ann.Joined(ToCid, Cid, Shopping, null, false, default, 1, takesIntroductions: true);
+        var told = Told(ann, ToCid, At(1));
+        Assert.Equal([Ann, Bob], told.Select(said => said.Key));
+        Assert.Equal((true, false), (ann.Find(Bob)!.CanBeFound(Ann), ann.Find(Eve)!.CanBeFound(Ann)));
+
+        var cid = New(Cid, Shopping);
+        cid.Joined(ToAnn, Ann, Shopping, null, false, default, 1);
+        foreach (var said in told) cid.Heard(ToAnn, said, default, 1);
+        Assert.True(cid.Find(Bob)!.CanBeFound(Cid));
+        Assert.True(Acquaintance.TryRead(cid.Find(Bob)!.Write(), out var stored, out _));
+        Assert.Equal([Shopping], stored.Objects);
+    }
+
+    [Fact]
+    public void A_members_word_without_an_address_has_its_key_told_and_leaves_the_addresses_that_are_known()
+    {
+        var ann = New(Ann, Shopping);
+        Join(ann, "Bob", 2);
+        ann.Heard(new("Bob"), new(Bob, [], []), default, 1);
+        ann.Joined(ToEve, Eve, Shopping, null, false, default, 1);
+        ann.Heard(ToEve, new(Eve, [], []), default, 1);
+        ann.Joined(ToCid, Cid, Shopping, null, false, default, 1);
+        Assert.Equal([(Bob, 1), (Eve, 0)], Told(ann, ToCid, At(1)).Select(said => (said.Key, said.Addresses.Count)));
+    }
+
+    [Fact]
+    public void A_guest_who_comes_into_a_private_object_after_connecting_is_told_of_the_others_and_a_stranger_is_given_up()
+    {
+        var ann = New(Ann, Shopping);
+        Join(ann, "Bob", 2);
+        ann.Joined(ToCid, Cid, Shopping, null, false, default, 1);
+        ann.Joined(ToEve, Eve, Shopping, null, false, default, 1);
+        Assert.Empty(Told(ann, ToCid, At(1), isMember: key => key != Cid));
+        Assert.Equal(Bob, Assert.Single(Told(ann, ToCid, At(2))).Key);
+        for (int second = 1; second <= 6; second++) Assert.Empty(Told(ann, ToEve, At(second), isMember: key => key != Eve));
+        Assert.DoesNotContain(ToEve, ann.ToTell(At(3600)));
+    }
+
+    [Fact]
+    public void A_member_whose_connection_has_lasted_for_months_is_remembered()
+    {
+        var before = New(Cid, Shopping);
+        Join(before, "friend", 7);
+        before.DayIs(100);
+        var after = New(Cid);
+        after.Restore(before.Find(KeyOf("friend"))!, 101);
+        Assert.Equal(1, after.Count);
     }
 
     [Fact]

@@ -112,8 +112,9 @@ internal static class JoinCommand
         var time = new SearchTime(node, settings, trouble);
         var names = new ObjectNames(node.Journal);
         if (name is not null) names.RequireFree(name, id);
+        bool isNew = !node.Journal.Contains(id, id);
         // Before the first entry comes.
-        if (original is not null && !node.Journal.Contains(id, id)) StoredReplica.KeepOriginal(node.Journal, id, original.Name);
+        if (original is not null && isNew) StoredReplica.KeepOriginal(node.Journal, id, original.Name);
         var part = wanted.Of(node.Journal, id);
         var handle = part is null ? await OpenAsync(node, settings, id, null, trouble, time, cancel) : await TakeAsync(node, settings, id, new(node, id, part, context.Report.Json), trouble, time, cancel);
         if (name is not null) names.Give(name, id);
@@ -150,6 +151,7 @@ internal static class JoinCommand
             arrival.End();
         }
         await node.HandOverAsync([]);
+        if (isNew) await node.WhenIntroducedAsync(cancel);   // the inviter may be off when this device is next on
         var ended = await EndedAccess.OfAsync(node.Keeper.Home, status);
         context.Report.Write(() =>
         {
@@ -188,10 +190,15 @@ internal static class JoinCommand
     {
         var inviters = new Inviters(node.Journal);
         var before = inviters.Of(handle.Id);
-        var peers = settings.Peers.Concat(before is null ? [] : ObjectInvitations.PeersOf(before)).DistinctBy(peer => peer.KeyId).Take(InvitationCodec.PeersMax);
+        var former = before is null ? [] : ObjectInvitations.PeersOf(before);
+        var peers = settings.Peers.GroupBy(peer => peer.KeyId).UnionBy(former.GroupBy(peer => peer.KeyId), of => of.Key)
+            .Take(InvitationCodec.PeersMax).ToList();
         var trackers = settings.Trackers.Select(tracker => Invitations.Tracker($"{tracker}")).Union(before?.Trackers ?? []).Take(InvitationCodec.PeersMax);
-        if (ObjectInvitations.TryWrite(handle.Id, handle.TypeId, (owner ?? node.KeyId).Hash, [.. peers], [.. trackers], out byte[] invitation, out _))
-            inviters.Keep(handle.Id, invitation);
+        // Each address of a peer may be the one that works from here. Where all are too long together, the first ones are kept.
+        if (TryWrite(InvitationCodec.EndpointsMax, out byte[] invitation) || TryWrite(1, out invitation)) inviters.Keep(handle.Id, invitation);
+
+        bool TryWrite(int addressesMax, out byte[] bytes) => ObjectInvitations.TryWrite(
+            handle.Id, handle.TypeId, (owner ?? node.KeyId).Hash, [.. peers.SelectMany(of => of.Take(addressesMax))], [.. trackers], out bytes, out _);
     }
 
     private static async Task<ObjectHandle> TakeAsync(HhsNode node, HhsSettings settings, ContentHash id, PartSearch part, PeerTrouble trouble, SearchTime time, CancellationToken cancel)

@@ -4,6 +4,7 @@ using Hhs.Actors.Mesh;
 using Hhs.Actors.Neighbours;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
+using Hhs.Actors.Transport;
 using Hhs.Protocols.Invitation;
 using Hhs.Node.Control;
 using Hhs.Node.Output;
@@ -61,7 +62,8 @@ internal static class ShareCommand
     private static IReadOnlyList<PeerAddress> Own(HhsNode node, CommandContext context)
     {
         var listening = node.Listening.Count > 0 ? node.Listening : context.Settings.Listen;
-        return [.. listening.Where(a => a.Port > 0 && !Unspecified.Contains(a.Host)).Select(a => new PeerAddress(node.KeyId.Hash, a)), .. node.Doors];
+        var addresses = DialableAddresses.ToInvite(listening, context.Settings.Announce, context.Settings.Tls, [.. node.Doors.Select(door => door.Endpoint)]);
+        return [.. addresses.Select(address => new PeerAddress(node.KeyId.Hash, address))];
     }
 
     private static void Show(Report report, byte[] bytes, IReadOnlyList<PeerAddress> peers, bool isForNear, bool asWords, bool asQr,
@@ -97,8 +99,6 @@ internal static class ShareCommand
         return code.GetGraphicSmall(drawQuietZones: true);
     }
 
-    // Where everybody is listened to; nobody can dial that.
-    private static readonly string[] Unspecified = ["0.0.0.0", "[::]"];
     private const int WordsInLine = 8;
     private const string ToldOfOpen = "Whoever sees it can fetch the object with all its history, and learns the key ids and addresses in it. "
         + "It cannot be taken back.";

@@ -73,7 +73,7 @@ internal static class TrackerCommand
             object answer = await tracker.Ask(TrackerProtocol.GetReady.Instance, cancel);
             if (answer is Status.Failure failure) throw failure.Cause;
             await using var health = healthAt is null ? null : await HealthEndpoint.StartAsync(healthAt, null, metrics!);
-            Tell(context.Report, (TrackerProtocol.Ready)answer, health?.Address);
+            Tell(context.Report, (TrackerProtocol.Ready)answer, tls, health?.Address);
             await Stopped(cancel);
             await tracker.GracefulStop(StopWithin);
             return ExitCode.Ok;
@@ -84,9 +84,10 @@ internal static class TrackerCommand
         }
     }
 
-    private static void Tell(Report report, TrackerProtocol.Ready ready, string? health)
+    private static void Tell(Report report, TrackerProtocol.Ready ready, TlsSettings tls, string? health)
     {
-        string[] addresses = [.. ready.Listening.Select(l => new PeerAddress(ready.KeyId.Hash, l).ToString().TrimEnd('/'))];
+        var dialable = ready.Listening.SelectMany(listening => DialableAddresses.Of(listening, [], tls));
+        string[] addresses = [.. dialable.Select(l => new PeerAddress(ready.KeyId.Hash, l).ToString().TrimEnd('/'))];
         report.Tell(
             () => new JsonObject { ["event"] = "tracking", ["keyId"] = ready.KeyId.ToString(), ["addresses"] = JsonLine.Array(addresses, a => a), ["health"] = health },
             () => string.Join('\n', addresses.Select(a => $"tracking   {a}").Concat(health is null ? [] : [$"health     {health}"])));
