@@ -44,7 +44,8 @@ internal sealed partial class PartActor : HandlerActor, IWithTimers
         (_id, _services, _topic, _thenWhole) = (id, services, id.ToString(), terms.ThenWhole);
         _observed = new(services);
         _subscribers = new(_observed, (subscriber, what) => subscriber.Tell(what as ObjectProtocol.Refused ?? (object)new ObjectProtocol.Changed(id, what)));
-        _part = new(id, terms with { Trusted = [.. terms.Trusted, .. services.NamedPeers] }, services.Journal, services.Types, _observed, services.Identity, services.Random)
+        var trusting = terms with { Trusted = [.. terms.Trusted, .. services.NamedPeers] };
+        _part = new(id, trusting, services.Journal, services.Types, _observed, services.Identity, services.Random)
         {
             CallFailed = ObjectActor.LogsCalls(_log, id),
         };

@@ -29,7 +29,11 @@ internal static class ServeCommand
         var lan = new Option<bool>("--lan") { Description = "Let peers on the same network find this node without an address, as a bare 'serve' does" };
         var noLan = new Option<bool>("--no-lan") { Description = "Say nothing to the local network" };
         var tracker = Trackers.Option();
-        var announce = new Option<string[]>("--announce") { Description = "Address that invitations, members and trackers give to others; without it, those listened on; repeat for more", HelpName = "ws://HOST:PORT", DefaultValueFactory = _ => [] };
+        var announce = new Option<string[]>("--announce")
+        {
+            Description = "Address that invitations, members and trackers give to others; without it, those listened on; repeat for more",
+            HelpName = "ws://HOST:PORT", DefaultValueFactory = _ => [],
+        };
         var health = HealthOption.Make();
         var command = new Command("serve", "Serve and sync all objects of the store until Ctrl-C") { listen, peer, via, lan, noLan, tracker, announce, health };
         var tls = new TlsOptions(command, listens: true);

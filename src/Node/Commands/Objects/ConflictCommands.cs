@@ -49,11 +49,13 @@ internal static class ConflictCommands
     }
 
     private static string Choice(string[] words) => words is [var text] && (IsEntry(text) || NumberOf(text) >= 1) ? text
-        : throw CommandException.BadInput($"CHOICE must be a whole number such as 1 or 2, or an entry, as 'hhs conflicts' shows them: '{string.Join(' ', words)}' is not");
+        : throw CommandException.BadInput(
+            $"CHOICE must be a whole number such as 1 or 2, or an entry, as 'hhs conflicts' shows them: '{string.Join(' ', words)}' is not");
 
     private static bool IsEntry(string choice) => choice.Length >= EntryLengthMin;
 
-    private static int NumberOf(string choice) => int.TryParse(choice, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out int number) ? number : 0;
+    private static int NumberOf(string choice) =>
+        int.TryParse(choice, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out int number) ? number : 0;
 
     private static int IndexOfEntry(Conflict conflict, string entry) =>
         conflict.Candidates.Index().Where(each => each.Item.Entry.ToString().StartsWith(entry, StringComparison.Ordinal)).ToList() is [var only] ? only.Index

@@ -5,7 +5,7 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Node.Commands.Objects;
 
-/// <summary>The versions in which <c>hhs conflicts</c> has numbered candidates, so that <c>hhs resolve</c> notices when a number has changed its meaning.</summary>
+/// <summary>The versions in which <c>hhs conflicts</c> has numbered candidates. By them <c>hhs resolve</c> notices that a number has shifted.</summary>
 /// <remarks>One setting, with a line for each of the last objects: its id, and the entries of the version.</remarks>
 internal sealed class ShownConflicts(IJournal journal)
 {
