@@ -190,7 +190,7 @@ internal sealed class ReplicatedMap<T>(NamedObject record, ItemFormat<T> format)
         foreach (var half in items.Chunk((items.Count + 1) / 2)) await WriteAsync(half, cancel).ConfigureAwait(false);
     }
 
-    // What is more than one operation holds is judged by the first. The others follow it whatever the token says, or half an item would change.
+    // A change of several operations is judged by the first. The others follow it whatever the token says, or half an item would change.
     private async Task<bool> TryChangeAsync(StoredItem seen, StoredItem written, CancellationToken cancel)
     {
         var parts = ItemBatches.Of([written]).ToList();
