@@ -113,12 +113,15 @@ public sealed class FamilyTests(ITestOutputHelper output) : IDisposable
             _serving = null;
         }
 
-        public Task UntilPeersAsync(int peers) => _serving!.UntilAsync(line => line.EndsWith($" {peers} peers", StringComparison.Ordinal));
+        // Keys are counted, and not connections: a neighbour can be connected over IPv4 and IPv6 at once.
+        public Task UntilPeersAsync(int peers) => Eventually.Holds(async () => KeysIn(await DoAsync("peers")) >= peers, $"{_data} has {peers} peers");
 
         public Task UntilHasAsync(params string[] elements) => Eventually.Holds(
             async () => await DoAsync("show", "shopping") is var shown && elements.All(element => shown.Contains(element, StringComparison.Ordinal)),
             $"{_data} has {string.Join(", ", elements)}");
 
         public async ValueTask DisposeAsync() => await StopAsync();
+
+        private static int KeysIn(string lines) => lines.Split('\n').Select(line => line.Split(' ')[0]).Where(word => word.EndsWith('=')).Distinct().Count();
     }
 }
