@@ -31,7 +31,7 @@ public sealed class AkkaNodesTests : IDisposable
             id = set.Id;
             // Stopped in the middle of writing: what was answered is there, what was not may be.
             var stopping = new TaskCompletionSource().Task;
-            for (int i = 0; i < 200; i++)
+            for (int i = 0; !stopping.IsCompleted; i++)   // no fixed number: a quick disk can take it all before the stop begins
             {
                 if (i == 20) stopping = node.DisposeAsync().AsTask();
                 try
@@ -48,7 +48,7 @@ public sealed class AkkaNodesTests : IDisposable
             }
             await stopping;
         }
-        Assert.InRange(acknowledged.Count, 20, 199);
+        Assert.InRange(acknowledged.Count, 20, int.MaxValue);
         await using var again = await HhsNode.StartAsync(Settings);
         var opened = await again.OpenSetAsync(id);
         foreach (string element in acknowledged) Assert.True(await opened.ContainsAsync(element), element);
