@@ -56,6 +56,8 @@ export class Log {
     entry.at.add(replica);
     if (told.counts) entry.voidAt.delete(replica);
     else entry.voidAt.add(replica);
+    // By a seed each peer makes the same first entry. The first peer has made it first, whichever of them is read first.
+    if (told.isOwn && replica === this.#app.replicas[0]) entry.by = replica;
     entry.by ??= told.isOwn ? replica : this.#app.replicas.find(({ peer }) => told.author !== null && peer?.keyId === told.author) ?? null;
   }
 }
