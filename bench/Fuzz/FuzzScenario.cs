@@ -43,5 +43,5 @@ internal static class FuzzScenario
         foreach (string file in Directory.EnumerateFiles(from, "*", SearchOption.AllDirectories)) File.Copy(file, Path.Join(to, Path.GetRelativePath(from, file)));
     }
 
-    private static readonly string[] Instrumented = ["Hhs.Model", "Hhs.Protocols", "Hhs.Replicas", "Hhs.Browser", "Hhs.Files", "Hhs.Actors", "Hhs.Cluster", "hhs"];
+    private static readonly string[] Instrumented = ["Hhs.Model", "Hhs.Protocols", "Hhs.Replicas", "Hhs.Peer", "Hhs.Files", "Hhs.Actors", "Hhs.Cluster", "hhs"];
 }

@@ -21,10 +21,10 @@ public sealed class TableChoice
     /// <remarks>An edit is taken as the type of its property, or refused. A table that is there gets columns for new properties.</remarks>
     /// <typeparam name="T">The type of the items.</typeparam>
     /// <param name="name">The object's name.</param>
-    public static TableChoice Of<T>(string name) where T : notnull => new(name) { Columns = ColumnsOf(new ItemFormat<T>()) };
+    public static TableChoice Of<T>(string name) where T : notnull => new(name) { Columns = ColumnsOf(new ItemSerializer<T>()) };
 
     /// <summary>The columns of a type's items.</summary>
-    internal static IReadOnlyList<(string Property, CellType? Type)> ColumnsOf<T>(ItemFormat<T> format) where T : notnull =>
+    internal static IReadOnlyList<(string Property, CellType? Type)> ColumnsOf<T>(ItemSerializer<T> format) where T : notnull =>
         [.. format.Names.Select(property => (property, CellType.Of(format.TypeOf(property))))];
 
     /// <summary>An object whose table has the columns that its contents have.</summary>
@@ -36,7 +36,7 @@ public sealed class TableChoice
     /// <param name="property">The property.</param>
     /// <param name="table">The other object's name.</param>
     public TableChoice Refers<T, TValue>(Expression<Func<T, TValue>> property, string table) where T : notnull =>
-        Refers(null, new ItemFormat<T>().Property(property).Names[0], table);
+        Refers(null, new ItemSerializer<T>().Property(property).Names[0], table);
 
     /// <inheritdoc cref="Refers{T, TValue}"/>
     public TableChoice Refers(string property, string table) => Refers(null, property, table);

@@ -4,12 +4,12 @@ using System.Text;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Private;
-using Hhs.Browser;
-using Hhs.Browser.Calls;
-using Hhs.Browser.Store;
 using Hhs.Model;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
+using Hhs.Peer;
+using Hhs.Peer.Calls;
+using Hhs.Peer.Store;
 
 [assembly: SupportedOSPlatform("browser")]
 
@@ -20,7 +20,7 @@ internal static partial class Page
 {
     private static readonly Dictionary<int, CancellationTokenSource> Listening = [];
     private static FileJournal? _store;
-    private static TabPeer? _peer;
+    private static LoopPeer? _peer;
 
     /// <summary>Reads the store's file. Without this call all is gone with the page.</summary>
     /// <returns>Whether a key file for the recovery phrase is to be made.</returns>

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Runtime.InteropServices.JavaScript;
 using System.Threading.Channels;
-using Hhs.Browser.Sessions;
+using Hhs.Peer.Sessions;
 
 namespace Hhs.Tab;
 

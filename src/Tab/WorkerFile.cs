@@ -1,5 +1,5 @@
 using System.Runtime.InteropServices.JavaScript;
-using Hhs.Browser.Store;
+using Hhs.Peer.Store;
 
 namespace Hhs.Tab;
 

@@ -1,11 +1,11 @@
 using System.Threading.Channels;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Settings;
-using Hhs.Browser.Sessions;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
+using Hhs.Peer.Sessions;
 using Hhs.Protocols.Channel;
 using Hhs.Protocols.Handshake;
 using Hhs.Protocols.Mux;

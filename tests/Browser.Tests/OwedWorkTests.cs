@@ -1,10 +1,11 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Tests;
-using Hhs.Browser.Store;
 using Hhs.Browser.Tests.Store;
 using Hhs.Model;
 using Hhs.Model.Types.Counter;
+using Hhs.Peer;
+using Hhs.Peer.Store;
 using Hhs.Protocols.Invitation;
 
 namespace Hhs.Browser.Tests;
@@ -77,7 +78,7 @@ public sealed class OwedWorkTests : IDisposable
         await using var relay = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")], Relay = new() { Blind = true } });
         int called = 0;
         Uri? door = null;
-        await using var tab = new TabPeer(new MemoryJournal(), address =>
+        await using var tab = new LoopPeer(new MemoryJournal(), address =>
         {
             if (address == door) Interlocked.Increment(ref called);
             return WebSocketFrames.ConnectAsync(address);
@@ -92,7 +93,7 @@ public sealed class OwedWorkTests : IDisposable
         Assert.Equal(before, Volatile.Read(ref called));
     }
 
-    private static TabPeer NewTab(DiskFile file) => new(new FileJournal(file), WebSocketFrames.ConnectAsync);
+    private static LoopPeer NewTab(DiskFile file) => new(new FileJournal(file), WebSocketFrames.ConnectAsync);
 
     private static async Task RefusedAsync(Task call) =>
         Assert.Equal(RejectCode.NotStored, (await Assert.ThrowsAsync<HhsException>(() => call.WaitAsync(Hang.Wait))).Why.Code);

@@ -1,6 +1,6 @@
 using System.Net.WebSockets;
 using System.Text;
-using Hhs.Browser.Sessions;
+using Hhs.Peer.Sessions;
 
 namespace Hhs.Browser.Tests;
 

@@ -261,5 +261,5 @@ internal sealed record IntroductionsSetup(
     IActorRef Objects)
 {
     /// <summary>Those who were met before.</summary>
-    public StoredMembers Members { get; } = new(Journal);
+    public StoredAcquaintances Members { get; } = new(Journal);
 }

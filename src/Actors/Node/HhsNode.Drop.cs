@@ -49,7 +49,7 @@ public sealed partial class HhsNode
             new Inviters(Journal).Forget(id);
             new MetPeers(Journal).Forget(id);
             _link.Node.Tell(new IntroductionsActor.Forget(id));
-            new StoredMembers(Journal).Forget(id);
+            new StoredAcquaintances(Journal).Forget(id);
             new PendingLinks(Journal, Identity).Forget(id);
             StoredReplica.ForgetOriginal(Journal, id);
             // Last: until it has gone it is offered to nobody else.

@@ -167,7 +167,7 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
             _introductions = Context.ActorOf(IntroductionsActor.Props(new(
                 _identity.KeyId, _settings.Announce, isMember, peersWanted, _settings.Clock, journal, _mesh, _discovery, _objects)), "introductions");
         }
-        else if (!_settings.Introduce) new StoredMembers(journal).Clear();
+        else if (!_settings.Introduce) new StoredAcquaintances(journal).Clear();
     }
 
     // The nodes of a cluster do not know who stands at another one of them.

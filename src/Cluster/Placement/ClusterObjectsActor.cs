@@ -31,7 +31,7 @@ internal sealed class ClusterObjectsActor : ReceiveActor
             ClusterSharding.Get(Context.System).DefaultShardAllocationStrategy(ClusterShardingSettings.Create(Context.System)),
             ObjectEntityActor.GiveUp.Instance);
         Context.ActorOf(SharedSettingsActor.Props(Context.Parent, settings), "shared-settings");
-        Context.ActorOf(MembersActor.Props(), "members");
+        Context.ActorOf(NodeCountActor.Props(), "members");
         Context.ActorOf(NodeCompatibilityActor.Props(services.Journal, store => new(services.Identity.KeyId.ToString(), store, settings.NumberOfShards, NodeCompatibility.MessagesVersion)), "kin");
         topics.Tell(new TopicsActor.Begin(Context.ActorOf(RemoteSessionsActor.Props(region, topics, settings), "remote-sessions")));
 

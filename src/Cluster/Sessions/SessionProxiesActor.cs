@@ -11,7 +11,7 @@ namespace Hhs.Cluster.Sessions;
 internal sealed class SessionProxiesActor : ReceiveActor
 {
     private readonly Dictionary<ContentHash, IActorRef> _channels = [];
-    private readonly TopicMembers<IActorRef> _members = new();
+    private readonly TopicSubscribers<IActorRef> _members = new();
     private readonly Dictionary<(IActorRef Node, PeerId Peer), IActorRef> _proxies = [];
     private readonly Dictionary<IActorRef, (IActorRef Node, PeerId Peer)> _sessions = [];   // by their proxies
     private readonly Dictionary<IActorRef, IActorRef> _hubs = [];   // of the nodes
@@ -82,7 +82,7 @@ internal sealed class SessionProxiesActor : ReceiveActor
     {
         if (!_sessions.Remove(proxy, out var session)) return false;
         _proxies.Remove(session);
-        _members.RemoveMember(proxy);
+        _members.RemoveSubscriber(proxy);
         return true;
     }
 

@@ -2,11 +2,11 @@ using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Settings;
-using Hhs.Browser;
 using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Node.Output;
+using Hhs.Peer;
 
 namespace Hhs.Node.Commands;
 
@@ -14,7 +14,7 @@ namespace Hhs.Node.Commands;
 internal sealed class StoredObjects : IAsyncDisposable
 {
     private readonly HhsNode? _node;
-    private readonly TabPeer? _peer;
+    private readonly LoopPeer? _peer;
 
     /// <summary>Those of a node, which is disposed of with them.</summary>
     public StoredObjects(HhsNode node, SecretKey identity) => (_node, Journal, Identity) = (node, node.Journal, identity);

@@ -9,7 +9,7 @@ namespace Hhs.Protocols.Introductions;
 /// <param name="Object">The object.</param>
 /// <param name="Candidate">Whom, and where.</param>
 /// <param name="IsForDirect">Whether he is connected through a door, and is to be reached without it.</param>
-internal readonly record struct MemberDial(ContentHash Object, SwarmCandidate Candidate, bool IsForDirect);
+internal readonly record struct AcquaintanceDial(ContentHash Object, SwarmCandidate Candidate, bool IsForDirect);
 
 /// <summary>Introductions of one node: whom it tells of whom, and which addresses that it was told it dials.</summary>
 /// <remarks>
@@ -208,9 +208,9 @@ internal sealed class Introducer(KeyId self, int peersWanted)
     /// <summary>Whom to dial now, for what.</summary>
     /// <param name="networks">The networks that this machine is in.</param>
     /// <param name="now">The time.</param>
-    public IReadOnlyList<MemberDial> Dial(IReadOnlyList<AddressRange> networks, TimeSpan now)
+    public IReadOnlyList<AcquaintanceDial> Dial(IReadOnlyList<AddressRange> networks, TimeSpan now)
     {
-        var dials = new List<MemberDial>();
+        var dials = new List<AcquaintanceDial>();
         foreach (var member in _known.Values.Where(member => member.DialAt <= now).ToList()) Dial(member, networks, now, dials);
         HastenMissed();
         return dials;
@@ -227,7 +227,7 @@ internal sealed class Introducer(KeyId self, int peersWanted)
         }
     }
 
-    private void Dial(Acquaintance member, IReadOnlyList<AddressRange> networks, TimeSpan now, List<MemberDial> dials)
+    private void Dial(Acquaintance member, IReadOnlyList<AddressRange> networks, TimeSpan now, List<AcquaintanceDial> dials)
     {
         var connections = ConnectionsOf(member.Key).ToList();
         bool isForDirect = connections.Count > 0 && connections.All(one => one.IsThroughDoor);
@@ -236,12 +236,12 @@ internal sealed class Introducer(KeyId self, int peersWanted)
         (member.DialAt, member.Tried) = (TimeSpan.MaxValue, null);
         if (wanted.Length == 0) return;   // nothing in common, or all of it is shared already
         if (connections.Count == 0) wanted = [.. wanted.Where(id => _peers.GetValueOrDefault(id) < peersWanted)];
-        var addresses = MemberAddresses.Of(member, self, _own, networks).Where(one => !(isForDirect && one.IsDoor)).ToList();
+        var addresses = AcquaintanceAddresses.Of(member, self, _own, networks).Where(one => !(isForDirect && one.IsDoor)).ToList();
         if (addresses.Count == 0) return;
         if (connections.Count > 0 && !isForDirect) addresses = [addresses.MinBy(one => one.IsDoor)];   // he is asked over the connection that is there
         var allowed = wanted.Length == 0 ? [] : addresses.Where(one => MayDial(member, one.Teller, now)).ToList();
         foreach (var one in allowed.OrderBy(one => one.IsDoor))
-            dials.AddRange(wanted.Select(id => new MemberDial(id, new(member.Key, one.Address), isForDirect)));
+            dials.AddRange(wanted.Select(id => new AcquaintanceDial(id, new(member.Key, one.Address), isForDirect)));
         // Who has his turn later because there are peers enough, or his teller has caused dials enough, was not tried.
         var pause = Pauses[allowed.Count < addresses.Count ? 0 : Math.Min(member.Tries, Pauses.Length - 1)];
         member.DialAt = now + (pause * (1 + (Spread(member) / 4)));
@@ -259,7 +259,7 @@ internal sealed class Introducer(KeyId self, int peersWanted)
     // Another peer of an object is no reason to wait: it may be cut off from the member, too.
     private void HastenMissed()
     {
-        bool canBeCalled = MemberAddresses.CanBeCalled(_own);
+        bool canBeCalled = AcquaintanceAddresses.CanBeCalled(_own);
         var missed = from member in _known.Values
                      where member.Tried is not null
                      let peers = FewestPeers(member)

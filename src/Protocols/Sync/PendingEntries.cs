@@ -46,7 +46,7 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
     public IReadOnlyCollection<ContentHash> Wanted => _wanted;
 
     /// <summary>What was put off.</summary>
-    public WaitingEntries Waiting { get; } = new(settings, waitingRoom);
+    public DeferredEntries Waiting { get; } = new(settings, waitingRoom);
 
     public bool HasOffers => _offers.Any;
 

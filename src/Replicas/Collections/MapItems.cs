@@ -43,7 +43,7 @@ internal sealed class MapItems
         {
             // In the order of their arrival each payload is looked through once.
             int of = -1;
-            var payload = default(FieldReader);
+            var payload = default(PayloadFields);
             foreach (string key in _items.Keys) CollectionsMarshal.GetValueRefOrNullRef(_items, key) ??= ReadUnchanged(key, ref of, ref payload);
             return _items.Keys.Select(Get).OfType<StoredItem>();
         }
@@ -92,7 +92,7 @@ internal sealed class MapItems
     }
 
     // One that is as it was added is a part of a payload; null for another.
-    private byte[]? ReadUnchanged(string key, ref int of, ref FieldReader payload)
+    private byte[]? ReadUnchanged(string key, ref int of, ref PayloadFields payload)
     {
         string field = StoredItem.Field(key, "");
         if (_changed.ContainsKey(key) || _view.Entries(field) is not [var entry]) return null;
@@ -104,7 +104,7 @@ internal sealed class MapItems
     private byte[] Read(string key)
     {
         int of = -1;
-        var payload = default(FieldReader);
+        var payload = default(PayloadFields);
         if (ReadUnchanged(key, ref of, ref payload) is { } unchanged) return unchanged;
         var added = StoredItem.AddedAs(_view.Candidates(StoredItem.Field(key, "")));
         if (added is null) return [];

@@ -11,10 +11,10 @@ internal sealed class ReplicatedList<T> : IReplicatedList<T> where T : notnull
 {
     private readonly NamedObject _record;
     private readonly ReplicatedMap<T> _items;
-    private readonly ItemFormat<T> _format;
+    private readonly ItemSerializer<T> _format;
     private ObjectHandle? _begun;
 
-    public ReplicatedList(string name, INamedObjects objects, ItemFormat<T> format, bool isPrivate = false)
+    public ReplicatedList(string name, INamedObjects objects, ItemSerializer<T> format, bool isPrivate = false)
     {
         _record = new(name, RecordType.Id, seed => RecordPayloads.Create(seed), objects, isPrivate);
         _items = new(_record, format);

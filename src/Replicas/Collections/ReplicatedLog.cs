@@ -7,12 +7,12 @@ using Hhs.Model.Types.Log;
 namespace Hhs.Actors.Collections;
 
 /// <summary>A log of items, each one literal.</summary>
-internal sealed class ReplicatedLog<T>(string name, INamedObjects objects, ItemFormat<T> format, bool isPrivate = false) : IReplicatedLog<T> where T : notnull
+internal sealed class ReplicatedLog<T>(string name, INamedObjects objects, ItemSerializer<T> format, bool isPrivate = false) : IReplicatedLog<T> where T : notnull
 {
     private readonly NamedObject _log = new(name, LogType.Id, LogPayloads.Create, objects, isPrivate);
 
     /// <summary>How its items are written and read.</summary>
-    internal ItemFormat<T> Format => format;
+    internal ItemSerializer<T> Format => format;
 
     public async Task<ContentHash> AppendAsync(T item, CancellationToken cancel = default) =>
         await (await _log.OpenAsync(cancel).ConfigureAwait(false)).ApplyAsync(new LogMessages.Append(format.Write(item)), cancel).ConfigureAwait(false);

@@ -9,20 +9,20 @@ using Hhs.Model.Types.Record;
 namespace Hhs.Actors.Collections;
 
 /// <summary>A map over a record, see <see cref="StoredItem"/> for how.</summary>
-internal sealed class ReplicatedMap<T>(NamedObject record, ItemFormat<T> format) : IReplicatedMap<T> where T : notnull
+internal sealed class ReplicatedMap<T>(NamedObject record, ItemSerializer<T> format) : IReplicatedMap<T> where T : notnull
 {
     private readonly SemaphoreSlim _sending = new(1, 1);
 
     // Updates of one item take turns: each has to see what the one before wrote.
     private readonly SemaphoreSlim[] _turns = [.. Enumerable.Range(0, TurnsCount).Select(_ => new SemaphoreSlim(1, 1))];
 
-    public ReplicatedMap(string name, INamedObjects objects, ItemFormat<T> format, bool isPrivate = false)
+    public ReplicatedMap(string name, INamedObjects objects, ItemSerializer<T> format, bool isPrivate = false)
         : this(new(name, RecordType.Id, seed => RecordPayloads.Create(seed), objects, isPrivate), format)
     {
     }
 
     /// <summary>How its items are written and read.</summary>
-    internal ItemFormat<T> Format => format;
+    internal ItemSerializer<T> Format => format;
 
     public async Task<string> AddAsync(T item, CancellationToken cancel = default)
     {

@@ -8,12 +8,12 @@ namespace Hhs.Actors.Collections;
 /// <remarks>Source: docs/types/collections.md#in-a-space.</remarks>
 public sealed class MapMember<T> where T : notnull
 {
-    internal MapMember(RecordMember record, ItemFormat<T> format) => (Record, Format) = (record, format);
+    internal MapMember(RecordMember record, ItemSerializer<T> format) => (Record, Format) = (record, format);
 
     /// <summary>The record under it.</summary>
     public RecordMember Record { get; }
 
-    internal ItemFormat<T> Format { get; }
+    internal ItemSerializer<T> Format { get; }
 
     /// <summary>There is an item with the key.</summary>
     public Requirement Has(string key) => Record.IsPresent(StoredItem.Field(Given.NotNull(key), ""));
@@ -34,12 +34,12 @@ public sealed class MapMember<T> where T : notnull
 /// <summary>A list of items of an app's own type in a space. They are whole: to change one, delete it and insert another.</summary>
 public sealed class ListMember<T> where T : notnull
 {
-    internal ListMember(ListMember list, ItemFormat<T> format) => (List, Format) = (list, format);
+    internal ListMember(ListMember list, ItemSerializer<T> format) => (List, Format) = (list, format);
 
     /// <summary>The list under it.</summary>
     public ListMember List { get; }
 
-    internal ItemFormat<T> Format { get; }
+    internal ItemSerializer<T> Format { get; }
 
     /// <summary>The number of items is within bounds.</summary>
     public Requirement Length(int min, int max) => List.Length(min, max);
@@ -55,12 +55,12 @@ public sealed class ListMember<T> where T : notnull
 /// <summary>A log of items of an app's own type in a space.</summary>
 public sealed class LogMember<T> where T : notnull
 {
-    internal LogMember(LogMember log, ItemFormat<T> format) => (Log, Format) = (log, format);
+    internal LogMember(LogMember log, ItemSerializer<T> format) => (Log, Format) = (log, format);
 
     /// <summary>The log under it.</summary>
     public LogMember Log { get; }
 
-    internal ItemFormat<T> Format { get; }
+    internal ItemSerializer<T> Format { get; }
 
     /// <summary>The number of items is within bounds.</summary>
     public Requirement Length(int min, int max) => Log.Length(min, max);

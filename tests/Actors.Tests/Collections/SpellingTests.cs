@@ -97,7 +97,7 @@ public sealed class SpellingTests : TwoNodes
     }
 
     private static async Task<Dictionary<string, JsonElement>> ItemOf(IReplicatedMap<Todo> map, string key) =>
-        new ItemFormat<Dictionary<string, JsonElement>>().Read((await (await map.RecordAsync()).Object.AskAsync<IReadOnlyList<StoredItem>>(new MapMessages.Get([key]))).Single());
+        new ItemSerializer<Dictionary<string, JsonElement>>().Read((await (await map.RecordAsync()).Object.AskAsync<IReadOnlyList<StoredItem>>(new MapMessages.Get([key]))).Single());
 
     private sealed record Todo(string Text, int N, Kind? Kind);
 

@@ -2,6 +2,7 @@ using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Parts;
 using Hhs.Actors.Tests;
+using Hhs.Peer;
 
 namespace Hhs.Browser.Tests.Calls;
 
@@ -15,8 +16,8 @@ public sealed class CallOrderTests
     public async Task Calls_that_nobody_waits_for_answer_what_they_answer_one_after_the_other(int seed)
     {
         var calls = RandomCalls.Of(seed, 400);
-        await using var slow = new TabPeer(new MemoryJournal(), WebSocketFrames.ConnectAsync);
-        await using var quick = new TabPeer(new MemoryJournal(), WebSocketFrames.ConnectAsync);
+        await using var slow = new LoopPeer(new MemoryJournal(), WebSocketFrames.ConnectAsync);
+        await using var quick = new LoopPeer(new MemoryJournal(), WebSocketFrames.ConnectAsync);
         var (there, here) = (await RandomCalls.OpenAsync(slow), await RandomCalls.OpenAsync(quick));
         string[] answers = await Task.WhenAll(calls.Select(one => RandomCalls.DoAsync(quick, here[one.Type], one.Call, one.Arguments)));
         foreach (var ((type, call, arguments), answer) in calls.Zip(answers))
@@ -29,7 +30,7 @@ public sealed class CallOrderTests
         await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
         var record = await node.CreateRecordAsync();
         Assert.True(PartSelection.TryParse("items a..z", out var items, out _));
-        await using var tab = new TabPeer(new MemoryJournal(), WebSocketFrames.ConnectAsync);
+        await using var tab = new LoopPeer(new MemoryJournal(), WebSocketFrames.ConnectAsync);
         await tab.TakePartAsync(record.Id, new([items], [node.KeyId]));
 
         // Each compares what is there with what it is to be.

@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Hhs.Actors.Journal;
-using Hhs.Browser.Calls;
+using Hhs.Peer;
+using Hhs.Peer.Calls;
 
 namespace Hhs.Browser.Tests.Calls;
 
@@ -18,7 +19,7 @@ public sealed partial class CallTableTests
     public async Task Calls_that_can_be_repeated_write_nothing()
     {
         var idempotent = CallTable.All.Where(call => call.IsIdempotent).Select(call => call.Name).ToHashSet(StringComparer.Ordinal);
-        await using var tab = new TabPeer(new MemoryJournal(), _ => throw new IOException("nobody is there"));
+        await using var tab = new LoopPeer(new MemoryJournal(), _ => throw new IOException("nobody is there"));
         var objects = await RandomCalls.OpenAsync(tab);
         int repeated = 0;
         foreach (var (type, call, arguments) in RandomCalls.Of(seed: 7, count: 400))

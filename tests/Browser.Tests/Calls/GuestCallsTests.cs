@@ -2,8 +2,9 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Tests;
 using Hhs.Actors.Tests.Private;
-using Hhs.Browser.Calls;
 using Hhs.Model.Json;
+using Hhs.Peer;
+using Hhs.Peer.Calls;
 
 namespace Hhs.Browser.Tests.Calls;
 
@@ -70,7 +71,7 @@ public sealed class GuestCallsTests
     {
         await using var relay = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")], Relay = new() { Enabled = true } });
         await using var bob = await HhsNode.StartAsync(new HhsSettings());
-        await using var tab = new TabPeer(new Actors.Journal.MemoryJournal(), WebSocketFrames.ConnectAsync);
+        await using var tab = new LoopPeer(new Actors.Journal.MemoryJournal(), WebSocketFrames.ConnectAsync);
         tab.AddPeer(relay.Address());
         var made = (Literal.Map)await CallTable.DoAsync(tab, "peer.create", Literal.Map.Of(("type", "text"), ("private", true)));
         var about = Literal.Map.Of(("id", made["id"]!));
@@ -86,7 +87,7 @@ public sealed class GuestCallsTests
             && all.Items.ToArray().Any(one => ((Literal.Map)one).Text("name") == "Bob"), "the guest is Bob");
     }
 
-    private static async Task<TabPeer> PageOfAsync(OfflineDevice device)
+    private static async Task<LoopPeer> PageOfAsync(OfflineDevice device)
     {
         await device.DisposeAsync();
         return new(device.Store, _ => throw new IOException("nobody is there"), environment: PeerEnvironment.OfSystem with { Identity = device.Identity });

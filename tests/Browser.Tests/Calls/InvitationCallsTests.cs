@@ -1,8 +1,9 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
-using Hhs.Browser.Calls;
 using Hhs.Model.Json;
+using Hhs.Peer;
+using Hhs.Peer.Calls;
 
 namespace Hhs.Browser.Tests.Calls;
 
@@ -11,7 +12,7 @@ public sealed class InvitationCallsTests : IAsyncLifetime
 {
     private readonly MemoryJournal _store = new();
     private HhsNode _ann = null!;
-    private TabPeer _tab = null!;
+    private LoopPeer _tab = null!;
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 

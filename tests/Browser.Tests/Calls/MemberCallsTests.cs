@@ -3,10 +3,11 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Private;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Tests;
-using Hhs.Browser.Calls;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Sealed;
+using Hhs.Peer;
+using Hhs.Peer.Calls;
 
 namespace Hhs.Browser.Tests.Calls;
 
@@ -17,7 +18,7 @@ public sealed class MemberCallsTests
     public async Task A_page_lets_a_node_read_its_map_and_reads_what_that_writes()
     {
         await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
-        await using var tab = new TabPeer(new MemoryJournal(), WebSocketFrames.ConnectAsync);
+        await using var tab = new LoopPeer(new MemoryJournal(), WebSocketFrames.ConnectAsync);
         tab.AddPeer(node.Address());
         var notes = await DoAsync(tab, "peer.named", ("name", "notes"), ("type", "record"), ("private", true));
         Assert.Equal("record", notes.Text("type"));
@@ -45,7 +46,7 @@ public sealed class MemberCallsTests
     {
         var cancel = TestContext.Current.CancellationToken;
         await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
-        await using var tab = new TabPeer(new MemoryJournal(), WebSocketFrames.ConnectAsync);
+        await using var tab = new LoopPeer(new MemoryJournal(), WebSocketFrames.ConnectAsync);
         tab.AddPeer(node.Address());
         var hers = (await node.CreatePrivateSetAsync(cancel)).Object;
         (string, Literal) about = ("id", hers.Id.ToString());
@@ -66,7 +67,7 @@ public sealed class MemberCallsTests
     [Fact(Timeout = Hang.Test)]
     public async Task A_lost_device_is_removed_just_after_the_first_private_object_was_made()
     {
-        await using var tab = new TabPeer(new MemoryJournal(), _ => throw new IOException("nobody is there"));
+        await using var tab = new LoopPeer(new MemoryJournal(), _ => throw new IOException("nobody is there"));
         var diary = await DoAsync(tab, "peer.create", ("type", "text"), ("private", true));
         var words = await CallTable.DoAsync(tab, "person.words", Literal.Map.Empty);
         var card = Card.Make(new(OwnDevices.Read(((Literal.String)words).Value)), new(SecretKey.Generate(SystemRandom.Instance)));
@@ -78,7 +79,7 @@ public sealed class MemberCallsTests
     [Fact(Timeout = Hang.Test)]
     public async Task What_somebody_has_changed_about_the_members_is_shown_and_undone()
     {
-        await using var tab = new TabPeer(new MemoryJournal(), _ => throw new IOException("nobody is there"));
+        await using var tab = new LoopPeer(new MemoryJournal(), _ => throw new IOException("nobody is there"));
         var diary = await DoAsync(tab, "peer.create", ("type", "text"), ("private", true));
         (string, Literal) about = ("id", diary["id"]!);
         string card = CardText.Write(new OwnPerson(new MemoryJournal(), SecretKey.Generate(SystemRandom.Instance)).Ensure().Card);
@@ -100,8 +101,8 @@ public sealed class MemberCallsTests
     public async Task Words_on_paper_bring_a_page_what_another_one_has_written()
     {
         await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")], Relay = new() { Enabled = true } });
-        await using TabPeer laptop = new(new MemoryJournal(), WebSocketFrames.ConnectAsync), phone = new(new MemoryJournal(), WebSocketFrames.ConnectAsync);
-        foreach (var tab in (TabPeer[])[laptop, phone]) tab.AddPeer(node.Address());
+        await using LoopPeer laptop = new(new MemoryJournal(), WebSocketFrames.ConnectAsync), phone = new(new MemoryJournal(), WebSocketFrames.ConnectAsync);
+        foreach (var tab in (LoopPeer[])[laptop, phone]) tab.AddPeer(node.Address());
         var diary = await DoAsync(laptop, "peer.create", ("type", "text"), ("private", true));
         await CallTable.DoAsync(laptop, "text.insert", Literal.Map.Of(("id", diary["id"]!), ("index", 0), ("text", "zebra")));
         var words = await CallTable.DoAsync(laptop, "person.words", Literal.Map.Empty);
@@ -123,7 +124,7 @@ public sealed class MemberCallsTests
     public async Task A_link_brings_another_page_into_a_map_and_the_next_one_not()
     {
         await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")], Relay = new() { Enabled = true } });
-        await using TabPeer laptop = new(new MemoryJournal(), WebSocketFrames.ConnectAsync);
+        await using LoopPeer laptop = new(new MemoryJournal(), WebSocketFrames.ConnectAsync);
         var kept = new MemoryJournal();
         laptop.AddPeer(node.Address());
         var notes = await DoAsync(laptop, "peer.named", ("name", "notes"), ("type", "record"), ("private", true));
@@ -132,9 +133,9 @@ public sealed class MemberCallsTests
         var invitation = await CallTable.DoAsync(laptop, "members.invite", Literal.Map.Of(("id", notes["id"]!), ("right", "write")));
         var link = (Literal.Map)Assert.Single(((Literal.Array)await CallTable.DoAsync(laptop, "members.links", Literal.Map.Of(("id", notes["id"]!)))).Items.ToArray());
 
-        await using (var offline = new TabPeer(kept, _ => throw new IOException("nobody is there")))
+        await using (var offline = new LoopPeer(kept, _ => throw new IOException("nobody is there")))
             await DoAsync(offline, "peer.join", ("invitation", invitation), ("name", "notes"));
-        await using var phone = new TabPeer(kept, WebSocketFrames.ConnectAsync);   // it was closed, and is opened again
+        await using var phone = new LoopPeer(kept, WebSocketFrames.ConnectAsync);   // it was closed, and is opened again
         (string, Literal)[] about = [("id", notes["id"]!), ("private", true)];
         await Eventually.Holds(async () => await ReadAsync(phone) == 1, "the other page reads");
         await CallTable.DoAsync(phone, "map.put", Literal.Map.Of([("key", "b"), ("item", "lion"), .. about]));
@@ -144,7 +145,7 @@ public sealed class MemberCallsTests
         foreach (var wrong in (Literal[])["manage", "all"])
             await Assert.ThrowsAsync<HhsException>(() => CallTable.DoAsync(laptop, "members.invite", Literal.Map.Of([("right", wrong), .. about])));
 
-        async Task<int> ReadAsync(TabPeer page)
+        async Task<int> ReadAsync(LoopPeer page)
         {
             try
             {
@@ -160,7 +161,7 @@ public sealed class MemberCallsTests
     [Fact(Timeout = Hang.Test)]
     public async Task An_open_object_is_not_taken_for_a_private_one()
     {
-        await using var tab = new TabPeer(new MemoryJournal(), _ => throw new IOException("nobody is there"));
+        await using var tab = new LoopPeer(new MemoryJournal(), _ => throw new IOException("nobody is there"));
         var open = await DoAsync(tab, "peer.named", ("name", "notes"), ("type", "set"));
         foreach (var wrong in (Func<Task>[])[
             () => DoAsync(tab, "peer.named", ("name", "notes"), ("type", "set"), ("private", true)),
@@ -172,6 +173,6 @@ public sealed class MemberCallsTests
         Assert.Single(tab.Journal.Objects);
     }
 
-    private static async Task<Literal.Map> DoAsync(TabPeer tab, string call, params (string, Literal)[] arguments) =>
+    private static async Task<Literal.Map> DoAsync(LoopPeer tab, string call, params (string, Literal)[] arguments) =>
         (Literal.Map)await CallTable.DoAsync(tab, call, Literal.Map.Of(arguments));
 }

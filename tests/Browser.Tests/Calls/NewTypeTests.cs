@@ -1,8 +1,9 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Tests.Samples;
-using Hhs.Browser.Calls;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
+using Hhs.Peer;
+using Hhs.Peer.Calls;
 
 namespace Hhs.Browser.Tests.Calls;
 
@@ -11,7 +12,7 @@ public sealed class NewTypeTests
     [Fact]
     public async Task A_page_uses_a_new_type_by_its_description_alone()
     {
-        await using var tab = new TabPeer(new MemoryJournal(), _ => throw new IOException("nobody is there"), types: TypeRegistry.BuiltIn.With(new ScoresType()));
+        await using var tab = new LoopPeer(new MemoryJournal(), _ => throw new IOException("nobody is there"), types: TypeRegistry.BuiltIn.With(new ScoresType()));
         var made = (Literal.Map)await CallTable.DoAsync(tab, "peer.named", Literal.Map.Of(("type", "scores"), ("name", "chess")));
         Assert.Equal("scores", made.Text("type"));
         foreach (int score in (int[])[1200, 1450]) await RandomCalls.DoAsync(tab, made["id"]!, "object.do", $$"""{"what":"report","with":[{{score}}]}""");
@@ -31,7 +32,7 @@ public sealed class NewTypeTests
     [InlineData("capabilities")]
     public async Task Both_names_of_a_type_are_understood(string name)
     {
-        await using var tab = new TabPeer(new MemoryJournal(), _ => throw new IOException("nobody is there"));
+        await using var tab = new LoopPeer(new MemoryJournal(), _ => throw new IOException("nobody is there"));
         Assert.Equal("capabilities", ((Literal.Map)await CallTable.DoAsync(tab, "peer.create", Literal.Map.Of(("type", name)))).Text("type"));
     }
 }

@@ -1,10 +1,11 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
-using Hhs.Browser.Calls;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
+using Hhs.Peer;
+using Hhs.Peer.Calls;
 using Hhs.Protocols.Invitation;
 
 namespace Hhs.Browser.Tests.Calls;
@@ -17,7 +18,7 @@ public sealed class PeerCallsTests
         const string Address = "7YJEDSCs48XmK2Y981wnEAZoW6VK+STKuxE74fnhNDM=@ws://127.0.0.1:1";
         Assert.True(PeerAddress.TryParse(Address, out var address, out _));
         var journal = new MemoryJournal();
-        await using var tab = new TabPeer(journal, _ => throw new IOException("nobody is there"));
+        await using var tab = new LoopPeer(journal, _ => throw new IOException("nobody is there"));
         tab.Names.Keep(address);
         Assert.NotEmpty(journal.Settings("peer/"));
 
@@ -28,7 +29,7 @@ public sealed class PeerCallsTests
     [Fact]
     public async Task A_name_is_not_taken_from_an_object_that_was_written()
     {
-        await using var tab = new TabPeer(new MemoryJournal(), _ => throw new IOException("nobody is there"));
+        await using var tab = new LoopPeer(new MemoryJournal(), _ => throw new IOException("nobody is there"));
         Task<Literal> CreateAsync(string type, string call = "peer.create") => CallTable.DoAsync(tab, call, Literal.Map.Of(("type", type), ("name", "notes")));
         var empty = (Literal.Map)await CreateAsync("log");
         var written = (Literal.Map)await CreateAsync("log");   // nothing is lost with the first
@@ -47,7 +48,7 @@ public sealed class PeerCallsTests
         var shared = await node.CreateSetAsync();
         await shared.AddAsync("bread");
         var journal = new MemoryJournal();
-        await using var tab = new TabPeer(journal, WebSocketFrames.ConnectAsync);
+        await using var tab = new LoopPeer(journal, WebSocketFrames.ConnectAsync);
         tab.AddPeer(node.Address());
         var copy = new SetHandle(await tab.FollowAsync(shared.Id));
         await copy.Object.WhenSyncedAsync();
@@ -73,7 +74,7 @@ public sealed class PeerCallsTests
     public async Task An_invitation_names_a_relay_and_no_node_that_has_not_got_the_object(bool isRelay)
     {
         await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")], Relay = new() { Enabled = isRelay } });
-        await using var tab = new TabPeer(new MemoryJournal(), WebSocketFrames.ConnectAsync);
+        await using var tab = new LoopPeer(new MemoryJournal(), WebSocketFrames.ConnectAsync);
         var connected = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);   // told on the event loop
         tab.PeersChanged += () => { if (tab.Peers.Any(peer => peer.IsConnected)) connected.TrySetResult(); };
         tab.AddPeer(node.Address());
@@ -89,7 +90,7 @@ public sealed class PeerCallsTests
     {
         var journal = new MemoryJournal();
         var ids = new Dictionary<string, Literal>();
-        await using (var tab = new TabPeer(journal, _ => throw new IOException("nobody is there")))
+        await using (var tab = new LoopPeer(journal, _ => throw new IOException("nobody is there")))
         {
             async Task<Literal> MakeAsync(string name, params (string, Literal)[] more) =>
                 ids[name] = ((Literal.Map)await CallTable.DoAsync(tab, "peer.named", Literal.Map.Of([("type", "set"), ("name", name), .. more])))["id"]!;
@@ -106,10 +107,10 @@ public sealed class PeerCallsTests
             Assert.Contains("make a new one", (await Assert.ThrowsAsync<HhsException>(() => OriginalAsync(tab, "old", ("version", "newest")))).Message, StringComparison.Ordinal);
         }
 
-        await using var again = new TabPeer(journal, _ => throw new IOException("nobody is there"));
+        await using var again = new LoopPeer(journal, _ => throw new IOException("nobody is there"));
         Assert.Equal(("d3c0937", true), await OriginalAsync(again, "open"));
 
-        async Task<(string?, bool)> OriginalAsync(TabPeer tab, string name, params (string, Literal)[] more)
+        async Task<(string?, bool)> OriginalAsync(LoopPeer tab, string name, params (string, Literal)[] more)
         {
             var told = (Literal.Map)await CallTable.DoAsync(tab, "object.original", Literal.Map.Of([("id", ids[name]), .. more]));
             return (told.Text("version"), told["isAssumed"] is Literal.Boolean { Value: true });

@@ -2,8 +2,9 @@ using System.Text;
 using System.Text.RegularExpressions;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Hhs.Browser.Calls;
 using Hhs.Model.Json;
+using Hhs.Peer;
+using Hhs.Peer.Calls;
 
 namespace Hhs.Browser.Tests.Calls;
 
@@ -29,7 +30,7 @@ internal static partial class RandomCalls
     }
 
     /// <summary>Opens the objects; answers their ids.</summary>
-    public static async Task<IReadOnlyDictionary<string, Literal>> OpenAsync(TabPeer peer)
+    public static async Task<IReadOnlyDictionary<string, Literal>> OpenAsync(LoopPeer peer)
     {
         var ids = new Dictionary<string, Literal>(StringComparer.Ordinal);
         foreach (string type in Types) ids[type] = ((Literal.Map)await CallTable.DoAsync(peer, "peer.named", Literal.Map.Of(("name", type), ("type", type == "map" ? "record" : type))))["id"]!;
@@ -37,7 +38,7 @@ internal static partial class RandomCalls
     }
 
     /// <summary>Calls, and answers what a page reads, without the names of entries.</summary>
-    public static async Task<string> DoAsync(TabPeer peer, Literal id, string call, string arguments)
+    public static async Task<string> DoAsync(LoopPeer peer, Literal id, string call, string arguments)
     {
         try
         {

@@ -1,6 +1,7 @@
 using Hhs.Actors.Journal;
-using Hhs.Browser.Calls;
 using Hhs.Model.Json;
+using Hhs.Peer;
+using Hhs.Peer.Calls;
 
 namespace Hhs.Browser.Tests.Calls;
 
@@ -8,7 +9,7 @@ namespace Hhs.Browser.Tests.Calls;
 public sealed class ShownCallsTests : IAsyncLifetime
 {
     private readonly MemoryJournal _store = new();
-    private TabPeer _tab = null!;
+    private LoopPeer _tab = null!;
     private Literal _id = null!;
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

@@ -1,7 +1,8 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Browser.Calls;
 using Hhs.Model.Json;
+using Hhs.Peer;
+using Hhs.Peer.Calls;
 
 namespace Hhs.Browser.Tests.Calls;
 
@@ -11,7 +12,7 @@ public sealed class TrueResultsTests
     [Fact(Timeout = Hang.Test)]
     public async Task A_revocation_is_refused_for_a_creator_and_for_a_key_that_is_not_enrolled()
     {
-        await using var tab = new TabPeer(new MemoryJournal(), _ => throw new IOException("nobody is there"));
+        await using var tab = new LoopPeer(new MemoryJournal(), _ => throw new IOException("nobody is there"));
         var making = Literal.Map.Of(("type", "capabilities"), ("capabilities", new Literal.Array("write")));
         var team = (Literal.Map)await CallTable.DoAsync(tab, "peer.create", making);
         foreach (var (key, why) in ((string, string)[])[(tab.Identity.KeyId.ToString(), "is a creator"), ($"{new string('A', 43)}=", "is not enrolled")])

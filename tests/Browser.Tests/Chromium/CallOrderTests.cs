@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Hhs.Actors.Journal;
 using Hhs.Browser.Tests.Calls;
+using Hhs.Peer;
 
 namespace Hhs.Browser.Tests.Chromium;
 
@@ -32,7 +33,7 @@ public sealed class CallOrderTests(ChromiumFixture chromium) : IClassFixture<Chr
         }));
         foreach (var (calls, answers) in told)
         {
-            await using var slow = new TabPeer(new MemoryJournal(), WebSocketFrames.ConnectAsync);
+            await using var slow = new LoopPeer(new MemoryJournal(), WebSocketFrames.ConnectAsync);
             var ids = await RandomCalls.OpenAsync(slow);
             foreach (var ((type, call, arguments), answer) in calls.Zip(answers))
                 Assert.Equal((call, arguments, await RandomCalls.DoAsync(slow, ids[type], call, arguments)), (call, arguments, RandomCalls.WithoutNames(answer)));

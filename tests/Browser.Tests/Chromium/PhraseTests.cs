@@ -2,9 +2,9 @@ using Hhs.Actors.Journal;
 using Hhs.Actors.Private;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Tests.Private;
-using Hhs.Browser.Store;
 using Hhs.Browser.Tests.Store;
 using Hhs.Model.Identity;
+using Hhs.Peer.Store;
 using PuppeteerSharp;
 
 namespace Hhs.Browser.Tests.Chromium;

@@ -9,6 +9,7 @@ using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Capabilities;
+using Hhs.Peer;
 
 namespace Hhs.Browser.Tests.Objects;
 
@@ -27,7 +28,7 @@ public sealed class HostileNodeTests
             var (another, name) = (Entry.Make(Forged(payload, number), prev), ContentHash.Of(BitConverter.GetBytes(number)));
             return lie == "name" ? (name, another.Header, another.Payload) : (new Header(name, prev).Hash, new Header(name, prev), another.Payload);
         });
-        await using var tab = new TabPeer(new MemoryJournal(), liar.ConnectAsync);
+        await using var tab = new LoopPeer(new MemoryJournal(), liar.ConnectAsync);
         tab.AddPeer(liar.Address);
         var copy = await tab.FollowAsync(log[0].Hash);
         await copy.WhenHereAsync().WaitAsync(Hang.Wait);
@@ -49,7 +50,7 @@ public sealed class HostileNodeTests
             var entry = number < 20 ? Entry.Make(Forged(payload, number), prev) : log[1];
             return (entry.Hash, entry.Header, entry.Payload);
         });
-        await using var tab = new TabPeer(new MemoryJournal(), relay.ConnectAsync);
+        await using var tab = new LoopPeer(new MemoryJournal(), relay.ConnectAsync);
         tab.AddPeer(relay.Address);
         var copy = await tab.FollowAsync(log[0].Hash);
         await copy.WhenHereAsync().WaitAsync(Hang.Wait);
@@ -61,7 +62,7 @@ public sealed class HostileNodeTests
     public async Task Whoever_has_another_key_than_the_address_says_is_refused_and_the_peer_says_why()
     {
         await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
-        await using var tab = new TabPeer(new MemoryJournal(), WebSocketFrames.ConnectAsync);
+        await using var tab = new LoopPeer(new MemoryJournal(), WebSocketFrames.ConnectAsync);
         var other = SecretKey.Generate(SystemRandom.Instance).KeyId;
         tab.AddPeer(new PeerAddress(other.Hash, node.Address().Endpoint));
         await Eventually.Holds(() => tab.Peers is [{ Trouble: not null }], "the tab says what is wrong");
@@ -75,7 +76,7 @@ public sealed class HostileNodeTests
     // A capability object: each entry has to be signed.
     private static async Task<IReadOnlyList<Entry>> SignedLogAsync()
     {
-        await using var honest = new TabPeer(new MemoryJournal(), WebSocketFrames.ConnectAsync);
+        await using var honest = new LoopPeer(new MemoryJournal(), WebSocketFrames.ConnectAsync);
         var made = await honest.CreateAsync(CapabilityPayloads.Create(CapabilityType.Ours, "team", [honest.Identity.PublicKey], new Dictionary<string, string[]> { ["write"] = ["creator"] }));
         await new CapabilitiesHandle(made).AddIdentityAsync(SecretKey.Generate(SystemRandom.Instance).PublicKey);
         return (await honest.AskAsync<ObjectProtocol.Log>(made.Id, new ObjectProtocol.GetLog(0, 10))).Entries;

@@ -5,13 +5,14 @@ using Hhs.Actors.Parts;
 using Hhs.Actors.Tests;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Set;
+using Hhs.Peer;
 
 namespace Hhs.Browser.Tests.Objects;
 
 /// <summary>A set that another object says who may write, on a node and in a tab.</summary>
 public sealed class PermissionsTests : IAsyncLifetime
 {
-    private readonly TabPeer _tab = new(new MemoryJournal(), WebSocketFrames.ConnectAsync);
+    private readonly LoopPeer _tab = new(new MemoryJournal(), WebSocketFrames.ConnectAsync);
     private HhsNode _node = null!;
     private CapabilitiesHandle _caps = null!;
     private SetHandle _set = null!;

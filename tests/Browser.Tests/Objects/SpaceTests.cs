@@ -3,6 +3,7 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Spaces;
 using Hhs.Actors.Tests;
 using Hhs.Model.Settling;
+using Hhs.Peer;
 
 namespace Hhs.Browser.Tests.Objects;
 
@@ -12,7 +13,7 @@ public sealed class SpaceTests
     public async Task Of_two_transactions_for_the_last_piece_one_is_done_on_node_and_tab_alike()
     {
         await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
-        await using var tab = new TabPeer(new MemoryJournal(), WebSocketFrames.ConnectAsync);
+        await using var tab = new LoopPeer(new MemoryJournal(), WebSocketFrames.ConnectAsync);
         var shop = await node.CreateSpaceAsync();
         var stock = await shop.AddCounterAsync("stock", 1);
         tab.AddPeer(node.Address());

@@ -3,10 +3,11 @@ using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
-using Hhs.Browser.Sessions;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Types.Log;
+using Hhs.Peer;
+using Hhs.Peer.Sessions;
 
 namespace Hhs.Browser.Tests.Originals;
 
@@ -16,7 +17,7 @@ public sealed class OriginalTests : IAsyncDisposable
     private readonly SecretKey _key = SecretKey.Generate(SystemRandom.Instance);
     private readonly Channel<ContentHash> _taken = Channel.CreateUnbounded<ContentHash>();
     private readonly SemaphoreSlim _dialled = new(0);
-    private readonly TabPeer _tab;
+    private readonly LoopPeer _tab;
 
     public OriginalTests() => _tab = new(new MemoryJournal(), _ =>
     {

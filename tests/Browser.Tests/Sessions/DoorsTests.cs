@@ -4,11 +4,12 @@ using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Tests;
-using Hhs.Browser.Calls;
-using Hhs.Browser.Sessions;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
+using Hhs.Peer;
+using Hhs.Peer.Calls;
+using Hhs.Peer.Sessions;
 
 namespace Hhs.Browser.Tests.Sessions;
 
@@ -63,7 +64,7 @@ public sealed class DoorsTests
     {
         await using var relay = await StartRelayAsync(SecretKey.Generate(SystemRandom.Instance), new("ws://127.0.0.1:0"));
         int dialled = 0;
-        await using var ann = new TabPeer(new MemoryJournal(), address =>
+        await using var ann = new LoopPeer(new MemoryJournal(), address =>
         {
             dialled += address.AbsolutePath == "/stand" ? 1 : 0;
             return WebSocketFrames.ConnectAsync(address);
@@ -81,7 +82,7 @@ public sealed class DoorsTests
     {
         await using var relay = await StartRelayAsync(SecretKey.Generate(SystemRandom.Instance), new("ws://127.0.0.1:0"));
         using var turn = new SemaphoreSlim(1);
-        await using TabPeer ann = new(new MemoryJournal(), ConnectAsync), bob = new(new MemoryJournal(), ConnectAsync);
+        await using LoopPeer ann = new(new MemoryJournal(), ConnectAsync), bob = new(new MemoryJournal(), ConnectAsync);
         ann.StandBy(relay.Address());
         await ShareAsync(ann, bob);
 
@@ -105,7 +106,7 @@ public sealed class DoorsTests
         await using var relay = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")], Relay = new() { Blind = true, Doors = new() { PassedPerNodeMax = 1 } } });
         using var impatient = new ClientWebSocket();
         using var gone = new CancellationTokenSource();
-        await using var ann = new TabPeer(new MemoryJournal(), async address =>
+        await using var ann = new LoopPeer(new MemoryJournal(), async address =>
         {
             if (address.AbsolutePath.StartsWith("/at/", StringComparison.Ordinal)) await gone.CancelAsync();
             return await WebSocketFrames.ConnectAsync(address);
@@ -128,13 +129,13 @@ public sealed class DoorsTests
     }
 
     // As two pages do it.
-    private static async Task<(SetHandle List, SetHandle Copy)> ShareAsync(TabPeer ann, TabPeer bob)
+    private static async Task<(SetHandle List, SetHandle Copy)> ShareAsync(LoopPeer ann, LoopPeer bob)
     {
         var made = (Literal.Map)await CallTable.DoAsync(ann, "peer.named", Literal.Map.Of(("type", "set"), ("name", "todos")));
         var list = new SetHandle(await ann.FollowAsync(ContentHash.Parse(made.Text("id")!)));
         await list.AddAsync("bread");
         string invitation = ((Literal.String)await CallTable.DoAsync(ann, "peer.invite", Literal.Map.Of(("id", made["id"]!)))).Value;
-        foreach (var tab in (TabPeer[])[ann, bob])   // Ann's page has it in its address, too
+        foreach (var tab in (LoopPeer[])[ann, bob])   // Ann's page has it in its address, too
             await CallTable.DoAsync(tab, "peer.join", Literal.Map.Of(("invitation", "https://site.example/#" + invitation), ("name", "todos")));
         Assert.Empty(ann.Peers);
         var copy = new SetHandle(await bob.FollowAsync(list.Id));
@@ -143,7 +144,7 @@ public sealed class DoorsTests
         return (list, copy);
     }
 
-    private static TabPeer NewTab() => new(new MemoryJournal(), WebSocketFrames.ConnectAsync);
+    private static LoopPeer NewTab() => new(new MemoryJournal(), WebSocketFrames.ConnectAsync);
 
     private static Task<HhsNode> StartRelayAsync(SecretKey key, Uri at) => HhsNode.StartAsync(new() { Identity = key, Listen = [at], Relay = new() { Blind = true } });
 }

@@ -3,8 +3,9 @@ using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Tests;
-using Hhs.Browser.Sessions;
 using Hhs.Model.Types.Set;
+using Hhs.Peer;
+using Hhs.Peer.Sessions;
 
 namespace Hhs.Browser.Tests.Sessions;
 
@@ -50,17 +51,17 @@ public sealed class IntroductionTests : IAsyncLifetime
         await Eventually.Holds(() => copy.ContainsAsync("salt"), "Cid finds Bob again");
     }
 
-    private static async Task<SetHandle> JoinAsync(TabPeer tab, string invitation)
+    private static async Task<SetHandle> JoinAsync(LoopPeer tab, string invitation)
     {
         var joined = new SetHandle(await tab.Names.JoinAsync(invitation, "shopping"));
         await joined.WhenHereAsync().WaitAsync(Hang.Wait);
         return joined;
     }
 
-    private TabPeer NewTab(IJournal file)
+    private LoopPeer NewTab(IJournal file)
     {
         // The addresses of this machine are told to nobody, so the relay has a name.
-        var tab = new TabPeer(file, address => WebSocketFrames.ConnectAsync(new(_relay.Listening[0], address.AbsolutePath)));
+        var tab = new LoopPeer(file, address => WebSocketFrames.ConnectAsync(new(_relay.Listening[0], address.AbsolutePath)));
         tab.StandBy(_door);
         return tab;
     }

@@ -1,4 +1,4 @@
-using Hhs.Browser.Store;
+using Hhs.Peer.Store;
 
 namespace Hhs.Browser.Tests.Store;
 

@@ -2,8 +2,8 @@ using Hhs.Actors.Journal;
 using Hhs.Actors.Private;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Tests.Private;
-using Hhs.Browser.Store;
 using Hhs.Model.Identity;
+using Hhs.Peer.Store;
 using static Hhs.Tests.Contracts.SampleLog;
 
 namespace Hhs.Browser.Tests.Store;

@@ -1,9 +1,9 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Browser;
-using Hhs.Browser.Calls;
 using Hhs.Model;
 using Hhs.Model.Json;
+using Hhs.Peer;
+using Hhs.Peer.Calls;
 
 namespace Hhs.Fuzz.Tests;
 
@@ -23,7 +23,7 @@ internal static partial class Parsers
     // A call a line, each about the object that the last one has answered.
     private static Reading Call(byte[] bytes)
     {
-        var peer = new TabPeer(new MemoryJournal(), _ => throw new IOException("nobody is there"), environment: new(new StoppedTime(), new Same(), IsStepped: true));
+        var peer = new LoopPeer(new MemoryJournal(), _ => throw new IOException("nobody is there"), environment: new(new StoppedTime(), new Same(), IsStepped: true));
         Literal? id = null;
         int done = 0, refused = 0, waiting = 0;
         foreach (string line in Text(bytes).Split('\n'))

@@ -48,7 +48,7 @@ internal static partial class Parsers
         new("name", [], () => Texts("shopping", $"{Alice.KeyId}", "e\u0301"), bytes => LocalNames.WhyNot(Text(bytes)) is { } why ? Reading.Refused(why) : Reading.Taken()) { BytesPerByte = 200 },
         new("object-id", ["ObjectNames.TryParse"], () => Texts($"{Alice.KeyId}", $" {Alice.KeyId}\u200b"), bytes => ObjectNames.TryParse(Text(bytes), out var id) ? Reading.Taken(() => Utf8($"{id}")) : Reading.No) { BytesPerByte = 200 },
         // An app's own records, with what strangers have written under them.
-        new("item", ["ItemFormat.TryRead"], () => Texts("{\"text\":\"a\",\"count\":1,\"at\":\"2024-12-31T00:00:00Z\",\"tags\":[\"b\"],\"share\":0.5,\"more\":{\"text\":\"c\"}}"), Json(literal =>
+        new("item", ["ItemSerializer.TryRead"], () => Texts("{\"text\":\"a\",\"count\":1,\"at\":\"2024-12-31T00:00:00Z\",\"tags\":[\"b\"],\"share\":0.5,\"more\":{\"text\":\"c\"}}"), Json(literal =>
             Notes.TryRead(literal, out var note, out string why) ? Reading.Taken(() => JsonText.Write(Notes.Write(note)), $"{note.Count > 0} {note.Tags?.Length}") : Reading.Refused(why))) { BytesPerByte = 1_000, Pace = 10_000 },
         new("identity-file", ["SealedIdentity.TryRead"], () => [SealedIdentity.Seal(Alice, "a", new() { DegreeOfParallelism = 1, MemorySize = 8, NumberOfPasses = 1 }).Write()], bytes =>
             SealedIdentity.TryRead(Text(bytes), out var identity, out string why) ? Reading.Taken(identity.Write) : Reading.Refused(why)) { BytesPerByte = 1_000, BytesFree = 1 << 20, Pace = 10_000 },
@@ -78,7 +78,7 @@ internal static partial class Parsers
             ControlMessage.FromLine(Encoding.UTF8.GetString(bytes)) is { } message ? Reading.Taken(() => Utf8(message.ToLine()), message.GetType().Name) : Reading.No) { BytesPerByte = 400 },
     ];
 
-    private static readonly ItemFormat<Note> Notes = new();
+    private static readonly ItemSerializer<Note> Notes = new();
 
     private sealed record Note(string? Text, int Count, DateTimeOffset At, string[]? Tags, double Share, Note? More);
 }

@@ -2,7 +2,6 @@ using System.Text;
 using Hhs.Actors.Audiences;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Parts;
-using Hhs.Browser.Store;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
@@ -10,6 +9,7 @@ using Hhs.Model.Packing;
 using Hhs.Model.Parts;
 using Hhs.Model.States;
 using Hhs.Model.Types;
+using Hhs.Peer.Store;
 
 namespace Hhs.Fuzz.Tests;
 

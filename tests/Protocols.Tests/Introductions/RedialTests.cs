@@ -115,7 +115,7 @@ public class RedialTests
             bob.Joined(new($"{i}"), KeyOf($"{i}"), Shopping, $"ws://192.0.2.7:{4000 + i}", false, default, 1);
             bob.Left(new($"{i}"), Shopping, TimeSpan.FromMilliseconds(i));
         }
-        var dials = new List<MemberDial>();
+        var dials = new List<AcquaintanceDial>();
         for (int second = 0; second < 1200; second += 2)
         {
             if (second == 600) dials.Clear();

@@ -1,4 +1,3 @@
-using Hhs.Browser.Objects;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
@@ -7,6 +6,7 @@ using Hhs.Model.Tests.Types;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Sealed;
+using Hhs.Peer.Objects;
 
 namespace Hhs.Simulation.Tests.Peers;
 
@@ -35,11 +35,11 @@ internal static class Checks
         // A relay, which cannot judge, goes on offering what hostile peers have left there: that waits for ten minutes.
         // So does what is in other objects that somebody was invited to.
         ContentHash[] all = [.. team.All, .. team.Shared.Where(id => world.Honest.Any(peer => peer.Find(id)?.Replica.Object is not null))];
-        world.Until(660, () => world.Honest.All(peer => HasRoom(peer) && all.All(id => ((TabObject)peer.Tab.Replicas.Get(id)).Machine?.IsIdle == true)));
+        world.Until(660, () => world.Honest.All(peer => HasRoom(peer) && all.All(id => ((LoopObject)peer.Tab.Replicas.Get(id)).Machine?.IsIdle == true)));
         var judged = new ForeignObjects();
         foreach (var id in all)
         {
-            LocalObjectOf[] copies = [.. world.Honest.Select(peer => new LocalObjectOf(peer, (TabObject)peer.Tab.Replicas.Get(id)))];
+            LocalObjectOf[] copies = [.. world.Honest.Select(peer => new LocalObjectOf(peer, (LoopObject)peer.Tab.Replicas.Get(id)))];
             var first = copies[0].Replica;
             if (Array.Find(copies, copy => copy.Replica.Log.Count != first.Log.Count || !copy.Replica.Log.Frontier.Equals(first.Log.Frontier)) is { Peer: not null } other)
                 return new("entries", $"{other.Peer.Name} has {other.Replica.Log.Count} entries of {(first.Object ?? other.Replica.Object)?.TypeId}, {copies[0].Peer.Name} {first.Log.Count}");
@@ -77,7 +77,7 @@ internal static class Checks
         return null;
     }
 
-    private readonly record struct LocalObjectOf(HonestPeer Peer, TabObject Object)
+    private readonly record struct LocalObjectOf(HonestPeer Peer, LoopObject Object)
     {
         public Replica Replica => Object.Local.Replica;
     }

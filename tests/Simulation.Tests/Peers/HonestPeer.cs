@@ -2,10 +2,6 @@ using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Parts;
-using Hhs.Browser;
-using Hhs.Browser.Objects;
-using Hhs.Browser.Sessions;
-using Hhs.Browser.Store;
 using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
@@ -13,6 +9,10 @@ using Hhs.Model.Json;
 using Hhs.Model.Tests;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Authority;
+using Hhs.Peer;
+using Hhs.Peer.Objects;
+using Hhs.Peer.Sessions;
+using Hhs.Peer.Store;
 using Hhs.Protocols.Sync;
 using Hhs.Protocols.Tests.Sync;
 
@@ -42,7 +42,7 @@ internal sealed class HonestPeer : IListener
 
     public VirtualTime Time { get; }
 
-    public TabPeer Tab { get; private set; } = null!;
+    public LoopPeer Tab { get; private set; } = null!;
 
     public bool IsUp { get; private set; }
 
@@ -154,7 +154,7 @@ internal sealed class HonestPeer : IListener
     public ContentHash Create(Literal.Map create, RuleSet? rules = null)
     {
         var entry = TypeRegistry.BuiltIn.CreateEntry(create, rules);
-        Tab.Loop.Post(() => ((TabObject)Tab.Replicas.Get(entry.Hash)).Create(entry, new(), rules));
+        Tab.Loop.Post(() => ((LoopObject)Tab.Replicas.Get(entry.Hash)).Create(entry, new(), rules));
         _world.Pump();
         return entry.Hash;
     }

@@ -1,10 +1,10 @@
 using Hhs.Actors.Mesh;
-using Hhs.Browser.Sessions;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
+using Hhs.Peer.Sessions;
 using Hhs.Protocols.Handshake;
 using Hhs.Protocols.Mux;
 using Hhs.Protocols.Parts;

@@ -1,8 +1,8 @@
 using Hhs.Actors.Mesh;
-using Hhs.Browser;
-using Hhs.Browser.Sessions;
 using Hhs.Model.Hashing;
 using Hhs.Model.Types;
+using Hhs.Peer;
+using Hhs.Peer.Sessions;
 
 namespace Hhs.Simulation.Tests.Peers;
 

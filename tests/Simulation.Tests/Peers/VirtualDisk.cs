@@ -1,4 +1,4 @@
-using Hhs.Browser.Store;
+using Hhs.Peer.Store;
 
 namespace Hhs.Simulation.Tests.Peers;
 

@@ -1,4 +1,4 @@
-using Hhs.Browser.Sessions;
+using Hhs.Peer.Sessions;
 
 namespace Hhs.Simulation.Tests.Peers;
 

@@ -1,9 +1,9 @@
 using System.Text;
 using Hhs.Actors.Mesh;
-using Hhs.Browser.Sessions;
 using Hhs.Model;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
+using Hhs.Peer.Sessions;
 using Hhs.Protocols.Channel;
 using Hhs.Protocols.Handshake;
 using Hhs.Protocols.Mux;

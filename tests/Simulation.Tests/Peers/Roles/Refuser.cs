@@ -1,6 +1,6 @@
 using Hhs.Actors.Mesh;
-using Hhs.Browser.Sessions;
 using Hhs.Model.Dag;
+using Hhs.Peer.Sessions;
 using Hhs.Protocols.Handshake;
 using Hhs.Protocols.Pool;
 using Hhs.Protocols.Tests.Sync;

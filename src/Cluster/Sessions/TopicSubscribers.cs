@@ -1,0 +1,37 @@
+using Hhs.Model.Hashing;
+
+namespace Hhs.Cluster.Sessions;
+
+/// <summary>Subscribers of topics, indexed both ways: a subscriber that ends costs as much as its own topics, however many others there are.</summary>
+/// <typeparam name="T">A subscriber.</typeparam>
+internal sealed class TopicSubscribers<T> where T : notnull
+{
+    private readonly Dictionary<ContentHash, HashSet<T>> _subscribers = [];
+    private readonly Dictionary<T, HashSet<ContentHash>> _topics = [];
+
+    public IEnumerable<T> Of(ContentHash topic) => _subscribers.TryGetValue(topic, out var subscribers) ? subscribers : [];
+
+    public void Add(ContentHash topic, T subscriber)
+    {
+        if (!_subscribers.TryGetValue(topic, out var subscribers)) _subscribers.Add(topic, subscribers = []);
+        if (!_topics.TryGetValue(subscriber, out var topics)) _topics.Add(subscriber, topics = []);
+        subscribers.Add(subscriber);
+        topics.Add(topic);
+    }
+
+    public void RemoveTopic(ContentHash topic)
+    {
+        if (!_subscribers.Remove(topic, out var subscribers)) return;
+        foreach (var subscriber in subscribers) _topics[subscriber].Remove(topic);
+    }
+
+    public void RemoveSubscriber(T subscriber)
+    {
+        if (!_topics.Remove(subscriber, out var topics)) return;
+        foreach (var topic in topics)
+        {
+            _subscribers[topic].Remove(subscriber);
+            if (_subscribers[topic].Count == 0) _subscribers.Remove(topic);
+        }
+    }
+}

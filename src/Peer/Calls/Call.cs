@@ -1,0 +1,91 @@
+using Hhs.Actors.Collections;
+using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
+using Hhs.Model;
+using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
+using Hhs.Model.Json;
+using Hhs.Model.Types.Sealed;
+
+namespace Hhs.Peer.Calls;
+
+/// <summary>Arguments of a call of a page.</summary>
+/// <remarks>Errors: <see cref="HhsException"/> for an argument that is missing or makes no sense.</remarks>
+internal sealed class Call(LoopPeer peer, Literal.Map arguments)
+{
+    public LoopPeer Peer => peer;
+
+    /// <summary>The object that it is about: <c>id</c>, and <c>path</c> for one that is nested in it. With <c>private</c>, an open one is refused.</summary>
+    public async Task<ObjectHandle> ObjectAsync()
+    {
+        var handle = await peer.FollowAsync(Id("id")).ConfigureAwait(false);
+        if (Flag("private")) handle = handle.OnlyPrivate();
+        if (Has("path")) foreach (string child in Texts("path")) handle = await handle.NestedAsync(Parse(child)).ConfigureAwait(false);
+        return handle;
+    }
+
+    /// <summary>The name of a type in pages; its id if it has none; nothing for a private object that is not read here, as only members know its type.</summary>
+    public string NameOf(string typeId) => typeId == SealedType.Id ? "" : peer.Types.Describe(typeId)?.Name ?? typeId;
+
+    /// <summary>An object, for who goes on with it.</summary>
+    public Literal Tell(ObjectHandle handle, string? name = null) =>
+        Literal.Map.Of(("id", Told.Of(handle.Id)), ("type", NameOf(handle.TypeId)), ("name", Told.OrNothing(name)));
+
+    /// <summary>The object at the version that the call names: a write there overrides nothing that came later.</summary>
+    public async Task<ObjectHandle> ShownAsync()
+    {
+        var handle = await ObjectAsync().ConfigureAwait(false);
+        return At is { } shown ? handle.At(shown) : handle;
+    }
+
+    /// <summary>Writes an operation at the version that the call names; answers the entry.</summary>
+    public async Task<Literal> ApplyAsync(IObjectCommand command) =>
+        Told.Of(await (await ShownAsync().ConfigureAwait(false)).ApplyAsync(command).ConfigureAwait(false));
+
+    /// <summary>Writes an operation in the words of the object's type; answers the entry.</summary>
+    public Task<Literal> DoAsync(string word, params IReadOnlyList<Literal> arguments) => ApplyAsync(new ObjectMessages.Do(word, arguments));
+
+    /// <summary>Asks the object at the version that the call names.</summary>
+    public async Task<T> AskAsync<T>(IObjectQuery query) => await (await ObjectAsync().ConfigureAwait(false)).AskAsync<T>(query, At).ConfigureAwait(false);
+
+    /// <summary>What the object shows, as its type describes it.</summary>
+    public async Task<Literal> ValueAsync() => Told.OrNothing((await AskAsync<PlainValue>(new ObjectMessages.GetValue()).ConfigureAwait(false)).Value);
+
+    /// <summary>A version of the past; null for all that is known.</summary>
+    public Position? At => Version("at");
+
+    public Position? Version(string name) => Has(name) ? Position.Of([.. Texts(name).Select(Parse)]) : null;
+
+    public bool Has(string name) => arguments.Has(name) && !arguments[name]!.Equals(ItemJson.Null);
+
+    public Literal Value(string name) => arguments[name] ?? throw Wrong(name, "is missing");
+
+    public string Text(string name) => arguments.Text(name) ?? throw Wrong(name, "is to be a text");
+
+    public string? TextOrNothing(string name) => Has(name) ? Text(name) : null;
+
+    public bool Flag(string name) => arguments[name] is Literal.Boolean { Value: true };
+
+    public int Number(string name) => Value(name) is Literal.Number { Value: var number } && number == (int)number ? (int)number : throw Wrong(name, "is to be a whole number");
+
+    public int Number(string name, int otherwise) => Has(name) ? Number(name) : otherwise;
+
+    public IReadOnlyList<Literal> List(string name) => Value(name) is Literal.Array list ? [.. list.Items] : throw Wrong(name, "is to be an array");
+
+    public IReadOnlyList<string> Texts(string name) => [.. List(name).Select(item => item is Literal.String text ? text.Value : throw Wrong(name, "is to be an array of texts"))];
+
+    public Literal.Map Map(string name) => Value(name) as Literal.Map ?? throw Wrong(name, "is to be an object");
+
+    public ContentHash Id(string name) => Parse(Text(name));
+
+    public KeyId Key(string name) => KeyOf(name, Text(name));
+
+    public IReadOnlyList<KeyId> Keys(string name) => [.. Texts(name).Select(text => KeyOf(name, text))];
+
+    public static ContentHash Parse(string text) => ContentHash.TryParse(text, out var id) ? id : throw new HhsException(new(RejectCode.InvalidOperation, $"'{Reject.Excerpt(text)}' is no id: 44 characters of Base64"));
+
+    private static KeyId KeyOf(string name, string text) => KeyId.TryParse(text, out var key) ? key : throw Wrong(name, "is no key id: 44 characters of Base64");
+
+    public static HhsException Wrong(string name, string why) => new(new(RejectCode.InvalidOperation, $"'{name}' {why}"));
+}

@@ -1,0 +1,64 @@
+using Hhs.Actors.Collections;
+using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
+using Hhs.Model.Dag;
+using Hhs.Model.Json;
+using Hhs.Model.Types;
+using Hhs.Model.Types.Log;
+using Hhs.Model.Types.Record;
+using Hhs.Model.Types.Sealed;
+using Hhs.Model.Types.Sequence;
+using Hhs.Model.Types.Space;
+using Hhs.Model.Types.Text;
+
+namespace Hhs.Peer.Calls;
+
+/// <summary>Changes of an object, as a page hears of them.</summary>
+internal static class Changes
+{
+    /// <summary>Changes from now on; first comes what has changed since the version that <c>since</c> names, or with <c>all</c> what is here.</summary>
+    public static async IAsyncEnumerable<Literal> Of(LoopPeer peer, Literal.Map arguments, [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancel)
+    {
+        var call = new Call(peer, arguments);
+        var handle = await call.ObjectAsync().ConfigureAwait(false);
+        await handle.WhenHereAsync(cancel).ConfigureAwait(false);
+        if (call.TextOrNothing("as") == "access")
+        {
+            await foreach (var status in handle.AccessChangesAsync(cancel).ConfigureAwait(false)) yield return Access(status);
+            yield break;
+        }
+        // An object that cannot be read yet is one change from nothing, as soon as it can.
+        var since = call.Flag("all") ? Position.Empty : call.Version("since") ?? (handle.TypeId == SealedType.Id ? Position.Empty : null);
+        await peer.Names.Entrance.WhenHereAsync(handle, cancel).ConfigureAwait(false);
+        IObjectDelta delta = (call.TextOrNothing("as") ?? call.NameOf(handle.TypeId)) switch
+        {
+            "map" => new ItemChanges(),
+            "set" => new SetMessages.Changes(),
+            _ => new ObjectMessages.Changes(),
+        };
+        var changes = since is null ? handle.SubscribeAsync<object>(delta, null, cancel) : handle.ChangesAsync<object>(delta, since, cancel);
+        await foreach (object change in changes.ConfigureAwait(false)) yield return Tell(change);
+    }
+
+    private static Literal Access(ObjectProtocol.Status status) => Literal.Map.Of(
+        ("access", ObjectCalls.AccessOf(status)), ("by", Told.OrNothing(status.EndedBy?.ToString())), ("onlyHere", status.OnlyHere));
+
+    private static Literal Tell(object change) => change switch
+    {
+        IReadOnlyList<StoredItem> items => Told.List(items.Select(MapCalls.Entry)),
+        SetChange set => Literal.Map.Of(("added", Told.List(set.Added)), ("removed", Told.List(set.Removed))),
+        TextDelta text => Literal.Map.Of(("version", Told.Version(text.Version!)), ("splices", Told.List(text.Splices.Select(s => (Literal)Literal.Map.Of(("index", s.Index), ("removed", s.Removed), ("inserted", s.Inserted)))))),
+        SequenceDelta list => Literal.Map.Of(("version", Told.Version(list.Version!)), ("splices", Told.List(list.Splices.Select(s => (Literal)Literal.Map.Of(("index", s.Index), ("removed", s.Removed), ("inserted", Told.List(s.Inserted))))))),
+        LogDelta log => Literal.Map.Of(("added", Told.List(log.Added.Select(r => (Literal)Literal.Map.Of(("index", r.Index), ("value", r.Record.Value))))), ("removed", log.Removed.Count)),
+        RecordDelta record => Literal.Map.Of(("fields", Told.Texts(record.Fields)), ("children", Told.List(record.Children.Keys.Select(Told.Of)))),
+        SpaceDelta space => Literal.Map.Of(("members", Told.List(space.Members.Select(Told.Of))), ("fates", space.Fates.Count)),
+        _ => Literal.Map.Empty,   // no delta for this type: the page reads the whole value again
+    };
+
+    // The change from nothing is told of an empty map, too: a page that waits for its items has them then.
+    private sealed record ItemChanges : IObjectDelta
+    {
+        public object? Between(ReplicatedObject target, DagVersion before, DagVersion after) =>
+            new MapMessages.Changes().Between(target, before, after) ?? (before.Tips.Length == 0 ? Array.Empty<StoredItem>() : null);
+    }
+}

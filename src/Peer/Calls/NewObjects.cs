@@ -1,0 +1,50 @@
+using Hhs.Actors.Node;
+using Hhs.Actors.Settings;
+using Hhs.Model;
+using Hhs.Model.Json;
+using Hhs.Model.Types;
+using Hhs.Model.Types.Authority;
+
+namespace Hhs.Peer.Calls;
+
+/// <summary>New objects as pages ask for them: <c>{ type, seed, initial, governedBy, requires }</c>.</summary>
+internal static class NewObjects
+{
+    /// <summary>The create payload of the object that a call asks for.</summary>
+    public static Literal.Map Create(Call call)
+    {
+        string name = call.Text("type");
+        var types = call.Peer.Types.Descriptions;
+        var type = types.FirstOrDefault(one => one.IsCalled(name)) ?? throw Call.Wrong("type", $"is to be one of {string.Join(", ", types.Select(one => one.Name))}");
+        // A capability object begins with capabilities.
+        string initial = call.Has("capabilities") && type.ShortName != type.Name ? "capabilities" : "initial";
+        var begins = call.Has(initial) ? Initial(call, initial, type.Begins) : null;
+        bool forOriginals = call.Flag("forOriginals") || call.Has("original");
+        return type.Create(new(call.TextOrNothing("seed") ?? SystemRandom.NewSeed(), begins, call.Peer.Identity.PublicKey, Authority(call), forOriginals));
+    }
+
+    /// <summary>Rule set of the version of the TypeScript original that a call names; null for none.</summary>
+    public static RuleSet? Original(Call call)
+    {
+        if (call.TextOrNothing("original") is not { } version) return null;
+        return OriginalVersion.TryFind(version, out var rules, out string why) ? rules : throw new HhsException(new(RejectCode.InvalidOperation, why));
+    }
+
+    private static Literal Initial(Call call, string name, string kind) => kind switch
+    {
+        "N" => call.Number(name),
+        "VALUE..." => Told.List(call.List(name)),
+        "TEXT..." => Told.Texts(call.Texts(name)),
+        "FIELD=VALUE..." => call.Map(name),
+        _ => call.Value(name),
+    };
+
+    // requires: { add: 'write' }, governedBy: the capability object's id.
+    private static AuthorityRules? Authority(Call call)
+    {
+        if (!call.Has("governedBy")) return null;
+        var requires = new Dictionary<string, string>(StringComparer.Ordinal);
+        foreach (var (key, value) in call.Map("requires").Entries) requires.Add(key, value is Literal.String text ? text.Value : throw Call.Wrong("requires", "is to have texts"));
+        return new(call.Id("governedBy").ToString(), requires, [], RefAdvanceCreators: true);
+    }
+}

@@ -1,0 +1,82 @@
+using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
+using Hhs.Model.Dag;
+using Hhs.Model.Identity;
+using Hhs.Model.Json;
+using Hhs.Model.Types;
+using static Hhs.Peer.Calls.PageCall;
+
+namespace Hhs.Peer.Calls;
+
+/// <summary>Calls on objects of every type: status, value, log, conflicts.</summary>
+internal static class ObjectCalls
+{
+    public static readonly IReadOnlyList<PageCall> All =
+    [
+        Idempotent("object.status", async call => Status(call, await (await call.ObjectAsync().ConfigureAwait(false)).StatusAsync().ConfigureAwait(false))),
+        Idempotent("object.whenHere", async call => call.Tell(await WhenHereAsync(call).ConfigureAwait(false))),
+        Idempotent("object.whenSynced", async call =>
+            await Told.DoneAsync((await WhenHereAsync(call).ConfigureAwait(false)).WhenSyncedAsync()).ConfigureAwait(false)),
+        // Of any type, as it describes itself: a page needs no code of its own for a type.
+        Idempotent("object.value", call => call.ValueAsync()),
+        Once("object.do", call => call.DoAsync(call.Text("what"), call.List("with"))),
+        Idempotent("object.log", LogAsync),
+        Idempotent("object.conflicts", async call => Told.List((await (await call.ObjectAsync().ConfigureAwait(false)).ConflictsAsync(call.At).ConfigureAwait(false)).Select(Told.Conflict))),
+        Once("object.resolve", ResolveAsync),
+        Once("object.advance", async call => await Told.EntryAsync((await call.ObjectAsync().ConfigureAwait(false)).AdvanceReferenceAsync()).ConfigureAwait(false)),
+        Once("object.drop", async call => await Told.DoneAsync(call.Has("path") ? throw Call.Wrong("path", "is of a nested object: remove it from what holds it") : call.Peer.DropAsync(call.Id("id"))).ConfigureAwait(false)),
+        Idempotent("object.original", OriginalAsync),
+        // to: key ids; without it, everyone.
+        Once("object.offer", async call => await Told.DoneAsync(call.Peer.OfferAsync(call.Id("id"), call.Has("to") ? call.Keys("to") : null)).ConfigureAwait(false)),
+    ];
+
+    private static async Task<ObjectHandle> WhenHereAsync(Call call)
+    {
+        var handle = await call.ObjectAsync().ConfigureAwait(false);
+        await call.Peer.Names.Entrance.WhenHereAsync(handle).ConfigureAwait(false);
+        return handle;
+    }
+
+    private static Literal Status(Call call, ObjectProtocol.Status status) => Literal.Map.Of(
+        ("id", Told.Of(status.Id)), ("type", call.NameOf(status.TypeId)), ("entries", status.Entries), ("frontier", Told.Version(status.Frontier)),
+        ("isPrivate", status.IsPrivate), ("access", AccessOf(status)), ("endedBy", Told.OrNothing(status.EndedBy?.ToString())), ("onlyHere", status.OnlyHere),
+        ("movedTo", Told.List(status.Moves.Select(move => Told.Of(move.To)))));
+
+    /// <summary>What this device may do in a private object, as pages spell it.</summary>
+    public static string AccessOf(ObjectProtocol.Status status) => status.Access.ToString().ToLowerInvariant();
+
+    // version: the one from now on; without it nothing changes.
+    private static async Task<Literal> OriginalAsync(Call call)
+    {
+        var handle = await call.ObjectAsync().ConfigureAwait(false);
+        if (call.Has("version")) await handle.ShareWithOriginalAsync(call.Text("version")).ConfigureAwait(false);
+        var (version, isAssumed) = await handle.OriginalAsync().ConfigureAwait(false);
+        return Literal.Map.Of(("version", Told.OrNothing(version)), ("isAssumed", isAssumed));
+    }
+
+    // With what counts: an entry whose author has lost the right concurrently does not, nor does a transaction that another has won against.
+    private static async Task<Literal> LogAsync(Call call)
+    {
+        var handle = await call.ObjectAsync().ConfigureAwait(false);
+        var page = await call.Peer.AskAsync<ObjectProtocol.Log>(handle.Root, new ObjectProtocol.GetLog(call.Number("from", 0), call.Number("most", PageMax))).ConfigureAwait(false);
+        var counts = await new ObjectHandle(call.Peer, handle.Root).CountingAsync([.. page.Entries.Select(entry => entry.Hash)]).ConfigureAwait(false);
+        var own = await call.Peer.WrittenHereAsync(page.Entries.Select(entry => entry.Hash)).ConfigureAwait(false);
+        return Literal.Map.Of(("total", page.Total), ("entries", Told.List(page.Entries.Zip(counts, (entry, isCounted) => Entry(entry, isCounted, own.Contains(entry.Hash))))));
+    }
+
+    private static Literal Entry(Entry entry, bool counts, bool isOwn) => Literal.Map.Of(
+        ("id", Told.Of(entry.Hash)), ("after", Told.Version(entry.Header.PrevEntryHashes)), ("author", Told.OrNothing((entry.Payload as Literal.Map)?.Text(SignedPayload.Author))),
+        ("isOwn", isOwn), ("counts", counts), ("payload", entry.Payload));
+
+    private static async Task<Literal> ResolveAsync(Call call)
+    {
+        var handle = await call.ObjectAsync().ConfigureAwait(false);
+        // As it was shown: what has changed since is another conflict, and somebody has to look again.
+        string[] shown = [.. call.Texts("entries")];
+        var conflict = (await handle.ConflictsAsync(null, default).ConfigureAwait(false)).FirstOrDefault(c => c.Subject == call.Text("subject") && c.Candidates.Select(one => one.Entry.ToString()).SequenceEqual(shown))
+            ?? throw Call.Wrong("subject", "has no such conflict any more: look again");
+        return await Told.EntryAsync(handle.ResolveAsync(conflict, call.Number("choice"))).ConfigureAwait(false);
+    }
+
+    private const int PageMax = 1000;
+}

@@ -1,0 +1,59 @@
+using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
+using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
+using Hhs.Model.Json;
+using static Hhs.Peer.Calls.PageCall;
+
+namespace Hhs.Peer.Calls;
+
+/// <summary>Calls on objects of the types that have a class of their own in pages; of any type, see <see cref="ObjectCalls"/>.</summary>
+internal static class TypeCalls
+{
+    public static readonly IReadOnlyList<PageCall> All =
+    [
+        Once("set.add", call => call.ApplyAsync(new SetMessages.Add(call.Value("element"), call.Flag("barrier")))),
+        Once("set.remove", call => call.ApplyAsync(SetMessages.RemoveAny(call.Value("element"), call.Flag("barrier")))),
+        Idempotent("set.has", async call =>
+            (await call.AskAsync<IReadOnlyList<bool>>(new SetMessages.ContainsAll([call.Value("element")])).ConfigureAwait(false))[0]),
+        Idempotent("set.all", call => call.ValueAsync()),
+        Once("growset.add", async call =>
+            await Told.EntryAsync(new GrowSetHandle(await call.ObjectAsync().ConfigureAwait(false)).AddAsync(call.List("elements"))).ConfigureAwait(false)),
+        Idempotent("growset.all", call => call.ValueAsync()),
+        Once("register.set", call => call.DoAsync("set", call.Value("value"))),
+        Once("register.clear", call => call.DoAsync("clear")),
+        Idempotent("register.value", call => call.ValueAsync()),
+        Once("counter.add", call => call.DoAsync("add", call.Number("amount", 1))),
+        Idempotent("counter.value", call => call.ValueAsync()),
+        Once("record.set", call => call.ApplyAsync(new RecordMessages.Set([.. call.Map("fields").Entries.ToArray().Select(field => (field.Key, field.Value))]))),
+        Once("record.remove", call => call.ApplyAsync(new RecordMessages.Remove([.. call.Texts("fields")]))),
+        Idempotent("record.all", async call => Told.List((await call.AskAsync<IReadOnlyList<RecordField>>(new RecordMessages.GetFields()).ConfigureAwait(false))
+            .Select(field => (Literal)Literal.Map.Of(
+                ("name", field.Name), ("value", Told.OrNothing(field.Value)), ("child", Told.OrNothing(field.Child)), ("isDisputed", field.IsDisputed))))),
+        Once("text.insert", call => ShownVersions.WriteAsync(call, text => new TextHandle(text).InsertAsync(call.Number("index"), call.Text("text")))),
+        Once("text.delete", call => ShownVersions.WriteAsync(call, text => DoneAsync(new TextHandle(text).DeleteAsync(call.Number("index"), call.Number("count", 1))))),
+        Idempotent("text.all", call => ShowAsync(call, async (text, at) => await new TextHandle(text).TextAsync(at).ConfigureAwait(false))),
+        Once("list.insert", call => ShownVersions.WriteAsync(call, list => new SequenceHandle(list).InsertAsync(call.Number("index"), call.List("items")))),
+        Once("list.delete", call => ShownVersions.WriteAsync(call, list => DoneAsync(new SequenceHandle(list).DeleteAsync(call.Number("index"), call.Number("count", 1))))),
+        Once("list.move", call => ShownVersions.WriteAsync(call, list => new SequenceHandle(list).MoveAsync(call.Number("from"), call.Number("before")))),
+        Idempotent("list.all", call => ShowAsync(call, async (list, at) => Told.List(await new SequenceHandle(list).ItemsAsync(at).ConfigureAwait(false)))),
+        Once("log.append", call => call.DoAsync("append", call.Value("value"))),
+        Idempotent("log.all", async call => Told.List((await new LogHandle(await call.ObjectAsync().ConfigureAwait(false)).RecordsAsync(call.Number("skip", 0), call.Number("take", int.MaxValue), call.At).ConfigureAwait(false))
+            .Select(record => (Literal)Literal.Map.Of(("entry", Told.Of(record.Entry)), ("author", Told.OrNothing(record.Author)), ("value", record.Value))))),
+    ];
+
+    // Several operations: a page is not told their names.
+    private static async Task<ContentHash> DoneAsync(Task deleted)
+    {
+        await deleted.ConfigureAwait(false);
+        return default;
+    }
+
+    // With the version, at which the page writes from then on.
+    private static async Task<Literal> ShowAsync(Call call, Func<ObjectHandle, Position, Task<Literal>> read)
+    {
+        var handle = await call.ObjectAsync().ConfigureAwait(false);
+        var at = call.At ?? (await handle.StatusAsync().ConfigureAwait(false)).Frontier;
+        return Literal.Map.Of(("value", await read(handle, at).ConfigureAwait(false)), ("version", Told.Version(at)));
+    }
+}

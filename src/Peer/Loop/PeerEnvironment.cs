@@ -1,0 +1,28 @@
+using Hhs.Actors.Settings;
+using Hhs.Model;
+using Hhs.Model.Identity;
+using Hhs.Protocols.Sync;
+
+namespace Hhs.Peer;
+
+/// <summary>Clock, randomness and bounds of a peer: the usual ones, or those of a simulation.</summary>
+/// <param name="Time">Its clock and timers.</param>
+/// <param name="Random">Its randomness.</param>
+/// <param name="IsStepped">Whether somebody calls <see cref="EventLoop.Step"/>, on one thread, instead of the loop running by itself.</param>
+internal sealed record PeerEnvironment(TimeProvider Time, IRandomSource Random, bool IsStepped = false)
+{
+    /// <summary>Bounds and paces of sync.</summary>
+    public SyncSettings Sync { get; init; } = SyncSettings.Default;
+
+    /// <summary>Whether no other peer will ever come, so that nothing is made ready for them.</summary>
+    public bool IsAlone { get; init; }
+
+    /// <summary>Whether whoever posts a piece of work to the event loop does it, too. That starts no thread, and takes a commit for each write.</summary>
+    public bool IsSerial { get; init; }
+
+    /// <summary>Who signs what is written; null for a key that the journal keeps.</summary>
+    public SecretKey? Identity { get; init; }
+
+    /// <summary>That of a page.</summary>
+    public static readonly PeerEnvironment OfSystem = new(TimeProvider.System, SystemRandom.Instance);
+}

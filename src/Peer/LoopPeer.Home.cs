@@ -1,0 +1,45 @@
+using Hhs.Actors.Node;
+using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
+using Hhs.Peer.Objects;
+using Hhs.Protocols.Invitation;
+
+namespace Hhs.Peer;
+
+// What the 24 words of a person lead to is kept complete while the page is open. Source: docs/types/private.md#home.
+internal sealed partial class LoopPeer : IPersonHost
+{
+    /// <summary>Who sees to that.</summary>
+    public HomeKeeper Keeper { get; }
+
+    string IPersonHost.DeviceName => OperatingSystem.IsBrowser() ? "browser" : Environment.MachineName;
+
+    TimeSpan IPersonHost.Patience => LookFor;
+
+    async Task<bool> IPersonHost.HasPeersAsync() => Peers.Count > 0 || await ((IPersonHost)this).IsConnectedAsync().ConfigureAwait(false);
+
+    async Task<bool> IPersonHost.IsConnectedAsync()
+    {
+        bool isConnected = false;
+        await Loop.DoAsync(() => isConnected = Sessions.Count > 0).ConfigureAwait(false);
+        return isConnected;
+    }
+
+    // What is looked for comes when it comes, as long as the page is open.
+    void IPersonHost.Unfollow(ContentHash id)
+    {
+    }
+
+    Task IPersonHost.TakeAsync(ContentHash id, IReadOnlyList<Entry> entries) => InOneGoAsync(() =>
+    {
+        (_objects.Follow(id) as LoopObject)?.Take(entries);
+        // Whoever asks next is answered from what is stored.
+        return _objects.Commit() is { } why ? throw new HhsException(why) : Task.FromResult(true);
+    });
+
+    Task IPersonHost.NameAsync(string name, ContentHash id) => Loop.DoAsync(() => new LocalNames(Journal).Give(name, id));
+
+    void IPersonHost.Dial(ObjectInvitation invitation) => Names.Dial(invitation);
+
+    private static readonly TimeSpan LookFor = TimeSpan.FromSeconds(10);
+}

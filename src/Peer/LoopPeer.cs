@@ -1,0 +1,376 @@
+using System.Runtime.CompilerServices;
+using System.Threading.Channels;
+using Hhs.Actors.Journal;
+using Hhs.Actors.Mesh;
+using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
+using Hhs.Actors.Parts;
+using Hhs.Actors.Private;
+using Hhs.Actors.Settings;
+using Hhs.Actors.Spaces;
+using Hhs.Model;
+using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
+using Hhs.Model.Json;
+using Hhs.Model.Types;
+using Hhs.Peer.Objects;
+using Hhs.Peer.Sessions;
+
+namespace Hhs.Peer;
+
+/// <summary>A whole peer on one thread: keeps replicas in a journal, judges every entry itself, and syncs with other peers. For a browser's tab, and for a command that nobody else hears of.</summary>
+internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
+{
+    private readonly LoopObjects _objects;
+    private readonly Connections _connections;
+    private readonly Doors _doors;
+    private readonly bool _isStepped;
+    private readonly AsyncLocal<CallWrites?> _call = new();   // of the call whose work is running
+
+    /// <summary>Starts. Its identity is kept in the journal.</summary>
+    /// <param name="journal">Where replicas are kept; used by nobody else.</param>
+    /// <param name="connect">Makes connections.</param>
+    /// <param name="verify">Verifies signatures ahead; null to leave all to the code that judges.</param>
+    /// <param name="types">The types that it knows; null for those of this library.</param>
+    /// <param name="environment">Its clock and randomness; null for the system's.</param>
+    public LoopPeer(IJournal journal, Connect connect, VerifySignatures? verify = null, TypeRegistry? types = null, PeerEnvironment? environment = null)
+    {
+        environment ??= PeerEnvironment.OfSystem;
+        (Journal, Types) = (journal, types ?? TypeRegistry.BuiltIn);
+        Identity = environment.Identity ?? IdentityIn(journal, environment.Random);
+        Loop = new(() => _objects!.Commit(), failure => Noted?.Invoke($"a step failed: {failure}"), environment);
+        _objects = new(journal, Identity, Types, Loop, environment, verify, opened => _connections!.Offer(opened.Id), why => Noted?.Invoke(why));
+        _connections = new(_objects, connect, environment is { IsAlone: false, IsStepped: false } ? environment.Time : null, () => PeersChanged?.Invoke());
+        _doors = new(Loop, Identity, _objects, _connections, connect, () => PeersChanged?.Invoke());
+        Names = new(this);
+        if (!environment.IsAlone)
+        {
+            Names.DialKept();
+            Names.ComeInKept();
+            Loop.Post(_objects.OpenOwed);
+        }
+        _objects.Refused += why => _connections.Rest(why);
+        Keeper = new(new(this), failure => Noted?.Invoke($"home is not complete, which is tried again: {failure.Message}"));
+        Owed = new(this, this, new(this, Keeper.Home, environment.Time) { IsInOrder = true }, environment.Time);
+        if (environment is { IsAlone: false, IsStepped: false })
+        {
+            Keeper.Begin();
+            Owed.Begin(failure => Noted?.Invoke($"upkeep has failed, and is tried again: {failure.Message}"));
+        }
+        _isStepped = environment.IsStepped;
+    }
+
+    public EventLoop Loop { get; }
+
+    public IJournal Journal { get; }
+
+    /// <summary>Upkeep of private objects that are not open, and the ends of links.</summary>
+    public OwedWork Owed { get; }
+
+    /// <summary>The types that it knows.</summary>
+    public TypeRegistry Types { get; }
+
+    /// <summary>Objects by name, and by invitations.</summary>
+    public LoopNames Names { get; }
+
+    /// <summary>The version that each page wrote last in a text or list, by the page's name, the latest at the end.</summary>
+    public OrderedDictionary<string, Position> WrittenByPages { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>Who signs what is written here.</summary>
+    public SecretKey Identity { get; }
+
+    /// <summary>A connection has opened or ended. Called on the event loop.</summary>
+    public event Action? PeersChanged;
+
+    /// <summary>Something that whoever looks for a fault may want to see. Called on the event loop.</summary>
+    public event Action<string>? Noted;
+
+    /// <summary>What the journal has of each object. On the event loop.</summary>
+    public IReadOnlyList<ObjectSummary> Objects
+    {
+        get
+        {
+            _objects.Commit();   // what was written before is to be seen
+            return Journal.Objects;
+        }
+    }
+
+    /// <summary>What is open of them. On the event loop.</summary>
+    public LoopObjects Replicas => _objects;
+
+    /// <summary>Its connections. On the event loop.</summary>
+    public IReadOnlyList<Session> Sessions => _connections.Sessions;
+
+    /// <summary>How the peers stand that it stays connected to.</summary>
+    public IReadOnlyList<PeerState> Peers => _connections.States;
+
+    /// <summary>Connected peers that take part in an object. Those that are being dialled are waited for, and a relay that hears of it only now has a moment to fetch it.</summary>
+    public async Task<IReadOnlyList<PeerAddress>> WhoHasAsync(ContentHash id)
+    {
+        IReadOnlyList<PeerAddress> found = [];
+        bool isDialling = false;
+        for (var until = Loop.Now + RelayWithin; ; await Task.Delay(RelayWithin / 50).ConfigureAwait(false))
+        {
+            await Loop.DoAsync(() => (found, isDialling) = (_connections.WhoHas(id), _connections.IsDialling)).ConfigureAwait(false);
+            if (found.Count > 0 || (!isDialling && (Loop.Now > until || !Peers.Any(peer => peer.IsConnected)))) return found;
+            if (isDialling) until = Loop.Now + RelayWithin;
+        }
+    }
+
+    /// <summary>The addresses at which others can call it, once it is known whether they get through.</summary>
+    public async Task<IReadOnlyList<DoorState>> DoorsAsync()
+    {
+        for (bool areOpening = false; ; await Task.Delay(RelayWithin / 50).ConfigureAwait(false))
+        {
+            await Loop.DoAsync(() => areOpening = _doors.AreOpening).ConfigureAwait(false);
+            if (!areOpening) return _doors.States;
+        }
+    }
+
+    /// <summary>Stands by at a relay from now on, which passes callers on.</summary>
+    public void StandBy(PeerAddress relay) => Now(() => _doors.Add(relay));
+
+    public void AddPeer(PeerAddress address) => Now(() => _connections.Add(address));
+
+    public void RemovePeer(PeerAddress address) => Now(() => _connections.Remove(address));
+
+    /// <summary>Takes a connection that somebody else has made.</summary>
+    /// <param name="frames">The connection.</param>
+    /// <param name="dialled">Who must be there, for the side that begins; null for the other.</param>
+    public void Take(IFrames frames, KeyId? dialled) => Loop.Post(() => _connections.Take(frames, new(dialled)));
+
+    /// <summary>Cuts all connections off, or makes them again.</summary>
+    public void SetOnline(bool isOnline) => Now(() =>
+    {
+        _connections.SetOnline(isOnline);
+        _doors.FollowOnline();
+    });
+
+    /// <summary>The network may be back.</summary>
+    public void DialNow() => Now(() =>
+    {
+        _connections.DialNow();
+        _doors.DialNow();
+    });
+
+    /// <summary>Creates an object of any known type from its create payload.</summary>
+    /// <param name="createPayload">The payload.</param>
+    /// <param name="rules">Rule set that it is to follow, if it is of one of the original's types; null for the one that is assumed.</param>
+    /// <param name="isPrivate">Whether only members are to read it.</param>
+    public async Task<ObjectHandle> CreateAsync(Literal.Map createPayload, RuleSet? rules = null, bool isPrivate = false)
+    {
+        string typeId = createPayload.Text("type") ?? "";
+        if (isPrivate && PrivateObjects.WhyNot(createPayload, Types) is { } why) throw new HhsException(why);
+        if (isPrivate) createPayload = new OwnPerson(Journal, Identity).Seal(createPayload);
+        var create = Types.CreateEntry(createPayload, Types.RulesOf(createPayload, rules, _objects.Has));
+        await InOneGoAsync(() => SayAsync<ObjectProtocol.Applied>(create.Hash, answer =>
+        {
+            if (_objects.Follow(create.Hash) is LoopObject made) made.Create(create, answer, rules);
+            else answer.TrySetResult(new ObjectProtocol.Applied(create.Hash));   // a part of it is here
+        }, AnswerWithin, default)).ConfigureAwait(false);
+        if (isPrivate) Keeper.Look();
+        return new(this, create.Hash) { TypeId = typeId };
+    }
+
+    /// <summary>A handle of an object that may not be here yet: it is looked for from now on.</summary>
+    public async Task<ObjectHandle> FollowAsync(ContentHash id)
+    {
+        object status = null!;
+        await Loop.DoAsync(() => status = _objects.Follow(id).Status).ConfigureAwait(false);
+        return new(this, id) { Followed = "", TypeId = (status as ObjectProtocol.Status)?.TypeId ?? "" };
+    }
+
+    /// <summary>Takes a part of an object and keeps it up, as a node does: see docs/parts.md.</summary>
+    /// <exception cref="HhsException">The whole object is here.</exception>
+    public async Task<ObjectHandle> TakePartAsync(ContentHash id, PartTerms terms)
+    {
+        Reject? why = null;
+        await Loop.DoAsync(() => why = _objects.Take(id, terms)).ConfigureAwait(false);
+        return why is { } refused ? throw new HhsException(refused) : await FollowAsync(id).ConfigureAwait(false);
+    }
+
+    /// <summary>Offers an object to these peers alone, and to those by whose invitation it was joined; null: to everyone.</summary>
+    public Task OfferAsync(ContentHash id, IReadOnlyCollection<KeyId>? to) => Loop.DoAsync(() =>
+    {
+        _objects.Audiences.Set(id, to);
+        _connections.Offer(id);
+    });
+
+    /// <summary>Deletes an object from this peer, as a node does: see docs/deleting.md.</summary>
+    /// <exception cref="HhsException">Another object here is judged by it, or the store cannot be written.</exception>
+    public async Task DropAsync(ContentHash id)
+    {
+        Reject? why = null;
+        bool isPrivate = PrivateObjects.Is(Journal, id);
+        await Loop.DoAsync(() =>
+        {
+            var names = new LocalNames(Journal);
+            if ((why = _objects.Drop(id)) is not null) return;
+            foreach (var (name, _) in names.All.Where(name => name.Id == id)) names.Take(name);
+            _objects.Audiences.ForgetInviters(id);
+            new Inviters(Journal).Forget(id);
+            new PendingLinks(Journal, Identity).Forget(id);
+            _objects.Audiences.Set(id, null);
+            _connections.Offer(id);   // it is not here any more: sessions leave it
+        }).ConfigureAwait(false);
+        if (why is { } refused) throw new HhsException(refused);
+        if (isPrivate) await Keeper.LeaveAsync(id).ConfigureAwait(false);
+    }
+
+    /// <summary>Remembers by whose invitation an object was joined.</summary>
+    public Task KeepInvitersAsync(ContentHash id, IReadOnlyCollection<KeyId> peers) => Loop.DoAsync(() => _objects.Audiences.KeepInviters(id, peers));
+
+    /// <summary>Does something on the event loop, and answers when all is stored that it has written or seen.</summary>
+    /// <remarks>
+    /// Whatever it asks of objects is answered at once, from memory, unless it has to wait for others. So things are done in the order in which they are asked
+    /// for, each sees what those before have written, and one commit is enough for many.
+    /// </remarks>
+    public Task<T> InOneGoAsync<T>(Func<Task<T>> work)
+    {
+        if (Loop.IsHere) return work();   // a part of something that is done so
+        var answer = new TaskCompletionSource<T>(Loop.IsSerial ? TaskCreationOptions.RunContinuationsAsynchronously : TaskCreationOptions.None);
+        var writes = new CallWrites(_call.Value);
+        if (!Loop.Post(() => _ = DoInOneGoAsync(work, writes, answer))) answer.SetCanceled();
+        return answer.Task;
+    }
+
+    /// <summary>Stores what was written by now, for what builds on it and is kept elsewhere.</summary>
+    /// <exception cref="HhsException">It could not be stored.</exception>
+    public Task StoreAsync() => Loop.DoAsync(() =>
+    {
+        if (_objects.Commit() is { } why) throw new HhsException(why);
+    });
+
+    /// <inheritdoc/>
+    public Task<T> AskAsync<T>(ContentHash id, object message, CancellationToken cancel = default) => InOneGoAsync(() => SayAsync<T>(id, answer =>
+    {
+        if (_objects.Find(id) is { } found) found.Say(message, answer);
+        else answer.TrySetResult(ObjectProtocol.NotHere(id));
+    }, AnswerWithin, cancel));
+
+    /// <inheritdoc/>
+    public Task<ObjectProtocol.Status> WhenHereAsync(ContentHash id, CancellationToken cancel) =>
+        InOneGoAsync(() => SayAsync<ObjectProtocol.Status>(id, answer => _objects.Follow(id).Say(ObjectProtocol.Open.Instance, answer), Timeout.InfiniteTimeSpan, cancel));
+
+    /// <inheritdoc/>
+    public Task<string> InviteAsync(ContentHash id, SecretKey? link, CancellationToken cancel) => Names.InviteAsync(new(this, id), link);
+
+    /// <inheritdoc/>
+    public IOwnNotes Notes => Owed.Notes;
+
+    /// <inheritdoc/>
+    public async IAsyncEnumerable<object> ChangesAsync(ContentHash id, IObjectDelta delta, IObjectQuery? first, [EnumeratorCancellation] CancellationToken cancel)
+    {
+        var changes = Channel.CreateUnbounded<object>();
+        await Loop.DoAsync(() =>
+        {
+            _objects.Commit();   // what was written before is no change any more
+            if (_objects.Find(id) is { } found) found.Subscribe(delta, first, changes.Writer);
+            else changes.Writer.TryComplete(new ObjectNotHereException(id));
+        }).ConfigureAwait(false);
+        try
+        {
+            await foreach (object change in changes.Reader.ReadAllAsync(cancel).ConfigureAwait(false)) yield return change;
+        }
+        finally
+        {
+            Loop.Post(() => _objects.Find(id)?.Unsubscribe(changes.Writer));
+        }
+    }
+
+    /// <summary>Those of some entries that were written here since the peer started. Most are not signed, so nobody else can tell.</summary>
+    public async Task<IReadOnlySet<ContentHash>> WrittenHereAsync(IEnumerable<ContentHash> entries)
+    {
+        IReadOnlySet<ContentHash> written = null!;
+        await Loop.DoAsync(() => written = entries.Where(_objects.Written.Contains).ToHashSet()).ConfigureAwait(false);
+        return written;
+    }
+
+    /// <summary>Stops: what was acknowledged is stored, connections are closed.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        await Owed.EndAsync().ConfigureAwait(false);
+        if (!_isStepped) await Keeper.EndAsync().ConfigureAwait(false);
+        if (!_objects.AreAlone) SetOnline(false);
+        Loop.Post(() =>
+        {
+            _objects.Commit();
+            _objects.End(new(RejectCode.Declined, "the store was closed"));
+        });
+        Loop.End();
+        await Loop.Ended.ConfigureAwait(false);
+        Journal.Dispose();
+    }
+
+    private async Task DoInOneGoAsync<T>(Func<Task<T>> work, CallWrites writes, TaskCompletionSource<T> answer)
+    {
+        _call.Value = writes;
+        try
+        {
+            while (true)
+            {
+                var done = work();
+                await ((Task)done).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                var stored = Task.FromResult<Reject?>(null);
+                await Loop.DoAsync(() => stored = _objects.StoredAsync()).ConfigureAwait(false);
+                var why = await stored.ConfigureAwait(false);
+                if (why is not null && !writes.HasWritten) continue;   // it has seen what is not there any more
+                if (!Loop.IsSerial) await Task.Yield();   // off the loop, and one after the other
+                if (writes.NotStored is { } refused && done.IsCompletedSuccessfully) answer.SetException(new HhsException(refused));
+                else answer.SetFromTask(done);
+                return;
+            }
+        }
+        catch (Exception failure)
+        {
+            answer.TrySetException(failure);
+        }
+    }
+
+    // On the event loop. Who has waited goes on at once, before the next one that waits is answered: that may be asked about what this one writes.
+    private async Task<T> SayAsync<T>(ContentHash id, Action<TaskCompletionSource<object>> say, TimeSpan within, CancellationToken cancel)
+    {
+        cancel.ThrowIfCancellationRequested();
+        var answer = new TaskCompletionSource<object>(_call.Value);
+        say(answer);
+        try
+        {
+            return Expect<T>(id, await answer.Task.WaitAsync(within, cancel).ConfigureAwait(false));
+        }
+        catch (TimeoutException)
+        {
+            throw new HhsException(new(RejectCode.TimedOut, "there was no answer in time"));
+        }
+        finally
+        {
+            answer.TrySetCanceled(CancellationToken.None);   // whoever still keeps the question sees that nobody waits
+        }
+    }
+
+    private void Now(Action work)
+    {
+        if (Loop.IsHere) work();
+        else Loop.Post(work);
+    }
+
+    private static T Expect<T>(ContentHash id, object answer) => answer switch
+    {
+        T expected => expected,
+        ObjectProtocol.Refused refused => throw Refusals.ExceptionOf(refused, id),
+        _ => throw new InvalidOperationException($"unexpected answer {answer}"),
+    };
+
+    private static SecretKey IdentityIn(IJournal journal, IRandomSource random)
+    {
+        if (journal.TryGetSetting(StoreKeys.Identity, out var seed)) return SecretKey.FromSeed(seed.Span);
+        var made = SecretKey.Generate(random);
+        byte[] bytes = new byte[SecretKey.SeedBytes];
+        made.CopySeedTo(bytes);
+        journal.PutSetting(StoreKeys.Identity, bytes);
+        return made;
+    }
+
+    private static readonly TimeSpan RelayWithin = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(60);
+}

@@ -1,0 +1,261 @@
+using System.Diagnostics.CodeAnalysis;
+using Hhs.Actors.Journal;
+using Hhs.Actors.Objects;
+using Hhs.Actors.Parts;
+using Hhs.Model;
+using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
+using Hhs.Model.Types;
+using Hhs.Protocols.Sync;
+
+namespace Hhs.Peer.Objects;
+
+/// <summary>The objects of a tab: opens them when they are first asked for, and stores what all of them have admitted as one commit.</summary>
+internal sealed class LoopObjects(IJournal journal, SecretKey identity, TypeRegistry types, EventLoop loop, PeerEnvironment environment, VerifySignatures? verify, Action<LoopReplica> offer, Action<string> note) : IForeignObjects
+{
+    private readonly Dictionary<ContentHash, LoopReplica> _open = [];
+    private readonly Dictionary<ContentHash, HashSet<LoopReplica>> _observers = [];   // by the object that they are judged by
+    private readonly HashSet<ContentHash> _forOthers = [];   // looked for only since objects are judged by them
+    private readonly HashSet<LoopObject> _toStore = [];
+    private readonly List<TaskCompletionSource<Reject?>> _waiting = [];   // one for each: those who wait for one task go on in the wrong order
+    private readonly HashSet<CallWrites> _writers = [];   // calls whose entries are in the next commit
+
+    public IJournal Journal => journal;
+
+    public SecretKey Identity => identity;
+
+    public EventLoop Loop => loop;
+
+    public IRandomSource Random => environment.Random;
+
+    public SyncSettings Sync => environment.Sync;
+
+    public bool AreAlone => environment.IsAlone;
+
+    public VerifySignatures? Verify => verify;
+
+    /// <summary>To whom they are offered.</summary>
+    public LoopAudiences Audiences { get; } = new(journal);
+
+    /// <summary>Room for entries that wait, which all of them share.</summary>
+    public WaitingRoom WaitingRoom { get; } = new(environment.Sync.WaitingBytesOfAllMax);
+
+    public TypeRegistry Types => types;
+
+    public IReadOnlyCollection<LoopReplica> Open => _open.Values;
+
+    /// <summary>The latest entries that were written here since the start.</summary>
+    public BoundedSet<ContentHash> Written { get; } = new(WrittenMax);
+
+    /// <summary>The journal has refused something: whoever synced it has to begin anew, when there may be room again.</summary>
+    public event Action<Reject>? Refused;
+
+    public void Note(string what) => note(what);
+
+    /// <summary>The object, which somebody here wants for itself, and not only to judge another one by it.</summary>
+    public LoopReplica Follow(ContentHash id)
+    {
+        _forOthers.Remove(id);
+        return Get(id);
+    }
+
+    /// <summary>The object; one of which nothing is here is looked for from then on.</summary>
+    public LoopReplica Get(ContentHash id)
+    {
+        if (_open.TryGetValue(id, out var known)) return known;
+        LoopReplica made = new StoredPart(journal, id).Terms is { } terms ? new LoopPart(id, terms, this) : new LoopObject(id, this);
+        _open.Add(id, made);
+        offer(made);
+        Observe(made);
+        return made;
+    }
+
+    /// <summary>The object if something of it is here, or it is looked for.</summary>
+    public LoopReplica? Find(ContentHash id) => Has(id) ? Get(id) : null;
+
+    /// <summary>Whether something of the object is here, or it is looked for.</summary>
+    public bool Has(ContentHash id) => _open.ContainsKey(id) || journal.Contains(id, id);
+
+    /// <summary>Takes a part of an object, in place of another one if there is one; null, or why not.</summary>
+    public Reject? Take(ContentHash id, PartTerms terms)
+    {
+        bool isPart = _open.TryGetValue(id, out var open) && open is LoopPart;
+        if (!isPart && (open is not null || journal.Contains(id, id))) return new(RejectCode.InvalidOperation, "the whole object is here, or is being looked for");
+        if (TryStore(() => new StoredPart(journal, id).Terms = terms) is { } full) return full;
+        if (isPart) ReadAgain(open!, new(RejectCode.Declined, "another part is taken"));
+        Get(id);
+        return null;
+    }
+
+    /// <summary>Shares an object with a version of the TypeScript original, where its log does not tell; null, or why not.</summary>
+    public ObjectProtocol.Refused? ShareWith(LoopReplica one, string original)
+    {
+        if (one is not LoopObject { Local: var local }) return new(new Reject(RejectCode.Declined, "only a part of the object is here: take the whole object"));
+        if (Commit() is { } failed) return new(failed);
+        if (local.WhyNotShared(original) is { } why) return new(why);
+        if (TryStore(() => StoredReplica.KeepOriginal(journal, one.Id, original)) is { } full) return new(full);
+        ReadAgain(one, new(RejectCode.Declined, "the object is shared with another version of the original from now on"));
+        return null;
+    }
+
+    /// <summary>Deletes an object with all that is stored of it; null, or why not.</summary>
+    public Reject? Drop(ContentHash id)
+    {
+        Commit();   // what others have written may refer to it
+        if (Dependents.FirstOf(id, journal) is { } other) return new(RejectCode.InvalidOperation, $"object {id} says who may do what with object {other}, which is here: delete that one first");
+        if (_open.Remove(id, out var open))
+        {
+            open.End(new(RejectCode.Declined, "the object was deleted"));
+            foreach (var observed in open.Observed) Forget(observed, open);
+        }
+        return TryStore(() =>
+        {
+            new StoredPart(journal, id).Drop();
+            new SetAsideChanges(journal, id).Forget();
+            StoredReplica.ForgetIndex(journal, id);
+            StoredReplica.ForgetOriginal(journal, id);
+            journal.Drop(id);
+        });
+    }
+
+    private static Reject? TryStore(Action change)
+    {
+        try
+        {
+            change();
+            return null;
+        }
+        catch (JournalException failure)
+        {
+            return new(RejectCode.NotStored, $"the store refused: {failure.Message}");
+        }
+    }
+
+    /// <summary>Has the stored parts kept up, and looks for what was joined and has not come yet. Other objects are opened when they are needed.</summary>
+    public void OpenOwed()
+    {
+        foreach (var id in StoredPart.All(journal)) Get(id);
+        foreach (var id in Audiences.Joined) if (!journal.Contains(id, id)) Follow(id);
+    }
+
+    /// <inheritdoc/>
+    public bool TryGet(ContentHash id, [NotNullWhen(true)] out ReplicatedObject? obj)
+    {
+        obj = _open.TryGetValue(id, out var open) && open.IsHere ? open.Object : null;
+        return obj is not null;
+    }
+
+    /// <summary>Keeps the objects that one is judged by here, too, and looks for them.</summary>
+    // Anybody may name any number of them in a set that is open to all: what is judged by one more waits.
+    public void Observe(LoopReplica observer)
+    {
+        foreach (var id in observer.References)
+        {
+            if (observer.Observed.Count >= ObservedMax) return;
+            if (observer.Observed.Contains(id)) continue;
+            if (!_observers.TryGetValue(id, out var its))
+            {
+                if (_observers.Count >= ObservedByAllMax) return;
+                _observers.Add(id, its = []);
+            }
+            its.Add(observer);
+            observer.Observed.Add(id);
+            if (!_open.ContainsKey(id)) _forOthers.Add(id);
+            Get(id);
+        }
+    }
+
+    /// <summary>The object has admitted something that the journal is to have with the next commit.</summary>
+    public void ToStore(LoopObject grown) => _toStore.Add(grown);
+
+    /// <summary>Entries were written here, and admitted.</summary>
+    /// <param name="into">The object.</param>
+    /// <param name="entries">The entries.</param>
+    /// <param name="answer">Of the call that wrote them, with its <see cref="CallWrites"/> as the state; null where no call did.</param>
+    public void Wrote(LoopReplica into, IReadOnlyList<ContentHash> entries, TaskCompletionSource<object>? answer = null)
+    {
+        foreach (var entry in entries) Written.Add(entry);
+        if (entries.Count == 0 || answer?.Task.AsyncState is not CallWrites call) return;
+        call.Wrote();
+        if (into is LoopObject) _writers.Add(call);   // a part has stored them by now
+    }
+
+    /// <summary>Done when all is stored that has been admitted by now; answers why it could not be.</summary>
+    public Task<Reject?> StoredAsync()
+    {
+        if (_toStore.Count == 0) return Task.FromResult<Reject?>(null);
+        if (loop.IsSerial) return Task.FromResult(Commit());
+        var told = new TaskCompletionSource<Reject?>();
+        _waiting.Add(told);
+        return told.Task;
+    }
+
+    /// <summary>Stores all that was admitted since the last time; null, or why it could not be.</summary>
+    public Reject? Commit()
+    {
+        while (_toStore.Count > 0)
+        {
+            var waiting = _waiting.ToArray();
+            _waiting.Clear();
+            CallWrites[] writers = [.. _writers];
+            _writers.Clear();
+            LoopObject[] stored = [.. _toStore];
+            var batches = Array.ConvertAll(stored, grown => new ObjectBatch(grown.Id, grown.Local.TakeUnstored()));
+            _toStore.Clear();
+            try
+            {
+                journal.Append(batches);
+            }
+            catch (JournalException failure)
+            {
+                var why = new Reject(RejectCode.NotStored, $"the store refused: {failure.Message}");
+                foreach (var call in writers) call.NotStored = why;
+                foreach (var lost in stored) ReadAgain(lost, why);
+                Refused?.Invoke(why);
+                foreach (var one in waiting) one.SetResult(why);
+                return why;
+            }
+            for (int i = 0; i < stored.Length; i++) stored[i].Stored(batches[i].Entries);
+            foreach (var grown in stored) Observe(grown);
+            var observers = new HashSet<LoopReplica>();
+            foreach (var grown in stored) if (_observers.TryGetValue(grown.Id, out var its)) observers.UnionWith(its);
+            foreach (var one in observers) one.Retry();
+            foreach (var one in waiting) one.SetResult(null);
+        }
+        return null;
+    }
+
+    /// <summary>Nothing more comes of any object.</summary>
+    public void End(Reject why)
+    {
+        foreach (var one in _open.Values.ToArray()) one.End(why);
+        _open.Clear();
+        _toStore.Clear();
+    }
+
+    // What is in memory is ahead of the journal. What was only looked for still is.
+    private void ReadAgain(LoopReplica lost, Reject why)
+    {
+        _open.Remove(lost.Id);
+        foreach (var id in lost.Observed) _observers[id].Remove(lost);
+        var listening = (lost as LoopObject)?.TakeSubscribers() ?? [];
+        lost.End(why);
+        if (lost.IsSought || listening.Count > 0) (Get(lost.Id) as LoopObject)?.GoOnTelling(listening);
+    }
+
+    // What nobody has shown is looked for no longer when the last object is gone that is judged by it.
+    private void Forget(ContentHash id, LoopReplica observer)
+    {
+        _observers[id].Remove(observer);
+        if (_observers[id].Count > 0) return;
+        _observers.Remove(id);
+        if (!_forOthers.Remove(id) || !_open.TryGetValue(id, out var sought) || sought.IsHere) return;
+        _open.Remove(id);
+        sought.End(new(RejectCode.Declined, "nothing here is judged by the object any more"));
+        offer(sought);   // sessions leave it
+    }
+
+    private const int WrittenMax = 16_384;   // of older ones a page's log does not say that they are its own
+    private const int ObservedMax = 64;
+    private const int ObservedByAllMax = 4096;
+}

@@ -1,0 +1,242 @@
+using System.Diagnostics;
+using Hhs.Actors.Mesh;
+using Hhs.Actors.Private;
+using Hhs.Actors.Settings;
+using Hhs.Model;
+using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
+using Hhs.Peer.Objects;
+using Hhs.Protocols;
+using Hhs.Protocols.Handshake;
+using Hhs.Protocols.Introductions;
+using Hhs.Protocols.Pool;
+using Hhs.Protocols.Relay;
+using Hhs.Protocols.Session;
+using Hhs.Protocols.Sync;
+
+namespace Hhs.Peer.Sessions;
+
+/// <summary>One connection to one peer: carries out on the event loop what its <see cref="PeerSession"/> decides. All objects are offered that the peer may have.</summary>
+internal sealed class Session : ISyncLink, IOpenTopics
+{
+    private readonly Connections _owner;
+    private readonly EventLoop _loop;
+    private readonly IFrames _frames;
+    private readonly LoopObjects _objects;
+    private readonly IReadOnlySet<string> _declined;
+    private readonly Action<Session> _ended;
+    private readonly PeerSession _session;
+    private readonly Dictionary<string, LoopReplica> _joined = new(StringComparer.Ordinal);
+    private readonly Dictionary<SessionTimer, IDisposable> _timers = [];
+    private readonly Dictionary<string, RelayLimit> _noRoom = new(StringComparer.Ordinal);
+    private string? _misfit;
+    private TimeSpan? _openSince;
+    private bool _isCarryingOut;
+
+    /// <param name="owner">The connections of this tab.</param>
+    /// <param name="peer">Unique among them.</param>
+    /// <param name="frames">The connection.</param>
+    /// <param name="way">How it came about.</param>
+    /// <param name="declined">What an original has declined before.</param>
+    /// <param name="ended">Told when it is over.</param>
+    public Session(Connections owner, PeerId peer, IFrames frames, Way way, IReadOnlySet<string> declined, Action<Session> ended)
+    {
+        (_owner, _loop, _objects, Peer, _frames, Way, _declined, _ended) = (owner, owner.Loop, owner.Objects, peer, frames, way, declined, ended);
+        var side = HandshakeSettings.For(_objects.Identity);
+        IHandshake handshake = way.Dialled is { } expected ? new InitiatorHandshake(side, _objects.Random, expected)
+            : new ResponderHandshake(side, _objects.Random);
+        _session = new(handshake, new(owner.Instance)
+        {
+            TakesEntries = true, TakesParts = true, TakesWide = true, TakesRfc8785 = true, TakesIntroductions = owner.Introductions is not null,
+        }, new MeshSettings());
+        if (way.Wanted is null) _session.Topics.WantAll();
+        else _session.Topics.Want(way.Wanted);
+    }
+
+    public Way Way { get; }
+
+    public PeerId Peer { get; }
+
+    /// <summary>Who is there, once that is proved.</summary>
+    public VerifiedPeer? Remote => _session.Remote;
+
+    public bool IsOpen => _session.Phase == SessionPhase.Open;
+
+    /// <summary>See <see cref="PeerSession.Charged"/>.</summary>
+    public int Charged => _session.Charged;
+
+    /// <summary>Whether the peer takes part in an object.</summary>
+    public bool Has(string topic) => IsOpen && _joined.ContainsKey(topic);
+
+    /// <summary>Whether it has been open for a while.</summary>
+    public bool HasLasted => _openSince is { } since && _loop.Now - since >= LastingFor;
+
+    /// <summary>Whether the peer has misbehaved until it was disconnected.</summary>
+    public bool IsExpelled { get; private set; }
+
+    /// <summary>Whether it has ended because an original has nothing of what it was asked for.</summary>
+    public bool IsDeclined { get; private set; }
+
+    /// <summary>What an original was asked for first; null where there was nothing left to ask for.</summary>
+    public string? FirstTopic { get; private set; }
+
+    /// <summary>What cannot be synced with the peer, and why; null for nothing.</summary>
+    public string? Note => _misfit ?? NoRoomNote();
+
+    /// <summary>Why it is over; null while it is not.</summary>
+    public Reject? Ending { get; private set; }
+
+    public void Start()
+    {
+        Do(_session.Start);
+        _ = _frames.ReceiveAllAsync(_loop, frame => Do(() => _session.FrameArrived(frame, _loop.Now)), Close);
+    }
+
+    /// <summary>An object is here or is looked for from now on, or is offered to others than before.</summary>
+    public void Offer(string topic)
+    {
+        // Another part of the object may have taken the place of the one that was here. The peer need not know.
+        if (_joined.TryGetValue(topic, out var before) && _objects.Find(ContentHash.Parse(topic)) is { } now && now != before)
+        {
+            before.Left(Peer);
+            Join(topic);
+        }
+        Do(() => _session.TopicsChanged([topic], _loop.Now));
+    }
+
+    public SyncInput.PeerJoined JoinedAt(TimeSpan now)
+    {
+        var abilities = _session.Abilities;
+        return new(Peer, Remote!.Kind, now) { TakesEntries = abilities.TakesEntries, TakesParts = abilities.TakesParts, TakesWide = abilities.TakesWide, TakesRfc8785 = abilities.TakesRfc8785, KeyId = Remote.KeyId };
+    }
+
+    public void Send(string topic, ReadOnlyMemory<byte> message, Action drained) => Do(() => _session.TrySend(topic, message.Span, drained));
+
+    /// <summary>The network may have changed, or the device have slept: ends a connection that looks open, and through which nothing comes any more.</summary>
+    public void Probe() => Do(() => _session.Probe(_loop.Now));
+
+    public void Charge(Reject why, int points)
+    {
+        Do(() => _session.Charge(why, points, _loop.Now));
+        if (why.Code != RejectCode.OtherVersion) return;
+        _misfit = why.Detail;
+        _owner.Changed();
+    }
+
+    /// <summary>Asks for an object, now and again.</summary>
+    public void Want(string topic) => Do(() => _session.Topics.Want([topic]));
+
+    /// <summary>Tells the peer of a member, if he wants to know.</summary>
+    public void Introduce(Introduction whom) => Do(() => _session.Introduce(whom));
+
+    public void Close(Reject why) => Do(() => _session.Close(why));
+
+    // A relay that gets full then has what the recovery phrase leads to, and what the page shows.
+    IEnumerable<string> IOpenTopics.All
+    {
+        get
+        {
+            var home = PrivateObjects.HomeIn(_objects.Journal);
+            var stored = _objects.Journal.Objects.OrderBy(one => one.EntryCount).Select(one => one.ObjectId);
+            return _objects.Open.Select(open => open.Id).Concat(stored).Where(IsOffered).OrderBy(id => id != home).Select(id => id.ToString());
+        }
+    }
+
+    // One that is looked for, if possible.
+    string? IOpenTopics.First => FirstTopic = _objects.Open.Where(open => open.IsSought && IsOffered(open.Id)).Select(open => open.Topic)
+        .Concat(((IOpenTopics)this).All).FirstOrDefault(topic => !_declined.Contains(topic));
+
+    bool IOpenTopics.Contains(string topic) => ContentHash.TryParse(topic, out var id) && IsOffered(id) && _objects.Has(id);
+
+    bool IOpenTopics.MayFetch(string topic) => false;
+
+    private bool IsOffered(ContentHash id) => _objects.Audiences.Admits(Remote!.KeyId, id);
+
+    // What objects say while something is carried out has its turn after what is there already.
+    private void Do(Action input)
+    {
+        input();
+        if (_isCarryingOut) return;
+        _isCarryingOut = true;
+        try
+        {
+            while (_session.TryTake(out var effect)) CarryOut(effect);
+        }
+        finally
+        {
+            _isCarryingOut = false;
+        }
+    }
+
+    private void CarryOut(SessionEffect effect)
+    {
+        switch (effect)
+        {
+            case SessionEffect.Admit(var node):
+                if (_owner.WhyNot(this, node, _session.Abilities.TakesIntroductions) is { } refusal) _session.Close(refusal);
+                else _session.Admitted(this, _loop.Now);
+                break;
+            case SessionEffect.ArmTimer(var timer, var after): Arm(timer, after); break;
+            case SessionEffect.Close(var why, var isFault): OnClose(why, isFault); break;
+            case SessionEffect.Entered(SessionPhase.Open):
+                _openSince = _loop.Now;
+                _owner.Changed();
+                break;
+            case SessionEffect.Joined(var topic): Join(topic); break;
+            case SessionEffect.Introduced(var whom): _owner.Introductions?.Heard(this, whom); break;
+            case SessionEffect.Left(var topic): Leave(topic); break;
+            case SessionEffect.Message(var topic, var payload, _): _joined[topic].Arrived(Peer, payload); break;
+            case SessionEffect.NoRoom(var topic, var limit): OnNoRoom(topic, limit); break;
+            case SessionEffect.Send(var frame, _, var drained): _ = _frames.SendAsync(_loop, frame, drained as Action, Close); break;
+            case SessionEffect.Declined or SessionEffect.Dropped or SessionEffect.Entered or SessionEffect.Issue or SessionEffect.Measured: break;
+            default: throw new UnreachableException(effect.GetType().Name);   // a new effect must be carried out here
+        }
+    }
+
+    private void Join(string topic)
+    {
+        var joined = _joined[topic] = _objects.Get(ContentHash.Parse(topic));   // opens what is stored and was not needed yet
+        joined.Joined(this);
+        _owner.Introductions?.Joined(this, topic);
+    }
+
+    private void Leave(string topic)
+    {
+        if (!_joined.Remove(topic, out var left)) return;
+        left.Left(Peer);
+        _owner.Introductions?.Left(this, topic);
+    }
+
+    private void OnNoRoom(string topic, RelayLimit? limit)
+    {
+        if (limit is { } reached) _noRoom[topic] = reached;
+        else _noRoom.Remove(topic);
+        _owner.Changed();
+    }
+
+    private string? NoRoomNote()
+    {
+        if (_noRoom.Count == 0) return null;
+        return $"the relay has no room for {_noRoom.Count} {(_noRoom.Count == 1 ? "object" : "objects")}: {_noRoom.Values.First().Reason()}";
+    }
+
+    private void Arm(SessionTimer timer, TimeSpan after)
+    {
+        if (_timers.TryGetValue(timer, out var before)) before.Dispose();
+        _timers[timer] = _loop.After(after, () => Do(() => _session.TimerFired(timer, _loop.Now)));
+    }
+
+    private void OnClose(Reject why, bool isFault)
+    {
+        Ending = why;
+        IsExpelled = isFault && _openSince is not null;
+        IsDeclined = isFault && _openSince is null && why.Code == RejectCode.Declined;
+        foreach (var timer in _timers.Values) timer.Dispose();
+        _frames.Close(why.ToString());
+        foreach (string topic in _joined.Keys.ToArray()) Leave(topic);
+        _session.Dispose();
+        _ended(this);
+    }
+
+    private static readonly TimeSpan LastingFor = TimeSpan.FromSeconds(10);
+}

@@ -1,0 +1,124 @@
+using System.Diagnostics;
+using Hhs.Model;
+using Hhs.Protocols.Doors;
+using Hhs.Protocols.Handshake;
+using Hhs.Protocols.Session;
+
+namespace Hhs.Peer.Sessions;
+
+/// <summary>Connection to a relay where a tab stands by: carries out on the event loop what its <see cref="SecureLink"/> decides.</summary>
+/// <param name="loop">Where it lives.</param>
+/// <param name="frames">The connection.</param>
+/// <param name="handshake">Our side of the handshake.</param>
+/// <param name="secret">What the door is known by.</param>
+/// <param name="standing">Told when callers get through.</param>
+/// <param name="called">Told of the ticket of each call.</param>
+/// <param name="ended">Told when it is over, and why.</param>
+internal sealed class Standby(
+    EventLoop loop, IFrames frames, IHandshake handshake, ReadOnlyMemory<byte> secret, Action standing, Action<string> called, Action<Reject> ended)
+{
+    private readonly SecureLink _link = new(handshake, Patience);
+    private readonly Dictionary<SessionTimer, IDisposable> _timers = [];
+    private bool _isAsking;
+
+    /// <summary>Whether callers get through.</summary>
+    public bool IsStanding { get; private set; }
+
+    public void Start()
+    {
+        _link.Start();
+        CarryOut();
+        _ = frames.ReceiveAllAsync(loop, OnFrame, Close);
+    }
+
+    /// <summary>The network may have changed, or the device have slept: ends a connection that looks open, and through which nothing comes any more.</summary>
+    public void Probe()
+    {
+        if (IsStanding && !_isAsking) Ask();
+    }
+
+    public void Close(Reject why)
+    {
+        _link.Close(why);
+        CarryOut();
+    }
+
+    private void Ask()
+    {
+        _isAsking = true;
+        _link.ArmDeadline(Patience);
+        _link.Send(new DoorMessage.Stand(secret).Write());
+        CarryOut();
+    }
+
+    private void OnFrame(byte[] frame)
+    {
+        bool isKnown = _link.Remote is not null;
+        if (_link.TryOpen(frame, out var message)) OnMessage(message.Span);
+        else if (!isKnown && _link.Remote is not null) Ask();
+        CarryOut();
+    }
+
+    private void OnMessage(ReadOnlySpan<byte> bytes)
+    {
+        if (!DoorMessage.TryRead(bytes, out var message, out var why))
+        {
+            _link.Close(why);
+            return;
+        }
+        switch (message)
+        {
+            case DoorMessage.Standing:
+                _isAsking = false;
+                Arm(SessionTimer.Deadline, AskEvery);
+                if (IsStanding) break;
+                IsStanding = true;
+                standing();
+                break;
+            case DoorMessage.Refused(var reason): _link.Close(new(RejectCode.Declined, reason)); break;
+            case DoorMessage.Call(var ticket) when IsStanding: called(ticket); break;
+        }
+    }
+
+    private void OnTimer(SessionTimer timer)
+    {
+        if (_link.TimerFired(timer))
+        {
+            if (!_isAsking) Ask();
+            else _link.Close(new(RejectCode.TimedOut, "the relay does not answer"));
+        }
+        CarryOut();
+    }
+
+    private void Arm(SessionTimer timer, TimeSpan after)
+    {
+        if (_timers.TryGetValue(timer, out var before)) before.Dispose();
+        _timers[timer] = loop.After(after, () => OnTimer(timer));
+    }
+
+    private void CarryOut()
+    {
+        while (_link.TryTake(out var effect))
+        {
+            switch (effect)
+            {
+                case SessionEffect.ArmTimer(var timer, var after): Arm(timer, after); break;
+                case SessionEffect.Close(var why, _): OnClose(why); break;
+                case SessionEffect.Send(var frame, _, _): _ = frames.SendAsync(loop, frame, null, Close); break;
+                default: throw new UnreachableException(effect.GetType().Name);   // a new effect must be carried out here
+            }
+        }
+    }
+
+    private void OnClose(Reject why)
+    {
+        IsStanding = false;
+        foreach (var timer in _timers.Values) timer.Dispose();
+        frames.Close(why.ToString());
+        _link.Dispose();
+        ended(why);
+    }
+
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan AskEvery = TimeSpan.FromMinutes(1);
+}

@@ -1,0 +1,231 @@
+using Hhs.Actors.Journal;
+using Hhs.Model.Hashing;
+
+namespace Hhs.Peer.Store;
+
+/// <summary>A journal in one file that only ever grows at its end: the file system of a browser has no database, and its calls are few and slow.</summary>
+/// <remarks>
+/// All of it is in memory, too, which answers questions. Each commit is one record, so a crash leaves all of it or nothing. What is damaged is passed over at
+/// opening, with what builds on it, and comes again from a peer. What was forgotten stays in the file until it is more than half, and the file is written anew.
+/// </remarks>
+internal sealed class FileJournal : IKeepsPhrase
+{
+    private readonly IStoreFile _file;
+    private readonly MemoryJournal _memory = new();
+    private readonly List<QuarantinedRecord> _quarantine = [];
+    private FileRecord _format = null!;
+    private long _end, _forgotten;
+
+    /// <summary>Opens a store, or makes one in an empty file.</summary>
+    /// <exception cref="JournalException">The file cannot be read.</exception>
+    public FileJournal(IStoreFile file)
+    {
+        _file = file;
+        Guard(() => Load(file));
+        Opening = new(Version, null, [.. _quarantine]);
+    }
+
+    /// <inheritdoc/>
+    public JournalOpening Opening { get; }
+
+    /// <inheritdoc/>
+    public IReadOnlyList<ObjectSummary> Objects => _memory.Objects;
+
+    /// <inheritdoc/>
+    public IReadOnlyList<QuarantinedRecord> Quarantine => _quarantine;
+
+    /// <inheritdoc/>
+    public void Append(IReadOnlyList<ObjectBatch> batches)
+    {
+        long before = _end;
+        Write(new StoredChange.Entries(batches));
+        try
+        {
+            _memory.Append(batches);
+        }
+        catch (JournalException)
+        {
+            Guard(() => _file.Truncate(before));
+            _end = before;
+            throw;
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Drop(ContentHash objectId)
+    {
+        if (!_memory.Contains(objectId, objectId) && _memory.BytesOf(objectId) == 0) return;
+        Write(new StoredChange.Dropped(objectId));
+        _forgotten += _memory.BytesOf(objectId);
+        _memory.Drop(objectId);
+        ShrinkIfWorthIt();
+    }
+
+    /// <inheritdoc/>
+    public void PutSetting(string name, ReadOnlyMemory<byte>? value)
+    {
+        _memory.TryGetSetting(name, out var before);
+        if (value is { } bytes && _memory.TryGetSetting(name, out before) && before.Span.SequenceEqual(bytes.Span)) return;
+        Write(new StoredChange.Setting(name, value));
+        _forgotten += name.Length + before.Length;
+        _memory.PutSetting(name, value);
+        ShrinkIfWorthIt();
+    }
+
+    /// <inheritdoc/>
+    public IKeyFile? RecoveryKey { get; set; }
+
+    /// <inheritdoc/>
+    public void EraseOldValues() => Guard(() =>
+    {
+        if (_file.Length > _end) _file.Truncate(_end);
+        OldValues.Erase(_file, _format, StoreKeys.Person);
+    });
+
+    /// <inheritdoc/>
+    public void ForgetQuarantine() => _quarantine.Clear();
+
+    /// <inheritdoc/>
+    public JournalVerification VerifyAll(IProgress<long>? progress = null) => _memory.VerifyAll(progress);
+
+    /// <inheritdoc/>
+    public IReadOnlyList<NumberedObject> ObjectsFrom(long number) => _memory.ObjectsFrom(number);
+
+    /// <inheritdoc/>
+    public bool Contains(ContentHash objectId, ContentHash entry) => _memory.Contains(objectId, entry);
+
+    /// <inheritdoc/>
+    public IEnumerable<IndexedEntry> ReadIndex(ContentHash objectId) => _memory.ReadIndex(objectId);
+
+    /// <inheritdoc/>
+    public bool TryReadPayload(ContentHash objectId, ContentHash entry, out ReadOnlyMemory<byte> payload) => _memory.TryReadPayload(objectId, entry, out payload);
+
+    /// <inheritdoc/>
+    public long BytesOf(ContentHash objectId) => _memory.BytesOf(objectId);
+
+    /// <inheritdoc/>
+    public bool TryGetSetting(string name, out ReadOnlyMemory<byte> value) => _memory.TryGetSetting(name, out value);
+
+    /// <inheritdoc/>
+    public IReadOnlyList<KeyValuePair<string, ReadOnlyMemory<byte>>> Settings(string prefix) => _memory.Settings(prefix);
+
+    /// <inheritdoc/>
+    public void Dispose() => _file.Dispose();
+
+    private void Write(StoredChange change) => Guard(() =>
+    {
+        byte[] record = change.ToRecord(_format);
+        if (_file.Length > _end) _file.Truncate(_end);   // what a write that failed has left would be read after this one
+        _file.Write(_end, record);
+        _end += record.Length;
+    });
+
+    private void Load(IStoreFile file)
+    {
+        byte[] all = new byte[file.Length];
+        file.Read(0, all);
+        if (all.Length < FileRecord.FileHeadBytes)   // new, or a crash came at once
+        {
+            _format = FileRecord.New();
+            file.Truncate(0);
+            file.Write(0, _format.FileHead);
+            _end = FileRecord.FileHeadBytes;
+            return;
+        }
+        _format = FileRecord.Of(all) ?? throw new JournalException(JournalFault.ForeignSchema, "the file is no store of this program");
+        int at = FileRecord.FileHeadBytes;
+        while (_format.TryTake(all, ref at, out var body, out bool isDamaged))
+        {
+            if (isDamaged) _quarantine.Add(new(default, null, "a part of the store is damaged: what it held comes again when a peer is connected that has it"));
+            Take(StoredChange.Read(body));
+        }
+        _end = at;
+        if (_end < all.Length) file.Truncate(_end);   // a commit that a crash has cut off
+    }
+
+    private void Take(StoredChange? change)
+    {
+        switch (change)
+        {
+            case StoredChange.Entries(var batches): foreach (var batch in batches) Take(batch); break;
+            case StoredChange.Setting(var name, var value): _memory.PutSetting(name, value); break;
+            case StoredChange.Dropped(var id): _memory.Drop(id); break;
+        }
+    }
+
+    private void Take(ObjectBatch batch)
+    {
+        if (IsFirstLost(batch))
+        {
+            foreach (var entry in batch.Entries) _quarantine.Add(new(batch.ObjectId, entry.Entry, "the first entry of its object is damaged"));
+            return;
+        }
+        try
+        {
+            _memory.Append([batch]);
+        }
+        catch (JournalException)
+        {
+            foreach (var entry in batch.Entries)
+            {
+                if (entry.Header.PrevEntryHashes.All(prev => _memory.Contains(batch.ObjectId, prev))) _memory.Append([new(batch.ObjectId, [entry])]);
+                else _quarantine.Add(new(batch.ObjectId, entry.Entry, "it builds on an entry that is damaged"));
+            }
+        }
+    }
+
+    // The TypeScript version's types allow entries without predecessors. They still need the create entry, which is stored first.
+    private bool IsFirstLost(ObjectBatch batch)
+    {
+        if (_quarantine.Count == 0 || _memory.BytesOf(batch.ObjectId) > 0) return false;
+        return batch.Entries is [var first, ..] && first.Entry != batch.ObjectId;
+    }
+
+    // The new text is written behind the old one first. A crash or failure on the way leaves the old, or both, and reading both gives the same.
+    private void ShrinkIfWorthIt()
+    {
+        if (_forgotten < ShrinkBytesMin || _forgotten < _end / 2) return;
+        var live = new List<byte[]>();
+        foreach (var (name, value) in _memory.Settings("")) live.Add(new StoredChange.Setting(name, value).ToRecord(_format));
+        foreach (var stored in _memory.Objects) live.Add(new StoredChange.Entries([new(stored.ObjectId, [.. EntriesOf(stored.ObjectId)])]).ToRecord(_format));
+        byte[] all = [.. live.SelectMany(record => record)];
+        if (FileRecord.FileHeadBytes + all.Length > _end) return;   // it would reach into the copy behind
+        _forgotten = 0;   // where there is no room for it, more has to be forgotten before the next attempt
+        try
+        {
+            _file.Write(_end, all);
+            _end += all.Length;
+            _file.Write(FileRecord.FileHeadBytes, all);
+            _file.Truncate(FileRecord.FileHeadBytes + all.Length);
+            _end = FileRecord.FileHeadBytes + all.Length;
+        }
+        catch (IOException)
+        {
+            // The file stays as long as it is: what was to be stored is.
+        }
+    }
+
+    private IEnumerable<JournalEntry> EntriesOf(ContentHash id)
+    {
+        foreach (var entry in _memory.ReadIndex(id))
+        {
+            _memory.TryReadPayload(id, entry.Header.Hash, out var payload);
+            yield return new(entry.Header, payload, entry.Tags);
+        }
+    }
+
+    private static void Guard(Action io)
+    {
+        try
+        {
+            io();
+        }
+        catch (IOException failure)
+        {
+            throw new JournalException(JournalFault.Full, failure.Message, failure);
+        }
+    }
+
+    private const int Version = 1;
+    private const long ShrinkBytesMin = 1 << 20;
+}

@@ -1,0 +1,31 @@
+namespace Hhs.Peer.Store;
+
+/// <summary>Earlier values of a setting in a store's file. They are overwritten where they are, which needs no room and moves no other record.</summary>
+internal static class OldValues
+{
+    /// <summary>Overwrites all records of a setting before its last, and whatever is damaged: that can be one of them.</summary>
+    /// <remarks>A crash on the way damages only the record that is being overwritten.</remarks>
+    public static void Erase(IStoreFile file, FileRecord format, string setting)
+    {
+        byte[] all = new byte[file.Length];
+        file.Read(0, all);
+        Range? earlier = null;
+        int at = FileRecord.FileHeadBytes;
+        for (int from = at; format.TryTake(all, ref at, out var body, out bool isDamaged); from = at)
+        {
+            int start = at - body.Length - FileRecord.HeadBytes;
+            if (isDamaged) Blank(from..start);
+            if (StoredChange.Read(body) is not StoredChange.Setting(var name, _) || name != setting) continue;
+            if (earlier is { } old) Blank(old);
+            earlier = start..at;
+        }
+
+        // A body of zeros is a record of no known kind, which every release passes over.
+        void Blank(Range range)
+        {
+            byte[] record = new byte[range.End.Value - range.Start.Value];
+            if (record.Length > FileRecord.HeadBytes) format.Seal(record);
+            file.Write(range.Start.Value, record);
+        }
+    }
+}

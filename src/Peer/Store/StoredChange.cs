@@ -1,0 +1,145 @@
+using System.Text;
+using Hhs.Actors.Journal;
+using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
+using Hhs.Model.Json;
+using Hhs.Model.Packing;
+
+namespace Hhs.Peer.Store;
+
+/// <summary>Change of the store that one record of the file holds.</summary>
+internal abstract record StoredChange
+{
+    private StoredChange() { }   // closed: a change is one of those below
+
+    /// <summary>Entries were stored by one commit.</summary>
+    public sealed record Entries(IReadOnlyList<ObjectBatch> Batches) : StoredChange;
+
+    /// <summary>A setting was written; null: removed.</summary>
+    public sealed record Setting(string Name, ReadOnlyMemory<byte>? Value) : StoredChange;
+
+    /// <summary>An object was forgotten.</summary>
+    public sealed record Dropped(ContentHash ObjectId) : StoredChange;
+
+    /// <summary>The change as a record, ready for the file.</summary>
+    public byte[] ToRecord(FileRecord format)
+    {
+        var to = new JsonBuffer();
+        to.Add(new byte[FileRecord.HeadBytes]);
+        switch (this)
+        {
+            case Entries(var batches):
+                to.Add(EntriesKind);
+                Varint.Write(batches.Count, to);
+                foreach (var batch in batches)
+                {
+                    Put(batch.ObjectId, to);
+                    Varint.Write(batch.Entries.Count, to);
+                    foreach (var entry in batch.Entries) Put(entry, to);
+                }
+                break;
+            case Setting(var name, var value):
+                to.Add(value is null ? RemovedKind : SettingKind);
+                Put(Encoding.UTF8.GetBytes(name), to);
+                if (value is { } bytes) Put(bytes.Span, to);
+                break;
+            case Dropped(var id):
+                to.Add(DroppedKind);
+                Put(id, to);
+                break;
+        }
+        byte[] record = to.Written.ToArray();
+        format.Seal(record);
+        return record;
+    }
+
+    /// <summary>Reads the body of a record; null for one of a kind that is not known here.</summary>
+    /// <exception cref="InvalidDataException">It was written wrongly: its checksum was right.</exception>
+    public static StoredChange? Read(ReadOnlyMemory<byte> body)
+    {
+        var reader = new Reader(body);
+        switch (reader.Byte())
+        {
+            case EntriesKind:
+                var batches = new ObjectBatch[reader.Count()];
+                for (int i = 0; i < batches.Length; i++)
+                {
+                    var id = reader.Hash();
+                    var entries = new JournalEntry[reader.Count()];
+                    for (int k = 0; k < entries.Length; k++) entries[k] = reader.Entry();
+                    batches[i] = new(id, entries);
+                }
+                return new Entries(batches);
+            case SettingKind: return new Setting(Encoding.UTF8.GetString(reader.Bytes().Span), reader.Bytes());
+            case RemovedKind: return new Setting(Encoding.UTF8.GetString(reader.Bytes().Span), null);
+            case DroppedKind: return new Dropped(reader.Hash());
+            default: return null;
+        }
+    }
+
+    private static void Put(JournalEntry entry, JsonBuffer to)
+    {
+        Put(entry.Entry, to);
+        Put(entry.Header.PayloadHash, to);
+        Varint.Write(entry.Header.PrevEntryHashes.Count, to);
+        foreach (var prev in entry.Header.PrevEntryHashes) Put(prev, to);
+        Put(entry.Tags.Span, to);
+        Put(entry.Payload.Span, to);
+    }
+
+    private static void Put(ContentHash hash, JsonBuffer to)
+    {
+        Span<byte> bytes = stackalloc byte[ContentHash.SizeBytes];
+        hash.CopyTo(bytes);
+        to.Add(bytes);
+    }
+
+    private static void Put(ReadOnlySpan<byte> bytes, JsonBuffer to)
+    {
+        Varint.Write(bytes.Length, to);
+        to.Add(bytes);
+    }
+
+    private const byte EntriesKind = 1, SettingKind = 2, RemovedKind = 3, DroppedKind = 4;
+
+    private struct Reader(ReadOnlyMemory<byte> body)
+    {
+        private ReadOnlyMemory<byte> _rest = body;
+
+        public byte Byte() => Take(1).Span[0];
+
+        // Each of what is counted takes more than a byte: no room is made for what cannot be there.
+        public int Count() => Number() is var count && count <= _rest.Length ? count : throw Wrong();
+
+        private int Number()
+        {
+            var span = _rest.Span;
+            if (!Varint.TryTake(ref span, out int value)) throw Wrong();
+            _rest = _rest[^span.Length..];
+            return value;
+        }
+
+        public ContentHash Hash() => ContentHash.FromDigest(Take(ContentHash.SizeBytes).Span);
+
+        public ReadOnlyMemory<byte> Bytes() => Take(Number());
+
+        public JournalEntry Entry()
+        {
+            ContentHash name = Hash(), payload = Hash();
+            var prev = new ContentHash[Count()];
+            for (int i = 0; i < prev.Length; i++) prev[i] = Hash();
+            var tags = Bytes();
+            return new(new Header(payload, Position.Of(prev), name), Bytes(), tags);
+        }
+
+        private ReadOnlyMemory<byte> Take(int count)
+        {
+            if (count > _rest.Length) throw Wrong();
+            var taken = _rest[..count];
+            _rest = _rest[count..];
+            return taken;
+        }
+
+        private static InvalidDataException Wrong() => new("a record of the store ends too early");
+    }
+}
