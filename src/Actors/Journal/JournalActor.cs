@@ -11,7 +11,8 @@ namespace Hhs.Actors.Journal;
 /// same commit. So a lone append waits for nothing, and under load a commit's cost is shared by all that came during the last.
 /// When the store fails, nothing of that commit is acknowledged and every later write is refused; reads do not pass here. One
 /// that is full, or cannot be written for the moment, is well: it is asked again with the next write.
-/// When nothing waits, a SQLite store is folded, one block at a time.
+/// When nothing waits, a store that folds (<see cref="IFoldsWhenIdle"/>) does so, one block at a time.
+/// A lone entry can bypass this actor: see <see cref="IAppendsAlone"/>.
 /// </remarks>
 public sealed class JournalActor : HandlerActor
 {
@@ -76,18 +77,20 @@ public sealed class JournalActor : HandlerActor
                 FoldLater();
                 return;
             }
-            if (_journal is SqliteJournal { FoldsLate: true } late) TryFold(late);
+            // Under steady load the queue is never empty, and unfolded rows would pile up.
+            if (_journal is IFoldsWhenIdle { FoldsLate: true } late) TryFold(late);
             Self.Tell(Flush.Instance);
         });
         Receive<Fold>(_ =>
         {
             _folds = false;
-            if (_waiting.Count == 0 && _journal is SqliteJournal store && TryFold(store)) FoldLater();
+            if (_waiting.Count == 0 && _journal is IFoldsWhenIdle store && TryFold(store)) FoldLater();
         });
         Receive<Look>(_ => OnLook((ILookedAfter)_journal));
     }
 
-    // Whoever only reads is told, too, and a node that is given no work because its store takes no writes finds out that it does again.
+    // A disk or a server can go away while nobody writes. The log, the health check and a metric should say so at once.
+    // A node that is reported as not ready gets no writes, so only a look shows that its store is back.
     private void OnLook(ILookedAfter store)
     {
         try
@@ -126,12 +129,12 @@ public sealed class JournalActor : HandlerActor
     // By way of the mailbox, where writes that came meanwhile go first.
     private void FoldLater()
     {
-        if (_folds || _journal is not SqliteJournal) return;
+        if (_folds || _journal is not IFoldsWhenIdle) return;
         _folds = true;
         Self.Tell(Fold.Instance);
     }
 
-    private bool TryFold(SqliteJournal store)
+    private bool TryFold(IFoldsWhenIdle store)
     {
         try
         {
@@ -242,6 +245,7 @@ public sealed class JournalActor : HandlerActor
         else one.Sender.Tell(Refusal(one.Append));
     }
 
+    // A full disk or an absent server needs no restart of the node: reads go on, and the next write tries again.
     private void Postpone(List<Waiting> group, JournalException cause)
     {
         if (group.Count > 0) JournalMetrics.Failed();
@@ -253,6 +257,7 @@ public sealed class JournalActor : HandlerActor
         if (group.Count == 0 || _journal is ILookedAfter { WhyAway: not null }) LookLater();
     }
 
+    // After any other failure it is not known what the store holds. A later write could build on a lost one.
     private void Fail(List<Waiting> group, Exception cause)
     {
         var fault = cause is JournalException known ? known.Fault : JournalFault.InputOutput;

@@ -23,8 +23,9 @@ public static class JournalStore
     internal static IJournal Open(JournalSettings settings, string? directory, Action<string>? tell, CancellationToken cancel = default)
     {
         var journal = OpenAsItIs(settings, directory, tell, cancel);
-        // Any folder will do to look at a database. Half of its phrase goes only into that of a node.
-        if (journal is SqliteJournal) new PersonSetting(journal).Tidy(tell);
+        // Any folder will do to look at a database. Half of its recovery phrase goes only into the folder of a node.
+        // So only a store that brings its own key file is tidied here.
+        if (journal is IKeepsPhrase { RecoveryKey: not null }) new PersonSetting(journal).Tidy(tell);
         return journal;
     }
 

@@ -7,7 +7,7 @@ namespace Hhs.Actors.Journal;
 /// One transaction takes them out of the tables of rows and puts the block there, so whatever happens they are in one of the two. It is not flushed to the
 /// disk before the next commit is: what is lost with the power is the folding alone.
 /// </remarks>
-public sealed partial class SqliteJournal
+public sealed partial class SqliteJournal : IFoldsWhenIdle
 {
     private readonly SqliteOptions _options;
     private readonly HashSet<ContentHash> _foldable = [];   // with enough rows for a block; guarded by the writer's lock
@@ -33,6 +33,10 @@ public sealed partial class SqliteJournal
             return true;
         }
     }
+
+    bool IFoldsWhenIdle.FoldsLate => FoldsLate;
+
+    bool IFoldsWhenIdle.Fold() => Fold();
 
     private void WithoutFlush(Action work)
     {

@@ -13,7 +13,7 @@ namespace Hhs.Actors.Journal;
 /// connection writes; reads take another from a pool, and see the last commit. The lock file beside the store stays; it
 /// holds nothing.
 /// </remarks>
-public sealed partial class SqliteJournal : IBlockJournal, ILookedAfter
+public sealed partial class SqliteJournal : IBlockJournal, ILookedAfter, IAppendsAlone
 {
     private readonly string _path;
     private FileStream _lock;
@@ -201,6 +201,8 @@ public sealed partial class SqliteJournal : IBlockJournal, ILookedAfter
             _writing.Exit();
         }
     }
+
+    bool IAppendsAlone.TryAppendAlone(ObjectBatch batch) => TryAppendAlone(batch);
 
     private void AppendBatch(ObjectBatch batch, Dictionary<ContentHash, StoredObject> grown)
     {

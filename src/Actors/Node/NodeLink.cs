@@ -65,6 +65,7 @@ internal sealed class NodeLink : IObjectHost
     }
 
     /// <summary>Done when what apps have asked for is answered, or at the latest after <see cref="FinishWithin"/>.</summary>
+    /// <remarks>An app can start a write and end without awaiting it: a click saves, and the window closes. That write must not be lost.</remarks>
     public async Task FinishAsync()
     {
         if (AreCallsOver || Volatile.Read(ref _unanswered) == 0) return;
@@ -103,14 +104,16 @@ internal sealed class NodeLink : IObjectHost
         ThrowIfStopped();
         cancel.ThrowIfCancellationRequested();   // Ask would send the message all the same
         using var either = cancel.CanBeCanceled ? CancellationTokenSource.CreateLinkedTokenSource(cancel, _stopped.Token) : null;
-        int counted = within is null ? 1 : 0;   // with a patience of his own the asker waits for peers, and nobody waits for those at the end
+        int counted = within is null ? 1 : 0;   // a call with its own time limit waits for peers, and the node's end does not wait for those
         Interlocked.Add(ref _unanswered, counted);
         try
         {
             var patience = within ?? AnswerWithin;
+            // The deadline goes along, and an object skips a question that is past it. Otherwise retries add up, and a slow node never catches up.
             object asked = message is ObjectsProtocol.ToObject to ? to with { Message = ObjectProtocol.Awaited.For(to.Message, patience) } : message;
             return Expect<T>(message, await AnswerAsync(asked, patience, either?.Token ?? _stopped.Token).ConfigureAwait(false));
         }
+        // The object only knows that this device is no member. The pending invitation knows why it has not let the device in.
         catch (HhsException refused) when (refused.Why == LocalObject.NotForUs && message is ObjectsProtocol.ToObject to && Facade is { } node
             && new PendingLinks(node.Journal, node.Identity).RefusalFor(to.Id) is { } explained)
         {
@@ -131,7 +134,8 @@ internal sealed class NodeLink : IObjectHost
         }
     }
 
-    // A message to another node is lost when that dies, or when its object moves. A question is asked again, and does not wait until its patience ends.
+    // In a cluster, a message is lost when its node dies or its object moves. So a read is sent again, and the first answer counts.
+    // A write is sent only once, since it could be applied twice.
     private async Task<object> AnswerAsync(object asked, TimeSpan patience, CancellationToken cancel)
     {
         var answer = Node.Ask(asked, patience, cancel);
@@ -196,7 +200,7 @@ internal sealed class NodeLink : IObjectHost
         var changes = Channel.CreateUnbounded<object>();
         using var end = _changesEnded.Token.Register(() => changes.Writer.TryComplete());
         var subscriber = System.ActorOf(Props.Create(() => new ChangeSubscriber(this, id, first, changes.Writer)));
-        // From here, and not by itself when it starts: what the reader writes next comes after it.
+        // Sent from here: if the subscriber sent it when it starts, the reader's next write could overtake it and never be reported.
         Node.Tell(new ObjectsProtocol.ToObject(id, new ObjectProtocol.Subscribe(delta)), subscriber);
         try
         {

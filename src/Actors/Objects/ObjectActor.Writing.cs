@@ -154,7 +154,7 @@ public sealed partial class ObjectActor
         if (_storing is not null) return;
         _storing = _local.TakeUnstored();
         atOnce &= _storing.Count == 1 && _services.Relay.IsNobody();   // a relay is told by the journal's actor how much it hosts
-        if (atOnce && _services.Journal is SqliteJournal store && store.TryAppendAlone(new(_id, _storing, _epoch))) OnStored();
+        if (atOnce && _services.Journal is IAppendsAlone store && store.TryAppendAlone(new(_id, _storing, _epoch))) OnStored();
         else Append();
     }
 
