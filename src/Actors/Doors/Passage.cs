@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Net.WebSockets;
 using Hhs.Actors.Transport;
+using Hhs.Protocols.Bounds;
 using Hhs.Protocols.Doors;
 
 namespace Hhs.Actors.Doors;
@@ -22,7 +23,7 @@ internal sealed class Passage(int bytesPerSecond, TimeSpan keepAlive)
         // A watch can call after the end. Cancel would then throw on a timer's thread, which ends the process.
         void Gone() => _ = end.CancelAsync();
         using SilenceWatch fromOne = new(one.Socket, one.Bytes, keepAlive, Gone), fromOther = new(other.Socket, other.Bytes, keepAlive, Gone);
-        PassagePace.Share share;
+        Pace share;
         lock (_lock) share = _pace.Enter();
         Task there = PassAsync(fromOne, other.Socket, share, end.Token), back = PassAsync(fromOther, one.Socket, share, end.Token);
         await Task.WhenAny(there, back).ConfigureAwait(false);
@@ -31,7 +32,7 @@ internal sealed class Passage(int bytesPerSecond, TimeSpan keepAlive)
         lock (_lock) _pace.Leave();
     }
 
-    private async Task PassAsync(SilenceWatch from, WebSocket to, PassagePace.Share share, CancellationToken cancel)
+    private async Task PassAsync(SilenceWatch from, WebSocket to, Pace share, CancellationToken cancel)
     {
         byte[] buffer = new byte[TurnBytes];
         try

@@ -1,5 +1,6 @@
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
+using Hhs.Protocols.Bounds;
 using Hhs.Protocols.Swarm;
 using Hhs.Protocols.Tracker;
 
@@ -166,7 +167,7 @@ internal sealed class Introducer(KeyId self, int peersWanted)
     public IReadOnlyList<(ContentHash Object, bool HasOthers)> NewsFor(PeerId peer, TimeSpan now, int today)
     {
         if (!_company.TryGetValue(peer, out var to)) return [];
-        if (!to.IsJudgedAgain) to.Pace.Made(now);
+        if (!to.IsJudgedAgain) to.Pace.Spend(TellEvery, now);
         (to.LookedAt, to.IsJudgedAgain) = (now, false);
         to.Looks++;
         (to.Heard, to.TellAt) = (_news, to.Pace.NextAt > now + TellAgainAfter ? to.Pace.NextAt : now + TellAgainAfter);
@@ -350,7 +351,7 @@ internal sealed class Introducer(KeyId self, int peersWanted)
         public bool IsThroughDoor => isThroughDoor;
         public HashSet<ContentHash> Objects { get; } = [];
         public Dictionary<ContentHash, long> Told { get; } = [];   // by object: the version of its circle
-        public RequestPace Pace { get; } = new(perMinuteMax: 1, TellAtOnceMax);
+        public Pace Pace { get; } = Pace.Allowing(TellAtOnceMax, TellEvery);
         public TimeSpan TellAt { get; set; }
         public long Heard { get; set; } = -1;
         public long Looks { get; set; }
@@ -377,7 +378,8 @@ internal sealed class Introducer(KeyId self, int peersWanted)
     public const int ToldPerMinuteMax = 256;
 
     private const int GuestLooksMax = 5;
-    private const int TellAtOnceMax = 3;   // times that a peer is told something, and then once a minute
+    private const int TellAtOnceMax = 3;   // times that a peer is told something, before the pace holds
+    private static readonly TimeSpan TellEvery = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan TellAgainAfter = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan TellFirstAfter = TimeSpan.FromSeconds(1);   // most of what both share is known by then
     private static readonly TimeSpan LostAgainAfter = TimeSpan.FromSeconds(1);

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Hhs.Model;
+using Hhs.Protocols.Bounds;
 using Hhs.Protocols.Swarm;
 
 namespace Hhs.Protocols.Tracker;
@@ -21,7 +22,7 @@ public sealed class TrackerSchedule(TrackerPeer self, TrackerClientSettings sett
     private readonly SortedDictionary<string, Announced> _carried = new(StringComparer.Ordinal);
     private readonly SortedSet<string> _leaving = new(StringComparer.Ordinal);
     private readonly Questions _asked = new();
-    private readonly RequestPace _pace = new(settings.RequestsPerMinuteMax, AtOnceMax);
+    private readonly Pace _pace = Pace.Allowing(AtOnceMax, RequestCost(settings));
     private readonly Dice _dice = new(random);
     private TrackerPeer _self = self;
     private IReadOnlyCollection<string> _topics = [];
@@ -159,6 +160,8 @@ public sealed class TrackerSchedule(TrackerPeer self, TrackerClientSettings sett
         }
     }
 
+    private static TimeSpan RequestCost(TrackerClientSettings settings) => TimeSpan.FromMinutes(1) / settings.RequestsPerMinuteMax;
+
     private void Next(TimeSpan now, List<TrackerScheduleEffect> effects)
     {
         if (_out is not null) return;
@@ -166,7 +169,7 @@ public sealed class TrackerSchedule(TrackerPeer self, TrackerClientSettings sett
         if (now >= notBefore && TakeRequest(now) is { } request)
         {
             _out = request;
-            _pace.Made(now);
+            _pace.Spend(RequestCost(settings), now);
             effects.Add(new TrackerScheduleEffect.Exchange(request));
             return;
         }

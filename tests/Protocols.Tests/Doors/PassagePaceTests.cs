@@ -1,3 +1,4 @@
+using Hhs.Protocols.Bounds;
 using Hhs.Protocols.Doors;
 
 namespace Hhs.Protocols.Tests.Doors;
@@ -8,10 +9,10 @@ public class PassagePaceTests
     public void Who_says_little_does_not_wait_for_who_says_all_he_can_and_all_together_keep_the_pace()
     {
         var pace = new PassagePace(1_000_000);
-        PassagePace.Share busy = pace.Enter(), alsoBusy = pace.Enter();
+        Pace busy = pace.Enter(), alsoBusy = pace.Enter();
         var quiet = Enumerable.Range(0, 50).Select(_ => pace.Enter()).ToList();
-        var due = new Dictionary<PassagePace.Share, TimeSpan> { [busy] = default, [alsoBusy] = default };
-        var passed = new Dictionary<PassagePace.Share, long> { [busy] = 0, [alsoBusy] = 0 };
+        var due = new Dictionary<Pace, TimeSpan> { [busy] = default, [alsoBusy] = default };
+        var passed = new Dictionary<Pace, long> { [busy] = 0, [alsoBusy] = 0 };
         for (var now = TimeSpan.Zero; now < TimeSpan.FromSeconds(10); now += TimeSpan.FromMilliseconds(1))
         {
             foreach (var (share, at) in due.ToArray())

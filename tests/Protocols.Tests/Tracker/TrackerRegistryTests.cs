@@ -259,26 +259,6 @@ public sealed class TrackerRegistryTests
         Assert.Equal(0, registry.Count);
     }
 
-    [Fact]
-    public void Requests_are_counted_by_source_and_window()
-    {
-        var quota = new RequestQuota<string>(3, TimeSpan.FromSeconds(60));
-        Assert.Equal([true, true, true, false, false], Enumerable.Range(0, 5).Select(i => quota.TryTake("a", TimeSpan.FromSeconds(i))));
-        Assert.True(quota.TryTake("b", TimeSpan.FromSeconds(5)));
-        Assert.False(quota.TryTake("a", TimeSpan.FromSeconds(59)));
-        Assert.True(quota.TryTake("a", TimeSpan.FromSeconds(60)));
-    }
-
-    [Fact]
-    public void More_sources_than_can_be_counted_pass_uncounted()
-    {
-        var quota = new RequestQuota<int>(1, TimeSpan.FromSeconds(60));
-        for (int i = 0; i < RequestQuota<int>.SourcesMax; i++) Assert.True(quota.TryTake(i, TimeSpan.Zero));
-        Assert.False(quota.TryTake(5, TimeSpan.Zero));
-        Assert.True(quota.TryTake(-1, TimeSpan.Zero));
-        Assert.True(quota.TryTake(-1, TimeSpan.Zero));
-    }
-
     internal static KeyId Key(int number) => new(ContentHash.Of(BitConverter.GetBytes(number)));
 
     private static IReadOnlyList<double> Announce(TrackerRegistry registry, KeyId key, string network, TimeSpan now, params (string Topic, double Ttl)[] entries) =>

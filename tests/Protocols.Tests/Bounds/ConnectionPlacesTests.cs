@@ -2,7 +2,7 @@ using FsCheck;
 using FsCheck.Fluent;
 using Hhs.Protocols.Tracker;
 
-namespace Hhs.Protocols.Tests.Tracker;
+namespace Hhs.Protocols.Tests.Bounds;
 
 public sealed class ConnectionPlacesTests
 {
