@@ -17,7 +17,8 @@ internal sealed class AudiencesActor : HandlerActor
     private IActorRef _objects = ActorRefs.Nobody;
 
     // It asks the store itself, which may block: a thread of its own.
-    public static Props Props(IJournal journal, IActorRef mesh) => Akka.Actor.Props.Create(() => new AudiencesActor(journal, mesh)).WithDispatcher("hhs.journal.dispatcher");
+    public static Props Props(IJournal journal, IActorRef mesh) =>
+        Akka.Actor.Props.Create(() => new AudiencesActor(journal, mesh)).WithDispatcher("hhs.journal.dispatcher");
 
     public AudiencesActor(IJournal journal, IActorRef mesh)
     {
@@ -56,18 +57,24 @@ internal sealed class AudiencesActor : HandlerActor
         foreach (var (id, audience) in Stored(journal))
         {
             yield return new MeshProtocol.SetPolicy(id, audience is Audience.Keys(var keys) ? new([.. keys]) : TopicPolicy.Nobody);
-            if (audience is Audience.Keys { KeyIds.Count: 0 }) log.Warning("Object {0} is offered to nobody: its stored audience is empty, or cannot be read", id);
+            if (audience is Audience.Keys { KeyIds.Count: 0 })
+                log.Warning("Object {0} is offered to nobody: its stored audience is empty, or cannot be read", id);
         }
     }
 
     /// <summary>To whom an object is offered, as a journal has it.</summary>
-    public static Audience Of(IJournal journal, ContentHash id) => journal.TryGetSetting(StoreKeys.Audience + id, out var text) ? Parse(text) : new Audience.Everyone();
+    public static Audience Of(IJournal journal, ContentHash id) =>
+        journal.TryGetSetting(StoreKeys.Audience + id, out var text) ? Parse(text) : new Audience.Everyone();
 
-    private static IEnumerable<(ContentHash Id, Audience Audience)> Stored(IJournal journal) => Texts(journal).Select(stored => (stored.Id, Parse(stored.Text)));
+    private static IEnumerable<(ContentHash Id, Audience Audience)> Stored(IJournal journal) =>
+        Texts(journal).Select(stored => (stored.Id, Parse(stored.Text)));
 
     private static IEnumerable<(ContentHash Id, ReadOnlyMemory<byte> Text)> Texts(IJournal journal)
     {
-        foreach (var (name, text) in journal.Settings(StoreKeys.Audience)) if (ContentHash.TryParse(name.AsSpan(StoreKeys.Audience.Length), out var id)) yield return (id, text);
+        foreach (var (name, text) in journal.Settings(StoreKeys.Audience))
+        {
+            if (ContentHash.TryParse(name.AsSpan(StoreKeys.Audience.Length), out var id)) yield return (id, text);
+        }
     }
 
     // What cannot be read is nobody: better an object that is not offered than one that is offered to all.

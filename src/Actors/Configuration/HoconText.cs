@@ -15,14 +15,24 @@ internal static class HoconText
         for (int at = 0; at < text.Length; before = text[at++])
         {
             char unit = text[at];
-            int end = unit == '#' || text.AsSpan(at).StartsWith("//") ? EndOf(text, at, "\n")
-                : unit == '"' ? EndOfQuoted(text, at)
-                : text.AsSpan(at).StartsWith("${") ? EndOf(text, at, "}") : at;
+            int end = unit switch
+            {
+                '#' => EndOf(text, at, "\n"),
+                '/' when text.AsSpan(at).StartsWith("//") => EndOf(text, at, "\n"),
+                '"' => EndOfQuoted(text, at),
+                '$' when text.AsSpan(at).StartsWith("${") => EndOf(text, at, "}"),
+                _ => at,
+            };
             bool isInList = open.TryPeek(out char last) && last == '[';
-            if (unit == '$' && end > at && (end == text.Length || (isInList && text[at + 2] == '?')))
+            bool isSubstitution = unit == '$' && end > at;
+            if (isSubstitution && (end == text.Length || (isInList && text[at + 2] == '?')))
                 return $"line {line}: a '${{' that is not closed, or is optional in a list";
-            if (isInList && end == at && (QuotedAlone.Contains(unit) || (unit is ':' or '=' && !IsInWord(before))))
-                return $"line {line}: '{unit}' in a list: texts with signs stand in quotes, and a list ends with ']'";
+            if (isInList && end == at)
+            {
+                bool isSeparator = unit is ':' or '=' && !IsInWord(before);
+                if (isSeparator || QuotedAlone.Contains(unit))
+                    return $"line {line}: '{unit}' in a list: texts with signs stand in quotes, and a list ends with ']'";
+            }
             if (unit == '}' && end == at && open.Count == 0 && text.AsSpan(at + 1).TrimStart() is [':' or '=', ..])
                 return $"line {line}: a '}}' that closes nothing";
             line += text.AsSpan(at, Math.Min(end + 1, text.Length) - at).Count('\n');

@@ -35,7 +35,10 @@ internal static class UnknownKeys
             string full = $"{path}.{key}";
             if (full == ReadElsewhere) continue;
             if (!known.Items.TryGetValue(key, out var expected))
-                throw new ConfigurationException($"{full} is not a setting: {file} lists them all. Settings there: {string.Join(", ", known.Items.Keys.Order(StringComparer.Ordinal))}");
+            {
+                string settings = string.Join(", ", known.Items.Keys.Order(StringComparer.Ordinal));
+                throw new ConfigurationException($"{full} is not a setting: {file} lists them all. Settings there: {settings}");
+            }
             if (expected.IsObject() && !value.IsObject() && key != "dispatcher")
                 throw new ConfigurationException($"{full} must be a section: {full} {{ ... }}");
             // What stands in a dispatcher is Akka's to judge.

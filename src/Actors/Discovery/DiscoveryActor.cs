@@ -170,7 +170,10 @@ internal sealed class DiscoveryActor : HandlerActor, IWithTimers
     private void OnFound(DiscoveryProtocol.Found found)
     {
         if (!_topics.TryGetValue(found.Topic, out var sought)) return;
-        var usable = found.Candidates.Where(c => Uri.TryCreate(c.Address, UriKind.Absolute, out var address) && _schemes.Contains(address.Scheme)).Take(_settings.Swarm.CandidatesMax).ToList();
+        var usable = found.Candidates
+            .Where(c => Uri.TryCreate(c.Address, UriKind.Absolute, out var address) && _schemes.Contains(address.Scheme))
+            .Take(_settings.Swarm.CandidatesMax)
+            .ToList();
         if (sought.Found.Count < _settings.Swarm.CandidatesMax) sought.Found.UnionWith(usable);
         Advance(found.Topic, new SwarmInput.CandidatesFound(usable, Now));
     }

@@ -51,8 +51,14 @@ internal sealed class StandbyActor : SecureLinkActor
     protected override void PreStart()
     {
         var address = Door.At(_setup.Relay.Endpoint, Door.StandPath);
-        DialledConnection.DialAsync(_setup.Transport, address, _ended.Token).PipeTo(Self, success: connection => new Dialled(connection),
-            failure: why => new DialFailed(((why as AggregateException)?.InnerException ?? why).Message.Replace($"cannot connect to {address}: ", "", StringComparison.Ordinal)));
+        DialledConnection.DialAsync(_setup.Transport, address, _ended.Token).PipeTo(
+            Self,
+            success: connection => new Dialled(connection),
+            failure: why =>
+            {
+                var cause = (why as AggregateException)?.InnerException ?? why;
+                return new DialFailed(cause.Message.Replace($"cannot connect to {address}: ", "", StringComparison.Ordinal));
+            });
     }
 
     protected override void PostStop()

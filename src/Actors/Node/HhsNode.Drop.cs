@@ -14,10 +14,11 @@ namespace Hhs.Actors.Node;
 // Deleting objects. Source: docs/deleting.md.
 public sealed partial class HhsNode
 {
-    /// <summary>Deletes an object from this node: its entries, its names, and to whom it is offered. Peers keep theirs; one that is not here is left at that.</summary>
+    /// <summary>Deletes an object from this node: its entries, its names, and to whom it is offered. Peers keep theirs.</summary>
     /// <remarks>
-    /// What no peer has taken is lost: <see cref="Hhs.Protocols.Sync.SyncProgress.Untaken"/> tells. Peers that share the object do not bring it back; opening, following
-    /// or joining it does, and so does opening a collection by the name that it had. Whoever reads its changes is told by an exception.
+    /// An object that is not here is no error. Entries that no peer has taken are lost: see <see cref="Hhs.Protocols.Sync.SyncProgress.Untaken"/>.
+    /// Peers that share the object do not bring it back. Opening, following or joining it does, and so does opening a collection by its former name.
+    /// Readers of its changes get an exception.
     /// </remarks>
     /// <param name="id">The object.</param>
     /// <param name="cancel">Ends the wait before something is deleted.</param>
@@ -27,7 +28,10 @@ public sealed partial class HhsNode
         ThrowIfStopped();
         bool isPrivate = PrivateObjects.Is(Journal, id);
         if (await Task.Run(() => NeededBy(id, cancel), cancel).ConfigureAwait(false) is { } other)
-            throw new HhsException(new(RejectCode.InvalidOperation, $"object {id} says who may do what with object {other}, which is here: delete that one first"));
+        {
+            string why = $"object {id} says who may do what with object {other}, which is here: delete that one first";
+            throw new HhsException(new(RejectCode.InvalidOperation, why));
+        }
         await Naming.WaitAsync(cancel).ConfigureAwait(false);
         try
         {
@@ -63,7 +67,15 @@ public sealed partial class HhsNode
     }
 
     // It would be fetched again for that one.
-    private ContentHash? NeededBy(ContentHash id, CancellationToken cancel) =>
-        Dependents.FirstOf(id, Journal, cancel)
-            ?? Journal.Objects.Select(o => (ContentHash?)o.ObjectId).FirstOrDefault(other => other != id && AudiencesActor.Of(Journal, other!.Value) is Audience.Holders(var caps, _) && caps == id);
+    private ContentHash? NeededBy(ContentHash id, CancellationToken cancel) => Dependents.FirstOf(id, Journal, cancel) ?? FirstOfferedToHoldersOf(id);
+
+    private ContentHash? FirstOfferedToHoldersOf(ContentHash id)
+    {
+        foreach (var other in Journal.Objects.Select(o => o.ObjectId))
+        {
+            if (other == id) continue;
+            if (AudiencesActor.Of(Journal, other) is Audience.Holders(var caps, _) && caps == id) return other;
+        }
+        return null;
+    }
 }

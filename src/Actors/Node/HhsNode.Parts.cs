@@ -31,19 +31,24 @@ public sealed partial class HhsNode
     /// <param name="trusted">Whose word is taken for what the object holds.</param>
     /// <param name="cancel">Ends the wait.</param>
     /// <exception cref="HhsException">The whole object is here, or nobody who is believed showed it in time; it is looked for further.</exception>
-    public Task<ObjectHandle> TakePartAsync(ContentHash id, IReadOnlyList<PartSelection> parts, IReadOnlyList<KeyId> trusted, CancellationToken cancel = default) =>
+    public Task<ObjectHandle> TakePartAsync(
+        ContentHash id,
+        IReadOnlyList<PartSelection> parts,
+        IReadOnlyList<KeyId> trusted,
+        CancellationToken cancel = default) =>
         OpenPartAsync(id, new(Given.Items(parts), Given.Items(trusted)), cancel);
 
     private async Task<ObjectHandle> OpenPartAsync(ContentHash id, PartTerms terms, CancellationToken cancel)
     {
-        var status = await _link.AskAsync<ObjectProtocol.Status>(new ObjectsProtocol.TakePart(id, terms), _link.FetchTimeout + NodeLink.AnswerWithin, cancel: cancel).ConfigureAwait(false);
+        var within = _link.FetchTimeout + NodeLink.AnswerWithin;
+        var status = await _link.AskAsync<ObjectProtocol.Status>(new ObjectsProtocol.TakePart(id, terms), within, cancel).ConfigureAwait(false);
         return new(_link, id) { TypeId = status.TypeId };
     }
 
     /// <summary>Opens an object that a peer has by its state, so that one with a long history is usable at once; the history follows, and proves it.</summary>
     /// <remarks>
-    /// Until it has come, versions of the past and the log are not here, lists and texts are read and not written, and changes of others may show later. If the state turns out to be
-    /// false, the log says so with the name of who signed it, and the object shows the truth.
+    /// Until the history has come, past versions and the log are missing. Lists and texts are read-only, and changes of others may show later.
+    /// If the state turns out to be false, the node's log names its signer, and the object shows the truth.
     /// </remarks>
     /// <param name="id">The object.</param>
     /// <param name="trusted">Whose word is taken until then: the key of the peer that has it, as a rule.</param>
@@ -59,17 +64,25 @@ public sealed partial class HhsNode
 
     /// <summary>Forgets the part of an object that is here, with what was written to it and has not reached a peer yet.</summary>
     /// <exception cref="HhsException">No part of it is here.</exception>
-    public Task DropPartAsync(ContentHash id, CancellationToken cancel = default) => _link.AskAsync<ObjectsProtocol.Dropped>(new ObjectsProtocol.DropPart(id), cancel: cancel);
+    public Task DropPartAsync(ContentHash id, CancellationToken cancel = default) =>
+        _link.AskAsync<ObjectsProtocol.Dropped>(new ObjectsProtocol.DropPart(id), cancel: cancel);
 
     /// <summary>The objects of which a part is here, and which.</summary>
-    public async Task<IReadOnlyList<PartSummary>> PartsAsync(CancellationToken cancel = default) =>
-        [.. (await _link.AskAsync<ObjectsProtocol.Parts>(ObjectsProtocol.GetParts.Instance, cancel: cancel).ConfigureAwait(false)).Held.Select(held => new PartSummary(held.Id, held.Terms.Text))];
+    public async Task<IReadOnlyList<PartSummary>> PartsAsync(CancellationToken cancel = default)
+    {
+        var parts = await _link.AskAsync<ObjectsProtocol.Parts>(ObjectsProtocol.GetParts.Instance, cancel: cancel).ConfigureAwait(false);
+        return [.. parts.Held.Select(held => new PartSummary(held.Id, held.Terms.Text))];
+    }
 
     /// <summary>Why a part is not here that was asked for.</summary>
-    internal Task<PartActor.Trouble> WhyNoPartAsync(ContentHash id, CancellationToken cancel = default) => _link.AskAsync<PartActor.Trouble>(id, PartActor.GetTrouble.Instance, cancel);
+    internal Task<PartActor.Trouble> WhyNoPartAsync(ContentHash id, CancellationToken cancel = default) =>
+        _link.AskAsync<PartActor.Trouble>(id, PartActor.GetTrouble.Instance, cancel);
 
     /// <summary>Signs what an object comes to, as it is here.</summary>
     /// <exception cref="HhsException">Not all of it is here, or its type does not tell what it holds.</exception>
-    internal async Task<StateClaim> ClaimAsync(ObjectHandle handle, CancellationToken cancel = default) =>
-        await _link.AskAsync<StateClaim>(new NodeProtocol.ClaimState(await handle.AskAsync<StateHead>(new StateMessages.GetHead(), null, cancel).ConfigureAwait(false)), cancel: cancel).ConfigureAwait(false);
+    internal async Task<StateClaim> ClaimAsync(ObjectHandle handle, CancellationToken cancel = default)
+    {
+        var head = await handle.AskAsync<StateHead>(new StateMessages.GetHead(), null, cancel).ConfigureAwait(false);
+        return await _link.AskAsync<StateClaim>(new NodeProtocol.ClaimState(head), cancel: cancel).ConfigureAwait(false);
+    }
 }

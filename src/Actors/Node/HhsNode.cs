@@ -186,7 +186,8 @@ public sealed partial class HhsNode : IAsyncDisposable
         _link.AskAsync<NeighboursActor.Near>(new NeighboursActor.GetNear(), cancel: cancel);
 
     /// <summary>Relays at which nobody can call this node now, and why.</summary>
-    internal Task<DoorStanding[]> DoorTroublesAsync(CancellationToken cancel = default) => _link.AskAsync<DoorStanding[]>(new NodeProtocol.GetDoorTroubles(), cancel: cancel);
+    internal Task<DoorStanding[]> DoorTroublesAsync(CancellationToken cancel = default) =>
+        _link.AskAsync<DoorStanding[]>(new NodeProtocol.GetDoorTroubles(), cancel: cancel);
 
     /// <summary>Looks on the local network for peers who take part in an object.</summary>
     internal void SeekNear(ContentHash id, IReadOnlyList<KeyId> keys, bool isToBegin)
@@ -228,9 +229,11 @@ public sealed partial class HhsNode : IAsyncDisposable
         }), cancel: cancel);
 
     /// <summary>To whom an object is offered.</summary>
-    public Task<Audience> AudienceAsync(ContentHash id, CancellationToken cancel = default) => _link.AskAsync<Audience>(new AudiencesActor.Get(id), cancel: cancel);
+    public Task<Audience> AudienceAsync(ContentHash id, CancellationToken cancel = default) =>
+        _link.AskAsync<Audience>(new AudiencesActor.Get(id), cancel: cancel);
 
-    /// <summary>Why this node had better be given no work for the moment: its store takes no writes, it is not up in its cluster, or it has stopped. Null if it is ready.</summary>
+    /// <summary>Why this node should get no work for the moment; null if it is ready.</summary>
+    /// <remarks>Its store takes no writes, it is not up in its cluster, or it has stopped.</remarks>
     public async Task<string?> WhyNotReadyAsync(CancellationToken cancel = default)
     {
         try
@@ -289,21 +292,30 @@ public sealed partial class HhsNode : IAsyncDisposable
     }
 
     /// <summary>Opens an object that is stored here or that a peer has; the rest of it arrives as peers supply it.</summary>
-    /// <exception cref="HhsException">No peer had it in time: <see cref="FollowAsync(ContentHash, CancellationToken)"/> waits for as long as it takes. Or it is of another type than the method names.</exception>
+    /// <exception cref="HhsException">
+    /// No peer had it in time, or it is of another type than the method names.
+    /// <see cref="FollowAsync(ContentHash, CancellationToken)"/> waits for as long as it takes.
+    /// </exception>
     public Task<ObjectHandle> OpenAsync(ContentHash id) => OpenAsync(id, CancellationToken.None);
 
     /// <summary>Opens an object that is stored here or that a peer has; the rest of it arrives as peers supply it.</summary>
     /// <param name="id">The object's id.</param>
     /// <param name="cancel">Ends the wait for peers.</param>
-    /// <exception cref="HhsException">No peer had it in time: <see cref="FollowAsync(ContentHash, CancellationToken)"/> waits for as long as it takes. Or it is of another type than the method names.</exception>
+    /// <exception cref="HhsException">
+    /// No peer had it in time, or it is of another type than the method names.
+    /// <see cref="FollowAsync(ContentHash, CancellationToken)"/> waits for as long as it takes.
+    /// </exception>
     public Task<ObjectHandle> OpenAsync(ContentHash id, CancellationToken cancel) => OpenAsync(id, "", cancel);
 
     /// <summary>A handle of an object that may not be here yet: answered at once, and filled when a peer that has the object is connected.</summary>
     /// <remarks>
-    /// Until then reading and writing say so (<see cref="ObjectNotHereException"/>), <see cref="ObjectHandle.WhenHereAsync"/> waits, and the changes of the
-    /// handle begin with all that there is. The object is looked for as long as the node runs, or until <see cref="Unfollow"/>; after a restart, follow it again.
+    /// Until then, reading and writing throw <see cref="ObjectNotHereException"/>, and <see cref="ObjectHandle.WhenHereAsync"/> waits.
+    /// The changes of the handle begin with all that there is.
+    /// The object is looked for as long as the node runs, or until <see cref="Unfollow"/>. After a restart, follow it again.
     /// </remarks>
-    /// <exception cref="HhsException">Too many objects are followed already that nobody has shown (<c>hhs.objects.awaited-max</c>), or it is here and of another type than the method names.</exception>
+    /// <exception cref="HhsException">
+    /// Too many followed objects are still missing (<c>hhs.objects.awaited-max</c>), or it is here and of another type than the method names.
+    /// </exception>
     public Task<ObjectHandle> FollowAsync(ContentHash id, CancellationToken cancel = default) => FollowAsync(id, "", cancel);
 
     /// <summary>Looks no longer for an object that is followed and not here yet; one that is here stays.</summary>
@@ -311,7 +323,8 @@ public sealed partial class HhsNode : IAsyncDisposable
 
     private async Task<ObjectHandle> OpenAsync(ContentHash id, string type, CancellationToken cancel)
     {
-        var status = await _link.AskAsync<ObjectProtocol.Status>(new ObjectsProtocol.Open(id), _link.FetchTimeout + NodeLink.AnswerWithin, cancel: cancel).ConfigureAwait(false);
+        var within = _link.FetchTimeout + NodeLink.AnswerWithin;
+        var status = await _link.AskAsync<ObjectProtocol.Status>(new ObjectsProtocol.Open(id), within, cancel).ConfigureAwait(false);
         ObjectHandle.RequireType(id, status.TypeId, type);
         return new(_link, id) { TypeId = status.TypeId };
     }

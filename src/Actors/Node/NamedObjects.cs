@@ -65,7 +65,11 @@ internal sealed class NamedObjects(Func<CancellationToken, Task<HhsNode>> node) 
     {
         PeerAddress[] addresses = [.. at.Reachable.Select(address => new PeerAddress(at.KeyId.Hash, address))];
         var trackers = new List<InvitedTracker>();
-        foreach (var address in at.Trackers) trackers.Add(ObjectInvitations.TryEndpoint($"{address.Endpoint}", out var endpoint, out string bad) ? new(address.KeyId?.Hash, endpoint) : throw Refusal(bad));
+        foreach (var address in at.Trackers)
+        {
+            if (!ObjectInvitations.TryEndpoint($"{address.Endpoint}", out var endpoint, out string bad)) throw Refusal(bad);
+            trackers.Add(new(address.KeyId?.Hash, endpoint));
+        }
         var status = await (await at.OpenAsync(id, cancel).ConfigureAwait(false)).StatusAsync(cancel).ConfigureAwait(false);
         bool isFoundOtherwise = addresses.Length + trackers.Count > 0 || at.IsOnLan;
         if (!at.HasNamedAddress && status.Part is null)
@@ -87,8 +91,17 @@ internal sealed class NamedObjects(Func<CancellationToken, Task<HhsNode>> node) 
     {
         var read = InvitationOf(invitation);
         Dial(at, read);
-        var handle = part is null ? await at.FollowAsync(read.Object, cancel).ConfigureAwait(false)
-            : PartSelection.TryParse(part, out var selection, out string why) ? await at.TakePartAsync(read.Object, [selection], [.. read.Peers.Select(peer => new KeyId(peer.KeyId))], cancel).ConfigureAwait(false) : throw Refusal(why);
+        ObjectHandle handle;
+        if (part is null)
+        {
+            handle = await at.FollowAsync(read.Object, cancel).ConfigureAwait(false);
+        }
+        else
+        {
+            if (!PartSelection.TryParse(part, out var selection, out string why)) throw Refusal(why);
+            KeyId[] trusted = [.. read.Peers.Select(peer => new KeyId(peer.KeyId))];
+            handle = await at.TakePartAsync(read.Object, [selection], trusted, cancel).ConfigureAwait(false);
+        }
         KeepInviter(at, read);
         if (read.Link is { } link) new PendingLinks(at.Journal, at.Identity).Keep(read.Object, link);
         names.Give(name, read.Object);

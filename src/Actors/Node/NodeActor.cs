@@ -101,7 +101,11 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
     private void Open()
     {
         if (Context.System.Settings.SerializeAllMessages)
-            throw new ConfigurationException("akka.actor.serialize-messages is on, and a node's messages are not for serializers: switch it off, or give the node an actor system of its own (HhsNode.StartAsync)");
+        {
+            throw new ConfigurationException(
+                "akka.actor.serialize-messages is on, and a node's messages are not for serializers: "
+                + "switch it off, or give the node an actor system of its own (HhsNode.StartAsync)");
+        }
         NodeDispatchers.AddTo(Context.System);
         string? directory = _settings.DataDirectory;
         if (directory is not null) DataFolder.Prepare(directory);
@@ -110,7 +114,7 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
         if (_journal is IServerStore server) Context.ActorOf(OutageEndActor.Props(server.Outage), "outage");
         WatchCommand(_journal);
         if (_journal.Opening.LogSetAside is { } log) _log.Warning(SqliteLog.SetAsideMessage, log);
-        _identity = _settings.Identity ?? (IdentityFile.PathOf(_settings) is { } file ? IdentityFile.LoadOrCreate(file, _settings.IdentityPassphrase, Warn) : SecretKey.Generate(SystemRandom.Instance));
+        _identity = _settings.Identity ?? LoadOrMakeIdentity();
         _journalActor = Context.ActorOf(JournalActor.Props(_journal, _settings.Journal), "journal");
         bool isCalled = _settings.Listen.Count > 0 || _settings.Lan;
         var limits = !isCalled ? _settings.Transport : OpenFiles.Bound(_settings.Transport, Warn);
@@ -207,6 +211,10 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
         _blocked.UnionWith(stored);
     }
 
+    private SecretKey LoadOrMakeIdentity() => IdentityFile.PathOf(_settings) is { } file
+        ? IdentityFile.LoadOrCreate(file, _settings.IdentityPassphrase, Warn)
+        : SecretKey.Generate(SystemRandom.Instance);
+
     // A database that is away is not to hold up what the node is asked meanwhile. One read at a time: each keeps a thread of the store waiting.
     private void ReadBlocked()
     {
@@ -214,7 +222,8 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
         if (_isReadingBlocked) return;
         _isReadingBlocked = true;
         var (journal, changes) = (_journal!, _blockedChanges);
-        StoreThreads.AskAsync(Context.System, () => BlockedIn(journal)).PipeTo(Self, success: stored => new BlockedRead(stored, changes), failure: cause => new NotRead(cause));
+        StoreThreads.AskAsync(Context.System, () => BlockedIn(journal))
+            .PipeTo(Self, success: stored => new BlockedRead(stored, changes), failure: cause => new NotRead(cause));
     }
 
     private void OnBlockedRead(BlockedRead read)
@@ -282,7 +291,10 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
     {
         if (!_neighbours.IsNobody() || LanSwitch.IsOff || _settings.IsNeverOnLan || _settings.IsOffline || _settings.Singletons.IsShared) return;
         KeyId[] named = [.. _settings.Peers.Select(peer => new KeyId(peer.KeyId))];
-        var setup = new NeighboursSetup(_identity.KeyId, named, SystemRandom.Instance, _settings.Transport, _mesh, _discovery, _journal!) { AnswerAfter = answerAfter };
+        var setup = new NeighboursSetup(_identity.KeyId, named, SystemRandom.Instance, _settings.Transport, _mesh, _discovery, _journal!)
+        {
+            AnswerAfter = answerAfter,
+        };
         _neighbours = Context.ActorOf(NeighboursActor.Props(setup), "neighbours");
         _discovery.Tell(new DiscoveryProtocol.AddSource(_neighbours, NeighbourPriority));
         _introductions.Tell(new IntroductionsActor.OnLan(_neighbours));
@@ -309,9 +321,17 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
         Receive<NodeProtocol.AddTracker>(add => AddTracker(add.Address));
         Receive<NodeProtocol.GetReady>(_ => Sender.Tell(
             new NodeProtocol.Ready(_identity.KeyId, _identity.PublicKey, [.. _listening], _journal!) { Identity = _identity, Doors = [.. _doors] }));
-        Receive<NodeProtocol.GetSeed>(get => Sender.Tell(new NodeProtocol.Seed(Convert.ToBase64String(SHA256.HashData(_identity.Sign(Encoding.UTF8.GetBytes($"hhs-actors/name {get.Name}")))))));
+        Receive<NodeProtocol.GetSeed>(get =>
+        {
+            var signature = _identity.Sign(Encoding.UTF8.GetBytes($"hhs-actors/name {get.Name}"));
+            Sender.Tell(new NodeProtocol.Seed(Convert.ToBase64String(SHA256.HashData(signature))));
+        });
         Receive<NodeProtocol.ClaimState>(claim => Sender.Tell(StateClaim.Make(claim.Head, _identity)));
-        Receive<NodeProtocol.GetReadiness>(_ => Sender.Tell(new NodeProtocol.Readiness(_storeFailure ?? (_journal as ILookedAfter)?.WhyAway ?? _settings.Singletons.WhyNotIn(Context.System))));
+        Receive<NodeProtocol.GetReadiness>(_ =>
+        {
+            string? storeTrouble = _storeFailure ?? (_journal as ILookedAfter)?.WhyAway;
+            Sender.Tell(new NodeProtocol.Readiness(storeTrouble ?? _settings.Singletons.WhyNotIn(Context.System)));
+        });
         Receive<JournalProtocol.JournalFailed>(failed => _storeFailure = failed.Reason);
         Receive<JournalProtocol.JournalWritesAgain>(_ => _storeFailure = null);
         Receive<MeshProtocol.AddPeer>(add =>

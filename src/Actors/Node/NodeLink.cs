@@ -171,7 +171,8 @@ internal sealed class NodeLink : IObjectHost
         message is ObjectsProtocol.ToObject { Message: ObjectProtocol.Awaited { Question: var question } }
         && question is ObjectProtocol.Ask or ObjectProtocol.GetLog or ObjectProtocol.GetProgress or ObjectProtocol.GetProgressWith or ObjectProtocol.GetStatus;
 
-    public Task<T> AskAsync<T>(ContentHash id, object message, CancellationToken cancel = default) => AskAsync<T>(new ObjectsProtocol.ToObject(id, message), null, cancel);
+    public Task<T> AskAsync<T>(ContentHash id, object message, CancellationToken cancel = default) =>
+        AskAsync<T>(new ObjectsProtocol.ToObject(id, message), null, cancel);
 
     public async Task<ObjectProtocol.Status> WhenHereAsync(ContentHash id, CancellationToken cancel)
     {
@@ -194,7 +195,11 @@ internal sealed class NodeLink : IObjectHost
 
     public Task DeliverAsync(string invitation, CancellationToken cancel) => Facade!.Holders.DeliverAsync(invitation, cancel);
 
-    public async IAsyncEnumerable<object> ChangesAsync(ContentHash id, IObjectDelta delta, IObjectQuery? first, [EnumeratorCancellation] CancellationToken cancel)
+    public async IAsyncEnumerable<object> ChangesAsync(
+        ContentHash id,
+        IObjectDelta delta,
+        IObjectQuery? first,
+        [EnumeratorCancellation] CancellationToken cancel)
     {
         ThrowIfStopped();
         var changes = Channel.CreateUnbounded<object>();
@@ -217,9 +222,11 @@ internal sealed class NodeLink : IObjectHost
         if (_stopped.IsCancellationRequested) throw Stopped("");
     }
 
-    public static ObjectDisposedException Stopped(string more) => new(nameof(HhsNode), "the node has been stopped: handles work as long as their node runs" + more);
+    public static ObjectDisposedException Stopped(string more) =>
+        new(nameof(HhsNode), "the node has been stopped: handles work as long as their node runs" + more);
 
-    private static bool Writes(object message) => message is ObjectsProtocol.Create or ObjectsProtocol.ToObject { Message: ObjectProtocol.Apply or ObjectProtocol.ApplyAll };
+    private static bool Writes(object message) =>
+        message is ObjectsProtocol.Create or ObjectsProtocol.ToObject { Message: ObjectProtocol.Apply or ObjectProtocol.ApplyAll };
 
     private static T Expect<T>(object message, object answer) => answer switch
     {

@@ -3,7 +3,10 @@ using Akka.Dispatch;
 namespace Hhs.Actors.Node;
 
 /// <summary>Threads of a dispatcher's own, which sleep as soon as there is nothing to do.</summary>
-/// <remarks>Those of Akka look for more work for a while, hundreds of times a second in a node that has next to none, and keep a processor from whom they have just answered.</remarks>
+/// <remarks>
+/// Akka's threads spin for a while to look for more work, hundreds of times a second in an idle node.
+/// That takes a processor away from the caller that they have just answered.
+/// </remarks>
 internal sealed class OwnThreads : ExecutorService
 {
     private readonly Queue<IRunnable> _waiting = [];

@@ -11,8 +11,16 @@ internal sealed class SharedThreadsDispatcher : MessageDispatcherConfigurator
     public SharedThreadsDispatcher(Config config, IDispatcherPrerequisites prerequisites) : base(config, prerequisites)
     {
         int threads = ThreadPoolConfig.ScaledPoolSize(
-            config.GetInt("fork-join-executor.parallelism-min"), config.GetDouble("fork-join-executor.parallelism-factor"), config.GetInt("fork-join-executor.parallelism-max"));
-        _dispatcher = new(this, config.GetString("id"), config.GetInt("throughput"), null, new OwnThreads.Factory(threads), config.GetTimeSpan("shutdown-timeout"));
+            config.GetInt("fork-join-executor.parallelism-min"),
+            config.GetDouble("fork-join-executor.parallelism-factor"),
+            config.GetInt("fork-join-executor.parallelism-max"));
+        _dispatcher = new(
+            this,
+            config.GetString("id"),
+            config.GetInt("throughput"),
+            null,
+            new OwnThreads.Factory(threads),
+            config.GetTimeSpan("shutdown-timeout"));
     }
 
     public override MessageDispatcher Dispatcher() => _dispatcher;

@@ -41,18 +41,26 @@ internal class TimerScheduler : SchedulerBase, IDateTimeOffsetNowTimeProvider, I
     protected override void InternalScheduleTellOnce(TimeSpan delay, ICanTell receiver, object message, IActorRef sender, ICancelable cancelable) =>
         Begin(delay, Timeout.InfiniteTimeSpan, () => receiver.Tell(message, sender), cancelable);
 
-    protected override void InternalScheduleTellRepeatedly(TimeSpan initialDelay, TimeSpan interval, ICanTell receiver, object message, IActorRef sender, ICancelable cancelable) =>
+    protected override void InternalScheduleTellRepeatedly(
+        TimeSpan initialDelay,
+        TimeSpan interval,
+        ICanTell receiver,
+        object message,
+        IActorRef sender,
+        ICancelable cancelable) =>
         Begin(initialDelay, interval, () => receiver.Tell(message, sender), cancelable);
 
     protected override void InternalScheduleOnce(TimeSpan delay, Action action, ICancelable cancelable) =>
         Begin(delay, Timeout.InfiniteTimeSpan, action, cancelable, isOwed: true);
 
-    protected override void InternalScheduleRepeatedly(TimeSpan initialDelay, TimeSpan interval, Action action, ICancelable cancelable) => Begin(initialDelay, interval, action, cancelable);
+    protected override void InternalScheduleRepeatedly(TimeSpan initialDelay, TimeSpan interval, Action action, ICancelable cancelable) =>
+        Begin(initialDelay, interval, action, cancelable);
 
     protected override void InternalScheduleOnce(TimeSpan delay, IRunnable action, ICancelable cancelable) =>
         InternalScheduleOnce(delay, action.Run, cancelable);
 
-    protected override void InternalScheduleRepeatedly(TimeSpan initialDelay, TimeSpan interval, IRunnable action, ICancelable cancelable) => Begin(initialDelay, interval, action.Run, cancelable);
+    protected override void InternalScheduleRepeatedly(TimeSpan initialDelay, TimeSpan interval, IRunnable action, ICancelable cancelable) =>
+        Begin(initialDelay, interval, action.Run, cancelable);
 
     private void Begin(TimeSpan delay, TimeSpan interval, Action action, ICancelable? cancelable, bool isOwed = false)
     {
@@ -156,7 +164,8 @@ internal class TimerScheduler : SchedulerBase, IDateTimeOffsetNowTimeProvider, I
             At = Together(_due, interval);
         }
 
-        public static readonly IComparer<Waiting> Order = Comparer<Waiting>.Create(static (a, b) => a.At != b.At ? a.At.CompareTo(b.At) : a.Number.CompareTo(b.Number));
+        public static readonly IComparer<Waiting> Order =
+            Comparer<Waiting>.Create(static (a, b) => a.At != b.At ? a.At.CompareTo(b.At) : a.Number.CompareTo(b.Number));
 
         private long Number => number;
     }
