@@ -16,7 +16,11 @@ internal sealed partial class RelayActor
     private void OnUsers(RelayDeskProtocol.Users users)
     {
         if (!_desks.ContainsKey(Sender)) return;   // it would not be heard to go
-        if (users.IsAll) foreach (var id in _users.Where(u => u.Value.ContainsKey(Sender)).Select(u => u.Key).Except(users.Counts.Select(c => c.Id)).ToArray()) SetUsers(id, Sender, 0);
+        if (users.IsAll)
+        {
+            var usedBefore = _users.Where(u => u.Value.ContainsKey(Sender)).Select(u => u.Key);
+            foreach (var id in usedBefore.Except(users.Counts.Select(c => c.Id)).ToArray()) SetUsers(id, Sender, 0);
+        }
         foreach (var (id, count) in users.Counts) SetUsers(id, Sender, count);
     }
 
@@ -31,8 +35,12 @@ internal sealed partial class RelayActor
     }
 
     // Whoever has it fetched uses it, too.
-    private void CountUsers(ContentHash id) =>
-        _book.SetUsers(id, (_users.TryGetValue(id, out var users) ? users.Values.Sum() : 0) + (_fetches.ContainsKey(id) ? 1 : 0), Now);
+    private void CountUsers(ContentHash id)
+    {
+        int peers = _users.TryGetValue(id, out var users) ? users.Values.Sum() : 0;
+        int fetchers = _fetches.ContainsKey(id) ? 1 : 0;
+        _book.SetUsers(id, peers + fetchers, Now);
+    }
 
     private void OnGrew(ContentHash id, long bytes)
     {
@@ -75,9 +83,14 @@ internal sealed partial class RelayActor
         }
         foreach (var id in _book.Resume()) Change(id, TopicMode.Passive);
         // One that nobody has answered for: its node may be gone. What is asked for again meanwhile is not to be dropped.
-        foreach (var (id, _) in _dropping.Where(d => _book.Find(d.Key) is null && Stopwatch.GetElapsedTime(d.Value) >= DropAgainAfter).ToArray()) TellToDrop(id);
+        var unanswered = _dropping.Where(d => _book.Find(d.Key) is null && Stopwatch.GetElapsedTime(d.Value) >= DropAgainAfter).ToArray();
+        foreach (var (id, _) in unanswered) TellToDrop(id);
         // Each is a write to the disk, and nobody cares for the hour.
-        foreach (var hosted in _book.Hosted) if (_saved.TryGetValue(hosted.Id, out var at) && hosted.LastUsed - at >= _setup.Settings.Quotas.Retain / Precision) Save(hosted);
+        foreach (var hosted in _book.Hosted)
+        {
+            if (!_saved.TryGetValue(hosted.Id, out var at)) continue;
+            if (hosted.LastUsed - at >= _setup.Settings.Quotas.Retain / Precision) Save(hosted);
+        }
         Count();
     }
 

@@ -16,8 +16,9 @@ using Hhs.Protocols.Relay;
 
 namespace Hhs.Actors.Relay;
 
-/// <summary>Hosts what peers ask for: carries out what <see cref="RelayBook"/> decides, and keeps it over restarts. There is one, whatever the number of nodes.</summary>
+/// <summary>Hosts what peers ask for: carries out what <see cref="RelayBook"/> decides, and keeps it over restarts.</summary>
 /// <remarks>
+/// There is one, whatever the number of nodes.
 /// A request takes a place in the book at once and waits for its turn to be fetched from whoever asked. Hosted topics are passive: the
 /// relay looks for nobody and is found. The record of who asked is written before the object is, so that nothing is stored for nobody.
 /// Sessions, mesh and discovery are the business of the nodes' desks (<see cref="RelayDeskActor"/>).
@@ -88,9 +89,10 @@ internal sealed partial class RelayActor : HandlerActor, IWithTimers
     public static ImmutableHashSet<KeyId>? Allowed(RelaySettings settings) => settings.Allow.Count == 0 ? null : [.. settings.Allow];
 
     /// <summary>How much a node is to do for a hosted object as long as nothing else is said.</summary>
-    public static TopicMode ModeOf(HostedObject hosted, RelaySettings settings) => hosted.Bytes > settings.Quotas.ObjectBytesMax ? TopicMode.Dormant : TopicMode.Passive;
+    public static TopicMode ModeOf(HostedObject hosted, RelaySettings settings) =>
+        hosted.Bytes > settings.Quotas.ObjectBytesMax ? TopicMode.Dormant : TopicMode.Passive;
 
-    /// <summary>To whom a hosted object is offered; null for whom it would be offered anyway. What the operator has said of it with 'hhs offer' holds.</summary>
+    /// <summary>To whom a hosted object is offered; null leaves its audience as it is. The operator's 'hhs offer' takes precedence.</summary>
     public static MeshProtocol.SetPolicy? PolicyOf(ContentHash id, IJournal journal, RelaySettings settings) =>
         !settings.IsPrivate || journal.TryGetSetting(StoreKeys.Audience + id, out _) ? null : new(id, new(Allowed(settings)));
 
@@ -114,7 +116,13 @@ internal sealed partial class RelayActor : HandlerActor, IWithTimers
         }
         Sender.Tell(new RelayDeskProtocol.Welcome(_incarnation));
         // What was said before its last hello has arrived by now, or is lost.
-        if (hello.Known < told) Sender.Tell(new RelayDeskProtocol.Hosting([.. _book.Hosted.Where(o => _saved.ContainsKey(o.Id)).Select(o => (o.Id, o.Stopped is null ? TopicMode.Passive : TopicMode.Dormant))], _changes));
+        if (hello.Known < told)
+        {
+            var modes = _book.Hosted
+                .Where(o => _saved.ContainsKey(o.Id))
+                .Select(o => (o.Id, o.Stopped is null ? TopicMode.Passive : TopicMode.Dormant));
+            Sender.Tell(new RelayDeskProtocol.Hosting([.. modes], _changes));
+        }
         _desks[Sender] = _changes;
     }
 
@@ -141,7 +149,8 @@ internal sealed partial class RelayActor : HandlerActor, IWithTimers
     // An object that a hosted one is judged by counts for the same key, or nested references would be a way around the quotas.
     private void OnFollow(RelayDeskProtocol.Follow follow)
     {
-        if (_book.Find(follow.By) is not { } by || (_book.Find(follow.Id) is not null && !_fetches.ContainsKey(follow.Id)) || IsOurs(follow.Id))
+        bool isHostedAlready = _book.Find(follow.Id) is not null && !_fetches.ContainsKey(follow.Id);
+        if (_book.Find(follow.By) is not { } by || isHostedAlready || IsOurs(follow.Id))
             _objects.Forward(new ObjectsProtocol.Follow(follow.Id));
         else if (TryAsk(follow.Id, by.Owner, follow.By, out _) is { } fetch)
         {

@@ -12,8 +12,9 @@ using Hhs.Protocols;
 
 namespace Hhs.Actors.Relay;
 
-/// <summary>A node's part in hosting: passes on what its sessions ask the relay, counts who takes part in what, and has mesh and discovery do as the relay decides.</summary>
+/// <summary>A node's part in hosting: passes on what its sessions ask the relay, and counts who takes part in what.</summary>
 /// <remarks>
+/// It has mesh and discovery do as the relay decides.
 /// It stands between the objects and the mesh: no topic is opened before its policy is known. That a hosted object is one is in the store
 /// before the object is, so it is looked up there; the relay's word may come later, or be lost. The relay may be in another process,
 /// and start over: what it must know of this node it is told again, and what it has said it repeats to a desk that has missed it.
@@ -98,14 +99,18 @@ internal sealed class RelayDeskActor : HandlerActor, IWithTimers
 
     private void OnOpen(MeshProtocol.OpenTopic open)
     {
-        if (_setup.Settings.IsPrivate && !_hosted.ContainsKey(open.Topic) && RelayRecord.Exists(_setup.Journal, open.Topic)) Host(open.Topic, TopicMode.Passive);
+        bool lacksPolicy = _setup.Settings.IsPrivate && !_hosted.ContainsKey(open.Topic);
+        if (lacksPolicy && RelayRecord.Exists(_setup.Journal, open.Topic)) Host(open.Topic, TopicMode.Passive);
         _setup.Mesh.Forward(open);
     }
 
     private void OnOpen(MeshProtocol.OpenTopics open)
     {
         if (_setup.Settings.IsPrivate && !open.Topics.All(_hosted.ContainsKey))
-            foreach (var id in RelayRecord.Load(_setup.Journal).Select(o => o.Id).Intersect(open.Topics).Where(id => !_hosted.ContainsKey(id))) Host(id, TopicMode.Passive);
+        {
+            var recorded = RelayRecord.Load(_setup.Journal).Select(o => o.Id).Intersect(open.Topics);
+            foreach (var id in recorded.Where(id => !_hosted.ContainsKey(id))) Host(id, TopicMode.Passive);
+        }
         _setup.Mesh.Forward(open);
     }
 

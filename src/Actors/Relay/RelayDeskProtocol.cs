@@ -6,12 +6,13 @@ using Hhs.Protocols.Relay;
 
 namespace Hhs.Actors.Relay;
 
-/// <summary>Messages between the relay, of which there is one, and the desk that each node has, beside <see cref="RelayProtocol.GetHosted"/> and its answer.</summary>
+/// <summary>Messages between the one relay and each node's desk, beside <see cref="RelayProtocol.GetHosted"/> and its answer.</summary>
 internal static class RelayDeskProtocol
 {
     // desk -> relay
 
-    /// <summary>The sender is a desk, and has heard of so many changes. Said again and again; answered by <see cref="Welcome"/>, and by <see cref="Hosting"/> if it lacks something.</summary>
+    /// <summary>The sender is a desk, and has heard of so many changes. It says so again and again.</summary>
+    /// <remarks>Answered by <see cref="Welcome"/>, and by <see cref="Hosting"/> if the desk has missed a change.</remarks>
     internal sealed record Hello(long Known) : ISingletonMessage;
 
     /// <summary>The key has asked for an object that is not here. Answered by <see cref="Answered"/>, at once or when the object has been fetched.</summary>

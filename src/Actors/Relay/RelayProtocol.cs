@@ -8,7 +8,8 @@ namespace Hhs.Actors.Relay;
 /// <summary>Messages to and from a node's relay.</summary>
 public static class RelayProtocol
 {
-    /// <summary>Published on the event stream (in a cluster, of the node that decides): the object has grown beyond a bound, and the relay takes no more of it and serves it no more.</summary>
+    /// <summary>The object has grown beyond a bound: the relay takes no more of it, and no longer serves it.</summary>
+    /// <remarks>Published on the event stream. In a cluster, that is the stream of the node that decides.</remarks>
     public sealed record Stopped(ContentHash Id, Reject Why);
 
     /// <summary>Published on the event stream (in a cluster, of the node that decides): the object is not hosted any more.</summary>

@@ -27,16 +27,22 @@ internal static class RelayRecord
     /// <summary>Whether the object is hosted, or being fetched.</summary>
     public static bool Exists(IJournal journal, ContentHash id) => journal.TryGetSetting(StoreKeys.Relay + id, out _);
 
-    public static void Save(IJournal journal, HostedObject hosted) =>
-        journal.PutSetting(StoreKeys.Relay + hosted.Id, Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{hosted.Owner} {hosted.LastUsed.ToUnixTimeSeconds()}")));
+    public static void Save(IJournal journal, HostedObject hosted)
+    {
+        string text = string.Create(CultureInfo.InvariantCulture, $"{hosted.Owner} {hosted.LastUsed.ToUnixTimeSeconds()}");
+        journal.PutSetting(StoreKeys.Relay + hosted.Id, Encoding.UTF8.GetBytes(text));
+    }
 
     public static void Remove(IJournal journal, ContentHash id) => journal.PutSetting(StoreKeys.Relay + id, null);
 
-    private static HostedObject? TryRead(string name, ReadOnlyMemory<byte> text, IJournal journal) =>
-        ContentHash.TryParse(name.AsSpan(StoreKeys.Relay.Length), out var id) && Encoding.UTF8.GetString(text.Span).Split(' ') is [var key, var seconds] && KeyId.TryParse(key, out var owner)
-            && long.TryParse(seconds, CultureInfo.InvariantCulture, out long at) && at is >= 0 and < SecondsMax
-            ? new(id, owner, DateTimeOffset.FromUnixTimeSeconds(at)) { Bytes = journal.BytesOf(id) }
-            : null;
+    private static HostedObject? TryRead(string name, ReadOnlyMemory<byte> text, IJournal journal)
+    {
+        if (!ContentHash.TryParse(name.AsSpan(StoreKeys.Relay.Length), out var id)) return null;
+        if (Encoding.UTF8.GetString(text.Span).Split(' ') is not [var key, var seconds]) return null;
+        if (!KeyId.TryParse(key, out var owner)) return null;
+        if (!long.TryParse(seconds, CultureInfo.InvariantCulture, out long at) || at is < 0 or >= SecondsMax) return null;
+        return new(id, owner, DateTimeOffset.FromUnixTimeSeconds(at)) { Bytes = journal.BytesOf(id) };
+    }
 
     private const long SecondsMax = 253_402_300_799;   // the year 9999
 }

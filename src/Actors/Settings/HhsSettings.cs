@@ -197,9 +197,12 @@ public sealed record HhsSettings
         };
     }
 
-    private static string? Whole(string setting, string? path) =>
-        path is null ? null : path.Length > 0 ? Path.GetFullPath(path)
-        : throw new ArgumentException($"HhsSettings.{setting} is empty: give a path, or null for none");
+    private static string? Whole(string setting, string? path) => path switch
+    {
+        null => null,
+        "" => throw new ArgumentException($"HhsSettings.{setting} is empty: give a path, or null for none"),
+        _ => Path.GetFullPath(path),
+    };
 
     private static void RequireWhole(string setting, IEnumerable<Uri> addresses)
     {

@@ -33,8 +33,12 @@ public static class IdentityFile
         };
 
     /// <summary>The public key, which needs no passphrase; null if there is no such file.</summary>
-    internal static PublicKey? PublicKeyOf(string path) =>
-        !File.Exists(path) ? null : Read(path, tell: null) is var (key, locked) && locked is null ? key!.PublicKey : new(Suite, locked!.PublicKey);
+    internal static PublicKey? PublicKeyOf(string path)
+    {
+        if (!File.Exists(path)) return null;
+        var (key, locked) = Read(path, tell: null);
+        return locked is null ? key!.PublicKey : new(Suite, locked.PublicKey);
+    }
 
     /// <summary>Whether there is such a file, and it has a passphrase.</summary>
     internal static bool HasPassphrase(string path) => File.Exists(path) && Read(path, tell: null).Sealed is not null;
@@ -97,7 +101,8 @@ public static class IdentityFile
         Write(path, text, overwrite: true);
     }
 
-    // Whoever mounts a volume for a group, as Kubernetes does at each start of a pod, gives the group its rights each time. Some disks, such as FAT, give everybody the same.
+    // Kubernetes mounts a volume for a group at each start of a pod, and gives the group its rights each time.
+    // Some disks, such as FAT, give everybody the same rights.
     [UnsupportedOSPlatform("windows")]
     private static void KeepToOwner(string path, Action<string>? tell)
     {
@@ -113,7 +118,8 @@ public static class IdentityFile
         {
             // Somebody else's file, or a disk that knows no rights.
         }
-        if ((File.GetUnixFileMode(path) & Others) != 0) tell?.Invoke($"{path} can be read by others than its owner, and that cannot be changed there: whoever reads it can be this node");
+        if ((File.GetUnixFileMode(path) & Others) != 0)
+            tell?.Invoke($"{path} can be read by others than its owner, and that cannot be changed there: whoever reads it can be this node");
     }
 
     // Whether a file here can be its owner's alone.
@@ -124,7 +130,10 @@ public static class IdentityFile
         {
             using var trial = new FileStream($"{path}.{Path.GetRandomFileName()}", new FileStreamOptions
             {
-                Mode = FileMode.CreateNew, Access = FileAccess.Write, Options = FileOptions.DeleteOnClose, UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
+                Mode = FileMode.CreateNew,
+                Access = FileAccess.Write,
+                Options = FileOptions.DeleteOnClose,
+                UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
             });
             return (File.GetUnixFileMode(trial.SafeFileHandle) & Others) == 0;
         }

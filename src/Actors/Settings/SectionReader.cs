@@ -15,7 +15,9 @@ namespace Hhs.Actors.Settings;
 internal sealed class SectionReader(Config config) : ConfigReader(config)
 {
     public Uri Address(string text) =>
-        Uri.TryCreate(text, UriKind.Absolute, out var address) ? address : throw new ConfigurationException($"hhs.listen: '{text}' is not an address, such as ws://127.0.0.1:4000");
+        Uri.TryCreate(text, UriKind.Absolute, out var address)
+            ? address
+            : throw new ConfigurationException($"hhs.listen: '{text}' is not an address, such as ws://127.0.0.1:4000");
 
     public PeerAddress Peer(string text) =>
         PeerAddress.TryParse(text, out var address, out string why) ? address : throw new ConfigurationException($"hhs.peers: {why}");
@@ -24,7 +26,9 @@ internal sealed class SectionReader(Config config) : ConfigReader(config)
         : throw new ConfigurationException($"hhs.via: {(why.Length > 0 ? why : $"'{text}' is not a relay's address: expected KEYID@wss://HOST")}");
 
     public Uri Announced(string text) =>
-        DialAddress.IsValid(text) && Uri.TryCreate(text, UriKind.Absolute, out var address) ? address : throw new ConfigurationException($"hhs.announce: '{text}' is not an address, such as wss://node.example:443");
+        DialAddress.IsValid(text) && Uri.TryCreate(text, UriKind.Absolute, out var address)
+            ? address
+            : throw new ConfigurationException($"hhs.announce: '{text}' is not an address, such as wss://node.example:443");
 
     /// <summary>A site as browsers name it, without its usual port and a path; or <c>*</c>.</summary>
     public string Origin(string text)
@@ -55,7 +59,9 @@ internal sealed class SectionReader(Config config) : ConfigReader(config)
     };
 
     public TrackerServerSettings TrackerServer() =>
-        Time("hhs.tracker.ttl-min") <= Time("hhs.tracker.ttl-max") ? ReadTracker() : throw new ConfigurationException("hhs.tracker.ttl-min must not be above hhs.tracker.ttl-max");
+        Time("hhs.tracker.ttl-min") <= Time("hhs.tracker.ttl-max")
+            ? ReadTracker()
+            : throw new ConfigurationException("hhs.tracker.ttl-min must not be above hhs.tracker.ttl-max");
 
     private TrackerServerSettings ReadTracker() => new()
     {
@@ -112,7 +118,9 @@ internal sealed class SectionReader(Config config) : ConfigReader(config)
     };
 
     private static KeyId Allowed(string text) =>
-        KeyId.TryParse(text, out var key) ? key : throw new ConfigurationException($"hhs.relay.allow: '{text}' is not a key id: 44 characters of Base64, as 'hhs id' shows them");
+        KeyId.TryParse(text, out var key)
+            ? key
+            : throw new ConfigurationException($"hhs.relay.allow: '{text}' is not a key id: 44 characters of Base64, as 'hhs id' shows them");
 
     public MeshSettings Mesh() => new()
     {

@@ -27,7 +27,9 @@ internal static class ActorTree
     {
         var (cell, note) = (actor.Underlying, ActorNote.Find(actor));
         ActorRefWithCell[] all = [.. Children(actor)];
-        var shown = all.Length <= most ? all : all.OrderByDescending(c => c.Underlying.NumberOfMessages).ThenByDescending(c => ActorNote.Find(c)?.Restarts).Take(most);
+        var shown = all.Length <= most
+            ? all
+            : all.OrderByDescending(c => c.Underlying.NumberOfMessages).ThenByDescending(c => ActorNote.Find(c)?.Restarts).Take(most);
         return new(
             actor.Path.Name, note?.Purpose ?? cell.Props.Type.Name, note?.Phase, note?.About, cell.NumberOfMessages, note?.Restarts ?? 0, note?.Age, all.Length,
             [.. shown.OrderBy(child => child.Path.Name, StringComparer.Ordinal).Select(child => Read(child, most))]);

@@ -31,7 +31,8 @@ internal static partial class EntrySpans
     public static void Judged(ContentHash id, ContentHash entry, DateTime since, Judgement verdict)
     {
         if (since == default || verdict is Judgement.Known) return;
-        Tell("hhs.entry.judge", ActivityKind.Internal, id, entry, since, new("hhs.entry.verdict", verdict.GetType().Name.ToLowerInvariant()), (verdict as Judgement.Refused)?.Why);
+        string outcome = verdict.GetType().Name.ToLowerInvariant();
+        Tell("hhs.entry.judge", ActivityKind.Internal, id, entry, since, new("hhs.entry.verdict", outcome), (verdict as Judgement.Refused)?.Why);
     }
 
     /// <summary>The journal has made entries durable, or has not.</summary>
@@ -63,7 +64,14 @@ internal static partial class EntrySpans
     }
 
     private static ActivityContext? Tell(
-        string name, ActivityKind kind, ContentHash id, ContentHash entry, DateTime since, KeyValuePair<string, object?>? more = null, Reject? failure = null, Activity? caller = null)
+        string name,
+        ActivityKind kind,
+        ContentHash id,
+        ContentHash entry,
+        DateTime since,
+        KeyValuePair<string, object?>? more = null,
+        Reject? failure = null,
+        Activity? caller = null)
     {
         // What runs here at present would become the parent, from another trace.
         var around = Activity.Current;
@@ -73,7 +81,8 @@ internal static partial class EntrySpans
             var tags = new List<KeyValuePair<string, object?>>(3) { new("hhs.object.id", id.Short), new("hhs.entry.id", entry.Short) };
             if (more is { } one) tags.Add(one);
             var trace = new ActivityContext(HhsActivitySource.TraceOf(entry), default, ActivityTraceFlags.Recorded, isRemote: true);
-            using var span = HhsActivitySource.Instance.StartActivity(name, kind, trace, tags, caller is null ? null : [new ActivityLink(caller.Context)], since);
+            ActivityLink[]? links = caller is null ? null : [new ActivityLink(caller.Context)];
+            using var span = HhsActivitySource.Instance.StartActivity(name, kind, trace, tags, links, since);
             if (span is not null && failure is { } why) Fail(span, why.Code.ToString(), why.Detail);
             return span?.Context;
         }

@@ -12,6 +12,10 @@ public static class HhsMeter
 
     internal static readonly Meter Instance = new(Name, Version);
 
-    /// <summary>For what takes from half a millisecond to a minute: the buckets that a collector takes unasked are for milliseconds, and a whole journal would be in the first.</summary>
-    internal static readonly InstrumentAdvice<double> Seconds = new() { HistogramBucketBoundaries = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 60] };
+    /// <summary>Histogram buckets for durations from half a millisecond to a minute, in seconds.</summary>
+    /// <remarks>A collector's default buckets are for milliseconds, so all commits of a journal would be in the first.</remarks>
+    internal static readonly InstrumentAdvice<double> Seconds = new()
+    {
+        HistogramBucketBoundaries = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 60],
+    };
 }

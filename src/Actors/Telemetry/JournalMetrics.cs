@@ -5,14 +5,22 @@ namespace Hhs.Actors.Telemetry;
 /// <summary>Metrics of the journal.</summary>
 internal static class JournalMetrics
 {
-    private static readonly Counter<long> Commits = HhsMeter.Instance.CreateCounter<long>("hhs.journal.commits", "{commit}", "Durable commits.");
-    private static readonly Counter<long> Entries = HhsMeter.Instance.CreateCounter<long>("hhs.journal.entries", "{entry}", "Entries in those commits.");
-    private static readonly Counter<long> Bytes = HhsMeter.Instance.CreateCounter<long>("hhs.journal.bytes", "By", "Bytes of those entries, about.");
-    private static readonly Counter<long> Failures = HhsMeter.Instance.CreateCounter<long>("hhs.journal.failures", "{failure}", "Failures after which writes were refused.");
-    private static readonly UpDownCounter<long> Away = HhsMeter.Instance.CreateUpDownCounter<long>("hhs.journal.unavailable", "{store}", "Stores that take no writes for the moment.");
-    private static readonly Counter<long> Records = HhsMeter.Instance.CreateCounter<long>("hhs.journal.quarantined", "{record}", "Damaged records, and those that depend on them, that were put aside.");
-    private static readonly Counter<long> Batches = HhsMeter.Instance.CreateCounter<long>("hhs.journal.fenced", "{batch}", "Batches refused because another node has taken over their object.");
-    private static readonly Histogram<double> Duration = HhsMeter.Instance.CreateHistogram<double>("hhs.journal.commit.duration", "s", "Time a commit took, flush included.", tags: null, HhsMeter.Seconds);
+    private static readonly Counter<long> Commits = HhsMeter.Instance.CreateCounter<long>(
+        "hhs.journal.commits", "{commit}", "Durable commits.");
+    private static readonly Counter<long> Entries = HhsMeter.Instance.CreateCounter<long>(
+        "hhs.journal.entries", "{entry}", "Entries in those commits.");
+    private static readonly Counter<long> Bytes = HhsMeter.Instance.CreateCounter<long>(
+        "hhs.journal.bytes", "By", "Bytes of those entries, about.");
+    private static readonly Counter<long> Failures = HhsMeter.Instance.CreateCounter<long>(
+        "hhs.journal.failures", "{failure}", "Failures after which writes were refused.");
+    private static readonly UpDownCounter<long> Away = HhsMeter.Instance.CreateUpDownCounter<long>(
+        "hhs.journal.unavailable", "{store}", "Stores that take no writes for the moment.");
+    private static readonly Counter<long> Records = HhsMeter.Instance.CreateCounter<long>(
+        "hhs.journal.quarantined", "{record}", "Damaged records, and those that depend on them, that were put aside.");
+    private static readonly Counter<long> Batches = HhsMeter.Instance.CreateCounter<long>(
+        "hhs.journal.fenced", "{batch}", "Batches refused because another node has taken over their object.");
+    private static readonly Histogram<double> Duration = HhsMeter.Instance.CreateHistogram<double>(
+        "hhs.journal.commit.duration", "s", "Time a commit took, flush included.", tags: null, HhsMeter.Seconds);
 
     internal static void Zero()
     {

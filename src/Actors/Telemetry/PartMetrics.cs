@@ -5,9 +5,12 @@ namespace Hhs.Actors.Telemetry;
 /// <summary>Metrics of objects that are held in part.</summary>
 internal static class PartMetrics
 {
-    private static readonly UpDownCounter<long> Parts = HhsMeter.Instance.CreateUpDownCounter<long>("hhs.parts.held", "{object}", "Objects of which only a part is here, or is being looked for.");
-    private static readonly UpDownCounter<long> Followers = HhsMeter.Instance.CreateUpDownCounter<long>("hhs.parts.followers", "{peer}", "Peers that hold a part of an object that is here whole, once for each object.");
-    private static readonly Counter<long> Moves = HhsMeter.Instance.CreateCounter<long>("hhs.parts.taken", "{state}", "States that parts were taken from, the first one of each part and later ones.");
+    private static readonly UpDownCounter<long> Parts = HhsMeter.Instance.CreateUpDownCounter<long>(
+        "hhs.parts.held", "{object}", "Objects of which only a part is here, or is being looked for.");
+    private static readonly UpDownCounter<long> Followers = HhsMeter.Instance.CreateUpDownCounter<long>(
+        "hhs.parts.followers", "{peer}", "Peers that hold a part of an object that is here whole, once for each object.");
+    private static readonly Counter<long> Moves = HhsMeter.Instance.CreateCounter<long>(
+        "hhs.parts.taken", "{state}", "States that parts were taken from, the first one of each part and later ones.");
 
     internal static void Zero()
     {

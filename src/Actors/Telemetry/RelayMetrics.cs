@@ -6,11 +6,18 @@ namespace Hhs.Actors.Telemetry;
 /// <summary>Metrics of a relay.</summary>
 internal static class RelayMetrics
 {
-    private static readonly UpDownCounter<long> Objects = HhsMeter.Instance.CreateUpDownCounter<long>("hhs.relay.objects", "{object}", "Objects that a relay hosts or is fetching.");
-    private static readonly UpDownCounter<long> Bytes = HhsMeter.Instance.CreateUpDownCounter<long>("hhs.relay.bytes", "By", "What those take in the store, about.");
-    private static readonly Counter<long> Requests = HhsMeter.Instance.CreateCounter<long>("hhs.relay.requests", "{request}", "Requests for objects that were not here, by outcome: accepted, refused, missing (nobody who was connected had it).");
-    private static readonly Counter<long> Gone = HhsMeter.Instance.CreateCounter<long>("hhs.relay.dropped", "{object}", "Hosted objects that were dropped because nobody used them.");
-    private static readonly Counter<long> Stops = HhsMeter.Instance.CreateCounter<long>("hhs.relay.stopped", "{object}", "Hosted objects that are carried no more because they grew, by the bound.");
+    private static readonly UpDownCounter<long> Objects = HhsMeter.Instance.CreateUpDownCounter<long>(
+        "hhs.relay.objects", "{object}", "Objects that a relay hosts or is fetching.");
+    private static readonly UpDownCounter<long> Bytes = HhsMeter.Instance.CreateUpDownCounter<long>(
+        "hhs.relay.bytes", "By", "What those take in the store, about.");
+    private static readonly Counter<long> Requests = HhsMeter.Instance.CreateCounter<long>(
+        "hhs.relay.requests",
+        "{request}",
+        "Requests for objects that were not here, by outcome: accepted, refused, missing (nobody who was connected had it).");
+    private static readonly Counter<long> Gone = HhsMeter.Instance.CreateCounter<long>(
+        "hhs.relay.dropped", "{object}", "Hosted objects that were dropped because nobody used them.");
+    private static readonly Counter<long> Stops = HhsMeter.Instance.CreateCounter<long>(
+        "hhs.relay.stopped", "{object}", "Hosted objects that are carried no more because they grew, by the bound.");
 
     internal static void Zero()
     {

@@ -5,7 +5,8 @@ namespace Hhs.Actors.Telemetry;
 /// <summary>Metrics of spaces.</summary>
 internal static class SpaceMetrics
 {
-    private static readonly Counter<long> Contradictions = HhsMeter.Instance.CreateCounter<long>("hhs.spaces.contradicted", "{space}", "Spaces whose seal authority contradicts itself.");
+    private static readonly Counter<long> Contradictions = HhsMeter.Instance.CreateCounter<long>(
+        "hhs.spaces.contradicted", "{space}", "Spaces whose seal authority contradicts itself.");
 
     internal static void Zero() => Contradictions.Add(0);
 

@@ -33,8 +33,11 @@ internal sealed class StderrLogger : HandlerActor
     }
 
     /// <summary>Makes text from a peer harmless to a terminal: control characters are shown, not obeyed.</summary>
-    internal static string Visible(string text) =>
-        text.Any(char.IsControl) ? string.Concat(text.Select(c => char.IsControl(c) ? $"\\u{(int)c:x4}" : c.ToString())) : text;
+    internal static string Visible(string text)
+    {
+        if (!text.Any(char.IsControl)) return text;
+        return string.Concat(text.Select(c => char.IsControl(c) ? $"\\u{(int)c:x4}" : c.ToString()));
+    }
 
     private static readonly TimeSpan AgainAfter = TimeSpan.FromMinutes(1);
     private const int SaidMax = 100;

@@ -6,12 +6,17 @@ namespace Hhs.Actors.Telemetry;
 /// <summary>Metrics of the mesh and the gossip channels.</summary>
 internal static class SyncMetrics
 {
-    private static readonly Counter<long> Faults = HhsMeter.Instance.CreateCounter<long>("hhs.peers.faults", "{fault}", "What peers did wrong, by kind.");
-    private static readonly Counter<long> Dropped = HhsMeter.Instance.CreateCounter<long>("hhs.peers.frames_dropped", "{frame}", "Frames of peers that were ignored, by reason.");
-    private static readonly Counter<long> Closed = HhsMeter.Instance.CreateCounter<long>("hhs.sessions.closed", "{session}", "Sessions that ended, by kind of reason.");
-    private static readonly UpDownCounter<long> Open = HhsMeter.Instance.CreateUpDownCounter<long>("hhs.sessions.open", "{session}", "Sessions with an authenticated peer.");
+    private static readonly Counter<long> Faults = HhsMeter.Instance.CreateCounter<long>(
+        "hhs.peers.faults", "{fault}", "What peers did wrong, by kind.");
+    private static readonly Counter<long> Dropped = HhsMeter.Instance.CreateCounter<long>(
+        "hhs.peers.frames_dropped", "{frame}", "Frames of peers that were ignored, by reason.");
+    private static readonly Counter<long> Closed = HhsMeter.Instance.CreateCounter<long>(
+        "hhs.sessions.closed", "{session}", "Sessions that ended, by kind of reason.");
+    private static readonly UpDownCounter<long> Open = HhsMeter.Instance.CreateUpDownCounter<long>(
+        "hhs.sessions.open", "{session}", "Sessions with an authenticated peer.");
 
-    private static readonly Counter<long> Refused = HhsMeter.Instance.CreateCounter<long>("hhs.connections.refused", "{connection}", "Inbound connections that got no session, by reason.");
+    private static readonly Counter<long> Refused = HhsMeter.Instance.CreateCounter<long>(
+        "hhs.connections.refused", "{connection}", "Inbound connections that got no session, by reason.");
 
     internal static void Zero()
     {

@@ -6,14 +6,22 @@ namespace Hhs.Actors.Telemetry;
 /// <summary>Metrics of a tracker, and of the clients of trackers.</summary>
 internal static class TrackerMetrics
 {
-    private static readonly Counter<long> Requests = HhsMeter.Instance.CreateCounter<long>("hhs.tracker.requests", "{request}", "Requests of a tracker's clients, by type; error: answered by an error.");
-    private static readonly Counter<long> Refused = HhsMeter.Instance.CreateCounter<long>("hhs.tracker.connections_refused", "{connection}", "Connections to a tracker closed before a handshake, by reason.");
-    private static readonly Counter<long> Faults = HhsMeter.Instance.CreateCounter<long>("hhs.tracker.faults", "{fault}", "Connections to a tracker that ended before their answer, by kind; Remote: the client closed it.");
-    private static readonly UpDownCounter<long> Open = HhsMeter.Instance.CreateUpDownCounter<long>("hhs.tracker.connections", "{connection}", "Connections to a tracker that are open.");
-    private static readonly UpDownCounter<long> Held = HhsMeter.Instance.CreateUpDownCounter<long>("hhs.tracker.announcements", "{announcement}", "Announcements that a tracker holds.");
-    private static readonly Counter<long> Crowded = HhsMeter.Instance.CreateCounter<long>("hhs.tracker.crowded", "{announcement}", "Announcements that found no room in a full tracker, or made it for others.");
-    private static readonly Counter<long> SaveFailures = HhsMeter.Instance.CreateCounter<long>("hhs.tracker.save_failures", "{failure}", "Snapshots of a tracker's announcements that could not be written.");
-    private static readonly Counter<long> Exchanges = HhsMeter.Instance.CreateCounter<long>("hhs.tracker_client.exchanges", "{exchange}", "Requests of this node to trackers, by outcome: answered, refused, failed.");
+    private static readonly Counter<long> Requests = HhsMeter.Instance.CreateCounter<long>(
+        "hhs.tracker.requests", "{request}", "Requests of a tracker's clients, by type; error: answered by an error.");
+    private static readonly Counter<long> Refused = HhsMeter.Instance.CreateCounter<long>(
+        "hhs.tracker.connections_refused", "{connection}", "Connections to a tracker closed before a handshake, by reason.");
+    private static readonly Counter<long> Faults = HhsMeter.Instance.CreateCounter<long>(
+        "hhs.tracker.faults", "{fault}", "Connections to a tracker that ended before their answer, by kind; Remote: the client closed it.");
+    private static readonly UpDownCounter<long> Open = HhsMeter.Instance.CreateUpDownCounter<long>(
+        "hhs.tracker.connections", "{connection}", "Connections to a tracker that are open.");
+    private static readonly UpDownCounter<long> Held = HhsMeter.Instance.CreateUpDownCounter<long>(
+        "hhs.tracker.announcements", "{announcement}", "Announcements that a tracker holds.");
+    private static readonly Counter<long> Crowded = HhsMeter.Instance.CreateCounter<long>(
+        "hhs.tracker.crowded", "{announcement}", "Announcements that found no room in a full tracker, or made it for others.");
+    private static readonly Counter<long> SaveFailures = HhsMeter.Instance.CreateCounter<long>(
+        "hhs.tracker.save_failures", "{failure}", "Snapshots of a tracker's announcements that could not be written.");
+    private static readonly Counter<long> Exchanges = HhsMeter.Instance.CreateCounter<long>(
+        "hhs.tracker_client.exchanges", "{exchange}", "Requests of this node to trackers, by outcome: answered, refused, failed.");
 
     internal static void Zero()
     {

@@ -5,8 +5,10 @@ namespace Hhs.Actors.Telemetry;
 /// <summary>Metrics of the connections of all transports.</summary>
 internal static class TransportMetrics
 {
-    private static readonly Counter<long> BytesReceived = HhsMeter.Instance.CreateCounter<long>("hhs.transport.bytes_received", "By", "Bytes of frames received, also of those that are still coming.");
-    private static readonly Counter<long> BytesSent = HhsMeter.Instance.CreateCounter<long>("hhs.transport.bytes_sent", "By", "Bytes of the frames sent.");
+    private static readonly Counter<long> BytesReceived = HhsMeter.Instance.CreateCounter<long>(
+        "hhs.transport.bytes_received", "By", "Bytes of frames received, also of those that are still coming.");
+    private static readonly Counter<long> BytesSent = HhsMeter.Instance.CreateCounter<long>(
+        "hhs.transport.bytes_sent", "By", "Bytes of the frames sent.");
 
     internal static void Zero()
     {

@@ -5,7 +5,8 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Telemetry;
 
-/// <summary>The span of a write in the trace of whoever calls, from the call to the acknowledgement. A link leads from there to the entry's own trace, and back.</summary>
+/// <summary>The span of a write in the caller's trace, from the call to the acknowledgement.</summary>
+/// <remarks>A link leads from there to the entry's own trace, and back.</remarks>
 internal static class WriteSpan
 {
     /// <summary>Whether anybody listens.</summary>
@@ -25,7 +26,9 @@ internal static class WriteSpan
         }
         catch (Exception failure)
         {
-            if (span is not null) EntrySpans.Fail(span, failure is HhsException refused ? refused.Why.Code.ToString() : failure.GetType().FullName!, failure.Message);
+            if (span is null) throw;
+            string kind = failure is HhsException refused ? refused.Why.Code.ToString() : failure.GetType().FullName!;
+            EntrySpans.Fail(span, kind, failure.Message);
             throw;
         }
     }

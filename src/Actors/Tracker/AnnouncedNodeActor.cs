@@ -13,7 +13,8 @@ internal sealed class AnnouncedNodeActor : HandlerActor, IWithTimers
 
     /// <param name="addresses">Where peers dial this node.</param>
     /// <param name="start">Starts the announcer; answers where to find it.</param>
-    public static Props Props(IReadOnlyList<string> addresses, Func<IActorContext, IActorRef> start) => Akka.Actor.Props.Create(() => new AnnouncedNodeActor(addresses, start));
+    public static Props Props(IReadOnlyList<string> addresses, Func<IActorContext, IActorRef> start) =>
+        Akka.Actor.Props.Create(() => new AnnouncedNodeActor(addresses, start));
 
     public AnnouncedNodeActor(IReadOnlyList<string> addresses, Func<IActorContext, IActorRef> start)
     {

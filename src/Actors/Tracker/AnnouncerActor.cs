@@ -22,7 +22,8 @@ internal sealed class AnnouncerActor : HandlerActor, IWithTimers
 
     /// <param name="discovery">Knows the topics.</param>
     /// <param name="setup">How to talk to a tracker.</param>
-    public static Props Props(IActorRef discovery, Func<TrackerAddress, TrackerClientSetup> setup) => Akka.Actor.Props.Create(() => new AnnouncerActor(discovery, setup));
+    public static Props Props(IActorRef discovery, Func<TrackerAddress, TrackerClientSetup> setup) =>
+        Akka.Actor.Props.Create(() => new AnnouncerActor(discovery, setup));
 
     public AnnouncerActor(IActorRef discovery, Func<TrackerAddress, TrackerClientSetup> setup)
     {
@@ -52,11 +53,14 @@ internal sealed class AnnouncerActor : HandlerActor, IWithTimers
     protected override void PreStart() => _discovery.Tell(new DiscoveryProtocol.AddSource(Self, Priority));
 
     // What is announced where is not to be forgotten.
-    protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(failure => failure is ActorInitializationException ? Directive.Stop : Directive.Resume);
+    protected override SupervisorStrategy SupervisorStrategy() =>
+        new OneForOneStrategy(failure => failure is ActorInitializationException ? Directive.Stop : Directive.Resume);
 
     private void OnHere(AnnouncerProtocol.Here here)
     {
-        if (_nodes.TryGetValue(Sender, out var before) && before.Addresses.SequenceEqual(here.Addresses) && before.Trackers.SequenceEqual(here.Trackers)) return;
+        if (_nodes.TryGetValue(Sender, out var before)
+            && before.Addresses.SequenceEqual(here.Addresses)
+            && before.Trackers.SequenceEqual(here.Trackers)) return;
         if (before is null) Context.Watch(Sender);
         _nodes[Sender] = here;
         ChangeSoon();
@@ -85,7 +89,8 @@ internal sealed class AnnouncerActor : HandlerActor, IWithTimers
         }
     }
 
-    /// <summary>An announcement has room for so many addresses: the first of each node, then the second of each, and so on. The same whatever the order of the nodes.</summary>
+    /// <summary>As many addresses as an announcement has room for: the first of each node, then the second of each, and so on.</summary>
+    /// <remarks>The order of the nodes makes no difference.</remarks>
     internal static IReadOnlyList<string> Together(IEnumerable<IReadOnlyList<string>> nodes) =>
     [
         .. nodes.SelectMany(addresses => addresses.Select((address, rank) => (address, rank)))

@@ -162,7 +162,11 @@ public sealed class TrackerActor : HandlerActor, IWithTimers, IWithUnboundedStas
         _store = new(directory);
         var now = Now;
         int restored = _store.Load(now, _clock.GetUtcNow(), out int damaged).Count(r => _registry.Restore(r, now));
-        if (damaged > 0) _log.Warning("{0} lines of {1} in {2} could not be read, and were left out: who is missing announces again", damaged, TrackerStore.Name, directory);
+        if (damaged > 0)
+        {
+            _log.Warning(
+                "{0} lines of {1} in {2} could not be read, and were left out: who is missing announces again", damaged, TrackerStore.Name, directory);
+        }
         _log.Info("{0} announcements are still good from before", restored);
         Count();
     }
@@ -170,7 +174,10 @@ public sealed class TrackerActor : HandlerActor, IWithTimers, IWithUnboundedStas
     private void Listen(Uri address)
     {
         if (!_setup.Transports.TryGetValue(address.Scheme, out var transport))
-            throw new TransportException($"cannot listen on {address}: no transport for '{address.Scheme}://', use one of {string.Join(", ", _setup.Transports.Keys.Order(StringComparer.Ordinal).Select(s => s + "://"))}");
+        {
+            string schemes = string.Join(", ", _setup.Transports.Keys.Order(StringComparer.Ordinal).Select(s => s + "://"));
+            throw new TransportException($"cannot listen on {address}: no transport for '{address.Scheme}://', use one of {schemes}");
+        }
         var self = Self;
         _listeners.Open(transport, address, connection => self.Tell(new Accepted(connection)))
             .PipeTo(self, success: _ => Listening.Instance, failure: failure => new Status.Failure((failure as AggregateException)?.InnerException ?? failure));
@@ -204,7 +211,9 @@ public sealed class TrackerActor : HandlerActor, IWithTimers, IWithUnboundedStas
     private void OnAsked(Asked asked)
     {
         _places.Finished(Sender);
-        var response = _perKey.TryTake(asked.KeyId, Now) ? _registry.Answer(new(asked.KeyId, asked.Network), asked.Request, Now) : new TrackerResponse.Error("too many requests");
+        var response = _perKey.TryTake(asked.KeyId, Now)
+            ? _registry.Answer(new(asked.KeyId, asked.Network), asked.Request, Now)
+            : new TrackerResponse.Error("too many requests");
         TrackerMetrics.Requested(response is TrackerResponse.Error ? "error" : asked.Request switch
         {
             TrackerRequest.Announce => "announce",

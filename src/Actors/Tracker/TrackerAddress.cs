@@ -4,7 +4,7 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Tracker;
 
-/// <summary>Address of a tracker: <c>keyId@ws://host:port</c>, or <c>ws://host:port</c> whose key is learnt at the first contact and held to from then on.</summary>
+/// <summary>Address of a tracker: <c>keyId@ws://host:port</c>, or <c>ws://host:port</c>, whose key is pinned at the first contact.</summary>
 /// <param name="KeyId">The key that it must prove; null for the one that was met first.</param>
 /// <param name="Endpoint">The address to dial.</param>
 [JsonConverter(typeof(TrackerAddressConverter))]

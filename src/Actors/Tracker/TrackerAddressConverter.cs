@@ -8,5 +8,6 @@ namespace Hhs.Actors.Mesh;
 public sealed class TrackerAddressConverter : TextConverter<TrackerAddress>
 {
     /// <inheritdoc/>
-    protected override bool TryRead(string text, [MaybeNullWhen(false)] out TrackerAddress value, out string why) => TrackerAddress.TryParse(text, out value, out why);
+    protected override bool TryRead(string text, [MaybeNullWhen(false)] out TrackerAddress value, out string why) =>
+        TrackerAddress.TryParse(text, out value, out why);
 }

@@ -108,11 +108,17 @@ public sealed class TrackerClientActor : HandlerActor, IWithTimers
     private void OnFailed(TrackerExchangeActor.Failed failed)
     {
         TrackerMetrics.Exchanged("failed");
-        string detail = failed.Why?.Code != RejectCode.UnexpectedRemote ? failed.Detail
-            : $"it proved another key ({failed.Detail}) than {_keys.Expected}, {(_keys.IsPinned ? "which its address names" : "which it proved before")}, and was told nothing. "
-                + (_keys.IsPinned ? "Ask its operator for the address" : "If its operator has changed the key, set the tracker's address with that key: KEYID@ADDRESS");
+        string detail = failed.Why?.Code == RejectCode.UnexpectedRemote ? OtherKeyMessage(failed.Detail) : failed.Detail;
         Trouble(failed.Why, detail);
         Carry(new TrackerScheduleInput.Failed(Now));
+    }
+
+    private string OtherKeyMessage(string proved)
+    {
+        var (source, advice) = _keys.IsPinned
+            ? ("which its address names", "Ask its operator for the address")
+            : ("which it proved before", "If its operator has changed the key, set the tracker's address with that key: KEYID@ADDRESS");
+        return $"it proved another key ({proved}) than {_keys.Expected}, {source}, and was told nothing. {advice}";
     }
 
     // The same trouble again is no news.
@@ -148,7 +154,9 @@ public sealed class TrackerClientActor : HandlerActor, IWithTimers
         if (!_askers.Remove(topic, out var askers)) return;
         foreach (var (asker, find) in askers)
         {
-            var dialable = candidates.Where(c => DialAddress.HasScheme(c.Address, find.Schemes) && NamedAddresses.MayName(_setup.Tracker.Endpoint, c.Address)).ToList();
+            var dialable = candidates
+                .Where(c => DialAddress.HasScheme(c.Address, find.Schemes) && NamedAddresses.MayName(_setup.Tracker.Endpoint, c.Address))
+                .ToList();
             asker.Tell(new DiscoveryProtocol.Found(find.Topic, dialable));
         }
     }

@@ -51,7 +51,8 @@ internal sealed class TrackerExchangeActor : SecureLinkActor
         var endpoint = _setup.Tracker.Endpoint;
         if (!_setup.Transports.TryGetValue(endpoint.Scheme, out var transport))
         {
-            Self.Tell(new DialFailed($"no transport for '{endpoint.Scheme}://', use one of {string.Join(", ", _setup.Transports.Keys.Order(StringComparer.Ordinal).Select(s => s + "://"))}"));
+            string schemes = string.Join(", ", _setup.Transports.Keys.Order(StringComparer.Ordinal).Select(s => s + "://"));
+            Self.Tell(new DialFailed($"no transport for '{endpoint.Scheme}://', use one of {schemes}"));
             return;
         }
         // Over all, whatever the handshake and the transport allow for themselves.

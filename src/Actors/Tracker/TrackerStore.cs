@@ -85,8 +85,11 @@ internal sealed class TrackerStore : IDisposable
     private static TrackerRegistration? Read(string line, TimeSpan now, DateTimeOffset utc)
     {
         if (!LiteralReader.TryRead(Encoding.UTF8.GetBytes(line), out var json, out _) || json is not Literal.Map map) return null;
-        if (map.Text("topic") is not { Length: > 0 } topic || map.Text("network") is not { } network || !KeyId.TryParse(map.Text("keyId"), out var keyId)) return null;
-        if (!long.TryParse(map.Text("expires"), CultureInfo.InvariantCulture, out long expires) || map["addresses"] is not Literal.Array { Items: var items }) return null;
+        if (map.Text("topic") is not { Length: > 0 } topic) return null;
+        if (map.Text("network") is not { } network) return null;
+        if (!KeyId.TryParse(map.Text("keyId"), out var keyId)) return null;
+        if (!long.TryParse(map.Text("expires"), CultureInfo.InvariantCulture, out long expires)) return null;
+        if (map["addresses"] is not Literal.Array { Items: var items }) return null;
         var addresses = new List<string>(items.Length);
         foreach (var item in items)
         {

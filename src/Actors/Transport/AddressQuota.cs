@@ -13,7 +13,7 @@ internal sealed class AddressQuota(ConnectionLimits limits)
     private readonly Dictionary<UInt128, int> _open = [];
     private readonly Lock _lock = new();
 
-    /// <summary>A place for a connection from there; false when that address has all of its places. Each true is to be followed by one <see cref="Leave"/>.</summary>
+    /// <summary>Takes a place for a connection; false if its address has no more. Follow each true by one <see cref="Leave"/>.</summary>
     public bool TryEnter(IPAddress remote)
     {
         if (!Counts(remote)) return true;
@@ -39,7 +39,11 @@ internal sealed class AddressQuota(ConnectionLimits limits)
         }
     }
 
-    private bool Counts(IPAddress remote) => limits.InboundPerAddressMax > 0 && (limits.InboundPerAddressCountsLoopback || !IPAddress.IsLoopback(Plain(remote)));
+    private bool Counts(IPAddress remote)
+    {
+        if (limits.InboundPerAddressMax <= 0) return false;
+        return limits.InboundPerAddressCountsLoopback || !IPAddress.IsLoopback(Plain(remote));
+    }
 
     private static IPAddress Plain(IPAddress remote) => remote.IsIPv4MappedToIPv6 ? remote.MapToIPv4() : remote;
 

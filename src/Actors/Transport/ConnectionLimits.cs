@@ -18,16 +18,19 @@ public sealed record ConnectionLimits
     /// <summary>Of them, those that may come from one address (of IPv6: from one network of 64 bits); 0 for no such limit.</summary>
     public int InboundPerAddressMax { get; init; } = 64;
 
-    /// <summary>Whether connections from this machine itself count for <see cref="InboundPerAddressMax"/>; behind a proxy on the same machine all look so.</summary>
+    /// <summary>Whether connections from this machine itself count for <see cref="InboundPerAddressMax"/>.</summary>
+    /// <remarks>Behind a proxy on the same machine, all connections seem to come from there.</remarks>
     public bool InboundPerAddressCountsLoopback { get; init; }
 
-    /// <summary>Sites whose pages may open a WebSocket here, as browsers name them: <c>https://app.example</c>; <c>*</c> for all. Programs need no leave.</summary>
+    /// <summary>Sites whose pages may open a WebSocket here, as browsers name them: <c>https://app.example</c>; <c>*</c> for all.</summary>
+    /// <remarks>Programs that are no browsers need no permission.</remarks>
     public IReadOnlyList<string> Origins { get; init; } = [];
 
     /// <summary>How long a dial may take.</summary>
     public TimeSpan DialTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>How long a connection that came in may take for TLS, to ask for a WebSocket, and on <c>tcp://</c> for its first bytes and any part of a frame; then it is closed.</summary>
+    /// <summary>How long an inbound connection may take for TLS and to ask for a WebSocket; then it is closed.</summary>
+    /// <remarks>On <c>tcp://</c>, it is the time for the first bytes, and for any part of a frame.</remarks>
     public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>How often an idle connection is pinged; one that does not answer for as long again is closed.</summary>

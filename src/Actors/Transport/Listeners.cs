@@ -1,7 +1,9 @@
 namespace Hhs.Actors.Transport;
 
 /// <summary>Listeners of an actor, which end with it: also one of which it has not heard yet when it is stopped.</summary>
-/// <remarks>For the actor's own thread. A listener that came in a message would be nobody's if the actor stopped before it read that, and keep the port.</remarks>
+/// <remarks>
+/// For the actor's own thread. A listener that came in a message would keep its port if the actor stopped before reading that message.
+/// </remarks>
 internal sealed class Listeners
 {
     private readonly List<Task<ITransportListener>> _opened = [];

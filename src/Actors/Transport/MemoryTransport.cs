@@ -25,7 +25,8 @@ public sealed class MemoryTransport(ConnectionLimits limits) : ITransport
     /// <inheritdoc/>
     public Task<IFrameConnection> DialAsync(Uri address, CancellationToken cancel)
     {
-        if (cancel.IsCancellationRequested) return Task.FromException<IFrameConnection>(new TransportException($"cannot connect to {address}: the dial was cancelled"));
+        if (cancel.IsCancellationRequested)
+            return Task.FromException<IFrameConnection>(new TransportException($"cannot connect to {address}: the dial was cancelled"));
         if (!_listeners.TryGetValue(address.Host, out var listener))
             return Task.FromException<IFrameConnection>(new TransportException($"cannot connect to {address}: nobody listens there"));
         var there = Channel.CreateBounded<byte[]>(FramesInFlight);

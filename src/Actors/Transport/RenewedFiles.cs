@@ -44,7 +44,8 @@ internal sealed class RenewedFiles<T>
         }
         catch (Exception failure) when (failure is TransportException or ConfigurationException)
         {
-            if (failure.Message != _trouble) _warn?.Invoke($"The old certificate stays in use, and each connection tries the new files again: {failure.Message}");
+            if (failure.Message != _trouble)
+                _warn?.Invoke($"The old certificate stays in use, and each connection tries the new files again: {failure.Message}");
             _trouble = failure.Message;
             return;
         }

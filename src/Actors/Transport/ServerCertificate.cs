@@ -60,7 +60,10 @@ internal sealed class ServerCertificate
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException)
         {
-            throw new TransportException($"the certificate for wss:// cannot be used ({_certificate}, key {_key}): {failure.Message} Both must be PEM, the key not encrypted, and belong together.", failure);
+            throw new TransportException(
+                $"the certificate for wss:// cannot be used ({_certificate}, key {_key}): {failure.Message} "
+                + "Both must be PEM, the key not encrypted, and belong together.",
+                failure);
         }
     }
 }

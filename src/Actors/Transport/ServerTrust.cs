@@ -42,14 +42,16 @@ internal sealed class ServerTrust
     {
         if (errors == SslPolicyErrors.None) return null;
         if (certificate is null) return "the server shows no certificate";
-        if (errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch)) return $"the server's certificate is for another name than {_host}: dial it by a name that the certificate has";
+        if (errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch))
+            return $"the server's certificate is for another name than {_host}: dial it by a name that the certificate has";
         var status = chain?.ChainStatus ?? [];
         if (_authorities.Count > 0) status = JudgedByOurs(certificate, chain);
         if (status.Length == 0) return null;
-        return status.Any(s => s.Status == X509ChainStatusFlags.NotTimeValid)
-            ? "the server's certificate has expired, or is not valid yet: it must be renewed, or the clock of this machine is wrong"
-            : "the server's certificate is self-signed, or of an authority that this machine does not trust: give that certificate or its authority's as --tls-ca FILE (hhs.transport.tls.ca), "
-              + "or have the server use one of a public authority";
+        if (status.Any(s => s.Status == X509ChainStatusFlags.NotTimeValid))
+            return "the server's certificate has expired, or is not valid yet: it must be renewed, or the clock of this machine is wrong";
+        return "the server's certificate is self-signed, or of an authority that this machine does not trust: "
+            + "give that certificate or its authority's as --tls-ca FILE (hhs.transport.tls.ca), "
+            + "or have the server use one of a public authority";
     }
 
     private X509ChainStatus[] JudgedByOurs(X509Certificate2 certificate, X509Chain? shown)

@@ -48,7 +48,8 @@ internal sealed class TcpFrameConnection(Socket socket, string remote, Connectio
         catch (OperationCanceledException late) when (!cancel.IsCancellationRequested)
         {
             if (_isSilent) SyncMetrics.ConnectionRefused("no frame in time");
-            throw new FrameFaultException(RejectCode.TimedOut, _isSilent ? "connected, and sent nothing in time" : $"half a frame, and no more of it in {_patience.TotalSeconds} s", late);
+            string why = _isSilent ? "connected, and sent nothing in time" : $"half a frame, and no more of it in {_patience.TotalSeconds} s";
+            throw new FrameFaultException(RejectCode.TimedOut, why, late);
         }
     }
 

@@ -33,9 +33,11 @@ public sealed class TcpTransport(ConnectionLimits limits) : ITransport
         catch (SocketException failure)
         {
             socket.Dispose();
-            throw new TransportException($"cannot listen on {address}: {failure.Message}. {ListenAddress.Advice(failure.SocketErrorCode, address.Port)}", failure);
+            string advice = ListenAddress.Advice(failure.SocketErrorCode, address.Port);
+            throw new TransportException($"cannot listen on {address}: {failure.Message}. {advice}", failure);
         }
-        return Task.FromResult<ITransportListener>(new TcpFrameListener(socket, new UriBuilder(address) { Port = ((IPEndPoint)socket.LocalEndPoint!).Port }.Uri, limits, accepted));
+        var bound = new UriBuilder(address) { Port = ((IPEndPoint)socket.LocalEndPoint!).Port }.Uri;
+        return Task.FromResult<ITransportListener>(new TcpFrameListener(socket, bound, limits, accepted));
     }
 
     /// <inheritdoc/>
@@ -51,8 +53,12 @@ public sealed class TcpTransport(ConnectionLimits limits) : ITransport
         }
         catch (Exception failure) when (failure is SocketException or OperationCanceledException)
         {
-            string why = cancel.IsCancellationRequested ? "the dial was cancelled"
-                : failure is SocketException ? DialFailure.WordsOf(failure, address) : $"no answer in {limits.DialTimeout.TotalSeconds} s";
+            string why = failure switch
+            {
+                _ when cancel.IsCancellationRequested => "the dial was cancelled",
+                SocketException => DialFailure.WordsOf(failure, address),
+                _ => $"no answer in {limits.DialTimeout.TotalSeconds} s",
+            };
             throw new TransportException($"cannot connect to {address}: {why}", failure);
         }
     }

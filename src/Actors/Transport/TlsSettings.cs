@@ -7,7 +7,7 @@ namespace Hhs.Actors.Transport;
 /// </remarks>
 public sealed record TlsSettings
 {
-    /// <summary>PEM file of the certificate shown to those who connect, followed by those of the authorities between; null where none listens on <c>wss://</c>.</summary>
+    /// <summary>PEM file of the server's certificate, followed by the intermediate ones; null if nothing listens on <c>wss://</c>.</summary>
     /// <remarks>Read again when it or the key has changed, so that a renewal needs no restart.</remarks>
     public string? Certificate { get; init; }
 

@@ -70,14 +70,16 @@ public sealed class WebSocketTransport(ConnectionLimits limits, TlsSettings? tls
         }
         catch (SocketException failure)
         {
-            throw new TransportException($"cannot listen on {address}: {failure.Message}. {ListenAddress.Advice(failure.SocketErrorCode, address.Port)}", failure);
+            string advice = ListenAddress.Advice(failure.SocketErrorCode, address.Port);
+            throw new TransportException($"cannot listen on {address}: {failure.Message}. {advice}", failure);
         }
 
         void Serve(ListenOptions endpoint)
         {
             endpoint.Protocols = HttpProtocols.Http1;
             endpoint.Use(next => connection => AdmitAsync(quota, pending, connection, next));
-            if (certificate is not null) endpoint.UseHttps(new TlsHandshakeCallbackOptions { HandshakeTimeout = limits.RequestTimeout, OnConnection = _ => new(certificate.Current()) });
+            if (certificate is null) return;
+            endpoint.UseHttps(new TlsHandshakeCallbackOptions { HandshakeTimeout = limits.RequestTimeout, OnConnection = _ => new(certificate.Current()) });
         }
     }
 
@@ -97,8 +99,12 @@ public sealed class WebSocketTransport(ConnectionLimits limits, TlsSettings? tls
         }
         catch (Exception failure) when (failure is WebSocketException or SocketException or IOException or OperationCanceledException)
         {
-            string why = trust?.Refusal ?? (cancel.IsCancellationRequested ? "the dial was cancelled"
-                : failure is OperationCanceledException ? $"no answer in {limits.DialTimeout.TotalSeconds} s" : DialFailure.WordsOf(failure, address));
+            string why = trust?.Refusal ?? failure switch
+            {
+                _ when cancel.IsCancellationRequested => "the dial was cancelled",
+                OperationCanceledException => $"no answer in {limits.DialTimeout.TotalSeconds} s",
+                _ => DialFailure.WordsOf(failure, address),
+            };
             throw new TransportException($"cannot connect to {address}: {why}", failure);
         }
     }
