@@ -41,7 +41,7 @@ internal static class PersonInput
         int[] asked = [.. Enumerable.Range(1, words.Count).OrderBy(_ => RandomNumberGenerator.GetInt32(int.MaxValue)).Take(3).Order()];
         Console.Error.WriteLine(
             $"Write them down, on paper: anybody who has them has your private objects. Then type the words {asked[0]}, {asked[1]} and {asked[2]}:");
-        string[] typed = PersonWords.Split(Console.In.ReadLine() ?? "");
+        string[] typed = PersonWords.Split(CommandIo.Input.ReadLine() ?? "");
         return typed.SequenceEqual(asked.Select(number => words[number - 1]), StringComparer.OrdinalIgnoreCase);
     }
 

@@ -1,3 +1,5 @@
+using Hhs.Node.Output;
+
 namespace Hhs.Node.Commands;
 
 /// <summary>A question that a person answers with yes or no.</summary>
@@ -7,6 +9,6 @@ internal static class Question
     public static bool IsYes(string question)
     {
         Console.Error.WriteLine($"{question} [y/N]");
-        return Console.In.ReadLine()?.Trim().ToUpperInvariant() is "Y" or "YES";
+        return CommandIo.Input.ReadLine()?.Trim().ToUpperInvariant() is "Y" or "YES";
     }
 }

@@ -32,6 +32,9 @@ internal sealed record CommandIo(TextReader In, TextWriter Out, TextWriter Error
     /// <summary>Standard output for long results. All commands share the console's lock, so a caller that stops reading would hold up the others.</summary>
     public static TextWriter Output => Current?.Out ?? Console.Out;
 
+    /// <summary>Standard input. All commands share the console's lock, so a caller that types nothing would keep the others from reading.</summary>
+    public static TextReader Input => Current?.In ?? Console.In;
+
     /// <summary>Runs a command for another process.</summary>
     public Task<int> RunAsync(Func<Task<int>> command) => Task.Run(async () =>
     {

@@ -199,6 +199,6 @@ internal sealed class Elements
 
     private static IEnumerable<string> Lines()
     {
-        while (Console.In.ReadLine() is { } line) yield return line;
+        while (CommandIo.Input.ReadLine() is { } line) yield return line;
     }
 }
