@@ -26,8 +26,8 @@ public sealed class ExecutableTests
     public void One_command_is_asked_for_help_by_the_same_words_as_all()
     {
         var help = new HelpOption();
-        Assert.Equal(help.Name, Program.Helps.Name);
-        Assert.Equal(help.Aliases.Order(StringComparer.Ordinal), Program.Helps.Aliases.Order(StringComparer.Ordinal));
+        Assert.Equal(help.Name, CommandCall.Helps.Name);
+        Assert.Equal(help.Aliases.Order(StringComparer.Ordinal), CommandCall.Helps.Aliases.Order(StringComparer.Ordinal));
     }
 
     [Fact]
@@ -42,6 +42,6 @@ public sealed class ExecutableTests
     [Fact]
     public async Task A_folder_named_as_a_command_is_not_taken_for_it()
     {
-        Assert.Contains("  add ", (await HhsProcess.RunAsync("--data", "list", "--help")).Output, StringComparison.Ordinal);
+        Assert.Contains("  hhs add ", (await HhsProcess.RunAsync("--data", "list", "--help")).Output, StringComparison.Ordinal);
     }
 }

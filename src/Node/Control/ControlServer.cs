@@ -7,9 +7,9 @@ using Hhs.Node.Output;
 namespace Hhs.Node.Control;
 
 /// <summary>Commands that a running node carries out on its store for other processes.</summary>
-/// <param name="Includes">Whether arguments are one.</param>
-/// <param name="RunAsync">Carries one out; answers the exit code.</param>
-internal sealed record StoreCommands(Func<string[], bool> Includes, Func<string[], CancellationToken, Task<int>> RunAsync);
+/// <param name="arguments">A command line.</param>
+/// <returns>A function that runs the command and answers its exit code; null if it is no such command.</returns>
+internal delegate Func<CancellationToken, Task<int>>? StoreCommands(string[] arguments);
 
 /// <summary>Control socket of a running node: other commands of this machine's user work on its store by it.</summary>
 /// <remarks>
@@ -88,7 +88,7 @@ internal sealed class ControlServer : IAsyncDisposable
         {
             if (await reader.ReadLineAsync(cancel.Token) is not { } line || ControlMessage.FromLine(line) is not ControlMessage.Run { Arguments: not null } run)
                 return;
-            if (!_commands.Includes(run.Arguments)) return;
+            if (_commands(run.Arguments) is not { } command) return;
             cancel.Token.ThrowIfCancellationRequested();
             output.Say(new ControlMessage.Begun(AsksForInput: true));
             using var input = new ControlInput(output);
@@ -97,7 +97,7 @@ internal sealed class ControlServer : IAsyncDisposable
             {
                 Ending = _ending.Token, ReadSecret = input.ReadSecret,
             };
-            int code = await io.RunAsync(() => _commands.RunAsync(run.Arguments, cancel.Token));
+            int code = await io.RunAsync(() => command(cancel.Token));
             output.Say(new ControlMessage.Exit(code));
             cancel.Cancel();
             await feeding;

@@ -13,18 +13,18 @@ internal static class ExitCode
     public const int Bug = 70;
     public const int Interrupted = 130;
 
-    /// <summary>Each code with its meaning, as the help shows them.</summary>
-    public static readonly IReadOnlyList<(int Code, string Meaning)> All =
+    /// <summary>Each code with its name for the first screen of the help, and its meaning for the help of a command.</summary>
+    public static readonly IReadOnlyList<(int Code, string Name, string Meaning)> All =
     [
-        (Ok, "done"),
-        (Refused, "the operation was refused: the object's rules do not allow it"),
-        (BadInput, "bad input: an option, id, name, address or configuration value makes no sense"),
-        (NotFound, "not found: no such object here, or no peer has it"),
-        (Store, "the store or the identity cannot be used: locked, damaged, newer, not writable"),
-        (Network, "the network: a port is in use, no peer can be reached, a peer proved a wrong key"),
-        (Failed, "a check failed: damaged entries found, lines of a file that were not taken, or nodes that did not end alike in time"),
-        (Bug, "a bug in hhs"),
-        (Interrupted, "interrupted by Ctrl-C or SIGTERM before it was done"),
+        (Ok, "done", "done"),
+        (Refused, "refused", "refused: the object's rules do not allow it"),
+        (BadInput, "bad input", "bad input: an invalid option, id, name, address or setting"),
+        (NotFound, "not found", "not found: the object is not here, or no peer has it"),
+        (Store, "store unusable", "the store or the identity is locked, damaged, too new or not writable"),
+        (Network, "network", "network: a port is in use, no peer can be reached, or a peer has the wrong key"),
+        (Failed, "check failed", "a check failed: damaged entries, rows that were not imported, or no sync in time"),
+        (Bug, "bug", "a bug in hhs"),
+        (Interrupted, "interrupted", "interrupted by Ctrl-C or SIGTERM"),
     ];
 }
 

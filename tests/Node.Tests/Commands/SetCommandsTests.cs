@@ -1,5 +1,3 @@
-using Hhs.Node.Output;
-
 namespace Hhs.Node.Tests.Commands;
 
 public sealed class SetCommandsTests
@@ -97,13 +95,6 @@ public sealed class SetCommandsTests
         await data.HhsAsync("add", "s", "\u001b[31mred");
         foreach (string[] command in (string[][])[["list"], ["show", "s"], ["log", "s", "--graph"], ["verify"], ["--help"]])
             Assert.DoesNotContain('\u001b', (await data.HhsAsync(command)).Output);
-    }
-
-    [Fact]
-    public async Task The_help_lists_every_exit_code()
-    {
-        string help = (await HhsProcess.RunAsync("--help")).Output;
-        Assert.All(ExitCode.All, code => Assert.Contains($"  {code.Code,-5}{code.Meaning}", help));
     }
 
     [Fact]

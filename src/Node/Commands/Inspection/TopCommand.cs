@@ -30,7 +30,7 @@ internal static class TopCommand
 
     /// <summary>Whether it draws by itself, and asks the node for what is to be seen.</summary>
     public static bool IsLive(ParseResult parsed) =>
-        parsed.CommandResult.Command.Name == "top" && !parsed.GetValue(Once) && new Report(parsed.GetValue(GlobalOptions.Json)).Terminal;
+        !parsed.GetValue(Once) && new Report(parsed.GetValue(GlobalOptions.Json)).Terminal;
 
     private static async Task RefreshAsync(CommandContext context, LiveDisplayContext live, CancellationToken cancel)
     {

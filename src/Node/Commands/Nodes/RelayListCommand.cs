@@ -11,7 +11,7 @@ namespace Hhs.Node.Commands.Nodes;
 /// <summary><c>hhs relay list</c>: how much each key has on a relay, and which keys it had no room for.</summary>
 internal static class RelayListCommand
 {
-    public const string Name = "list";
+    private const string Name = "list";
 
     public static Command Make()
     {
@@ -24,6 +24,8 @@ internal static class RelayListCommand
         });
         return command;
     }
+
+    public static bool IsAsked(ParseResult parsed) => parsed.CommandResult.Command.Name == Name;
 
     private static int Show(Report report, RelayProtocol.Hosted hosting)
     {

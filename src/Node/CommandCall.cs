@@ -1,0 +1,93 @@
+using System.CommandLine;
+using System.CommandLine.Help;
+using System.CommandLine.Parsing;
+using Hhs.Node.Commands;
+using Hhs.Node.Output;
+
+namespace Hhs.Node;
+
+/// <summary>A command line, parsed once, with the kind of its command.</summary>
+internal sealed class CommandCall
+{
+    private CommandCall(string[] arguments, ParseResult parsed)
+    {
+        (Arguments, Parsed) = (arguments, parsed);
+        Words = WordsOf(parsed);
+        OnStore = KindOnStore();
+    }
+
+    /// <summary>The arguments, as a running node gets them.</summary>
+    public string[] Arguments { get; }
+
+    public ParseResult Parsed { get; }
+
+    /// <summary>The names of the executable, the command and the subcommand.</summary>
+    public IReadOnlyList<string> Words { get; }
+
+    /// <summary>The kind of the command if a running node can carry it out; otherwise null.</summary>
+    public CommandKind? OnStore { get; }
+
+    public bool IsJson => Parsed.GetValue(GlobalOptions.Json);
+
+    /// <summary>Parses with all commands.</summary>
+    public static CommandCall Of(string[] arguments) => Parse(Root.Value, InputText.Plain(arguments));
+
+    /// <summary>Parses the arguments of this process. It makes only the command that they name: making all takes longer than most commands run.</summary>
+    /// <remarks>Mistakes, help and directives such as [suggest] need all commands.</remarks>
+    public static CommandCall OfProcess(string[] arguments)
+    {
+        bool mayNameOne = arguments is [[not '[', ..], ..];
+        if (!mayNameOne || arguments.FirstOrDefault(CommandTable.All.ContainsKey) is not { } name) return Of(arguments);
+
+        var root = WithCommands(new Command(RootCommand.ExecutableName) { Helps }, [CommandTable.All[name]]);
+        string[] plain = InputText.Plain(arguments);
+        var parsed = root.Parse(plain, NoResponseFiles);
+        bool isThatCommand = parsed.Errors.Count == 0 && parsed.CommandResult.Command != root;
+        return isThatCommand && parsed.GetResult(Helps) is null ? new(plain, parsed) : Of(arguments);
+    }
+
+    /// <summary>The same call with the arguments that a <see cref="PreparedCommand"/> has completed. Unchanged ones are not parsed again.</summary>
+    public CommandCall With(string[] prepared) => ReferenceEquals(prepared, Arguments) ? this : Parse(Parsed.RootCommandResult.Command, prepared);
+
+    private static CommandCall Parse(Command root, string[] arguments) => new(arguments, root.Parse(arguments, NoResponseFiles));
+
+    private CommandKind? KindOnStore()
+    {
+        bool isOwnAction = Parsed.Action == Parsed.CommandResult.Command.Action;   // else it is --help, --version or a mistake
+        if (!isOwnAction || Words is not [_, var name, ..]) return null;
+        var kind = CommandTable.All[name];
+        return kind.Store != StoreUse.Own && kind.When(Parsed) ? kind : null;
+    }
+
+    private static List<string> WordsOf(ParseResult parsed)
+    {
+        var words = new List<string>();
+        for (var result = parsed.CommandResult; result is not null; result = result.Parent as CommandResult) words.Insert(0, result.Command.Name);
+        return words;
+    }
+
+    private static RootCommand MakeRoot()
+    {
+        var root = new RootCommand();
+        var help = root.Options.OfType<HelpOption>().Single();
+        help.Action = new Help.OptionAction((HelpAction)help.Action!);
+        root.Options.OfType<VersionOption>().Single().Action = new BuildVersion();
+        return WithCommands(root, CommandTable.All.Values);
+    }
+
+    private static T WithCommands<T>(T root, IEnumerable<CommandKind> commands) where T : Command
+    {
+        foreach (var option in GlobalOptions.All) root.Options.Add(option);
+        foreach (var kind in commands) root.Subcommands.Add(kind.Make());
+        return root;
+    }
+
+    /// <summary>All commands. There is one root for the life of the process: an option keeps every command that it was ever put into.</summary>
+    public static readonly Lazy<RootCommand> Root = new(MakeRoot);
+
+    /// <summary>Stands in for the parser's own option, which loads its texts.</summary>
+    public static readonly Option<string> Helps = new("--help", "-h", "/h", "-?", "/?") { Arity = ArgumentArity.Zero, Recursive = true };
+
+    // An element may start with '@'.
+    private static readonly ParserConfiguration NoResponseFiles = new() { ResponseFileTokenReplacer = null };
+}

@@ -1,0 +1,86 @@
+using Hhs.Node.Commands.Files;
+using Hhs.Node.Commands.Inspection;
+using Hhs.Node.Commands.Members;
+using Hhs.Node.Commands.Nodes;
+using Hhs.Node.Commands.Objects;
+using Hhs.Node.Commands.Parts;
+using Hhs.Node.Commands.Spaces;
+using Hhs.Node.Demo;
+using Hhs.Node.Demo.Nodes;
+
+namespace Hhs.Node;
+
+/// <summary>All commands of <c>hhs</c>. No other list names them.</summary>
+internal static class CommandTable
+{
+    /// <summary>The commands by name, in the order of the help.</summary>
+    public static readonly OrderedDictionary<string, CommandKind> All = new(StringComparer.Ordinal)
+    {
+        ["create"] = new(CreateCommand.Make, StoreUse.Served, HelpGroup.Basics),
+        ["add"] = new(ElementCommands.Add, StoreUse.Served, HelpGroup.Basics),
+        ["remove"] = new(ElementCommands.Remove, StoreUse.Served, HelpGroup.Basics),
+        ["show"] = new(ShowCommand.Make, StoreUse.ServedOrCopy, HelpGroup.Basics),
+        ["serve"] = new(() => ServeCommand.Make(Program.Served), StoreUse.Own, HelpGroup.Basics),
+        ["share"] = new(ShareCommand.Make, StoreUse.Served, HelpGroup.Basics),
+        ["join"] = new(() => JoinCommand.Make(Program.Served), StoreUse.Served, HelpGroup.Basics) { EndsItself = true },
+        ["list"] = new(ListCommand.Make, StoreUse.ServedOrCopy, HelpGroup.Basics),
+        ["log"] = new(LogCommand.Make, StoreUse.ServedOrCopy, HelpGroup.Basics),
+        ["peers"] = new(PeersCommand.Make, StoreUse.Served, HelpGroup.Basics),
+        ["query"] = new(QueryCommand.Make, StoreUse.ServedOrCopy, HelpGroup.Basics),
+        ["export"] = new(ExportCommand.Make, StoreUse.ServedOrCopy, HelpGroup.Basics) { EndsItself = true },
+
+        ["set"] = new(EditCommands.Set, StoreUse.Served, HelpGroup.Edit),
+        ["clear"] = new(EditCommands.Clear, StoreUse.Served, HelpGroup.Edit),
+        ["inc"] = new(EditCommands.Inc, StoreUse.Served, HelpGroup.Edit),
+        ["insert"] = new(InsertCommand.Make, StoreUse.Served, HelpGroup.Edit),
+        ["delete"] = new(EditCommands.Delete, StoreUse.Served, HelpGroup.Edit),
+        ["move"] = new(EditCommands.Move, StoreUse.Served, HelpGroup.Edit),
+        ["do"] = new(EditCommands.Do, StoreUse.Served, HelpGroup.Edit),
+        ["conflicts"] = new(ConflictCommands.Conflicts, StoreUse.ServedOrCopy, HelpGroup.Edit),
+        ["resolve"] = new(ConflictCommands.Resolve, StoreUse.Served, HelpGroup.Edit),
+        ["rename"] = new(RenameCommand.Make, StoreUse.Served, HelpGroup.Edit),
+        ["drop"] = new(DropCommand.Make, StoreUse.Served, HelpGroup.Edit),
+
+        ["import"] = new(ImportCommand.Make, StoreUse.Served, HelpGroup.Files) { EndsItself = true },
+        ["tables"] = new(TablesCommand.Make, StoreUse.Served, HelpGroup.Files),
+        ["backup"] = new(BackupCommands.Backup, StoreUse.Own, HelpGroup.Files),
+        ["restore"] = new(BackupCommands.Restore, StoreUse.Own, HelpGroup.Files),
+        ["verify"] = new(VerifyCommand.Make, StoreUse.Own, HelpGroup.Files),
+
+        ["id"] = new(IdCommand.Make, StoreUse.Served, HelpGroup.Private) { When = IdCommand.IsOnStore },
+        ["members"] = new(MembersCommand.Make, StoreUse.Served, HelpGroup.Private),
+        ["device"] = new(DeviceCommand.Make, StoreUse.Served, HelpGroup.Private),
+
+        ["enroll"] = new(CapsCommands.Enroll, StoreUse.Served, HelpGroup.Permissions),
+        ["define"] = new(CapsCommands.Define, StoreUse.Served, HelpGroup.Permissions),
+        ["abolish"] = new(CapsCommands.Abolish, StoreUse.Served, HelpGroup.Permissions),
+        ["grant"] = new(CapsCommands.Grant, StoreUse.Served, HelpGroup.Permissions),
+        ["revoke"] = new(CapsCommands.Revoke, StoreUse.Served, HelpGroup.Permissions),
+        ["advance"] = new(CapsCommands.Advance, StoreUse.Served, HelpGroup.Permissions),
+
+        ["member"] = new(MemberCommand.Make, StoreUse.Served, HelpGroup.Spaces),
+        ["tx"] = new(TransactCommand.Make, StoreUse.Served, HelpGroup.Spaces),
+        ["review"] = new(ReviewCommands.Review, StoreUse.Served, HelpGroup.Spaces),
+        ["explain"] = new(ReviewCommands.Explain, StoreUse.ServedOrCopy, HelpGroup.Spaces),
+        ["seal"] = new(ReviewCommands.Seal, StoreUse.Served, HelpGroup.Spaces),
+
+        ["offer"] = new(OfferCommand.Make, StoreUse.Served, HelpGroup.Network),
+        ["block"] = new(BlockCommands.Block, StoreUse.Served, HelpGroup.Network),
+        ["unblock"] = new(BlockCommands.Unblock, StoreUse.Served, HelpGroup.Network),
+        ["claim"] = new(ClaimCommand.Make, StoreUse.Served, HelpGroup.Network),
+        ["original"] = new(OriginalCommand.Make, StoreUse.Served, HelpGroup.Network),
+
+        ["relay"] = new(() => RelayCommand.Make(Program.Served), StoreUse.ServedOrCopy, HelpGroup.Servers) { When = RelayListCommand.IsAsked },
+        ["tracker"] = new(TrackerCommand.Make, StoreUse.Own, HelpGroup.Servers),
+        ["cluster"] = new(ClusterCommands.Make, StoreUse.Served, HelpGroup.Servers),
+        ["top"] = new(TopCommand.Make, StoreUse.Served, HelpGroup.Servers) { EndsItself = true, DrawsHere = TopCommand.IsLive },
+        ["actors"] = new(ActorsCommand.Make, StoreUse.Served, HelpGroup.Servers),
+
+        ["demo"] = new(DemoCommand.Make, StoreUse.Own, HelpGroup.Demos),
+        ["playground"] = new(PlaygroundCommand.Make, StoreUse.Own, HelpGroup.Demos),
+
+        ["help"] = new(Help.Make, StoreUse.Own, HelpGroup.None),
+        [DemoNodeCommand.Name] = new(() => DemoNodeCommand.Make(Program.Served), StoreUse.Own, HelpGroup.None),
+        [DemoNodeCommand.OrderName] = new(DemoNodeCommand.Order, StoreUse.Served, HelpGroup.None),
+    };
+}

@@ -1,0 +1,159 @@
+using System.CommandLine;
+using System.CommandLine.Help;
+using System.CommandLine.Invocation;
+using Hhs.Node.Commands;
+using Hhs.Node.Output;
+
+namespace Hhs.Node;
+
+/// <summary><c>hhs --help</c> and <c>hhs help</c>: a first screen of 40 lines, the commands of a group, or the options of a command.</summary>
+internal static class Help
+{
+    public static Command Make()
+    {
+        var topic = new Argument<string[]>("GROUP or COMMAND")
+        {
+            Description = "A group or a command that 'hhs --help' names",
+            Arity = ArgumentArity.ZeroOrMore,
+        };
+        var command = new Command("help", "List the commands of a group, or the options of a command") { topic };
+        command.SetAction(parsed => Show(parsed.GetValue(topic)!));
+        return command;
+    }
+
+    private static int Show(string[] topic)
+    {
+        if (topic is [var name, ..] && Groups.FirstOrDefault(group => NameOf(group) == name) is not HelpGroup.None and var asked)
+        {
+            WriteGroup(asked, Console.Out);
+            return ExitCode.Ok;
+        }
+        Command command = CommandCall.Root.Value;
+        foreach (string word in topic) command = Within(command, word);
+        return CommandCall.Of([.. topic, "--help"]).Parsed.Invoke();
+    }
+
+    private static Command Within(Command parent, string word)
+    {
+        var shown = parent.Subcommands.Where(command => !command.Hidden).ToList();
+        if (shown.Find(command => command.Name == word || command.Aliases.Contains(word)) is { } found) return found;
+        string unknown = Values.Excerpt(word);
+        throw CommandException.BadInput(parent is RootCommand
+            ? $"'{unknown}' is not a command or a group. The groups are: {string.Join(", ", Groups.Select(NameOf))}"
+            : $"'{parent.Name}' has no subcommand '{unknown}': leave it out to see what '{parent.Name}' takes");
+    }
+
+    private static void WriteFirstScreen(TextWriter output)
+    {
+        output.WriteLine(Examples.ReplaceLineEndings());
+        output.WriteLine();
+        output.WriteLine("More commands. 'hhs help GROUP' describes them, 'hhs help COMMAND' shows the options of any command:");
+        foreach (var group in Groups) output.WriteLine($"  {NameOf(group),-NameColumns}{string.Join(", ", CommandsOf(group))}");
+        output.WriteLine();
+        WriteList(output, "Options:", [.. GlobalOptions.All.Select(UsageOf), "--version"]);
+        WriteList(output, "Exit codes:", [.. ExitCode.All.Select(exit => $"{exit.Code} {exit.Name}")]);
+    }
+
+    private static void WriteGroup(HelpGroup group, TextWriter output)
+    {
+        output.WriteLine($"{TitleOf(group)}:");
+        foreach (string name in CommandsOf(group))
+        {
+            var command = CommandCall.Root.Value.Subcommands.Single(each => each.Name == name);
+            WriteWrapped(output, $"  {name}", command.Description!.Split(' '));
+        }
+        output.WriteLine();
+        output.WriteLine("'hhs help COMMAND' shows the arguments and options of a command.");
+    }
+
+    private static void WriteList(TextWriter output, string head, string[] items) =>
+        WriteWrapped(output, head, [.. items[..^1].Select(item => $"{item},"), items[^1]]);
+
+    private static void WriteWrapped(TextWriter output, string head, string[] pieces)
+    {
+        string line = head.PadRight(NameColumns + 1);
+        foreach (string piece in pieces)
+        {
+            if (line.Length + 1 + piece.Length > ColumnsMax)
+            {
+                output.WriteLine(line);
+                line = new(' ', NameColumns + 1);
+            }
+            line += $" {piece}";
+        }
+        output.WriteLine(line);
+    }
+
+    private static IEnumerable<HelpGroup> Groups => Enum.GetValues<HelpGroup>().Where(group => group > HelpGroup.Basics);
+
+    private static IEnumerable<string> CommandsOf(HelpGroup group) => CommandTable.All.Where(each => each.Value.Group == group).Select(each => each.Key);
+
+    private static string NameOf(HelpGroup group) => group.ToString().ToLowerInvariant();
+
+    private static string UsageOf(Option option) => option.HelpName is { } value ? $"{option.Name} {value}" : option.Name;
+
+    private static string TitleOf(HelpGroup group) => group switch
+    {
+        HelpGroup.Edit => "Edit counters, registers, records, texts and ordered lists, and resolve conflicts",
+        HelpGroup.Files => "Import files, mirror objects as SQL tables, and back up the store",
+        HelpGroup.Private => "Keys, users and devices of end-to-end encrypted objects ('hhs create ... --private')",
+        HelpGroup.Permissions => "Choose who may write, with a permissions object ('hhs create caps')",
+        HelpGroup.Spaces => "Change several objects together in transactions, also offline ('hhs create space')",
+        HelpGroup.Network => "Choose which peers get what",
+        HelpGroup.Servers => "Run and inspect sync servers, trackers and clusters",
+        HelpGroup.Demos => "See it work",
+        _ => throw new System.Diagnostics.UnreachableException($"{group}"),
+    };
+
+    /// <summary>Action of <c>--help</c>: the first screen, or the parser's help of a command with the exit codes.</summary>
+    public sealed class OptionAction(HelpAction ofCommand) : SynchronousCommandLineAction
+    {
+        public override bool ClearsParseErrors => true;
+
+        public override int Invoke(ParseResult parseResult)
+        {
+            var output = parseResult.InvocationConfiguration.Output;
+            if (parseResult.CommandResult.Command is RootCommand)
+            {
+                WriteFirstScreen(output);
+                return ExitCode.Ok;
+            }
+            int code = ofCommand.Invoke(parseResult);
+            output.WriteLine("Exit codes:");
+            foreach (var exit in ExitCode.All) output.WriteLine($"  {exit.Code,-5}{exit.Meaning}");
+            return code;
+        }
+    }
+
+    // One example for each command of HelpGroup.Basics. A test runs them in this order.
+    private const string Examples = """
+        Local-first data: edit offline, sync peer to peer.
+        Your data is in the folder ~/.hhs. For another folder, add --data DIR or set $HHS_DATA.
+
+        Create a list and share it:
+          hhs create set shopping                  Create a list (a set of items) named shopping
+          hhs add shopping milk bread              Add items, online or offline
+          hhs remove shopping milk                 Remove an item
+          hhs show shopping                        Show the items
+          hhs serve --listen ws://127.0.0.1:4000   Let others connect and sync. Leave it running, and go on
+                                                   in a second terminal. For other machines on your network,
+                                                   write 0.0.0.0 in place of 127.0.0.1
+          hhs share shopping                       Print an invitation (hhs:...). Anybody who has it can
+                                                   read and edit the list
+
+        Join it on another machine, or on this one in a second folder (--data bob):
+          hhs join INVITATION --name shopping --data bob --until-synced
+                                                   Sync once. Repeat it to send and get changes, or leave
+                                                   out --until-synced to stay in sync until Ctrl-C
+          hhs list --data bob                      List what is there. Use show and add with --data bob, too
+
+        Look at your data:
+          hhs log shopping                         Show the history of changes
+          hhs peers                                Show who is connected to 'hhs serve'
+          hhs query "select * from shopping"       Run an SQL query
+          hhs export shopping                      Print the items as CSV
+        """;
+
+    private const int NameColumns = 13;
+    private const int ColumnsMax = 100;
+}
