@@ -28,8 +28,11 @@ public sealed record AkkaPersistenceSettings
     /// <summary>Whether several processes can have the store open: on PostgreSQL they can, a SQLite file is one process's alone.</summary>
     internal bool IsShared => ProviderName.StartsWith("PostgreSQL", StringComparison.Ordinal);
 
-    /// <summary>What an actor system needs whose actors call the store: they block, and the database is answered on the threads of the process's pool, which they must not hold all of.</summary>
-    /// <remarks><c>HhsNode.StartAsync</c> puts it below the host's configuration. A host that spawns a node into a system of its own does so itself.</remarks>
+    /// <summary>The dispatcher for an actor system whose actors call the store.</summary>
+    /// <remarks>
+    /// Such actors block, and the database's answers arrive on the process's thread pool. So the actors must not hold all of its threads.
+    /// <c>HhsNode.StartAsync</c> puts it below the host's configuration. A host that spawns a node into a system of its own does so itself.
+    /// </remarks>
     public static Config Dispatcher => ConfigurationFactory.ParseString(
         """
         akka.actor.default-dispatcher {
@@ -41,9 +44,16 @@ public sealed record AkkaPersistenceSettings
         """);
 
     /// <summary>What is wrong with them whether or not they are used; null if nothing is.</summary>
-    internal string? BadNames() => !IsName(Plugin) ? $"plugin: {OfWhat}" : !IsName(Prefix) ? $"prefix: {OfWhat}" : null;
+    internal string? BadNames()
+    {
+        if (!IsName(Plugin)) return $"plugin: {OfWhat}";
+        if (!IsName(Prefix)) return $"prefix: {OfWhat}";
+        return null;
+    }
 
-    private static bool IsName(string text) => text.Length is > 0 and <= 100 && text.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.');
+    private static bool IsName(string text) => text.Length is > 0 and <= 100 && text.All(IsOfName);
+
+    private static bool IsOfName(char c) => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.';
 
     private const string OfWhat = "it is to be of letters, digits, '-', '_' and '.', at most 100";
 
@@ -52,7 +62,8 @@ public sealed record AkkaPersistenceSettings
     {
         if (BadNames() is { } why) return why;
         if (!Config.HasPath(Plugin)) return $"plugin: there is no section {Plugin}, which says how Akka.Persistence.Sql reaches its database";
-        if (ProviderName.Length == 0 || string.IsNullOrEmpty(Config.GetString(Plugin + ".connection-string"))) return $"plugin: {Plugin} needs connection-string and provider-name";
+        if (ProviderName.Length == 0 || string.IsNullOrEmpty(Config.GetString(Plugin + ".connection-string")))
+            return $"plugin: {Plugin} needs connection-string and provider-name";
         bool isKnown = IsShared || ProviderName.StartsWith("SQLite", StringComparison.Ordinal);
         if (!isKnown) return $"plugin: {Plugin}.provider-name is '{ProviderName}'; stores are kept in PostgreSQL or SQLite";
         return Config.GetString(Plugin + ".class") is { Length: > 0 } type && !type.StartsWith(SqlPlugin, StringComparison.Ordinal)

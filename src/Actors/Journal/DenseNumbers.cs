@@ -4,7 +4,8 @@ using Hhs.Model.Packing;
 
 namespace Hhs.Actors.Journal;
 
-/// <summary>Numbers the entries of a stored log without gaps, as the log in memory does. There are gaps where damaged records were; what peers supplied again came behind them.</summary>
+/// <summary>Numbers the entries of a stored log without gaps, as the log in memory does.</summary>
+/// <remarks>The store has gaps where damaged records were. Entries that peers supplied again came behind them.</remarks>
 internal sealed class DenseNumbers
 {
     private readonly List<(int First, int Missing)> _gaps = [];   // from this number on, so many are missing before

@@ -3,8 +3,9 @@ using System.Text;
 
 namespace Hhs.Actors.Journal;
 
-/// <summary>Identity of the file that a path leads to at present: its disk and its number there, which no other file has as long as somebody has that one open.</summary>
+/// <summary>Identity of the file that a path leads to at present: its disk, and its number there.</summary>
 /// <remarks>
+/// No other file gets that number while this one is open.
 /// .NET does not tell it. Asking takes about a microsecond. Windows is not asked: there a file that is open stays where it is, and so does its folder.
 /// </remarks>
 internal readonly partial record struct FileNumber(ulong Disk, ulong Number)

@@ -21,9 +21,15 @@ internal static class JournalFaults
             _ => JournalFault.InputOutput,
         };
         // What cannot be read because its disk is gone is damaged to SQLite, or cannot be opened.
-        if (fault is JournalFault.Corrupt or JournalFault.InputOutput or JournalFault.Unwritable && IsAway(path)) (fault, detail) = (JournalFault.InputOutput, "its disk does not answer");
-        string advice = fault == JournalFault.Full ? $"Free some space on the disk {DiskOf(path)}, or raise the store's size limit; then it takes writes again." : Advice(fault);
-        return new(fault, $"The journal {path}: {detail} (SQLite code {code}). {advice}", inner) { MayPass = fault is JournalFault.Full or JournalFault.InputOutput or JournalFault.Locked or JournalFault.Unwritable };
+        bool mayBeTheDisk = fault is JournalFault.Corrupt or JournalFault.InputOutput or JournalFault.Unwritable;
+        if (mayBeTheDisk && IsAway(path)) (fault, detail) = (JournalFault.InputOutput, "its disk does not answer");
+        string advice = fault == JournalFault.Full
+            ? $"Free some space on the disk {DiskOf(path)}, or raise the store's size limit; then it takes writes again."
+            : Advice(fault);
+        return new(fault, $"The journal {path}: {detail} (SQLite code {code}). {advice}", inner)
+        {
+            MayPass = fault is JournalFault.Full or JournalFault.InputOutput or JournalFault.Locked or JournalFault.Unwritable,
+        };
     }
 
     internal static JournalException Of(JournalFault fault, string path, string detail, Exception? inner = null) =>
@@ -35,7 +41,10 @@ internal static class JournalFaults
         path = Path.GetFullPath(path);
         try
         {
-            return DriveInfo.GetDrives().Select(disk => disk.Name).Where(disk => path.StartsWith(Path.EndsInDirectorySeparator(disk) ? disk : disk + Path.DirectorySeparatorChar, StringComparison.Ordinal)).MaxBy(disk => disk.Length) ?? path;
+            var above = DriveInfo.GetDrives()
+                .Select(disk => disk.Name)
+                .Where(disk => path.StartsWith(Path.EndsInDirectorySeparator(disk) ? disk : disk + Path.DirectorySeparatorChar, StringComparison.Ordinal));
+            return above.MaxBy(disk => disk.Length) ?? path;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -48,7 +57,8 @@ internal static class JournalFaults
     {
         try
         {
-            // Not by the store itself: closing it would let go of SQLite's locks on it. What was read before is still in memory, so it has to be the disk that answers.
+            // Closing the store's own file would release SQLite's locks on it, so this opens the file beside it.
+            // A read could be answered from memory. A flush has to be answered by the disk.
             using var beside = File.OpenHandle(path + StoreLock.HolderSuffix, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
             RandomAccess.FlushToDisk(beside);
             return false;
@@ -82,7 +92,8 @@ internal static class JournalFaults
 
     private static string Advice(JournalFault fault) => fault switch
     {
-        JournalFault.Corrupt => "Stop the node, keep a copy of the file, and copy the intact records into a new one with 'hhs verify --salvage FOLDER'; peers supply the rest again.",
+        JournalFault.Corrupt => "Stop the node, keep a copy of the file, "
+            + "and copy the intact records into a new one with 'hhs verify --salvage FOLDER'; peers supply the rest again.",
         JournalFault.DamagedRecord => "The record and what builds on it are in quarantine; reopen the object, and peers supply them again.",
         JournalFault.ForeignSchema => "It belongs to another program and was left alone: give this node another data directory.",
         JournalFault.Full => "Free some space there.",

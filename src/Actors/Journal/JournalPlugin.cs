@@ -10,8 +10,12 @@ internal abstract class JournalPlugin
 
     /// <summary>The store in Akka.Persistence.</summary>
     /// <exception cref="ConfigurationException">The program has none.</exception>
-    internal static JournalPlugin AkkaPersistence() => Type.GetType(Name, throwOnError: false) is { } type ? (JournalPlugin)Activator.CreateInstance(type)! : throw new ConfigurationException(
-        "hhs.journal.provider = akka-persistence: this program is without Hhs.Cluster, which has it. Add that package, or choose sqlite or postgresql");
+    internal static JournalPlugin AkkaPersistence()
+    {
+        if (Type.GetType(Name, throwOnError: false) is { } type) return (JournalPlugin)Activator.CreateInstance(type)!;
+        throw new ConfigurationException(
+            "hhs.journal.provider = akka-persistence: this program is without Hhs.Cluster, which has it. Add that package, or choose sqlite or postgresql");
+    }
 
     private const string Name = "Hhs.Cluster.Journal.AkkaPersistencePlugin, Hhs.Cluster";
 }

@@ -44,7 +44,7 @@ public static class JournalProtocol
     /// <summary>An object has grown, to so many bytes.</summary>
     internal sealed record Grew(ContentHash ObjectId, long Bytes);
 
-    /// <summary>Published on the event stream when the store has failed: from now on every write is refused, or until <see cref="JournalWritesAgain"/>.</summary>
+    /// <summary>Published on the event stream when the store has failed. Writes are refused for good, or until <see cref="JournalWritesAgain"/>.</summary>
     public sealed record JournalFailed(JournalFault Fault, string Reason);
 
     /// <summary>Published on the event stream when a store that was full, say, has taken a write.</summary>

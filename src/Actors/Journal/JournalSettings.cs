@@ -57,7 +57,8 @@ public sealed record JournalSettings
         };
     }
 
-    private static JournalProvider Chosen(ConfigReader read) => read.Choice<JournalProvider>("hhs.journal.provider", p => p == JournalProvider.AkkaPersistence ? "akka-persistence" : p.ToString());
+    private static JournalProvider Chosen(ConfigReader read) =>
+        read.Choice<JournalProvider>("hhs.journal.provider", p => p == JournalProvider.AkkaPersistence ? "akka-persistence" : p.ToString());
 
     private static AkkaPersistenceSettings Akkas(Config config, ConfigReader read)
     {
@@ -69,7 +70,8 @@ public sealed record JournalSettings
             // Held by who uses it, and by nobody else: it may have a password.
             Config = Chosen(read) == JournalProvider.AkkaPersistence ? config : AkkaPersistenceSettings.None,
         };
-        if ((Chosen(read) == JournalProvider.AkkaPersistence ? settings.Nonsense() : settings.BadNames()) is { } why) throw new ConfigurationException($"hhs.journal.akka-persistence.{why}");
+        string? why = Chosen(read) == JournalProvider.AkkaPersistence ? settings.Nonsense() : settings.BadNames();
+        if (why is not null) throw new ConfigurationException($"hhs.journal.akka-persistence.{why}");
         return settings;
     }
 
@@ -83,7 +85,8 @@ public sealed record JournalSettings
             LockPatience = read.Time("hhs.journal.postgresql.lock-patience"),
         };
         bool isUsed = Chosen(read) == JournalProvider.PostgreSql || settings.ConnectionString.Length > 0;
-        if ((isUsed ? settings : settings with { ConnectionString = "Host=unused" }).Nonsense() is { } why) throw new ConfigurationException($"hhs.journal.postgresql.{why}");
+        var toCheck = isUsed ? settings : settings with { ConnectionString = "Host=unused" };
+        if (toCheck.Nonsense() is { } why) throw new ConfigurationException($"hhs.journal.postgresql.{why}");
         return settings;
     }
 }

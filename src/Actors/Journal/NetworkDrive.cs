@@ -2,8 +2,8 @@ namespace Hhs.Actors.Journal;
 
 /// <summary>Detection of stores that lie on another machine's disk.</summary>
 /// <remarks>
-/// There another machine may open it at the same time: not every server knows of locks, and two that write damage the store. Encrypted folders (gocryptfs), disks of other
-/// systems (ntfs-3g) and the drives that a virtual machine has of its host (9p of WSL, virtiofs) are this machine's own.
+/// Another machine can open such a store at the same time. Some file servers have no locks, and two writers damage the store.
+/// These count as local: encrypted folders (gocryptfs), disks of other systems (ntfs-3g), and a virtual machine's host drives (9p of WSL, virtiofs).
 /// </remarks>
 internal static class NetworkDrive
 {
@@ -12,7 +12,12 @@ internal static class NetworkDrive
     {
         try
         {
-            if (OperatingSystem.IsLinux()) return FileNumber.Of(path) is { } file && KindOf(file, File.ReadLines("/proc/self/mountinfo")) is { } kind && IsNetwork(kind) ? kind : null;
+            if (OperatingSystem.IsLinux())
+            {
+                if (FileNumber.Of(path) is not { } file) return null;
+                string? kind = KindOf(file, File.ReadLines("/proc/self/mountinfo"));
+                return kind is not null && IsNetwork(kind) ? kind : null;
+            }
             var drive = new DriveInfo(OperatingSystem.IsWindows() ? Path.GetPathRoot(path)! : path);
             return drive.DriveType == DriveType.Network || IsNetwork(drive.DriveFormat) ? drive.DriveFormat : null;
         }
@@ -38,6 +43,7 @@ internal static class NetworkDrive
 
     private static readonly HashSet<string> Kinds = new(StringComparer.Ordinal)
     {
-        "afpfs", "afs", "beegfs", "ceph", "cifs", "davfs", "davfs2", "gcsfuse", "glusterfs", "lustre", "ncpfs", "nfs", "nfs4", "rclone", "s3fs", "smb2", "smb3", "smbfs", "sshfs", "webdav",
+        "afpfs", "afs", "beegfs", "ceph", "cifs", "davfs", "davfs2", "gcsfuse", "glusterfs", "lustre",
+        "ncpfs", "nfs", "nfs4", "rclone", "s3fs", "smb2", "smb3", "smbfs", "sshfs", "webdav",
     };
 }

@@ -103,7 +103,8 @@ internal static class SqliteBackup
             File.Copy(file, draft);
             // Of a folder that was copied as it was.
             if (File.Exists(file + "-wal")) File.Copy(file + "-wal", draft + "-wal");
-            if (WhyUnusable(draft, tell) is var (fault, why)) throw new JournalException(fault, $"{file} {why}: it was not put back, and the store is as it was");
+            if (WhyUnusable(draft, tell) is var (fault, why))
+                throw new JournalException(fault, $"{file} {why}: it was not put back, and the store is as it was");
             Flush(draft);
             var report = Count(draft);
             string? replaced = MoveAway(storePath);
@@ -121,7 +122,10 @@ internal static class SqliteBackup
         try
         {
             // What was empty has been made a store by the opening.
-            using (var journal = SqliteJournal.Open(draft, new SqliteOptions { Tell = tell })) if (journal.Opening.MigratedFrom == 0) return (JournalFault.NotADatabase, "is empty");
+            using (var journal = SqliteJournal.Open(draft, new SqliteOptions { Tell = tell }))
+            {
+                if (journal.Opening.MigratedFrom == 0) return (JournalFault.NotADatabase, "is empty");
+            }
             return SqliteLog.IsWhole(draft) ? null : (JournalFault.Corrupt, "is damaged");
         }
         catch (JournalException e) when (e.Fault is JournalFault.Corrupt) { return (e.Fault, "is damaged"); }

@@ -7,7 +7,9 @@ using Hhs.Model.Packing;
 namespace Hhs.Actors.Journal;
 
 /// <summary>One row of the table of blocks: consecutive records of an object, packed together.</summary>
-/// <remarks>Each part has a checksum, with the object, the place and the size that it belongs to. The hashes of the payloads are not stored: they follow from these.</remarks>
+/// <remarks>
+/// Each part has a checksum, which covers its object, place and size too. Payload hashes are not stored: they follow from the payloads.
+/// </remarks>
 internal sealed class SqliteBlock
 {
     private readonly SqliteSession _session;
@@ -29,7 +31,8 @@ internal sealed class SqliteBlock
         _textsIntact = withTexts && IsIntact(BlockPart.Texts, _texts, row.Integer(7));
         Bytes = bytes;
 
-        bool IsIntact(BlockPart part, ReadOnlySpan<byte> text, long checksum) => RecordCode.BlockChecksum(objectId, Place, (long)part, part == BlockPart.Texts ? textBytes : bytes, text) == checksum;
+        bool IsIntact(BlockPart part, ReadOnlySpan<byte> text, long checksum) =>
+            RecordCode.BlockChecksum(objectId, Place, (long)part, part == BlockPart.Texts ? textBytes : bytes, text) == checksum;
     }
 
     internal long Place { get; }
@@ -57,7 +60,8 @@ internal sealed class SqliteBlock
     /// <summary>The block that has a place; null if it is in none.</summary>
     internal static SqliteBlock? At(SqliteSession session, ContentHash objectId, long place)
     {
-        var row = session[$"SELECT {All} FROM block WHERE place <= ? AND place >= ? ORDER BY place DESC LIMIT 1"].Bind(place).Bind(place - RecordCode.Number(place));
+        var row = session[$"SELECT {All} FROM block WHERE place <= ? AND place >= ? ORDER BY place DESC LIMIT 1"]
+            .Bind(place).Bind(place - RecordCode.Number(place));
         if (!row.Step()) return null;
         // The texts lie on pages of their own, which are not read for nothing.
         var block = row.Integer(0) + (row.Blob(5).Length / ContentHash.SizeBytes) > place ? new SqliteBlock(session, row, objectId, withTexts: true) : null;
@@ -68,7 +72,8 @@ internal sealed class SqliteBlock
     /// <summary>Where the block begins that has a place; null if it is in none.</summary>
     internal static long? PlaceOf(SqliteSession session, long place)
     {
-        var row = session["SELECT place, length(names) / 32 FROM block WHERE place <= ? AND place >= ? ORDER BY place DESC LIMIT 1"].Bind(place).Bind(place - RecordCode.Number(place));
+        var row = session["SELECT place, length(names) / 32 FROM block WHERE place <= ? AND place >= ? ORDER BY place DESC LIMIT 1"]
+            .Bind(place).Bind(place - RecordCode.Number(place));
         if (!row.Step()) return null;
         long? found = row.Integer(0) + row.Integer(1) > place ? row.Integer(0) : null;
         row.Reset();
@@ -80,8 +85,15 @@ internal sealed class SqliteBlock
     /// <param name="objectId">The object.</param>
     /// <param name="place">Of the first record.</param>
     /// <param name="records">In the order of their places, which have no gaps.</param>
-    /// <param name="earlier">Says how many places before the first record an entry is: payloads that mention it have that for its name. Less than 0 where it is not.</param>
-    internal static void Write(SqliteSession session, ContentHash objectId, long place, IReadOnlyList<LooseRecord> records, Func<ContentHash, int>? earlier = null)
+    /// <param name="earlier">
+    /// How many places before the first record an entry is; less than 0 if it is not before. Payloads that mention the entry store that in place of its name.
+    /// </param>
+    internal static void Write(
+        SqliteSession session,
+        ContentHash objectId,
+        long place,
+        IReadOnlyList<LooseRecord> records,
+        Func<ContentHash, int>? earlier = null)
     {
         int textBytes = records.Sum(r => r.Payload.Length), tagBytes = records.Sum(r => r.Tags.Length);
         long bytes = (long)textBytes + tagBytes + records.Sum(r => r.Prev.Length + JournalEntry.OverheadBytes);
@@ -99,7 +111,9 @@ internal sealed class SqliteBlock
         }
         byte[] linked = SqliteBlockCode.WriteLinks(links.Prev.Span, links.Tags.Span), texts = packer.ToArray();
         session["INSERT INTO block VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)"].Bind(place).Bind(bytes).Bind(packer.TextBytes)
-            .Bind(Checksum(BlockPart.Names, names, bytes)).Bind(Checksum(BlockPart.Links, linked, bytes)).Bind(Checksum(BlockPart.Texts, texts, packer.TextBytes))
+            .Bind(Checksum(BlockPart.Names, names, bytes))
+            .Bind(Checksum(BlockPart.Links, linked, bytes))
+            .Bind(Checksum(BlockPart.Texts, texts, packer.TextBytes))
             .Bind(names).Bind(linked).Bind(texts).Run();
 
         long Checksum(BlockPart part, ReadOnlySpan<byte> text, long size) => RecordCode.BlockChecksum(objectId, place, (long)part, size, text);
@@ -107,7 +121,8 @@ internal sealed class SqliteBlock
 
     /// <summary>The blocks of an object, each for <see cref="ReadLog"/>.</summary>
     internal static SqliteStatement Rows(SqliteSession session, long objectNumber) =>
-        session[$"SELECT {Index} FROM block WHERE place >= ? AND place < ? ORDER BY place"].Bind(RecordCode.Place(objectNumber, 0)).Bind(RecordCode.Place(objectNumber + 1, 0));
+        session[$"SELECT {Index} FROM block WHERE place >= ? AND place < ? ORDER BY place"]
+            .Bind(RecordCode.Place(objectNumber, 0)).Bind(RecordCode.Place(objectNumber + 1, 0));
 
     /// <summary>Takes the entries of the current row without their payloads, as the log has them; null where something is damaged.</summary>
     internal static LogBlock? ReadLog(SqliteStatement row, ContentHash objectId, LogRoom room)

@@ -3,7 +3,8 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Journal;
 
-/// <summary>The index records of one object in a SQLite store, from blocks and from rows of their own. The caller holds a transaction, and uses the session for no other index meanwhile.</summary>
+/// <summary>The index records of one object in a SQLite store, from blocks and from rows of their own.</summary>
+/// <remarks>The caller holds a transaction, and uses the session for no other index meanwhile.</remarks>
 internal sealed class SqliteIndex(SqliteSession session, long objectNumber, ContentHash objectId)
 {
     /// <summary>The payload of the record that came last, if it was in a block: then it was read and hashed.</summary>
@@ -17,12 +18,14 @@ internal sealed class SqliteIndex(SqliteSession session, long objectNumber, Cont
         new(objectId, Counts("SELECT entries, next, frontier FROM object WHERE id = ?", hasFrontier: true), damaged, before);
 
     /// <summary>A walk over the records of an old or broken store, which may have no frontiers.</summary>
-    internal IndexScan SalvageScan() => new(objectId, Counts("SELECT entries, next FROM object WHERE id = ?", hasFrontier: false), new Dictionary<long, string>());
+    internal IndexScan SalvageScan() =>
+        new(objectId, Counts("SELECT entries, next FROM object WHERE id = ?", hasFrontier: false), new Dictionary<long, string>());
 
     private IndexCounts Counts(string query, bool hasFrontier)
     {
         var row = session[query].Bind(objectNumber);
-        var counts = row.Step() ? IndexCounts.Read(objectId, row.Integer(0), row.Integer(1), hasFrontier ? row.Blob(2) : default) : default;
+        IndexCounts counts = default;
+        if (row.Step()) counts = IndexCounts.Read(objectId, row.Integer(0), row.Integer(1), hasFrontier ? row.Blob(2) : default);
         row.Reset();
         return counts;
     }
@@ -151,7 +154,9 @@ internal sealed class SqliteIndex(SqliteSession session, long objectNumber, Cont
         public long Checksum => row.Integer(5);
 
         internal bool IsIntact(ContentHash objectId) =>
-            Hash.Length == ContentHash.SizeBytes && PayloadHash.Length == ContentHash.SizeBytes && RecordCode.Checksum(objectId, Place, Hash, PayloadHash, Prev, Tags) == Checksum;
+            Hash.Length == ContentHash.SizeBytes
+            && PayloadHash.Length == ContentHash.SizeBytes
+            && RecordCode.Checksum(objectId, Place, Hash, PayloadHash, Prev, Tags) == Checksum;
     }
 
     private const string Columns = "SELECT place, hash, payload_hash, prev, tags, checksum FROM entry";

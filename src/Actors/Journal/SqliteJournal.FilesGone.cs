@@ -4,10 +4,11 @@ using Microsoft.Data.Sqlite;
 
 namespace Hhs.Actors.Journal;
 
-/// <summary>A store whose files go while it is open, and may come back: a folder that is deleted, moved or replaced, a stick that is pulled out, a share that drops.</summary>
+/// <summary>A store whose files go away while it is open, and may come back.</summary>
 /// <remarks>
-/// On Unix nobody who writes to a file that was deleted, or that lies on a disk that was unmounted, hears of an error. So each commit looks whether the names still lead to
-/// the files that are open. Where they do not, and after the disk has failed, it opens the store anew, and goes on if all is there that was acknowledged.
+/// A folder is deleted, moved or replaced, a stick is pulled out, or a share drops.
+/// On Unix, writing to a deleted file or to an unmounted disk gives no error. So each commit checks that the names still lead to the open files.
+/// If they do not, and after the disk has failed, the store is opened anew. It goes on if it has all that was acknowledged.
 /// </remarks>
 public sealed partial class SqliteJournal
 {
@@ -60,8 +61,12 @@ public sealed partial class SqliteJournal
         }
     }
 
-    private JournalException Gone(string how) =>
-        new(JournalFault.Unwritable, $"The journal {_path}: {how}. Nothing more is stored until it is back: put the folder back as it was, or restart the node to use what is there.") { MayPass = true };
+    private JournalException Gone(string how)
+    {
+        string message = $"The journal {_path}: {how}. Nothing more is stored until it is back: "
+            + "put the folder back as it was, or restart the node to use what is there.";
+        return new(JournalFault.Unwritable, message) { MayPass = true };
+    }
 
     private void Reopen()
     {
@@ -113,7 +118,8 @@ public sealed partial class SqliteJournal
         }
     }
 
-    // An entry names its predecessors by their hashes: who has what an object ends with has all of it. Of one with more ends than are kept the number has to do.
+    // An entry names its predecessors by their hashes, so a store that has an object's frontier has all of the object.
+    // If the frontier is too wide to be kept, the number of entries has to do.
     private bool HasAll(SqliteSession session)
     {
         if (SqliteSchema.VersionOf(session, _path) != SqliteSchema.Version) return false;

@@ -55,7 +55,11 @@ public sealed partial class SqliteJournal : IFoldsWhenIdle
     // written to, nor much longer for many objects.
     private void FoldRests()
     {
-        var rests = _grown.Select(id => _objects.GetValueOrDefault(id)).Where(o => o is not null && o.Next - o.Folded >= _options.BlockEntries / RestShare).Take(RestsMax).ToArray();
+        var rests = _grown
+            .Select(id => _objects.GetValueOrDefault(id))
+            .Where(o => o is not null && o.Next - o.Folded >= _options.BlockEntries / RestShare)
+            .Take(RestsMax)
+            .ToArray();
         if (rests.Length == 0) return;
         try
         {
@@ -131,7 +135,10 @@ public sealed partial class SqliteJournal : IFoldsWhenIdle
     {
         long place = RecordCode.Place(o.Id, first);
         for (int i = 0; i < run.Count; i++)
-            _writer["DELETE FROM entry_name WHERE object = ? AND prefix = ? AND place = ?"].Bind(o.Id).Bind(RecordCode.Prefix(run[i].Entry)).Bind(place + i).Run();
+        {
+            _writer["DELETE FROM entry_name WHERE object = ? AND prefix = ? AND place = ?"]
+                .Bind(o.Id).Bind(RecordCode.Prefix(run[i].Entry)).Bind(place + i).Run();
+        }
         foreach (string table in RowTables) _writer[$"DELETE FROM {table} WHERE place >= ? AND place < ?"].Bind(place).Bind(place + run.Count).Run();
     }
 
@@ -139,7 +146,8 @@ public sealed partial class SqliteJournal : IFoldsWhenIdle
     {
         long place = row.Integer(0);
         var hash = row.Blob(1);
-        return hash.Length == ContentHash.SizeBytes && !row.IsNull(6) && RecordCode.Checksum(objectId, place, hash, row.Blob(2), row.Blob(3), row.Blob(4)) == row.Integer(5)
+        if (hash.Length != ContentHash.SizeBytes || row.IsNull(6)) return false;
+        return RecordCode.Checksum(objectId, place, hash, row.Blob(2), row.Blob(3), row.Blob(4)) == row.Integer(5)
             && RecordCode.PayloadChecksum(place, hash, row.Blob(6)) == row.Integer(7);
     }
 
@@ -147,7 +155,12 @@ public sealed partial class SqliteJournal : IFoldsWhenIdle
     private void Repack(StoredObject o, long place, IReadOnlyDictionary<long, string> condemned)
     {
         if (SqliteBlock.At(_writer, o.Hash, place) is not { } block) return;
-        var records = block.Records().Select(r => (r.Place, Loose: new LooseRecord(r.Entry, r.Prev, r.Tags, (r.Payload ?? default).ToArray()), PayloadHash: r.PayloadHash.ToArray())).ToArray();
+        var records = block.Records()
+            .Select(r => (
+                r.Place,
+                Loose: new LooseRecord(r.Entry, r.Prev, r.Tags, (r.Payload ?? default).ToArray()),
+                PayloadHash: r.PayloadHash.ToArray()))
+            .ToArray();
         _writer["DELETE FROM block WHERE place = ?"].Bind(block.Place).Run();
         var kept = new List<LooseRecord>();
         foreach (var (at, record, payloadHash) in records)

@@ -4,8 +4,8 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Journal;
 
-/// <summary>Space that an opening regains: it folds what a release without blocks has written, and gives back to the disk what is free for the most part.</summary>
-/// <remarks>Both go on at the next opening where they were ended by force, and neither keeps a store from being opened: where there is no room, it stays as it is.</remarks>
+/// <summary>Space that an opening regains: it folds the rows of a release without blocks, and shrinks a file that is mostly free.</summary>
+/// <remarks>Both go on at the next opening if they were interrupted. Without room for them, the store opens as it is.</remarks>
 public sealed partial class SqliteJournal
 {
     private void Tidy(IReadOnlyList<ContentHash> unfolded)
@@ -34,10 +34,15 @@ public sealed partial class SqliteJournal
                 for (long before = -1; o.Next - o.Folded >= _options.BlockEntries && o.Folded != before;)
                 {
                     (before, var next) = (o.Folded, o);
-                    _writer.Transact(() => { for (int i = 0; i < BlocksPerCommit && next.Next - next.Folded >= _options.BlockEntries; i++) next = FoldOldest(next, toTheEnd: false); });
+                    _writer.Transact(() =>
+                    {
+                        for (int i = 0; i < BlocksPerCommit && next.Next - next.Folded >= _options.BlockEntries; i++) next = FoldOldest(next, toTheEnd: false);
+                    });
                     Put(o = next);
                     if (told.Elapsed < _options.TellEvery) continue;
-                    _options.Tell?.Invoke(string.Create(CultureInfo.InvariantCulture, $"The store is of an older release and is being made smaller: {100 * (done + o.Folded) / all} %"));
+                    _options.Tell?.Invoke(string.Create(
+                        CultureInfo.InvariantCulture,
+                        $"The store is of an older release and is being made smaller: {100 * (done + o.Folded) / all} %"));
                     told.Restart();
                     toldAny = true;
                 }
@@ -51,15 +56,21 @@ public sealed partial class SqliteJournal
     // A copy of what is stored goes through the log, so it has to fit twice. What is free and stays in the file is used again.
     private void GiveBack()
     {
-        long pageBytes = _writer.Number("PRAGMA page_size"), free = _writer.Number("PRAGMA freelist_count") * pageBytes, all = _writer.Number("PRAGMA page_count") * pageBytes;
+        long pageBytes = _writer.Number("PRAGMA page_size");
+        long free = _writer.Number("PRAGMA freelist_count") * pageBytes;
+        long all = _writer.Number("PRAGMA page_count") * pageBytes;
         if (free < FreeBytesMin || free < all / 2) return;
         long needed = 2 * (all - free);
         if (JournalFaults.RoomBeside(_path) is { } room && room < needed + FreeBytesMin)
         {
-            _options.Tell?.Invoke(string.Create(CultureInfo.InvariantCulture, $"{free >> 20} MiB of the store {_path} are free. To give them back, {(needed + FreeBytesMin) >> 20} MiB have to be free on the disk while it is opened; until then they are used for what is written"));
+            _options.Tell?.Invoke(string.Create(
+                CultureInfo.InvariantCulture,
+                $"{free >> 20} MiB of the store {_path} are free. To give them back, {(needed + FreeBytesMin) >> 20} MiB have to be free on the disk "
+                    + $"while it is opened; until then they are used for what is written"));
             return;
         }
-        if (all - free > TellAboveBytes) _options.Tell?.Invoke(string.Create(CultureInfo.InvariantCulture, $"The store gives {free >> 20} MiB back to the disk"));
+        if (all - free > TellAboveBytes)
+            _options.Tell?.Invoke(string.Create(CultureInfo.InvariantCulture, $"The store gives {free >> 20} MiB back to the disk"));
         _writer.Execute("VACUUM");
         TryFoldLog(_writer);
     }

@@ -73,17 +73,37 @@ public sealed partial class SqliteJournal
         }
     }
 
-    private bool TryFindPayload(SqliteSession session, StoredObject o, ContentHash entry, long hint, out long place, out ReadOnlyMemory<byte> payload, out string? damage)
+    private bool TryFindPayload(
+        SqliteSession session,
+        StoredObject o,
+        ContentHash entry,
+        long hint,
+        out long place,
+        out ReadOnlyMemory<byte> payload,
+        out string? damage)
     {
-        if (hint < o.Folded && SqliteNames.IsAt(session, o.Id, hint, entry) && TryReadBlock(session, o, entry, hint, out place, out payload, out damage)) return true;
+        bool isHintInBlock = hint < o.Folded;
+        bool isAtHint = isHintInBlock && SqliteNames.IsAt(session, o.Id, hint, entry);
+        if (isAtHint && TryReadBlock(session, o, entry, hint, out place, out payload, out damage)) return true;
         if (TryFindRow(session, o.Id, entry, out place, out payload, out damage)) return true;
-        if (_names.Find(session, o.Id, entry) is not { } number) return hint < o.Folded && TryReadBlock(session, o, entry, hint, out place, out payload, out damage);   // its name can be what is damaged
+        if (_names.Find(session, o.Id, entry) is not { } number)
+        {
+            // Its name can be what is damaged.
+            return isHintInBlock && TryReadBlock(session, o, entry, hint, out place, out payload, out damage);
+        }
         place = RecordCode.Place(o.Id, number);
         return TryReadUnpacked(o.Id, number, entry, out payload) || TryReadBlock(session, o, entry, number, out place, out payload, out damage);
     }
 
     // False if the entry is not at that place; a block that is damaged may have had it there.
-    private bool TryReadBlock(SqliteSession session, StoredObject o, ContentHash entry, long number, out long place, out ReadOnlyMemory<byte> payload, out string? damage)
+    private bool TryReadBlock(
+        SqliteSession session,
+        StoredObject o,
+        ContentHash entry,
+        long number,
+        out long place,
+        out ReadOnlyMemory<byte> payload,
+        out string? damage)
     {
         (place, payload, damage) = (RecordCode.Place(o.Id, number), default, null);
         long repairs;
@@ -99,7 +119,12 @@ public sealed partial class SqliteJournal
         {
             if (repairs != _repairs) return true;
             _unpacked.Insert(0, unpacked);
-            for (int bytes = _unpacked.Sum(u => u.Bytes); _unpacked.Count > 1 && bytes > UnpackedBytesMax; _unpacked.RemoveAt(_unpacked.Count - 1)) bytes -= _unpacked[^1].Bytes;
+            int bytes = _unpacked.Sum(u => u.Bytes);
+            while (_unpacked.Count > 1 && bytes > UnpackedBytesMax)
+            {
+                bytes -= _unpacked[^1].Bytes;
+                _unpacked.RemoveAt(_unpacked.Count - 1);
+            }
         }
         return true;
     }
@@ -113,7 +138,13 @@ public sealed partial class SqliteJournal
         }
     }
 
-    private static bool TryFindRow(SqliteSession session, long objectNumber, ContentHash entry, out long place, out ReadOnlyMemory<byte> payload, out string? damage)
+    private static bool TryFindRow(
+        SqliteSession session,
+        long objectNumber,
+        ContentHash entry,
+        out long place,
+        out ReadOnlyMemory<byte> payload,
+        out string? damage)
     {
         (place, payload, damage) = (0, default, null);
         Span<byte> hash = stackalloc byte[ContentHash.SizeBytes];

@@ -61,7 +61,13 @@ public sealed partial class SqliteJournal
     private long Measure(long objectNumber)
     {
         long bytes = 0;
-        foreach (var (what, table) in new[] { ($"LENGTH(prev) + LENGTH(tags) + {JournalEntry.OverheadBytes}", "entry"), ("LENGTH(body)", "payload"), ("bytes", "block") })
+        (string What, string Table)[] sizes =
+        [
+            ($"LENGTH(prev) + LENGTH(tags) + {JournalEntry.OverheadBytes}", "entry"),
+            ("LENGTH(body)", "payload"),
+            ("bytes", "block"),
+        ];
+        foreach (var (what, table) in sizes)
         {
             var row = _writer[$"SELECT COALESCE(SUM({what}), 0) FROM {table} WHERE place >= ? AND place < ?"]
                 .Bind(RecordCode.Place(objectNumber, 0)).Bind(RecordCode.Place(objectNumber + 1, 0));

@@ -86,7 +86,11 @@ public sealed partial class SqliteJournal : IBlockJournal, ILookedAfter, IAppend
         try
         {
             if (NetworkDrive.Of(path + StoreLock.Suffix) is { } kind)
-                options.Tell?.Invoke($"The store {path} is on a network drive ({kind}). If another machine opens it at the same time, both damage it: use it from one machine alone, or keep it on a disk of this one");
+            {
+                options.Tell?.Invoke(
+                    $"The store {path} is on a network drive ({kind}). If another machine opens it at the same time, both damage it: "
+                    + "use it from one machine alone, or keep it on a disk of this one");
+            }
             if (options.RefusesEmpty) EmptyStore.BeforeOpening(path);
             string? logSetAside = SqliteLog.SetAsideIfForeign(path);
             writer = new(path, SqliteOpenMode.ReadWriteCreate, WriterCacheKibibytes);
@@ -218,7 +222,8 @@ public sealed partial class SqliteJournal : IBlockJournal, ILookedAfter, IAppend
             if (large is null) InsertRow(o, entry, prev);
             else large.Add(o, entry, prev);
             if (_anyQuarantined) _writer["DELETE FROM quarantine WHERE object = ? AND entry = ?"].Bind(o.Hash.ToBytes()).Bind(entry.Entry.ToBytes()).Run();
-            o = o with { Entries = o.Entries + 1, Next = o.Next + 1, Bytes = o.Bytes + entry.Payload.Length + entry.Tags.Length + prev.Length + JournalEntry.OverheadBytes };
+            long bytes = o.Bytes + entry.Payload.Length + entry.Tags.Length + prev.Length + JournalEntry.OverheadBytes;
+            o = o with { Entries = o.Entries + 1, Next = o.Next + 1, Bytes = bytes };
             foreach (var before in entry.Header.PrevEntryHashes.Hashes) tips?.Remove(before);
             tips?.Add(entry.Entry);
         }
@@ -270,7 +275,11 @@ public sealed partial class SqliteJournal : IBlockJournal, ILookedAfter, IAppend
     private bool IsThere(StoredObject o, ContentHash entry, long lastPredecessor)
     {
         if (!_recent.TryAdd((o.Id, entry), o.Next)) return true;
-        if (lastPredecessor == o.Next - 1 || (RowOf(o.Id, entry) ?? (lastPredecessor < o.Folded - 1 ? NumberInBlocks(o, entry) : null)) is not { } number) return false;
+        if (lastPredecessor == o.Next - 1) return false;
+        long? found = RowOf(o.Id, entry);
+        bool mayBeInBlock = lastPredecessor < o.Folded - 1;
+        if (found is null && mayBeInBlock) found = NumberInBlocks(o, entry);
+        if (found is not { } number) return false;
         _recent[(o.Id, entry)] = number;
         return true;
     }

@@ -62,7 +62,8 @@ internal static class SqliteLog
         return file.ReadAtLeast(header, header.Length, throwOnEndOfStream: false) == header.Length && header[WriteVersionAt] == WriteVersionOfLogs;
     }
 
-    internal const string SetAsideMessage = "A log lay beside the store that was not its own, as after a backup was put back by hand: it is now {0}, and can be deleted";
+    internal const string SetAsideMessage =
+        "A log lay beside the store that was not its own, as after a backup was put back by hand: it is now {0}, and can be deleted";
 
     private const int HeaderBytes = 32;
     private const int WriteVersionAt = 18;

@@ -15,7 +15,8 @@ internal sealed class SqliteMentions(SqliteSession session, long place)
         foreach (var read in _read) if (NameIn(read, wanted) is { } known) return known;
         try
         {
-            var row = session["SELECT place, names FROM block WHERE place <= ? AND place >= ? ORDER BY place DESC LIMIT 1 /* mentioned */"].Bind(wanted).Bind(wanted - RecordCode.Number(wanted));
+            var row = session["SELECT place, names FROM block WHERE place <= ? AND place >= ? ORDER BY place DESC LIMIT 1 /* mentioned */"]
+                .Bind(wanted).Bind(wanted - RecordCode.Number(wanted));
             if (row.Step())
             {
                 (long First, byte[] Names) block = (row.Integer(0), row.Blob(1).ToArray());
@@ -39,6 +40,7 @@ internal sealed class SqliteMentions(SqliteSession session, long place)
     private static ContentHash? NameIn((long First, byte[] Names) block, long wanted)
     {
         long index = wanted - block.First;
-        return index >= 0 && index < block.Names.Length / ContentHash.SizeBytes ? ContentHash.FromDigest(block.Names.AsSpan((int)index * ContentHash.SizeBytes, ContentHash.SizeBytes)) : null;
+        if (index < 0 || index >= block.Names.Length / ContentHash.SizeBytes) return null;
+        return ContentHash.FromDigest(block.Names.AsSpan((int)index * ContentHash.SizeBytes, ContentHash.SizeBytes));
     }
 }

@@ -42,7 +42,8 @@ internal sealed class SqliteNames
     // Looks into the last block that begins no later than a place: at one place of it, or at all.
     private static long? InBlock(SqliteSession session, long objectNumber, long from, ContentHash name, long? place)
     {
-        var row = session["SELECT place, names FROM block WHERE place <= ? AND place >= ? ORDER BY place DESC LIMIT 1"].Bind(from).Bind(RecordCode.Place(objectNumber, 0));
+        var row = session["SELECT place, names FROM block WHERE place <= ? AND place >= ? ORDER BY place DESC LIMIT 1"]
+            .Bind(from).Bind(RecordCode.Place(objectNumber, 0));
         if (!row.Step()) return null;
         Span<byte> digest = stackalloc byte[ContentHash.SizeBytes];
         name.CopyTo(digest);
@@ -129,7 +130,8 @@ internal sealed class SqliteNames
                 long number = RecordCode.Number(blocks.Integer(0));
                 for (var names = blocks.Blob(1); names.Length >= ContentHash.SizeBytes; names = names[ContentHash.SizeBytes..]) Add(names, number++);
             }
-            var rows = session["SELECT place, hash FROM entry WHERE place >= ? AND place < ? /* before a block */"].Bind(start).Bind(RecordCode.Place(objectNumber, covered));
+            var rows = session["SELECT place, hash FROM entry WHERE place >= ? AND place < ? /* before a block */"]
+                .Bind(start).Bind(RecordCode.Place(objectNumber, covered));
             while (rows.Step()) if (rows.Blob(1) is { Length: ContentHash.SizeBytes } name) Add(name, RecordCode.Number(rows.Integer(0)));
             _covered = covered;
         }

@@ -18,7 +18,13 @@ internal static partial class ConnectionText
     public static NpgsqlConnectionStringBuilder Read(string address, bool isShown = false)
     {
         address = address.Trim();
-        var settings = LibpqOptions.Read(IsUri(address) ? OfUri(address) : IsKeywords(address) ? OfKeywords(address) : OfNpgsql(address), isShown);
+        var options = address switch
+        {
+            _ when IsUri(address) => OfUri(address),
+            _ when IsKeywords(address) => OfKeywords(address),
+            _ => OfNpgsql(address),
+        };
+        var settings = LibpqOptions.Read(options, isShown);
         // Messages name the host. One with these signs is some other part of the address.
         return settings.Host is [_, .. var rest] && rest.AsSpan().ContainsAny('@', '=') ? throw new ArgumentException(Form) : settings;
     }
@@ -32,7 +38,9 @@ internal static partial class ConnectionText
     {
         var (scheme, user, place, query) = PartsOf(uri);
         string[] options = [.. query.Where(option => !LibpqOptions.IsSecret(Uri.UnescapeDataString(option.Split('=')[0])))];
-        return scheme + (user is null ? "" : user.Split(':')[0] + "@") + place + (options.Length == 0 ? "" : "?" + string.Join('&', options));
+        string login = user is null ? "" : user.Split(':')[0] + "@";
+        string shownQuery = options.Length == 0 ? "" : "?" + string.Join('&', options);
+        return scheme + login + place + shownQuery;
     }
 
     private static (string Scheme, string? User, string Place, string[] Query) PartsOf(string uri)
@@ -43,7 +51,9 @@ internal static partial class ConnectionText
         string server = rest[..ServerEnd().Match(rest).Index];
         int at = server.LastIndexOf('@');
         string[] parts = rest[(at + 1)..].Split('?', 2);
-        return (uri[..begin], at < 0 ? null : rest[..at], parts[0], parts.Length < 2 ? [] : parts[1].Split('&', StringSplitOptions.RemoveEmptyEntries));
+        string? user = at < 0 ? null : rest[..at];
+        string[] query = parts.Length < 2 ? [] : parts[1].Split('&', StringSplitOptions.RemoveEmptyEntries);
+        return (uri[..begin], user, parts[0], query);
     }
 
     private static List<(string, string)> OfUri(string uri)

@@ -26,7 +26,10 @@ internal sealed class PostgresCommit
     /// <param name="batches">What is to be stored.</param>
     /// <param name="held">Its objects.</param>
     /// <param name="entriesToo">Whether some entry may be there already.</param>
-    internal static HashSet<(long Object, ContentHash Entry)> Unknown(IReadOnlyList<ObjectBatch> batches, IReadOnlyDictionary<ContentHash, HeldObject> held, bool entriesToo)
+    internal static HashSet<(long Object, ContentHash Entry)> Unknown(
+        IReadOnlyList<ObjectBatch> batches,
+        IReadOnlyDictionary<ContentHash, HeldObject> held,
+        bool entriesToo)
     {
         var earlier = new HashSet<(long, ContentHash)>();
         var unknown = new HashSet<(long, ContentHash)>();
@@ -68,7 +71,11 @@ internal sealed class PostgresCommit
         _after[batch.ObjectId] = o with { Frontier = tips is null ? null : FrontierCode.Bounded(tips), Numbers = numbers };
     }
 
-    private long AddRow(HeldObject o, JournalEntry entry, Dictionary<ContentHash, long> numbers, IReadOnlyDictionary<(long Object, ContentHash Entry), long> found)
+    private long AddRow(
+        HeldObject o,
+        JournalEntry entry,
+        Dictionary<ContentHash, long> numbers,
+        IReadOnlyDictionary<(long Object, ContentHash Entry), long> found)
     {
         var prevEntries = entry.Header.PrevEntryHashes;
         long[] prevNumbers = new long[prevEntries.Count];
@@ -77,7 +84,9 @@ internal sealed class PostgresCommit
             if (!numbers.TryGetValue(prevEntries[i], out prevNumbers[i]) && !found.TryGetValue((o.Id, prevEntries[i]), out prevNumbers[i]))
                 throw JournalException.MissingPredecessor(o.Hash, entry.Entry, prevEntries[i]);
         }
-        byte[] room = new byte[prevNumbers.Length * 5], hash = entry.Entry.ToBytes(), payloadHash = entry.Header.PayloadHash.ToBytes(), tags = Whole(entry.Tags), body = Whole(entry.Payload);
+        byte[] room = new byte[prevNumbers.Length * 5];
+        byte[] hash = entry.Entry.ToBytes(), payloadHash = entry.Header.PayloadHash.ToBytes();
+        byte[] tags = Whole(entry.Tags), body = Whole(entry.Payload);
         byte[] prev = room[..RecordCode.WritePrev(o.Next, prevNumbers, room)];
         long place = RecordCode.Place(o.Id, o.Next);
         _places.Add(place);
@@ -94,7 +103,8 @@ internal sealed class PostgresCommit
     private static byte[] Whole(ReadOnlyMemory<byte> bytes) =>
         MemoryMarshal.TryGetArray(bytes, out var part) && part.Array is { } array && part.Count == array.Length ? array : bytes.ToArray();
 
-    /// <summary>Stores it. Durable when this returns; refused with <see cref="PostgresFaults.FencedState"/> where an object is not what it was prepared on.</summary>
+    /// <summary>Stores it, and returns when it is durable.</summary>
+    /// <remarks>Refused with <see cref="PostgresFaults.FencedState"/> if an object has changed since the commit was prepared.</remarks>
     internal int Send(NpgsqlConnection connection)
     {
         var before = _before.Values.OrderBy(o => o.Id).ToArray();
@@ -108,8 +118,15 @@ internal sealed class PostgresCommit
         Command(batch, "INSERT INTO payload SELECT * FROM unnest($1, $2, $3)", _places.ToArray(), _bodies.ToArray(), _payloadChecksums.ToArray());
         foreach (var o in before.Where(o => o.AnyQuarantined))
             Command(batch, "DELETE FROM quarantine WHERE object = $1 AND entry = ANY ($2)", o.Hash.ToBytes(), RowsOf(o).Select(row => _hashes[row]).ToArray());
-        Command(batch, "UPDATE object o SET entries = w.entries, next = w.next, frontier = w.frontier, bytes = w.bytes FROM unnest($1, $2, $3, $4, $5) AS w (id, entries, next, frontier, bytes) WHERE o.id = w.id",
-            ids, after.Select(o => o.Entries).ToArray(), after.Select(o => o.Next).ToArray(), after.Select(o => FrontierCode.Write(o.Hash, o.Entries, o.Frontier)).ToArray(), after.Select(o => o.Bytes).ToArray());
+        Command(
+            batch,
+            "UPDATE object o SET entries = w.entries, next = w.next, frontier = w.frontier, bytes = w.bytes "
+                + "FROM unnest($1, $2, $3, $4, $5) AS w (id, entries, next, frontier, bytes) WHERE o.id = w.id",
+            ids,
+            after.Select(o => o.Entries).ToArray(),
+            after.Select(o => o.Next).ToArray(),
+            after.Select(o => FrontierCode.Write(o.Hash, o.Entries, o.Frontier)).ToArray(),
+            after.Select(o => o.Bytes).ToArray());
         Command(batch, "COMMIT");
         return batch.ExecuteNonQuery();
     }
@@ -117,7 +134,8 @@ internal sealed class PostgresCommit
     /// <summary>Whether every row of it is stored: a commit whose answer was lost has taken effect.</summary>
     internal bool IsStored(NpgsqlConnection connection)
     {
-        using var command = new NpgsqlCommand("SELECT count(*) FROM unnest($1, $2) AS w (place, hash) JOIN entry e ON e.place = w.place AND e.hash = w.hash", connection)
+        const string Sql = "SELECT count(*) FROM unnest($1, $2) AS w (place, hash) JOIN entry e ON e.place = w.place AND e.hash = w.hash";
+        using var command = new NpgsqlCommand(Sql, connection)
         {
             Parameters = { new() { Value = _places.ToArray() }, new() { Value = _hashes.ToArray() } },
         };
@@ -127,10 +145,11 @@ internal sealed class PostgresCommit
     /// <summary>An object of this commit that somebody else has acquired or removed, or the first one if it cannot be told.</summary>
     internal ContentHash FencedOne(NpgsqlConnection connection)
     {
-        using var command = new NpgsqlCommand("SELECT w.id FROM unnest($1, $2) AS w (id, epoch) LEFT JOIN object o ON o.id = w.id WHERE o.epoch IS DISTINCT FROM w.epoch LIMIT 1", connection)
-        {
-            Parameters = { new() { Value = _before.Values.Select(o => o.Id).ToArray() }, new() { Value = _before.Values.Select(o => o.Epoch.Number).ToArray() } },
-        };
+        const string Sql =
+            "SELECT w.id FROM unnest($1, $2) AS w (id, epoch) LEFT JOIN object o ON o.id = w.id WHERE o.epoch IS DISTINCT FROM w.epoch LIMIT 1";
+        long[] ids = [.. _before.Values.Select(o => o.Id)];
+        long[] epochs = [.. _before.Values.Select(o => o.Epoch.Number)];
+        using var command = new NpgsqlCommand(Sql, connection) { Parameters = { new() { Value = ids }, new() { Value = epochs } } };
         object? id = command.ExecuteScalar();
         return (_before.Values.FirstOrDefault(o => id is long number && o.Id == number) ?? _before.Values.First()).Hash;
     }

@@ -27,7 +27,8 @@ internal static class PostgresFaults
     };
 
     /// <summary>Whether the server is well, and has something else to do first.</summary>
-    internal static bool IsTaken(Exception failure) => failure is PostgresException { SqlState: PostgresErrorCodes.LockNotAvailable or PostgresErrorCodes.QueryCanceled };
+    internal static bool IsTaken(Exception failure) =>
+        failure is PostgresException { SqlState: PostgresErrorCodes.LockNotAvailable or PostgresErrorCodes.QueryCanceled };
 
     internal static JournalException From(Exception failure, string store)
     {

@@ -14,7 +14,8 @@ internal sealed class PostgresIndex : IDisposable
     internal PostgresIndex(NpgsqlConnection connection, ContentHash objectId, bool withPayloads, bool inTransaction = false)
     {
         _withPayloads = withPayloads;
-        string payloads = withPayloads ? ", p.body, p.checksum" : "", join = withPayloads ? "LEFT JOIN payload p ON p.place = e.place" : "";
+        string payloads = withPayloads ? ", p.body, p.checksum" : "";
+        string join = withPayloads ? "LEFT JOIN payload p ON p.place = e.place" : "";
         _batch = new(connection);
         if (!inTransaction) Add("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY");
         Add("SELECT id, entries, next, frontier FROM object WHERE hash = $1", objectId.ToBytes());

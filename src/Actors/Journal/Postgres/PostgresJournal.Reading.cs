@@ -24,7 +24,11 @@ public sealed partial class PostgresJournal
         var objects = new List<NumberedObject>();
         using var command = connection.Command("SELECT id, hash FROM object WHERE id >= $1 AND entries > 0 ORDER BY id", number);
         using var rows = command.ExecuteReader();
-        while (rows.Read()) if (rows.GetFieldValue<byte[]>(1) is { Length: ContentHash.SizeBytes } hash) objects.Add(new(rows.GetInt64(0), ContentHash.FromDigest(hash)));
+        while (rows.Read())
+        {
+            if (rows.GetFieldValue<byte[]>(1) is not { Length: ContentHash.SizeBytes } hash) continue;
+            objects.Add(new(rows.GetInt64(0), ContentHash.FromDigest(hash)));
+        }
         return objects;
     });
 
@@ -64,7 +68,10 @@ public sealed partial class PostgresJournal
 
     /// <inheritdoc/>
     public bool Contains(ContentHash objectId, ContentHash entry) => Read(connection =>
-        connection.Scalar("SELECT 1 FROM object o JOIN entry e ON e.place >> 32 = o.id AND e.hash = $2 WHERE o.hash = $1", objectId.ToBytes(), entry.ToBytes()) is not null);
+    {
+        const string Sql = "SELECT 1 FROM object o JOIN entry e ON e.place >> 32 = o.id AND e.hash = $2 WHERE o.hash = $1";
+        return connection.Scalar(Sql, objectId.ToBytes(), entry.ToBytes()) is not null;
+    });
 
     /// <inheritdoc/>
     public bool TryReadPayload(ContentHash objectId, ContentHash entry, out ReadOnlyMemory<byte> payload)
@@ -72,9 +79,8 @@ public sealed partial class PostgresJournal
         var (isThere, place, body, checksum) = Read(connection => FindPayload(connection, objectId, entry));
         payload = body;
         if (!isThere) return false;
-        string? damage = body is null ? "the payload is missing"
-            : RecordCode.PayloadChecksum(place, entry.ToBytes(), body) != checksum ? "the payload does not match its checksum" : null;
-        if (damage is null) return true;
+        if (body is not null && RecordCode.PayloadChecksum(place, entry.ToBytes(), body) == checksum) return true;
+        string damage = body is null ? "the payload is missing" : "the payload does not match its checksum";
         Repair(objectId, place >> 32, new Dictionary<long, string> { [place] = damage });
         payload = default;
         throw PostgresFaults.Of(JournalFault.DamagedRecord, _link.Store, $"entry {entry} of object {objectId}: {damage}");

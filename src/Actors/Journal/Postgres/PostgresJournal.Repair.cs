@@ -29,7 +29,8 @@ public sealed partial class PostgresJournal
         var quarantined = new List<QuarantinedRecord>();
         using var transaction = connection.BeginTransaction();
         // Dropped meanwhile, and perhaps made anew: nothing of what was seen is left.
-        if (connection.Scalar("SELECT epoch FROM object WHERE id = $1 AND hash = $2 FOR UPDATE", objectNumber, objectId.ToBytes()) is not long epoch) return quarantined;
+        object? locked = connection.Scalar("SELECT epoch FROM object WHERE id = $1 AND hash = $2 FOR UPDATE", objectNumber, objectId.ToBytes());
+        if (locked is not long epoch) return quarantined;
         IndexScan scan;
         IndexCounts counts;
         using (var index = new PostgresIndex(connection, objectId, withPayloads: false, inTransaction: true))
@@ -73,13 +74,16 @@ public sealed partial class PostgresJournal
         if (!isHeldHere) epoch = new((long)connection.Scalar("SELECT nextval('epoch')")!);
         long from = RecordCode.Place(number, 0), to = RecordCode.Place(number + 1, 0);
         // Never lower than it was: a number is not given twice, so nothing old can be taken for something new.
-        long last = connection.Scalar("SELECT max(place) FROM entry WHERE place >= $1 AND place < $2", from, to) is long place ? RecordCode.Number(place) + 1 : 0;
+        object? highest = connection.Scalar("SELECT max(place) FROM entry WHERE place >= $1 AND place < $2", from, to);
+        long last = highest is long place ? RecordCode.Number(place) + 1 : 0;
         long next = Math.Max(Math.Max(counts.Next, last), isHeldHere ? held!.Next : 0);
-        long bytes = Sum(connection, $"length(prev) + length(tags) + {JournalEntry.OverheadBytes}", "entry", from, to) + Sum(connection, "length(body)", "payload", from, to);
+        long bytes = Sum(connection, $"length(prev) + length(tags) + {JournalEntry.OverheadBytes}", "entry", from, to)
+            + Sum(connection, "length(body)", "payload", from, to);
         connection.Execute("UPDATE object SET epoch = $2, entries = $3, next = $4, frontier = $5, bytes = $6 WHERE id = $1",
             number, epoch.Number, scan.Intact, next, FrontierCode.Write(objectId, scan.Intact, scan.Frontier), bytes);
+        if (!isHeldHere) return;
         // If this is not committed, the next write of ours finds that something has changed, and is fenced.
-        if (isHeldHere) _held.TryUpdate(objectId, new(number, objectId, epoch, scan.Intact, next, scan.Frontier, bytes, held!.AnyQuarantined || anyQuarantined), held);
+        _held.TryUpdate(objectId, new(number, objectId, epoch, scan.Intact, next, scan.Frontier, bytes, held!.AnyQuarantined || anyQuarantined), held);
     }
 
     private static long Sum(NpgsqlConnection connection, string what, string table, long from, long to) =>
@@ -94,7 +98,8 @@ public sealed partial class PostgresJournal
         while (rows.Read())
         {
             if (rows.GetFieldValue<byte[]>(0) is not { Length: ContentHash.SizeBytes } objectId) continue;
-            ContentHash? entry = !rows.IsDBNull(1) && rows.GetFieldValue<byte[]>(1) is { Length: ContentHash.SizeBytes } hash ? ContentHash.FromDigest(hash) : null;
+            byte[]? hash = rows.IsDBNull(1) ? null : rows.GetFieldValue<byte[]>(1);
+            ContentHash? entry = hash is { Length: ContentHash.SizeBytes } ? ContentHash.FromDigest(hash) : null;
             records.Add(new(ContentHash.FromDigest(objectId), entry, rows.GetString(2)));
         }
         return records;

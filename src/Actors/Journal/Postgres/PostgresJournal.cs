@@ -100,17 +100,32 @@ public sealed partial class PostgresJournal : IJournal, IServerStore
         catch (PostgresException e) when (e.SqlState == PostgresErrorCodes.LockNotAvailable)
         {
             // Its writer stopped in the middle of a transaction: paused, or cut off without the server's noticing. If it wakes, it finds its connection gone.
-            connection.Execute("SELECT pg_terminate_backend(a.pid) FROM object o JOIN pg_stat_activity a ON a.application_name = o.holder WHERE o.hash = $1 AND o.holder <> $2", hash, _link.WriterName);
+            connection.Execute(
+                "SELECT pg_terminate_backend(a.pid) FROM object o JOIN pg_stat_activity a ON a.application_name = o.holder "
+                    + "WHERE o.hash = $1 AND o.holder <> $2",
+                hash,
+                _link.WriterName);
             throw;   // tried again
         }
 
         (HeldObject, bool)? Row(string sql, params object[] parameters)
         {
-            using var command = connection.Command($"{sql} RETURNING id, epoch, entries, next, frontier, bytes, EXISTS (SELECT FROM quarantine q WHERE q.object = $1)", parameters);
+            using var command = connection.Command(
+                $"{sql} RETURNING id, epoch, entries, next, frontier, bytes, EXISTS (SELECT FROM quarantine q WHERE q.object = $1)",
+                parameters);
             using var row = command.ExecuteReader();
             if (!row.Read()) return null;
             var counts = IndexCounts.Read(objectId, row.GetInt64(2), row.GetInt64(3), row.GetFieldValue<byte[]>(4));
-            return (new(row.GetInt64(0), objectId, new(row.GetInt64(1)), counts.Entries, counts.Next, counts.Frontier, row.GetInt64(5), row.GetBoolean(6)), counts.Trusted);
+            var stored = new HeldObject(
+                Id: row.GetInt64(0),
+                objectId,
+                new Epoch(row.GetInt64(1)),
+                counts.Entries,
+                counts.Next,
+                counts.Frontier,
+                Bytes: row.GetInt64(5),
+                AnyQuarantined: row.GetBoolean(6));
+            return (stored, counts.Trusted);
         }
     }
 
@@ -160,8 +175,10 @@ public sealed partial class PostgresJournal : IJournal, IServerStore
     private static Dictionary<(long Object, ContentHash Entry), long> Find(NpgsqlConnection connection, HashSet<(long Object, ContentHash Entry)> names)
     {
         var found = new Dictionary<(long, ContentHash), long>();
-        using var command = connection.Command("SELECT e.place, e.hash FROM unnest($1, $2) AS w (object, hash) JOIN entry e ON e.place >> 32 = w.object AND e.hash = w.hash",
-            names.Select(n => n.Object).ToArray(), names.Select(n => n.Entry.ToBytes()).ToArray());
+        using var command = connection.Command(
+            "SELECT e.place, e.hash FROM unnest($1, $2) AS w (object, hash) JOIN entry e ON e.place >> 32 = w.object AND e.hash = w.hash",
+            names.Select(n => n.Object).ToArray(),
+            names.Select(n => n.Entry.ToBytes()).ToArray());
         using var rows = command.ExecuteReader();
         while (rows.Read())
         {
@@ -230,7 +247,8 @@ public sealed partial class PostgresJournal : IJournal, IServerStore
         using var transaction = connection.BeginTransaction();
         byte[] hash = o.Hash.ToBytes();
         // No row: an earlier try has taken effect.
-        if (connection.Scalar("SELECT epoch FROM object WHERE hash = $1 FOR UPDATE", hash) is long epoch && epoch != o.Epoch.Number) throw PostgresFaults.Fenced(o.Hash, _link.Store);
+        object? locked = connection.Scalar("SELECT epoch FROM object WHERE hash = $1 FOR UPDATE", hash);
+        if (locked is long epoch && epoch != o.Epoch.Number) throw PostgresFaults.Fenced(o.Hash, _link.Store);
         foreach (string table in new[] { "entry", "payload" })
             connection.Execute($"DELETE FROM {table} WHERE place >= $1 AND place < $2", RecordCode.Place(o.Id, 0), RecordCode.Place(o.Id + 1, 0));
         connection.Execute("DELETE FROM quarantine WHERE object = $1", hash);

@@ -51,7 +51,8 @@ internal sealed class PostgresLink : IDisposable
     internal void Opened() => _patience = _settings.GiveUpAfter;
 
     /// <summary>What the server calls the writing connection, so that who takes over can end it. Differs with each journal that is opened.</summary>
-    internal string WriterName { get; } = $"hhs-writer {Environment.ProcessId} {Convert.ToHexString(System.Security.Cryptography.RandomNumberGenerator.GetBytes(8))}";
+    internal string WriterName { get; } =
+        $"hhs-writer {Environment.ProcessId} {Convert.ToHexString(System.Security.Cryptography.RandomNumberGenerator.GetBytes(8))}";
 
     /// <summary>Works on the writing connection. The caller sees to it that one does at a time.</summary>
     internal T Write<T>(Func<NpgsqlConnection, T> work) => Patiently(() =>
@@ -178,7 +179,8 @@ internal sealed class PostgresLink : IDisposable
             // What our last connection left unfinished ends now, not when its server notices that nobody is there.
             if (_connectedBefore)
             {
-                using var end = new NpgsqlCommand("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = $1 AND pid <> pg_backend_pid()", connection) { Parameters = { new() { Value = WriterName } } };
+                const string Sql = "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = $1 AND pid <> pg_backend_pid()";
+                using var end = new NpgsqlCommand(Sql, connection) { Parameters = { new() { Value = WriterName } } };
                 end.ExecuteNonQuery();
             }
         }
@@ -225,7 +227,8 @@ internal sealed class PostgresLink : IDisposable
         """
         SELECT set_config('search_path', $1, false), set_config('lock_timeout', $2, false), set_config('client_min_messages', 'warning', false),
             set_config('enable_seqscan', 'off', false), set_config('enable_hashjoin', 'off', false), set_config('enable_mergejoin', 'off', false),
-            set_config('synchronous_commit', CASE current_setting('synchronous_commit') WHEN 'off' THEN 'on' ELSE current_setting('synchronous_commit') END, false)
+            set_config('synchronous_commit',
+                CASE current_setting('synchronous_commit') WHEN 'off' THEN 'on' ELSE current_setting('synchronous_commit') END, false)
         """, _settings.Schema, ((long)_settings.LockPatience.TotalMilliseconds).ToString(CultureInfo.InvariantCulture));
 
     /// <summary>Lets whoever waits for the server give up.</summary>

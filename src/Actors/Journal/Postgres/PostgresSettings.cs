@@ -17,7 +17,7 @@ public sealed partial record PostgresSettings
     /// <summary>How long a transaction of another writer may hold up who acquires its object; then its connection is ended.</summary>
     public TimeSpan LockPatience { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>The connection string as whoever uses it is to have it: with a bound for its pool, and of several servers for the one that takes writes.</summary>
+    /// <summary>The connection string to use: its pool is bounded, and of several servers it asks for the one that takes writes.</summary>
     internal string BoundedConnectionString
     {
         get
