@@ -22,12 +22,15 @@ public static class ClusterNode
 
     /// <summary>The configuration of an actor system in which a node of a cluster is to run, with the defaults of all keys.</summary>
     /// <remarks>
-    /// For <c>ActorSystem.Create(name, config)</c> or <c>BootstrapSetup.Create().WithConfig(config)</c>. With <c>hhs.cluster.tls</c> the nodes talk under TLS and let in those alone whom
-    /// the authority of that section vouches for; the certificates are read by the time this returns. No other Setup is needed.
+    /// For <c>ActorSystem.Create(name, config)</c> or <c>BootstrapSetup.Create().WithConfig(config)</c>. No other Setup is needed.
+    /// With <c>hhs.cluster.tls</c>, the nodes talk under TLS, and let in only nodes that the authority of that section vouches for.
+    /// The certificates are read by the time this returns.
     /// </remarks>
     /// <param name="own">Where the cluster is: <c>hhs.cluster.listen</c> and <c>seeds</c>, or <c>akka.remote</c> and <c>akka.cluster.seed-nodes</c>.</param>
     /// <param name="system">What the actor systems of all nodes are called.</param>
-    /// <exception cref="ConfigurationException">A key of <c>hhs.cluster</c> is not known, a certificate cannot be used, or a seed node has the scheme of a cluster with TLS where there is none, or the reverse.</exception>
+    /// <exception cref="ConfigurationException">
+    /// A key of <c>hhs.cluster</c> is unknown, a certificate cannot be used, or a seed node's scheme does not match whether there is TLS.
+    /// </exception>
     public static Config Configure(Config own, string system = "hhs") => ClusterConfiguration.Of(own, Reference.WithFallback(HhsSettings.Reference), system);
 
     /// <summary>The same settings for a node whose objects are spread over the cluster of its actor system.</summary>
@@ -36,7 +39,11 @@ public static class ClusterNode
     public static HhsSettings Join(HhsSettings settings)
     {
         if (settings.Store is null && settings.Journal is { Provider: JournalProvider.AkkaPersistence, IsShared: false })
-            throw new ConfigurationException($"hhs.journal.akka-persistence: nodes of a cluster share a store, which is PostgreSQL; {settings.Journal.AkkaPersistence} is one process's alone");
+        {
+            throw new ConfigurationException(
+                "hhs.journal.akka-persistence: nodes of a cluster share a store, which is PostgreSQL; "
+                + $"{settings.Journal.AkkaPersistence} is one process's alone");
+        }
         if (settings.Store is null && !settings.Journal.IsShared)
             throw new ConfigurationException("hhs.journal.provider: nodes of a cluster share a store, which is PostgreSQL; a data folder is one node's alone");
         if (settings.Identity is null && settings.IdentityPath is null)

@@ -37,7 +37,8 @@ public sealed record ClusterStatus(Address Self, IReadOnlyList<ClusterMember> Me
         {
             bool reachable = !state.Unreachable.Contains(m);
             var stats = reachable ? await StatsAsync(system, m.Address).ConfigureAwait(false) : null;
-            return new ClusterMember(m.Address, m.UniqueAddress.Uid, m.Status, [.. m.Roles.Order(StringComparer.Ordinal)], reachable, stats?.Count, stats?.Values.Sum());
+            var roles = m.Roles.Order(StringComparer.Ordinal);
+            return new ClusterMember(m.Address, m.UniqueAddress.Uid, m.Status, [.. roles], reachable, stats?.Count, stats?.Values.Sum());
         })).ConfigureAwait(false);
         return new(cluster.SelfAddress, members, state.Leader, members.FirstOrDefault(m => m.Status is MemberStatus.Up or MemberStatus.Leaving)?.Address);
     }
@@ -57,7 +58,9 @@ public sealed record ClusterStatus(Address Self, IReadOnlyList<ClusterMember> Me
         string region = ClusterSharding.Get(system).ShardRegion(ClusterObjectsActor.ShardType).Path.ToStringWithoutAddress();
         try
         {
-            return (await system.ActorSelection($"{node}{region}").Ask<ShardRegionStats>(GetShardRegionStats.Instance, AnswerWithin).ConfigureAwait(false)).Stats;
+            var there = system.ActorSelection($"{node}{region}");
+            var answer = await there.Ask<ShardRegionStats>(GetShardRegionStats.Instance, AnswerWithin).ConfigureAwait(false);
+            return answer.Stats;
         }
         catch (AskTimeoutException)
         {

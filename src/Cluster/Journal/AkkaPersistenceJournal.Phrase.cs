@@ -20,7 +20,9 @@ internal sealed partial class AkkaPersistenceJournal : IKeepsPhrase
             // Prepared before the comparison: a change that comes in between has taken the event's number.
             var table = _table.Prepare(changes);
             byte[]? now = _table.Find(SettingPrefix + name);
-            bool isAsBefore = before is null ? now is null : now is not null && now.AsSpan().SequenceEqual(before);
+            bool isAsBefore = before is null
+                ? now is null
+                : now is not null && now.AsSpan().SequenceEqual(before);
             return new(isAsBefore ? [table] : [], [], () =>
             {
                 isStored = true;

@@ -12,7 +12,8 @@ internal sealed partial class AkkaPersistenceJournal
     public IReadOnlyList<NumberedObject> ObjectsFrom(long number)
     {
         _table.Refresh();
-        return [.. _table.Rows(ObjectPrefix).Select(r => new NumberedObject(NumberOf(r.Value), ContentHash.Parse(r.Key.AsSpan(ObjectPrefix.Length)))).Where(o => o.Number >= number).OrderBy(o => o.Number)];
+        var all = _table.Rows(ObjectPrefix).Select(r => new NumberedObject(NumberOf(r.Value), ContentHash.Parse(r.Key.AsSpan(ObjectPrefix.Length))));
+        return [.. all.Where(o => o.Number >= number).OrderBy(o => o.Number)];
     }
 
     /// <inheritdoc/>
@@ -125,10 +126,9 @@ internal sealed partial class AkkaPersistenceJournal
         if (!Latest(objectId).TryFind(entry, out long number, out long at)) return false;
         var events = _streams.Read(Payloads(objectId), at, at).Events;
         bool isThere = (events.Count > 0 ? PayloadEvents.Read(events[0]) : []).TryGetValue(number, out var found);
-        string? damage = !isThere ? "the payload is missing"
-            : RecordCode.PayloadChecksum(number, entry.ToBytes(), found.Body) != found.Checksum ? "the payload does not match its checksum" : null;
         payload = found.Body;
-        if (damage is null) return true;
+        if (isThere && RecordCode.PayloadChecksum(number, entry.ToBytes(), found.Body) == found.Checksum) return true;
+        string damage = isThere ? "the payload does not match its checksum" : "the payload is missing";
         Repair(objectId, new Dictionary<long, string> { [number] = damage });
         payload = default;
         throw PostgresFaults.Of(JournalFault.DamagedRecord, _system.Store, $"entry {entry} of object {objectId}: {damage}");

@@ -36,12 +36,19 @@ internal sealed partial class AkkaPersistenceJournal
 
         // A writer elsewhere has in memory what does not count any more: it is fenced. A writer here learns by its own reading.
         bool isHeld = _held.TryGetValue(id, out var epoch) && (log.Head.Epoch == epoch.Number || !log.IsTrusted);
-        var head = new Head(isHeld ? epoch.Number : log.Last + 1, scan.Intact, Math.Max(log.Head.Next, log.Rows.Select(r => r.Place + 1).DefaultIfEmpty().Max()),
-            BytesOf(id, log, state), Math.Max(log.Head.Payloads, _streams.Last(Payloads(id))), scan.Frontier, NewMark());
+        var head = new Head(
+            Epoch: isHeld ? epoch.Number : log.Last + 1,
+            Entries: scan.Intact,
+            Next: Math.Max(log.Head.Next, log.Rows.Select(r => r.Place + 1).DefaultIfEmpty().Max()),
+            Bytes: BytesOf(id, log, state),
+            Payloads: Math.Max(log.Head.Payloads, _streams.Last(Payloads(id))),
+            Frontier: scan.Frontier,
+            Mark: NewMark());
         SharedTable.Change[] changes = [.. quarantined.Select((record, i) => new SharedTable.Change(
             QuarantineKey(id) + string.Create(CultureInfo.InvariantCulture, $"{log.Last + 1:D19}/{i:D9}"), Write(record)))];
         var table = changes.Length > 0 ? _table.Prepare(changes) : null;
-        return new([.. table is null ? [] : new[] { table }, Event(id, log.Last + 1, IndexEvents.Condemned, head, [.. scan.Found.Select(f => f.Place)])], [id], () =>
+        var condemnation = Event(id, log.Last + 1, IndexEvents.Condemned, head, [.. scan.Found.Select(f => f.Place)]);
+        return new(table is null ? [condemnation] : [table, condemnation], [id], () =>
         {
             if (table is not null) _table.Stored(table, changes);
             state.Advance(log.Last + 1, head);
@@ -67,7 +74,8 @@ internal sealed partial class AkkaPersistenceJournal
         return rows.Where(row => Read(commit.Id, row.Value).Entry is { } entry && added.Contains(entry)).Select(row => new SharedTable.Change(row.Key, null));
     }
 
-    private static byte[] Write(QuarantinedRecord record) => [.. record.Entry is { } entry ? entry.ToBytes() : new byte[ContentHash.SizeBytes], .. Encoding.UTF8.GetBytes(record.Reason)];
+    private static byte[] Write(QuarantinedRecord record) =>
+        [.. record.Entry is { } entry ? entry.ToBytes() : new byte[ContentHash.SizeBytes], .. Encoding.UTF8.GetBytes(record.Reason)];
 
     private static QuarantinedRecord Read(ContentHash id, byte[] value)
     {
@@ -81,7 +89,11 @@ internal sealed partial class AkkaPersistenceJournal
         get
         {
             _table.Refresh();
-            return [.. _table.Rows(QuarantinePrefix).Select(row => Read(ContentHash.Parse(row.Key.AsSpan(QuarantinePrefix.Length, ContentHash.TextLength)), row.Value))];
+            return
+            [
+                .. _table.Rows(QuarantinePrefix)
+                    .Select(row => Read(ContentHash.Parse(row.Key.AsSpan(QuarantinePrefix.Length, ContentHash.TextLength)), row.Value)),
+            ];
         }
     }
 

@@ -13,8 +13,8 @@ namespace Hhs.Cluster.Journal;
 /// <remarks>
 /// An object's log is a persistent stream; its payloads are a second one, so that opening the object does not read them. Who writes is decided by
 /// the database, which takes a number of a stream once: acquiring an object appends to its stream, so whoever had it writes, next time,
-/// a number that is taken. All that a commit writes goes to the plugin as one request, which Akka.Persistence.Sql makes one transaction; Akka's journals in general promise that of one
-/// stream only, so no other plugin is accepted.
+/// a number that is taken. A commit goes to the plugin as one request, which Akka.Persistence.Sql makes one transaction.
+/// Akka's journals in general promise that for one stream only, so no other plugin is accepted.
 /// What differs from the other stores: listing objects asks for each that this process does not hold, and the first append to an object, or the first
 /// question whether it has an entry, reads its index; an object that was acquired and never written leaves an event behind.
 /// Source: docs/decisions/051-akka-persistence-journal.md.
@@ -135,7 +135,8 @@ internal sealed partial class AkkaPersistenceJournal : IServerStore
     {
         var commits = new Dictionary<ContentHash, ObjectCommit>();
         var inOrder = new List<ObjectCommit>();
-        AcquireAtOnce([.. batches.Where(b => b.Epoch == Epoch.OfTheProcess && b.Entries.Count > 0 && !_held.ContainsKey(b.ObjectId)).Select(b => b.ObjectId).Distinct()]);
+        var notAcquired = batches.Where(b => b.Epoch == Epoch.OfTheProcess && b.Entries.Count > 0 && !_held.ContainsKey(b.ObjectId));
+        AcquireAtOnce([.. notAcquired.Select(b => b.ObjectId).Distinct()]);
         foreach (var batch in batches)
         {
             if (batch.Entries.Count == 0) continue;
@@ -200,7 +201,8 @@ internal sealed partial class AkkaPersistenceJournal : IServerStore
     /// <summary>Plan of a commit: its additions, the objects that it is about, and what to do when it is stored. The last addition carries a mark.</summary>
     private sealed record Plan(IReadOnlyList<Addition> Additions, IReadOnlyList<ContentHash> Objects, Action Stored);
 
-    // Prepared anew for each try. What is refused may be so since somebody was faster: then preparing finds out whether the object is still ours. Or the answer was lost.
+    // A commit is prepared anew for each try. It may be refused because another node was faster: preparing then finds out whether the object is still ours.
+    // It may also have taken effect, and only the answer was lost.
     private void Commit(Func<Plan> prepare)
     {
         long started = Stopwatch.GetTimestamp();
@@ -240,10 +242,12 @@ internal sealed partial class AkkaPersistenceJournal : IServerStore
                 var (last, head) = Stands(objectId);
                 if (head.Epoch != epoch.Number) throw Fenced(objectId);
                 (index, payloads) = (last + 1, head.Payloads + 1);
-                SharedTable.Change[] changes = [new(ObjectKey(objectId), null), .. _table.Rows(QuarantineKey(objectId)).Select(r => new SharedTable.Change(r.Key, null))];
+                var quarantined = _table.Rows(QuarantineKey(objectId)).Select(r => new SharedTable.Change(r.Key, null));
+                SharedTable.Change[] changes = [new(ObjectKey(objectId), null), .. quarantined];
                 var table = _table.Prepare(changes);
-                return new([new(Payloads(objectId), payloads, [new(IndexEvents.Dropped, [])]), Event(objectId, index, IndexEvents.Dropped, Head.Of(payloads) with { Epoch = index, Mark = NewMark() }), table],
-                    [objectId], () => _table.Stored(table, changes));
+                var endOfPayloads = new Addition(Payloads(objectId), payloads, [new(IndexEvents.Dropped, [])]);
+                var endOfIndex = Event(objectId, index, IndexEvents.Dropped, Head.Of(payloads) with { Epoch = index, Mark = NewMark() });
+                return new([endOfPayloads, endOfIndex, table], [objectId], () => _table.Stored(table, changes));
             });
             _held.TryRemove(objectId, out _);
             _states.Forget(objectId);

@@ -31,20 +31,28 @@ internal sealed class IndexRecord(long number, byte[] hash, byte[] payloadHash, 
 
 /// <summary>The events of an object's own stream: bytes of the manifests <c>acquired-1</c>, <c>entries-1</c>, <c>condemned-1</c>, <c>dropped-1</c>.</summary>
 /// <remarks>
-/// Shape: the head, sealed by a checksum; then, of entries, records with a length in front and a checksum (<see cref="RecordCode"/>) each, so that one damaged record
-/// costs no other; of condemned, arrival numbers and a checksum. A change of a shape is a new manifest, read one release before it is written.
+/// Shape: the head, sealed by a checksum. In an event of entries, records follow, each with a length and a checksum (<see cref="RecordCode"/>).
+/// So one damaged record costs no other. In an event of condemned records, arrival numbers and a checksum follow.
+/// A new shape gets a new manifest, which is read one release before it is written.
 /// </remarks>
 internal static class IndexEvents
 {
     internal const string Acquired = "acquired-1", Entries = "entries-1", Condemned = "condemned-1", Dropped = "dropped-1";
 
-    internal static StoredEvent Write(ContentHash objectId, EventPlace place, Head head, IReadOnlyList<IndexRecord>? entries = null, IReadOnlyCollection<long>? condemned = null)
+    internal static StoredEvent Write(
+        ContentHash objectId,
+        EventPlace place,
+        Head head,
+        IReadOnlyList<IndexRecord>? entries = null,
+        IReadOnlyCollection<long>? condemned = null)
     {
         var to = new EventWriter().Put(head.Epoch).Put(head.Entries).Put(head.Next).Put(head.Bytes).Put(head.Payloads).Put(head.Mark)
             .Put(FrontierCode.Write(objectId, head.Entries, head.Frontier)).Seal(place);
         foreach (var row in entries ?? [])
         {
-            byte[] record = new EventWriter().Put(row.Place).Put(row.Payload).Put(row.Hash).Put(row.PayloadHash).Put(row.Prev).Put(row.Tags).Put(row.Checksum).ToArray();
+            byte[] record = new EventWriter()
+                .Put(row.Place).Put(row.Payload).Put(row.Hash).Put(row.PayloadHash).Put(row.Prev).Put(row.Tags).Put(row.Checksum)
+                .ToArray();
             to.Put(record);
         }
         if (condemned is null) return new(place.Manifest, to.ToArray());

@@ -46,11 +46,17 @@ internal sealed class ObjectCommit
         var before = entry.Header.PrevEntryHashes;
         long[] numbers = new long[before.Count];
         for (int i = 0; i < numbers.Length; i++)
-            numbers[i] = _numbers.TryGetValue(before[i], out long own) ? own : _state.Names.TryGetValue(before[i], out var known) ? known.Number : throw JournalException.MissingPredecessor(_state.Id, entry.Entry, before[i]);
+        {
+            if (_numbers.TryGetValue(before[i], out long own)) numbers[i] = own;
+            else if (_state.Names.TryGetValue(before[i], out var known)) numbers[i] = known.Number;
+            else throw JournalException.MissingPredecessor(_state.Id, entry.Entry, before[i]);
+        }
         byte[] room = new byte[numbers.Length * 5], hash = entry.Entry.ToBytes(), payloadHash = entry.Header.PayloadHash.ToBytes(), tags = entry.Tags.ToArray();
         byte[] prev = room[..RecordCode.WritePrev(number, numbers, room)];
         PayloadEvents.Add(_together, number, hash, entry.Payload.Span);
-        _added.Add((entry.Header, new(number, hash, payloadHash, prev, tags, RecordCode.Checksum(_state.Id, number, hash, payloadHash, prev, tags), _before.Payloads + _payloads.Count + 1)));
+        long checksum = RecordCode.Checksum(_state.Id, number, hash, payloadHash, prev, tags);
+        long payloadEvent = _before.Payloads + _payloads.Count + 1;
+        _added.Add((entry.Header, new(number, hash, payloadHash, prev, tags, checksum, payloadEvent)));
         if ((_bytesTogether += entry.Payload.Length) >= PayloadEvents.BytesTogether) EndPayloads();
         _numbers.Add(entry.Entry, number);
         _tips.ExceptWith(before);
@@ -76,7 +82,11 @@ internal sealed class ObjectCommit
             Frontier = FrontierCode.Bounded(_tips), Mark = mark,
         };
         var place = new EventPlace(_index, _last + 1, IndexEvents.Entries);
-        return [new(_payloadStream, head.Payloads + 1, [.. _payloads]), new(_index, _last + 1, [IndexEvents.Write(_state.Id, place, _after, [.. _added.Select(a => a.Record)])])];
+        return
+        [
+            new(_payloadStream, head.Payloads + 1, [.. _payloads]),
+            new(_index, _last + 1, [IndexEvents.Write(_state.Id, place, _after, [.. _added.Select(a => a.Record)])]),
+        ];
     }
 
     /// <summary>It is stored: the state is what it is now.</summary>

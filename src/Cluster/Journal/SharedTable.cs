@@ -5,8 +5,9 @@ namespace Hhs.Cluster.Journal;
 /// <summary>Key-value table of a store, beside its objects' logs: settings, the list of objects, the quarantine.</summary>
 /// <remarks>
 /// One stream that all nodes append to: whoever writes on top of what it has not seen is refused by the database, reads on, and tries again. The contents
-/// are in memory; reading them takes what others have added since. Once most of the stream is outdated, somebody writes the whole table into it, and what was before is
-/// deleted. Shape of <c>changes-1</c> and of <c>table-1</c>: a mark, a count, then key, whether it has a value, value; sealed by a checksum.
+/// are in memory; reading them takes what others have added since.
+/// Once most of the stream is outdated, a node writes the whole table into it, and the earlier events are deleted.
+/// Shape of <c>changes-1</c> and of <c>table-1</c>: a mark, a count, then key, whether it has a value, value; sealed by a checksum.
 /// </remarks>
 internal sealed class SharedTable(Streams streams, string stream, Func<long> newMark, string store)
 {
@@ -57,8 +58,9 @@ internal sealed class SharedTable(Streams streams, string stream, Func<long> new
             byte[] value = from.Bytes().ToArray();
             changes.Add(new(key, hasValue ? value : null));
         }
-        bool isKnown = e.Manifest is Changes or Whole;
-        return isKnown && from.IsSealed(new(stream, e.Sequence, e.Manifest)) ? changes : throw Damaged(e.Sequence, isKnown ? "it does not match its checksum" : "it is of no kind that is known here");
+        if (e.Manifest is not (Changes or Whole)) throw Damaged(e.Sequence, "it is of no kind that is known here");
+        if (!from.IsSealed(new(stream, e.Sequence, e.Manifest))) throw Damaged(e.Sequence, "it does not match its checksum");
+        return changes;
     }
 
     private void Apply(long sequence, IEnumerable<Change> changes, bool isWhole)
@@ -73,8 +75,10 @@ internal sealed class SharedTable(Streams streams, string stream, Func<long> new
         _sinceWhole = isWhole ? 0 : _sinceWhole + 1;
     }
 
-    private JournalException Damaged(long sequence, string what) => new(JournalFault.Corrupt,
-        $"The journal in {store}: event {sequence} of {stream}, which has the settings and the list of objects, cannot be used: {what}. Restore it from a backup of the database.");
+    private JournalException Damaged(long sequence, string what) => new(
+        JournalFault.Corrupt,
+        $"The journal in {store}: event {sequence} of {stream}, which has the settings and the list of objects, cannot be used: {what}. "
+            + "Restore it from a backup of the database.");
 
     internal byte[]? Find(string key)
     {
@@ -84,7 +88,11 @@ internal sealed class SharedTable(Streams streams, string stream, Func<long> new
     /// <summary>The rows whose keys start with a prefix, in ordinal order.</summary>
     internal KeyValuePair<string, byte[]>[] Rows(string prefix)
     {
-        lock (_lock) return [.. _rows.SkipWhile(r => string.CompareOrdinal(r.Key, prefix) < 0).TakeWhile(r => r.Key.StartsWith(prefix, StringComparison.Ordinal))];
+        lock (_lock)
+        {
+            var fromPrefix = _rows.SkipWhile(r => string.CompareOrdinal(r.Key, prefix) < 0);
+            return [.. fromPrefix.TakeWhile(r => r.Key.StartsWith(prefix, StringComparison.Ordinal))];
+        }
     }
 
     /// <summary>The number of the event that comes next, as far as is known.</summary>

@@ -36,14 +36,22 @@ internal sealed class Streams(JournalSystem system, TimeSpan giveUpAfter)
     internal long Last(string stream) => Read(stream, 1, 0).Last;
 
     /// <summary>The events of a stream that are there, from one number to another.</summary>
-    internal (List<Numbered> Events, long Last) Read(string stream, long from = 1, long to = long.MaxValue) =>
-        Patiently(() => Ask<(List<Numbered>, long)>(done => Akka.Actor.Props.Create(() => new Reading(done)), to_ => new ReplayMessages(from, to, to - from == long.MaxValue ? long.MaxValue : Math.Max(0, to - from + 1), stream, to_)));
+    internal (List<Numbered> Events, long Last) Read(string stream, long from = 1, long to = long.MaxValue)
+    {
+        long most = to - from == long.MaxValue ? long.MaxValue : Math.Max(0, to - from + 1);
+        return Patiently(() => Ask<(List<Numbered>, long)>(
+            done => Akka.Actor.Props.Create(() => new Reading(done)),
+            reader => new ReplayMessages(from, to, most, stream, reader)));
+    }
 
     /// <summary>Appends to several streams, all or nothing. Null if it is done, else why it is not, or not known to be.</summary>
     internal Exception? Write(IEnumerable<Addition> additions)
     {
-        var writes = additions.Select(addition => new AtomicWrite(addition.Events
-            .Select((e, i) => (IPersistentRepresentation)new Persistent(e, addition.Sequence + i, addition.Stream, writerGuid: "hhs")).ToImmutableList())).ToArray();
+        AtomicWrite[] writes = [.. additions.Select(addition =>
+        {
+            var events = addition.Events.Select((e, i) => new Persistent(e, addition.Sequence + i, addition.Stream, writerGuid: "hhs"));
+            return new AtomicWrite(events.ToImmutableList<IPersistentRepresentation>());
+        })];
         try
         {
             Ask<bool>(done => Akka.Actor.Props.Create(() => new Writing(done)), to => new WriteMessages(writes, to, 0));
@@ -56,7 +64,8 @@ internal sealed class Streams(JournalSystem system, TimeSpan giveUpAfter)
     }
 
     /// <summary>Forgets the events of a stream up to a number; the numbers are not given again.</summary>
-    internal void Delete(string stream, long upTo) => Patiently(() => Ask<bool>(done => Akka.Actor.Props.Create(() => new Deleting(done)), to => new DeleteMessagesTo(stream, upTo, to)));
+    internal void Delete(string stream, long upTo) =>
+        Patiently(() => Ask<bool>(done => Akka.Actor.Props.Create(() => new Deleting(done)), to => new DeleteMessagesTo(stream, upTo, to)));
 
     /// <summary>Pauses before something is tried again; throws what it failed with where that is of no use, or the patience is at its end.</summary>
     internal void Pause(Exception failure, long started, ref TimeSpan pause)
@@ -133,7 +142,11 @@ internal sealed class Streams(JournalSystem system, TimeSpan giveUpAfter)
 
     private static IEnumerable<Exception> Causes(Exception? failure)
     {
-        for (; failure is not null; failure = failure is AggregateException { InnerExceptions: [var first, ..] } ? first : failure.InnerException) yield return failure;
+        while (failure is not null)
+        {
+            yield return failure;
+            failure = failure is AggregateException { InnerExceptions: [var first, ..] } ? first : failure.InnerException;
+        }
     }
 
     private static readonly TimeSpan LongestPause = TimeSpan.FromMilliseconds(500);   // a server that is back is found within a second
@@ -172,7 +185,11 @@ internal sealed class Streams(JournalSystem system, TimeSpan giveUpAfter)
         public Reading(TaskCompletionSource<(List<Numbered>, long)> done) : base(done)
         {
             var events = new List<Numbered>();
-            Receive<ReplayedMessage>(replayed => events.Add(replayed.Persistent is { Payload: StoredEvent e } ? new(replayed.Persistent.SequenceNr, e.Manifest, e.Bytes) : new(replayed.Persistent.SequenceNr, "", [])));
+            Receive<ReplayedMessage>(replayed =>
+            {
+                long sequence = replayed.Persistent.SequenceNr;
+                events.Add(replayed.Persistent is { Payload: StoredEvent e } ? new(sequence, e.Manifest, e.Bytes) : new(sequence, "", []));
+            });
             Receive<RecoverySuccess>(success => End((events, success.HighestSequenceNr)));
             Receive<ReplayMessagesFailure>(failure => Fail(failure.Cause));
         }

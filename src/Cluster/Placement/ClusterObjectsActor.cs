@@ -22,7 +22,8 @@ internal sealed class ClusterObjectsActor : ReceiveActor
         if (ClusterConfiguration.Exposure(Context.System) is { } exposed) Context.GetLogger().Warning(exposed);
         var proxies = Context.ActorOf(SessionProxiesActor.Props(), "session-proxies");
         var topics = Context.ActorOf(TopicsActor.Props(services.Mesh, services.Journal, proxies, settings), "topics");
-        var registry = Context.ActorOf(ObjectsActor.Props(services with { Mesh = topics, IsShared = true, LeftAfterFenced = settings.LeftAfterFenced }), "registry");
+        var inCluster = services with { Mesh = topics, IsShared = true, LeftAfterFenced = settings.LeftAfterFenced };
+        var registry = Context.ActorOf(ObjectsActor.Props(inCluster), "registry");
         var region = ClusterSharding.Get(Context.System).Start(
             ShardType,
             name => ObjectEntityActor.Props(ObjectMessageExtractor.IdOf(name), registry, topics, proxies),
@@ -32,7 +33,10 @@ internal sealed class ClusterObjectsActor : ReceiveActor
             ObjectEntityActor.GiveUp.Instance);
         Context.ActorOf(SharedSettingsActor.Props(Context.Parent, settings), "shared-settings");
         Context.ActorOf(NodeCountActor.Props(), "members");
-        Context.ActorOf(NodeCompatibilityActor.Props(services.Journal, store => new(services.Identity.KeyId.ToString(), store, settings.NumberOfShards, NodeCompatibility.MessagesVersion)), "kin");
+        var compatibility = NodeCompatibilityActor.Props(
+            services.Journal,
+            store => new(services.Identity.KeyId.ToString(), store, settings.NumberOfShards, NodeCompatibility.MessagesVersion));
+        Context.ActorOf(compatibility, "kin");
         topics.Tell(new TopicsActor.Begin(Context.ActorOf(RemoteSessionsActor.Props(region, topics, settings), "remote-sessions")));
 
         // The object's id depends on its rules, so the other node is told them.

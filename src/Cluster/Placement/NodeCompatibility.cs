@@ -27,5 +27,6 @@ internal sealed record NodeCompatibility(string KeyId, string Store, int Shards,
     public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"hhs-kin-1 {KeyId} {Store} {Shards} {Messages}");
 
     private const int ExcerptMax = 100;
-    private static readonly string[] Names = ["identity (key id)", "store", "number of shards (hhs.cluster.number-of-shards)", "version of the messages between nodes"];
+    private static readonly string[] Names =
+        ["identity (key id)", "store", "number of shards (hhs.cluster.number-of-shards)", "version of the messages between nodes"];
 }

@@ -23,7 +23,8 @@ internal sealed class NodeCompatibilityActor : ReceiveActor, IWithTimers
 
     /// <param name="journal">The store that is to be the others' too.</param>
     /// <param name="ours">What this node has, given the store's name.</param>
-    public static Props Props(IJournal journal, Func<string, NodeCompatibility> ours) => Akka.Actor.Props.Create(() => new NodeCompatibilityActor(journal, ours));
+    public static Props Props(IJournal journal, Func<string, NodeCompatibility> ours) =>
+        Akka.Actor.Props.Create(() => new NodeCompatibilityActor(journal, ours));
 
     public NodeCompatibilityActor(IJournal journal, Func<string, NodeCompatibility> ours)
     {

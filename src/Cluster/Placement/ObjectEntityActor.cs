@@ -12,9 +12,10 @@ namespace Hhs.Cluster.Placement;
 
 /// <summary>Shard entity of an object: while it lives, this node has the object. While the object moves, messages wait here or in the region.</summary>
 /// <remarks>
-/// Phases: Acquiring (the store is asked; what is for the object waits), Hosting, perhaps Losing (another node has taken it), then Leaving (the region wants the object elsewhere, or the node leaves: what was admitted is being stored). The
-/// region starts it anywhere else only when it has stopped. An object that nobody has used for long is left in the same way; what is said meanwhile
-/// waits in the region, which then starts it again.
+/// Phases: Acquiring (the store is asked, and messages wait), Hosting, perhaps Losing (another node has taken the object), then Leaving.
+/// In Leaving, admitted entries are still stored. It begins when the region wants the object elsewhere, or the node leaves.
+/// The region starts the entity elsewhere only after it has stopped here. An object that was unused for long is left in the same way.
+/// Messages that come meanwhile wait in the region, which then starts it again.
 /// </remarks>
 internal sealed class ObjectEntityActor : ReceiveActor, IWithUnboundedStash
 {
@@ -23,7 +24,8 @@ internal sealed class ObjectEntityActor : ReceiveActor, IWithUnboundedStash
     private readonly IActorRef _registry, _topics, _proxies;
     private long _leavingSince;
 
-    public static Props Props(ContentHash id, IActorRef registry, IActorRef topics, IActorRef proxies) => Akka.Actor.Props.Create(() => new ObjectEntityActor(id, registry, topics, proxies));
+    public static Props Props(ContentHash id, IActorRef registry, IActorRef topics, IActorRef proxies) =>
+        Akka.Actor.Props.Create(() => new ObjectEntityActor(id, registry, topics, proxies));
 
     public ObjectEntityActor(ContentHash id, IActorRef registry, IActorRef topics, IActorRef proxies)
     {

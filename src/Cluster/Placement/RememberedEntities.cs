@@ -14,7 +14,10 @@ internal static class RememberedEntities
         var akkas = journal.AkkaPersistence;
         return journal.Provider switch
         {
-            JournalProvider.AkkaPersistence => config.WithFallback(Of(akkas.ProviderName, akkas.Config.GetString(akkas.Plugin + ".connection-string"), akkas.Config.GetString(akkas.Plugin + ".default.schema-name") ?? "")),
+            JournalProvider.AkkaPersistence => config.WithFallback(Of(
+                akkas.ProviderName,
+                akkas.Config.GetString(akkas.Plugin + ".connection-string"),
+                akkas.Config.GetString(akkas.Plugin + ".default.schema-name") ?? "")),
             JournalProvider.PostgreSql => config.WithFallback(Of("PostgreSQL.15", journal.PostgreSql.BoundedConnectionString, journal.PostgreSql.Schema)),
             _ => config,
         };
@@ -34,11 +37,18 @@ internal static class RememberedEntities
               {{more}}
             }
             """;
+        string journalSection = Section(
+            "journal.table-name = sharding_event\ntag.table-name = sharding_tag\nmetadata.table-name = sharding_metadata",
+            $"plugin-id = \"{Journal}\"\nclass = \"Akka.Persistence.Sql.Journal.SqlWriteJournal, Akka.Persistence.Sql\"");
+        string snapshotSection = Section(
+            "snapshot.table-name = sharding_snapshot",
+            $"plugin-id = \"{Snapshots}\"\nclass = \"Akka.Persistence.Sql.Snapshot.SqlSnapshotStore, Akka.Persistence.Sql\"");
         return ConfigurationFactory.ParseString(
             $$"""
             akka.cluster.sharding {
               remember-entities-store = eventsourced
-              # All at once would hold every thread while each reads its log, and a node that does not answer is put out. This is for each shard; what is asked for does not wait for its turn.
+              # All at once would hold every thread while each reads its log, and a node that does not answer is put out.
+              # The rate is for each shard. An object that is asked for does not wait for its turn.
               entity-recovery-strategy = constant
               entity-recovery-constant-rate-strategy {
                 frequency = 500ms
@@ -47,8 +57,8 @@ internal static class RememberedEntities
               journal-plugin-id = "{{Journal}}"
               snapshot-plugin-id = "{{Snapshots}}"
             }
-            {{Journal}} {{Section("journal.table-name = sharding_event\ntag.table-name = sharding_tag\nmetadata.table-name = sharding_metadata", $"plugin-id = \"{Journal}\"\nclass = \"Akka.Persistence.Sql.Journal.SqlWriteJournal, Akka.Persistence.Sql\"")}}
-            {{Snapshots}} {{Section("snapshot.table-name = sharding_snapshot", $"plugin-id = \"{Snapshots}\"\nclass = \"Akka.Persistence.Sql.Snapshot.SqlSnapshotStore, Akka.Persistence.Sql\"")}}
+            {{Journal}} {{journalSection}}
+            {{Snapshots}} {{snapshotSection}}
             """)
             .WithFallback(SqlPersistence.DefaultConfiguration)
             .WithFallback(Akka.Persistence.Persistence.DefaultConfig());

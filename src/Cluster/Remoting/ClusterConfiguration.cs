@@ -33,9 +33,10 @@ internal static class ClusterConfiguration
     {
         if (ClusterTlsSettings.FromConfig(system.Settings.Config) is not null) return null;
         string host = system.Settings.Config.GetString("akka.remote.dot-netty.tcp.hostname", "");
-        return IsLoopback(host) ? null
-            : $"THE PORT BETWEEN NODES IS OPEN: it listens on {(host.Length == 0 ? "every address" : host)} without TLS. Whoever reaches it can do what this node can, with its identity and its store. "
-              + $"Set {ClusterTlsSettings.Section} (docs/operations/cluster-tls.md), or keep it on a network of the nodes alone.";
+        if (IsLoopback(host)) return null;
+        return $"THE PORT BETWEEN NODES IS OPEN: it listens on {(host.Length == 0 ? "every address" : host)} without TLS. "
+            + "Whoever reaches it can do what this node can, with its identity and its store. "
+            + $"Set {ClusterTlsSettings.Section} (docs/operations/cluster-tls.md), or keep it on a network of the nodes alone.";
     }
 
     private static bool IsLoopback(string host) =>
@@ -63,7 +64,10 @@ internal static class ClusterConfiguration
     private static void RefuseOtherTls(Config all)
     {
         if (all.GetBoolean("akka.remote.dot-netty.tcp.enable-ssl", false))
-            throw new ConfigurationException($"akka.remote.dot-netty.tcp.enable-ssl: TLS between nodes is configured by {ClusterTlsSettings.Section} (certificate, key, ca), and not here");
+        {
+            throw new ConfigurationException(
+                $"akka.remote.dot-netty.tcp.enable-ssl: TLS between nodes is configured by {ClusterTlsSettings.Section} (certificate, key, ca), and not here");
+        }
         if (!all.GetStringList("akka.remote.enabled-transports", [Section]).SequenceEqual([Section], StringComparer.Ordinal))
             throw new ConfigurationException($"akka.remote.enabled-transports: nodes talk by {Section} alone");
     }
@@ -74,7 +78,11 @@ internal static class ClusterConfiguration
         {
             int end = seed.IndexOf("://", StringComparison.Ordinal);
             string right = $"{scheme}://{(end < 0 ? "SYSTEM@HOST:PORT" : seed[(end + 3)..])}";
-            if (seed != right) throw new ConfigurationException($"akka.cluster.seed-nodes: '{seed}' must be '{right}', since {ClusterTlsSettings.Section} is {(scheme == "akka.tcp" ? "not " : "")}set");
+            if (seed != right)
+            {
+                throw new ConfigurationException(
+                    $"akka.cluster.seed-nodes: '{seed}' must be '{right}', since {ClusterTlsSettings.Section} is {(scheme == "akka.tcp" ? "not " : "")}set");
+            }
             if (!ActorPath.TryParseAddress(seed, out var address) || address.Host is null || address.Port is null)
                 throw new ConfigurationException($"akka.cluster.seed-nodes: '{seed}' is not an address, such as {scheme}://hhs@10.0.0.1:4053");
         }
@@ -91,5 +99,6 @@ internal static class ClusterConfiguration
     private const string Make = "make its configuration by ClusterNode.Configure";
     private const string Section = "akka.remote.dot-netty.tcp";
 
-    private static readonly string Transport = $"{Section}.transport-class = \"{typeof(TlsTransport).FullName}, {typeof(TlsTransport).Assembly.GetName().Name}\"";
+    private static readonly string Transport =
+        $"{Section}.transport-class = \"{typeof(TlsTransport).FullName}, {typeof(TlsTransport).Assembly.GetName().Name}\"";
 }

@@ -20,9 +20,16 @@ internal sealed record ClusterTlsSettings(string Certificate, string Key, string
         var names = config.GetStringList($"{Section}.names", []);
         var revoked = config.GetStringList($"{Section}.revoked", []).Select(Serial).ToHashSet(StringComparer.Ordinal);
         if ((certificate ?? key ?? ca) is null)
-            return names.Count == 0 && revoked.Count == 0 ? null : throw new ConfigurationException($"{Section}.names and revoked mean nothing without {Section}.certificate and ca");
+        {
+            if (names.Count == 0 && revoked.Count == 0) return null;
+            throw new ConfigurationException($"{Section}.names and revoked mean nothing without {Section}.certificate and ca");
+        }
         if (certificate is null) throw new ConfigurationException($"{Section}.certificate is missing: the PEM file of this node's certificate");
-        if (ca is null) throw new ConfigurationException($"{Section}.ca is missing: the PEM file of the authority that makes the certificates of this cluster's nodes, and of nobody else");
+        if (ca is null)
+        {
+            throw new ConfigurationException(
+                $"{Section}.ca is missing: the PEM file of the authority that makes the certificates of this cluster's nodes, and of nobody else");
+        }
         // Whole paths: the files are read again later, and the program may have gone to another folder by then.
         return new(Path.GetFullPath(certificate), Path.GetFullPath(key ?? certificate), Path.GetFullPath(ca), [.. names], revoked);
     }

@@ -63,7 +63,8 @@ internal sealed class NodeCertificate
             EnabledSslProtocols = Protocols,
             CertificateChainPolicy = PolicyFor(files, ServerAuthentication),
             // Nodes are equal, and each is what it says by the authority's word: at which address it was found matters to nobody.
-            RemoteCertificateValidationCallback = (_, certificate, chain, errors) => IsLetIn(certificate as X509Certificate2, chain, errors & ~SslPolicyErrors.RemoteCertificateNameMismatch, refused),
+            RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
+                IsLetIn(certificate as X509Certificate2, chain, errors & ~SslPolicyErrors.RemoteCertificateNameMismatch, refused),
             AllowRenegotiation = false,
             AllowTlsResume = false,
         };
@@ -99,8 +100,12 @@ internal sealed class NodeCertificate
     private Files Read()
     {
         var authorities = Import(_tls.Ca, "ca");
-        foreach (var authority in authorities.Where(a => !IsAuthority(a)))
-            throw new ConfigurationException($"{ClusterTlsSettings.Section}.ca: {_tls.Ca} holds {authority.Subject}, which is not an authority (basicConstraints CA:TRUE): a node's certificate stands in {ClusterTlsSettings.Section}.certificate");
+        if (authorities.FirstOrDefault(a => !IsAuthority(a)) is { } authority)
+        {
+            throw new ConfigurationException(
+                $"{ClusterTlsSettings.Section}.ca: {_tls.Ca} holds {authority.Subject}, which is not an authority (basicConstraints CA:TRUE): "
+                + $"a node's certificate stands in {ClusterTlsSettings.Section}.certificate");
+        }
         X509Certificate2[] roots = [.. authorities.Where(a => a.SubjectName.RawData.AsSpan().SequenceEqual(a.IssuerName.RawData))];
         if (roots.Length == 0)
             throw new ConfigurationException($"{ClusterTlsSettings.Section}.ca: {_tls.Ca} has authorities between, and no root that has signed itself");
@@ -133,7 +138,10 @@ internal sealed class NodeCertificate
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException)
         {
-            throw new ConfigurationException($"{ClusterTlsSettings.Section}.key: {_tls.Key} cannot be used with {_tls.Certificate}: {failure.Message} It must be PEM, not encrypted, and the certificate's key.", failure);
+            throw new ConfigurationException(
+                $"{ClusterTlsSettings.Section}.key: {_tls.Key} cannot be used with {_tls.Certificate}: {failure.Message} "
+                    + "It must be PEM, not encrypted, and the certificate's key.",
+                failure);
         }
     }
 
@@ -174,7 +182,9 @@ internal sealed class NodeCertificate
     private static string OnOneLine(string text) => string.Concat(text.Select(c => char.IsControl(c) ? '?' : c));
 
     private static string Describe(X509ChainStatus[] status) =>
-        status.Length == 0 ? "not accepted" : string.Join("; ", status.Select(s => $"{s.Status}: {s.StatusInformation.Trim()}").Distinct(StringComparer.Ordinal));
+        status.Length == 0
+            ? "not accepted"
+            : string.Join("; ", status.Select(s => $"{s.Status}: {s.StatusInformation.Trim()}").Distinct(StringComparer.Ordinal));
 
     private sealed record Files(SslStreamCertificateContext Own, X509Certificate2[] Roots, X509Certificate2[] Between);
 

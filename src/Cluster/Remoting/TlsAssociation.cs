@@ -11,8 +11,9 @@ namespace Hhs.Cluster.Remoting;
 
 /// <summary>One connection with another node, which has shown who it is: frames in and out.</summary>
 /// <remarks>
-/// Shape of a frame: length (4 bytes, little-endian), payload; as Akka's own transport writes it. What waits to be sent is bounded: beyond, <see cref="Write"/> says no and Akka
-/// says it again later. Who leaves sends what waits and then listens until the other has closed too, or for so long: a connection that is torn off would lose it.
+/// Shape of a frame: length (4 bytes, little-endian), payload; as Akka's own transport writes it.
+/// The send queue is bounded: when it is full, <see cref="Write"/> refuses, and Akka tries again later.
+/// A node that leaves sends its queue, then reads until the other has closed too, or a time limit passes. Closing abruptly would lose what was sent.
 /// </remarks>
 internal sealed class TlsAssociation : AssociationHandle
 {

@@ -33,12 +33,14 @@ internal sealed class TlsTransport : Transport
     {
         (System, Config) = (system, config);
         SchemeIdentifier = Scheme;
-        MaximumPayloadBytes = config.GetByteSize("maximum-frame-size", null) ?? throw new ConfigurationException("akka.remote.dot-netty.tcp.maximum-frame-size is missing");
+        MaximumPayloadBytes = config.GetByteSize("maximum-frame-size", null)
+            ?? throw new ConfigurationException("akka.remote.dot-netty.tcp.maximum-frame-size is missing");
         _patience = config.GetTimeSpan("connection-timeout");
         _flushWait = system.Settings.Config.GetTimeSpan("akka.remote.flush-wait-on-shutdown");
         _log = Logging.GetLogger(system, typeof(TlsTransport));
         _refusals = new(what => _log.Warning("{0}", what), TimeProvider.System);
-        var tls = ClusterTlsSettings.FromConfig(system.Settings.Config) ?? throw new ConfigurationException($"{ClusterTlsSettings.Section} names no certificate");
+        var tls = ClusterTlsSettings.FromConfig(system.Settings.Config)
+            ?? throw new ConfigurationException($"{ClusterTlsSettings.Section} names no certificate");
         _certificate = new(tls, warn: what => _log.Warning("{0}", what));
         var left = _certificate.NotAfter - DateTimeOffset.UtcNow;
         if (left < RenewBefore)
@@ -79,7 +81,8 @@ internal sealed class TlsTransport : Transport
         Socket? socket = null;
         try
         {
-            var at = await EndPointOfAsync(remoteAddress.Host, remoteAddress.Port ?? throw new InvalidAssociationException($"{remoteAddress} has no port"), deadline.Token).ConfigureAwait(false);
+            int port = remoteAddress.Port ?? throw new InvalidAssociationException($"{remoteAddress} has no port");
+            var at = await EndPointOfAsync(remoteAddress.Host, port, deadline.Token).ConfigureAwait(false);
             socket = Tuned(new(at.AddressFamily, SocketType.Stream, ProtocolType.Tcp));
             await socket.ConnectAsync(at, deadline.Token).ConfigureAwait(false);
             var stream = new SslStream(new NetworkStream(socket, ownsSocket: true));
@@ -156,7 +159,9 @@ internal sealed class TlsTransport : Transport
         catch (Exception failure)   // whatever a stranger's bytes make TLS say
         {
             socket.Dispose();
-            if (!_stopping.IsCancellationRequested) _refusals.Say(from ?? "somebody", refusal ?? (failure is OperationCanceledException ? "it said nothing in time" : $"it does not speak TLS as we do: {failure.Message}"));
+            if (_stopping.IsCancellationRequested) return;
+            string cause = failure is OperationCanceledException ? "it said nothing in time" : $"it does not speak TLS as we do: {failure.Message}";
+            _refusals.Say(from ?? "somebody", refusal ?? cause);
         }
         finally
         {

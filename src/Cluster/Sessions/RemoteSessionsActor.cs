@@ -26,7 +26,8 @@ internal sealed class RemoteSessionsActor : ReceiveActor, IWithTimers
     private readonly long _started = Stopwatch.GetTimestamp();
     private long _lastNumber;
 
-    public static Props Props(IActorRef region, IActorRef topics, ClusterSettings settings) => Akka.Actor.Props.Create(() => new RemoteSessionsActor(region, topics, settings));
+    public static Props Props(IActorRef region, IActorRef topics, ClusterSettings settings) =>
+        Akka.Actor.Props.Create(() => new RemoteSessionsActor(region, topics, settings));
 
     public RemoteSessionsActor(IActorRef region, IActorRef topics, ClusterSettings settings)
     {
@@ -45,7 +46,10 @@ internal sealed class RemoteSessionsActor : ReceiveActor, IWithTimers
         });
         Receive<ToPeers>(to => { foreach (var receiver in to.To) OnToPeer(receiver, to.Message); });
         Receive<TellDrained>(_ => OnTellDrained());
-        Receive<Charged>(charged => { if (_sessions.TryGetValue(charged.Peer, out var session)) session.Actor.Tell(new MeshProtocol.Charge(charged.Why, charged.Points)); });
+        Receive<Charged>(charged =>
+        {
+            if (_sessions.TryGetValue(charged.Peer, out var session)) session.Actor.Tell(new MeshProtocol.Charge(charged.Why, charged.Points));
+        });
         Receive<Parted>(parted => { if (_routes.TryGetValue(parted.Route, out var route)) _topics.Tell(new TopicsActor.JoinAnew([route.Topic])); });
         Receive<Terminated>(OnTerminated);
         Receive<Tick>(_ => OnTick());
@@ -201,7 +205,11 @@ internal sealed class RemoteSessionsActor : ReceiveActor, IWithTimers
     {
         var now = Now;
         foreach (var route in _routes.Values) if (route.Proxy is null && now >= route.AskAgainAt) Ask(route);
-        var lost = _routes.Values.Where(r => r.Unprocessed.Count > 0 && _timeouts.With(r.Topic) is var most && r.Unprocessed.Values.Any(m => now - m.At >= most)).Select(r => r.Topic).ToHashSet();
+        var lost = _routes.Values
+            .Where(r => r.Unprocessed.Count > 0)
+            .Where(r => _timeouts.With(r.Topic) is var most && r.Unprocessed.Values.Any(m => now - m.At >= most))
+            .Select(r => r.Topic)
+            .ToHashSet();
         foreach (var topic in lost) _timeouts.Lost(topic);
         if (lost.Count > 0) _topics.Tell(new TopicsActor.JoinAnew(lost));
     }

@@ -38,7 +38,11 @@ internal sealed class SessionProxyActor : ReceiveActor
         });
         Receive<Ended>(_ => Context.Stop(Self));
         Receive<FromPeer>(OnFromPeer);
-        Receive<Done>(done => { if (_parts.TryGetValue(done.Topic, out var part) && part.Unprocessed.Remove(done.Number)) _node.Tell(new Processed(part.Route, done.Number)); });
+        Receive<Done>(done =>
+        {
+            if (!_parts.TryGetValue(done.Topic, out var part)) return;
+            if (part.Unprocessed.Remove(done.Number)) _node.Tell(new Processed(part.Route, done.Number));
+        });
         Receive<MeshProtocol.SendOnTopic>(send => _hub.Tell(new MeshProtocol.SendToMany(send.TopicText, [(_self, send.Message)]), Sender));
         Receive<MeshProtocol.Charge>(charge => _node.Tell(new Charged(_peer.Peer, charge.Why, charge.Points)));
     }

@@ -15,10 +15,15 @@ internal readonly record struct ClusterAddress(string Host, int Port)
         string host = colon > 0 ? text[..colon] : "";
         if (host is ['[', .., ']']) host = host[1..^1];
         else if (host.Contains(':', StringComparison.Ordinal)) host = "";
-        if (Uri.CheckHostName(host) == UriHostNameType.Unknown || !ushort.TryParse(text.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture, out ushort port))
+        bool isHost = Uri.CheckHostName(host) != UriHostNameType.Unknown;
+        if (!isHost || !ushort.TryParse(text.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture, out ushort port))
             throw new ConfigurationException($"{key}: '{text}' is not HOST:PORT, such as 10.0.0.1:4053 or [fd00::1]:4053");
         return new(host, port);
     }
 
-    public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{(Host.Contains(':', StringComparison.Ordinal) ? $"[{Host}]" : Host)}:{Port}");
+    public override string ToString()
+    {
+        string host = Host.Contains(':', StringComparison.Ordinal) ? $"[{Host}]" : Host;
+        return string.Create(CultureInfo.InvariantCulture, $"{host}:{Port}");
+    }
 }

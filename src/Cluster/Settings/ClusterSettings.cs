@@ -19,7 +19,11 @@ internal sealed record ClusterSettings(int NumberOfShards, TimeSpan LookAgain, T
         if (!Names(config)) return Config.Empty;
         var self = ClusterAddress.Parse(config.GetString("hhs.cluster.listen"), "hhs.cluster.listen");
         var seeds = config.GetStringList("hhs.cluster.seeds").Select(seed => ClusterAddress.Parse(seed, "hhs.cluster.seeds")).ToArray();
-        if (seeds.Length == 0) throw new ConfigurationException($"hhs.cluster.seeds is empty: name the nodes that others find the cluster by, this one ({self}) first where it is the first of all");
+        if (seeds.Length == 0)
+        {
+            throw new ConfigurationException(
+                $"hhs.cluster.seeds is empty: name the nodes that others find the cluster by, this one ({self}) first where it is the first of all");
+        }
         return ConfigurationFactory.ParseString(
             $$"""
             akka.remote.dot-netty.tcp { hostname = "{{self.Host}}", port = {{self.Port}} }
@@ -31,6 +35,10 @@ internal sealed record ClusterSettings(int NumberOfShards, TimeSpan LookAgain, T
     public static ClusterSettings FromConfig(Config config)
     {
         var read = new ConfigReader(config);
-        return new(read.Count("hhs.cluster.number-of-shards"), read.Time("hhs.cluster.look-again"), read.Time("hhs.cluster.lost-after"), read.Time("hhs.cluster.left-after-fenced"));
+        return new(
+            read.Count("hhs.cluster.number-of-shards"),
+            read.Time("hhs.cluster.look-again"),
+            read.Time("hhs.cluster.lost-after"),
+            read.Time("hhs.cluster.left-after-fenced"));
     }
 }

@@ -22,7 +22,8 @@ internal sealed class ClusterSingletons : ISingletonHost
         var kept = BackoffSupervisor.Props(Backoff.OnStop(props, "it", RetryMin, RetryMax, RandomFactor, ForEver)
             .WithSupervisorStrategy(new OneForOneStrategy(failure => failure is ActorInitializationException ? Directive.Stop : Directive.Resume)));
         var manager = context.ActorOf(ClusterSingletonManager.Props(kept, PoisonPill.Instance, ClusterSingletonManagerSettings.Create(context.System)), name);
-        return context.ActorOf(ClusterSingletonProxy.Props(manager.Path.ToStringWithoutAddress(), ClusterSingletonProxySettings.Create(context.System)), $"{name}-proxy");
+        var proxy = ClusterSingletonProxy.Props(manager.Path.ToStringWithoutAddress(), ClusterSingletonProxySettings.Create(context.System));
+        return context.ActorOf(proxy, $"{name}-proxy");
     }
 
     public bool IsSucceeded(ActorSystem system)

@@ -7,12 +7,18 @@ namespace Hhs.Cluster.Telemetry;
 /// <summary>Metrics of a node in a cluster. docs/operations/metrics.md lists the instruments.</summary>
 internal static class ClusterMetrics
 {
-    private static readonly UpDownCounter<long> Members = HhsMeter.Instance.CreateUpDownCounter<long>("hhs.cluster.members", "{node}", "Nodes of the cluster that are up, as this one sees it.");
-    private static readonly UpDownCounter<long> Unreachable = HhsMeter.Instance.CreateUpDownCounter<long>("hhs.cluster.unreachable", "{node}", "Nodes of the cluster that are not heard.");
-    private static readonly UpDownCounter<long> Objects = HhsMeter.Instance.CreateUpDownCounter<long>("hhs.cluster.objects", "{object}", "Objects of the cluster that are at this node.");
-    private static readonly Histogram<double> Release = HhsMeter.Instance.CreateHistogram<double>("hhs.cluster.release.duration", "s", "Time until an object that is to be elsewhere was given up, all of it stored.", tags: null, HhsMeter.Seconds);
-    private static readonly Counter<long> Messages = HhsMeter.Instance.CreateCounter<long>("hhs.cluster.messages", "{message}", "Messages about objects and sessions that were written for other nodes, by kind.");
-    private static readonly Counter<long> Bytes = HhsMeter.Instance.CreateCounter<long>("hhs.cluster.bytes", "By", "Their bytes, without what Akka adds, by kind.");
+    private static readonly UpDownCounter<long> Members = HhsMeter.Instance.CreateUpDownCounter<long>(
+        "hhs.cluster.members", "{node}", "Nodes of the cluster that are up, as this one sees it.");
+    private static readonly UpDownCounter<long> Unreachable = HhsMeter.Instance.CreateUpDownCounter<long>(
+        "hhs.cluster.unreachable", "{node}", "Nodes of the cluster that are not heard.");
+    private static readonly UpDownCounter<long> Objects = HhsMeter.Instance.CreateUpDownCounter<long>(
+        "hhs.cluster.objects", "{object}", "Objects of the cluster that are at this node.");
+    private static readonly Histogram<double> Release = HhsMeter.Instance.CreateHistogram<double>(
+        "hhs.cluster.release.duration", "s", "Time until an object that is to be elsewhere was given up, all of it stored.", tags: null, HhsMeter.Seconds);
+    private static readonly Counter<long> Messages = HhsMeter.Instance.CreateCounter<long>(
+        "hhs.cluster.messages", "{message}", "Messages about objects and sessions that were written for other nodes, by kind.");
+    private static readonly Counter<long> Bytes = HhsMeter.Instance.CreateCounter<long>(
+        "hhs.cluster.bytes", "By", "Their bytes, without what Akka adds, by kind.");
 
     public static void Nodes(int up, int unreachable)
     {

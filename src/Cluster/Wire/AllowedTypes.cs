@@ -38,10 +38,13 @@ internal sealed class AllowedTypes(IEnumerable<string> assemblies) : ITypeFilter
 
     private static readonly HashSet<string> OfTheSystem = new(StringComparer.Ordinal)
     {
-        "System.Boolean", "System.Byte", "System.Char", "System.DateTime", "System.Decimal", "System.Double", "System.Guid", "System.Int16", "System.Int32", "System.Int64",
-        "System.Nullable`1", "System.Numerics.BigInteger", "System.Object", "System.Single", "System.String", "System.TimeSpan", "System.UInt16", "System.UInt32", "System.UInt64",
-        "System.Collections.DictionaryEntry", "System.Collections.Generic.Dictionary`2", "System.Collections.Generic.HashSet`1", "System.Collections.Generic.KeyValuePair`2", "System.Collections.Generic.List`1",
-        "System.Collections.Generic.SortedDictionary`2", "System.Collections.Immutable.ImmutableArray`1",
+        "System.Boolean", "System.Byte", "System.Char", "System.DateTime", "System.Guid", "System.TimeSpan",
+        "System.Int16", "System.Int32", "System.Int64", "System.UInt16", "System.UInt32", "System.UInt64",
+        "System.Decimal", "System.Double", "System.Single", "System.Numerics.BigInteger",
+        "System.Nullable`1", "System.Object", "System.String",
+        "System.Collections.DictionaryEntry", "System.Collections.Generic.KeyValuePair`2",
+        "System.Collections.Generic.Dictionary`2", "System.Collections.Generic.SortedDictionary`2",
+        "System.Collections.Generic.HashSet`1", "System.Collections.Generic.List`1", "System.Collections.Immutable.ImmutableArray`1",
         "System.Tuple`2", "System.ValueTuple`2", "System.ValueTuple`3", "System.ValueTuple`4", "System.ValueTuple`5",
     };
 

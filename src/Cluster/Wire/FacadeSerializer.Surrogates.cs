@@ -18,17 +18,24 @@ public sealed partial class FacadeSerializer
         Surrogate.Create<Entry, JsonEntry>(
             entry => new(entry.Header.PayloadHash.ToString(), JsonText.Write(entry.Payload), [.. entry.Header.PrevEntryHashes.Select(h => h.ToString())]),
             entry => entry.Read()),
-        Surrogate.Create<Position, Hashes>(position => new([.. position.Select(h => h.ToString())]), hashes => Position.Of([.. hashes.Texts.Select(h => ContentHash.Parse(h))])),
+        Surrogate.Create<Position, Hashes>(
+            position => new([.. position.Select(h => h.ToString())]),
+            hashes => Position.Of([.. hashes.Texts.Select(h => ContentHash.Parse(h))])),
         Surrogate.Create<PublicKey, Key>(key => new(key.Suite, key.Key.ToArray()), key => new PublicKey(key.Suite, key.Raw)),
-        Surrogate.Create<IReplicatedType, TypeName>(type => new(type.TypeId), name => TypeRegistry.BuiltIn.TryGet(name.Id, out var known) ? known : new NamedType(name.Id)),
-        Surrogate.Create<SpaceSnapshot, Snapshot>(held => new([.. held.Members], [.. held.Members.Select(held.PlainOf)], held.Version, held.OpenCount), plain => plain.Read()),
+        Surrogate.Create<IReplicatedType, TypeName>(
+            type => new(type.TypeId),
+            name => TypeRegistry.BuiltIn.TryGet(name.Id, out var known) ? known : new NamedType(name.Id)),
+        Surrogate.Create<SpaceSnapshot, Snapshot>(
+            held => new([.. held.Members], [.. held.Members.Select(held.PlainOf)], held.Version, held.OpenCount),
+            plain => plain.Read()),
     ];
 
     private sealed class Json(byte[] utf8)
     {
         private readonly byte[] _utf8 = utf8;
 
-        public Literal Read() => LiteralReader.TryRead(_utf8, _utf8.Length, out var literal, out var why) ? literal : throw new InvalidDataException(why.ToString());
+        public Literal Read() =>
+            LiteralReader.TryRead(_utf8, _utf8.Length, out var literal, out var why) ? literal : throw new InvalidDataException(why.ToString());
     }
 
     private sealed class JsonEntry(string payloadHash, byte[] payload, string[] prev)
@@ -65,9 +72,11 @@ public sealed partial class FacadeSerializer
     {
         public string TypeId => typeId;
 
-        public Reject? CheckCreate(Literal create, TypeRegistry types, ObjectScope? parent) => new(RejectCode.Unsupported, $"of the type '{TypeId}' only the name is known here");
+        public Reject? CheckCreate(Literal create, TypeRegistry types, ObjectScope? parent) =>
+            new(RejectCode.Unsupported, $"of the type '{TypeId}' only the name is known here");
 
-        public ReplicatedObject Open(ObjectScope scope, Literal.Map create) => throw new NotSupportedException($"of the type '{TypeId}' only the name is known here");
+        public ReplicatedObject Open(ObjectScope scope, Literal.Map create) =>
+            throw new NotSupportedException($"of the type '{TypeId}' only the name is known here");
     }
 
     private sealed class Snapshot(SpaceMember[] members, object?[] values, Position version, int openCount)

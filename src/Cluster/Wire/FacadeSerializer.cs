@@ -23,8 +23,15 @@ public sealed partial class FacadeSerializer : SerializerWithStringManifest
     {
         var config = system.Settings.Config;
         _hyperion = new(new SerializerOptions(
-            versionTolerance: false, preserveObjectReferences: false, surrogates: Surrogates, serializerFactories: null, knownTypes: null, ignoreISerializable: true,
-            packageNameOverrides: null, disallowUnsafeTypes: true, typeFilter: new AllowedTypes(config.GetStringList("hhs.cluster.allowed-assemblies"))));
+            versionTolerance: false,
+            preserveObjectReferences: false,
+            surrogates: Surrogates,
+            serializerFactories: null,
+            knownTypes: null,
+            ignoreISerializable: true,
+            packageNameOverrides: null,
+            disallowUnsafeTypes: true,
+            typeFilter: new AllowedTypes(config.GetStringList("hhs.cluster.allowed-assemblies"))));
         _bytesMax = (config.GetByteSize("akka.remote.dot-netty.tcp.maximum-frame-size", null) ?? int.MaxValue) - EnvelopeBytesMax;
     }
 

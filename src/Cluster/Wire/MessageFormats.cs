@@ -43,7 +43,9 @@ internal sealed class MessageFormats(params MessageFormat[] formats)
     }
 
     private MessageFormat Of(object message) =>
-        _byType.TryGetValue(message.GetType(), out var format) ? format : throw new ArgumentException($"{message.GetType()} is not said between nodes", nameof(message));
+        _byType.TryGetValue(message.GetType(), out var format)
+            ? format
+            : throw new ArgumentException($"{message.GetType()} is not said between nodes", nameof(message));
 }
 
 /// <summary>Format of one message: its name, and how it is written and read.</summary>

@@ -18,7 +18,12 @@ internal static class NodeMessageFormats
             (m, to) => { to.Write(m.Peer.Text); to.Write((int)CodeOf(m.Why)); to.Write(m.Why.Detail ?? ""); to.Write(m.Points); },
             from => new(new(from.ReadString()), new(from.Known<RejectCode>(from.ReadInt32()), from.ReadString()), from.ReadInt32())),
         Of<Drained>("drained-2",
-            (m, to) => to.Put(m.Parts, part => { to.Write7BitEncodedInt64(part.Route); to.Write7BitEncodedInt(part.Channel); to.Write7BitEncodedInt(part.Bytes); }),
+            (m, to) => to.Put(m.Parts, part =>
+            {
+                to.Write7BitEncodedInt64(part.Route);
+                to.Write7BitEncodedInt(part.Channel);
+                to.Write7BitEncodedInt(part.Bytes);
+            }),
             from => new(from.List(() => (from.Read7BitEncodedInt64(), from.Read7BitEncodedInt(), from.Read7BitEncodedInt())))),
         Of("ended-1", Ended.Instance),
         Of<FromPeer>("from-peer-1",
@@ -69,7 +74,8 @@ internal static class NodeMessageFormats
                 to.Put(m.Id);
                 var awaited = m.Message as ObjectProtocol.Awaited;
                 to.Write(facade.ToBinary(awaited?.Question ?? m.Message));
-                if (awaited is not null) to.Write((int)Math.Max(0, awaited.Left.TotalMilliseconds));   // the clocks of nodes differ. Older ones do not look behind the question
+                // The time that is left travels, since the clocks of nodes differ. Older nodes ignore what follows the question.
+                if (awaited is not null) to.Write((int)Math.Max(0, awaited.Left.TotalMilliseconds));
             },
             from => new(from.Hash(), Question(from, facade.Read(from.BaseStream)))));
 

@@ -33,7 +33,8 @@ public sealed class RelaySerializer : SerializerWithStringManifest
     {
         if (!manifest.StartsWith(ToEntityManifest, StringComparison.Ordinal)) return _formats.Read(bytes, manifest);
         if (bytes.Length < ContentHash.SizeBytes) throw new InvalidDataException($"{manifest}: no object is named");
-        return new ToEntity(ContentHash.FromDigest(bytes.AsSpan(0, ContentHash.SizeBytes)), _formats.Read(bytes, manifest[ToEntityManifest.Length..], start: ContentHash.SizeBytes));
+        var id = ContentHash.FromDigest(bytes.AsSpan(0, ContentHash.SizeBytes));
+        return new ToEntity(id, _formats.Read(bytes, manifest[ToEntityManifest.Length..], start: ContentHash.SizeBytes));
     }
 
     private const string ToEntityManifest = "to-entity-1/";

@@ -49,7 +49,11 @@ internal static class SingletonFormats
 
     private static HostedObject Hosted(BinaryReader from)
     {
-        var hosted = new HostedObject(from.Hash(), new(from.Hash()), new(from.ReadInt64(), TimeSpan.Zero)) { Bytes = from.ReadInt64(), Users = from.ReadInt32() };
+        var hosted = new HostedObject(from.Hash(), new(from.Hash()), new(from.ReadInt64(), TimeSpan.Zero))
+        {
+            Bytes = from.ReadInt64(),
+            Users = from.ReadInt32(),
+        };
         int stop = from.ReadInt32();
         return stop == None ? hosted : hosted with { Stopped = from.Known<RelayStop>(stop) };
     }
