@@ -20,7 +20,8 @@ internal interface INamedObjects
     /// <exception cref="HhsException">It is no invitation.</exception>
     (ContentHash Id, string TypeId) Read(string invitation);
 
-    /// <summary>Gives the name to the object of an invitation, which comes when a peer that has it is connected. All that was opened by the name follows.</summary>
+    /// <summary>Gives the name to the object of an invitation. All that was opened by the name follows.</summary>
+    /// <remarks>The object comes when a peer that has it is connected.</remarks>
     /// <param name="name">The name.</param>
     /// <param name="invitation">The invitation, whose peers are believed.</param>
     /// <param name="part">What of the object; null for all of it.</param>

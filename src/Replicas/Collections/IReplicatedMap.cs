@@ -5,9 +5,10 @@ namespace Hhs.Actors.Collections;
 
 /// <summary>Items of an app's own type by keys, which merge property by property.</summary>
 /// <remarks>
-/// Two people who change different properties of one item while they are apart both keep their change. Whoever changes an item while somebody else removes
-/// it brings it back. Errors: <see cref="HhsException"/> where something is refused, or cannot be kept as it is; <see cref="ObjectNotHereException"/> as long as
-/// nothing has come of somebody else's map. Source: docs/types/collections.md.
+/// Two people who change different properties of one item while they are apart both keep their change.
+/// A change to an item that somebody else removes at the same time brings the item back.
+/// Errors: <see cref="HhsException"/> if something is refused, or cannot be kept as it is;
+/// <see cref="ObjectNotHereException"/> as long as nothing has come of somebody else's map. Source: docs/types/collections.md.
 /// </remarks>
 /// <typeparam name="T">The type of the items: what System.Text.Json writes and reads.</typeparam>
 public interface IReplicatedMap<T> where T : notnull
@@ -23,7 +24,10 @@ public interface IReplicatedMap<T> where T : notnull
 
     /// <summary>Changes an item as it is known here; answers what it is then, or nothing where there is none.</summary>
     /// <param name="key">Its key.</param>
-    /// <param name="change">Makes the new item of the old one. Only the properties that it changes are written; it is asked again if somebody else at this node was faster with one of them.</param>
+    /// <param name="change">
+    /// Makes the new item of the old one. Only the properties that it changes are written.
+    /// It is called again if another caller at this node has changed one of them meanwhile.
+    /// </param>
     /// <param name="cancel">Ends the wait.</param>
     Task<T?> UpdateAsync(string key, Func<T, T> change, CancellationToken cancel = default);
 
@@ -43,7 +47,8 @@ public interface IReplicatedMap<T> where T : notnull
     /// <summary>The items with a value in a property: <c>WhereAsync(todo => todo.Done, false)</c>.</summary>
     Task<IReadOnlyDictionary<string, T>> WhereAsync<TValue>(Expression<Func<T, TValue>> property, TValue value, CancellationToken cancel = default);
 
-    /// <summary>The keys of the items that cannot be read, with the reason: another program or a later version of the app wrote them. They stay as they are.</summary>
+    /// <summary>The keys of the items that cannot be read, with the reason.</summary>
+    /// <remarks>Another program or a later version of the app wrote them. They stay as they are.</remarks>
     Task<IReadOnlyDictionary<string, string>> UnreadableAsync(CancellationToken cancel = default);
 
     /// <summary>What changes, here or elsewhere, from now on until cancelled.</summary>
@@ -64,15 +69,19 @@ public interface IReplicatedMap<T> where T : notnull
     /// <param name="cancel">Ends the wait.</param>
     Task ResolveAsync(ItemConflict conflict, int choice, CancellationToken cancel = default);
 
-    /// <summary>An invitation for somebody else's <see cref="JoinAsync"/>, or <c>hhs join</c>. Whoever sees it can read the map, and write to it unless it has an authority.</summary>
+    /// <summary>An invitation for somebody else's <see cref="JoinAsync"/>, or <c>hhs join</c>.</summary>
+    /// <remarks>Anybody who sees it can read the map. In a map without an authority, they can write too.</remarks>
     Task<string> InviteAsync(CancellationToken cancel = default);
 
     /// <summary>Takes part in somebody else's map from now on, under the name that this one has.</summary>
     /// <exception cref="HhsException">This one has items already, which nobody has said to share; or it is no invitation to a map.</exception>
     Task JoinAsync(string invitation, CancellationToken cancel = default);
 
-    /// <summary>Takes a part of somebody else's map, such as <c>items a..f</c> or <c>item KEY</c>, and keeps it up; done when it is here. Source: docs/parts.md.</summary>
-    /// <remarks>Who invites is believed about what the map holds. Questions about all items answer those that are here; one about another item is refused.</remarks>
+    /// <summary>Takes a part of somebody else's map, such as <c>items a..f</c> or <c>item KEY</c>, and keeps it up; done when it is here.</summary>
+    /// <remarks>
+    /// The inviter is believed about what the map holds. Questions about all items answer those that are here; one about another item is refused.
+    /// Source: docs/parts.md.
+    /// </remarks>
     /// <exception cref="HhsException">As for <see cref="JoinAsync"/>; or there is no such part, or nobody showed it in time.</exception>
     Task JoinPartAsync(string invitation, string part, CancellationToken cancel = default) => throw new NotSupportedException("this map takes no parts");
 

@@ -47,10 +47,14 @@ internal readonly struct ItemFields(Func<string, IReadOnlyList<ConflictCandidate
     private StoredItem Spelled(StoredItem item)
     {
         var now = this;
-        return item.SpelledAs([.. (_added as Literal.Map ?? Literal.Map.Empty).Entries.ToArray().Select(property => property.Key), .. changed], name => !now.ValueOf(name).Equals(ItemJson.Absent));
+        var addedNames = (_added as Literal.Map ?? Literal.Map.Empty).Entries.ToArray().Select(property => property.Key);
+        return item.SpelledAs([.. addedNames, .. changed], name => !now.ValueOf(name).Equals(ItemJson.Absent));
     }
 
-    private Literal ValueOf(string name) => StoredItem.ChangedTo(candidatesOf(StoredItem.Field(key, name))) ?? (_added as Literal.Map)?[name] ?? ItemJson.Absent;
+    private Literal ValueOf(string name) =>
+        StoredItem.ChangedTo(candidatesOf(StoredItem.Field(key, name)))
+        ?? (_added as Literal.Map)?[name]
+        ?? ItemJson.Absent;
 
     private static Literal Itself(Literal added) => added is Literal.Map ? Literal.Boolean.True : added;
 

@@ -78,7 +78,8 @@ internal static class ItemJson
 
     private static Literal Map(JsonElement value, string path)
     {
-        var map = Literal.Map.FromPairs([.. value.EnumerateObject().Select(property => KeyValuePair.Create(property.Name, Read(property.Value, $"{path}.{property.Name}")))]);
+        var pairs = value.EnumerateObject().Select(property => KeyValuePair.Create(property.Name, Read(property.Value, $"{path}.{property.Name}")));
+        var map = Literal.Map.FromPairs([.. pairs]);
         if (map.Equals(Null)) throw Refused(path, "a map with nothing but 'null' in it stands for null");
         if (map.Equals(Absent)) throw Refused(path, "a map with nothing but 'absent' in it stands for what is not there");
         return map;

@@ -5,16 +5,19 @@ using Hhs.Model.Json;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>Options by which System.Text.Json writes and reads items: the same JSON whether a source generator knows the type or reflection looks at it.</summary>
+/// <summary>Options by which System.Text.Json writes and reads items. A source generator and reflection give the same JSON.</summary>
 internal static class ItemOptions
 {
-    private static readonly JsonSerializerOptions ByReflection = Lenient(new() { TypeInfoResolver = new DefaultJsonTypeInfoResolver() }), ByReflectionInAnyCase = new(ByReflection) { PropertyNameCaseInsensitive = true };
+    private static readonly JsonSerializerOptions ByReflection = Lenient(new() { TypeInfoResolver = new DefaultJsonTypeInfoResolver() });
+    private static readonly JsonSerializerOptions ByReflectionInAnyCase = new(ByReflection) { PropertyNameCaseInsensitive = true };
 
     /// <summary>What is known of a type, by its app's own options with what items need, or by reflection.</summary>
     /// <remarks>Names that differ in case alone are one property, unless there are types that have two such properties themselves.</remarks>
     public static JsonTypeInfo<T> Of<T>(JsonTypeInfo<T>? known)
     {
-        var exact = known is null ? ByReflection : Lenient(new(known.Options) { TypeInfoResolver = known.Options.TypeInfoResolver ?? known.OriginatingResolver });
+        var exact = known is null
+            ? ByReflection
+            : Lenient(new(known.Options) { TypeInfoResolver = known.Options.TypeInfoResolver ?? known.OriginatingResolver });
         var type = exact.GetTypeInfo(typeof(T));
         if (!HasTwins(type, [])) type = (known is null ? ByReflectionInAnyCase : new(exact) { PropertyNameCaseInsensitive = true }).GetTypeInfo(typeof(T));
         return (JsonTypeInfo<T>)type;
@@ -24,9 +27,14 @@ internal static class ItemOptions
         && (type.Properties.DistinctBy(property => property.Name, StringComparer.OrdinalIgnoreCase).Count() < type.Properties.Count
             || TypesIn(type).Any(inner => type.Options.TryGetTypeInfo(inner, out var its) && HasTwins(its, seen)));
 
-    private static IEnumerable<Type> TypesIn(JsonTypeInfo type) => [.. type.ElementType is { } element ? [element] : Type.EmptyTypes,
-        .. type.Properties.Where(property => property.CustomConverter is null && (property.Get is not null || property.Set is not null)).Select(property => property.PropertyType),
-        .. type.PolymorphismOptions?.DerivedTypes.Select(derived => derived.DerivedType) ?? []];
+    private static IEnumerable<Type> TypesIn(JsonTypeInfo type) =>
+    [
+        .. type.ElementType is { } element ? [element] : Type.EmptyTypes,
+        .. type.Properties
+            .Where(property => property.CustomConverter is null && (property.Get is not null || property.Set is not null))
+            .Select(property => property.PropertyType),
+        .. type.PolymorphismOptions?.DerivedTypes.Select(derived => derived.DerivedType) ?? [],
+    ];
 
     private static JsonSerializerOptions Lenient(JsonSerializerOptions options)
     {
@@ -67,6 +75,7 @@ internal static class ItemOptions
 
         public override void WriteAsPropertyName(Utf8JsonWriter writer, string value, JsonSerializerOptions options) => writer.WritePropertyName(Whole(value));
 
-        private static string Whole(string text) => Surrogates.FirstLone(text) < 0 ? text : throw new JsonException("it has half a character, a surrogate without its partner");
+        private static string Whole(string text) =>
+            Surrogates.FirstLone(text) < 0 ? text : throw new JsonException("it has half a character, a surrogate without its partner");
     }
 }

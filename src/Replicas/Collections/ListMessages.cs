@@ -11,7 +11,10 @@ using Hhs.Model.Types.Sequence;
 namespace Hhs.Actors.Collections;
 
 /// <summary>Commands, questions and deltas for a record that is a list: a map with a sequence of its keys nested in the field <c>order</c>.</summary>
-/// <remarks>Items that are in no order come last, by their keys: those that somebody brought back, or that were written as a map's. Keys without an item are passed over.</remarks>
+/// <remarks>
+/// Items without a place in the order come last, by their keys. Somebody brought those back, or wrote them as items of a map.
+/// Keys without an item are skipped.
+/// </remarks>
 internal static class ListMessages
 {
     /// <summary>Makes the order, unless there is one.</summary>
@@ -38,7 +41,8 @@ internal static class ListMessages
         internal override Literal.Map PayloadFor(ReplicatedRecord target, DagVersion at)
         {
             var order = OrderOf(target, at) ?? throw new ArgumentException("the list has no order");
-            return RecordPayloads.Update(order.Id, SequencePayloads.Insert(order.View(at), PlaceOf(target, at, Index, null), [.. Keys.Select(key => (Literal)key)]));
+            var insert = SequencePayloads.Insert(order.View(at), PlaceOf(target, at, Index, null), [.. Keys.Select(key => (Literal)key)]);
+            return RecordPayloads.Update(order.Id, insert);
         }
     }
 
@@ -64,7 +68,9 @@ internal static class ListMessages
             if (target is not ReplicatedRecord record || OrderOf(record, at) is not { } order) return null;
             var view = order.View(at);
             int place = view.Items().TakeWhile(key => !key.Equals(Key)).Count();
-            return place == view.Count ? null : new ObjectMessages.Operation(RecordPayloads.Update(order.Id, SequencePayloads.Delete(view, place, 1)[0])).Build(target, at, author, out why);
+            if (place == view.Count) return null;
+            var delete = RecordPayloads.Update(order.Id, SequencePayloads.Delete(view, place, 1)[0]);
+            return new ObjectMessages.Operation(delete).Build(target, at, author, out why);
         }
     }
 
@@ -89,10 +95,16 @@ internal static class ListMessages
         {
             if (target is not ReplicatedRecord record || record.Delta(before, after) is not { IsEmpty: false } delta) return null;
             var changed = MapItems.KeysOf(delta.Fields);
-            var moved = delta.Children.Values.OfType<SequenceDelta>().SelectMany(order => order.Splices).SelectMany(splice => splice.Inserted).OfType<Literal.String>().Select(key => key.Value);
+            var moved = delta.Children.Values
+                .OfType<SequenceDelta>()
+                .SelectMany(order => order.Splices)
+                .SelectMany(splice => splice.Inserted)
+                .OfType<Literal.String>()
+                .Select(key => key.Value);
             var told = new HashSet<string>(changed.Concat(moved), StringComparer.Ordinal);
             var placed = InOrder(record, after).Select((item, index) => new Placed(item, index)).Where(each => told.Remove(each.Item.Key)).ToList();
-            var gone = changed.Where(told.Contains).Select(key => new Placed(new(key, null, Literal.Map.Empty), -1));   // a place without an item yet is nothing to tell
+            // A place without an item yet is nothing to tell.
+            var gone = changed.Where(told.Contains).Select(key => new Placed(new(key, null, Literal.Map.Empty), -1));
             return (IReadOnlyList<Placed>)[.. gone, .. placed] is { Count: > 0 } all ? all : null;
         }
     }
@@ -118,7 +130,9 @@ internal static class ListMessages
         int place = 0;
         foreach (var each in view.Items())
         {
-            bool counts = each is Literal.String { Value: var key } && key != without && (items.Get(key) is not null || StoredItem.AddedAs(now.Candidates(StoredItem.Field(key, ""))) is not null);
+            bool counts = each is Literal.String { Value: var key }
+                && key != without
+                && (items.Get(key) is not null || StoredItem.AddedAs(now.Candidates(StoredItem.Field(key, ""))) is not null);
             if (counts && index-- == 0) return place;
             place++;
         }

@@ -16,8 +16,10 @@ internal sealed class MapItems
     private static readonly ConditionalWeakTable<ReplicatedRecord, MapItems> Kept = [];
 
     private readonly ReplicatedRecord _record;
-    private readonly Dictionary<string, byte[]?> _items = new(StringComparer.Ordinal);   // by all keys there ever were, in the order of their arrival; null: not read yet; empty: not there
-    private readonly Dictionary<string, ICollection<string>> _changed = new(StringComparer.Ordinal);   // properties that have fields, by the keys of their items
+    // By all keys there ever were, in the order of their arrival. Null: not read yet. Empty: not there.
+    private readonly Dictionary<string, byte[]?> _items = new(StringComparer.Ordinal);
+    // Properties that have fields, by the keys of their items.
+    private readonly Dictionary<string, ICollection<string>> _changed = new(StringComparer.Ordinal);
     private readonly HashSet<string> _names = new(StringComparer.Ordinal);   // of those properties: items share one text for each
     private readonly HashSet<string> _spelledTwice = new(StringComparer.Ordinal);
     private DagVersion _at = DagVersion.Empty;
@@ -69,7 +71,8 @@ internal sealed class MapItems
     public bool IsSpelledTwice(string key) => _spelledTwice.Contains(key);
 
     /// <summary>The keys of the items that fields are of.</summary>
-    public static IReadOnlyList<string> KeysOf(IReadOnlyList<string> fields) => [.. fields.Select(field => StoredItem.Of(field).Key).OfType<string>().Distinct()];
+    public static IReadOnlyList<string> KeysOf(IReadOnlyList<string> fields) =>
+        [.. fields.Select(field => StoredItem.Of(field).Key).OfType<string>().Distinct()];
 
     private void MoveTo(DagVersion at)
     {

@@ -42,7 +42,8 @@ internal static class MapMessages
         /// <inheritdoc/>
         public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why)
         {
-            if (target is ReplicatedRecord record && !new ItemFields(record.View(at).Candidates, Seen.Key, MapItems.Latest(record).ChangedOf(Seen.Key)).Is(Seen, Written))
+            if (target is ReplicatedRecord record
+                && !new ItemFields(record.View(at).Candidates, Seen.Key, MapItems.Latest(record).ChangedOf(Seen.Key)).Is(Seen, Written))
             {
                 why = ChangedMeanwhile;
                 return null;
@@ -123,9 +124,17 @@ internal static class MapMessages
         internal override object AnswerFor(ReplicatedRecord target, DagVersion at)
         {
             // A literal has one text, so an item without this in its own can have no such value.
-            byte[][] texts = [.. Names.Select(name => JsonText.Write(Literal.Map.Of((name, Value)))[1..^1])], names = [.. Names.Select(name => JsonText.Write((Literal)name))];
+            byte[][] texts = [.. Names.Select(name => JsonText.Write(Literal.Map.Of((name, Value)))[1..^1])];
+            byte[][] names = [.. Names.Select(name => JsonText.Write((Literal)name))];
             var known = MapItems.At(target, at);
-            return (IReadOnlyList<StoredItem>)[.. known.All.Where(item => known.IsSpelledTwice(item.Key) || ((IsIn(texts, item.Text) || !IsIn(names, item.Text)) && Has(item.Properties)))];
+            return (IReadOnlyList<StoredItem>)[.. known.All.Where(IsFound)];
+
+            bool IsFound(StoredItem item)
+            {
+                if (known.IsSpelledTwice(item.Key)) return true;
+                bool mayHaveIt = IsIn(texts, item.Text) || !IsIn(names, item.Text);
+                return mayHaveIt && Has(item.Properties);
+            }
         }
 
         private bool Has(Literal.Map properties) => Names.Select(name => properties[name]).FirstOrDefault(value => value is not null)?.Equals(Value) != false;
@@ -152,7 +161,12 @@ internal static class MapMessages
                 var had = old?.Properties ?? Literal.Map.Empty;
                 var names = had.Entries.ToArray().Select(property => property.Key);
                 // What an earlier item of the key had is no part of this one.
-                var written = old is null ? item.WithoutOthers(known.ChangedOf(item.Key)) : AreWhole ? item.WithoutOthers(names) : item.SpelledAs(names, had.Has);
+                var written = old switch
+                {
+                    null => item.WithoutOthers(known.ChangedOf(item.Key)),
+                    _ when AreWhole => item.WithoutOthers(names),
+                    _ => item.SpelledAs(names, had.Has),
+                };
                 if (old is null || !old.Itself!.Equals(item.Itself) || Differs(had, written.Properties)) changed.Add(written);
             }
             return (IReadOnlyList<StoredItem>)changed;

@@ -41,7 +41,11 @@ internal sealed class NamedObject(string name, string typeId, Func<string, Liter
         }
     }
 
-    public async Task<string> InviteAsync(CancellationToken cancel) => await objects.InviteAsync((await OpenAsync(cancel).ConfigureAwait(false)).Id, cancel).ConfigureAwait(false);
+    public async Task<string> InviteAsync(CancellationToken cancel)
+    {
+        var target = await OpenAsync(cancel).ConfigureAwait(false);
+        return await objects.InviteAsync(target.Id, cancel).ConfigureAwait(false);
+    }
 
     /// <param name="invitation">The invitation.</param>
     /// <param name="count">How many items there are, which would be out of sight.</param>
@@ -54,7 +58,10 @@ internal sealed class NamedObject(string name, string typeId, Func<string, Liter
             throw new HhsException(new(RejectCode.InvalidOperation, $"the invitation is to a {Reject.Excerpt(type)}, and '{name}' is a {typeId}"));
         bool isOther = (await OpenAsync(cancel).ConfigureAwait(false)).Id != id;
         if (isOther && await CountAsync(count, cancel).ConfigureAwait(false) is > 0 and var own)
-            throw new HhsException(new(RejectCode.InvalidOperation, $"'{name}' has {own} items of its own, which would be out of sight: join under another name, or remove them first"));
+        {
+            string why = $"'{name}' has {own} items of its own, which would be out of sight: join under another name, or remove them first";
+            throw new HhsException(new(RejectCode.InvalidOperation, why));
+        }
         await objects.JoinAsync(name, invitation, part, cancel).ConfigureAwait(false);
     }
 
@@ -70,7 +77,9 @@ internal sealed class NamedObject(string name, string typeId, Func<string, Liter
             var (target, left) = named.Now;
             using var either = CancellationTokenSource.CreateLinkedTokenSource(cancel, left);
             target = Of(target);
-            var told = withAll || target.TypeId.Length == 0 ? target.ChangesAsync<T>(delta, Position.Empty, either.Token) : target.SubscribeAsync<T>(delta, null, either.Token);
+            var told = withAll || target.TypeId.Length == 0
+                ? target.ChangesAsync<T>(delta, Position.Empty, either.Token)
+                : target.SubscribeAsync<T>(delta, null, either.Token);
             await using var changes = told.GetAsyncEnumerator(either.Token);
             while (await NextAsync(changes, left, cancel).ConfigureAwait(false)) yield return changes.Current;
             if (!left.IsCancellationRequested) yield break;
@@ -84,13 +93,21 @@ internal sealed class NamedObject(string name, string typeId, Func<string, Liter
         var target = await objects.OpenAsync(name, create, isPrivate, cancel).ConfigureAwait(false);
         if (target.Now.Object.TypeId.Length > 0) await Of(target.Now.Object).CheckPrivateAsync(cancel).ConfigureAwait(false);
         // What a private one is shows when this device is let in.
-        return target.Now.Object.TypeId is { Length: > 0 } type && type != typeId && type != SealedType.Id
-            ? throw new HhsException(new(RejectCode.InvalidOperation, $"'{name}' is a {Reject.Excerpt(type)}, not a {typeId[(typeId.IndexOf('/', StringComparison.Ordinal) + 1)..typeId.LastIndexOf('_')]}: take another name")) : _target = target;
+        if (target.Now.Object.TypeId is { Length: > 0 } type && type != typeId && type != SealedType.Id)
+        {
+            string wanted = typeId[(typeId.IndexOf('/', StringComparison.Ordinal) + 1)..typeId.LastIndexOf('_')];
+            throw new HhsException(new(RejectCode.InvalidOperation, $"'{name}' is a {Reject.Excerpt(type)}, not a {wanted}: take another name"));
+        }
+        return _target = target;
     }
 
     // Others may give the name to an open object later.
-    private ObjectHandle Of(ObjectHandle target) =>
-        !isPrivate ? target : _private is { } known && known.Id == target.Id ? known : _private = target.OnlyPrivate();
+    private ObjectHandle Of(ObjectHandle target)
+    {
+        if (!isPrivate) return target;
+        if (_private is { } known && known.Id == target.Id) return known;
+        return _private = target.OnlyPrivate();
+    }
 
     private static async Task<bool> NextAsync<T>(IAsyncEnumerator<T> changes, CancellationToken left, CancellationToken cancel)
     {

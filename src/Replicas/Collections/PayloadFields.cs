@@ -36,9 +36,13 @@ internal ref struct PayloadFields
         return false;
     }
 
-    private static bool IsName(ReadOnlySpan<byte> text, string field) =>
-        (!field.Contains('\\', StringComparison.Ordinal) && Ascii.Equals(text[1..^1], field))   // a backslash is written as two
-        || (text.Length > field.Length + 2 && LiteralReader.TryRead(text, out var name, out _) && name is Literal.String { Value: var value } && value == field);
+    private static bool IsName(ReadOnlySpan<byte> text, string field)
+    {
+        // A backslash is written as two.
+        if (!field.Contains('\\', StringComparison.Ordinal) && Ascii.Equals(text[1..^1], field)) return true;
+        bool isLongerAsText = text.Length > field.Length + 2;
+        return isLongerAsText && LiteralReader.TryRead(text, out var name, out _) && name is Literal.String { Value: var value } && value == field;
+    }
 
     // Where the value ends that the text begins with.
     private static int EndOf(ReadOnlySpan<byte> json)

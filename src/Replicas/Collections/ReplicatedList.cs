@@ -23,7 +23,8 @@ internal sealed class ReplicatedList<T> : IReplicatedList<T> where T : notnull
 
     public IReplicatedMap<T> Items => _items;
 
-    public async Task<string> AddAsync(T item, CancellationToken cancel = default) => (await InsertAsync(int.MaxValue, [item], cancel).ConfigureAwait(false))[0];
+    public async Task<string> AddAsync(T item, CancellationToken cancel = default) =>
+        (await InsertAsync(int.MaxValue, [item], cancel).ConfigureAwait(false))[0];
 
     public Task<IReadOnlyList<string>> AddRangeAsync(IEnumerable<T> items, CancellationToken cancel = default) => InsertAsync(int.MaxValue, items, cancel);
 
@@ -61,7 +62,8 @@ internal sealed class ReplicatedList<T> : IReplicatedList<T> where T : notnull
 
     public async IAsyncEnumerable<ListChange<T>> ChangesAsync(bool withAll = false, [EnumeratorCancellation] CancellationToken cancel = default)
     {
-        await foreach (var changes in _record.ChangesAsync<IReadOnlyList<ListMessages.Placed>>(new ListMessages.Changes(), withAll, cancel).ConfigureAwait(false))
+        var stream = _record.ChangesAsync<IReadOnlyList<ListMessages.Placed>>(new ListMessages.Changes(), withAll, cancel);
+        await foreach (var changes in stream.ConfigureAwait(false))
         {
             foreach (var (item, index) in changes)
             {
@@ -80,7 +82,9 @@ internal sealed class ReplicatedList<T> : IReplicatedList<T> where T : notnull
     {
         StoredItem[] added = [.. items.Select(item => _format.Write(StoredItem.NewKey(), item))];
         await BeginAsync(cancel).ConfigureAwait(false);
-        var places = added.Chunk(SequencePayloads.ItemsMax).Select(some => _record.ApplyAsync(new ListMessages.Insert(index, [.. some.Select(each => each.Key)]), cancel)).ToList();
+        var places = added.Chunk(SequencePayloads.ItemsMax)
+            .Select(some => _record.ApplyAsync(new ListMessages.Insert(index, [.. some.Select(each => each.Key)]), cancel))
+            .ToList();
         await _items.PutAsync(added, cancel).ConfigureAwait(false);
         await Task.WhenAll(places).ConfigureAwait(false);
         return [.. added.Select(each => each.Key)];

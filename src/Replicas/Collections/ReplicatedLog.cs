@@ -7,7 +7,8 @@ using Hhs.Model.Types.Log;
 namespace Hhs.Actors.Collections;
 
 /// <summary>A log of items, each one literal.</summary>
-internal sealed class ReplicatedLog<T>(string name, INamedObjects objects, ItemSerializer<T> format, bool isPrivate = false) : IReplicatedLog<T> where T : notnull
+internal sealed class ReplicatedLog<T>(string name, INamedObjects objects, ItemSerializer<T> format, bool isPrivate = false) : IReplicatedLog<T>
+    where T : notnull
 {
     private readonly NamedObject _log = new(name, LogType.Id, LogPayloads.Create, objects, isPrivate);
 

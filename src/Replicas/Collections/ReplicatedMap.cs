@@ -51,7 +51,8 @@ internal sealed class ReplicatedMap<T>(NamedObject record, ItemSerializer<T> for
         await stored.ConfigureAwait(false);
     }
 
-    public Task<int> PutAsync(IEnumerable<KeyValuePair<string, T>> items, CancellationToken cancel = default) => PutAsync(items.Select(item => format.Write(item.Key, item.Value)), cancel);
+    public Task<int> PutAsync(IEnumerable<KeyValuePair<string, T>> items, CancellationToken cancel = default) =>
+        PutAsync(items.Select(item => format.Write(item.Key, item.Value)), cancel);
 
     internal async Task<int> PutAsync(IEnumerable<StoredItem> items, CancellationToken cancel)
     {
@@ -112,14 +113,16 @@ internal sealed class ReplicatedMap<T>(NamedObject record, ItemSerializer<T> for
 
     public Task<int> CountAsync(CancellationToken cancel = default) => record.AskAsync<int>(new MapMessages.Count(), cancel);
 
-    public async Task<IReadOnlyDictionary<string, T>> ToDictionaryAsync(CancellationToken cancel = default) => (await ReadAsync(new MapMessages.Get(), cancel).ConfigureAwait(false)).Items;
+    public async Task<IReadOnlyDictionary<string, T>> ToDictionaryAsync(CancellationToken cancel = default) =>
+        (await ReadAsync(new MapMessages.Get(), cancel).ConfigureAwait(false)).Items;
 
     public async Task<IReadOnlyDictionary<string, T>> WhereAsync<TValue>(Expression<Func<T, TValue>> property, TValue value, CancellationToken cancel = default)
     {
         var (names, write) = format.Property(property);
         var wanted = write(value);
         // 1.5 and 1.50 are one decimal, and a moment has a text for each time zone: those are compared as values.
-        bool hasOneText = (Nullable.GetUnderlyingType(typeof(TValue)) ?? typeof(TValue)) is var type && type != typeof(decimal) && type != typeof(DateTimeOffset);
+        var type = Nullable.GetUnderlyingType(typeof(TValue)) ?? typeof(TValue);
+        bool hasOneText = type != typeof(decimal) && type != typeof(DateTimeOffset);
         var pattern = format.PatternOf(names[0], value, wanted);   // of those that are nested in the value, too
         IObjectQuery query = hasOneText && pattern is null ? new MapMessages.Find(names, wanted) : new MapMessages.Get();
         var (found, _) = await ReadAsync(query, cancel).ConfigureAwait(false);
@@ -130,7 +133,8 @@ internal sealed class ReplicatedMap<T>(NamedObject record, ItemSerializer<T> for
         bool IsWanted(TValue its) => hasOneText ? EqualValues.Are(wanted, pattern, write(its)) : EqualityComparer<TValue>.Default.Equals(its, value);
     }
 
-    public async Task<IReadOnlyDictionary<string, string>> UnreadableAsync(CancellationToken cancel = default) => (await ReadAsync(new MapMessages.Get(), cancel).ConfigureAwait(false)).Unreadable;
+    public async Task<IReadOnlyDictionary<string, string>> UnreadableAsync(CancellationToken cancel = default) =>
+        (await ReadAsync(new MapMessages.Get(), cancel).ConfigureAwait(false)).Unreadable;
 
     public IAsyncEnumerable<ItemChange<T>> ChangesAsync(CancellationToken cancel = default) => ChangesAsync(false, cancel);
 
@@ -143,7 +147,11 @@ internal sealed class ReplicatedMap<T>(NamedObject record, ItemSerializer<T> for
     public async Task<IReadOnlyList<ItemConflict>> ConflictsAsync(CancellationToken cancel = default)
     {
         var conflicts = await (await record.OpenAsync(cancel).ConfigureAwait(false)).ConflictsAsync(cancel: cancel).ConfigureAwait(false);
-        return [.. conflicts.Where(c => c.Path.Count == 0).Select(c => (Conflict: c, Of: StoredItem.Of(c.Subject))).Where(c => c.Of.Key is not null).Select(c => new ItemConflict(c.Of.Key!, c.Of.Property, c.Conflict))];
+        var ofItems = conflicts
+            .Where(c => c.Path.Count == 0)
+            .Select(c => (Conflict: c, Of: StoredItem.Of(c.Subject)))
+            .Where(c => c.Of.Key is not null);
+        return [.. ofItems.Select(c => new ItemConflict(c.Of.Key!, c.Of.Property, c.Conflict))];
     }
 
     public async Task ResolveAsync(ItemConflict conflict, int choice, CancellationToken cancel = default) =>
@@ -168,7 +176,9 @@ internal sealed class ReplicatedMap<T>(NamedObject record, ItemSerializer<T> for
     private async Task<StoredItem?> FindAsync(string key, CancellationToken cancel) =>
         (await record.AskAsync<IReadOnlyList<StoredItem>>(new MapMessages.Get([Given.NotNull(key)]), cancel).ConfigureAwait(false)).FirstOrDefault();
 
-    private async Task<(IReadOnlyDictionary<string, T> Items, IReadOnlyDictionary<string, string> Unreadable)> ReadAsync(IObjectQuery query, CancellationToken cancel)
+    private async Task<(IReadOnlyDictionary<string, T> Items, IReadOnlyDictionary<string, string> Unreadable)> ReadAsync(
+        IObjectQuery query,
+        CancellationToken cancel)
     {
         var stored = await record.AskAsync<IReadOnlyList<StoredItem>>(query, cancel).ConfigureAwait(false);
         var items = new Dictionary<string, T>(stored.Count, StringComparer.Ordinal);

@@ -17,15 +17,27 @@ public static class SpaceCollections
     /// <param name="name">Its name.</param>
     /// <param name="type">See above.</param>
     /// <param name="requires">The capability that each action (<c>set</c>, <c>remove</c>) takes, in a space with capabilities.</param>
-    public static async Task<MapMember<T>> AddMapAsync<T>(this SpaceHandle space, string name, JsonTypeInfo<T>? type = null, IReadOnlyDictionary<string, string>? requires = null) where T : notnull =>
+    public static async Task<MapMember<T>> AddMapAsync<T>(
+        this SpaceHandle space,
+        string name,
+        JsonTypeInfo<T>? type = null,
+        IReadOnlyDictionary<string, string>? requires = null) where T : notnull =>
         new(await space.AddRecordAsync(name, requires: requires).ConfigureAwait(false), new(type));
 
     /// <summary>Adds a list (actions <c>insert</c>, <c>delete</c>, <c>move</c>).</summary>
-    public static async Task<ListMember<T>> AddListAsync<T>(this SpaceHandle space, string name, JsonTypeInfo<T>? type = null, IReadOnlyDictionary<string, string>? requires = null) where T : notnull =>
+    public static async Task<ListMember<T>> AddListAsync<T>(
+        this SpaceHandle space,
+        string name,
+        JsonTypeInfo<T>? type = null,
+        IReadOnlyDictionary<string, string>? requires = null) where T : notnull =>
         new(await space.AddListAsync(name, requires).ConfigureAwait(false), new(type));
 
     /// <summary>Adds a log (action <c>append</c>).</summary>
-    public static async Task<LogMember<T>> AddLogAsync<T>(this SpaceHandle space, string name, JsonTypeInfo<T>? type = null, IReadOnlyDictionary<string, string>? requires = null) where T : notnull =>
+    public static async Task<LogMember<T>> AddLogAsync<T>(
+        this SpaceHandle space,
+        string name,
+        JsonTypeInfo<T>? type = null,
+        IReadOnlyDictionary<string, string>? requires = null) where T : notnull =>
         new(await space.AddLogAsync(name, requires).ConfigureAwait(false), new(type));
 
     /// <summary>The map with a name.</summary>
@@ -48,7 +60,12 @@ public static class SpaceCollections
         transaction.Do(new SpaceOperation(map.Record.Id, new PutItem(map.Format.Write(key, item), map.Format.IsWhole)));
 
     /// <summary>Writes one property of an item that is there: <c>Set(products, "pen", p => p.Stock, 4)</c>. Require that, if it matters.</summary>
-    public static Transaction Set<T, TValue>(this Transaction transaction, MapMember<T> map, string key, Expression<Func<T, TValue>> property, TValue value) where T : notnull
+    public static Transaction Set<T, TValue>(
+        this Transaction transaction,
+        MapMember<T> map,
+        string key,
+        Expression<Func<T, TValue>> property,
+        TValue value) where T : notnull
     {
         ArgumentNullException.ThrowIfNull(key);
         var (names, write) = map.Format.Property(property);
@@ -65,10 +82,12 @@ public static class SpaceCollections
         transaction.Insert(list.List, index, [.. items.Select(list.Format.Write)]);
 
     /// <summary>Deletes items of a list. The index is that before the transaction.</summary>
-    public static Transaction Delete<T>(this Transaction transaction, ListMember<T> list, int index, int count) where T : notnull => transaction.Delete(list.List, index, count);
+    public static Transaction Delete<T>(this Transaction transaction, ListMember<T> list, int index, int count) where T : notnull =>
+        transaction.Delete(list.List, index, count);
 
     /// <summary>Appends an item to a log.</summary>
-    public static Transaction Append<T>(this Transaction transaction, LogMember<T> log, T item) where T : notnull => transaction.Append(log.Log, log.Format.Write(item));
+    public static Transaction Append<T>(this Transaction transaction, LogMember<T> log, T item) where T : notnull =>
+        transaction.Append(log.Log, log.Format.Write(item));
 
     /// <summary>The items of a map that can be read.</summary>
     public static IReadOnlyDictionary<string, T> ItemsOf<T>(this SpaceSnapshot snapshot, MapMember<T> map) where T : notnull
@@ -81,14 +100,19 @@ public static class SpaceCollections
 
     /// <summary>An item of a map; the type's default where there is none.</summary>
     /// <exception cref="HhsException">It cannot be read.</exception>
-    public static T? ItemOf<T>(this SpaceSnapshot snapshot, MapMember<T> map, string key) where T : notnull =>
-        StoredItem.From(snapshot.FieldsOf(map.Record).Where(field => StoredItem.Of(field.Name).Key == key)).FirstOrDefault() is { } item ? map.Format.Read(item) : default;
+    public static T? ItemOf<T>(this SpaceSnapshot snapshot, MapMember<T> map, string key) where T : notnull
+    {
+        var fields = snapshot.FieldsOf(map.Record).Where(field => StoredItem.Of(field.Name).Key == key);
+        return StoredItem.From(fields).FirstOrDefault() is { } item ? map.Format.Read(item) : default;
+    }
 
     /// <summary>The items of a list; the type's default in place of one that cannot be read.</summary>
-    public static IReadOnlyList<T?> ItemsOf<T>(this SpaceSnapshot snapshot, ListMember<T> list) where T : notnull => [.. snapshot.ItemsOf(list.List).Select(item => list.Format.ReadOrDefault(item))];
+    public static IReadOnlyList<T?> ItemsOf<T>(this SpaceSnapshot snapshot, ListMember<T> list) where T : notnull =>
+        [.. snapshot.ItemsOf(list.List).Select(item => list.Format.ReadOrDefault(item))];
 
     /// <summary>The items of a log; the type's default in place of one that cannot be read.</summary>
-    public static IReadOnlyList<T?> ItemsOf<T>(this SpaceSnapshot snapshot, LogMember<T> log) where T : notnull => [.. snapshot.RecordsOf(log.Log).Select(record => log.Format.ReadOrDefault(record.Value))];
+    public static IReadOnlyList<T?> ItemsOf<T>(this SpaceSnapshot snapshot, LogMember<T> log) where T : notnull =>
+        [.. snapshot.RecordsOf(log.Log).Select(record => log.Format.ReadOrDefault(record.Value))];
 
     /// <summary>The operations that make an item of what the map has. Each property has a field, so that conditions can be about it.</summary>
     private sealed record PutItem(StoredItem Item, bool IsWhole) : SpaceOperation.Edit

@@ -41,13 +41,19 @@ internal sealed class StoredItem(string key, Literal? itself, Literal.Map proper
     public ReadOnlySpan<byte> Text => _properties is null ? _text : JsonText.Write(_properties);
 
     /// <summary>The item as JSON, a fifth of what literals take, for who keeps many: its properties, which are a map, or its value, which is none.</summary>
-    public byte[] ToText() => _properties is null ? _text : JsonText.Write(Itself!.Equals(Literal.Boolean.True) && _properties.Count > 0 ? _properties : Itself);
+    public byte[] ToText()
+    {
+        if (_properties is null) return _text;
+        bool hasProperties = Itself!.Equals(Literal.Boolean.True) && _properties.Count > 0;
+        return JsonText.Write(hasProperties ? _properties : Itself);
+    }
 
     /// <summary>The same with some properties last: an order that counts for who reads the text, and not for who reads <see cref="Properties"/>.</summary>
     public byte[] ToText(HashSet<string> last)
     {
         var ordered = Properties.Entries.ToArray().OrderBy(property => last.Contains(property.Key));
-        return [.. "{"u8, .. ordered.SelectMany(property => JsonText.Write(Literal.Map.Of((property.Key, property.Value)))[1..^1].Append((byte)',')).SkipLast(1), .. "}"u8];
+        var members = ordered.SelectMany(property => JsonText.Write(Literal.Map.Of((property.Key, property.Value)))[1..^1].Append((byte)','));
+        return [.. "{"u8, .. members.SkipLast(1), .. "}"u8];
     }
 
     /// <summary>The same item with other properties.</summary>
@@ -58,26 +64,37 @@ internal sealed class StoredItem(string key, Literal? itself, Literal.Map proper
 
     /// <summary>The key and the property that a field is of; a null key where it is of no item.</summary>
     /// <remarks>One with half a character is of none: in the index it is another after a restart.</remarks>
-    public static (string? Key, string Property) Of(string field) =>
-        field.LastIndexOf('/') is var slash && (slash <= 0 || Surrogates.FirstLone(field) >= 0) ? (null, field) : (field[..slash], field[(slash + 1)..]);
+    public static (string? Key, string Property) Of(string field)
+    {
+        int slash = field.LastIndexOf('/');
+        if (slash <= 0 || Surrogates.FirstLone(field) >= 0) return (null, field);
+        return (field[..slash], field[(slash + 1)..]);
+    }
 
     /// <summary>A key that nobody else has.</summary>
     public static string NewKey() => Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(KeyBytes));
 
     /// <summary>Why something cannot be a key; null if it can.</summary>
-    public static string? WhyNoKey(string key) =>
-        key.Length is 0 or >= RecordPayloads.NameUnitsMax ? $"'{Reject.Excerpt(key)}' cannot be a key: 1 to {RecordPayloads.NameUnitsMax - 1} characters"
-        : Surrogates.FirstLone(key) >= 0 ? $"'{Surrogates.Replace(Reject.Excerpt(key))}' cannot be a key: it has half a character, a surrogate without its partner" : null;
+    public static string? WhyNoKey(string key)
+    {
+        if (key.Length is 0 or >= RecordPayloads.NameUnitsMax)
+            return $"'{Reject.Excerpt(key)}' cannot be a key: 1 to {RecordPayloads.NameUnitsMax - 1} characters";
+        if (Surrogates.FirstLone(key) >= 0)
+            return $"'{Surrogates.Replace(Reject.Excerpt(key))}' cannot be a key: it has half a character, a surrogate without its partner";
+        return null;
+    }
 
     /// <summary>What the field of an item itself says; null where the item is not there.</summary>
-    /// <remarks>The last write that is not a removal: who changes an item while somebody else removes it has the last word, so nothing that was written is lost.</remarks>
+    /// <remarks>It is the last write that is not a removal. A change wins over a concurrent removal, so nothing that was written is lost.</remarks>
     public static Literal? AddedAs(IReadOnlyList<ConflictCandidate> candidates) => candidates.LastOrDefault(c => c.Value is not null)?.Value;
 
     /// <summary>What the field of a property says; null where there is none, and the item has it as it was added.</summary>
     public static Literal? ChangedTo(IReadOnlyList<ConflictCandidate> candidates) => candidates.Count == 0 ? null : candidates[^1].Value ?? ItemJson.Absent;
 
     /// <summary>The same item, its properties spelled as in the item that is here: names that differ in case alone are one property.</summary>
-    /// <remarks>One that is there in two spellings, by versions of an app that took them for two, is written in both. What the item names itself stays as it is.</remarks>
+    /// <remarks>
+    /// A property is written in both spellings if earlier versions of an app have stored it in two. Names that the item has itself stay as they are.
+    /// </remarks>
     /// <param name="names">The names that the properties have here, each of which may be asked about.</param>
     /// <param name="isThere">Whether there is a property with a name.</param>
     public StoredItem SpelledAs(IEnumerable<string> names, Func<string, bool> isThere)
@@ -115,7 +132,8 @@ internal sealed class StoredItem(string key, Literal? itself, Literal.Map proper
         {
             var all = new List<KeyValuePair<string, Literal>>([.. properties.Entries, .. changed]);   // of two the last one counts
             properties = Literal.Map.FromPairs([.. all]);
-            if (changed.Any(property => property.Value.Equals(ItemJson.Absent))) properties = Literal.Map.FromPairs([.. properties.Entries.ToArray().Where(property => !property.Value.Equals(ItemJson.Absent))]);
+            if (changed.Any(property => property.Value.Equals(ItemJson.Absent)))
+                properties = Literal.Map.FromPairs([.. properties.Entries.ToArray().Where(property => !property.Value.Equals(ItemJson.Absent))]);
         }
         return new(key, added is Literal.Map ? Literal.Boolean.True : added, properties);
     }
@@ -123,10 +141,15 @@ internal sealed class StoredItem(string key, Literal? itself, Literal.Map proper
     /// <summary>The items among the fields of a record.</summary>
     public static IEnumerable<StoredItem> From(IEnumerable<RecordField> fields)
     {
-        foreach (var item in fields.Select(field => (Of(field.Name).Key, Of(field.Name).Property, field.Candidates)).Where(field => field.Key is not null).GroupBy(field => field.Key!))
+        var items = fields
+            .Select(field => (Of(field.Name).Key, Of(field.Name).Property, field.Candidates))
+            .Where(field => field.Key is not null)
+            .GroupBy(field => field.Key!);
+        foreach (var item in items)
         {
             if (AddedAs(item.FirstOrDefault(field => field.Property.Length == 0).Candidates ?? []) is not { } added) continue;
-            yield return From(item.Key, added, [.. item.Where(field => field.Property.Length > 0).Select(field => KeyValuePair.Create(field.Property, ChangedTo(field.Candidates)!))]);
+            var changed = item.Where(field => field.Property.Length > 0).Select(field => KeyValuePair.Create(field.Property, ChangedTo(field.Candidates)!));
+            yield return From(item.Key, added, [.. changed]);
         }
     }
 
@@ -136,11 +159,13 @@ internal sealed class StoredItem(string key, Literal? itself, Literal.Map proper
     /// <summary>The same item, to be written so that it has none of the properties given but those that it names.</summary>
     public StoredItem WithoutOthers(IEnumerable<string> properties)
     {
-        KeyValuePair<string, Literal>[] others = [.. properties.Where(name => !Properties.Has(name)).Select(name => KeyValuePair.Create(name, ItemJson.Absent))];
+        var lacking = properties.Where(name => !Properties.Has(name));
+        KeyValuePair<string, Literal>[] others = [.. lacking.Select(name => KeyValuePair.Create(name, ItemJson.Absent))];
         return others.Length == 0 ? this : With(Literal.Map.FromPairs([.. Properties.Entries, .. others]));
     }
 
-    private static Literal Read(byte[] text) => LiteralReader.TryRead(text, int.MaxValue, out var read, out var why) ? read : throw new UnreachableException(why.Detail);
+    private static Literal Read(byte[] text) =>
+        LiteralReader.TryRead(text, int.MaxValue, out var read, out var why) ? read : throw new UnreachableException(why.Detail);
 
     private const int KeyBytes = 8;
 }

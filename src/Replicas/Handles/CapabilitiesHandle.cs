@@ -19,16 +19,24 @@ public sealed partial class CapabilitiesHandle(ObjectHandle handle)
     /// <summary>What an object is given to be governed by this: the capability that each operation needs.</summary>
     /// <param name="operations">Operations of the type, such as <c>add</c>; one that is not named is open to every known identity.</param>
     /// <exception cref="InvalidOperationException">These are the capabilities of a space, which governs itself alone.</exception>
-    public AuthorityRules Require(params IReadOnlyList<(string Operation, string Capability)> operations) => handle.TypeId == SpaceType.Id
-        ? throw new InvalidOperationException("the capabilities of a space govern the space alone: say what it requires when it is made, or its member is added")
-        : new(Id.ToString(), operations.ToDictionary(o => o.Operation, o => Given.NotNull(o.Capability), StringComparer.Ordinal), [], RefAdvanceCreators: true);
+    public AuthorityRules Require(params IReadOnlyList<(string Operation, string Capability)> operations)
+    {
+        if (handle.TypeId == SpaceType.Id)
+        {
+            throw new InvalidOperationException(
+                "the capabilities of a space govern the space alone: say what it requires when it is made, or its member is added");
+        }
+        var required = operations.ToDictionary(o => o.Operation, o => Given.NotNull(o.Capability), StringComparer.Ordinal);
+        return new(Id.ToString(), required, [], RefAdvanceCreators: true);
+    }
 
     /// <summary>Makes an identity known; a creator may, and holders of the enroll capability.</summary>
     public Task<ContentHash> AddIdentityAsync(PublicKey key, CancellationToken cancel = default) =>
         handle.ApplyAsync(new CapabilityMessages.AddIdentity(Given.NotNull(key)), cancel);
 
     /// <summary>Makes a capability; creators only.</summary>
-    public Task<ContentHash> CreateCapabilityAsync(string name, params IReadOnlyList<string> managedBy) => CreateCapabilityAsync(name, managedBy, CancellationToken.None);
+    public Task<ContentHash> CreateCapabilityAsync(string name, params IReadOnlyList<string> managedBy) =>
+        CreateCapabilityAsync(name, managedBy, CancellationToken.None);
 
     /// <summary>The same, with a token that ends the wait.</summary>
     public Task<ContentHash> CreateCapabilityAsync(string name, IReadOnlyList<string> managedBy, CancellationToken cancel) =>
@@ -57,5 +65,6 @@ public sealed partial class CapabilitiesHandle(ObjectHandle handle)
     public Task WhenHereAsync(CancellationToken cancel = default) => handle.WhenHereAsync(cancel);
 
     /// <summary>Who is known and who holds what, as known here.</summary>
-    public Task<CapabilityContents> ContentsAsync(CancellationToken cancel = default) => handle.AskAsync<CapabilityContents>(new CapabilityMessages.Contents(), null, cancel);
+    public Task<CapabilityContents> ContentsAsync(CancellationToken cancel = default) =>
+        handle.AskAsync<CapabilityContents>(new CapabilityMessages.Contents(), null, cancel);
 }

@@ -33,5 +33,6 @@ public sealed partial class GrowSetHandle(ObjectHandle handle) : TypedHandle<Gro
     /// <summary>The elements, in ordinal order of their hashes.</summary>
     /// <param name="at">A version of the past; null for all that is known.</param>
     /// <param name="cancel">Ends the wait.</param>
-    public Task<IReadOnlyList<Literal>> ElementsAsync([Optional] Position? at, CancellationToken cancel) => Object.AskAsync<IReadOnlyList<Literal>>(new GrowSetMessages.GetElements(), at, cancel);
+    public Task<IReadOnlyList<Literal>> ElementsAsync([Optional] Position? at, CancellationToken cancel) =>
+        Object.AskAsync<IReadOnlyList<Literal>>(new GrowSetMessages.GetElements(), at, cancel);
 }

@@ -19,8 +19,11 @@ public class HhsException : Exception
 }
 
 /// <summary>Nothing of the object is here yet, so it can be neither read nor written.</summary>
-/// <remarks>The first entry of a followed object comes as soon as a peer that has it is connected: <see cref="ObjectHandle.WhenHereAsync"/> waits for that.</remarks>
-public sealed class ObjectNotHereException(ContentHash id) : HhsException(new(RejectCode.Declined, $"object {id} is not here yet: it comes when a peer that has it is connected"))
+/// <remarks>
+/// The first entry of a followed object comes as soon as a peer that has it is connected: <see cref="ObjectHandle.WhenHereAsync"/> waits for that.
+/// </remarks>
+public sealed class ObjectNotHereException(ContentHash id)
+    : HhsException(new(RejectCode.Declined, $"object {id} is not here yet: it comes when a peer that has it is connected"))
 {
     /// <summary>The object's id.</summary>
     public ContentHash Id { get; } = id;

@@ -25,6 +25,10 @@ public sealed partial class LogHandle(ObjectHandle handle) : TypedHandle<LogDelt
     /// <param name="take">How many at most.</param>
     /// <param name="at">A version of the past; null for all that is known.</param>
     /// <param name="cancel">Ends the wait.</param>
-    public Task<IReadOnlyList<LogRecord>> RecordsAsync([Optional] int skip, [Optional, DefaultParameterValue(int.MaxValue)] int take, [Optional] Position? at, CancellationToken cancel) =>
+    public Task<IReadOnlyList<LogRecord>> RecordsAsync(
+        [Optional] int skip,
+        [Optional, DefaultParameterValue(int.MaxValue)] int take,
+        [Optional] Position? at,
+        CancellationToken cancel) =>
         Object.AskAsync<IReadOnlyList<LogRecord>>(new LogMessages.GetRecords(skip, take), at, cancel);
 }

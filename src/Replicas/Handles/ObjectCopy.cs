@@ -28,7 +28,8 @@ internal sealed record ObjectCopy(Literal.Map Create, IReadOnlyList<IObjectComma
                 return new Reject(RejectCode.InvalidOperation, $"it is {type.Title}: make the copy with 'hhs create {type.ShortName}'");
             var schema = target is ReplicatedRecord ? target.Scope.PayloadOf(0)["schema"] : null;
             var lists = ListsIn(target, at);
-            if (ReplicatedSet.In(target) is { Create.ContentType: not null } || lists is null || (lists.Count > 0 && schema is not null))
+            bool isSetOfObjects = ReplicatedSet.In(target) is { Create.ContentType: not null };
+            if (isSetOfObjects || lists is null || (lists.Count > 0 && schema is not null))
                 return new Reject(RejectCode.Unsupported, $"{type.Title} in which there are other objects cannot be copied");
             var value = type.Value(target, at);
             // What a schema requires is there from the first entry on.

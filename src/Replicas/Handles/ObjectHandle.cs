@@ -43,8 +43,8 @@ public sealed partial class ObjectHandle
     /// <summary>The object as somebody saw it: a page with a text open, for example, in which others write.</summary>
     /// <remarks>
     /// Questions are answered from that version, and what is written is written there: index 5 is the one that was shown. It merges with what came meanwhile.
-    /// What is written through the handle is seen, too, so await each call before the next one. Revocations, seals and transactions are refused at an earlier version:
-    /// they decide about what others wrote.
+    /// Writes through the handle are seen, too, so await each call before the next one.
+    /// Revocations, seals and transactions are refused at an earlier version: they decide about what others wrote.
     /// </remarks>
     /// <param name="version">As <see cref="ObjectDelta.Version"/> or <see cref="ObjectProtocol.Status.Frontier"/> name it.</param>
     public ObjectHandle At(Position version) => new(_host, Id)
@@ -63,7 +63,8 @@ public sealed partial class ObjectHandle
     public Task<ContentHash> ApplyAsync(IObjectCommand command, CancellationToken cancel) => WriteAsync(new ObjectProtocol.Apply(Whole(command)), cancel);
 
     /// <summary>The same with a nonce of the caller's choice, which the entry in the root's log has.</summary>
-    internal Task<ContentHash> ApplyAsync(IObjectCommand command, string nonce, CancellationToken cancel = default) => ApplyAsync(new ObjectMessages.Marked(nonce, command), cancel);
+    internal Task<ContentHash> ApplyAsync(IObjectCommand command, string nonce, CancellationToken cancel = default) =>
+        ApplyAsync(new ObjectMessages.Marked(nonce, command), cancel);
 
     /// <summary>Writes several operations, each on top of the one before; done when all are durable. Those before one that is refused are written.</summary>
     internal Task ApplyAllAsync(IReadOnlyList<IObjectCommand> commands, CancellationToken cancel = default) =>
@@ -98,7 +99,8 @@ public sealed partial class ObjectHandle
     }
 
     /// <summary>What concurrent operations disagree about; empty for types in which nothing does.</summary>
-    public Task<IReadOnlyList<Conflict>> ConflictsAsync([Optional] Position? at, CancellationToken cancel) => AskAsync<IReadOnlyList<Conflict>>(new ObjectMessages.Conflicts(), at, cancel);
+    public Task<IReadOnlyList<Conflict>> ConflictsAsync([Optional] Position? at, CancellationToken cancel) =>
+        AskAsync<IReadOnlyList<Conflict>>(new ObjectMessages.Conflicts(), at, cancel);
 
     /// <summary>Writes the operation that settles a conflict.</summary>
     /// <param name="conflict">A conflict of <see cref="ConflictsAsync(Position?, CancellationToken)"/>.</param>
@@ -181,7 +183,9 @@ public sealed partial class ObjectHandle
 
     /// <summary>Changes from now on, until cancelled. A reader that lags sees each change, later.</summary>
     /// <remarks>Those of a followed object begin with all that is here, as one change from nothing, as soon as there is something.</remarks>
-    /// <exception cref="HhsException">The object has stopped, or it moves to another node, or its node is gone: subscribe again, and read what may have been missed.</exception>
+    /// <exception cref="HhsException">
+    /// The object has stopped, or it moves to another node, or its node is gone: subscribe again, and read what may have been missed.
+    /// </exception>
     public IAsyncEnumerable<T> ChangesAsync<T>(IObjectDelta delta, CancellationToken cancel = default) =>
         Followed is null ? SubscribeAsync<T>(Given.NotNull(delta), null, cancel) : ChangesAsync<T>(delta, Position.Empty, cancel);
 
@@ -253,7 +257,12 @@ public sealed partial class ObjectHandle
     {
         private ContentHash? _own;
 
-        public Position Version => _own is not { } own ? shown : shown.Count <= Limits.PrevEntryHashesMax ? [own] : [.. shown, own];
+        public Position Version => _own switch
+        {
+            null => shown,
+            { } own when shown.Count <= Limits.PrevEntryHashesMax => [own],
+            { } own => [.. shown, own],
+        };
 
         // An entry stands on what its author has seen, if so much fits into it, and always on the one before.
         public void Add(ContentHash entry) => _own = entry;

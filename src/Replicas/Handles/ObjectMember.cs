@@ -11,7 +11,8 @@ namespace Hhs.Actors.Node;
 /// <param name="Devices">Key ids of the devices by which he does.</param>
 public sealed record ObjectMember(KeyId Person, MemberRight Right, IReadOnlyList<KeyId> Devices)
 {
-    /// <summary>Whether he reads nothing that comes, though he may: somebody has removed him who may not do so any more. To let him in again, or to undo that, decides it.</summary>
+    /// <summary>Whether the person has the right to read, but cannot read new entries.</summary>
+    /// <remarks>Somebody has removed the person, and has lost the right to do so. Let the person in again, or undo that, to settle it.</remarks>
     public bool IsShutOut { get; init; }
 
     /// <summary>Whether the person came by an invitation that let in more people than it was for. It ends when a manager adds or removes the person.</summary>

@@ -31,12 +31,14 @@ public sealed partial class RecordHandle(ObjectHandle handle) : TypedHandle<Reco
         Object.ApplyAsync(new RecordMessages.Remove(Given.Items(fields)), cancel);
 
     /// <summary>The value of a field; null if it has none, or holds a nested object.</summary>
-    public async Task<Literal?> ValueAsync(string field, [Optional] Position? at, CancellationToken cancel) => await FieldAsync(field, at, cancel).ConfigureAwait(false) is { } found ? found.Value : null;
+    public async Task<Literal?> ValueAsync(string field, [Optional] Position? at, CancellationToken cancel) =>
+        await FieldAsync(field, at, cancel).ConfigureAwait(false) is { } found ? found.Value : null;
 
     /// <summary>All fields that hold something, in ordinal order, with what concurrent writes say.</summary>
     /// <param name="at">A version of the past; null for all that is known.</param>
     /// <param name="cancel">Ends the wait.</param>
-    public Task<IReadOnlyList<RecordField>> FieldsAsync([Optional] Position? at, CancellationToken cancel) => Object.AskAsync<IReadOnlyList<RecordField>>(new RecordMessages.GetFields(), at, cancel);
+    public Task<IReadOnlyList<RecordField>> FieldsAsync([Optional] Position? at, CancellationToken cancel) =>
+        Object.AskAsync<IReadOnlyList<RecordField>>(new RecordMessages.GetFields(), at, cancel);
 
     /// <summary>Makes a nested object of any type from its create payload, which the field holds from then on.</summary>
     public async Task<ObjectHandle> AddNestedAsync(string field, Literal.Map create, CancellationToken cancel = default)
@@ -46,8 +48,11 @@ public sealed partial class RecordHandle(ObjectHandle handle) : TypedHandle<Reco
     }
 
     /// <summary>The nested object that a field holds; null if it holds none.</summary>
-    public async Task<ObjectHandle?> NestedAsync(string field, CancellationToken cancel = default) =>
-        (await FieldAsync(field, null, cancel).ConfigureAwait(false))?.Child is { } child ? await Object.NestedAsync(child, cancel).ConfigureAwait(false) : null;
+    public async Task<ObjectHandle?> NestedAsync(string field, CancellationToken cancel = default)
+    {
+        var found = await FieldAsync(field, null, cancel).ConfigureAwait(false);
+        return found?.Child is { } child ? await Object.NestedAsync(child, cancel).ConfigureAwait(false) : null;
+    }
 
     private async Task<RecordField?> FieldAsync(string field, Position? at, CancellationToken cancel)
     {

@@ -27,7 +27,8 @@ public sealed partial class RegisterHandle(ObjectHandle handle) : TypedHandle<Re
     public async Task<Literal?> ValueAsync([Optional] Position? at, CancellationToken cancel) => (await ViewAsync(at, cancel).ConfigureAwait(false)).Value;
 
     /// <summary>The writes that no other supersedes; the last one is the value.</summary>
-    public async Task<IReadOnlyList<ConflictCandidate>> CandidatesAsync([Optional] Position? at, CancellationToken cancel) => (await ViewAsync(at, cancel).ConfigureAwait(false)).Candidates;
+    public async Task<IReadOnlyList<ConflictCandidate>> CandidatesAsync([Optional] Position? at, CancellationToken cancel) =>
+        (await ViewAsync(at, cancel).ConfigureAwait(false)).Candidates;
 
     private Task<RegisterView> ViewAsync(Position? at, CancellationToken cancel) => Object.AskAsync<RegisterView>(new RegisterMessages.GetView(), at, cancel);
 }

@@ -14,11 +14,15 @@ public sealed partial class SequenceHandle(ObjectHandle handle) : TypedHandle<Se
     public SequenceHandle At(Position version) => new(Object.At(version));
 
     /// <summary>Inserts any number of items before an index; the count for the end.</summary>
-    /// <remarks>An operation holds 1,024 items. More is several, each right behind the one before, and the last one's entry is answered; if one fails, those before it are stored.</remarks>
+    /// <remarks>
+    /// An operation holds 1,024 items. More items make several, each right behind the one before, and the last one's entry is answered.
+    /// If one fails, those before it are stored.
+    /// </remarks>
     public Task<ContentHash> InsertAsync(int index, params IReadOnlyList<Literal> items) => InsertAsync(index, items, CancellationToken.None);
 
     /// <summary>The same, with a token that ends the wait.</summary>
-    public Task<ContentHash> InsertAsync(int index, IReadOnlyList<Literal> items, CancellationToken cancel) => InsertAsync(index, items, (_, operation) => Object.ApplyAsync(operation, cancel));
+    public Task<ContentHash> InsertAsync(int index, IReadOnlyList<Literal> items, CancellationToken cancel) =>
+        InsertAsync(index, items, (_, operation) => Object.ApplyAsync(operation, cancel));
 
     /// <summary>The same for who wants to know of each part.</summary>
     internal async Task<ContentHash> InsertAsync(int index, IReadOnlyList<Literal> items, Func<Literal[], IObjectCommand, Task<ContentHash>> write)
@@ -27,7 +31,10 @@ public sealed partial class SequenceHandle(ObjectHandle handle) : TypedHandle<Se
         int length = 0;
         foreach (var part in Parts.Of(Given.Items(items), SequencePayloads.ItemsMax))
         {
-            entry = await write(part, length == 0 ? new SequenceMessages.Insert(index, part) : new ObjectMessages.Operation(SequencePayloads.InsertBehind(new(entry, length - 1), part))).ConfigureAwait(false);
+            IObjectCommand insert = length == 0
+                ? new SequenceMessages.Insert(index, part)
+                : new ObjectMessages.Operation(SequencePayloads.InsertBehind(new(entry, length - 1), part));
+            entry = await write(part, insert).ConfigureAwait(false);
             length = part.Length;
         }
         return entry;
@@ -37,12 +44,13 @@ public sealed partial class SequenceHandle(ObjectHandle handle) : TypedHandle<Se
     public async Task DeleteAsync(int index, int count, CancellationToken cancel = default)
     {
         // The items are named first, so what others insert meanwhile shifts nothing.
-        foreach (var part in await Object.AskAsync<IReadOnlyList<Literal.Map>>(new SequenceMessages.PlanDelete(index, count), null, cancel).ConfigureAwait(false))
-            await Object.ApplyAsync(new ObjectMessages.Operation(part), cancel).ConfigureAwait(false);
+        var parts = await Object.AskAsync<IReadOnlyList<Literal.Map>>(new SequenceMessages.PlanDelete(index, count), null, cancel).ConfigureAwait(false);
+        foreach (var part in parts) await Object.ApplyAsync(new ObjectMessages.Operation(part), cancel).ConfigureAwait(false);
     }
 
     /// <summary>Moves one item so that it is before what has an index now; the count for the end.</summary>
-    public Task<ContentHash> MoveAsync(int from, int before, CancellationToken cancel = default) => Object.ApplyAsync(new SequenceMessages.Move(from, before), cancel);
+    public Task<ContentHash> MoveAsync(int from, int before, CancellationToken cancel = default) =>
+        Object.ApplyAsync(new SequenceMessages.Move(from, before), cancel);
 
     /// <summary>For changes that follow one another quickly: items that are inserted in one go become one entry.</summary>
     /// <param name="pause">How long nothing is changed before it is written; null for 300 ms. What never pauses is written after ten times as long.</param>
@@ -51,5 +59,6 @@ public sealed partial class SequenceHandle(ObjectHandle handle) : TypedHandle<Se
     /// <summary>The items in order.</summary>
     /// <param name="at">A version of the past; null for all that is known.</param>
     /// <param name="cancel">Ends the wait.</param>
-    public Task<IReadOnlyList<Literal>> ItemsAsync([Optional] Position? at, CancellationToken cancel) => Object.AskAsync<IReadOnlyList<Literal>>(new SequenceMessages.GetItems(), at, cancel);
+    public Task<IReadOnlyList<Literal>> ItemsAsync([Optional] Position? at, CancellationToken cancel) =>
+        Object.AskAsync<IReadOnlyList<Literal>>(new SequenceMessages.GetItems(), at, cancel);
 }

@@ -4,8 +4,11 @@ using Hhs.Model.Types.Sequence;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Changes that one person makes in one list. Items that are inserted in one go are written as one entry, and what is inserted and deleted again at once is not written at all.</summary>
-/// <remarks>As <see cref="TextTyping"/>: calls need not be awaited, each is complete when it is stored, and indices are those of <see cref="ItemsAsync"/>.</remarks>
+/// <summary>Changes that one person makes in one list. Items that are inserted in one go are written as one entry.</summary>
+/// <remarks>
+/// Items that are inserted and deleted again at once are not written at all.
+/// As <see cref="TextTyping"/>: calls need not be awaited, each is complete when it is stored, and indices are those of <see cref="ItemsAsync"/>.
+/// </remarks>
 public sealed class SequenceTyping : IAsyncDisposable
 {
     private readonly SequenceHandle _list;
@@ -44,7 +47,8 @@ public sealed class SequenceTyping : IAsyncDisposable
         protected override int SizeMax => Parts.BytesMax;
 
         // An entry has room for so many bytes and so many items. So a small item counts as its share of the bytes.
-        protected override int SizeOf(IEnumerable<Literal> units) => units.Sum(item => Math.Max(JsonText.Write(item).Length + 1, Parts.BytesMax / SequencePayloads.ItemsMax));
+        protected override int SizeOf(IEnumerable<Literal> units) =>
+            units.Sum(item => Math.Max(JsonText.Write(item).Length + 1, Parts.BytesMax / SequencePayloads.ItemsMax));
 
         protected override Literal.Map With(Literal.Map plan, List<Literal> units) => plan.With("items", new Literal.Array([.. units]));
 

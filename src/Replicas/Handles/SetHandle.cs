@@ -29,7 +29,8 @@ public sealed partial class SetHandle(ObjectHandle handle)
         handle.ApplyAsync(SetMessages.RemoveAny(Given.NotNull(element), barrier), cancel);
 
     /// <summary>Removes an element by its hash, or a nested object by its id.</summary>
-    public Task<ContentHash> RemoveByHashAsync(ContentHash element, [Optional] bool barrier, CancellationToken cancel) => handle.ApplyAsync(new SetMessages.Remove(element, barrier), cancel);
+    public Task<ContentHash> RemoveByHashAsync(ContentHash element, [Optional] bool barrier, CancellationToken cancel) =>
+        handle.ApplyAsync(new SetMessages.Remove(element, barrier), cancel);
 
     /// <summary>Whether an element is in the set.</summary>
     public async Task<bool> ContainsAsync(Literal element, CancellationToken cancel = default) =>
@@ -51,7 +52,8 @@ public sealed partial class SetHandle(ObjectHandle handle)
         handle.ApplyAsync(new SetMessages.Update(child, SetMessages.RemoveAny(Given.NotNull(element))), cancel);
 
     /// <summary>All elements of a nested set.</summary>
-    public Task<SetContents> NestedContentsAsync(ContentHash child, CancellationToken cancel = default) => handle.AskAsync<SetContents>(new SetMessages.AskNested(child, new SetMessages.Contents()), null, cancel);
+    public Task<SetContents> NestedContentsAsync(ContentHash child, CancellationToken cancel = default) =>
+        handle.AskAsync<SetContents>(new SetMessages.AskNested(child, new SetMessages.Contents()), null, cancel);
 
     /// <summary>Makes the state of the set's capability object, as known here, count for the set.</summary>
     public Task<ContentHash> AdvanceReferenceAsync(CancellationToken cancel = default) => handle.ApplyAsync(new CapabilityMessages.AdvanceReference(), cancel);

@@ -15,8 +15,12 @@ public sealed partial class TextHandle(ObjectHandle handle) : TypedHandle<TextDe
     public TextHandle At(Position version) => new(Object.At(version));
 
     /// <summary>Inserts text of any length before an index; the length for the end.</summary>
-    /// <remarks>An operation holds 65,536 units. More is several, each right behind the one before, and the last one's entry is answered; if one fails, those before it are stored.</remarks>
-    public Task<ContentHash> InsertAsync(int index, string text, CancellationToken cancel = default) => InsertAsync(index, text, (_, operation) => Object.ApplyAsync(operation, cancel));
+    /// <remarks>
+    /// An operation holds 65,536 units. A longer text makes several, each right behind the one before, and the last one's entry is answered.
+    /// If one fails, those before it are stored.
+    /// </remarks>
+    public Task<ContentHash> InsertAsync(int index, string text, CancellationToken cancel = default) =>
+        InsertAsync(index, text, (_, operation) => Object.ApplyAsync(operation, cancel));
 
     /// <summary>The same for who wants to know of each part.</summary>
     internal async Task<ContentHash> InsertAsync(int index, string text, Func<string, IObjectCommand, Task<ContentHash>> write)
@@ -25,7 +29,10 @@ public sealed partial class TextHandle(ObjectHandle handle) : TypedHandle<TextDe
         int length = 0;
         foreach (string part in Parts.Of(Given.NotNull(text)))
         {
-            entry = await write(part, length == 0 ? new TextMessages.Insert(index, part) : new ObjectMessages.Operation(TextPayloads.InsertBehind(new(entry, length - 1), part))).ConfigureAwait(false);
+            IObjectCommand insert = length == 0
+                ? new TextMessages.Insert(index, part)
+                : new ObjectMessages.Operation(TextPayloads.InsertBehind(new(entry, length - 1), part));
+            entry = await write(part, insert).ConfigureAwait(false);
             length = part.Length;
         }
         return entry;
@@ -52,8 +59,10 @@ public sealed partial class TextHandle(ObjectHandle handle) : TypedHandle<TextDe
     /// <param name="index">Where it is now.</param>
     /// <param name="stickToNext">Whether what is typed at it comes before it.</param>
     /// <param name="cancel">Ends the wait.</param>
-    public Task<SequenceCursor> CursorAsync(int index, [Optional] bool stickToNext, CancellationToken cancel) => Object.AskAsync<SequenceCursor>(new TextMessages.CursorAt(index, stickToNext), null, cancel);
+    public Task<SequenceCursor> CursorAsync(int index, [Optional] bool stickToNext, CancellationToken cancel) =>
+        Object.AskAsync<SequenceCursor>(new TextMessages.CursorAt(index, stickToNext), null, cancel);
 
     /// <summary>Where a cursor is now.</summary>
-    public Task<int> IndexOfAsync(SequenceCursor cursor, CancellationToken cancel = default) => Object.AskAsync<int>(new TextMessages.IndexOf(cursor), null, cancel);
+    public Task<int> IndexOfAsync(SequenceCursor cursor, CancellationToken cancel = default) =>
+        Object.AskAsync<int>(new TextMessages.IndexOf(cursor), null, cancel);
 }

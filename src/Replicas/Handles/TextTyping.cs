@@ -4,8 +4,9 @@ using Hhs.Model.Types.Text;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Keystrokes of one person in one text. What is typed in one go is written as one entry, and what is typed and taken back at once is not written at all.</summary>
+/// <summary>Keystrokes of one person in one text. Text that is typed in one go is written as one entry.</summary>
 /// <remarks>
+/// Text that is typed and taken back at once is not written at all.
 /// Calls need not be awaited: they are done in order, and each is complete when its keystroke is stored. Indices are those of <see cref="TextAsync"/>.
 /// Only one stretch waits: a keystroke elsewhere writes what was typed before.
 /// </remarks>

@@ -186,7 +186,12 @@ internal abstract class Typing<TUnit>
         private int _cursor = start, _count;
 
         /// <summary>Where that part is in what is stored; null if it is not at the cursor.</summary>
-        public int? Place(int index, int count) => index == _cursor ? index + _count : index + count == _cursor ? index : null;
+        public int? Place(int index, int count)
+        {
+            if (index == _cursor) return index + _count;
+            if (index + count == _cursor) return index;
+            return null;
+        }
 
         public void Take(int index, int count, IReadOnlyList<Literal.Map> plans)
         {

@@ -25,7 +25,10 @@ internal sealed record LinkNote(ContentHash Id, KeyId Link, string? For, DateTim
         foreach (var field in home.Of(Kind))
         {
             if (!KeyId.TryParse(field.Key, out var link) || !ContentHash.TryParse(field.Value.Text("object"), out var id)) continue;
-            string? name = field.Value.Text("for") is { } given && home.IsTrusted(field) && HomeNames.WhyNot(given) is null ? Accents.Seen(given) : null;
+            string? given = field.Value.Text("for");
+            string? name = given is not null && home.IsTrusted(field) && HomeNames.WhyNot(given) is null
+                ? Accents.Seen(given)
+                : null;
             yield return new(id, link, name, TimeIn(field.Value["ends"]));
         }
     }

@@ -151,7 +151,12 @@ internal sealed class PhraseChange(IPersonHost host, PersonHome home)
         if (person is not null && (person.Right == MemberRight.Own || person.Devices.Contains(paper.Device.KeyId))) return;
         var keys = _keys.Ids;
         bool isOwner = members.Any(one => one.Right == MemberRight.Own && one.Devices.Intersect(keys).Any());
-        var right = person is not null ? Right.Read : isOwner ? Right.Manage : Right.Write;
+        var right = person switch
+        {
+            not null => Right.Read,
+            null when isOwner => Right.Manage,
+            null => Right.Write,
+        };
         await OwnDevices.TryAsync(obj, new MemberMessages.LetIn(paper, right)).ConfigureAwait(false);
     }
 

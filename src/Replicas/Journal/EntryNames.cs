@@ -29,11 +29,13 @@ internal sealed class EntryNames(ContentHash[]? stored = null)
             if (block < 0) block = ~block - 1;
             if (block < 0) return null;
             int at = _before[block] + (int)number - _firsts[block];
-            return at < (block + 1 < _before.Count ? _before[block + 1] : InBlocks) ? stored![at] : null;   // null between two blocks, where records are gone
+            int end = block + 1 < _before.Count ? _before[block + 1] : InBlocks;
+            return at < end ? stored![at] : null;   // null between two blocks, where records are gone
         }
     }
 
-    /// <summary>Takes the entries of a block, which come after those of the block before; false if they build on what is not there, or the predecessors are no such list.</summary>
+    /// <summary>Takes the entries of a block, which come after those of the block before.</summary>
+    /// <returns>False if they build on a missing entry, or their list of predecessors is malformed.</returns>
     internal bool TryAdd(int first, LogBlock block)
     {
         if (_names.Count > 0) throw new InvalidOperationException("a block after single records");
@@ -49,7 +51,8 @@ internal sealed class EntryNames(ContentHash[]? stored = null)
             {
                 if (!Varint.TryRead(prev, ref at, out long distance) || distance < 1 || distance > number) return false;
                 long before = number - distance;
-                if (before < first && (before >= _inBlocks || (hasGaps && this[before] is null))) return false;   // it builds on what is gone
+                bool isInEarlierBlock = before < first;
+                if (isInEarlierBlock && (before >= _inBlocks || (hasGaps && this[before] is null))) return false;   // it builds on what is gone
                 Mark(number - (int)distance);
             }
         }

@@ -5,9 +5,10 @@ namespace Hhs.Actors.Journal;
 /// <summary>Durable store of the verified operations of many objects.</summary>
 /// <remarks>
 /// Synchronous: a caller that must not block puts it behind an actor or a thread of its own. Safe for use from several threads;
-/// appends wait for one another, reads run beside them. A store that several processes share lets one writer at a time have an object: see <see cref="Acquire"/>. Whatever is stored was verified before; what the store gives back
-/// is checked again, because disks forget: a damaged record is moved to quarantine with all that depends on it, and the
-/// rest stays usable.
+/// appends wait for one another, reads run beside them.
+/// A store that several processes share lets one writer at a time have an object: see <see cref="Acquire"/>.
+/// All that is stored was verified before. It is checked again when it is read, because disks forget.
+/// A damaged record is moved to quarantine with all that depends on it, and the rest stays usable.
 /// Errors: <see cref="JournalException"/> from every member that touches the store.
 /// </remarks>
 public interface IJournal : IDisposable
@@ -19,8 +20,9 @@ public interface IJournal : IDisposable
     /// <remarks>A frontier is of the last commit, since each commit writes it with the entries. One that was damaged is computed anew.</remarks>
     IReadOnlyList<ObjectSummary> Objects { get; }
 
-    /// <summary>Those of <see cref="Objects"/> with usable entries that have this number or a higher one, in the order of their numbers; costs what they are.</summary>
+    /// <summary>Those of <see cref="Objects"/> with usable entries that have this number or a higher one, in the order of their numbers.</summary>
     /// <remarks>
+    /// The cost grows with the answer, not with the store.
     /// An object is given a number above all others when it is acquired or appended to for the first time, and keeps it. One that was acquired
     /// long before its first entry comes late in time, and low in number.
     /// </remarks>
@@ -30,7 +32,9 @@ public interface IJournal : IDisposable
     bool Contains(ContentHash objectId, ContentHash entry);
 
     /// <summary>Makes the caller the only writer of an object: whoever was before can append to it no more, whatever is still under way.</summary>
-    /// <returns>What its batches carry from now on. Of a store that one process holds alone, <see cref="Epoch.OfTheProcess"/>: there the lock on the store fences.</returns>
+    /// <returns>
+    /// The epoch that its batches carry from now on. A store of one process answers <see cref="Epoch.OfTheProcess"/>: there the lock on the store fences.
+    /// </returns>
     /// <remarks>
     /// Durable when the call returns. What is read of the object after that stays true until its caller writes, or until somebody else
     /// acquires the object, which the next append tells as <see cref="JournalFault.Fenced"/>. An object that is not here can be acquired.

@@ -64,7 +64,8 @@ internal sealed class IndexScan(ContentHash objectId, IndexCounts counts, IReadO
         entry = null!;
         ReadOnlySpan<byte> hash = row.Hash, payloadHash = row.PayloadHash, prev = row.Prev, tags = row.Tags;
         if (row.Damage is { } damage) return damage;
-        if (!row.IsChecked && RecordCode.Checksum(objectId, place, hash, payloadHash, prev, tags) != row.Checksum) return "the record does not match its checksum";
+        if (!row.IsChecked && RecordCode.Checksum(objectId, place, hash, payloadHash, prev, tags) != row.Checksum)
+            return "the record does not match its checksum";
         long number = RecordCode.Number(place);
         if (hash.Length != ContentHash.SizeBytes || payloadHash.Length != ContentHash.SizeBytes || !RecordCode.TryReadPrev(number, prev, _prev))
             return "the record is not well formed";

@@ -9,7 +9,8 @@ public enum JournalFault
     Corrupt,
     /// <summary>One record fails its checks; it is in quarantine now.</summary>
     DamagedRecord,
-    /// <summary>Somebody else has acquired the object since: nothing was stored. Acquire it anew and read it again, or leave it to them. The store is well.</summary>
+    /// <summary>Another writer has acquired the object since: nothing was stored. The store is well.</summary>
+    /// <remarks>Acquire the object anew and read it again, or leave it to that writer.</remarks>
     Fenced,
     /// <summary>The disk or the store's size limit is full.</summary>
     Full,

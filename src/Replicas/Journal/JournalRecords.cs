@@ -54,7 +54,8 @@ public sealed record QuarantinedRecord(ContentHash ObjectId, ContentHash? Entry,
 /// <param name="Quarantined">Records in quarantine at that moment.</param>
 public sealed record JournalOpening(int SchemaVersion, int? MigratedFrom, IReadOnlyList<QuarantinedRecord> Quarantined)
 {
-    /// <summary>Where a write-ahead log is now that lay beside the store and was not its own: somebody had put a backup in the place of a store that had crashed.</summary>
+    /// <summary>The new path of a write-ahead log that lay beside the store and was not its own.</summary>
+    /// <remarks>That happens when somebody puts a backup in the place of a store that has crashed.</remarks>
     public string? LogSetAside { get; init; }
 }
 

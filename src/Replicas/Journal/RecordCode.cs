@@ -44,7 +44,13 @@ internal static class RecordCode
     }
 
     /// <summary>Checksum of an index record with the object and place that it belongs to.</summary>
-    internal static long Checksum(ContentHash objectId, long place, ReadOnlySpan<byte> hash, ReadOnlySpan<byte> payloadHash, ReadOnlySpan<byte> prev, ReadOnlySpan<byte> tags)
+    internal static long Checksum(
+        ContentHash objectId,
+        long place,
+        ReadOnlySpan<byte> hash,
+        ReadOnlySpan<byte> payloadHash,
+        ReadOnlySpan<byte> prev,
+        ReadOnlySpan<byte> tags)
     {
         var text = new Scratch(8 + ContentHash.SizeBytes + hash.Length + payloadHash.Length + 8 + prev.Length + tags.Length);
         text.Add(place);

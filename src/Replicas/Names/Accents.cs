@@ -20,7 +20,8 @@ internal static class Accents
     /// <summary>Whether two names look the same.</summary>
     public static bool AreSame(string name, string other) => Spellings(name)[^1] == Spellings(other)[^1];
 
-    /// <summary>A name without what comes along when it is copied from a page: blanks around it or of another kind, marks of the writing direction, hyphens that do not show.</summary>
+    /// <summary>A name without what comes along when it is copied from a page.</summary>
+    /// <remarks>That is blanks around it or of another kind, marks of the writing direction, and invisible hyphens.</remarks>
     public static string Seen(string name) =>
         string.Join(' ', string.Concat(name.Where(unit => !Unseen.Contains(unit))).Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));
 

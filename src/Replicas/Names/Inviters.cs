@@ -9,8 +9,11 @@ namespace Hhs.Actors.Node;
 internal sealed class Inviters(IJournal journal)
 {
     /// <summary>The invitation to an object; null where none was kept.</summary>
-    public ObjectInvitation? Of(ContentHash id) =>
-        journal.TryGetSetting(StoreKeys.Invited + id, out var link) && ObjectInvitations.TryRead(Encoding.ASCII.GetString(link.Span), out var invitation, out _) ? invitation : null;
+    public ObjectInvitation? Of(ContentHash id)
+    {
+        if (!journal.TryGetSetting(StoreKeys.Invited + id, out var link)) return null;
+        return ObjectInvitations.TryRead(Encoding.ASCII.GetString(link.Span), out var invitation, out _) ? invitation : null;
+    }
 
     /// <summary>Keeps an invitation, durably, in the place of one before.</summary>
     public void Keep(ContentHash id, byte[] invitation) => journal.PutSetting(StoreKeys.Invited + id, Encoding.ASCII.GetBytes(InvitationUri.Write(invitation)));

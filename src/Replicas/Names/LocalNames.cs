@@ -10,7 +10,11 @@ internal sealed class LocalNames(IJournal journal)
 {
     /// <summary>All of them, in ordinal order.</summary>
     public IReadOnlyList<(string Name, ContentHash Id)> All =>
-        [.. journal.Settings(StoreKeys.Name).Where(s => ContentHash.TryParse(s.Value.Span, out _)).Select(s => (s.Key[StoreKeys.Name.Length..], ContentHash.Parse(Encoding.ASCII.GetString(s.Value.Span))))];
+    [
+        .. journal.Settings(StoreKeys.Name)
+            .Where(s => ContentHash.TryParse(s.Value.Span, out _))
+            .Select(s => (s.Key[StoreKeys.Name.Length..], ContentHash.Parse(Encoding.ASCII.GetString(s.Value.Span)))),
+    ];
 
     public bool TryFind(string name, out ContentHash id)
     {
@@ -29,8 +33,16 @@ internal sealed class LocalNames(IJournal journal)
     public void Take(string name) => journal.PutSetting(StoreKeys.Name + name, null);
 
     /// <summary>Why something cannot be a name; null if it can.</summary>
-    public static string? WhyNot(string name) => Accents.Seen(name) is var seen && (seen.Length is 0 or > LengthMax || name.Any(char.IsControl) || seen[0] == '-' || ContentHash.TryParse(seen, out _))
-        ? $"'{Reject.Excerpt(name)}' cannot be a name: 1 to {LengthMax} characters, no control characters, no '-' in front, and not an id" : null;
+    public static string? WhyNot(string name)
+    {
+        string seen = Accents.Seen(name);
+        bool isName = seen.Length is > 0 and <= LengthMax
+            && !name.Any(char.IsControl)
+            && seen[0] != '-'
+            && !ContentHash.TryParse(seen, out _);
+        if (isName) return null;
+        return $"'{Reject.Excerpt(name)}' cannot be a name: 1 to {LengthMax} characters, no control characters, no '-' in front, and not an id";
+    }
 
     private const int LengthMax = 128;
 }

@@ -12,8 +12,10 @@ internal static class ObjectInvitations
     public static bool TryRead(string text, out ObjectInvitation invitation, out string why)
     {
         invitation = null!;
-        bool isRead = (InvitationUri.LooksLike(text) ? InvitationUri.TryRead(text, out byte[] bytes, out var reason) : InvitationWords.TryRead(text, out bytes, out reason))
-            && InvitationCodec.TryRead(bytes, out invitation!, out reason);
+        bool isDecoded = InvitationUri.LooksLike(text)
+            ? InvitationUri.TryRead(text, out byte[] bytes, out var reason)
+            : InvitationWords.TryRead(text, out bytes, out reason);
+        bool isRead = isDecoded && InvitationCodec.TryRead(bytes, out invitation!, out reason);
         why = isRead ? "" : $"that is no invitation: {reason.Detail}";
         return isRead;
     }
@@ -65,8 +67,10 @@ internal static class ObjectInvitations
 
     // fe80::/10. Without IPAddress, which a browser would have to download for this.
     private static bool IsLinkLocal(string text) => Uri.TryCreate(text, UriKind.Absolute, out var uri)
-        && uri.HostNameType == UriHostNameType.IPv6 && uri.DnsSafeHost is ['f' or 'F', 'e' or 'E', '8' or '9' or >= 'a' and <= 'b' or >= 'A' and <= 'B', not ':', ..];
+        && uri.HostNameType == UriHostNameType.IPv6
+        && uri.DnsSafeHost is ['f' or 'F', 'e' or 'E', '8' or '9' or >= 'a' and <= 'b' or >= 'A' and <= 'B', not ':', ..];
 
     // Whoever made an object of a type that is not known here chose its name.
-    private static string TypeName(string typeId) => typeId.Length <= InvitationCodec.TypeNameCharsMax && typeId.All(c => c is > ' ' and < '\x7f') ? typeId : "";
+    private static string TypeName(string typeId) =>
+        typeId.Length <= InvitationCodec.TypeNameCharsMax && typeId.All(c => c is > ' ' and < '\x7f') ? typeId : "";
 }

@@ -7,5 +7,6 @@ namespace Hhs.Actors.Mesh;
 public sealed class PeerAddressConverter : TextConverter<PeerAddress>
 {
     /// <inheritdoc/>
-    protected override bool TryRead(string text, [MaybeNullWhen(false)] out PeerAddress value, out string why) => PeerAddress.TryParse(text, out value, out why);
+    protected override bool TryRead(string text, [MaybeNullWhen(false)] out PeerAddress value, out string why) =>
+        PeerAddress.TryParse(text, out value, out why);
 }

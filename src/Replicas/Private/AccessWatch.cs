@@ -77,9 +77,12 @@ internal sealed class AccessWatch(SealedObject obj)
         var changes = obj.EntryAt(entry).Changes;
         if (changes.OfType<Change.Strikes>().FirstOrDefault(change => keys.Contains(change.Strike.Device)) is { } struck)
             return new(AccessEnd.Causes.DeviceRemoved, struck.Strike.Person.KeyId, 0);
-        var cause = changes.Any(change => change is Change.Takes(var person, _) && persons.Contains(person)) ? AccessEnd.Causes.PersonRemoved
-            : changes.Any(change => change is Change.Closes(var link) && links.Contains(link)) ? AccessEnd.Causes.InvitationClosed
-            : AccessEnd.Causes.EntranceVoid;
+        var cause = changes switch
+        {
+            _ when changes.Any(change => change is Change.Takes(var person, _) && persons.Contains(person)) => AccessEnd.Causes.PersonRemoved,
+            _ when changes.Any(change => change is Change.Closes(var link) && links.Contains(link)) => AccessEnd.Causes.InvitationClosed,
+            _ => AccessEnd.Causes.EntranceVoid,
+        };
         string author = obj.AuthorOf(entry);
         return new(cause, obj.CardOf(author, _log.VersionOf(entry))?.Person.KeyId ?? KeyId.Parse(author), 0);
     }

@@ -87,8 +87,11 @@ internal sealed class OwnPerson(IJournal journal, SecretKey identity)
 
     private bool IsForThisDevice(Card card) => _keys.Has(card.Device.KeyId);
 
-    private (Card Card, Literal.Map Owner)? KnownIn(Literal.Map? kept) =>
-        CardIn(kept) is { } card && IsForThisDevice(card) && kept!["owner"] is Literal.Map owner ? (card, owner) : null;
+    private (Card Card, Literal.Map Owner)? KnownIn(Literal.Map? kept)
+    {
+        if (CardIn(kept) is not { } card || !IsForThisDevice(card)) return null;
+        return kept!["owner"] is Literal.Map owner ? (card, owner) : null;
+    }
 
     private static Card? CardIn(Literal.Map? kept) => Card.Read(kept?["card"], isJudged: true);
 

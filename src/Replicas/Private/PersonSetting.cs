@@ -59,7 +59,8 @@ internal sealed class PersonSetting(IJournal journal)
     public byte[]? PhraseOf(Literal.Map kept)
     {
         if (Decode(kept.Text(Secret)) is { } whole) return whole;
-        return Decode(kept.Text(Half)) is { } half && KeyOfStore?.Read() is { } key && Fits(kept, key) ? Derivation.Xor(half, key) : null;
+        if (Decode(kept.Text(Half)) is not { } half) return null;
+        return KeyOfStore?.Read() is { } key && Fits(kept, key) ? Derivation.Xor(half, key) : null;
     }
 
     /// <summary>A value with a hidden phrase. Makes the key file if there is none, so call it within <see cref="Change"/>.</summary>
@@ -106,7 +107,8 @@ internal sealed class PersonSetting(IJournal journal)
         try
         {
             if (Value is not { } kept) return;
-            if (IsToSplit(kept) || IsKeyLeft(kept)) Write(now => now is not null && IsToSplit(now) ? WithPhrase(now, PhraseOf(now)!) : null);
+            if (IsToSplit(kept) || IsKeyLeft(kept))
+                Write(now => now is not null && IsToSplit(now) ? WithPhrase(now, PhraseOf(now)!) : null);
             Clean();
         }
         catch (JournalException failure)
@@ -172,8 +174,12 @@ internal sealed class PersonSetting(IJournal journal)
     private bool IsToSplit(Literal.Map kept) => KeyOfStore is not null && Decode(kept.Text(Secret)) is not null;
 
     // A whole key with another hash stays: it can be that of a store that was set aside.
-    private bool IsKeyLeft(Literal.Map kept) =>
-        !HasPhrase(kept) && kept[Key] is not null && KeyOfStore?.Read() is { Length: > 0 } key && (Fits(kept, key) || !IsKey(key));
+    private bool IsKeyLeft(Literal.Map kept)
+    {
+        if (HasPhrase(kept) || kept[Key] is null) return false;
+        if (KeyOfStore?.Read() is not { Length: > 0 } key) return false;
+        return Fits(kept, key) || !IsKey(key);
+    }
 
     private IKeyFile? KeyOfStore => (journal as IKeepsPhrase)?.RecoveryKey;
 

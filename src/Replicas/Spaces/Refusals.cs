@@ -9,8 +9,10 @@ internal static class Refusals
 {
     /// <param name="refused">The refusal.</param>
     /// <param name="asked">The object that was asked; null where it was none.</param>
-    public static HhsException ExceptionOf(ObjectProtocol.Refused refused, ContentHash? asked) =>
-        refused.More is SpaceRefusal more ? new TransactionRefusedException(refused.Why.Code, more)
-        : asked is { } id && refused == ObjectProtocol.NotHere(id) ? new ObjectNotHereException(id)
-        : new HhsException(refused.Why);
+    public static HhsException ExceptionOf(ObjectProtocol.Refused refused, ContentHash? asked)
+    {
+        if (refused.More is SpaceRefusal more) return new TransactionRefusedException(refused.Why.Code, more);
+        if (asked is { } id && refused == ObjectProtocol.NotHere(id)) return new ObjectNotHereException(id);
+        return new HhsException(refused.Why);
+    }
 }

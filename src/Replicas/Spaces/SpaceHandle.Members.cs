@@ -20,42 +20,74 @@ namespace Hhs.Actors.Node;
 public sealed partial class SpaceHandle
 {
     /// <summary>Adds a member of any type from its create payload.</summary>
-    public async Task<SpaceMember> AddMemberAsync(string name, Literal.Map create, [Optional] IReadOnlyDictionary<string, string>? requires, CancellationToken cancel) =>
+    public async Task<SpaceMember> AddMemberAsync(
+        string name,
+        Literal.Map create,
+        [Optional] IReadOnlyDictionary<string, string>? requires,
+        CancellationToken cancel) =>
         SpaceMember.Of(await WriteAsync(SpacePayloads.Member(NameOf(name), Given.NotNull(create), requires), cancel).ConfigureAwait(false),
             name, create.Text("type") ?? "");
 
     /// <summary>Adds a counter (action <c>add</c>).</summary>
-    public Task<CounterMember> AddCounterAsync(string name, [Optional] long initial, [Optional] IReadOnlyDictionary<string, string>? requires, CancellationToken cancel) =>
+    public Task<CounterMember> AddCounterAsync(
+        string name,
+        [Optional] long initial,
+        [Optional] IReadOnlyDictionary<string, string>? requires,
+        CancellationToken cancel) =>
         AddAsync<CounterMember>(name, CounterPayloads.Create(name, initial), requires, cancel);
 
     /// <summary>Adds a grow-only set (action <c>add</c>).</summary>
-    public Task<GrowSetMember> AddGrowSetAsync(string name, [Optional] IReadOnlyList<Literal>? initial, [Optional] IReadOnlyDictionary<string, string>? requires, CancellationToken cancel) =>
+    public Task<GrowSetMember> AddGrowSetAsync(
+        string name,
+        [Optional] IReadOnlyList<Literal>? initial,
+        [Optional] IReadOnlyDictionary<string, string>? requires,
+        CancellationToken cancel) =>
         AddAsync<GrowSetMember>(name, GrowSetPayloads.Create(name, [.. initial ?? []]), requires, cancel);
 
     /// <summary>Adds a list (actions <c>insert</c>, <c>delete</c>, <c>move</c>).</summary>
-    public Task<ListMember> AddListAsync(string name, [Optional] IReadOnlyDictionary<string, string>? requires, CancellationToken cancel) => AddAsync<ListMember>(name, SequencePayloads.Create(name), requires, cancel);
+    public Task<ListMember> AddListAsync(string name, [Optional] IReadOnlyDictionary<string, string>? requires, CancellationToken cancel) =>
+        AddAsync<ListMember>(name, SequencePayloads.Create(name), requires, cancel);
 
     /// <summary>Adds a log (action <c>append</c>).</summary>
-    public Task<LogMember> AddLogAsync(string name, [Optional] IReadOnlyDictionary<string, string>? requires, CancellationToken cancel) => AddAsync<LogMember>(name, LogPayloads.Create(name), requires, cancel);
+    public Task<LogMember> AddLogAsync(string name, [Optional] IReadOnlyDictionary<string, string>? requires, CancellationToken cancel) =>
+        AddAsync<LogMember>(name, LogPayloads.Create(name), requires, cancel);
 
     /// <summary>Adds a record (actions <c>set</c>, <c>remove</c>).</summary>
-    public Task<RecordMember> AddRecordAsync(string name, [Optional] Literal.Map? initial,
-        [Optional] IReadOnlyDictionary<string, FieldRule>? schema, [Optional] bool isOpen, [Optional] IReadOnlyDictionary<string, string>? requires, CancellationToken cancel) =>
+    public Task<RecordMember> AddRecordAsync(
+        string name,
+        [Optional] Literal.Map? initial,
+        [Optional] IReadOnlyDictionary<string, FieldRule>? schema,
+        [Optional] bool isOpen,
+        [Optional] IReadOnlyDictionary<string, string>? requires,
+        CancellationToken cancel) =>
         AddAsync<RecordMember>(name, RecordPayloads.Create(name, initial, schema, isOpen), requires, cancel);
 
     /// <summary>Adds a register (actions <c>set</c>, <c>clear</c>).</summary>
-    public Task<RegisterMember> AddRegisterAsync(string name, [Optional] Literal? initial, [Optional] IReadOnlyDictionary<string, string>? requires, CancellationToken cancel) =>
+    public Task<RegisterMember> AddRegisterAsync(
+        string name,
+        [Optional] Literal? initial,
+        [Optional] IReadOnlyDictionary<string, string>? requires,
+        CancellationToken cancel) =>
         AddAsync<RegisterMember>(name, RegisterPayloads.Create(name, initial), requires, cancel);
 
     /// <summary>Adds a set (actions <c>add</c>, <c>delete</c>) in which what is there can be added again, and what is not there removed.</summary>
-    public Task<SetMember> AddSetAsync(string name, [Optional] IReadOnlyList<string>? initial, [Optional] IReadOnlyDictionary<string, string>? requires, CancellationToken cancel) => AddAsync<SetMember>(
-        name, SetPayloads.Create(new SetOptions { Seed = name, InitialElements = initial ?? [], AcceptRedundantAdd = true, AcceptRedundantDelete = true }), requires, cancel);
+    public Task<SetMember> AddSetAsync(
+        string name,
+        [Optional] IReadOnlyList<string>? initial,
+        [Optional] IReadOnlyDictionary<string, string>? requires,
+        CancellationToken cancel)
+    {
+        var options = new SetOptions { Seed = name, InitialElements = initial ?? [], AcceptRedundantAdd = true, AcceptRedundantDelete = true };
+        return AddAsync<SetMember>(name, SetPayloads.Create(options), requires, cancel);
+    }
 
     /// <summary>Adds a text (actions <c>insert</c>, <c>delete</c>).</summary>
-    public Task<TextMember> AddTextAsync(string name, [Optional] IReadOnlyDictionary<string, string>? requires, CancellationToken cancel) => AddAsync<TextMember>(name, TextPayloads.Create(name), requires, cancel);
+    public Task<TextMember> AddTextAsync(string name, [Optional] IReadOnlyDictionary<string, string>? requires, CancellationToken cancel) =>
+        AddAsync<TextMember>(name, TextPayloads.Create(name), requires, cancel);
 
     /// <summary>The members, in the order in which they were added.</summary>
-    public Task<IReadOnlyList<SpaceMember>> MembersAsync(CancellationToken cancel = default) => Object.AskAsync<IReadOnlyList<SpaceMember>>(new SpaceMessages.GetMembers(), null, cancel);
+    public Task<IReadOnlyList<SpaceMember>> MembersAsync(CancellationToken cancel = default) =>
+        Object.AskAsync<IReadOnlyList<SpaceMember>>(new SpaceMessages.GetMembers(), null, cancel);
 
     /// <summary>The member of a type with a name.</summary>
     /// <exception cref="HhsException">There is none, or several.</exception>
@@ -76,6 +108,10 @@ public sealed partial class SpaceHandle
     private static string NameOf(string name) => Given.NotNull(name).Length is > 0 and <= SpaceFormats.NameUnitsMax ? name
         : throw new HhsException(new(RejectCode.InvalidOperation, $"the name of a member has 1 to {SpaceFormats.NameUnitsMax} characters"));
 
-    private async Task<T> AddAsync<T>(string name, Literal.Map create, IReadOnlyDictionary<string, string>? requires, CancellationToken cancel) where T : SpaceMember =>
+    private async Task<T> AddAsync<T>(
+        string name,
+        Literal.Map create,
+        IReadOnlyDictionary<string, string>? requires,
+        CancellationToken cancel) where T : SpaceMember =>
         (T)await AddMemberAsync(name, create, requires, cancel).ConfigureAwait(false);
 }

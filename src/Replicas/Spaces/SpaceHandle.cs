@@ -50,7 +50,10 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
     /// <param name="cancel">Ends the wait.</param>
     /// <exception cref="TransactionRefusedException">Something that is required does not hold here, or a capability is missing.</exception>
     /// <exception cref="HhsException">It has no operation, an operation, a condition or a limit is wrong, or nothing could be stored.</exception>
-    public Task<TransactionOutcome> TransactAsync(Action<Transaction> build, [Optional, DefaultParameterValue(OnConflict.Void)] OnConflict onConflict, CancellationToken cancel)
+    public Task<TransactionOutcome> TransactAsync(
+        Action<Transaction> build,
+        [Optional, DefaultParameterValue(OnConflict.Void)] OnConflict onConflict,
+        CancellationToken cancel)
     {
         var transaction = new Transaction();
         Given.NotNull(build)(transaction);
@@ -58,11 +61,15 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
     }
 
     /// <summary>Does a transaction that is put together already.</summary>
-    public async Task<TransactionOutcome> TransactAsync(Transaction transaction, [Optional, DefaultParameterValue(OnConflict.Void)] OnConflict onConflict, CancellationToken cancel)
+    public async Task<TransactionOutcome> TransactAsync(
+        Transaction transaction,
+        [Optional, DefaultParameterValue(OnConflict.Void)] OnConflict onConflict,
+        CancellationToken cancel)
     {
         ArgumentNullException.ThrowIfNull(transaction);
         _create ??= await Object.AskAsync<SpaceCreate>(new SpaceMessages.GetCreate(), null, cancel).ConfigureAwait(false);
-        var entry = await Object.ApplyAsync(new SpaceMessages.Transact([.. transaction.Requirements], [.. transaction.Operations], onConflict), cancel).ConfigureAwait(false);
+        var command = new SpaceMessages.Transact([.. transaction.Requirements], [.. transaction.Operations], onConflict);
+        var entry = await Object.ApplyAsync(command, cancel).ConfigureAwait(false);
         return new(this, await ExplainAsync(entry, CancellationToken.None).ConfigureAwait(false));   // it is written, so the call is not cancelled any more
     }
 
@@ -90,37 +97,44 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
     /// <param name="skip">How many to leave out at the beginning.</param>
     /// <param name="most">How many at most.</param>
     /// <param name="cancel">Ends the wait.</param>
-    public Task<IReadOnlyList<Explanation>> ReviewAsync([Optional] int skip, [Optional, DefaultParameterValue(100)] int most, CancellationToken cancel) => Object.AskAsync<IReadOnlyList<Explanation>>(new SpaceMessages.Review(skip, most), null, cancel);
+    public Task<IReadOnlyList<Explanation>> ReviewAsync([Optional] int skip, [Optional, DefaultParameterValue(100)] int most, CancellationToken cancel) =>
+        Object.AskAsync<IReadOnlyList<Explanation>>(new SpaceMessages.Review(skip, most), null, cancel);
 
     /// <summary>Does a transaction again that was void or pending, on top of all that is known here.</summary>
     /// <exception cref="TransactionRefusedException">What it requires still does not hold, or it is live or resolved.</exception>
-    public Task<ContentHash> RetryAsync(ContentHash transaction, CancellationToken cancel = default) => WriteAsync(SpacePayloads.Resolve(transaction, isRetried: true), cancel);
+    public Task<ContentHash> RetryAsync(ContentHash transaction, CancellationToken cancel = default) =>
+        WriteAsync(SpacePayloads.Resolve(transaction, isRetried: true), cancel);
 
     /// <summary>Gives a transaction up that was void or pending.</summary>
     /// <exception cref="TransactionRefusedException">It is live, or resolved, or somebody else's.</exception>
-    public Task<ContentHash> DismissAsync(ContentHash transaction, CancellationToken cancel = default) => WriteAsync(SpacePayloads.Resolve(transaction, isRetried: false), cancel);
+    public Task<ContentHash> DismissAsync(ContentHash transaction, CancellationToken cancel = default) =>
+        WriteAsync(SpacePayloads.Resolve(transaction, isRetried: false), cancel);
 
     /// <summary>What became of an entry, and why: what it required, what was seen, who won, whether that is final.</summary>
     /// <exception cref="HhsException">There is no such entry here.</exception>
-    public Task<Explanation> ExplainAsync(ContentHash entry, CancellationToken cancel = default) => Object.AskAsync<Explanation>(new SpaceMessages.Explain(entry), null, cancel);
+    public Task<Explanation> ExplainAsync(ContentHash entry, CancellationToken cancel = default) =>
+        Object.AskAsync<Explanation>(new SpaceMessages.Explain(entry), null, cancel);
 
     /// <summary>Makes final all that is known here; the seal authority alone can.</summary>
     public Task<ContentHash> SealAsync(CancellationToken cancel = default) => WriteAsync(SpacePayloads.Seal, cancel);
 
     /// <summary>What concurrent plain operations on members disagree about.</summary>
-    public Task<IReadOnlyList<MemberConflict>> ConflictsAsync(CancellationToken cancel = default) => Object.AskAsync<IReadOnlyList<MemberConflict>>(new SpaceMessages.Conflicts(), null, cancel);
+    public Task<IReadOnlyList<MemberConflict>> ConflictsAsync(CancellationToken cancel = default) =>
+        Object.AskAsync<IReadOnlyList<MemberConflict>>(new SpaceMessages.Conflicts(), null, cancel);
 
     /// <summary>The latest seals where they contradict one another, at most 16: what only they made final no longer is. Empty in the ordinary case.</summary>
     /// <remarks>
-    /// Two machines seal with copies of one identity, or one did so with a store that was put back and had not synced. <see cref="SpaceText.Contradiction"/> says what to do. It is over
-    /// when somebody seals on top of them. <see cref="SpaceDelta.ContradictingSeals"/> tells when it happens, <see cref="TransactionFate.Contradicted"/> what it does to a transaction.
+    /// Two machines seal with copies of one identity, or one did so with a store that was put back and had not synced.
+    /// <see cref="SpaceText.Contradiction"/> says what to do. It is over when somebody seals on top of them.
+    /// <see cref="SpaceDelta.ContradictingSeals"/> tells when it happens, <see cref="TransactionFate.Contradicted"/> what it does to a transaction.
     /// </remarks>
     /// <param name="at">A version of the past; null for all that is known.</param>
     /// <param name="cancel">Ends the wait.</param>
     public Task<IReadOnlyList<ContentHash>> ContradictingSealsAsync([Optional] Position? at, CancellationToken cancel) =>
         Object.AskAsync<IReadOnlyList<ContentHash>>(new SpaceMessages.ContradictingSeals(), at, cancel);
 
-    /// <summary>Pairs of seals that contradict each other, the first 16 there ever were: each, both being signed, is the proof against the seal authority.</summary>
+    /// <summary>Pairs of seals that contradict each other, the first 16 there ever were.</summary>
+    /// <remarks>Both seals are signed, so each pair is proof against the seal authority.</remarks>
     public Task<IReadOnlyList<(ContentHash One, ContentHash Other)>> EquivocationsAsync(CancellationToken cancel = default) =>
         Object.AskAsync<IReadOnlyList<(ContentHash One, ContentHash Other)>>(new SpaceMessages.Equivocations(), null, cancel);
 
@@ -130,7 +144,8 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
     public async IAsyncEnumerable<TransactionFate> FatesAsync(Explanation since, [EnumeratorCancellation] CancellationToken cancel = default)
     {
         var last = Given.NotNull(since);
-        await foreach (object told in Object.SubscribeAsync<object>(new SpaceMessages.FateOf(since.Entry), new SpaceMessages.Explain(since.Entry), cancel).ConfigureAwait(false))
+        var accounts = Object.SubscribeAsync<object>(new SpaceMessages.FateOf(since.Entry), new SpaceMessages.Explain(since.Entry), cancel);
+        await foreach (object told in accounts.ConfigureAwait(false))
         {
             if (told is not Explanation now) throw new HhsException((Model.Reject)told);
             foreach (var fate in TransactionFate.Between(last, now)) yield return fate;

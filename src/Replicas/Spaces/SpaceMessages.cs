@@ -113,14 +113,16 @@ public static class SpaceMessages
         object? IObjectCommand.Explain(ReplicatedObject target, DagVersion at, SecretKey author)
         {
             if (target is not ReplicatedSpace space || Build(target, at, author, out _) is not Literal.Map payload) return null;
-            Literal.Map? PayloadOf(string id) => ContentHash.TryParse(id, out var hash) && space.Scope.Log.TryIndex(hash, out int number) ? space.Scope.PayloadOf(number) : null;
+            Literal.Map? PayloadOf(string id) =>
+                ContentHash.TryParse(id, out var hash) && space.Scope.Log.TryIndex(hash, out int number) ? space.Scope.PayloadOf(number) : null;
             string NameOf(string id) => PayloadOf(id)?.Text("name") ?? id;
             var source = PayloadOf(payload.Text("transaction") ?? "") ?? payload;
             switch (space.Foresee(payload, at))
             {
                 case SettledReason.ConditionFails(var index, var seen) reason:
                     var condition = ((Literal.Array)source["require"]!).Items[index];
-                    return new SpaceRefusal(reason, condition, $"condition {index} does not hold: {SpaceText.Condition(condition, NameOf)}; seen: {SpaceText.Seen(seen)}");
+                    string message = $"condition {index} does not hold: {SpaceText.Condition(condition, NameOf)}; seen: {SpaceText.Seen(seen)}";
+                    return new SpaceRefusal(reason, condition, message);
                 case SettledReason.NotAllowed(var capability) reason:
                     return new SpaceRefusal(reason, null, capability.Length == 0
                         ? "only the transaction's author and creators may resolve it" : $"author '{author.KeyId}' does not have capability '{capability}'");

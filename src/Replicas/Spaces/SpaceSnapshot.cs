@@ -98,8 +98,13 @@ public sealed class SpaceSnapshot
         var plain => plain,
     };
 
-    private T Get<T>(SpaceMember member) => _values.GetValueOrDefault(member.Id) is T own ? own : PlainOf(member) is T plain ? plain : throw new HhsException(new(
-        RejectCode.InvalidOperation, _values.ContainsKey(member.Id) ? $"member '{member.Name}' holds no such thing" : $"member '{member.Name}' is not in what was read"));
+    private T Get<T>(SpaceMember member)
+    {
+        if (_values.GetValueOrDefault(member.Id) is T own) return own;
+        if (PlainOf(member) is T plain) return plain;
+        string why = _values.ContainsKey(member.Id) ? $"member '{member.Name}' holds no such thing" : $"member '{member.Name}' is not in what was read";
+        throw new HhsException(new(RejectCode.InvalidOperation, why));
+    }
 
     // Folded states are immutable and share what they have; a replayed one lives in the space's actor, and only its value leaves it.
     private static object? ValueFrom(MemberState state) => state switch

@@ -61,9 +61,11 @@ public static class SpaceText
     /// <param name="sealAuthority">Key id of who sealed.</param>
     /// <param name="seals">The seals.</param>
     public static string Contradiction(string sealAuthority, IReadOnlyList<ContentHash> seals) =>
-        $"key {sealAuthority} has sealed on branches that do not know of each other ({string.Join(", ", seals)}): what only one of these seals made final is not final. "
+        $"key {sealAuthority} has sealed on branches that do not know of each other ({string.Join(", ", seals)}): "
+        + "what only one of these seals made final is not final. "
         + "Either that key's identity.json is in use on two machines, or a store was put back from an older copy and sealed before it had synced. "
-        + "Keep the identity on one machine; on another, move identity.json away, and give rights to the new one that 'hhs id' makes. Then sync, and seal again with the one that was kept.";
+        + "Keep the identity on one machine; on another, move identity.json away, and give rights to the new one that 'hhs id' makes. "
+        + "Then sync, and seal again with the one that was kept.";
 
     /// <summary>A value: a text as it is, one field as <c>12=ann</c>, anything else as JSON.</summary>
     public static string Argument(Literal value) => value switch

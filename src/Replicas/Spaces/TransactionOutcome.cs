@@ -30,6 +30,7 @@ public sealed class TransactionOutcome
     /// <summary>The whole account.</summary>
     public Explanation Account { get; }
 
-    /// <summary>What happens to it from the time of this outcome on, until cancelled. Where <see cref="CanBeFinal"/>, a reader may stop at <see cref="TransactionFate.Final"/>.</summary>
+    /// <summary>Changes of its fate from the time of this outcome on, until cancelled.</summary>
+    /// <remarks>Where <see cref="CanBeFinal"/>, a reader may stop at <see cref="TransactionFate.Final"/>.</remarks>
     public IAsyncEnumerable<TransactionFate> FatesAsync(CancellationToken cancel = default) => _space.FatesAsync(Account, cancel);
 }
