@@ -39,7 +39,7 @@ internal static class HoconText
             if (end >= text.Length) return null;
             if (end > at) at = end;
             else if (unit is '[' or '{') open.Push(unit);
-            else if (unit is ']' or '}' && open.TryPeek(out last) && last == (unit == ']' ? '[' : '{')) open.Pop();
+            else if (open.TryPeek(out last) && (last, unit) is ('[', ']') or ('{', '}')) open.Pop();
         }
         return null;
     }

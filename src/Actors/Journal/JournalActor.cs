@@ -200,7 +200,8 @@ public sealed class JournalActor : HandlerActor
         while (_waiting.TryPeek(out var next))
         {
             int count = next.Append.Batch.Entries.Count;
-            if (group.Count > 0 && (entries + count > _settings.CommitEntriesMax || bytes + next.Bytes > _settings.CommitBytesMax)) break;
+            bool isTooMuch = entries + count > _settings.CommitEntriesMax || bytes + next.Bytes > _settings.CommitBytesMax;
+            if (isTooMuch && group.Count > 0) break;
             group.Add(_waiting.Dequeue());
             (entries, bytes, _waitingBytes) = (entries + count, bytes + next.Bytes, _waitingBytes - next.Bytes);
         }

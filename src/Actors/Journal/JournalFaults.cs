@@ -7,11 +7,13 @@ internal static class JournalFaults
 {
     internal static JournalException FromSqlite(int code, string detail, string path, Exception? inner)
     {
-        // Where there is no room for the files beside the store, SQLite speaks of an error of the disk.
         // A page that its header promises is not in the file.
         if (code == raw.SQLITE_IOERR_SHORT_READ) code = raw.SQLITE_CORRUPT;
-        var fault = code == raw.SQLITE_IOERR_SHMSIZE || ((code & 0xff) == raw.SQLITE_IOERR && IsFull(path)) ? JournalFault.Full : (code & 0xff) switch
+        int primary = code & 0xff;
+        var fault = primary switch
         {
+            // Where there is no room for the files beside the store, SQLite speaks of an error of the disk.
+            raw.SQLITE_IOERR when code == raw.SQLITE_IOERR_SHMSIZE || IsFull(path) => JournalFault.Full,
             raw.SQLITE_BUSY or raw.SQLITE_LOCKED => JournalFault.Locked,
             raw.SQLITE_FULL => JournalFault.Full,
             raw.SQLITE_NOTADB => JournalFault.NotADatabase,

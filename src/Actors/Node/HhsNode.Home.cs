@@ -28,7 +28,9 @@ public sealed partial class HhsNode : IPersonHost
             while (waited.Elapsed < HandOverWithin)
             {
                 var progress = await handle.ProgressAsync().ConfigureAwait(false);
-                if (progress is { Peers: > 0, Untaken: 0 } || (progress.Peers + progress.Unheard == 0 && waited.Elapsed > PeersJoinWithin)) break;
+                if (progress is { Peers: > 0, Untaken: 0 }) break;
+                bool hasNoPeers = progress.Peers + progress.Unheard == 0;
+                if (hasNoPeers && waited.Elapsed > PeersJoinWithin) break;
                 await Task.Delay(BetweenLooks).ConfigureAwait(false);
             }
         }

@@ -38,8 +38,9 @@ internal sealed class WebSocketRequest(HttpContext context, Action accepted)
     {
         var connection = context.Connection;
         string? named = context.Request.Headers["X-Forwarded-For"].LastOrDefault()?.Split(',')[^1].Trim();
-        return named is not null && connection.RemoteIpAddress is { } proxy && IPAddress.IsLoopback(proxy) && IPAddress.TryParse(named, out var remote)
-            ? $"{new IPEndPoint(remote, 0)}" : $"{connection.RemoteIpAddress}:{connection.RemotePort}";
+        bool isFromLocalProxy = connection.RemoteIpAddress is { } proxy && IPAddress.IsLoopback(proxy);
+        if (isFromLocalProxy && IPAddress.TryParse(named, out var remote)) return $"{new IPEndPoint(remote, 0)}";
+        return $"{connection.RemoteIpAddress}:{connection.RemotePort}";
     }
 
     private sealed class WatchedUpgrade(IHttpUpgradeFeature upgrade) : IHttpUpgradeFeature

@@ -104,6 +104,8 @@ internal static class IndexEvents
         byte[] hash = from.Bytes().ToArray(), payloadHash = from.Bytes().ToArray(), prev = from.Bytes().ToArray(), tags = from.Bytes().ToArray();
         long checksum = from.Number();
         // Numbers count the entries of a memory-resident list: one that is out of all proportion is no number.
-        return from.Failed || !from.IsAtEnd || number is < 0 or >= RecordCode.NumbersMax ? null : new(number, hash, payloadHash, prev, tags, checksum, payload);
+        if (from.Failed || !from.IsAtEnd) return null;
+        if (number is < 0 or >= RecordCode.NumbersMax) return null;
+        return new(number, hash, payloadHash, prev, tags, checksum, payload);
     }
 }

@@ -93,8 +93,9 @@ internal sealed class NodeCertificate
     {
         if (_tls.Names.Count == 0) return true;
         var names = certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>().FirstOrDefault();
-        return names is not null && (names.EnumerateDnsNames().Any(name => _tls.Names.Contains(name, StringComparer.OrdinalIgnoreCase))
-            || names.EnumerateIPAddresses().Any(address => _tls.Names.Any(name => IPAddress.TryParse(name, out var mine) && mine.Equals(address))));
+        if (names is null) return false;
+        if (names.EnumerateDnsNames().Any(name => _tls.Names.Contains(name, StringComparer.OrdinalIgnoreCase))) return true;
+        return names.EnumerateIPAddresses().Any(address => _tls.Names.Any(name => IPAddress.TryParse(name, out var mine) && mine.Equals(address)));
     }
 
     private Files Read()

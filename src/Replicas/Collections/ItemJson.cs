@@ -59,7 +59,9 @@ internal static class ItemJson
     {
         // What has an exponent was written by a double, and is one again.
         double number = double.Parse(text, CultureInfo.InvariantCulture);
-        return double.IsFinite(number) && (text.AsSpan().ContainsAny('e', 'E') || new Literal.Number(number).ToString() == text) ? number : text;
+        if (!double.IsFinite(number)) return text;
+        bool isKeptExactly = text.AsSpan().ContainsAny('e', 'E') || new Literal.Number(number).ToString() == text;
+        return isKeptExactly ? number : text;
     }
 
     private static Literal Text(JsonElement value, string path)

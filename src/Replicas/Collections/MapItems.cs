@@ -126,7 +126,9 @@ internal sealed class MapItems
     {
         var log = _record.Scope.Log;
         int at = _view.Entries(StoredItem.Field(key, property))[^1], otherAt = _view.Entries(StoredItem.Field(key, other))[^1];
-        return log.Includes(log.VersionOf(at), otherAt) || (!log.Includes(log.VersionOf(otherAt), at) && log.HashOf(at).CompareTo(log.HashOf(otherAt)) > 0);
+        if (log.Includes(log.VersionOf(at), otherAt)) return true;
+        if (log.Includes(log.VersionOf(otherAt), at)) return false;
+        return log.HashOf(at).CompareTo(log.HashOf(otherAt)) > 0;   // concurrent
     }
 
     private const int ListedMax = 512;

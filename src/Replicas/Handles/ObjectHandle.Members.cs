@@ -57,8 +57,8 @@ public sealed partial class ObjectHandle
         var entry = await RootHandle.ApplyAsync(new MemberMessages.LetIn(card, (Right)right), cancel).ConfigureAwait(false);
         var listed = await RootHandle.AskAsync<MemberList>(new MemberMessages.GetMembers { Only = person }, null, cancel).ConfigureAwait(false);
         var member = listed.Member(person);
-        return member is { IsShutOut: false } && member.Right >= (Right)right && member.Devices.Contains(device) ? new(entry, member)
-            : throw NotSo($"the device {device} of {person} is not in");
+        if (member is { IsShutOut: false } && member.Right >= (Right)right && member.Devices.Contains(device)) return new(entry, member);
+        throw NotSo($"the device {device} of {person} is not in");
     }
 
     /// <summary>The same by a key.</summary>
@@ -68,7 +68,8 @@ public sealed partial class ObjectHandle
         await BringStrikesAsync(person, "", cancel).ConfigureAwait(false);
         var entry = await RootHandle.ApplyAsync(new MemberMessages.LetInKnown(key.ToString(), (Right)(right ?? 0)), cancel).ConfigureAwait(false);
         var member = (await AllPeopleAsync(cancel).ConfigureAwait(false)).Member(key.ToString());
-        return member is { IsShutOut: false } && member.Right >= (Right)(right ?? 0) ? new(entry, member) : throw NotSo($"{key} is not in");
+        if (member is { IsShutOut: false } && member.Right >= (Right)(right ?? 0)) return new(entry, member);
+        throw NotSo($"{key} is not in");
     }
 
     // Before the right is given: with it, all devices of the person that have cards here get the key.

@@ -12,7 +12,7 @@ namespace Hhs.Actors.Node;
 public sealed record ObjectMember(KeyId Person, MemberRight Right, IReadOnlyList<KeyId> Devices)
 {
     /// <summary>Whether the person has the right to read, but cannot read new entries.</summary>
-    /// <remarks>Somebody has removed the person, and has lost the right to do so. Let the person in again, or undo that, to settle it.</remarks>
+    /// <remarks>Somebody has removed the person, and has lost the right to do so. Let the person in again, or undo the removal, to settle it.</remarks>
     public bool IsShutOut { get; init; }
 
     /// <summary>Whether the person came by an invitation that let in more people than it was for. It ends when a manager adds or removes the person.</summary>

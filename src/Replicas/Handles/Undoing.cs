@@ -141,8 +141,11 @@ internal sealed class Undoing(IJournal journal, SecretKey device, ObjectHandle h
         }
     }
 
-    private static string PersonOf(SealedObject obj, int entry) =>
-        obj.AuthorOf(entry) is var author && obj.CardOf(author, obj.Scope.Log.VersionOf(entry)) is { } card ? card.Person.KeyId.ToString() : author;
+    private static string PersonOf(SealedObject obj, int entry)
+    {
+        string author = obj.AuthorOf(entry);
+        return obj.CardOf(author, obj.Scope.Log.VersionOf(entry)) is { } card ? card.Person.KeyId.ToString() : author;
+    }
 
     // What is written there is stored nowhere.
     private LocalObject Copy()

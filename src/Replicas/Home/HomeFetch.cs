@@ -170,8 +170,11 @@ internal sealed class HomeFetch(IPersonHost host, PersonHome home)
         if (InvitationCodec.TryWrite(from, out byte[] invitation, out _)) inviters.Keep(one.Id, invitation);
     }
 
-    private static ObjectInvitation? InvitationOf(HomeObject one) =>
-        one.From is { } link && ObjectInvitations.TryRead(link, out var invitation, out _) && invitation.Object == one.Id ? invitation : null;
+    private static ObjectInvitation? InvitationOf(HomeObject one)
+    {
+        if (one.From is not { } link || !ObjectInvitations.TryRead(link, out var invitation, out _)) return null;
+        return invitation.Object == one.Id ? invitation : null;
+    }
 
     /// <summary>Why an object has not come.</summary>
     public static readonly Reject Nobody = new(RejectCode.TimedOut, "nobody who is connected has it");

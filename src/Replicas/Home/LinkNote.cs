@@ -16,7 +16,8 @@ internal sealed record LinkNote(ContentHash Id, KeyId Link, string? For, DateTim
     public string Field => $"{Kind} {Link}";
 
     /// <summary>The value of its field.</summary>
-    public Literal.Map Value => Literal.Map.Of(("object", Id.ToString())).WithIf("for", For is null ? null : (Literal)For)
+    public Literal.Map Value => Literal.Map.Of(("object", Id.ToString()))
+        .WithIf("for", For is null ? null : (Literal)For)
         .WithIf("ends", Ends is { } end ? (Literal)end.ToUnixTimeSeconds() : null);
 
     /// <summary>All that a home has. A removed device names nobody.</summary>

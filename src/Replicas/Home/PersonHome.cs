@@ -254,7 +254,8 @@ internal sealed class PersonHome(IPersonHost host)
         var device = Device;
         return Literal.Map.FromPairs([.. own.Select(id => KeyValuePair.Create($"{id} {device}", (Literal)Row(id)))]);
 
-        Literal.Map Row(ContentHash id) => Literal.Map.Empty.WithIf("name", names.GetValueOrDefault(id) is { } name ? (Literal)name : null)
+        Literal.Map Row(ContentHash id) => Literal.Map.Empty
+            .WithIf("name", names.GetValueOrDefault(id) is { } name ? (Literal)name : null)
             .WithIf("from", host.Journal.TryGetSetting(StoreKeys.Invited + id, out var from) ? (Literal)Encoding.ASCII.GetString(from.Span) : null);
     }
 

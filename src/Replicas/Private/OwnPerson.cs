@@ -30,7 +30,9 @@ internal sealed class OwnPerson(IJournal journal, SecretKey identity)
     {
         get
         {
-            if (Read() is not { } kept || KnownIn(kept) is not var (card, _) || _setting.PhraseOf(kept) is not { } hidden) return null;
+            if (Read() is not { } kept) return null;
+            if (KnownIn(kept) is not var (card, _)) return null;
+            if (_setting.PhraseOf(kept) is not { } hidden) return null;
             var secret = SecretKey.FromSeed(Hidden(hidden, card.Person));
             return secret.PublicKey.Equals(card.Person) ? secret : null;   // else the setting is damaged
         }

@@ -77,8 +77,11 @@ internal sealed class PersonSetting(IJournal journal)
     public static Literal.Map WithoutPhrase(Literal.Map kept) => kept.Without(Secret).Without(Half);
 
     /// <summary>The setting's bytes for a backup: a whole phrase becomes a half whose key nobody has. Null if they can stay as they are.</summary>
-    public static byte[]? ForBackup(byte[] setting) =>
-        Parse(setting) is { } kept && Decode(kept.Text(Secret)) is { } whole ? JsonText.Write(WithHalf(kept, whole, NewKey())) : null;
+    public static byte[]? ForBackup(byte[] setting)
+    {
+        if (Parse(setting) is not { } kept) return null;
+        return Decode(kept.Text(Secret)) is { } whole ? JsonText.Write(WithHalf(kept, whole, NewKey())) : null;
+    }
 
     /// <summary>Whether a value has a phrase that was not written down, or a half of one.</summary>
     public static bool HasPhrase(Literal.Map kept) => kept[Secret] is not null || kept[Half] is not null;
@@ -151,7 +154,8 @@ internal sealed class PersonSetting(IJournal journal)
         if (!HasPhrase(next) && before?[Key] is { } key) next = next.With(Key, key);
         bool wasClean = bytes is null || before?[IsClean] is not null;
         bool isKeyElsewhere = isHalfGoing && PhraseOf(before!) is null;
-        next = wasClean && !isKeyElsewhere && next[Secret] is null ? next.With(IsClean, true) : next.Without(IsClean);
+        bool staysClean = wasClean && !isKeyElsewhere && next[Secret] is null;
+        next = staysClean ? next.With(IsClean, true) : next.Without(IsClean);
         if (!store.TryReplaceSetting(StoreKeys.Person, bytes, JsonText.Write(next))) return false;
         if (isHalfGoing) KeyOfStore?.Erase();   // also one that does not fit: a damaged key is nearly the key
         return true;

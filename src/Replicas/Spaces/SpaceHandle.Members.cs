@@ -95,8 +95,9 @@ public sealed partial class SpaceHandle
     {
         ArgumentNullException.ThrowIfNull(name);
         T[] fitting = [.. (await MembersAsync(cancel).ConfigureAwait(false)).OfType<T>().Where(member => member.Name == name)];
-        return fitting is [var only] ? only : throw new HhsException(new(RejectCode.InvalidOperation, fitting.Length == 0
-            ? $"the space has no such member '{name}' here" : $"{fitting.Length} members are called '{name}': use an id"));
+        if (fitting is [var only]) return only;
+        string why = fitting.Length == 0 ? $"the space has no such member '{name}' here" : $"{fitting.Length} members are called '{name}': use an id";
+        throw new HhsException(new(RejectCode.InvalidOperation, why));
     }
 
     /// <summary>The member of a type with an id.</summary>

@@ -157,7 +157,8 @@ public sealed partial class PostgresJournal : IJournal, IServerStore
 
     private HeldObject HeldFor(ObjectBatch batch)
     {
-        if (_held.TryGetValue(batch.ObjectId, out var held) && (batch.Epoch == held.Epoch || batch.Epoch == Epoch.OfTheProcess)) return held;
+        bool isOurs = _held.TryGetValue(batch.ObjectId, out var held) && (batch.Epoch == held.Epoch || batch.Epoch == Epoch.OfTheProcess);
+        if (isOurs) return held!;
         if (batch.Epoch != Epoch.OfTheProcess) throw PostgresFaults.Fenced(batch.ObjectId, _link.Store);
         Acquire(batch.ObjectId);
         return _held[batch.ObjectId];
