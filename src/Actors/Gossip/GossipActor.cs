@@ -6,15 +6,15 @@ using Hhs.Actors.Objects;
 using Hhs.Actors.Sleepers;
 using Hhs.Actors.Telemetry;
 using Hhs.Model;
+using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Protocols;
 using Hhs.Protocols.Parts;
 using Hhs.Protocols.Sync;
-using Hhs.Protocols.Wire;
 
 namespace Hhs.Actors.Gossip;
 
-/// <summary>The gossip channel of one object's topic: carries out what the sync machine decides.</summary>
+/// <summary>The gossip channel of one object's topic: carries out what <see cref="ObjectSync"/> decides.</summary>
 /// <remarks>
 /// Phases: Idle (nothing is known of the object), Fetching (its create entry is asked for), Syncing, Leaving (the object goes
 /// to sleep: another channel takes over its peers). The object judges and stores; what it answers comes back as inputs.
@@ -25,10 +25,8 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
     private readonly ActorNote _note = ActorNote.Begin(Context, "syncs the object with its peers");
     private readonly DurableReplica _replica;
     private readonly GossipSetup _setup;
-    private readonly Dictionary<PeerId, MeshProtocol.PeerJoined> _peers = [];
-    private readonly Dictionary<IActorRef, List<(PeerId Peer, ReadOnlyMemory<byte> Message)>> _forHubs = [];   // within one step
+    private readonly TopicPeers _peers;
     private readonly string _topic;
-    private readonly Dictionary<PeerId, ReadOnlyMemory<byte>> _unheard = [];
     private readonly long _started = Stopwatch.GetTimestamp();
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly HandOver _handOver = new();
@@ -36,14 +34,15 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
     private readonly HashSet<PeerId> _parts = [];   // who holds a part, or wants to
     private readonly List<ContentHash> _untold = [];   // of the entries that have spans, those that no peer has been told of
     private int _traced;   // entries of peers that have spans, since no more than a few were on their way
-    private TopicSync? _sync;
-    private Func<SyncInput, IReadOnlyList<SyncEffect>> _advance = _ => [];
+    private ObjectSync _sync;
+    private TopicSync? _machine;   // from when the object is here
 
     public static Props Props(DurableReplica replica, GossipSetup setup) => Akka.Actor.Props.Create(() => new GossipActor(replica, setup));
 
     public GossipActor(DurableReplica replica, GossipSetup setup)
     {
         (_replica, _setup, _topic) = (replica, setup, replica.Id.ToString());
+        (_peers, _sync) = (new(_topic), new(replica.Id));
         if (replica.Count == 0) Become(_note.Enter(Idle));
         else StartSyncing();
     }
@@ -105,7 +104,7 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
 
     protected override void PostStop()
     {
-        _sync?.Release();
+        _machine?.Release();
         _setup.Mesh.Tell(new MeshProtocol.CloseTopic(_replica.Id, Self));
     }
 
@@ -114,70 +113,64 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
     private void Idle()
     {
         Receive<Fetch>(_ => StartFetching());
-        Receive<Leave>(_ => Context.Parent.Tell(Stays.Instance));
-        Receive<ObjectProtocol.Judged>(_ => StartSyncing());
-        Receive<GetProgress>(_ => Sender.Tell(default(SyncProgress)));
+        ReceiveWhileNotHere();
     }
 
     private void StartFetching()
     {
         Become(_note.Enter(Fetching));
-        var fetch = new InitFetch(_replica.Id, every: FetchEvery, within: _setup.FetchTimeout);
-        _advance = fetch.Advance;
-        Carry(fetch.Advance(new SyncInput.TimerFired(new(SyncTimerKind.Fetch), Now)));   // its time runs from the first input
+        Carry(_sync.Seek(_setup.FetchTimeout, Now));
         _setup.Mesh.Tell(new MeshProtocol.OpenTopic(_replica.Id, Self));
     }
 
     private void Fetching()
     {
-        // A peer says what it has as soon as it joins, and then waits: the last frontier of each is for the sync machine.
-        Receive<MeshProtocol.TopicMessage>(message =>
-        {
-            if (message.Message.Length <= UnheardBytesMax && (_unheard.Count < UnheardMax || _unheard.ContainsKey(message.Peer)) && IsFrontier(message.Message)) _unheard[message.Peer] = message.Message;
-            Carry(_advance(new SyncInput.MessageArrived(message.Peer, message.Message, Now)));
-            message.Release();
-        });
         ReceivePeers();
+        ReceiveWhileNotHere();
         Receive<Fetch>(_ => { });   // is under way
-        Receive<Leave>(_ => Context.Parent.Tell(Stays.Instance));
-        Receive<ObjectProtocol.Judged>(_ => StartSyncing());
-        Receive<GetProgress>(_ => Sender.Tell(default(SyncProgress)));
         Receive<ObjectProtocol.Refused>(_ => { });    // of the create entry; the object ends itself
         Receive<ObjectProtocol.Applied>(_ => { });
     }
 
+    private void ReceiveWhileNotHere()
+    {
+        Receive<Leave>(_ => Context.Parent.Tell(Stays.Instance));
+        Receive<ObjectProtocol.Judged>(_ => StartSyncing());
+        Receive<GetProgress>(_ => Sender.Tell(default(SyncProgress)));
+    }
+
+    private void OnGaveUp(Reject why)
+    {
+        Become(_note.Enter(Idle));
+        _peers.Clear();
+        _sync = new(_replica.Id);   // peers join anew when the topic is opened again
+        _setup.Mesh.Tell(new MeshProtocol.CloseTopic(_replica.Id, Self));
+        Context.Parent.Tell(new FetchFailed(why.Detail));
+    }
+
     private void StartSyncing()
     {
-        Timers.CancelAll();
         Become(_note.Enter(Syncing));
-        _sync = new TopicSync(_replica, _setup.Random, _setup.Sync, _setup.WaitingRoom);
-        _advance = _sync.Advance;
-        foreach (var joined in _peers.Values) Carry(_advance(Joined(joined, Now)));
-        foreach (var (peer, message) in _unheard) Carry(_advance(new SyncInput.MessageArrived(peer, message, Now)));
-        _unheard.Clear();
+        _machine = new TopicSync(_replica, _setup.Random, _setup.Sync, _setup.WaitingRoom);
+        Carry(_sync.Start(_machine.Advance, Now));
         _setup.Mesh.Tell(new MeshProtocol.OpenTopic(_replica.Id, Self));
     }
 
     private void Syncing()
     {
         ReceivePeers();
-        Receive<SleepersProtocol.HandedOver>(handed => Process(handed.Peer, _handOver.Handed(handed, Now)));
-        Receive<HandOverTick>(_ =>
-        {
-            foreach (var (_, peer, messages) in _handOver.Overdue(Now)) Process(peer, messages);
-        });
         Receive<Leave>(OnLeave);
         Receive<ObjectProtocol.Judged>(OnJudged);
-        Receive<GetProgress>(get => Sender.Tell(_sync!.ProgressAt(Now, get.Keys)));
-        Receive<TellPart>(tell => Carry(_advance(new SyncInput.PartTold(tell.Peer, tell.Message, Now) { Took = tell.Took })));
-        Receive<Retry>(_ => Carry(_advance(new SyncInput.RetryDeferred(Now))));
+        Receive<GetProgress>(get => Sender.Tell(_machine!.ProgressAt(Now, get.Keys)));
+        Receive<TellPart>(tell => Advance(new SyncInput.PartTold(tell.Peer, tell.Message, Now) { Took = tell.Took }));
+        Receive<Retry>(_ => Advance(new SyncInput.RetryDeferred(Now)));
         Receive<Fetch>(_ => { });   // has been found meanwhile
         Receive<ObjectProtocol.Applied>(_ => { });
     }
 
     private void OnLeave(Leave leave)
     {
-        if (!_sync!.IsIdle || _handOver.IsAwaiting || Now - _sync.LastActive < leave.IdleFor)
+        if (!_machine!.IsIdle || _handOver.IsAwaiting || Now - _machine.LastActive < leave.IdleFor)
         {
             Context.Parent.Tell(Stays.Instance);
             return;
@@ -191,7 +184,7 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
     // Each session that has heard of it takes its peer from here to the other channel; what comes before that goes after it.
     private void Leaving()
     {
-        Receive<MeshProtocol.PeerJoined>(joined => _peers[joined.Peer] = joined);
+        Receive<MeshProtocol.PeerJoined>(joined => { _peers.Add(joined, Now); });
         Receive<MeshProtocol.TopicMessage>(message =>
         {
             if (!_left.TryGetValue(message.Peer, out var messages)) _left.Add(message.Peer, messages = []);
@@ -201,7 +194,7 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
         {
             _peers.Remove(left.Peer);
             _left.Remove(left.Peer, out var messages);
-            ReadOnlyMemory<byte>[] agreed = _sync!.AgreedWith(left.Peer) is { } frontier ? [AgreeingPeers.Said(_replica.Id, frontier)] : [];
+            ReadOnlyMemory<byte>[] agreed = _machine!.AgreedWith(left.Peer) is { } frontier ? [AgreeingPeers.Said(_replica.Id, frontier)] : [];
             left.Next?.Tell(new SleepersProtocol.HandedOver(_topic, left.Peer, [.. agreed, .. (messages ?? []).Select(m => m.Message)]), Self);
             messages?.ForEach(message => message.Release());
             LeaveIfAlone();
@@ -212,23 +205,19 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
 
     private void LeaveIfAlone()
     {
-        if (_peers.Count == 0) Context.Parent.Tell(Left.Instance);
+        if (_peers.All.Count == 0) Context.Parent.Tell(Left.Instance);
     }
 
     private void Process(PeerId peer, IReadOnlyList<ReadOnlyMemory<byte>> messages)
     {
-        foreach (var message in messages) Carry(_advance(new SyncInput.MessageArrived(peer, message, Now)));
+        foreach (var message in messages) Advance(new SyncInput.MessageArrived(peer, message, Now));
     }
-
-    internal static SyncInput.PeerJoined Joined(MeshProtocol.PeerJoined joined, TimeSpan now) =>
-        new(joined.Peer, joined.Kind, now) { TakesEntries = joined.TakesEntries, TakesParts = joined.TakesParts, TakesWide = joined.TakesWide, TakesRfc8785 = joined.TakesRfc8785, KeyId = joined.KeyId };
 
     private void ReceivePeers()
     {
         Receive<MeshProtocol.PeerJoined>(joined =>
         {
-            _peers[joined.Peer] = joined;
-            Carry(_advance(Joined(joined, Now)));
+            Advance(_peers.Add(joined, Now));
             if (joined.Before is null || !joined.Before.Equals(_setup.Sleepers)) return;
             Process(joined.Peer, _handOver.Joined(joined.Topic, joined.Peer, Now));
             if (_handOver.IsAwaiting) Timers.StartSingleTimer(nameof(HandOverTick), HandOverTick.Instance, HandOver.Patience);
@@ -238,55 +227,58 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
             _peers.Remove(left.Peer);
             _handOver.Left(left.Topic, left.Peer);
             if (left.Next is { } next && next.Equals(_setup.Sleepers)) next.Tell(new SleepersProtocol.HandedOver(_topic, left.Peer, []), Self);
-            _unheard.Remove(left.Peer);
             if (_parts.Remove(left.Peer)) Context.Parent.Tell(new PartLeft(left.Peer));
-            Carry(_advance(new SyncInput.PeerLeft(left.Peer, Now)));
+            Advance(new SyncInput.PeerLeft(left.Peer, Now));
         });
         Receive<MeshProtocol.TopicMessage>(message =>
         {
             if (_handOver.TryHold(message)) return;
-            Carry(_advance(new SyncInput.MessageArrived(message.Peer, message.Message, Now)));
+            Advance(new SyncInput.MessageArrived(message.Peer, message.Message, Now));
             message.Release();
         });
-        Receive<MeshProtocol.TopicDrained>(drained => Carry(_advance(new SyncInput.Drained(drained.Peer, drained.Bytes, Now))));
-        Receive<SyncTimer>(timer => Carry(_advance(new SyncInput.TimerFired(timer, Now))));
+        Receive<MeshProtocol.TopicDrained>(drained => Advance(new SyncInput.Drained(drained.Peer, drained.Bytes, Now)));
+        Receive<SyncTimer>(timer => Advance(new SyncInput.TimerFired(timer, Now)));
+        Receive<SleepersProtocol.HandedOver>(handed => Process(handed.Peer, _handOver.Handed(handed, Now)));
+        Receive<HandOverTick>(_ =>
+        {
+            foreach (var (_, peer, messages) in _handOver.Overdue(Now)) Process(peer, messages);
+        });
     }
 
     private void OnJudged(ObjectProtocol.Judged judged)
     {
         if (judged.Traced.Count > 0) _untold.AddRange(judged.Traced);
         if (_untold.Count > UntoldMax) _untold.RemoveRange(0, _untold.Count - UntoldMax);
-        foreach (var input in judged.Inputs(Now)) Carry(_advance(input));
-        if (_sync!.PendingEntries < TracedMax) _traced = 0;   // some can wait for another object for ever
+        foreach (var input in judged.Inputs(Now)) Advance(input);
+        if (_machine!.PendingEntries < TracedMax) _traced = 0;   // some can wait for another object for ever
     }
+
+    private void Advance(SyncInput input) => Carry(_sync.Advance(input));
 
     private void Carry(IReadOnlyList<SyncEffect> effects)
     {
         foreach (var effect in effects) CarryOut(effect);
-        foreach (var (hub, messages) in _forHubs) hub.Tell(new MeshProtocol.SendToMany(_topic, messages));
-        _forHubs.Clear();
+        _peers.Flush();
         if (_untold.Count > 0) TellAnnounced(effects);
     }
 
     private void TellAnnounced(IReadOnlyList<SyncEffect> effects)
     {
-        int told = effects.Count(effect => effect is SyncEffect.Send(_, var message) && IsFrontier(message));
+        int told = effects.Count(effect => effect is SyncEffect.Send(_, var message) && ObjectSync.IsFrontier(message.Span));
         if (told > 0) EntrySpans.Announced(_replica.Id, _untold, told);
-        if (told > 0 || _peers.Count == 0) _untold.Clear();
+        if (told > 0 || _peers.All.Count == 0) _untold.Clear();
     }
 
-    private static bool IsFrontier(ReadOnlyMemory<byte> message) =>
-        EntriesMessage.IsNews(message.Span) || (SyncMessage.TryDecode(message.Span, out var said, out _) && said is SyncMessage.NewFrontier);
-
-    private void Send(MeshProtocol.PeerJoined to, PeerId peer, ReadOnlyMemory<byte> message)
+    private void Offer(PeerId from, IReadOnlyList<Entry> entries)
     {
-        if (to.Hub is not { } hub)
+        bool isTraced = false;
+        if (_peers.KeyOf(from) is { } supplier)
         {
-            to.Session.Tell(new MeshProtocol.SendOnTopic(_topic, message));
-            return;
+            Context.System.EventStream.Publish(new GossipProtocol.Arrived(_replica.Id, supplier, entries));
+            isTraced = _traced + entries.Count <= TracedMax && EntrySpans.Received(_replica.Id, supplier, entries);
+            if (isTraced) _traced += entries.Count;
         }
-        if (!_forHubs.TryGetValue(hub, out var messages)) _forHubs.Add(hub, messages = []);
-        messages.Add((peer, message));
+        Context.Parent.Tell(new ObjectProtocol.Offered(entries) { IsTraced = isTraced });
     }
 
     private void CarryOut(SyncEffect effect)
@@ -296,46 +288,21 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
             case SyncEffect.ArmTimer(var timer, var after): Timers.StartSingleTimer(timer, timer, after); break;
             case SyncEffect.CancelTimer(var timer): Timers.Cancel(timer); break;
             case SyncEffect.Found(var create): Context.Parent.Tell(new ObjectProtocol.CreateWith(create)); break;
-            case SyncEffect.GaveUp(var why):
-                Become(_note.Enter(Idle));
-                _peers.Clear();
-                _unheard.Clear();
-                _setup.Mesh.Tell(new MeshProtocol.CloseTopic(_replica.Id, Self));
-                Context.Parent.Tell(new FetchFailed(why.Detail));
-                break;
+            case SyncEffect.GaveUp(var why): OnGaveUp(why); break;
             case SyncEffect.Issue(var what): _log.Warning("Object {0}: {1}", _replica.Id, what); break;
-            case SyncEffect.Misbehaved(var peer, var why, var charge):
-                SyncMetrics.Misbehaved(why.Code);
-                if (_peers.TryGetValue(peer, out var bad))
-                    bad.Session.Tell(new MeshProtocol.Charge(why, charge) { IsMisfitIn = why.Code == RejectCode.OtherVersion ? _topic : null });
-                break;
-            case SyncEffect.Offer(var from, var entries):
-                bool isTraced = false;
-                if (_peers.TryGetValue(from, out var supplier))
-                {
-                    Context.System.EventStream.Publish(new GossipProtocol.Arrived(_replica.Id, supplier.KeyId, entries));
-                    isTraced = _traced + entries.Count <= TracedMax && EntrySpans.Received(_replica.Id, supplier.KeyId, entries);
-                    if (isTraced) _traced += entries.Count;
-                }
-                Context.Parent.Tell(new ObjectProtocol.Offered(entries) { IsTraced = isTraced });
-                break;
+            case SyncEffect.Misbehaved misbehaved: _peers.Charge(misbehaved); break;
+            case SyncEffect.Offer(var from, var entries): Offer(from, entries); break;
             case SyncEffect.PartAsked asked:
                 _parts.Add(asked.From);
                 Context.Parent.Tell(asked);
                 break;
-            case SyncEffect.Send(var peer, var message):
-                if (_peers.TryGetValue(peer, out var to)) Send(to, peer, message);
-                break;
+            case SyncEffect.Send(var peer, var message): _peers.Send(peer, message); break;
             default: throw new UnreachableException(effect.GetType().Name);   // a new effect must be carried out here
         }
     }
 
-    private const int UnheardMax = 64;
     private const int UntoldMax = 64;
     private const int TracedMax = 64;   // of a large sync: each entry would cost more for its spans than for itself
-    private const int UnheardBytesMax = 256 << 10;   // the widest frontier that is read fits
-
-    private static readonly TimeSpan FetchEvery = TimeSpan.FromSeconds(1);
 }
 
 /// <summary>Services and settings of a gossip channel.</summary>

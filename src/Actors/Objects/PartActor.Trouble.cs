@@ -19,8 +19,8 @@ internal sealed partial class PartActor
 
     private Trouble WhyNot =>
         _part.Create is null ? new(false, "no connected peer has the object")
-        : _sync.Doubted is { Count: > 0 } doubted ? new(true, $"{string.Join(" and ", doubted.Take(DoubtedShown))} can show it, and is not believed here: name whom you believe (--trust {doubted[0]}), or take the whole object", IsDoubted: true)
-        : _sync.Peers == 0 ? new(true, "no connected peer can show parts of objects: earlier versions and the original cannot. Take the whole object")
+        : _machine.Doubted is { Count: > 0 } doubted ? new(true, $"{string.Join(" and ", doubted.Take(DoubtedShown))} can show it, and is not believed here: name whom you believe (--trust {doubted[0]}), or take the whole object", IsDoubted: true)
+        : _machine.Peers == 0 ? new(true, "no connected peer can show parts of objects: earlier versions and the original cannot. Take the whole object")
         : new(true, "no connected peer has shown what the object holds yet");
 
     private static ObjectProtocol.Refused Late(Trouble trouble) => new(new(RejectCode.TimedOut, trouble.Why));

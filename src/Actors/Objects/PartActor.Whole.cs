@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Event;
-using Hhs.Actors.Mesh;
 using Hhs.Actors.Parts;
 using Hhs.Model;
 using Hhs.Model.Dag;
@@ -39,7 +38,7 @@ internal sealed partial class PartActor
         // They would ask nothing of who holds a part.
         var message = new JsonBuffer();
         new PartMessage.Stands(Position.Empty).Write(message);
-        foreach (var peer in _peers.Values) peer.Session.Tell(new MeshProtocol.SendOnTopic(_topic, message.Written.ToArray()));
+        foreach (var peer in _peers.All) _peers.Send(peer, message.Written.ToArray());
         _whole = Context.Watch(Context.ActorOf(ObjectActor.Props(_id, _services), "whole"));
         _whole.Tell(new ObjectProtocol.CreateWith(_part.Create!));
         LookLater();

@@ -8,7 +8,6 @@ using Hhs.Actors.Parts;
 using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
-using Hhs.Protocols;
 using Hhs.Protocols.Parts;
 using Hhs.Protocols.Sync;
 
@@ -26,14 +25,13 @@ internal sealed partial class PartActor : HandlerActor, IWithTimers
     private readonly long _started = Stopwatch.GetTimestamp();
     private readonly ContentHash _id;
     private readonly ObjectServices _services;
-    private readonly string _topic;
-    private readonly Dictionary<PeerId, MeshProtocol.PeerJoined> _peers = [];
+    private readonly TopicPeers _peers;
     private readonly Subscribers<IActorRef> _subscribers;
     private readonly WaitingQuestions<IActorRef> _waiting = new((asker, answer) => asker.Tell(answer));
     private readonly ObservedObjects _observed;
     private readonly LocalPart _part;
-    private readonly PartSync _sync;
-    private Func<SyncInput, IReadOnlyList<SyncEffect>> _advance;
+    private readonly PartSync _machine;
+    private readonly ObjectSync _sync;
     private readonly bool _thenWhole;
     private object? _received;
 
@@ -41,7 +39,8 @@ internal sealed partial class PartActor : HandlerActor, IWithTimers
 
     public PartActor(ContentHash id, PartTerms terms, ObjectServices services)
     {
-        (_id, _services, _topic, _thenWhole) = (id, services, id.ToString(), terms.ThenWhole);
+        (_id, _services, _thenWhole) = (id, services, terms.ThenWhole);
+        (_peers, _sync) = (new(id.ToString()), new(id));
         _observed = new(services);
         _subscribers = new(_observed, (subscriber, what) => subscriber.Tell(what as ObjectProtocol.Refused ?? (object)new ObjectProtocol.Changed(id, what)));
         var trusting = terms with { Trusted = [.. terms.Trusted, .. services.NamedPeers] };
@@ -49,13 +48,13 @@ internal sealed partial class PartActor : HandlerActor, IWithTimers
         {
             CallFailed = ObjectActor.LogsCalls(_log, id),
         };
-        _sync = new(_part, services.Random, services.Sync);
-        _advance = _sync.Advance;
+        _machine = new(_part, services.Random, services.Sync);
         _part.Open(Observe);
         if (_part.Object is null) Find();
         else
         {
             _part.Found(_part.Create!);
+            Carry(_sync.Start(_machine.Advance, Now));
             Stand();
         }
         services.Mesh.Tell(new MeshProtocol.OpenTopic(id, Self));
@@ -79,11 +78,9 @@ internal sealed partial class PartActor : HandlerActor, IWithTimers
 
     private void Find()
     {
-        var fetch = new InitFetch(_id, FetchEvery, within: TimeSpan.MaxValue / 2);
-        _advance = fetch.Advance;
         Timers.StartPeriodicTimer(nameof(GiveUp), GiveUp.Instance, _services.Settings.FetchTimeout);
         Become(_note.Enter(Finding));
-        Carry(_advance(new SyncInput.TimerFired(new(SyncTimerKind.Fetch), Now)));
+        Carry(_sync.Seek(within: null, Now));
     }
 
     private void Finding() => ReceiveCommon();
@@ -125,27 +122,26 @@ internal sealed partial class PartActor : HandlerActor, IWithTimers
         Receive<MeshProtocol.PeerJoined>(joined =>
         {
             if (_whole is not null) return;   // it is about to have the topic
-            _peers[joined.Peer] = joined;
-            Carry(_advance(GossipActor.Joined(joined, Now)));
+            Advance(_peers.Add(joined, Now));
         });
         Receive<MeshProtocol.PeerLeft>(left =>
         {
-            if (_peers.Remove(left.Peer)) Carry(_advance(new SyncInput.PeerLeft(left.Peer, Now)));
+            if (_peers.Remove(left.Peer)) Advance(new SyncInput.PeerLeft(left.Peer, Now));
         });
         Receive<MeshProtocol.TopicMessage>(message =>
         {
-            Carry(_advance(new SyncInput.MessageArrived(message.Peer, message.Message, Now)));
+            Advance(new SyncInput.MessageArrived(message.Peer, message.Message, Now));
             message.Release();
         });
-        Receive<MeshProtocol.TopicDrained>(drained => Carry(_advance(new SyncInput.Drained(drained.Peer, drained.Bytes, Now))));
-        Receive<SyncTimer>(timer => Carry(_advance(new SyncInput.TimerFired(timer, Now))));
+        Receive<MeshProtocol.TopicDrained>(drained => Advance(new SyncInput.Drained(drained.Peer, drained.Bytes, Now)));
+        Receive<SyncTimer>(timer => Advance(new SyncInput.TimerFired(timer, Now)));
         Receive<GiveUp>(_ => _waiting.Refuse(Late(WhyNot)));
         Receive<GetTrouble>(_ => Sender.Tell(WhyNot));
         Receive<ObjectProtocol.GetProgress>(progress => _whole.Forward(progress), _ => _whole is not null);
         Receive<ObjectProtocol.GetProgress>(_ =>
         {
-            if (_part.OwnUncovered.Count > 0) Carry(_advance(new SyncInput.Awaited(Now)));
-            ProgressAsync(_part.ProgressOf(_sync.Progress), Context.Parent, [.. _observed.Ids]).PipeTo(Sender);
+            if (_part.OwnUncovered.Count > 0) Advance(new SyncInput.Awaited(Now));
+            ProgressAsync(_part.ProgressOf(_machine.Progress), Context.Parent, [.. _observed.Ids]).PipeTo(Sender);
         });
         Receive<ObjectProtocol.Grew>(grew =>
         {
@@ -184,7 +180,7 @@ internal sealed partial class PartActor : HandlerActor, IWithTimers
 
     private void Hear(ObjectProtocol.Judged judged)
     {
-        foreach (var input in judged.Inputs(Now)) Carry(_advance(input));
+        foreach (var input in judged.Inputs(Now)) Advance(input);
         _subscribers.Tell(_part.Object!);
     }
 
@@ -200,8 +196,7 @@ internal sealed partial class PartActor : HandlerActor, IWithTimers
             return;
         }
         Become(_note.Enter(Taking));
-        _advance = _sync.Advance;
-        foreach (var joined in _peers.Values) Carry(_advance(GossipActor.Joined(joined, Now)));
+        Carry(_sync.Start(_machine.Advance, Now));
     }
 
     private void OnBaseMoved(SyncEffect.BaseMoved claimed)
@@ -210,12 +205,12 @@ internal sealed partial class PartActor : HandlerActor, IWithTimers
         if (moved is SyncInput.EntryRefused refused) _log.Warning("Part of object {0}: {1} claims a state that is none of the object: {2}", _id, claimed.Claim.Author.KeyId, refused.Why.Detail);
         if (moved is not SyncInput.EntriesAdmitted)
         {
-            Carry(_advance(moved));
+            Advance(moved);
             return;
         }
         PartMetrics.Taken();
         Stand();
-        Carry(_advance(moved));
+        Advance(moved);
         AnswerWaiting();
     }
 
@@ -258,6 +253,8 @@ internal sealed partial class PartActor : HandlerActor, IWithTimers
         foreach (var (question, asker) in _waiting.Take()) Self.Tell(question, asker);
     }
 
+    private void Advance(SyncInput input) => Carry(_sync.Advance(input));
+
     private void Carry(IReadOnlyList<SyncEffect> effects)
     {
         foreach (var effect in effects) CarryOut(effect);
@@ -273,15 +270,13 @@ internal sealed partial class PartActor : HandlerActor, IWithTimers
             case SyncEffect.Found(var create): OnFound(create); break;
             case SyncEffect.GaveUp: break;   // it is looked for as long as the node runs
             case SyncEffect.Issue(var what): _log.Warning("Part of object {0}: {1}", _id, what); break;
-            case SyncEffect.Misbehaved(var peer, var why, var charge): if (_peers.TryGetValue(peer, out var bad)) bad.Session.Tell(new MeshProtocol.Charge(why, charge)); break;
+            case SyncEffect.Misbehaved misbehaved: _peers.Charge(misbehaved); break;
             case SyncEffect.Offer(_, var entries): Hear(_part.Judge(entries)); break;
             case SyncEffect.Send(_, var message) when _whole is not null && PartMessage.IsOne(message.Span): break;   // peers talk to the whole object now; what was written here they still get
-            case SyncEffect.Send(var peer, var message): if (_peers.TryGetValue(peer, out var to)) to.Session.Tell(new MeshProtocol.SendOnTopic(_topic, message)); break;
+            case SyncEffect.Send(var peer, var message): _peers.Send(peer, message); break;
             default: throw new UnreachableException(effect.GetType().Name);   // a new effect must be carried out here
         }
     }
 
     private static ObjectProtocol.Refused Refusal(string detail) => new(new(RejectCode.Declined, detail));
-
-    private static readonly TimeSpan FetchEvery = TimeSpan.FromSeconds(1);
 }

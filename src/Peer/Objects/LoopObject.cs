@@ -10,7 +10,6 @@ using Hhs.Model.Types;
 using Hhs.Model.Types.Sealed;
 using Hhs.Protocols;
 using Hhs.Protocols.Sync;
-using Hhs.Protocols.Wire;
 
 namespace Hhs.Peer.Objects;
 
@@ -20,7 +19,6 @@ internal sealed class LoopObject : LoopReplica
 {
     private readonly LocalObject _local;
     private readonly EntryIntake _intake;
-    private readonly Dictionary<PeerId, ReadOnlyMemory<byte>> _unheard = [];
     private TopicSync? _sync;
     private LoopPartServer? _parts;
     private bool _isMadeHere, _isToTend;
@@ -35,7 +33,7 @@ internal sealed class LoopObject : LoopReplica
         _local.Durable.AdvanceTo(_local.Replica.Log.Count);
         _intake = new(() => Object, () => Loop.Post(_intake!.Next), objects.Verify, VerifiedTogetherMin);
         if (IsHere) StartSyncing();
-        else Fetch();
+        else Seek();
         if (!objects.AreAlone && Object is SealedObject) Loop.Post(LookForOwed);
     }
 
@@ -93,21 +91,13 @@ internal sealed class LoopObject : LoopReplica
 
     public override void Left(PeerId peer)
     {
-        _unheard.Remove(peer);
         _parts?.Left(peer);
         base.Left(peer);
     }
 
-    public override void Arrived(PeerId peer, ReadOnlyMemory<byte> message)
-    {
-        // A peer says once what it has, and then waits: that is for the sync machine, which is not there yet.
-        if (_sync is null && message.Length <= UnheardBytesMax && !IsCreateEntry(message.Span)) _unheard[peer] = message.ToArray();
-        base.Arrived(peer, message);
-    }
-
     public override void Retry()
     {
-        if (_sync is not null) Advance(new SyncInput.RetryDeferred(Loop.Now));
+        Advance(new SyncInput.RetryDeferred(Loop.Now));
         base.Retry();
     }
 
@@ -145,7 +135,7 @@ internal sealed class LoopObject : LoopReplica
         if (IsOver) return;   // the object that was read again is asked
         var judged = _local.Judge(offered);
         if (_local.HasUnstored) Objects.ToStore(this);
-        if (_sync is not null) foreach (var input in judged.Inputs(Loop.Now)) Advance(input);
+        foreach (var input in judged.Inputs(Loop.Now)) Advance(input);
     }
 
     // The page may have been closed before its time for upkeep had come.
@@ -170,15 +160,8 @@ internal sealed class LoopObject : LoopReplica
     {
         if (Objects.AreAlone) return;
         _sync = new(_local.Durable, Objects.Random, Objects.Sync, Objects.WaitingRoom);
-        Sync();
-        foreach (var (peer, message) in _unheard) Advance(new SyncInput.MessageArrived(peer, message, Loop.Now));
-        _unheard.Clear();
+        Sync(_sync.Advance);
     }
-
-    // What was asked for does not take the place of what the peer said unasked.
-    private static bool IsCreateEntry(ReadOnlySpan<byte> message) => SyncMessage.TryDecode(message, out var read, out _) && read is SyncMessage.InitResponse;
-
-    protected override IReadOnlyList<SyncEffect> Step(SyncInput input) => _sync!.Advance(input);
 
     protected override void CarryOut(SyncEffect effect)
     {
@@ -193,5 +176,4 @@ internal sealed class LoopObject : LoopReplica
 
     private const int PayloadCacheBytes = 4 << 20;
     private const int VerifiedTogetherMin = 2;
-    private const int UnheardBytesMax = 256 << 10;
 }

@@ -24,8 +24,12 @@ internal sealed class LoopPart : LoopReplica
         _part = new(id, terms, objects.Journal, objects.Types, objects, objects.Identity, objects.Random);
         _sync = new(_part, objects.Random, objects.Sync);
         _part.Open(references => { foreach (var reference in references) objects.Get(reference); });
-        if (_part.Object is null) Fetch();
-        else _part.Found(_part.Create!);
+        if (_part.Object is null) Seek();
+        else
+        {
+            _part.Found(_part.Create!);
+            Sync(_sync.Advance);
+        }
     }
 
     public override LocalObject? Local => _part.Object;
@@ -72,8 +76,6 @@ internal sealed class LoopPart : LoopReplica
         return written;
     }
 
-    protected override IReadOnlyList<SyncEffect> Step(SyncInput input) => _sync.Advance(input);
-
     protected override void CarryOut(SyncEffect effect)
     {
         switch (effect)
@@ -89,7 +91,7 @@ internal sealed class LoopPart : LoopReplica
     {
         if (_part.Found(create) is not { } why)
         {
-            Sync();
+            Sync(_sync.Advance);
             return;
         }
         Objects.Note($"part of object {Id.Short}: {why.Detail}");

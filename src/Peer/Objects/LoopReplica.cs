@@ -16,7 +16,7 @@ internal abstract class LoopReplica(ContentHash id, LoopObjects objects)
 {
     private readonly Dictionary<SyncTimer, IDisposable> _timers = [];
     private readonly WaitingQuestions<TaskCompletionSource<object>> _waiting = new((asker, answer) => asker.TrySetResult(answer), asker => asker.Task.IsCompleted);
-    private InitFetch? _fetch;
+    private readonly ObjectSync _sync = new(id);
 
     public ContentHash Id => id;
 
@@ -102,13 +102,14 @@ internal abstract class LoopReplica(ContentHash id, LoopObjects objects)
         Advance(new SyncInput.PeerLeft(peer, Loop.Now));
     }
 
-    public virtual void Arrived(PeerId peer, ReadOnlyMemory<byte> message) => Advance(new SyncInput.MessageArrived(peer, message, Loop.Now));
+    public void Arrived(PeerId peer, ReadOnlyMemory<byte> message) => Advance(new SyncInput.MessageArrived(peer, message, Loop.Now));
 
     /// <summary>Nothing more comes of the object: it is read again from the journal, or the peer has stopped.</summary>
     public virtual void End(Reject why)
     {
         IsOver = true;
-        CancelTimers();
+        foreach (var timer in _timers.Values) timer.Dispose();
+        _timers.Clear();
         _waiting.Refuse(new(why));
         Subscribers.End(new(why));
     }
@@ -133,21 +134,14 @@ internal abstract class LoopReplica(ContentHash id, LoopObjects objects)
         foreach (var (message, answer) in _waiting.Take()) Say(message, answer);
     }
 
-    /// <summary>Looks for the object among peers.</summary>
-    protected void Fetch()
+    /// <summary>Looks for the object among peers, as long as the tab is open.</summary>
+    protected void Seek()
     {
-        _fetch = new(id, every: FetchEvery, within: FetchFor);
-        Advance(new SyncInput.TimerFired(new(SyncTimerKind.Fetch), Loop.Now));   // its time runs from the first input
-        foreach (var link in Peers.Values) Advance(link.JoinedAt(Loop.Now));
+        if (!Objects.AreAlone) Carry(_sync.Seek(within: null, Loop.Now));
     }
 
-    /// <summary>It is found: the sync machine takes over.</summary>
-    protected void Sync()
-    {
-        _fetch = null;
-        CancelTimers();
-        foreach (var link in Peers.Values) Advance(link.JoinedAt(Loop.Now));
-    }
+    /// <summary>It is found: a sync machine takes over.</summary>
+    protected void Sync(Func<SyncInput, IReadOnlyList<SyncEffect>> machine) => Carry(_sync.Start(machine, Loop.Now));
 
     /// <summary>A peer has shown it, and it is nothing that can be read here.</summary>
     // Later: who has waited goes on at once, and would do so in the middle of a commit.
@@ -155,12 +149,8 @@ internal abstract class LoopReplica(ContentHash id, LoopObjects objects)
 
     protected void Advance(SyncInput input)
     {
-        if (IsOver) return;
-        foreach (var effect in _fetch?.Advance(input) ?? Step(input)) CarryOut(effect);
+        if (!IsOver) Carry(_sync.Advance(input));
     }
-
-    /// <summary>Gives an input to the sync machine.</summary>
-    protected abstract IReadOnlyList<SyncEffect> Step(SyncInput input);
 
     protected virtual void CarryOut(SyncEffect effect)
     {
@@ -171,7 +161,6 @@ internal abstract class LoopReplica(ContentHash id, LoopObjects objects)
                 _timers[timer] = Loop.After(after, () => { if (_timers.Remove(timer)) Advance(new SyncInput.TimerFired(timer, Loop.Now)); });
                 break;
             case SyncEffect.CancelTimer(var timer): if (_timers.Remove(timer, out var armed)) armed.Dispose(); break;
-            case SyncEffect.GaveUp({ Code: RejectCode.TimedOut }): Fetch(); break;
             case SyncEffect.GaveUp(var why): CannotCome(why); break;
             case SyncEffect.Issue(var what): objects.Note($"object {id.Short}: {what}"); break;
             case SyncEffect.Misbehaved(var peer, var why, var charge): if (Peers.TryGetValue(peer, out var bad)) bad.Charge(why, charge); break;
@@ -189,10 +178,9 @@ internal abstract class LoopReplica(ContentHash id, LoopObjects objects)
         answer.TrySetResult((object?)refused ?? new ObjectProtocol.Applied(last));
     }
 
-    private void CancelTimers()
+    private void Carry(IReadOnlyList<SyncEffect> effects)
     {
-        foreach (var timer in _timers.Values) timer.Dispose();
-        _timers.Clear();
+        foreach (var effect in effects) CarryOut(effect);
     }
 
     private static void Tell(ChannelWriter<object> changes, object what)
@@ -200,7 +188,4 @@ internal abstract class LoopReplica(ContentHash id, LoopObjects objects)
         if (what is ObjectProtocol.Refused(var why)) changes.TryComplete(new HhsException(why));
         else changes.TryWrite(what);
     }
-
-    // Between two looks for an object that nobody has shown yet, and how long one look lasts: it is looked for as long as the tab is open.
-    private static readonly TimeSpan FetchEvery = TimeSpan.FromSeconds(1), FetchFor = TimeSpan.FromHours(1);
 }
