@@ -71,7 +71,8 @@ public sealed class ConnectionPool(KeyId self, NodeInstance instance, int perKey
         if (_blocked.Contains(made.KeyId)) return new PoolVerdict.Refused(new(RejectCode.Declined, "the peer is blocked here"));
         if (IsSelf(made.KeyId, made.Instance)) return new PoolVerdict.Refused(new(RejectCode.Declined, "this is the node itself"));
         var others = Of(made.KeyId);
-        if (others.FirstOrDefault(other => IsSame(other, made)) is { } same)
+        // One that we dialled comes first. Else a second dial of ours would replace one that came in, and nobody would close either.
+        if (others.Where(other => IsSame(other, made)).OrderBy(other => other.Dialled is null).FirstOrDefault() is { } same)
         {
             if (!PrefersNew(same, made)) return new PoolVerdict.Duplicate(same.Peer);
             Remove(same.Peer);

@@ -71,6 +71,19 @@ public class ConnectionPoolTests
     }
 
     [Fact]
+    public void Neighbours_that_dial_each_other_at_two_addresses_keep_one_connection()
+    {
+        foreach (var (own, remote) in new[] { (Key(0), Key(1)), (Key(1), Key(0)) })
+        {
+            var pool = new ConnectionPool(own, Node(0), 8);
+            foreach (string came in new[] { "from IPv4", "from IPv6" }) pool.Admit(new(new(came), remote, Node(1), null, At(0)));
+            foreach (string dialled in new[] { "ws://one", "ws://two" }) pool.Admit(new(new(dialled), remote, Node(1), dialled, At(0)));
+            // The other side closes what it has dialled too much, and nothing else.
+            Assert.InRange(pool.Connections.Count(connection => connection.Dialled is not null), 0, 1);
+        }
+    }
+
+    [Fact]
     public void Two_devices_under_one_key_both_stay_up_to_the_bound()
     {
         var pool = new ConnectionPool(Key(0), Node(0), 3);
