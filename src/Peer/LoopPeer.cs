@@ -41,7 +41,8 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
         Identity = environment.Identity ?? IdentityIn(journal, environment.Random);
         Loop = new(() => _objects!.Commit(), failure => Noted?.Invoke($"a step failed: {failure}"), environment);
         _objects = new(journal, Identity, Types, Loop, environment, verify, opened => _connections!.Offer(opened.Id), why => Noted?.Invoke(why));
-        _connections = new(_objects, connect, environment is { IsAlone: false, IsStepped: false } ? environment.Time : null, () => PeersChanged?.Invoke());
+        var clock = environment is { IsAlone: false, IsStepped: false } ? environment.Time : null;
+        _connections = new(_objects, connect, environment.Dialling, clock, () => PeersChanged?.Invoke());
         _doors = new(Loop, Identity, _objects, _connections, connect, () => PeersChanged?.Invoke());
         Names = new(this);
         if (!environment.IsAlone)

@@ -85,6 +85,7 @@ internal sealed class StandbyActor : SecureLinkActor
             case DoorMessage.Standing when !_isStanding:
                 Stay();
                 _isStanding = true;
+                Context.Parent.Tell(new StandbyKeeperActor.Standing());
                 _log.Info("Callers come by {0}", _setup.Relay);
                 Context.System.EventStream.Publish(new DoorStanding(_setup.Relay, null));
                 break;

@@ -1,51 +1,62 @@
+using System.Diagnostics;
 using Akka.Actor;
 using Akka.Event;
 using Hhs.Actors.Telemetry;
 using Hhs.Actors.Transport;
 using Hhs.Protocols;
+using Hhs.Protocols.Pool;
 
 namespace Hhs.Actors.Doors;
 
-/// <summary>Keeps a node standing by at one relay: starts a new <see cref="StandbyActor"/> with back-off, and at once when the network changes.</summary>
+/// <summary>Keeps a node standing by at one relay: starts a new <see cref="StandbyActor"/> whenever its <see cref="Dialler"/> says so.</summary>
 internal sealed class StandbyKeeperActor : HandlerActor, IWithTimers
 {
     private readonly StandbySetup _setup;
-    private readonly TimeSpan _pauseMin, _pauseMax;
+    private readonly Dialler _dialler;
     private readonly NetworkWatch _network;
-    private TimeSpan _pause;
-    private bool _isRunning;
+    private readonly long _started = Stopwatch.GetTimestamp();
+    private TimeSpan? _standingSince;
 
-    public static Props Props(StandbySetup setup, TimeSpan pauseMin, TimeSpan pauseMax) =>
-        Akka.Actor.Props.Create(() => new StandbyKeeperActor(setup, pauseMin, pauseMax));
+    public static Props Props(StandbySetup setup, DialSettings settings) => Akka.Actor.Props.Create(() => new StandbyKeeperActor(setup, settings));
 
-    public StandbyKeeperActor(StandbySetup setup, TimeSpan pauseMin, TimeSpan pauseMax)
+    public StandbyKeeperActor(StandbySetup setup, DialSettings settings)
     {
         ActorNote.Begin(Context, "connects to a relay again and again, to stand by there");
-        (_setup, _pauseMin, _pauseMax, _pause) = (setup, pauseMin, pauseMax, pauseMin);
+        (_setup, _dialler) = (setup, new(setup.Handshake.Own.KeyId, default, settings, setup.Random));
         var self = Self;
         _network = new(() => self.Tell(NetworkChanged.Instance));
-        Receive<Again>(_ => Connect());
-        Receive<Lasted>(_ => _pause = _pauseMin);
-        Receive<Terminated>(_ => OnEnded());
-        Receive<NetworkChanged>(_ =>
-        {
-            _pause = _pauseMin;
-            Connect();
-        });
+        Receive<Tick>(_ => _dialler.TimerFired(Now));
+        Receive<Standing>(_ => _standingSince = Now);
+        Receive<Terminated>(_ => _dialler.Ended(Connection, new(null, Now - _standingSince), Now));
+        Receive<NetworkChanged>(_ => _dialler.Woken(Now));
     }
+
+    /// <summary>From the child: callers get through.</summary>
+    internal sealed record Standing;
 
     private sealed record NetworkChanged
     {
         public static readonly NetworkChanged Instance = new();
     }
 
-    private sealed record Again;
-
-    private sealed record Lasted;
+    private sealed record Tick;
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    protected override void PreStart() => Connect();
+    private TimeSpan Now => Stopwatch.GetElapsedTime(_started);
+
+    protected override void PreStart()
+    {
+        _dialler.Keep(_setup.Relay.ToDestination(), Now);
+        CarryOut();
+    }
+
+    protected override bool AroundReceive(Receive receive, object message)
+    {
+        bool handled = base.AroundReceive(receive, message);
+        CarryOut();
+        return handled;
+    }
 
     protected override void PostStop() => _network.Dispose();
 
@@ -55,20 +66,18 @@ internal sealed class StandbyKeeperActor : HandlerActor, IWithTimers
         return Directive.Stop;
     });
 
-    private void Connect()
+    // The child dials, watches the network and tells of trouble by itself. So the other effects need nothing here.
+    private void CarryOut()
     {
-        if (_isRunning) return;
-        _isRunning = true;
-        Context.Watch(Context.ActorOf(StandbyActor.Props(_setup), "connection"));
-        Timers.StartSingleTimer(Timer, new Lasted(), _pauseMax);
+        while (_dialler.TryTake(out var effect))
+        {
+            if (effect is DialEffect.ArmTimer(var after)) Timers.StartSingleTimer(nameof(Tick), new Tick(), after);
+            if (effect is not DialEffect.Dial(var relay)) continue;
+            _standingSince = null;
+            _dialler.Connected(relay, Connection, Now);
+            Context.Watch(Context.ActorOf(StandbyActor.Props(_setup), Connection.Text));
+        }
     }
 
-    private void OnEnded()
-    {
-        _isRunning = false;
-        Timers.StartSingleTimer(Timer, new Again(), Backoff.Spread(_pause, _setup.Random) / 1.5);   // at random, and never longer than the pause
-        _pause = Backoff.Next(_pause, _pauseMax);
-    }
-
-    private const string Timer = "next";
+    private static readonly PeerId Connection = new("connection");
 }

@@ -5,7 +5,6 @@ using Hhs.Actors.Telemetry;
 using Hhs.Actors.Transport;
 using Hhs.Model;
 using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 using Hhs.Protocols;
 using Hhs.Protocols.Doors;
 using Hhs.Protocols.Handshake;
@@ -13,14 +12,12 @@ using Hhs.Protocols.Pool;
 
 namespace Hhs.Actors.Mesh;
 
-/// <summary>Listens, dials, pools the connections, and knows which topics are carried and to whom each is open.</summary>
+/// <summary>Listens, carries out what its <see cref="Dialler"/> decides, and knows which topics are carried and to whom each is open.</summary>
 public sealed class MeshActor : HandlerActor, IWithTimers
 {
     private readonly MeshSetup _setup;
     private readonly NodeInstance _instance;
-    private readonly ConnectionPool _pool;
-    private readonly DialTargets _targets;
-    private readonly DialQueue<PeerAddress> _dials;
+    private readonly Dialler _dialler;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly long _started = Stopwatch.GetTimestamp();
     private readonly Dictionary<PeerId, Session> _sessions = [];
@@ -33,8 +30,6 @@ public sealed class MeshActor : HandlerActor, IWithTimers
     private readonly NetworkWatch _network;
     private IActorRef _watcher = ActorRefs.Nobody;
     private RelayAccess? _relay;
-    private readonly HashSet<KeyId> _lostByMove = [];
-    private TimeSpan _movedAt = TimeSpan.MinValue / 2;
     private long _sessionNumber, _topicNumber;
     private int _inbound;
 
@@ -47,23 +42,20 @@ public sealed class MeshActor : HandlerActor, IWithTimers
         ActorNote.Begin(Context, "listens, dials, pools connections, knows what is carried");
         _setup = setup;
         _instance = NodeInstance.Make(setup.Random);
-        _pool = new(setup.Handshake.Own.KeyId, _instance, setup.Settings.SessionsPerKeyMax);
-        _targets = new(setup.Random, setup.Settings.RedialMin, setup.Settings.RedialMax);
-        _dials = new(setup.Settings.DialsMax, setup.Settings.DialsPerSecondMax);
+        _dialler = new(setup.Handshake.Own.KeyId, _instance, setup.Settings.Dialling, setup.Random);
         var self = Self;
         _network = new(() => self.Tell(NetworkChanged.Instance));
         ReceiveTopics();
         ReceiveSessions();
         Receive<MeshProtocol.AddPeer>(OnAddPeer);
-        Receive<MeshProtocol.Block>(OnBlock);
-        Receive<MeshProtocol.Unblock>(OnUnblock);
+        Receive<MeshProtocol.Block>(block => _dialler.Block(block.KeyId));
+        Receive<MeshProtocol.Unblock>(unblock => _dialler.Unblock(unblock.KeyId, Now));
         Receive<MeshProtocol.Connect>(OnConnect);
         Receive<MeshProtocol.LeaveTopic>(leave => { if (_sessions.TryGetValue(leave.Peer, out var session)) session.Actor.Tell(leave); });
         Receive<MeshProtocol.GetPeers>(_ => Sender.Tell(new MeshProtocol.Peers(
-            [.. _sessions.Values.Where(s => s.Info is not null).Select(s => s.Info! with { NoRoomFor = [.. s.NoRoomFor.Values] })], _listeners.Addresses, [.. _pool.Blocked])));
+            [.. _sessions.Values.Where(s => s.Info is not null).Select(s => s.Info! with { NoRoomFor = [.. s.NoRoomFor.Values] })], _listeners.Addresses, [.. _dialler.Blocked])));
         Receive<Listen>(listen => OnListen(listen.Address));
-        Receive<DialTick>(tick => Serve(tick.Address));
-        Receive<QueueTick>(_ => DialWaiting());
+        Receive<DialTick>(_ => _dialler.TimerFired(Now));
         Receive<Dialled>(OnDialled);
         Receive<DialFailed>(OnDialFailed);
     }
@@ -119,11 +111,8 @@ public sealed class MeshActor : HandlerActor, IWithTimers
         });
         Receive<MeshProtocol.RoomChanged>(OnRoomChanged);
         Receive<MeshProtocol.SessionEnded>(OnSessionEnded);
-        Receive<MeshProtocol.ProbePeer>(probe =>
-        {
-            foreach (var connection in _pool.Of(probe.KeyId)) _sessions[connection.Peer].Actor.Tell(new MeshProtocol.Probe());
-        });
-        Receive<NetworkChanged>(_ => OnNetworkChanged());
+        Receive<MeshProtocol.ProbePeer>(probe => _dialler.Doubt(probe.KeyId));
+        Receive<NetworkChanged>(_ => _dialler.Woken(Now));
     }
 
     /// <summary>Listen there. Answered by <see cref="Listening"/>, or by a <see cref="Status.Failure"/> with a <see cref="TransportException"/>.</summary>
@@ -135,33 +124,35 @@ public sealed class MeshActor : HandlerActor, IWithTimers
     /// <summary>Somebody has connected: at a listener, or through a relay.</summary>
     internal sealed record Accepted(IFrameConnection Connection, bool IsThroughDoor = false);
 
-    private sealed record DialTick(PeerAddress Address);
-
-    private sealed record QueueTick
-    {
-        public static readonly QueueTick Instance = new();
-    }
+    private sealed record DialTick;
 
     private sealed record NetworkChanged
     {
         public static readonly NetworkChanged Instance = new();
     }
 
-    private sealed record Dialled(PeerAddress Address, DialledConnection Connection);
+    private sealed record Dialled(Destination Where, DialledConnection Connection);
 
-    private sealed record DialFailed(PeerAddress Address, string Why);
+    private sealed record DialFailed(Destination Where, string Why);
 
-    private sealed class Session(IActorRef actor, PeerAddress? dialled)
+    private sealed class Session(IActorRef actor, bool isInbound)
     {
         public IActorRef Actor => actor;
-        public PeerAddress? Dialled => dialled;
+        public bool IsInbound => isInbound;
         public MeshProtocol.PeerInfo? Info { get; set; }
-        public bool IsRefusedHere { get; set; }
         public Dictionary<ContentHash, MeshProtocol.RefusedObject> NoRoomFor { get; } = [];
     }
 
     /// <inheritdoc/>
     public ITimerScheduler Timers { get; set; } = null!;
+
+    /// <inheritdoc/>
+    protected override bool AroundReceive(Receive receive, object message)
+    {
+        bool handled = base.AroundReceive(receive, message);
+        while (_dialler.TryTake(out var effect)) CarryOut(effect);
+        return handled;
+    }
 
     /// <inheritdoc/>
     protected override void PostStop()
@@ -184,6 +175,35 @@ public sealed class MeshActor : HandlerActor, IWithTimers
 
     private PeerId SenderId => new(Sender.Path.Name);
 
+    private void CarryOut(DialEffect effect)
+    {
+        switch (effect)
+        {
+            case DialEffect.Admit(var id): _sessions[id].Actor.Tell(new MeshProtocol.Admitted()); break;
+            case DialEffect.ArmTimer(var after): Timers.StartSingleTimer(nameof(DialTick), new DialTick(), after); break;
+            case DialEffect.Close(var id, var why):
+                _sessions[id].Info = null;
+                _sessions[id].Actor.Tell(new MeshProtocol.CloseSession(why, IsFault: false));
+                break;
+            case DialEffect.Dial(var where):
+                DialledConnection.DialAsync(_setup.Transports[where.Endpoint.Scheme], where.Endpoint, _stopping.Token)
+                    .PipeTo(Self, success: connection => new Dialled(where, connection), failure: why => new DialFailed(where, why.Message));
+                break;
+            case DialEffect.Offer(var id, null): _sessions[id].Actor.Tell(new MeshProtocol.OfferAll()); break;
+            case DialEffect.Offer(var id, { } topics): _sessions[id].Actor.Tell(new MeshProtocol.Offer(topics)); break;
+            case DialEffect.Probe(var id): _sessions[id].Actor.Tell(new MeshProtocol.Probe()); break;
+            case DialEffect.Reachable(var key): _watcher.Tell(new MeshProtocol.Unblocked(key)); break;
+            case DialEffect.Trouble when _topics.Count == 0: break;   // nothing is missed yet, and the first topic has all dialled again
+            case DialEffect.Trouble(var where, var why, var detail, var isRefusedHere):
+                Context.System.EventStream.Publish(new MeshProtocol.PeerFailed(PeerAddress.Of(where), why, detail) { IsRefusedHere = isRefusedHere });
+                break;
+            case DialEffect.Unreached(var where, var topic):
+                _watcher.Tell(new MeshProtocol.ConnectFailed(ContentHash.Parse(topic), new(where.KeyId, where.Endpoint.OriginalString)));
+                break;
+            default: throw new UnreachableException(effect.GetType().Name);   // a new effect must be carried out here
+        }
+    }
+
     private void OnListen(Uri address)
     {
         if (!_setup.Transports.TryGetValue(address.Scheme, out var transport))
@@ -199,7 +219,7 @@ public sealed class MeshActor : HandlerActor, IWithTimers
     // Channel, policy and whether it sleeps are told in any order; what sessions see is the three together.
     private void Update(params IReadOnlyList<ContentHash> ids)
     {
-        bool none = _topics.Count == 0;
+        bool none = _topics.Count == 0, isOffered = false;
         var (changed, opened, closed) = (new Dictionary<string, CarriedTopic?>(StringComparer.Ordinal), new List<ContentHash>(), new List<ContentHash>());
         foreach (var id in ids)
         {
@@ -210,13 +230,14 @@ public sealed class MeshActor : HandlerActor, IWithTimers
             if (before == now || !changed.TryAdd(topic, now)) continue;
             if (before is null) opened.Add(id);
             if (now is null) closed.Add(id);
+            else isOffered |= now.Policy != before?.Policy;
         }
         if (changed.Count == 0) return;
         _topics = _topics.With(changed.Select(c => (c.Key, c.Value)));
         TellSessions(new MeshProtocol.TopicsChanged(_topics, [.. changed.Keys]));
         if (opened.Count > 0) _watcher.Tell(new MeshProtocol.TopicsOpened(opened));
         foreach (var id in closed) _watcher.Tell(new MeshProtocol.TopicClosed(id));
-        if (none && _topics.Count > 0) foreach (var (address, target) in _targets.All) if (target.IsKept) Serve(address);
+        if (isOffered) _dialler.TopicsOpened(areFirst: none, Now);
     }
 
     private void TellSessions(object message)
@@ -226,82 +247,17 @@ public sealed class MeshActor : HandlerActor, IWithTimers
 
     private void OnAddPeer(MeshProtocol.AddPeer add)
     {
-        if (!_targets.Keep(add.Address)) return;
-        if (_targets.All[add.Address].Session is { } session) _sessions[session].Actor.Tell(new MeshProtocol.OfferAll());
-        else Serve(add.Address);
-    }
-
-    private void OnUnblock(MeshProtocol.Unblock unblock)
-    {
-        _pool.Unblock(unblock.KeyId);
-        _watcher.Tell(new MeshProtocol.Unblocked(unblock.KeyId));
-        foreach (var address in _targets.All.Keys.Where(a => a.KeyId == unblock.KeyId.Hash).ToList()) Serve(address);
-    }
-
-    private void OnBlock(MeshProtocol.Block block)
-    {
-        foreach (var connection in _pool.Block(block.KeyId)) Close(connection.Peer, new(RejectCode.Declined, "the peer is blocked here"));
+        string scheme = add.Address.Endpoint.Scheme;
+        if (_setup.Transports.ContainsKey(scheme)) _dialler.Keep(add.Address.ToDestination(), Now);
+        else _log.Error("Cannot dial {0}: no transport for '{1}://', use one of {2}", add.Address, scheme, Schemes);
     }
 
     private void OnConnect(MeshProtocol.Connect connect)
     {
-        string topic = connect.Topic.ToString();
-        var candidate = connect.Candidate;
-        if (_pool.Blocked.Contains(candidate.KeyId) || !Uri.TryCreate(candidate.Address, UriKind.Absolute, out var endpoint) || !_setup.Transports.ContainsKey(endpoint.Scheme))
-        {
-            _watcher.Tell(new MeshProtocol.ConnectFailed(connect.Topic, candidate));
-            return;
-        }
-        var there = _pool.Of(candidate.KeyId).Where(c => !connect.Fresh || c.Dialled == candidate.Address).ToList();
-        if (there.Count > 0)
-        {
-            foreach (var connection in there) _sessions[connection.Peer].Actor.Tell(new MeshProtocol.Offer([topic]));
-            return;
-        }
-        var address = new PeerAddress(candidate.KeyId.Hash, endpoint);
-        var target = _targets.Want(address, topic);
-        target.IsNamed |= !connect.IsQuiet;
-        if (target.Session is { } session && _sessions.TryGetValue(session, out var serving)) serving.Actor.Tell(new MeshProtocol.Offer([topic]));
-        else Serve(address);
-    }
-
-    // Has the address dialled, unless it is connected, waits for its turn, or there is nothing to talk about. One that was named is dialled once before
-    // there is: whoever starts a node with an address is about to open something.
-    private void Serve(PeerAddress address)
-    {
-        if (!_targets.All.TryGetValue(address, out var target) || target.IsDialling || target.Session is not null) return;
-        if (_topics.Count == 0 && !(target.IsKept && target.Failures == 0)) return;
-        if (!_setup.Transports.ContainsKey(address.Endpoint.Scheme))
-        {
-            _log.Error("Cannot dial {0}: no transport for '{1}://', use one of {2}", address, address.Endpoint.Scheme, Schemes);
-            return;
-        }
-        if (WhyNotDialled(address) is { } why)
-        {
-            Failed(address, new(RejectCode.Declined, why), why, isRefusedHere: true);
-            return;
-        }
-        target.IsDialling = true;
-        Timers.Cancel(address);
-        _dials.Add(address);
-        DialWaiting();
-    }
-
-    private string? WhyNotDialled(PeerAddress address)
-    {
-        if (_targets.Own.Contains(address)) return "this is the node itself";
-        return _pool.Blocked.Contains(new(address.KeyId)) ? "the peer is blocked here" : null;
-    }
-
-    private void DialWaiting()
-    {
-        while (_dials.TryTake(Now, out var address))
-        {
-            DialledConnection.DialAsync(_setup.Transports[address.Endpoint.Scheme], address.Endpoint, _stopping.Token).PipeTo(
-                Self, success: connection => new Dialled(address, connection), failure: why => new DialFailed(address, why.Message));
-        }
-        var now = Now;   // by a later look it could be over, and a timer takes no time that is
-        if (_dials.NextAt(now) is { } at) Timers.StartSingleTimer(nameof(QueueTick), QueueTick.Instance, at - now);
+        var (topic, candidate, isFresh) = connect;
+        if (Uri.TryCreate(candidate.Address, UriKind.Absolute, out var endpoint) && _setup.Transports.ContainsKey(endpoint.Scheme))
+            _dialler.Want(new(candidate.KeyId, endpoint), topic.ToString(), isFresh, connect.IsQuiet, Now);
+        else _watcher.Tell(new MeshProtocol.ConnectFailed(topic, candidate));
     }
 
     private static void Refuse(IFrameConnection connection, string why)
@@ -312,32 +268,15 @@ public sealed class MeshActor : HandlerActor, IWithTimers
 
     private void OnDialled(Dialled dialled)
     {
-        _dials.Done();
-        var target = _targets.All[dialled.Address];
-        target.IsDialling = false;
-        target.Session = StartSession(dialled.Connection.Take(), dialled.Address, target, Door.IsDoor(dialled.Address.Endpoint));
-        DialWaiting();
+        var (id, connection) = (NextSessionId(), dialled.Connection.Take());
+        if (_dialler.Connected(dialled.Where, id, Now) is { } target) StartSession(id, connection, target, Door.IsDoor(dialled.Where.Endpoint));
+        else Refuse(connection, "not needed any more");
     }
 
     private void OnDialFailed(DialFailed failed)
     {
-        _dials.Done();
-        _log.Info("Peer {0}: {1}", failed.Address, failed.Why);
-        Failed(failed.Address, null, failed.Why);
-        DialWaiting();
-    }
-
-    private void Failed(PeerAddress address, Reject? why, string detail, bool isRefusedHere = false)
-    {
-        var target = _targets.All[address];
-        bool isOwn = _targets.Own.Contains(address);
-        bool isMissed = _topics.Count > 0 && (target.IsKept || (target.IsNamed && !isOwn)) && _pool.Of(new(address.KeyId)).Count == 0;
-        if (isMissed) Context.System.EventStream.Publish(new MeshProtocol.PeerFailed(address, why, detail) { IsRefusedHere = isRefusedHere });
-        target.IsDialling = false;
-        foreach (string topic in target.Topics) _watcher.Tell(new MeshProtocol.ConnectFailed(ContentHash.Parse(topic), new(new(address.KeyId), address.Endpoint.OriginalString)));
-        target.Topics.Clear();
-        if (!target.IsKept) _targets.Remove(address);
-        else if (!isOwn) Timers.StartSingleTimer(address, new DialTick(address), _targets.PauseAfter(++target.Failures));
+        _log.Info("Peer {0}: {1}", PeerAddress.Of(failed.Where), failed.Why);
+        _dialler.Failed(failed.Where, failed.Why, Now);
     }
 
     private void OnAccepted(Accepted accepted)
@@ -351,42 +290,32 @@ public sealed class MeshActor : HandlerActor, IWithTimers
             return;
         }
         _inbound++;
-        StartSession(connection, null, null, accepted.IsThroughDoor);
+        var id = NextSessionId();
+        _dialler.Accepted(id);
+        StartSession(id, connection, null, accepted.IsThroughDoor);
     }
 
-    private PeerId StartSession(IFrameConnection connection, PeerAddress? dialled, DialTarget? why, bool isThroughDoor)
+    private PeerId NextSessionId() => new($"session-{++_sessionNumber}");
+
+    private void StartSession(PeerId id, IFrameConnection connection, DialTarget? target, bool isThroughDoor)
     {
-        // An original hangs up when it does not share the topic that it is asked for first: the next time another one is.
-        string first = why is null ? "" : why.Topics.FirstOrDefault() ?? (_topics.Count == 0 ? "" : _topics.Names.OrderBy(t => t, StringComparer.Ordinal).ElementAt(why.NextTopic % _topics.Count));
-        var wanted = why is null || why.IsKept ? null : why.Topics.ToArray();
-        var id = new PeerId($"session-{++_sessionNumber}");
-        var setup = new SessionSetup(
-            connection, Self, _watcher, _setup.Handshake, _instance, _setup.Random, _setup.Settings, _topics, dialled, first, wanted, _relay)
+        var setup = new SessionSetup(connection, Self, _watcher, _setup.Handshake, _instance, _setup.Random, _setup.Settings, _topics, _relay)
         {
-            TakesIntroductions = _setup.TakesIntroductions, IsThroughDoor = isThroughDoor,
+            Dialled = target is null ? null : PeerAddress.Of(target.Where),
+            Wanted = [.. target?.Topics ?? []],
+            WantsAll = target is { IsKept: true },
+            Declined = [.. target?.Declined ?? []],
+            TakesIntroductions = _setup.TakesIntroductions,
+            IsThroughDoor = isThroughDoor,
         };
-        _sessions[id] = new(Context.ActorOf(PeerSessionActor.Props(setup), id.Text), dialled);
-        return id;
+        _sessions[id] = new(Context.ActorOf(PeerSessionActor.Props(setup), id.Text), isInbound: target is null);
     }
 
     private void OnAdmit(MeshProtocol.Admit admit)
     {
         if (!_sessions.TryGetValue(SenderId, out var session)) return;
-        if (session.Dialled is { } dialled && _pool.IsSelf(admit.KeyId, admit.Instance)) _targets.Own.Add(dialled);
-        switch (_pool.Admit(new(SenderId, admit.KeyId, admit.Instance, session.Dialled?.Endpoint.OriginalString, Now) { IsThroughDoor = admit.IsThroughDoor }))
-        {
-            case PoolVerdict.Kept(var replaced):
-                _lostByMove.Remove(admit.KeyId);
-                session.Info = new(Sender.Path.Name, admit.KeyId, admit.Kind, admit.Remote, session.Dialled is null, null);
-                Sender.Tell(new MeshProtocol.Admitted());
-                if (replaced is { } old) Replace(old, SenderId, "a newer connection to the same node serves both ways");
-                break;
-            case PoolVerdict.Duplicate(var other):
-                _sessions[other].Actor.Tell(new MeshProtocol.Probe());   // whoever dials again may have lost it
-                Replace(SenderId, other, "another connection to the same node serves both ways");
-                break;
-            case PoolVerdict.Refused(var why): Close(SenderId, why); break;
-        }
+        session.Info = new(Sender.Path.Name, admit.KeyId, admit.Kind, admit.Remote, session.IsInbound, null);   // until it is closed
+        _dialler.Identified(SenderId, admit.KeyId, admit.Instance, admit.IsThroughDoor, Now);
     }
 
     private void OnRoomChanged(MeshProtocol.RoomChanged changed)
@@ -396,73 +325,14 @@ public sealed class MeshActor : HandlerActor, IWithTimers
         else session.NoRoomFor.Remove(changed.Id);
     }
 
-    // What was wanted of the one is wanted of the other.
-    private void Replace(PeerId gone, PeerId stays, string why)
-    {
-        foreach (var address in _targets.ServedBy(gone))
-        {
-            var target = _targets.All[address];
-            _sessions[stays].Actor.Tell(target.IsKept ? new MeshProtocol.OfferAll() : new MeshProtocol.Offer([.. target.Topics]));
-        }
-        _targets.Move(gone, stays);
-        if (_sessions.TryGetValue(gone, out var session)) session.Info = null;
-        Close(gone, new(RejectCode.Declined, why));
-    }
-
-    private void Close(PeerId peer, Reject why)
-    {
-        if (!_sessions.TryGetValue(peer, out var session)) return;
-        session.IsRefusedHere = true;
-        session.Actor.Tell(new MeshProtocol.CloseSession(why, IsFault: false));
-    }
-
     private void OnSessionEnded(MeshProtocol.SessionEnded ended)
     {
-        var id = SenderId;
-        _pool.Remove(id);
-        if (!_sessions.Remove(id, out var session)) return;
-        if (session.Dialled is null) _inbound--;
-        foreach (var address in _targets.ServedBy(id)) OnLost(address, ended, session.IsRefusedHere);
-        // That this machine has another address now is not the peer's fault.
-        if (ended.Why?.Code != RejectCode.TimedOut || Now - _movedAt >= MoveLasts || session.Info is not { } lost) return;
-        _watcher.Tell(new MeshProtocol.Unblocked(lost.KeyId));
-        if (_lostByMove.Count < _setup.Settings.SessionsMax) _lostByMove.Add(lost.KeyId);
-    }
-
-    // Between two networks a machine is often in none, for seconds or for days: whoever was lost then, or is to be connected always, is dialled again at once.
-    private void OnNetworkChanged()
-    {
-        _movedAt = Now;
-        TellSessions(new MeshProtocol.Probe());
-        foreach (var key in _lostByMove) _watcher.Tell(new MeshProtocol.Unblocked(key));
-        foreach (var (address, target) in _targets.All.ToList()) if (target.IsKept) Serve(address);
-    }
-
-    private void OnLost(PeerAddress address, MeshProtocol.SessionEnded ended, bool isRefusedHere)
-    {
-        var target = _targets.All[address];
-        target.Session = null;
-        if (ended.WasOfUse)
-        {
-            target.Topics.Clear();   // who joined them has left them, and discovery knows
-            target.Failures = 0;
-            if (target.IsKept) Timers.StartSingleTimer(address, new DialTick(address), _targets.PauseAfter(0));
-            else _targets.Remove(address);
-            return;
-        }
-        // Topics that an original declines are tried in turn without delay; only a whole round of them counts as a failure.
-        if (ended.Why?.Code == RejectCode.Declined && !isRefusedHere && target.IsKept && ++target.NextTopic % Math.Max(1, _topics.Count) != 0)
-        {
-            Context.System.EventStream.Publish(new MeshProtocol.PeerFailed(address, ended.Why, ended.Why.Value.Detail));
-            Timers.StartSingleTimer(address, new DialTick(address), NextTopicAfter);
-            return;
-        }
-        Failed(address, ended.Why, ended.Why?.Detail ?? "closed by the remote", isRefusedHere);
+        if (!_sessions.Remove(SenderId, out var session)) return;
+        if (session.IsInbound) _inbound--;
+        _dialler.Ended(SenderId, ended.End, Now);
     }
 
     private static readonly TimeSpan ListenersStop = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan MoveLasts = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan NextTopicAfter = TimeSpan.FromMilliseconds(50);
 
     private string Schemes => string.Join(", ", _setup.Transports.Keys.Order(StringComparer.Ordinal).Select(s => s + "://"));
 }

@@ -238,7 +238,5 @@ public static class MeshProtocol
     internal sealed record RoomChanged(ContentHash Id, RelayLimit? Limit);
 
     /// <summary>The session is over.</summary>
-    /// <param name="Why">Why we closed it; null when the remote did.</param>
-    /// <param name="WasOfUse">Whether it ever carried a topic.</param>
-    internal sealed record SessionEnded(Reject? Why, bool WasOfUse);
+    internal sealed record SessionEnded(SessionEnd End);
 }

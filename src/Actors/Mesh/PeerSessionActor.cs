@@ -27,7 +27,8 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
     private readonly long _started = Stopwatch.GetTimestamp();
     private CarriedTopics _carried;
     private PeerTopics? _topics;
-    private bool _wasOpen, _wasOfUse;
+    private TimeSpan? _openSince;
+    private bool _wasOfUse, _isFault;
     private Reject? _ending;
 
     public static Props Props(SessionSetup setup) => Akka.Actor.Props.Create(() => new PeerSessionActor(setup));
@@ -43,8 +44,8 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
         {
             TakesEntries = true, TakesParts = true, TakesWide = true, TakesRfc8785 = true, TakesIntroductions = setup.TakesIntroductions,
         }, setup.Settings);
-        if (setup.Wanted is not null) _session.Topics.Want(setup.Wanted);
-        else if (setup.Dialled is not null) _session.Topics.WantAll();
+        if (setup.WantsAll) _session.Topics.WantAll();
+        else _session.Topics.Want(setup.Wanted);
         ReceiveFrames();
         ReceiveTopics();
         Receive<SessionTimer>(timer => _session.TimerFired(timer, Now, isReading: !_connection.IsPaused));
@@ -98,8 +99,8 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
         foreach (string topic in _joined.Keys.ToArray()) Leave(topic);
         foreach (string topic in _session.Topics.Unanswered) _setup.Watcher.Tell(new MeshProtocol.TopicDeclined(topic, _session.Remote!.KeyId), Self);
         _session.Dispose();
-        SyncMetrics.SessionClosed(_wasOpen, _ending?.Code.ToString() ?? "Remote");
-        _setup.Mesh.Tell(new MeshProtocol.SessionEnded(_ending, _wasOfUse));
+        SyncMetrics.SessionClosed(_openSince is not null, _ending?.Code.ToString() ?? "Remote");
+        _setup.Mesh.Tell(new MeshProtocol.SessionEnded(new(_ending, Now - _openSince, _wasOfUse, _isFault, _topics?.Asked)));
     }
 
     private void ReceiveFrames()
@@ -181,7 +182,7 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
             case SessionEffect.AskRelay(var topic): _setup.Relay!.Actor.Tell(new MeshProtocol.AskRelay(ContentHash.Parse(topic), _session.Remote!.KeyId)); break;
             case SessionEffect.Close(var why, var isFault):
                 if (isFault) SyncMetrics.Misbehaved(why.Code);
-                _ending = why;
+                (_ending, _isFault) = (why, isFault);
                 _log.Info("Closing the connection to {0}: {1}", _connection.Remote, why);
                 _connection.Close(why.ToString());
                 if (why.Code == RejectCode.TimedOut) Context.Stop(Self);   // nobody is there to take leave of
@@ -235,7 +236,7 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
         _note.Phase = phase.ToString();
         if (phase is SessionPhase.Negotiating or SessionPhase.Open) Stash.UnstashAll();
         if (phase != SessionPhase.Open) return;
-        _wasOpen = true;
+        _openSince = Now;
         SyncMetrics.SessionOpened();
     }
 

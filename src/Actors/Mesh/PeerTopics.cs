@@ -21,8 +21,12 @@ internal sealed class PeerTopics : IOpenTopics
 
     public IEnumerable<string> All => _topics.ToEveryone.Concat(_alsoOpen).OrderBy(topic => topic.Value.Rank).Select(topic => topic.Key);
 
-    // None was known if the peer was dialled before there was an object.
-    public string? First => _setup.FirstTopic.Length > 0 ? _setup.FirstTopic : All.Order(StringComparer.Ordinal).FirstOrDefault();
+    public string? First => Asked = _setup.Wanted.Where(Contains)
+        .Concat(_setup.WantsAll ? All.Order(StringComparer.Ordinal) : Enumerable.Empty<string>())
+        .FirstOrDefault(topic => !_setup.Declined.Contains(topic));
+
+    /// <summary>See <see cref="Protocols.Pool.SessionEnd.FirstTopic"/>.</summary>
+    public string? Asked { get; private set; }
 
     public bool Contains(string topic) => TryFind(topic, out _);
 

@@ -15,15 +15,23 @@ namespace Hhs.Actors.Mesh;
 /// <param name="Random">Randomness for the handshake.</param>
 /// <param name="Settings">Bounds and paces.</param>
 /// <param name="Topics">The topics carried here at the moment.</param>
-/// <param name="Dialled">The address that was dialled; null for a connection that came in.</param>
-/// <param name="FirstTopic">The topic that a dialled peer is asked for in the negotiation.</param>
-/// <param name="Wanted">Topics that a dialled peer is asked for, the first one first; null for all.</param>
 /// <param name="Relay">Who is asked for topics that are not here; null where nobody is.</param>
 internal sealed record SessionSetup(
     IFrameConnection Connection, IActorRef Mesh, IActorRef Watcher, HandshakeSettings Handshake, NodeInstance Instance, IRandomSource Random,
-    MeshSettings Settings, CarriedTopics Topics, PeerAddress? Dialled, string FirstTopic, IReadOnlyCollection<string>? Wanted,
-    RelayAccess? Relay)
+    MeshSettings Settings, CarriedTopics Topics, RelayAccess? Relay)
 {
+    /// <summary>The address that was dialled; null for a connection that came in.</summary>
+    public PeerAddress? Dialled { get; init; }
+
+    /// <summary>Topics that discovery wants of the peer.</summary>
+    public IReadOnlyList<string> Wanted { get; init; } = [];
+
+    /// <summary>Whether the peer is asked for all others, too.</summary>
+    public bool WantsAll { get; init; }
+
+    /// <summary>See <see cref="DialTarget.Declined"/>.</summary>
+    public HashSet<string> Declined { get; init; } = [];
+
     /// <summary>Whether this node takes introductions.</summary>
     public bool TakesIntroductions { get; init; }
 

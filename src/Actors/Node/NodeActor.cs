@@ -193,7 +193,7 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
         var (mesh, secret) = (_settings.Mesh, DoorSecrets.For(relay, journal));
         var transport = _transports[relay.Endpoint.Scheme];
         var standby = new StandbySetup(relay, secret, Handshake, SystemRandom.Instance, transport, _mesh, mesh.HandshakeTimeout);
-        Context.ActorOf(StandbyKeeperActor.Props(standby, mesh.RedialMin, mesh.RedialMax), $"standby-{_doors.Count}");
+        Context.ActorOf(StandbyKeeperActor.Props(standby, mesh.Dialling), $"standby-{_doors.Count}");
     }
 
     private static HashSet<KeyId> BlockedIn(IJournal journal)

@@ -1,6 +1,8 @@
+using Hhs.Actors.Mesh;
 using Hhs.Actors.Settings;
 using Hhs.Model;
 using Hhs.Model.Identity;
+using Hhs.Protocols.Pool;
 using Hhs.Protocols.Sync;
 
 namespace Hhs.Peer;
@@ -13,6 +15,9 @@ internal sealed record PeerEnvironment(TimeProvider Time, IRandomSource Random, 
 {
     /// <summary>Bounds and paces of sync.</summary>
     public SyncSettings Sync { get; init; } = SyncSettings.Default;
+
+    /// <summary>Bounds and paces of dialling.</summary>
+    public DialSettings Dialling { get; init; } = new MeshSettings().Dialling.ForPage();
 
     /// <summary>Whether no other peer will ever come, so that nothing is made ready for them.</summary>
     public bool IsAlone { get; init; }

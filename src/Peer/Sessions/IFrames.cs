@@ -18,6 +18,20 @@ internal interface IFrames
 /// <summary>Connections as the event loop uses them.</summary>
 internal static class FramesOnLoop
 {
+    /// <summary>Connects, and tells on the loop what came of it.</summary>
+    public static async Task DialAsync(this Connect connect, EventLoop loop, Uri address, Action<IFrames> connected, Action<string> failed)
+    {
+        try
+        {
+            var frames = await connect(address).ConfigureAwait(false);
+            if (!loop.Post(() => connected(frames))) frames.Close("not needed any more");
+        }
+        catch (Exception failure)
+        {
+            loop.Post(() => failed(failure.Message));
+        }
+    }
+
     /// <summary>Takes what comes, until it ends.</summary>
     /// <remarks>One frame at a time: what comes faster than it is judged waits where it comes from.</remarks>
     public static async Task ReceiveAllAsync(this IFrames frames, EventLoop loop, Action<byte[]> arrived, Action<Reject> ended)

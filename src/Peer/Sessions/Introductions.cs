@@ -18,7 +18,7 @@ internal sealed class Introductions
 {
     private readonly LoopObjects _objects;
     private readonly TimeProvider _clock;
-    private readonly Action<SwarmCandidate, IReadOnlyList<string>> _call;
+    private readonly Action<AcquaintanceDial> _call;
     private readonly StoredAcquaintances _stored;
     private readonly Introducer _introducer;
     private readonly Dictionary<PeerId, Session> _sessions = [];
@@ -28,8 +28,8 @@ internal sealed class Introductions
 
     /// <param name="objects">What there is to sync.</param>
     /// <param name="clock">The wall clock, by which members are forgotten.</param>
-    /// <param name="call">Calls somebody for some objects.</param>
-    public Introductions(LoopObjects objects, TimeProvider clock, Action<SwarmCandidate, IReadOnlyList<string>> call)
+    /// <param name="call">Calls somebody for an object.</param>
+    public Introductions(LoopObjects objects, TimeProvider clock, Action<AcquaintanceDial> call)
     {
         (_objects, _clock, _call, _stored) = (objects, clock, call, new(objects.Journal));
         _introducer = new(objects.Identity.KeyId, SwarmSettings.Default.TargetPeers);
@@ -101,7 +101,7 @@ internal sealed class Introductions
         _lookAt = TimeSpan.MaxValue;
         _introducer.Carry(_objects.Journal.Objects.Select(stored => stored.ObjectId).Concat(_objects.Open.Select(open => open.Id)), Now);
         // A page does not know in which networks it is, so private addresses are not dialled.
-        foreach (var called in _introducer.Dial([], Now).GroupBy(dial => dial.Candidate)) _call(called.Key, [.. called.Select(dial => dial.Object.ToString())]);
+        foreach (var dial in _introducer.Dial([], Now)) _call(dial);
         foreach (var peer in _introducer.ToTell(Now)) if (_introducer.NewsFor(peer, Now, Today) is { Count: > 0 } news) _ = TellAsync(peer, news);
         if (_introducer.NextAt is { } next) LookAt(next);
         foreach (var key in _introducer.Changed) _stored.Put(key, _introducer.Find(key) is { HasAddress: true } member ? member.Write() : null);

@@ -17,31 +17,29 @@ using Hhs.Protocols.Sync;
 namespace Hhs.Peer.Sessions;
 
 /// <summary>One connection to one peer: carries out on the event loop what its <see cref="PeerSession"/> decides. All objects are offered that the peer may have.</summary>
-internal sealed class Session : ISyncLink, IOpenTopics
+internal sealed class Session : ISyncLink, IOpenTopics, ILink
 {
     private readonly Connections _owner;
     private readonly EventLoop _loop;
     private readonly IFrames _frames;
     private readonly LoopObjects _objects;
     private readonly IReadOnlySet<string> _declined;
-    private readonly Action<Session> _ended;
     private readonly PeerSession _session;
     private readonly Dictionary<string, LoopReplica> _joined = new(StringComparer.Ordinal);
     private readonly Dictionary<SessionTimer, IDisposable> _timers = [];
     private readonly Dictionary<string, RelayLimit> _noRoom = new(StringComparer.Ordinal);
-    private string? _misfit;
+    private string? _misfit, _firstTopic;
     private TimeSpan? _openSince;
-    private bool _isCarryingOut;
+    private bool _isCarryingOut, _wasOfUse;
 
     /// <param name="owner">The connections of this tab.</param>
     /// <param name="peer">Unique among them.</param>
     /// <param name="frames">The connection.</param>
     /// <param name="way">How it came about.</param>
     /// <param name="declined">What an original has declined before.</param>
-    /// <param name="ended">Told when it is over.</param>
-    public Session(Connections owner, PeerId peer, IFrames frames, Way way, IReadOnlySet<string> declined, Action<Session> ended)
+    public Session(Connections owner, PeerId peer, IFrames frames, Way way, IReadOnlySet<string> declined)
     {
-        (_owner, _loop, _objects, Peer, _frames, Way, _declined, _ended) = (owner, owner.Loop, owner.Objects, peer, frames, way, declined, ended);
+        (_owner, _loop, _objects, Peer, _frames, Way, _declined) = (owner, owner.Loop, owner.Objects, peer, frames, way, declined);
         var side = HandshakeSettings.For(_objects.Identity);
         IHandshake handshake = way.Dialled is { } expected ? new InitiatorHandshake(side, _objects.Random, expected)
             : new ResponderHandshake(side, _objects.Random);
@@ -68,29 +66,16 @@ internal sealed class Session : ISyncLink, IOpenTopics
     /// <summary>Whether the peer takes part in an object.</summary>
     public bool Has(string topic) => IsOpen && _joined.ContainsKey(topic);
 
-    /// <summary>Whether it has been open for a while.</summary>
-    public bool HasLasted => _openSince is { } since && _loop.Now - since >= LastingFor;
-
-    /// <summary>Whether the peer has misbehaved until it was disconnected.</summary>
-    public bool IsExpelled { get; private set; }
-
-    /// <summary>Whether it has ended because an original has nothing of what it was asked for.</summary>
-    public bool IsDeclined { get; private set; }
-
-    /// <summary>What an original was asked for first; null where there was nothing left to ask for.</summary>
-    public string? FirstTopic { get; private set; }
-
     /// <summary>What cannot be synced with the peer, and why; null for nothing.</summary>
     public string? Note => _misfit ?? NoRoomNote();
-
-    /// <summary>Why it is over; null while it is not.</summary>
-    public Reject? Ending { get; private set; }
 
     public void Start()
     {
         Do(_session.Start);
         _ = _frames.ReceiveAllAsync(_loop, frame => Do(() => _session.FrameArrived(frame, _loop.Now)), Close);
     }
+
+    public void Admit() => Do(() => _session.Admitted(this, _loop.Now));
 
     /// <summary>An object is here or is looked for from now on, or is offered to others than before.</summary>
     public void Offer(string topic)
@@ -123,8 +108,8 @@ internal sealed class Session : ISyncLink, IOpenTopics
         _owner.Changed();
     }
 
-    /// <summary>Asks for an object, now and again.</summary>
-    public void Want(string topic) => Do(() => _session.Topics.Want([topic]));
+    /// <summary>Asks for objects, now and again; null for all.</summary>
+    public void Want(IReadOnlyCollection<string>? topics) => Do(topics is null ? _session.Topics.WantAll : () => _session.Topics.Want(topics));
 
     /// <summary>Tells the peer of a member, if he wants to know.</summary>
     public void Introduce(Introduction whom) => Do(() => _session.Introduce(whom));
@@ -143,7 +128,7 @@ internal sealed class Session : ISyncLink, IOpenTopics
     }
 
     // One that is looked for, if possible.
-    string? IOpenTopics.First => FirstTopic = _objects.Open.Where(open => open.IsSought && IsOffered(open.Id)).Select(open => open.Topic)
+    string? IOpenTopics.First => _firstTopic = _objects.Open.Where(open => open.IsSought && IsOffered(open.Id)).Select(open => open.Topic)
         .Concat(((IOpenTopics)this).All).FirstOrDefault(topic => !_declined.Contains(topic));
 
     bool IOpenTopics.Contains(string topic) => ContentHash.TryParse(topic, out var id) && IsOffered(id) && _objects.Has(id);
@@ -172,10 +157,7 @@ internal sealed class Session : ISyncLink, IOpenTopics
     {
         switch (effect)
         {
-            case SessionEffect.Admit(var node):
-                if (_owner.WhyNot(this, node, _session.Abilities.TakesIntroductions) is { } refusal) _session.Close(refusal);
-                else _session.Admitted(this, _loop.Now);
-                break;
+            case SessionEffect.Admit(var node): _owner.Identified(this, node, _session.Abilities.TakesIntroductions); break;
             case SessionEffect.ArmTimer(var timer, var after): Arm(timer, after); break;
             case SessionEffect.Close(var why, var isFault): OnClose(why, isFault); break;
             case SessionEffect.Entered(SessionPhase.Open):
@@ -196,6 +178,7 @@ internal sealed class Session : ISyncLink, IOpenTopics
     private void Join(string topic)
     {
         var joined = _joined[topic] = _objects.Get(ContentHash.Parse(topic));   // opens what is stored and was not needed yet
+        _wasOfUse = true;
         joined.Joined(this);
         _owner.Introductions?.Joined(this, topic);
     }
@@ -228,15 +211,10 @@ internal sealed class Session : ISyncLink, IOpenTopics
 
     private void OnClose(Reject why, bool isFault)
     {
-        Ending = why;
-        IsExpelled = isFault && _openSince is not null;
-        IsDeclined = isFault && _openSince is null && why.Code == RejectCode.Declined;
         foreach (var timer in _timers.Values) timer.Dispose();
         _frames.Close(why.ToString());
         foreach (string topic in _joined.Keys.ToArray()) Leave(topic);
         _session.Dispose();
-        _ended(this);
+        _owner.Ended(this, new(why, _loop.Now - _openSince, _wasOfUse, isFault, _firstTopic));
     }
-
-    private static readonly TimeSpan LastingFor = TimeSpan.FromSeconds(10);
 }

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Hhs.Model;
 using Hhs.Protocols.Doors;
 using Hhs.Protocols.Handshake;
+using Hhs.Protocols.Pool;
 using Hhs.Protocols.Session;
 
 namespace Hhs.Peer.Sessions;
@@ -13,12 +14,14 @@ namespace Hhs.Peer.Sessions;
 /// <param name="secret">What the door is known by.</param>
 /// <param name="standing">Told when callers get through.</param>
 /// <param name="called">Told of the ticket of each call.</param>
-/// <param name="ended">Told when it is over, and why.</param>
+/// <param name="ended">Told when it is over.</param>
 internal sealed class Standby(
-    EventLoop loop, IFrames frames, IHandshake handshake, ReadOnlyMemory<byte> secret, Action standing, Action<string> called, Action<Reject> ended)
+    EventLoop loop, IFrames frames, IHandshake handshake, ReadOnlyMemory<byte> secret, Action standing, Action<string> called, Action<SessionEnd> ended)
+    : ILink
 {
     private readonly SecureLink _link = new(handshake, Patience);
     private readonly Dictionary<SessionTimer, IDisposable> _timers = [];
+    private TimeSpan? _standingSince;
     private bool _isAsking;
 
     /// <summary>Whether callers get through.</summary>
@@ -72,7 +75,7 @@ internal sealed class Standby(
                 _isAsking = false;
                 Arm(SessionTimer.Deadline, AskEvery);
                 if (IsStanding) break;
-                IsStanding = true;
+                (IsStanding, _standingSince) = (true, loop.Now);
                 standing();
                 break;
             case DoorMessage.Refused(var reason): _link.Close(new(RejectCode.Declined, reason)); break;
@@ -116,7 +119,7 @@ internal sealed class Standby(
         foreach (var timer in _timers.Values) timer.Dispose();
         frames.Close(why.ToString());
         _link.Dispose();
-        ended(why);
+        ended(new(why, loop.Now - _standingSince));
     }
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);

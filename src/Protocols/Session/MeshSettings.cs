@@ -1,3 +1,5 @@
+using Hhs.Protocols.Pool;
+
 namespace Hhs.Actors.Mesh;
 
 /// <summary>Bounds and paces of dialling and sessions. HOCON: <c>hhs.mesh</c>.</summary>
@@ -47,6 +49,8 @@ public sealed record MeshSettings
 
     /// <summary>Longest pause before a peer is asked again for topics that it declined.</summary>
     public TimeSpan OfferAgainMax { get; init; } = TimeSpan.FromMinutes(10);
+
+    internal DialSettings Dialling => new(RedialMin, RedialMax, DialsMax, DialsPerSecondMax, SessionsPerKeyMax);
 
     // How finely a session measures these.
     internal TimeSpan CheckEvery

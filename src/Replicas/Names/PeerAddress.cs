@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
 using Hhs.Model;
 using Hhs.Model.Hashing;
+using Hhs.Protocols.Pool;
 
 namespace Hhs.Actors.Mesh;
 
@@ -27,4 +28,8 @@ public sealed record PeerAddress(ContentHash KeyId, Uri Endpoint)
 
     /// <inheritdoc/>
     public override string ToString() => $"{KeyId}@{Endpoint.OriginalString}";
+
+    internal Destination ToDestination() => new(new(KeyId), Endpoint);
+
+    internal static PeerAddress Of(Destination where) => new(where.KeyId.Hash, where.Endpoint);
 }

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
@@ -78,7 +79,7 @@ public sealed class PoolTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_node_that_has_its_own_address_among_its_peers_dials_it_once()
+    public async Task A_node_that_has_its_own_address_among_its_peers_dials_it_once_a_minute()
     {
         var nobody = new DialRecorder();
         var own = new CountedDials(_net.Transport);
@@ -86,13 +87,14 @@ public sealed class PoolTests : IAsyncLifetime
             new() { Listen = [new("mem://me")], ExtraTransports = [own, nobody], Mesh = MeshNet.Quick }, LogProbe.Config);
         var log = new LogProbe(node.System);
         for (int i = 0; i < 3; i++) await MeshNet.NewSet(node, $"set {i}");
+        var since = Stopwatch.StartNew();
         node.AddPeer(node.Address());
         await log.Says("this is the node itself");
         int dialled = own.Count;
         // The dials of a peer that is away are the clock: it has the same pauses.
         node.AddPeer(new(MeshNet.NewKey().KeyId.Hash, new("nobody://away")));
         await Eventually.Holds(() => nobody.Dials.Count >= 6, "the other peer is dialled again and again");
-        Assert.Equal(dialled, own.Count);
+        Assert.InRange(own.Count - dialled, 0, (int)since.Elapsed.TotalMinutes);
     }
 
     private sealed class CountedDials(ITransport inner) : ITransport

@@ -1,0 +1,198 @@
+using Hhs.Model;
+using Hhs.Protocols.Pool;
+using static Hhs.Protocols.Tests.Pool.DiallerBench;
+
+namespace Hhs.Protocols.Tests.Pool;
+
+public class DiallerTests
+{
+    private static readonly Destination Ann = At(1);
+    private static readonly SessionEnd Lasted = new(null, TimeSpan.FromSeconds(10), WasOfUse: true);
+
+    [Fact]
+    public void Pauses_double_from_the_least_to_the_most_and_a_quarter_of_each_is_random()
+    {
+        var bench = new DiallerBench().Keeping(Ann);
+        var pauses = new HashSet<double>();
+        foreach (int whole in (int[])[1, 2, 4, 8, .. Enumerable.Repeat(10, 100)])
+        {
+            bench.Dialler.Failed(Ann, "nobody is there", bench.Now);
+            double pause = bench.UntilDial();
+            Assert.InRange(pause, whole * 0.75, whole);
+            pauses.Add(pause);
+        }
+        Assert.True(pauses.Count > 50);
+    }
+
+    [Theory]
+    [InlineData(10, false, false, 1)]   // it has lasted
+    [InlineData(9, true, false, 4)]   // it was brief, and carried a topic
+    [InlineData(9, false, false, 8)]
+    [InlineData(60, true, true, 10)]   // the peer has misbehaved
+    public void The_pause_after_three_failures_and_a_session_depends_on_how_that_went(int seconds, bool wasOfUse, bool isFault, int whole)
+    {
+        var bench = new DiallerBench().Keeping(Ann);
+        FailThrice(bench);
+        bench.Dialler.Ended(bench.Connect(Ann, 1), new(null, TimeSpan.FromSeconds(seconds), wasOfUse, isFault), bench.Now);
+        Assert.InRange(bench.UntilDial(), whole * 0.75, whole);
+    }
+
+    [Fact]
+    public void After_a_sleep_sessions_are_probed_and_pauses_begin_anew()
+    {
+        var bench = new DiallerBench().Keeping(Ann);
+        var bob = bench.Accept(2);
+        FailThrice(bench);
+        bench.Dialler.Failed(Ann, "nobody is there", bench.Now);
+        bench.Take();
+        bench.Dialler.Woken(bench.Now);
+        Assert.Equal([new DialEffect.Probe(bob), new DialEffect.Dial(Ann)], bench.Take());
+        bench.Dialler.Failed(Ann, "nobody is there", bench.Now);
+        Assert.InRange(bench.UntilDial(), 0.75, 1);
+    }
+
+    [Fact]
+    public void A_peer_that_was_lost_by_a_move_is_tried_after_each_move_until_it_is_back()
+    {
+        var bench = new DiallerBench();
+        var (bob, cid) = (bench.Accept(2), bench.Accept(3));
+        var silent = new SessionEnd(new(RejectCode.TimedOut, "no answer to a ping"), TimeSpan.FromHours(1));
+        bench.Dialler.Ended(cid, silent, bench.Now);
+        bench.Dialler.Woken(bench.Now);
+        bench.Dialler.Ended(bob, silent, bench.Now);
+        bench.Dialler.Woken(bench.Now);
+        Assert.Equal([new(Key(2)), new(Key(2))], bench.Take().OfType<DialEffect.Reachable>());
+        bench.Accept(2);
+        bench.Dialler.Woken(bench.Now);
+        Assert.Empty(bench.Take().OfType<DialEffect.Reachable>());
+    }
+
+    [Fact]
+    public void An_original_is_asked_for_each_topic_in_turn_and_for_a_new_one_at_once()
+    {
+        var bench = new DiallerBench().Keeping(Ann);
+        foreach (string topic in (string[])["one", "two"])
+        {
+            bench.Dialler.Ended(bench.Connect(Ann, null), Declined(topic), bench.Now);
+            Assert.Equal(0.05, bench.UntilDial());
+        }
+        Assert.Equal(["one", "two"], bench.Dialler.Kept[0].Declined.Order());
+        bench.Dialler.Ended(bench.Connect(Ann, null), Declined(null), bench.Now);
+        Assert.Empty(bench.Dialler.Kept[0].Declined);
+        Assert.InRange(bench.UntilDial(), 0.75, 1);
+
+        bench.Dialler.Ended(bench.Connect(Ann, null), Declined(null), bench.Now);
+        bench.Dialler.TopicsOpened(areFirst: false, bench.Now);
+        Assert.Equal(0, bench.UntilDial());
+    }
+
+    [Fact]
+    public void Only_the_first_topics_end_the_pause_of_a_peer_that_is_away()
+    {
+        var bench = new DiallerBench().Keeping(Ann);
+        bench.Dialler.Failed(Ann, "nobody is there", bench.Now);
+        Assert.Equal([new DialEffect.Trouble(Ann, null, "nobody is there", false)], bench.Take());
+        bench.Dialler.TopicsOpened(areFirst: false, bench.Now);
+        Assert.Empty(bench.Take());
+        bench.Dialler.TopicsOpened(areFirst: true, bench.Now);
+        Assert.Equal([new DialEffect.Dial(Ann)], bench.Take());
+    }
+
+    [Fact]
+    public void An_address_that_has_led_to_the_node_itself_rests_for_a_minute_whatever_happens()
+    {
+        var bench = new DiallerBench().Keeping(At(0));
+        var session = bench.Connect(At(0), 0);
+        bench.Dialler.Ended(session, new(Assert.IsType<DialEffect.Close>(Assert.Single(bench.Take())).Why, null), bench.Now);
+        bench.Dialler.Woken(bench.Now);
+        bench.Dialler.TopicsOpened(areFirst: true, bench.Now);
+        Assert.Equal(60, bench.UntilDial());
+    }
+
+    [Fact]
+    public void The_session_that_stays_serves_the_address_of_the_one_that_is_closed()
+    {
+        var bench = new DiallerBench().Keeping(Ann);
+        var first = bench.Connect(Ann, 1);
+        bench.Keeping(At(1, "b"));
+        var second = bench.Connect(At(1, "b"), 1);
+        var why = new Reject(RejectCode.Declined, "another connection to the same node serves both ways");
+        Assert.Equal([new DialEffect.Probe(first), new DialEffect.Offer(first, null), new DialEffect.Close(second, why)], bench.Take());
+        bench.Dialler.Ended(second, new(why, null), bench.Now);
+        Assert.Empty(bench.Take());
+        Assert.Null(bench.TimerAt);
+
+        bench.Dialler.Forget(Ann);
+        Assert.Empty(bench.Take());   // the other address needs it
+        bench.Dialler.Ended(first, Lasted, bench.Now);
+        Assert.InRange(bench.UntilDial(), 0.75, 1);
+    }
+
+    [Theory]
+    [InlineData(false, 1)]
+    [InlineData(true, 0)]
+    public void A_node_dials_a_failed_address_while_the_key_is_connected_and_a_page_does_not(bool isPage, int dials)
+    {
+        var bench = new DiallerBench(isPage ? Usual.ForPage() : Usual).Keeping(Ann);
+        bench.Accept(1);
+        bench.Take();
+        bench.Dialler.Failed(Ann, "nobody is there", bench.Now);
+        Assert.Empty(bench.Take());   // nobody is missed
+        bench.Fire();
+        Assert.Equal(dials, bench.Take().Count);
+    }
+
+    [Fact]
+    public void Topics_that_are_wanted_share_one_dial_and_each_hears_of_its_failure()
+    {
+        var bench = new DiallerBench();
+        foreach (string topic in (string[])["one", "two"]) bench.Dialler.Want(Ann, topic, isFresh: false, isQuiet: true, bench.Now);
+        Assert.Equal([new DialEffect.Dial(Ann)], bench.Take());
+        bench.Dialler.Failed(Ann, "nobody is there", bench.Now);
+        Assert.Equal([new DialEffect.Unreached(Ann, "one"), new DialEffect.Unreached(Ann, "two")], bench.Take());
+        Assert.Equal((0, null), (bench.Dialler.Count, bench.TimerAt));
+    }
+
+    [Fact]
+    public void A_topic_is_asked_for_over_a_connection_that_is_there_unless_a_fresh_one_is_wanted()
+    {
+        var bench = new DiallerBench();
+        var session = bench.Accept(1);
+        bench.Take();
+        bench.Dialler.Want(Ann, "one", isFresh: false, isQuiet: false, bench.Now);
+        Assert.Equal(session, Assert.IsType<DialEffect.Offer>(Assert.Single(bench.Take())).Session);
+        bench.Dialler.Want(Ann, "one", isFresh: true, isQuiet: false, bench.Now);
+        Assert.Equal([new DialEffect.Dial(Ann)], bench.Take());
+    }
+
+    [Fact]
+    public void A_page_calls_sixteen_members_at_a_time_and_its_own_peers_besides()
+    {
+        var bench = new DiallerBench(Usual.ForPage());
+        for (int key = 2; key < 20; key++) bench.Dialler.Want(At(key), "one", isFresh: false, isQuiet: true, bench.Now);
+        var effects = bench.Take();
+        Assert.Equal((16, 2), (effects.OfType<DialEffect.Dial>().Count(), effects.OfType<DialEffect.Unreached>().Count()));
+        bench.Keeping(Ann);
+    }
+
+    [Fact]
+    public void A_full_store_closes_all_sessions_and_has_peers_dialled_about_ten_seconds_later()
+    {
+        var bench = new DiallerBench().Keeping(Ann);
+        var session = bench.Connect(Ann, 1);
+        var why = new Reject(RejectCode.NotStored, "the disk is full");
+        bench.Dialler.Rest(why, bench.Now);
+        Assert.Contains(new DialEffect.Close(session, why), bench.Take());
+        bench.Dialler.Ended(session, Lasted, bench.Now);
+        Assert.InRange(bench.UntilDial(), 5, 15);
+    }
+
+    private static void FailThrice(DiallerBench bench)
+    {
+        for (int i = 0; i < 3; i++)
+        {
+            bench.Dialler.Failed(Ann, "nobody is there", bench.Now);
+            bench.UntilDial();
+        }
+    }
+}
