@@ -12,7 +12,9 @@ namespace Hhs.Actors.Mesh;
 /// <param name="ToSome">Those that are open to some keys, or to nobody.</param>
 internal sealed record CarriedTopics(ImmutableDictionary<string, CarriedTopic> ToEveryone, ImmutableDictionary<string, CarriedTopic> ToSome)
 {
-    public static readonly CarriedTopics None = new(ImmutableDictionary.Create<string, CarriedTopic>(StringComparer.Ordinal), ImmutableDictionary.Create<string, CarriedTopic>(StringComparer.Ordinal));
+    private static readonly ImmutableDictionary<string, CarriedTopic> Empty = ImmutableDictionary.Create<string, CarriedTopic>(StringComparer.Ordinal);
+
+    public static readonly CarriedTopics None = new(Empty, Empty);
 
     public int Count => ToEveryone.Count + ToSome.Count;
 
@@ -20,7 +22,8 @@ internal sealed record CarriedTopics(ImmutableDictionary<string, CarriedTopic> T
 
     public bool Contains(string topic) => TryFind(topic, out _);
 
-    public bool TryFind(string topic, [NotNullWhen(true)] out CarriedTopic? carried) => ToEveryone.TryGetValue(topic, out carried) || ToSome.TryGetValue(topic, out carried);
+    public bool TryFind(string topic, [NotNullWhen(true)] out CarriedTopic? carried) =>
+        ToEveryone.TryGetValue(topic, out carried) || ToSome.TryGetValue(topic, out carried);
 
     /// <summary>With these topics as they are now; null for one that is not carried any more.</summary>
     public CarriedTopics With(IEnumerable<(string Topic, CarriedTopic? Now)> changes)
@@ -30,7 +33,9 @@ internal sealed record CarriedTopics(ImmutableDictionary<string, CarriedTopic> T
         {
             toEveryone.Remove(topic);
             toSome.Remove(topic);
-            if (now is not null) (now.Policy.Keys is null ? toEveryone : toSome).Add(topic, now);
+            if (now is null) continue;
+            var topics = now.Policy.Keys is null ? toEveryone : toSome;
+            topics.Add(topic, now);
         }
         return new(toEveryone.ToImmutable(), toSome.ToImmutable());
     }

@@ -52,8 +52,7 @@ public sealed class MeshActor : HandlerActor, IWithTimers
         Receive<MeshProtocol.Unblock>(unblock => _dialler.Unblock(unblock.KeyId, Now));
         Receive<MeshProtocol.Connect>(OnConnect);
         Receive<MeshProtocol.LeaveTopic>(leave => { if (_sessions.TryGetValue(leave.Peer, out var session)) session.Actor.Tell(leave); });
-        Receive<MeshProtocol.GetPeers>(_ => Sender.Tell(new MeshProtocol.Peers(
-            [.. _sessions.Values.Where(s => s.Info is not null).Select(s => s.Info! with { NoRoomFor = [.. s.NoRoomFor.Values] })], _listeners.Addresses, [.. _dialler.Blocked])));
+        Receive<MeshProtocol.GetPeers>(_ => OnGetPeers());
         Receive<Listen>(listen => OnListen(listen.Address));
         Receive<DialTick>(_ => _dialler.TimerFired(Now));
         Receive<Dialled>(OnDialled);
@@ -74,7 +73,8 @@ public sealed class MeshActor : HandlerActor, IWithTimers
         });
         Receive<MeshProtocol.CloseTopic>(close =>
         {
-            if (!_channels.TryGetValue(close.Topic.ToString(), out var channel) || !channel.Equals(close.Channel)) return;   // a successor has it
+            bool isStillItsChannel = _channels.TryGetValue(close.Topic.ToString(), out var channel) && channel.Equals(close.Channel);
+            if (!isStillItsChannel) return;   // a successor has it
             _channels.Remove(close.Topic.ToString());
             Update(close.Topic);
         });
@@ -86,7 +86,8 @@ public sealed class MeshActor : HandlerActor, IWithTimers
         });
         Receive<MeshProtocol.SetDormant>(set =>
         {
-            if (set.Dormant ? _dormant.Add(set.Topic.ToString()) : _dormant.Remove(set.Topic.ToString())) Update(set.Topic);
+            bool isNews = set.Dormant ? _dormant.Add(set.Topic.ToString()) : _dormant.Remove(set.Topic.ToString());
+            if (isNews) Update(set.Topic);
         });
         Receive<MeshProtocol.SetRelay>(set => _relay = set.Access);
         Receive<MeshProtocol.OfferToPool>(offer => TellSessions(new MeshProtocol.Offer([offer.Topic.ToString()])));
@@ -204,29 +205,41 @@ public sealed class MeshActor : HandlerActor, IWithTimers
         }
     }
 
+    private void OnGetPeers()
+    {
+        var admitted = from session in _sessions.Values
+                       where session.Info is not null
+                       select session.Info! with { NoRoomFor = [.. session.NoRoomFor.Values] };
+        Sender.Tell(new MeshProtocol.Peers([.. admitted], _listeners.Addresses, [.. _dialler.Blocked]));
+    }
+
     private void OnListen(Uri address)
     {
         if (!_setup.Transports.TryGetValue(address.Scheme, out var transport))
         {
-            Sender.Tell(new Status.Failure(new TransportException($"cannot listen on {address}: no transport for '{address.Scheme}://', use one of {Schemes}")));
+            string why = $"cannot listen on {address}: no transport for '{address.Scheme}://', use one of {Schemes}";
+            Sender.Tell(new Status.Failure(new TransportException(why)));
             return;
         }
         var (self, sender) = (Self, Sender);
-        _listeners.Open(transport, address, connection => self.Tell(new Accepted(connection)))
-            .PipeTo(sender, self, listener => new Listening(listener.Address), failure => new Status.Failure((failure as AggregateException)?.InnerException ?? failure));
+        _listeners.Open(transport, address, connection => self.Tell(new Accepted(connection))).PipeTo(
+            sender,
+            self,
+            success: listener => new Listening(listener.Address),
+            failure: why => new Status.Failure((why as AggregateException)?.InnerException ?? why));
     }
 
     // Channel, policy and whether it sleeps are told in any order; what sessions see is the three together.
     private void Update(params IReadOnlyList<ContentHash> ids)
     {
         bool none = _topics.Count == 0, isOffered = false;
-        var (changed, opened, closed) = (new Dictionary<string, CarriedTopic?>(StringComparer.Ordinal), new List<ContentHash>(), new List<ContentHash>());
+        var changed = new Dictionary<string, CarriedTopic?>(StringComparer.Ordinal);
+        List<ContentHash> opened = [], closed = [];
         foreach (var id in ids)
         {
             string topic = id.ToString();
             _topics.TryFind(topic, out var before);
-            var policy = _dormant.Contains(topic) ? TopicPolicy.Nobody : _policies.GetValueOrDefault(topic, TopicPolicy.Everyone);
-            var now = _channels.TryGetValue(topic, out var channel) ? new CarriedTopic(channel, policy, before?.Rank ?? ++_topicNumber) : null;
+            var now = Carried(topic, before);
             if (before == now || !changed.TryAdd(topic, now)) continue;
             if (before is null) opened.Add(id);
             if (now is null) closed.Add(id);
@@ -238,6 +251,13 @@ public sealed class MeshActor : HandlerActor, IWithTimers
         if (opened.Count > 0) _watcher.Tell(new MeshProtocol.TopicsOpened(opened));
         foreach (var id in closed) _watcher.Tell(new MeshProtocol.TopicClosed(id));
         if (isOffered) _dialler.TopicsOpened(areFirst: none, Now);
+    }
+
+    private CarriedTopic? Carried(string topic, CarriedTopic? before)
+    {
+        if (!_channels.TryGetValue(topic, out var channel)) return null;
+        var policy = _dormant.Contains(topic) ? TopicPolicy.Nobody : _policies.GetValueOrDefault(topic, TopicPolicy.Everyone);
+        return new(channel, policy, before?.Rank ?? ++_topicNumber);
     }
 
     private void TellSessions(object message)

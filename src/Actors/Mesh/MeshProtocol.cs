@@ -56,7 +56,9 @@ public static class MeshProtocol
 
     /// <summary>Published on the event stream when a peer that we dial could not be reached or was turned away; it is dialled again later.</summary>
     /// <param name="Address">The peer.</param>
-    /// <param name="Why">Why, such as <see cref="RejectCode.Declined"/> when it has nothing that we have or want; null when it could not be reached or hung up itself.</param>
+    /// <param name="Why">
+    /// Why, such as <see cref="RejectCode.Declined"/> when it has nothing that we have or want. Null when it could not be reached, or hung up itself.
+    /// </param>
     /// <param name="Detail">The reason, for a person.</param>
     public sealed record PeerFailed(PeerAddress Address, Reject? Why, string Detail)
     {
@@ -86,7 +88,8 @@ public static class MeshProtocol
     /// <summary>Sessions are to ask this relay for topics that are not here.</summary>
     internal sealed record SetRelay(RelayAccess Access);
 
-    /// <summary>From a session to the relay: its peer asks for a topic that is not here. Answered by <see cref="RelayDone"/>, at once or when the topic has been fetched.</summary>
+    /// <summary>From a session to the relay: its peer asks for a topic that is not here.</summary>
+    /// <remarks>Answered by <see cref="RelayDone"/>, at once or when the topic has been fetched.</remarks>
     internal sealed record AskRelay(ContentHash Id, KeyId Key);
 
     /// <summary>From the relay to a session: the topic is here now, or it will not be.</summary>
@@ -157,7 +160,7 @@ public static class MeshProtocol
     /// <param name="KeyId">Who is at its other end.</param>
     /// <param name="Kind">What software the peer may be.</param>
     /// <param name="Session">Where messages to the peer go.</param>
-    /// <param name="Before">The channel that carried the topic until now, which may have messages to hand over; null for a peer that is new to the topic.</param>
+    /// <param name="Before">The channel that carried the topic until now, and may have messages to hand over. Null for a new peer.</param>
     /// <param name="Hub">Where messages to it and to others go instead, together, as <see cref="SendToMany"/>; null where each goes to its session.</param>
     internal sealed record PeerJoined(string Topic, PeerId Peer, KeyId KeyId, PeerKind Kind, IActorRef Session, IActorRef? Before = null, IActorRef? Hub = null)
     {

@@ -60,16 +60,7 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
             else _session.Probe(Now);
         });
         Receive<MeshProtocol.Introduce>(introduce => _session.Introduce(introduce.Whom));
-        Receive<MeshProtocol.Charge>(charge =>
-        {
-            if (charge.Points == 0) _setup.Mesh.Tell(new MeshProtocol.PeerNoted(charge.Why.Detail));
-            if (charge.IsMisfitIn is { } topic && _joined.ContainsKey(topic) && _misfits.Add(topic))
-            {
-                _log.Warning("Peer {0} ({1}): {2}", _session.Remote!.KeyId.Short, _connection.Remote, charge.Why.Detail);
-                Leave(topic);   // an original cannot be told, and goes on sending
-            }
-            _session.Charge(charge.Why, charge.Points, Now);
-        });
+        Receive<MeshProtocol.Charge>(OnCharge);
         Receive<MeshProtocol.CloseSession>(close => _session.Close(close.Why, close.IsFault));
     }
 
@@ -156,6 +147,20 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
         });
     }
 
+    private void OnCharge(MeshProtocol.Charge charge)
+    {
+        if (charge.Points == 0) _setup.Mesh.Tell(new MeshProtocol.PeerNoted(charge.Why.Detail));
+        if (charge.IsMisfitIn is { } topic) OnMisfit(topic, charge.Why);
+        _session.Charge(charge.Why, charge.Points, Now);
+    }
+
+    private void OnMisfit(string topic, Reject why)
+    {
+        if (!_joined.ContainsKey(topic) || !_misfits.Add(topic)) return;
+        _log.Warning("Peer {0} ({1}): {2}", _session.Remote!.KeyId.Short, _connection.Remote, why.Detail);
+        Leave(topic);   // an original cannot be told, and goes on sending
+    }
+
     private void Closing()
     {
         Receive<ConnectionClosed>(_ => Context.Stop(Self));
@@ -179,20 +184,11 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
                 });
                 break;
             case SessionEffect.ArmTimer(var timer, var after): Timers.StartSingleTimer(timer, timer, after); break;
-            case SessionEffect.AskRelay(var topic): _setup.Relay!.Actor.Tell(new MeshProtocol.AskRelay(ContentHash.Parse(topic), _session.Remote!.KeyId)); break;
-            case SessionEffect.Close(var why, var isFault):
-                if (isFault) SyncMetrics.Misbehaved(why.Code);
-                (_ending, _isFault) = (why, isFault);
-                _log.Info("Closing the connection to {0}: {1}", _connection.Remote, why);
-                _connection.Close(why.ToString());
-                if (why.Code == RejectCode.TimedOut) Context.Stop(Self);   // nobody is there to take leave of
-                else Become(_note.Enter(Closing));
+            case SessionEffect.AskRelay(var topic):
+                _setup.Relay!.Actor.Tell(new MeshProtocol.AskRelay(ContentHash.Parse(topic), _session.Remote!.KeyId));
                 break;
-            case SessionEffect.Declined(var topic, var isAll):
-                _setup.Watcher.Tell(new MeshProtocol.TopicDeclined(topic, _session.Remote!.KeyId));
-                if (isAll && _setup.Dialled is { } dialled)
-                    Context.System.EventStream.Publish(new MeshProtocol.PeerFailed(dialled, new(RejectCode.Declined, "the topics were rejected"), "the topics were rejected"));
-                break;
+            case SessionEffect.Close(var why, var isFault): OnClose(why, isFault); break;
+            case SessionEffect.Declined(var topic, var isAll): OnDeclined(topic, isAll); break;
             case SessionEffect.Dropped(var reason): SyncMetrics.FrameDropped(reason); break;
             case SessionEffect.Entered(var phase): OnEntered(phase); break;
             case SessionEffect.Introduced(var whom): _setup.Watcher.Tell(new MeshProtocol.Introduced(_self, whom), Self); break;
@@ -211,6 +207,24 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
                 break;
             default: throw new UnreachableException(effect.GetType().Name);   // a new effect must be carried out here
         }
+    }
+
+    private void OnClose(Reject why, bool isFault)
+    {
+        if (isFault) SyncMetrics.Misbehaved(why.Code);
+        (_ending, _isFault) = (why, isFault);
+        _log.Info("Closing the connection to {0}: {1}", _connection.Remote, why);
+        _connection.Close(why.ToString());
+        if (why.Code == RejectCode.TimedOut) Context.Stop(Self);   // nobody is there to take leave of
+        else Become(_note.Enter(Closing));
+    }
+
+    private void OnDeclined(string topic, bool isAll)
+    {
+        _setup.Watcher.Tell(new MeshProtocol.TopicDeclined(topic, _session.Remote!.KeyId));
+        if (!isAll || _setup.Dialled is not { } dialled) return;
+        var why = new Reject(RejectCode.Declined, "the topics were rejected");
+        Context.System.EventStream.Publish(new MeshProtocol.PeerFailed(dialled, why, why.Detail));
     }
 
     private void PassOn(SessionEffect.Message message)
@@ -270,7 +284,9 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
     // Another channel carries the topic now. The peer need not know.
     private void HandOver(string topic)
     {
-        if (!_joined.TryGetValue(topic, out var joined) || !_topics!.TryFind(topic, out var now) || now.Channel.Equals(joined.Channel)) return;
+        if (!_joined.TryGetValue(topic, out var joined)) return;
+        if (!_topics!.TryFind(topic, out var now)) return;
+        if (now.Channel.Equals(joined.Channel)) return;
         Leave(topic, now.Channel);
         Join(topic, joined.Channel);
     }

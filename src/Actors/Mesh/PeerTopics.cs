@@ -21,21 +21,30 @@ internal sealed class PeerTopics : IOpenTopics
 
     public IEnumerable<string> All => _topics.ToEveryone.Concat(_alsoOpen).OrderBy(topic => topic.Value.Rank).Select(topic => topic.Key);
 
-    public string? First => Asked = _setup.Wanted.Where(Contains)
-        .Concat(_setup.WantsAll ? All.Order(StringComparer.Ordinal) : Enumerable.Empty<string>())
-        .FirstOrDefault(topic => !_setup.Declined.Contains(topic));
+    public string? First
+    {
+        get
+        {
+            var topics = _setup.Wanted.Where(Contains);
+            if (_setup.WantsAll) topics = topics.Concat(All.Order(StringComparer.Ordinal));
+            return Asked = topics.FirstOrDefault(topic => !_setup.Declined.Contains(topic));
+        }
+    }
 
     /// <summary>See <see cref="Protocols.Pool.SessionEnd.FirstTopic"/>.</summary>
     public string? Asked { get; private set; }
 
     public bool Contains(string topic) => TryFind(topic, out _);
 
-    public bool MayFetch(string topic) => _setup.Relay?.Admits(_peer) == true && !_topics.Contains(topic) && ContentHash.TryParse(topic, out _);
+    public bool MayFetch(string topic) => MayUseRelay && !_topics.Contains(topic) && ContentHash.TryParse(topic, out _);
 
-    public bool IsStopped(string topic) => _setup.Relay is { } relay && relay.Admits(_peer) && relay.Stopped.ContainsKey(topic);
+    public bool IsStopped(string topic) => MayUseRelay && _setup.Relay!.Stopped.ContainsKey(topic);
+
+    private bool MayUseRelay => _setup.Relay?.Admits(_peer) == true;
 
     // The same work, and so the same time, for what is forbidden as for what is not here.
-    public bool TryFind(string topic, [NotNullWhen(true)] out CarriedTopic? carried) => _topics.ToEveryone.TryGetValue(topic, out carried) || _alsoOpen.TryGetValue(topic, out carried);
+    public bool TryFind(string topic, [NotNullWhen(true)] out CarriedTopic? carried) =>
+        _topics.ToEveryone.TryGetValue(topic, out carried) || _alsoOpen.TryGetValue(topic, out carried);
 
     /// <summary>These are the topics now, of which some have changed.</summary>
     public void Change(CarriedTopics topics, IEnumerable<string> changed)

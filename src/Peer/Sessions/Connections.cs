@@ -123,7 +123,8 @@ internal sealed class Connections
         foreach (var session in _sessions.ToArray())
         {
             session.Offer(id.ToString());
-            if (session.Way.Wanted is not null && _objects.Open.Any(open => open.Id == id && open.IsSought)) session.Want([id.ToString()]);
+            bool isAskedForAll = session.Way.Wanted is null;
+            if (!isAskedForAll && IsSought(id)) session.Want([id.ToString()]);
         }
         Introductions?.Changed(id);
         _dialler.Do((dialler, now) => dialler.TopicsOpened(areFirst: false, now));
@@ -145,6 +146,8 @@ internal sealed class Connections
 
     // Whichever side has dialled.
     private Session? SessionWith(DialTarget target) => _sessions.Find(session => session.IsOpen && session.Remote!.KeyId == target.Where.KeyId);
+
+    private bool IsSought(ContentHash id) => _objects.Open.Any(open => open.Id == id && open.IsSought);
 
     private void Change(Action<Dialler, TimeSpan> input)
     {

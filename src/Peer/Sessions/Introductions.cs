@@ -102,7 +102,11 @@ internal sealed class Introductions
         _introducer.Carry(_objects.Journal.Objects.Select(stored => stored.ObjectId).Concat(_objects.Open.Select(open => open.Id)), Now);
         // A page does not know in which networks it is, so private addresses are not dialled.
         foreach (var dial in _introducer.Dial([], Now)) _call(dial);
-        foreach (var peer in _introducer.ToTell(Now)) if (_introducer.NewsFor(peer, Now, Today) is { Count: > 0 } news) _ = TellAsync(peer, news);
+        foreach (var peer in _introducer.ToTell(Now))
+        {
+            var news = _introducer.NewsFor(peer, Now, Today);
+            if (news.Count > 0) _ = TellAsync(peer, news);
+        }
         if (_introducer.NextAt is { } next) LookAt(next);
         foreach (var key in _introducer.Changed) _stored.Put(key, _introducer.Find(key) is { HasAddress: true } member ? member.Write() : null);
         _introducer.Changed.Clear();
@@ -130,8 +134,8 @@ internal sealed class Introductions
             else answer.TrySetCanceled();
         });
         await ((Task)answer.Task.WaitAsync(AnswerWithin, _clock)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return answer.Task is { IsCompletedSuccessfully: true, Result: ObjectProtocol.Answered { Value: MemberList list } } ? list.Keys()
-            : new HashSet<KeyId>();
+        if (!answer.Task.IsCompletedSuccessfully) return new HashSet<KeyId>();
+        return answer.Task.Result is ObjectProtocol.Answered { Value: MemberList list } ? list.Keys() : new HashSet<KeyId>();
     }
 
     private static readonly TimeSpan GatherFor = TimeSpan.FromMilliseconds(200);

@@ -16,7 +16,8 @@ using Hhs.Protocols.Sync;
 
 namespace Hhs.Peer.Sessions;
 
-/// <summary>One connection to one peer: carries out on the event loop what its <see cref="PeerSession"/> decides. All objects are offered that the peer may have.</summary>
+/// <summary>One connection to one peer: carries out on the event loop what its <see cref="PeerSession"/> decides.</summary>
+/// <remarks>All objects are offered that the peer may have.</remarks>
 internal sealed class Session : ISyncLink, IOpenTopics, ILink
 {
     private readonly Connections _owner;
@@ -81,7 +82,7 @@ internal sealed class Session : ISyncLink, IOpenTopics, ILink
     public void Offer(string topic)
     {
         // Another part of the object may have taken the place of the one that was here. The peer need not know.
-        if (_joined.TryGetValue(topic, out var before) && _objects.Find(ContentHash.Parse(topic)) is { } now && now != before)
+        if (_joined.TryGetValue(topic, out var before) && IsReplaced(before, topic))
         {
             before.Left(Peer);
             Join(topic);
@@ -92,7 +93,14 @@ internal sealed class Session : ISyncLink, IOpenTopics, ILink
     public SyncInput.PeerJoined JoinedAt(TimeSpan now)
     {
         var abilities = _session.Abilities;
-        return new(Peer, Remote!.Kind, now) { TakesEntries = abilities.TakesEntries, TakesParts = abilities.TakesParts, TakesWide = abilities.TakesWide, TakesRfc8785 = abilities.TakesRfc8785, KeyId = Remote.KeyId };
+        return new(Peer, Remote!.Kind, now)
+        {
+            TakesEntries = abilities.TakesEntries,
+            TakesParts = abilities.TakesParts,
+            TakesWide = abilities.TakesWide,
+            TakesRfc8785 = abilities.TakesRfc8785,
+            KeyId = Remote.KeyId,
+        };
     }
 
     public void Send(string topic, ReadOnlyMemory<byte> message, Action drained) => Do(() => _session.TrySend(topic, message.Span, drained));
@@ -128,12 +136,20 @@ internal sealed class Session : ISyncLink, IOpenTopics, ILink
     }
 
     // One that is looked for, if possible.
-    string? IOpenTopics.First => _firstTopic = _objects.Open.Where(open => open.IsSought && IsOffered(open.Id)).Select(open => open.Topic)
-        .Concat(((IOpenTopics)this).All).FirstOrDefault(topic => !_declined.Contains(topic));
+    string? IOpenTopics.First
+    {
+        get
+        {
+            var sought = _objects.Open.Where(open => open.IsSought && IsOffered(open.Id)).Select(open => open.Topic);
+            return _firstTopic = sought.Concat(((IOpenTopics)this).All).FirstOrDefault(topic => !_declined.Contains(topic));
+        }
+    }
 
     bool IOpenTopics.Contains(string topic) => ContentHash.TryParse(topic, out var id) && IsOffered(id) && _objects.Has(id);
 
     bool IOpenTopics.MayFetch(string topic) => false;
+
+    private bool IsReplaced(LoopReplica joined, string topic) => _objects.Find(ContentHash.Parse(topic)) is { } now && now != joined;
 
     private bool IsOffered(ContentHash id) => _objects.Audiences.Admits(Remote!.KeyId, id);
 

@@ -106,10 +106,13 @@ public sealed class ConnectionPool(KeyId self, NodeInstance instance, int perKey
 
     // Originals do not name themselves: only what we dialled at one address twice is known to be the same node. Two that came
     // in from the same node are that node's to sort out.
-    private static bool IsSame(PooledConnection one, PooledConnection other) =>
-        one.Instance is null || other.Instance is null
-            ? one.Dialled is not null && one.Dialled == other.Dialled
-            : one.Instance == other.Instance && (one.Dialled is not null || other.Dialled is not null);
+    private static bool IsSame(PooledConnection one, PooledConnection other)
+    {
+        bool hasOriginal = one.Instance is null || other.Instance is null;
+        if (hasOriginal) return one.Dialled is not null && one.Dialled == other.Dialled;
+        bool haveBothComeIn = one.Dialled is null && other.Dialled is null;
+        return one.Instance == other.Instance && !haveBothComeIn;
+    }
 
     private bool PrefersNew(PooledConnection old, PooledConnection made)
     {
@@ -117,7 +120,8 @@ public sealed class ConnectionPool(KeyId self, NodeInstance instance, int perKey
         if (old.Dialled is not null && made.Dialled is not null) return false;   // both ours: the first will do
         if (made.At - old.At >= SimultaneousWithin) return true;
         bool weAreLesser = Compare(self, instance, made.KeyId, made.Instance!.Value) < 0;
-        return weAreLesser == made.Dialled is not null;
+        bool isOurs = made.Dialled is not null;
+        return weAreLesser == isOurs;
     }
 
     private static int Compare(KeyId key, NodeInstance node, KeyId otherKey, NodeInstance otherNode)

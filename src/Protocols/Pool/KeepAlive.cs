@@ -41,8 +41,9 @@ public sealed class KeepAlive(TimeSpan every, TimeSpan timeout)
         if (!reading) _deaf = now;
         if (_asked is { } asked)
         {
+            var awaitedSince = asked > _deaf ? asked : _deaf;
             if (_heard >= asked) _asked = null;   // it lives, though its answer is late
-            else if (now - (asked > _deaf ? asked : _deaf) >= timeout) return KeepAliveStep.Dead;
+            else if (now - awaitedSince >= timeout) return KeepAliveStep.Dead;
             else if (reading || now - asked < every) return KeepAliveStep.Wait;
         }
         if (now - _heard < every) return KeepAliveStep.Wait;
