@@ -9,7 +9,8 @@ namespace Hhs.Protocols.Tests.Pool;
 /// <summary>A dialler with a virtual clock, and its one timer.</summary>
 internal sealed class DiallerBench(DialSettings? settings = null, int seed = 1)
 {
-    public static readonly DialSettings Usual = new(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(10), DialsMax: 16, DialsPerSecondMax: 50, SessionsPerKeyMax: 8);
+    public static readonly DialSettings Usual =
+        new(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(10), DialsMax: 16, DialsPerSecondMax: 50, SessionsPerKeyMax: 8);
 
     private int _sessions;
 
