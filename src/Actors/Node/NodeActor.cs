@@ -117,6 +117,7 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
         _identity = _settings.Identity ?? LoadOrMakeIdentity();
         _journalActor = Context.ActorOf(JournalActor.Props(_journal, _settings.Journal), "journal");
         bool isCalled = _settings.Listen.Count > 0 || _settings.Lan;
+        // Inbound connections could take all open files, and .NET ends a process that cannot open one more.
         var limits = !isCalled ? _settings.Transport : OpenFiles.Bound(_settings.Transport, Warn);
         var doors = StartDoors(limits);
         ITransport[] transports =
@@ -327,6 +328,7 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
             Sender.Tell(new NodeProtocol.Seed(Convert.ToBase64String(SHA256.HashData(signature))));
         });
         Receive<NodeProtocol.ClaimState>(claim => Sender.Tell(StateClaim.Make(claim.Head, _identity)));
+        // The node answers this itself, so that the health check of any host knows as much as 'hhs serve'.
         Receive<NodeProtocol.GetReadiness>(_ =>
         {
             string? storeTrouble = _storeFailure ?? (_journal as ILookedAfter)?.WhyAway;
