@@ -95,10 +95,10 @@ public sealed class NeighbourTests
         string hasty = Path.GetTempFileName();
         await File.WriteAllTextAsync(hasty, "hhs.transport.dial-timeout = 1s", TestContext.Current.CancellationToken);
         await using var joining = robert.Begin("join", link, "--timeout", "3600", "--config", hasty);
-        await joining.WarnsAsync("is not heard on this network");
+        await joining.WarnsAsync("was not found on this network");
         home.Inside("route", "add", "blackhole", "10.78.0.2/32");   // broadcasts still reach him, and no answers
         await using var serving = alice.Begin("serve");
-        await joining.WarnsAsync("a firewall there has to let in TCP port 24843");
+        await joining.WarnsAsync("open TCP port 24843 in its firewall");
         File.Delete(hasty);
     }
 

@@ -22,7 +22,7 @@ internal static class Membership
     {
         // An identity made here would be another one than that of the other nodes.
         if (settings.Identity is null && IdentityFile.PathOf(settings) is { } file)
-            settings = settings with { Identity = IdentityFile.TryLoad(file) ?? throw CommandException.NotFound($"{file} is not there: the nodes of a cluster have one identity between them. Make it once with 'hhs id', and give each node a copy, or its place as hhs.identity-file") };
+            settings = settings with { Identity = IdentityFile.TryLoad(file) ?? throw CommandException.NotFound($"{file} is not there. All nodes of a cluster share one identity. Make it once with 'hhs id'. Then copy it to each node, or set hhs.identity-file") };
         SpareThreads();
         return ClusterNode.StartAsync(settings, config);
     }
@@ -60,7 +60,7 @@ internal static class Membership
         }
         catch (AskTimeoutException)
         {
-            throw new CommandException(ExitCode.Network, "the node did not say in time what it has: it is not up in its cluster yet ('hhs cluster status'), or has very much to do. Try again");
+            throw new CommandException(ExitCode.Network, "the node did not list its objects in time: it is very busy, or has not joined its cluster yet. See 'hhs cluster status', and try again");
         }
     }
 
@@ -71,7 +71,7 @@ internal static class Membership
         var cluster = Akka.Cluster.Cluster.Get(node.System);
         var members = cluster.State.Members;
         var member = members.FirstOrDefault(m => $"{m.Address.Host}:{m.Address.Port}" == address)
-            ?? throw CommandException.NotFound($"{address} is no node of the cluster: {string.Join(", ", members.Select(m => $"{m.Address.Host}:{m.Address.Port}"))}");
+            ?? throw CommandException.NotFound($"{address} is not a node of the cluster, which has: {string.Join(", ", members.Select(m => $"{m.Address.Host}:{m.Address.Port}"))}");
         cluster.Down(member.Address);
     }
 
@@ -93,7 +93,7 @@ internal static class Membership
     private static bool IsOne(HhsNode node) => node.System.Settings.ProviderClass.Contains("ClusterActorRefProvider", StringComparison.Ordinal);
 
     private static CommandException NotOne() =>
-        CommandException.NotFound("the node that runs here is none of a cluster: give it hhs.cluster.listen and hhs.cluster.seeds");
+        CommandException.NotFound("the running node is not in a cluster: set hhs.cluster.listen and hhs.cluster.seeds");
 
     private static JsonObject Json(ClusterStatus status) => new()
     {
@@ -112,7 +112,7 @@ internal static class Membership
     {
         if (member.Address.Equals(status.Self)) yield return "this node";
         if (member.Address.Equals(status.Leader)) yield return "leader";
-        if (member.Address.Equals(status.Oldest)) yield return "runs what runs once";
+        if (member.Address.Equals(status.Oldest)) yield return "runs the singletons";
     }
 
     private static string Text(int? number) => number is { } known ? known.ToString(CultureInfo.InvariantCulture) : "?";

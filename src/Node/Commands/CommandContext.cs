@@ -60,7 +60,7 @@ internal sealed class CommandContext
 
     // Never the folder that one happens to stand in: each would get an identity of its own.
     private static string InHome(string folder) =>
-        HomeFolder.Resolve(folder) ?? throw CommandException.BadInput($"the data would be in {folder}, but this user has no home folder: say where it is with --data DIR, or $HHS_DATA");
+        HomeFolder.Resolve(folder) ?? throw CommandException.BadInput($"the data would be in {folder}, but this user has no home folder: give --data DIR, or set $HHS_DATA");
 
     public Report Report { get; }
 
@@ -206,7 +206,7 @@ internal sealed class CommandContext
     // What it includes is named relative to it.
     private static HoconRoot ReadHocon(string file, int depth)
     {
-        if (depth > IncludesMax) throw CommandException.BadInput($"{file} is included by itself, or {IncludesMax} files deep");
+        if (depth > IncludesMax) throw CommandException.BadInput($"{file} includes itself, or is included more than {IncludesMax} files deep");
         string text;
         try
         {

@@ -17,22 +17,22 @@ namespace Hhs.Node.Commands;
 /// <summary>Options of every <c>hhs create</c>: name, seed, and who may do what. Makes the object and names it.</summary>
 internal sealed class CreateOptions
 {
-    private readonly Option<string?> _seed = new("--seed") { Description = "Text that the id is derived from, with the options. Default: NAME and a random number, so that no two objects are one", HelpName = "TEXT" };
-    private readonly Option<string?> _caps = new("--caps") { Description = "The capability object that says who may write; with --require", HelpName = "OBJECT" };
-    private readonly Option<string[]> _require = new("--require") { Description = "An operation and the capability that it needs; repeat for more", HelpName = "OPERATION=CAPABILITY", DefaultValueFactory = _ => [] };
-    private readonly Option<string[]> _advance = new("--ref-advance") { Description = "A capability whose holders may say which state of the capability object counts, beside its creators; repeat for more", HelpName = "CAPABILITY", DefaultValueFactory = _ => [] };
+    private readonly Option<string?> _seed = new("--seed") { Description = "Text from which the id is derived, together with the options. Default: NAME and a random number, so each object is new", HelpName = "TEXT" };
+    private readonly Option<string?> _caps = new("--caps") { Description = "The permissions object that decides who may write; needs --require", HelpName = "OBJECT" };
+    private readonly Option<string[]> _require = new("--require") { Description = "An operation and the permission that it needs; repeat for more", HelpName = "OPERATION=PERMISSION", DefaultValueFactory = _ => [] };
+    private readonly Option<string[]> _advance = new("--ref-advance") { Description = "A permission whose holders may run 'hhs advance' on the object, as the creators may; repeat for more", HelpName = "PERMISSION", DefaultValueFactory = _ => [] };
 
     private readonly Option<bool> _private = new("--private")
     {
-        Description = "Only members read it: you, and whom 'hhs members' lets in. Everybody else can store it and pass it on",
+        Description = "Encrypt it end to end: only you and the users that you add can read it. Other peers can still store it",
     };
 
     private readonly Option<string?> _from = new("--from")
     {
-        Description = "Begin with what another object of the type shows, without its past and its members", HelpName = "OBJECT",
+        Description = "Start with the current contents of another object of this type, without its history and its users", HelpName = "OBJECT",
     };
 
-    public Argument<string> Name { get; } = new("NAME") { Description = "Name of the object in this store; peers know it by its id" };
+    public Argument<string> Name { get; } = new("NAME") { Description = "Name of the object on this device. Peers know it by its id" };
 
     /// <summary>Adds name and options to a command.</summary>
     /// <param name="command">The command.</param>
@@ -53,7 +53,7 @@ internal sealed class CreateOptions
         if (parsed.GetValue(_private) && parsed.GetValue(_seed) is not null)
         {
             throw CommandException.BadInput("--private and --seed exclude each other: each private object has new keys, so no seed fixes its id. "
-                + "Make it once, and bring others in with 'hhs share'");
+                + "Create it once, and invite others with 'hhs share'");
         }
         return parsed.GetValue(_private);
     }
@@ -65,14 +65,14 @@ internal sealed class CreateOptions
         if (parsed.GetValue(_caps) is not { } caps)
         {
             if (require.Length + advance.Length > 0)
-                throw CommandException.BadInput("--require and --ref-advance need --caps: make a capability object with 'hhs create caps NAME --cap write'");
+                throw CommandException.BadInput("--require and --ref-advance need --caps: create a permissions object with 'hhs create caps NAME --cap write'");
             return null;
         }
         if (require.Length == 0) throw CommandException.BadInput("--caps needs at least one --require, such as --require add=write");
         var id = names.Resolve(caps);
         // No entry of the new object could ever be judged.
         if (Kinds.Of(ObjectNames.CreatePayload(journal, id).Text("type") ?? "") != Kinds.Caps)
-            throw CommandException.BadInput($"--caps '{caps}' is no capability object: make one with 'hhs create caps NAME --cap write'");
+            throw CommandException.BadInput($"--caps '{caps}' is not a permissions object: create one with 'hhs create caps NAME --cap write'");
         return new(id.ToString(), Requirements(require, "--require", "operation"), advance, RefAdvanceCreators: true);
     }
 
@@ -82,8 +82,8 @@ internal sealed class CreateOptions
         var all = new Dictionary<string, string>(StringComparer.Ordinal);
         foreach (string text in texts)
         {
-            var (name, capability) = Pair(text, option, $"{action.ToUpperInvariant()}=CAPABILITY");
-            if (!all.TryAdd(name, capability)) throw CommandException.BadInput($"{option} names the {action} '{name}' twice: one capability each");
+            var (name, capability) = Pair(text, option, $"{action.ToUpperInvariant()}=PERMISSION");
+            if (!all.TryAdd(name, capability)) throw CommandException.BadInput($"{option} names the {action} '{name}' twice: give one permission for each");
         }
         return all;
     }
@@ -109,7 +109,7 @@ internal sealed class CreateOptions
     public static void RequireCapability(string name)
     {
         if (name == CapabilityType.CreatorManager)
-            throw CommandException.BadInput($"'{name}' is reserved: as a manager it stands for the creators, who hold every capability: give the capability another name");
+            throw CommandException.BadInput($"'{name}' is reserved for the creators, who hold every permission: choose another name");
     }
 
     /// <summary>A subcommand of <c>hhs create</c>.</summary>
@@ -144,7 +144,7 @@ internal sealed class CreateOptions
         create = copy?.Create ?? create;
         var types = context.Settings.TypesWithRules;
         if (isPrivate && AuthorityRules.Read(create) is not null)
-            throw CommandException.BadInput("--private and --caps exclude each other: 'hhs members' says who may do what in a private object");
+            throw CommandException.BadInput("--private and --caps exclude each other: in a private object, 'hhs members' sets the roles");
         ContentHash? known = isPrivate ? null : types.CreateEntry(create, types.RulesOf(create, original, id => store.Journal.Contains(id, id))).Hash;
         names.RequireFree(name, known);
         if (source is not null && known is { } same && await IsCopiedAsync(store, source, same)) copy = null;
@@ -157,16 +157,16 @@ internal sealed class CreateOptions
             () => $"{made.Id}  {name}{(isPrivate ? "  (private)" : "")}");
         var own = new OwnPerson(store.Journal, store.Identity);
         if (isPrivate && own.Secret is not null)
-            Failure.Warn(Console.Error, context.Report.Json, "only this device can read it: write down your 24 words, which 'hhs id --words' shows, or all is lost with it");
+            Failure.Warn(Console.Error, context.Report.Json, "only this device can read it, so it is lost with the device. Write down your recovery phrase: 'hhs id --words'");
         else if (isPrivate && own.Home is null)   // they were written down before there were homes
-            Failure.Warn(Console.Error, context.Report.Json, "your 24 words do not lead to it yet: type them once here, with 'hhs device add'");
+            Failure.Warn(Console.Error, context.Report.Json, "your recovery phrase cannot restore it yet: type the phrase once into 'hhs device add'");
         return ExitCode.Ok;
     }
 
     // A seed can lead to an object that is here. The contents once more would double a counter, a list or a log.
     private static async Task<bool> IsCopiedAsync(StoredObjects store, ObjectHandle source, ContentHash id)
     {
-        if (id == source.Id) throw CommandException.BadInput("this seed makes the object itself, and no copy of it: give another --seed, or none");
+        if (id == source.Id) throw CommandException.BadInput("this seed gives the id of the source, so it makes no copy: give another --seed, or none");
         if (!store.Journal.Contains(id, id)) return false;
         var there = await store.OpenAsync(id);
         if ((await there.StatusAsync()).Entries == 1) return false;

@@ -100,8 +100,8 @@ internal sealed record EndedAccess(AccessEnd End, string? By = null)
 
     private string WayBack(string name) => End.Cause switch
     {
-        AccessEnd.Causes.DeviceRemoved => $". 'hhs device add' lets it in again, with your recovery phrase{ExportFirst}",
-        AccessEnd.Causes.InvitationClosed => $". A manager can let you in with 'hhs members {name} add KEYID'{ExportFirst}",
+        AccessEnd.Causes.DeviceRemoved => $". 'hhs device add' and your recovery phrase give it access again{ExportFirst}",
+        AccessEnd.Causes.InvitationClosed => $". A manager can add you with 'hhs members {name} add KEYID'{ExportFirst}",
         _ => $". 'hhs export {name}' and 'hhs create ... --from {name}' make a copy of your own",
     };
 
@@ -110,6 +110,6 @@ internal sealed record EndedAccess(AccessEnd End, string? By = null)
     private static KeyId? KeyOf(CommandContext context) => CommandIo.Current?.Node.KeyId
         ?? (IdentityFile.PathOf(context.Settings) is { } file ? IdentityFile.PublicKeyOf(file)?.KeyId : null);
 
-    private const string LastVersion = "You have the last version in which this device was a member";
+    private const string LastVersion = "You have the last version to which this device had access";
     private const int PayloadCacheBytes = 1 << 20;
 }

@@ -7,19 +7,19 @@ internal static class GlobalOptions
 {
     public static readonly Option<string?> Data = new("--data")
     {
-        Description = "Folder of the store and the identity. Default: $HHS_DATA, or ~/.hhs", HelpName = "DIR", Recursive = true,
+        Description = "Folder with your data and your identity. Default: $HHS_DATA, or ~/.hhs", HelpName = "DIR", Recursive = true,
     };
 
-    public static readonly Option<bool> Json = new("--json") { Description = "One JSON object a line, for scripts", Recursive = true };
+    public static readonly Option<bool> Json = new("--json") { Description = "Print one JSON object a line, for scripts", Recursive = true };
 
     public static readonly Option<string?> Config = new("--config")
     {
-        Description = "HOCON file over the defaults of reference.conf", HelpName = "FILE", Recursive = true, CustomParser = Paths.Parse,
+        Description = "File with settings (HOCON). reference.conf lists them, with their defaults", HelpName = "FILE", Recursive = true, CustomParser = Paths.Parse,
     };
 
     public static readonly Option<int?> PassphraseFd = new("--passphrase-fd")
     {
-        Description = "Open file to read the identity's passphrase from, such as 3 with 3<FILE. Default: $HHS_PASSPHRASE, or it is asked for",
+        Description = "File descriptor with the identity's passphrase, such as 3 with 3<FILE. Default: $HHS_PASSPHRASE, or a prompt",
         HelpName = "N", Recursive = true,
         CustomParser = Numbers.Optional("--passphrase-fd", "3", 3, int.MaxValue),   // commands read other things from standard input
     };

@@ -9,9 +9,9 @@ namespace Hhs.Node.Commands;
 /// <summary>Options for what a new object begins with: <c>--initial</c>, <c>--element</c>, <c>--value</c>.</summary>
 internal sealed class InitialOptions
 {
-    private readonly Option<string?> _initial = new("--initial") { Description = "What a counter or register begins with", HelpName = "VALUE" };
-    private readonly Option<string[]> _elements = new("--element") { Description = "An element that a set or growset begins with; repeat for more", HelpName = "TEXT", DefaultValueFactory = _ => [] };
-    private readonly Option<string[]> _fields = new("--value") { Description = "A field that a record begins with; repeat for more", HelpName = "FIELD=VALUE", DefaultValueFactory = _ => [] };
+    private readonly Option<string?> _initial = new("--initial") { Description = "Initial value of a counter or register", HelpName = "VALUE" };
+    private readonly Option<string[]> _elements = new("--element") { Description = "An initial element of a set or growset; repeat for more", HelpName = "TEXT", DefaultValueFactory = _ => [] };
+    private readonly Option<string[]> _fields = new("--value") { Description = "An initial field of a record; repeat for more", HelpName = "FIELD=VALUE", DefaultValueFactory = _ => [] };
     private readonly Option<bool> _json = Values.JsonOption();
 
     /// <summary>Adds those that fit a type, or all.</summary>

@@ -100,7 +100,7 @@ internal sealed class InputText : TextReader
         }
         catch (DecoderFallbackException odd)
         {
-            throw CommandException.BadInput($"{_what} is not UTF-8: it has the byte 0x{odd.BytesUnknown![0]:X2} in line {_bytes!.LineAt(odd.Index)}, as Latin-1 and Windows-1252 do. Save it as UTF-8, or convert it, such as by 'iconv -f WINDOWS-1252 -t UTF-8'");
+            throw CommandException.BadInput($"{_what} is not UTF-8: it has the byte 0x{odd.BytesUnknown![0]:X2} in line {_bytes!.LineAt(odd.Index)}, as Latin-1 and Windows-1252 do. Save it as UTF-8, or convert it with 'iconv -f WINDOWS-1252 -t UTF-8'");
         }
     }
 

@@ -19,7 +19,7 @@ internal static class Keys
 
     /// <summary>Reads a public key. A key id is Base64 too, and could be taken for a key of some odd suite.</summary>
     public static PublicKey ParseKey(string text) =>
-        KeyId.TryParse(Accents.Seen(text), out _) ? throw CommandException.BadInput($"'{text}' is a key id: enrolling needs the public key, which 'hhs id' shows beside it")
+        KeyId.TryParse(Accents.Seen(text), out _) ? throw CommandException.BadInput($"'{text}' is a key id: 'hhs enroll' needs the public key, which 'hhs id' shows below it")
         : TryReadKey(text, out var key) ? key
         : throw Wrong(text, "a public key: expected what 'hhs id' shows on its owner's machine");
 

@@ -18,7 +18,7 @@ internal static class MissingData
     {
         await EndedAccess.WarnAsync(report, home, status, name);
         if (PartOf(status) is { } part)
-            Failure.Warn(Console.Error, report.Json, $"{name}: not all of the object is {done}, only the part that is here ({Report.Visible(part)})");
+            Failure.Warn(Console.Error, report.Json, $"{name}: this is a partial copy ({Report.Visible(part)}), so only a part of the object is {done}");
         if (KeysOf(status) is { } keys) Failure.Warn(Console.Error, report.Json, $"{name}: {keys}");
     }
 
@@ -33,5 +33,5 @@ internal static class MissingData
         var count => $"{count} changes are not shown, since this device lacks their key. {WayToKeys}",
     };
 
-    private const string WayToKeys = "Other members' devices send keys when they sync. If none does, run 'hhs device add' with your recovery phrase";
+    private const string WayToKeys = "Other users' devices send keys when they sync. If no key arrives, run 'hhs device add' with your recovery phrase";
 }

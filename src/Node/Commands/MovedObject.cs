@@ -20,8 +20,8 @@ internal static class MovedObject
         foreach (var (to, device) in status.Moves)
         {
             string owner = record.Names.Shown(cards.FirstOrDefault(card => card.Device.KeyId == device)?.Person.KeyId ?? device);
-            string text = home.Fetch.Local(to).Name is { } copy ? $"{name} is read-only: it goes on as {copy}"
-                : $"{name} is read-only: it goes on as {to}, says a device of {owner}. "
+            string text = home.Fetch.Local(to).Name is { } copy ? $"{name} is read-only: it has moved to {copy}"
+                : $"{name} is read-only: a device of {owner} says that it has moved to {to}. "
                     + $"Ask {owner} first: somebody with the old recovery phrase could say so, too. Then run 'hhs join {name} --moved'";
             Failure.Warn(Console.Error, report.Json, Report.Visible(text));
         }
@@ -37,7 +37,7 @@ internal static class MovedObject
         if (await join(copy) is var code and not ExitCode.Ok) return code;
         await using var store = await context.OpenStoredAsync();
         if ((await (await store.OpenAsync(copy)).StatusAsync()).Access is MemberAccess.None or MemberAccess.Ended)
-            throw new CommandException(ExitCode.Refused, "this device is no member of the copy: ask its owner to let you in, then repeat this");
+            throw new CommandException(ExitCode.Refused, "this device has no access to the copy: ask its owner to add you, then repeat this");
         var fetch = store.Home.Fetch;
         await fetch.FollowMoveAsync(old, copy);
         var (now, before) = (fetch.Local(copy).Name, fetch.Local(old).Name);
@@ -53,7 +53,7 @@ internal static class MovedObject
         {
             [var only] => only.To,
             [] => throw new CommandException(ExitCode.Refused,
-                "the object has no note of a move here. Either it is the copy already, or you have to sync it first, without --moved"),
+                "this device knows of no move of the object. Either it is the copy already, or you have to sync it first, without --moved"),
             var several => throw new CommandException(ExitCode.Refused,
                 $"the object names several copies: {string.Join(", ", several.Select(move => move.To))}. Ask its owner, and join the right one by its id"),
         };

@@ -15,7 +15,7 @@ internal static class ObjectCommand
 {
     public static Argument<string> Target() => new("OBJECT") { Description = "Name, id, or the first 6 or more characters of an id" };
 
-    public static Option<string?> Child() => new("--child") { Description = "Not the object itself, but the nested object with this id", HelpName = "ID" };
+    public static Option<string?> Child() => new("--child") { Description = "Use the nested object with this id", HelpName = "ID" };
 
     /// <summary>The option that says in which version the indices of a command were counted.</summary>
     public static Option<string[]> CountedAt() => new("--at")
@@ -102,10 +102,10 @@ internal sealed class ObjectNames(IJournal journal)
     {
         // No name is an id. What can be asked for by itself is: a database with thousands of objects is asked for each command.
         if (TryParse(text, out var id))
-            return journal.BytesOf(id) > 0 || new StoredPart(journal, id).Terms is not null ? id : throw CommandException.NotFound($"object {id} is not here: 'hhs list' shows what is, 'hhs join {id} --peer ...' fetches it");
+            return journal.BytesOf(id) > 0 || new StoredPart(journal, id).Terms is not null ? id : throw CommandException.NotFound($"object {id} is not here. 'hhs list' shows your objects, and 'hhs join {id} --peer ...' downloads this one");
         if (Find(text) is { } found) return found;
         throw text.Length >= ContentHash.TextLength ? BadId(text)
-            : CommandException.NotFound($"no object here has the name '{text}', or an id that begins so (with at least {PrefixLengthMin} characters): 'hhs list' shows what is here");
+            : CommandException.NotFound($"no object here has the name '{text}', or an id that begins with it (give at least {PrefixLengthMin} characters). 'hhs list' shows your objects");
     }
 
     /// <summary>The object here with a name, or with an id that begins so; null if there is none.</summary>
@@ -139,7 +139,7 @@ internal sealed class ObjectNames(IJournal journal)
     public static Literal.Map CreatePayload(IJournal journal, ContentHash id) =>
         journal.TryReadPayload(id, id, out var json) && LiteralReader.TryRead(json.Span, out var literal, out _) && literal is Literal.Map map ? map
             : new StoredPart(journal, id).Head?.Create.Payload is Literal.Map ofPart ? ofPart
-            : throw new CommandException(ExitCode.Store, $"the first entry of object {id} is damaged: run 'hhs verify', then fetch the object again with 'hhs join {id} --peer ...'");
+            : throw new CommandException(ExitCode.Store, $"the first entry of object {id} is damaged. Run 'hhs verify', then download the object again with 'hhs join {id} --peer ...'");
 
     private const int PrefixLengthMin = 6;
     private static readonly Lock Naming = new();   // a node carries out several commands at once

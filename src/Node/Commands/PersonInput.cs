@@ -23,7 +23,7 @@ internal static class PersonInput
             if (!report.Json) Console.Error.WriteLine($"{count} of {PersonWords.Count} words so far. Go on, or stop with Ctrl-C:");
         }
         return PersonWords.TryRead(typed, out var person, out var why) ? person
-            : throw CommandException.BadInput($"{why.Detail}. 'hhs id --words' has shown them");
+            : throw CommandException.BadInput($"{why.Detail}. Type the phrase as 'hhs id --words' showed it");
     }
 
     /// <summary>Shows a phrase with numbers; for scripts as the field <c>words</c>.</summary>
@@ -40,7 +40,7 @@ internal static class PersonInput
         var words = PersonWords.Write(person);
         int[] asked = [.. Enumerable.Range(1, words.Count).OrderBy(_ => RandomNumberGenerator.GetInt32(int.MaxValue)).Take(3).Order()];
         Console.Error.WriteLine(
-            $"Write them down, on paper: anybody who has them has your private objects. Then type the words {asked[0]}, {asked[1]} and {asked[2]}:");
+            $"Write them down on paper: anybody who has them can read your private objects. Then type the words {asked[0]}, {asked[1]} and {asked[2]}:");
         string[] typed = PersonWords.Split(CommandIo.Input.ReadLine() ?? "");
         return typed.SequenceEqual(asked.Select(number => words[number - 1]), StringComparer.OrdinalIgnoreCase);
     }

@@ -29,7 +29,7 @@ internal static class PhraseNotes
     public static string WhyNotHere(IJournal journal)
     {
         var setting = new PersonSetting(journal);
-        if (setting.Place == PhrasePlace.OnPaper) return "the words were written down, and are not here any more";
+        if (setting.Place == PhrasePlace.OnPaper) return "the recovery phrase was written down, and is not on this device any more";
         return $"this store has only half of your recovery phrase: {setting.KeyName ?? KeyFile.FileName} is missing or damaged. "
             + "Backups leave that file out. In a cluster it is on the node that made the phrase: run 'hhs id --words' there. "
             + "If the phrase is on paper, type it into 'hhs device add'. If it is lost, 'hhs id --new-words' makes another";

@@ -21,7 +21,7 @@ internal sealed class RepeatableWrites
 {
     private static readonly Option<string?> Given = new("--import")
     {
-        Description = "Name of this import, any text: what an earlier run with the same name has stored is not made again", HelpName = "NAME",
+        Description = "Any name for this import. A later run with the same name skips what is stored already", HelpName = "NAME",
     };
 
     // A name that nobody has used: there is nothing to look for. Whoever asks a running node knows it, should that node be lost.
@@ -48,7 +48,7 @@ internal sealed class RepeatableWrites
         // The original's sets have no room for a nonce. What is added again there is still there once.
         bool isFound = ObjectNames.CreatePayload(store.Journal, handle.Root).Text("type") != SetType.Id;
         if (given is not null && !isFound)
-            throw CommandException.BadInput("a set made with --for-originals has no room for the name of an import: leave --import out");
+            throw CommandException.BadInput("a set made with --for-originals cannot store the name of an import: leave --import out");
         string name = given ?? parsed.GetValue(Fresh) ?? NewName();
         var writes = new RepeatableWrites(handle, name, Short(new Literal.Array(handle.Id.ToString(), store.PublicKey.KeyId.ToString(), parsed.CommandResult.Command.Name, name)), isFound);
         if (given is not null) await writes.FindAsync(handle.Id == handle.Root ? handle : await store.OpenAsync(handle.Root), cancel);
@@ -101,7 +101,7 @@ internal sealed class RepeatableWrites
     }
 
     private static string HowToGoOn(string name) =>
-        $". To go on without making anything twice, repeat the command with --import {(name.All(char.IsAsciiLetterOrDigit) ? name : $"\"{name}\"")}";
+        $". To resume without duplicates, repeat the command with --import {(name.All(char.IsAsciiLetterOrDigit) ? name : $"\"{name}\"")}";
 
     private static string NewName() => RandomNumberGenerator.GetString("abcdefghjkmnpqrstuvwxyz23456789", NewNameLength);
 

@@ -35,11 +35,11 @@ internal sealed record Shown(JsonParts Json, IReadOnlyList<string> Columns, IEnu
         SetType.Id or NativeSetType.Id => SetAsync(handle, at),
         SpaceType.Id => Spaces.ShownSpace.ReadAsync(handle, at),
         SealedType.Id => Task.FromResult(new Shown(new(), [], [],
-            "private: this device is no member, or has not got its key yet. If it is yours, 'hhs device add' lets it in by your 24 words")),
+            "end-to-end encrypted: this device has no access, or no key yet. If the object is yours, run 'hhs device add' with your recovery phrase")),
         TextType.Id => TextAsync(new(handle), at),
         _ when Kinds.Of(handle.TypeId) == Kinds.Caps => CapsAsync(handle, at),
         _ when Kinds.Types.Describe(handle.TypeId) is not null => ValueAsync(handle, at),
-        _ => Task.FromResult(new Shown(new(), [], [], $"the type {Report.Visible(handle.TypeId)} is not known here: its entries are kept and relayed, and not read")),
+        _ => Task.FromResult(new Shown(new(), [], [], $"the type {Report.Visible(handle.TypeId)} is not known here: its entries are stored and synced, but cannot be shown")),
     };
 
     private static async Task<Shown> CounterAsync(CounterHandle counter, Position? at)
@@ -133,9 +133,9 @@ internal sealed record Shown(JsonParts Json, IReadOnlyList<string> Columns, IEnu
         });
         return new(
             new() { ["creators"] = JsonLine.Array(contents.Creators, c => c), ["identities"] = JsonLine.Array(contents.Identities, i => i), ["capabilities"] = json },
-            ["capability", "managed by", "held by (beside the creators)"],
+            ["permission", "managed by", "held by (besides the creators)"],
             [.. contents.Capabilities.Select(c => (string[])[Report.Visible(c.CapName), Report.Visible(string.Join(", ", c.ManagedBy)), string.Join(", ", c.Holders)])],
-            $"creators {string.Join(", ", contents.Creators)}; {contents.Identities.Count} identities known");
+            $"creators {string.Join(", ", contents.Creators)}; {contents.Identities.Count} users known");
     }
 
     private static string Disputed(int count) => count == 0 ? "" : $"; {count} in conflict, see 'hhs conflicts'";

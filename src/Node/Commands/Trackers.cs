@@ -8,7 +8,7 @@ namespace Hhs.Node.Commands;
 internal static class Trackers
 {
     public static Option<string[]> Option() =>
-        new("--tracker") { Description = "A tracker to find peers by, and to announce to; repeat for more", HelpName = "[KEYID@]ws://HOST:PORT", DefaultValueFactory = _ => [] };
+        new("--tracker") { Description = "A tracker at which this node finds peers and announces itself; repeat for more", HelpName = "[KEYID@]ws://HOST:PORT", DefaultValueFactory = _ => [] };
 
     public static IEnumerable<TrackerAddress> Parse(IEnumerable<string> texts) =>
         texts.Select(text => TrackerAddress.TryParse(text, out var address, out string why) ? address : throw CommandException.BadInput(why));

@@ -54,7 +54,7 @@ internal static class ControlClient
         cancel.ThrowIfCancellationRequested();
         // A node that was stopping has done nothing then.
         if (!begun) return null;
-        throw new CommandException(ExitCode.Store, $"the node that holds the store has stopped: repeat the command; what was acknowledged is stored{howToGoOn}");
+        throw new CommandException(ExitCode.Store, $"the node that holds the store has stopped: repeat the command. Acknowledged writes are stored{howToGoOn}");
     }
 
     /// <summary>Whether a node that takes commands runs on the store.</summary>

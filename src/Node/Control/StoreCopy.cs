@@ -22,7 +22,7 @@ internal static class StoreCopy
         try
         {
             SqliteBackup.Write(Path.Combine(dataDirectory, JournalStore.FileName), Path.Combine(folder, JournalStore.FileName), cancel);
-            Failure.Warn(Console.Error, json, "another process has the store open, and takes no commands: what follows is from a copy of it as it is now");
+            Failure.Warn(Console.Error, json, "another process has the store open, and takes no commands: this output is from a copy of it as it is now");
             Ambient.Value = (folder, dataDirectory);
             return await command();
         }

@@ -55,5 +55,5 @@ internal static class Failure
     [MethodImpl(MethodImplOptions.NoInlining)]
     private static string WithoutPasswords(string message) => Sql.Postgres.PostgresAddress.ShownIn(message);
 
-    private const string NodeStopped = "the node has stopped: start it, and repeat the command; what was acknowledged is stored";
+    private const string NodeStopped = "the node has stopped: start it, and repeat the command. Acknowledged writes are stored";
 }

@@ -39,7 +39,7 @@ public sealed class UpkeepTests(SharedPostgres postgres)
             await StartAsync(3, places.Take(2));
             // The others put it out by themselves after a while: then there is nobody to be put out any more.
             var put = await InProcess.RunAsync("cluster", "down", Name(2), "--data", places[3].Folder);
-            Assert.True(put.Code == 0 || put.Errors.Contains("is no node of the cluster", StringComparison.Ordinal), put.Errors);
+            Assert.True(put.Code == 0 || put.Errors.Contains("is not a node of the cluster", StringComparison.Ordinal), put.Errors);
             await Eventually.Holds(async () => !(await HhsAsync(3, "cluster", "status")).Output.Contains(Name(2), StringComparison.Ordinal), "it is gone");
             foreach (int node in new[] { 0, 1, 3 }) await AddAsync(node);
             foreach (int node in new[] { 0, 1, 3 })

@@ -47,7 +47,7 @@ public sealed class EndedAccessTests
         using var eve = new DataFolder();
         string id = (await Done(ann, "list", "--json")).Json.Single().GetProperty("id").GetString()!;
         var stored = await Done(eve, "join", id, "--peer", address, "--until-synced", "--timeout", $"{(int)Hang.Wait.TotalSeconds}");
-        Assert.Contains("you are no member", stored.Errors, StringComparison.Ordinal);
+        Assert.Contains("you have no access", stored.Errors, StringComparison.Ordinal);
     }
 
     [Fact(Timeout = Hang.Test)]

@@ -90,7 +90,7 @@ public sealed class FamilyYearTests : IAsyncDisposable
         var tablet = Of("Ann", "tablet");
         string invitation = await ShareAsync(tablet, "--uses", "5");
         await Eventually.Holds(async () => (await Done(ann.Data, "members", "family")).Output.Contains("0 of 5", StringComparison.Ordinal), "it is known");
-        Assert.Contains("Invitations that were closed: 1", await LoseAsync(tablet), StringComparison.Ordinal);
+        Assert.Contains("Invitations that were revoked: 1", await LoseAsync(tablet), StringComparison.Ordinal);
         using var thief = new DataFolder();
         Assert.Equal(1, (await thief.HhsAsync("join", invitation, "--until-synced")).Code);
         await CheckAsync();
@@ -99,10 +99,10 @@ public sealed class FamilyYearTests : IAsyncDisposable
     private async Task APhraseIsSeenAsync(Device ann)
     {
         string words = (await Done(ann.Data, "id", "--new-words", "--json")).Json[0].GetProperty("words").GetString()!;
-        await SaysAsync(ann, words, "family goes on as", "id", "--new-words", "--typed", "--move", "--yes");
+        await SaysAsync(ann, words, "family has moved to", "id", "--new-words", "--typed", "--move", "--yes");
         var phone = Of("Ann", "phone");
         await Eventually.Holds(async () => (await Done(phone.Data, "device")).Output.Contains("new recovery phrase", StringComparison.Ordinal), "it is told");
-        await SaysAsync(phone, $"y\n{words}", "family goes on as", "id", "--new-words");
+        await SaysAsync(phone, $"y\n{words}", "family has moved to", "id", "--new-words");
         foreach (var member in _all.Where(one => one is { Name: not "Ann", Kind: "laptop", Serving: not null }))   // their other devices go along
         {
             await Eventually.Holds(async () => (await Done(member.Data, "show", "family")).Errors.Contains("--moved", StringComparison.Ordinal), "the note");

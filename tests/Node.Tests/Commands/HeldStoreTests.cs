@@ -74,7 +74,7 @@ public sealed class HeldStoreTests
         string config = data.Write("own.conf", "include \"common.conf\"");
         Assert.Contains("hhs.nonsense is not a setting", (await other.HhsAsync("list", "--config", config)).Errors);
         data.Write("more.conf", "include \"own.conf\"");
-        Assert.Contains("included by itself", (await other.HhsAsync("list", "--config", config)).Errors);
+        Assert.Contains("includes itself", (await other.HhsAsync("list", "--config", config)).Errors);
         data.Write("more.conf", "include \"gone.conf\"");
         var gone = await other.HhsAsync("list", "--config", config);
         Assert.Equal(2, gone.Code);

@@ -45,7 +45,7 @@ public sealed class LinkDeliveryTests
         {
             var again = await bob.HhsAsync("join", invitation, "--until-synced", "--timeout", "1");
             Assert.Contains("no peer could be reached", again.Errors, StringComparison.Ordinal);
-            Assert.Equal((ExitCode.Network, isIn), (again.Code, again.Output.Contains("you are in", StringComparison.Ordinal)));
+            Assert.Equal((ExitCode.Network, isIn), (again.Code, again.Output.Contains("you have access", StringComparison.Ordinal)));
         }
     }
 

@@ -23,7 +23,7 @@ public sealed partial class LostAndSeenTests
         await Done(laptop, "insert", "diary", "0", "zebras");
         var removed = await TypeAsync(laptop, $"{words}\ny", "device", "remove", "Laptop");
         Assert.Contains("the device is removed from diary", removed.Output, StringComparison.Ordinal);
-        Assert.Contains("'hhs device add' lets it in again", (await Done(laptop, "device")).Output, StringComparison.Ordinal);
+        Assert.Contains("'hhs device add' and your recovery phrase give it access again", (await Done(laptop, "device")).Output, StringComparison.Ordinal);
 
         Assert.Contains("this device reads diary", (await TypeAsync(laptop, words, "device", "add")).Output, StringComparison.Ordinal);
         await Done(laptop, "insert", "diary", "0", "two ");
@@ -61,9 +61,9 @@ public sealed partial class LostAndSeenTests
         await using (var changing = ann.Start("id", "--new-words", "--move"))
         {
             words = await TypeBackAsync(changing);
-            await changing.ErrorWithAsync("Let this person into the copies");
+            await changing.ErrorWithAsync("Add this user to the copies");
             await changing.Input.WriteLineAsync("y");
-            await changing.LineWithAsync("diary goes on as");
+            await changing.LineWithAsync("diary has moved to");
             Assert.True(await changing.EndAsync() == 0, changing.Errors);
         }
         await Done(ann, "insert", "diary", "0", "secret ");

@@ -39,7 +39,7 @@ public sealed class MapItemTests
         await TypeCommandsTests.Fails(data, ExitCode.BadInput, "'' cannot be a key", "set", "people", "", "Paid", "yes");
         await TypeCommandsTests.Fails(data, ExitCode.BadInput, "the name of the column is empty", "set", "people", "ann", "", "yes");
         foreach (string name in (string[])["", "/Paid", "ann/", "cid"])
-            await TypeCommandsTests.Fails(data, ExitCode.BadInput, "is no cell of this map", "set", "people", name, "yes");
+            await TypeCommandsTests.Fails(data, ExitCode.BadInput, "is not a cell of this map", "set", "people", name, "yes");
         await TypeCommandsTests.Do(data, "set", "people", "cid", """{"Name": "Cid"}""", "--json-value");
         await TypeCommandsTests.Do(data, "set", "people", "cid", "Paid", "yes");
         Assert.Equal("key,Name,Paid\nann,Ann,no\nbob,Bob,no\ncid,Cid,yes\n", await ExportAsync(data));

@@ -24,7 +24,7 @@ public sealed class MembersCommandTests
 
         var removed = await Done(ann, "members", "diary", "remove", "Bob", "--config", patient);   // it hears of him first, from the relay
         Assert.Matches(@"^Bob \(\S{44}\) is removed, with 1 device\s+still open: an invitation to read, used 0 of 5", removed.Output);
-        Assert.DoesNotContain("nobody could be asked", removed.Errors, StringComparison.Ordinal);
+        Assert.DoesNotContain("no peer could be asked", removed.Errors, StringComparison.Ordinal);
         await Done(ann, "insert", "diary", "0", "secret");
         await Done(bob, "join", "diary", "--until-synced", "--timeout", Patience);
         await Done(ann, "join", "diary", "--until-synced", "--timeout", Patience);
@@ -82,10 +82,10 @@ public sealed class MembersCommandTests
         string person = await FieldAsync(ann, "person", "members", "chat", "add", await FieldAsync(bob, "card", "id", "--card"));
         string config = ann.Write("peer.conf", $"hhs.peers = [\"{address}\"]\nhhs.objects.fetch-timeout = 2s");
 
-        Assert.Contains("nobody could be asked", (await Done(ann, "members", "chat", "remove", person, "--config", config)).Errors, StringComparison.Ordinal);
+        Assert.Contains("no peer could be asked", (await Done(ann, "members", "chat", "remove", person, "--config", config)).Errors, StringComparison.Ordinal);
         var shared = await Done(ann, "share", "chat", "--write", "--peer", address, "--config", config, "--json");
         Assert.False(shared.Json[0].GetProperty("sent").GetBoolean());
-        Assert.Contains("has got it yet", shared.Errors, StringComparison.Ordinal);
+        Assert.Contains("have not received it yet", shared.Errors, StringComparison.Ordinal);
     }
 
     private static async Task<string> FieldAsync(DataFolder data, string field, params string[] arguments) =>

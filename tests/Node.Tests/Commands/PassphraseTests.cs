@@ -73,7 +73,7 @@ public sealed class PassphraseTests
 
         var removed = await RunAsync(data, null, $"{Passphrase}\n\n\n", "id", "--new-passphrase");
         Assert.True(removed.Code == 0, removed.Errors);
-        Assert.Contains("Copies and backups", removed.Output, StringComparison.Ordinal);
+        Assert.Contains("Earlier copies and backups", removed.Output, StringComparison.Ordinal);
         Assert.Equal(0, (await RunAsync(data, null, "", "create", "set", "s")).Code);
 
         var set = await RunAsync(data, null, "one two\none two\n", "id", "--new-passphrase", "--json");   // at its full cost

@@ -61,10 +61,10 @@ public sealed class PermissionCommandsTests
         string key = await KeyId(data);
         await Fails(data, ExitCode.BadInput, "need --caps", "create", "text", "t", "--require", "insert=write");
         await Fails(data, ExitCode.BadInput, "at least one --require", "create", "text", "t", "--caps", "team");
-        await Fails(data, ExitCode.BadInput, "expected OPERATION=CAPABILITY", "create", "text", "t", "--caps", "team", "--require", "insert");
+        await Fails(data, ExitCode.BadInput, "expected OPERATION=PERMISSION", "create", "text", "t", "--caps", "team", "--require", "insert");
         await Fails(data, ExitCode.Refused, "names an operation that the type does not have", "create", "text", "t", "--caps", "team", "--require", "paint=write");
         await Fails(data, ExitCode.NotFound, "no object here has the name 'nobody'", "create", "text", "t", "--caps", "nobody", "--require", "insert=write");
-        await Fails(data, ExitCode.BadInput, "enrolling needs the public key", "enroll", "team", key);
+        await Fails(data, ExitCode.BadInput, "'hhs enroll' needs the public key", "enroll", "team", key);
         await Fails(data, ExitCode.BadInput, "is not a key id", "grant", "team", "bob", "write");
         await Fails(data, ExitCode.Refused, "cap", "grant", "team", key, "fly");
         await Fails(data, ExitCode.BadInput, "'creator' is reserved", "define", "team", "creator");

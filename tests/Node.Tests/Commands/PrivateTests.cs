@@ -75,7 +75,7 @@ public sealed class PrivateTests
         Assert.Equal(1, refused.Code);
         Assert.Contains("whoever knows its id can read it", refused.Errors, StringComparison.Ordinal);
         string list = (await Done(ann, "list")).Output;
-        Assert.Contains("members", list, StringComparison.Ordinal);
+        Assert.Contains("its users", list, StringComparison.Ordinal);
         Assert.Contains("anybody", list, StringComparison.Ordinal);
         string letIn = (await Done(ann, "members", "guests", "undo", "--json")).Json.Single().GetProperty("entry").GetString()!;
         Assert.Contains("may nothing (before: read)", (await Done(ann, "members", "guests", "undo", letIn)).Output, StringComparison.Ordinal);
@@ -93,7 +93,7 @@ public sealed class PrivateTests
         string address = JsonDocument.Parse(await relaying.LineWithAsync("listening")).RootElement.GetProperty("addresses")[0].GetString()!;
         await Done(ann, "create", "text", "diary", "--private");
         await Done(ann, "insert", "diary", "0", "zebras");
-        Assert.Contains("until you let him in", (await Done(ann, "share", "diary", "--no-qr", "--peer", address)).Errors, StringComparison.Ordinal);
+        Assert.Contains("a guest reads nothing until you run", (await Done(ann, "share", "diary", "--no-qr", "--peer", address)).Errors, StringComparison.Ordinal);
         string invitation = (await Done(ann, "share", "diary", "--write", "--expires", "7d", "--peer", address, "--json")).Json[0].GetProperty("invitation").GetString()!;
         string shown = (await Done(ann, "members", "diary")).Output;
         Assert.Contains("0 of 1", shown, StringComparison.Ordinal);

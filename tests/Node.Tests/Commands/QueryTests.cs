@@ -20,7 +20,7 @@ public sealed class QueryTests
         string other = Path.Combine(folder.Path, "other.db");
         Assert.Contains("not about other files", (await folder.HhsAsync("query", $"attach '{other}' as other")).Errors, StringComparison.Ordinal);
         Assert.False(File.Exists(other));
-        Assert.Contains("Write by 'hhs set'", (await folder.HhsAsync("query", "delete from people")).Errors, StringComparison.Ordinal);
+        Assert.Contains("Write with 'hhs set'", (await folder.HhsAsync("query", "delete from people")).Errors, StringComparison.Ordinal);
         var refused = await folder.HhsAsync("query", "select * from person");
         Assert.Equal((2, true), (refused.Code, refused.Errors.Contains("there are orders, people", StringComparison.Ordinal)));
     }
@@ -56,7 +56,7 @@ public sealed class QueryTests
     [Theory]
     [InlineData("select 1 where 2 = ?", "has no value")]
     [InlineData("select :name", "has no value")]
-    [InlineData("select 1; select ?", "another question")]
+    [InlineData("select 1; select ?", "a second query")]
     public async Task A_parameter_without_a_value_is_bad_input(string sql, string says)
     {
         using var folder = new DataFolder();

@@ -34,7 +34,7 @@ public sealed class RefusalTests
         using var data = new DataFolder();
         await data.CreateSetAsync("s");
         await Fails(data, ExitCode.BadInput, "--private and --seed exclude each other", "create", "text", "diary", "--private", "--seed", "x");
-        await Fails(data, ExitCode.BadInput, "--caps 's' is no capability object", "create", "set", "t", "--caps", "s", "--require", "add=write");
+        await Fails(data, ExitCode.BadInput, "--caps 's' is not a permissions object", "create", "set", "t", "--caps", "s", "--require", "add=write");
         Assert.Single((await data.HhsAsync("list", "--json")).Json);
     }
 }

@@ -67,7 +67,7 @@ public sealed class RelayCommandTests
         foreach (var (allow, said) in new[] { (Array.Empty<string>(), "everyone"), (["--allow", new string('A', 43) + "="], "1 key") })
         {
             await using var relaying = data.Start(["relay", "--listen", "ws://127.0.0.1:0", .. allow]);
-            Assert.Contains(said, await relaying.LineWithAsync("hosting"), StringComparison.Ordinal);
+            Assert.Contains(said, await relaying.LineWithAsync("storing"), StringComparison.Ordinal);
             relaying.Signal("TERM");
             Assert.Equal(0, await relaying.EndAsync());
         }

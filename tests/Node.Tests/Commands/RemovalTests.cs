@@ -44,14 +44,14 @@ public sealed class RemovalTests
         await Done(bob, "insert", "diary", "0", "for weeks");
         await Done(bob, "join", "diary", "--until-synced");
 
-        Assert.DoesNotContain("nobody could be asked", (await Done(ann, "members", "diary", "remove", person, "--config", patient)).Errors, StringComparison.Ordinal);
+        Assert.DoesNotContain("no peer could be asked", (await Done(ann, "members", "diary", "remove", person, "--config", patient)).Errors, StringComparison.Ordinal);
         Assert.Contains("for weeks", (await Done(ann, "show", "diary")).Output, StringComparison.Ordinal);
         await Done(ann, "create", "set", "alone", "--private");
         await Done(ann, "members", "alone", "add", card);
-        Assert.Contains("nobody could be asked first", (await Done(ann, "members", "alone", "remove", person)).Errors, StringComparison.Ordinal);
+        Assert.Contains("no peer could be asked first", (await Done(ann, "members", "alone", "remove", person)).Errors, StringComparison.Ordinal);
         await Done(ann, "share", "alone", "--write", "--tracker", address);   // a tracker is named, and not dialled
         string link = (await Done(ann, "members", "alone", "--json")).Json.Single(one => one.TryGetProperty("link", out _)).GetProperty("link").GetString()!;
-        Assert.Contains("what its guests had written", (await Done(ann, "members", "alone", "close", link)).Errors, StringComparison.Ordinal);
+        Assert.Contains("changes by its guests", (await Done(ann, "members", "alone", "close", link)).Errors, StringComparison.Ordinal);
     }
 
     [Fact(Timeout = Hang.Test)]

@@ -130,7 +130,7 @@ public sealed class ServeAndJoinTests
         var own = await bob.CreateSetAsync("own");
         var nobody = await bob.HhsAsync("join", "own");
         Assert.Equal(2, nobody.Code);
-        Assert.Contains("nobody could be asked", nobody.Errors);
+        Assert.Contains("there is no peer to ask", nobody.Errors);
         Assert.Equal(2, (await bob.HhsAsync("join", "another")).Code);
     }
 
@@ -139,7 +139,7 @@ public sealed class ServeAndJoinTests
     {
         using var line = new ArrivalLine(new(json: false));
         Assert.Contains("still sending", line.Doing(new(Peers: 1, Unheard: 0, Behind: 1, Waiting: 0, IsUnderWay: true)), StringComparison.Ordinal);
-        Assert.Contains("does not show what it announces", line.Doing(new(Peers: 1, Unheard: 0, Behind: 1, Waiting: 0, IsUnderWay: false)), StringComparison.Ordinal);
+        Assert.Contains("does not send what it announces", line.Doing(new(Peers: 1, Unheard: 0, Behind: 1, Waiting: 0, IsUnderWay: false)), StringComparison.Ordinal);
     }
 
     [Fact(Timeout = Hang.Test)]

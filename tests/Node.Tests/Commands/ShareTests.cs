@@ -38,7 +38,7 @@ public sealed class ShareTests
         Assert.True(shared.Code == 0, shared.Errors);
         Assert.Matches(@"^hhs:[\w-]+\r?\n\z", shared.Output);
         Assert.Contains("▄▄▄▄▄", shared.Errors);
-        Assert.Contains("can fetch the object", shared.Errors);
+        Assert.Contains("can download the object", shared.Errors);
         var plain = await data.HhsAsync("share", "s", "--peer", peer, "--no-qr");
         Assert.DoesNotContain("▄", plain.Output + plain.Errors);
     }

@@ -19,8 +19,8 @@ public sealed class ShownThenChangedTests
         var second = Assert.Single((await ann.HhsAsync("conflicts", "title", "--json")).Json).GetProperty("candidates")[1];
 
         await CarryAsync(cid, ann);
-        await Fails(ann, ExitCode.Refused, "the candidates have changed", "resolve", "title", "2");
-        await Fails(ann, ExitCode.BadInput, "the entry of no candidate", "resolve", "title", "AAAAAAAAAAAA");
+        await Fails(ann, ExitCode.Refused, "the conflicting values have changed", "resolve", "title", "2");
+        await Fails(ann, ExitCode.BadInput, "not the entry of a conflicting value", "resolve", "title", "AAAAAAAAAAAA");
         await Do(ann, "resolve", "title", second.GetProperty("entry").GetString()!);
         Assert.Equal(second.GetProperty("value").GetString(), (await Show(ann, "title")).GetProperty("value").GetString());
     }

@@ -121,10 +121,10 @@ public sealed class TablesTests
         await Says("'sslmod=x' is no option", "tables", "add", "people", "--to", "postgresql://127.0.0.1/shop?sslmod=x");
         await Says("people has key, name", "query", "select nme from people");
         await Says("select * from people", "query", "people");
-        await Says("into quotes", "query", "select", "*", "form", "people");
-        await Says("asks nothing", "query", "");
+        await Says("in quotes", "query", "select", "*", "form", "people");
+        await Says("is not a query", "query", "");
         await Says("only reads", "query", "delete from people");
-        await Says("another question", "query", "select 1; select * from people");
+        await Says("a second query", "query", "select 1; select * from people");
         await Says("malformed JSON", "query", "select json(value) from (select '[1]' as value union all select 'x')");
         Assert.Contains("Ann", (await folder.HhsAsync("query", "select", "name", "from", "people")).Output, StringComparison.Ordinal);
 

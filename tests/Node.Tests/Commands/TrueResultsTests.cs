@@ -52,7 +52,7 @@ public sealed class TrueResultsTests
         await FailsAsync(data, 1, "not a capability object", "offer", "notes", "--holders", "notes", "--capability", "read");
         Assert.Contains("everyone", (await Done(data, "offer", "notes")).Output, StringComparison.Ordinal);
         var mistyped = await Done(data, "offer", "notes", "--holders", "team", "--capability", "raed");
-        Assert.Contains("no capability 'raed'", mistyped.Errors, StringComparison.Ordinal);
+        Assert.Contains("no permission 'raed'", mistyped.Errors, StringComparison.Ordinal);
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -61,7 +61,7 @@ public sealed class TrueResultsTests
         using var data = new DataFolder();
         await Done(data, "create", "counter", "stock", "--seed", "one");
         await Done(data, "inc", "stock", "5");
-        await FailsAsync(data, 2, "the object itself", "create", "counter", "copy", "--from", "stock", "--seed", "one");
+        await FailsAsync(data, 2, "the id of the source", "create", "counter", "copy", "--from", "stock", "--seed", "one");
         for (int i = 0; i < 2; i++) await Done(data, "create", "counter", "copy", "--from", "stock", "--seed", "two");
         Assert.Equal(("5", "5"), (await OfAsync(data, "value", "show", "stock"), await OfAsync(data, "value", "show", "copy")));
         await Done(data, "inc", "stock");

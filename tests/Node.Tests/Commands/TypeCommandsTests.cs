@@ -40,7 +40,7 @@ public sealed class TypeCommandsTests
         await Do(data, "insert", "todo", "0", "a", "b", "c");
         await Do(data, "move", "todo", "2", "0");
         Assert.Equal(["c", "a", "b"], (await Show(data, "todo")).GetProperty("items").EnumerateArray().Select(i => i.GetString()));
-        await Fails(data, ExitCode.BadInput, "no such part", "move", "todo", "3", "0");
+        await Fails(data, ExitCode.BadInput, "no such range", "move", "todo", "3", "0");
         await Do(data, "create", "register", "title", "--initial", "draft");
         await Do(data, "clear", "title");
         await Fails(data, ExitCode.BadInput, "is for a register", "clear", "todo");
@@ -107,7 +107,7 @@ public sealed class TypeCommandsTests
         await Do(data, "delete", "notes", "0", "6");
         Assert.Equal("world!", (await Show(data, "notes")).GetProperty("text").GetString());
         await Fails(data, ExitCode.BadInput, "no index 7", "insert", "notes", "7", "x");
-        await Fails(data, ExitCode.BadInput, "no such part", "delete", "notes", "5", "2");
+        await Fails(data, ExitCode.BadInput, "no such range", "delete", "notes", "5", "2");
 
         await Do(data, "create", "list", "todo");
         await Do(data, "insert", "todo", "0", "a", "c");

@@ -13,13 +13,13 @@ internal static class ArchiveCommands
     public static async Task<int> ImportAsync(ParseResult parsed, CommandContext context, string path, Option[] unfit, CancellationToken cancel)
     {
         if (unfit is [var option, ..])
-            throw CommandException.BadInput($"{Path.GetFileName(path)} is an archive, which has its objects with their names: leave {option.Name} out");
+            throw CommandException.BadInput($"{Path.GetFileName(path)} is an archive, which names its own objects: leave {option.Name} out");
         await using var node = await context.StartOfflineAsync();
         var report = await node.ImportArchiveAsync(path, Caller.Progress<long>(parsed, "entries"), cancel);
         foreach (var o in report.Objects) Tell(context.Report, o, $"{o.New} new entries of {o.Entries}");
         if (report.Stopped is not { } cause) return ExitCode.Ok;
         var (code, message) = cause is InvalidDataException ? (ExitCode.Failed, cause.Message) : Failure.Of(cause);
-        throw new CommandException(code, $"{message}. What is listed is stored; the same archive again, or a better copy, adds what is missing");
+        throw new CommandException(code, $"{message}. The listed entries are stored. Import the archive again, or an intact copy, to add the rest");
     }
 
     public static async Task<int> ExportAsync(ParseResult parsed, CommandContext context, string path, IReadOnlyList<string> objects, CancellationToken cancel)

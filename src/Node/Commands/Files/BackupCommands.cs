@@ -14,17 +14,17 @@ internal static class BackupCommands
 {
     public static Command Backup()
     {
-        var file = new Argument<string>("FILE") { Description = "The copy: a file that is not there yet", CustomParser = Paths.Parse! };
-        var command = new Command("backup", "Copy the store into one file, also while a node uses it") { file };
+        var file = new Argument<string>("FILE") { Description = "The backup: a file that does not exist yet", CustomParser = Paths.Parse! };
+        var command = new Command("backup", "Back up the store into one file, also while a node runs") { file };
         command.SetAction((parsed, cancel) => Task.Run(() => Backup(new(parsed), Path.GetFullPath(parsed.GetValue(file)!), cancel)));
         return command;
     }
 
     public static Command Restore()
     {
-        var file = new Argument<string>("FILE") { Description = "What 'hhs backup' made, or another copy of a store", CustomParser = Paths.Parse! };
-        var replace = new Option<bool>("--replace") { Description = "Take the place of the store that is there, which is kept beside it" };
-        var command = new Command("restore", "Put a copy of the store back") { file, replace };
+        var file = new Argument<string>("FILE") { Description = "A file of 'hhs backup', or another copy of a store", CustomParser = Paths.Parse! };
+        var replace = new Option<bool>("--replace") { Description = "Replace the existing store. The old one is kept beside it" };
+        var command = new Command("restore", "Restore the store from a backup") { file, replace };
         command.SetAction((parsed, _) => RestoreAsync(new(parsed), Path.GetFullPath(parsed.GetValue(file)!), parsed.GetValue(replace)));
         return command;
     }
@@ -52,13 +52,13 @@ internal static class BackupCommands
         DataFolder.Prepare(context.DataDirectory);
         using var turn = await StoreTurn.TakeAsync(context.DataDirectory);
         if (File.Exists(store) && !replace)
-            throw CommandException.BadInput($"there is a store in {context.DataDirectory} already: add --replace to keep it aside and put {file} in its place");
+            throw CommandException.BadInput($"there is a store in {context.DataDirectory} already: add --replace to move it aside and restore {file}");
         var (report, replaced) = SqliteBackup.Restore(file, store, said => Warn(context, said));
         string identity = IdentityFile.PathOf(context.Settings)!;
         bool known = File.Exists(identity);
         context.Report.Write(
             () => new JsonObject { ["store"] = store, ["objects"] = report.Objects, ["entries"] = report.Entries, ["replaced"] = replaced, ["identity"] = known ? identity : null },
-            () => $"{Told(report)} are in {store}.{(replaced is null ? "" : $" The store that was there is now {replaced}.")}{(known ? "" : $" There is no {identity}: put yours there, or the next command makes a new one.")} Sync before you write or seal: peers have what came after the copy.");
+            () => $"{Told(report)} are in {store}.{(replaced is null ? "" : $" The store that was there is now {replaced}.")}{(known ? "" : $" There is no {identity}: put yours there, or the next command makes a new one.")} Sync before you write or seal: peers have the changes since the backup.");
         if (report.HasWholePhrase) Warn(context, $"{file} is of an older release, and has your recovery phrase. Make a new backup, and delete that file");
         if (report.IsPhraseUnwritten) WarnOfPhrase(context);
         return ExitCode.Ok;
@@ -74,7 +74,7 @@ internal static class BackupCommands
 
     private static string StoreOf(CommandContext context) => context.Settings.Journal.Provider == JournalProvider.Sqlite
         ? Path.Combine(context.DataDirectory, JournalStore.FileName)
-        : throw CommandException.BadInput("this is for the store in the data folder: back up a database by its own means");
+        : throw CommandException.BadInput("this command is for the SQLite store in the data folder: back up a database with its own tools");
 
     private static string Told(SqliteBackup.Report report) =>
         string.Create(CultureInfo.InvariantCulture, $"{report.Entries} entries of {report.Objects} objects");

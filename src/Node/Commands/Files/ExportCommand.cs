@@ -12,23 +12,23 @@ internal static class ExportCommand
     public static Command Make()
     {
         var objects = new Argument<string[]>("OBJECT") { Description = "Name, id, or the first 6 or more characters of an id; several for an archive", Arity = ArgumentArity.OneOrMore };
-        var to = new Option<string?>("--to") { Description = "The file; standard output without it", HelpName = "FILE", CustomParser = Paths.Parse };
-        var archive = new Option<string?>("--archive") { Description = "Write the objects with their whole logs, and what they refer to, into this file: 'hhs import' takes it in another store", HelpName = "FILE", CustomParser = Paths.Parse };
-        var format = ImportCommand.Choice<FileFormat>("--format", "What is written, where the file's name does not tell; default csv");
-        var separator = ImportCommand.SeparatorOption("What stands between the cells of a line");
-        var mark = ImportCommand.Choice<DecimalMark>("--decimal", "What stands before the decimals of a number: a comma for spreadsheets that use it");
-        var command = new PreparedCommand("export", "Write the rows of a map, set, log or list as CSV, TSV or JSON, a text as it is, or objects as an archive", (_, arguments, _) => Task.FromResult(Caller.Add(arguments))) { objects, to, archive, format, separator, mark };
+        var to = new Option<string?>("--to") { Description = "The file to write. Default: standard output", HelpName = "FILE", CustomParser = Paths.Parse };
+        var archive = new Option<string?>("--archive") { Description = "Write the objects with their full history into this file, for 'hhs import'. It includes the objects that they refer to", HelpName = "FILE", CustomParser = Paths.Parse };
+        var format = ImportCommand.Choice<FileFormat>("--format", "The format, if the file's name does not tell. Default: csv");
+        var separator = ImportCommand.SeparatorOption("Separator between cells");
+        var mark = ImportCommand.Choice<DecimalMark>("--decimal", "Decimal mark of numbers. Some spreadsheets need a comma");
+        var command = new PreparedCommand("export", "Export an object as CSV, TSV, JSON or text, or objects as an archive", (_, arguments, _) => Task.FromResult(Caller.Add(arguments))) { objects, to, archive, format, separator, mark };
         Caller.AddTo(command);
         command.SetAction((parsed, cancel) =>
         {
             string[] named = parsed.GetValue(objects)!;
-            if (parsed.GetValue(archive) == "-") throw CommandException.BadInput("an archive does not go to standard output: name a file");
+            if (parsed.GetValue(archive) == "-") throw CommandException.BadInput("an archive cannot be written to standard output: name a file");
             if (parsed.GetValue(archive) is { } whole) return ArchiveCommands.ExportAsync(parsed, new(parsed), Caller.PathOf(parsed, whole), named, cancel);
             if (named.Length > 1) throw CommandException.BadInput("one object makes one table: name one, or use --archive FILE");
             var options = new ExportOptions { Format = parsed.GetValue(format), Separator = parsed.GetValue(separator), Decimal = parsed.GetValue(mark) ?? DecimalMark.Point };
             string? path = parsed.GetValue(to) is { } file and not ("-" or "/dev/stdout") ? Caller.PathOf(parsed, file) : null;
             if (options.Format == FileFormat.Xlsx || (options.Format is null && path?.EndsWith(".xlsx", StringComparison.OrdinalIgnoreCase) == true))
-                throw CommandException.BadInput("workbooks are only read: write a .csv, which spreadsheets open");
+                throw CommandException.BadInput("workbooks can only be imported: write a .csv, which spreadsheets open");
             return RunAsync(new(parsed), named[0], path, options, cancel);
         });
         return command;

@@ -13,27 +13,27 @@ namespace Hhs.Node.Commands.Files;
 internal static class ImportCommand
 {
     private static readonly Argument<string> FileName = new("FILE") { Description = "CSV, TSV, JSON, JSON Lines, .xlsx, or an archive of 'hhs export --archive'; - for standard input", CustomParser = Paths.Parse! };
-    private static readonly Option<string?> Into = new("--into") { Description = "The map, set or log that takes the rows. Without it, the map that is called like the file, which is made if there is none", HelpName = "OBJECT" };
-    private static readonly Option<bool> DryRun = new("--dry-run") { Description = "Show what would be made, and write nothing" };
+    private static readonly Option<string?> Into = new("--into") { Description = "The map, set or log that gets the rows. Default: the map named like the file, which is created if needed", HelpName = "OBJECT" };
+    private static readonly Option<bool> DryRun = new("--dry-run") { Description = "Show what would be imported, and write nothing" };
 
-    private static readonly Option<string?> Key = new("--key") { Description = "Column that tells the items of a map apart. Without it, 'key' or 'id'", HelpName = "COLUMN" };
-    private static readonly Option<FileFormat?> Format = Choice<FileFormat>("--format", "What kind of file it is, where its name and content do not tell");
+    private static readonly Option<string?> Key = new("--key") { Description = "Column with the key of each item of a map. Default: 'key' or 'id'", HelpName = "COLUMN" };
+    private static readonly Option<FileFormat?> Format = Choice<FileFormat>("--format", "The format, if the file's name and content do not tell");
     private static readonly Option<string?> Encoding = new("--encoding") { Description = "Encoding of a text that is not UTF-8, such as windows-1252", HelpName = "NAME" };
-    private static readonly Option<char?> Separator = SeparatorOption("What stands between the cells of a line");
-    private static readonly Option<DecimalMark?> Decimal = Choice<DecimalMark>("--decimal", "What stands before the decimals of a number");
-    private static readonly Option<DateOrder?> Dates = Choice<DateOrder>("--dates", "The order in dates such as 01/02/2024");
-    private static readonly Option<string[]> Text = new("--text") { Description = "A column that has texts, whatever they look like; repeat for more", HelpName = "COLUMN", DefaultValueFactory = _ => [] };
+    private static readonly Option<char?> Separator = SeparatorOption("Separator between cells");
+    private static readonly Option<DecimalMark?> Decimal = Choice<DecimalMark>("--decimal", "Decimal mark of numbers");
+    private static readonly Option<DateOrder?> Dates = Choice<DateOrder>("--dates", "Order of day and month in dates such as 01/02/2024");
+    private static readonly Option<string[]> Text = new("--text") { Description = "A column to import as text, whatever it looks like; repeat for more", HelpName = "COLUMN", DefaultValueFactory = _ => [] };
     private static readonly Option<string[]> Number = new("--number")
     {
-        Description = "A column that has numbers, whose currency or other unit is left out; repeat for more", HelpName = "COLUMN", DefaultValueFactory = _ => [],
+        Description = "A column to import as numbers, without a currency or other unit; repeat for more", HelpName = "COLUMN", DefaultValueFactory = _ => [],
     };
-    private static readonly Option<int?> Header = new("--header") { Description = "Line that has the columns' names; 0 for none", HelpName = "LINE", CustomParser = Numbers.Optional("--header", "1 or 0", 0, int.MaxValue) };
+    private static readonly Option<int?> Header = new("--header") { Description = "Line with the column names; 0 for none", HelpName = "LINE", CustomParser = Numbers.Optional("--header", "1 or 0", 0, int.MaxValue) };
     private static readonly Option<string?> Sheet = new("--sheet") { Description = "Sheet of a workbook", HelpName = "NAME" };
-    private static readonly Option<string?> Name = new("--import") { Description = "Name of this import into a log, any text: what an earlier one with the same name has stored is not made again. Without it, the file's name", HelpName = "NAME" };
+    private static readonly Option<string?> Name = new("--import") { Description = "Any name for this import into a log. A later run with the same name skips what is stored already. Default: the file's name", HelpName = "NAME" };
 
     public static Command Make()
     {
-        var command = new PreparedCommand("import", "Put the rows of a file into a map, set or log, or the objects of an archive into the store", PrepareAsync)
+        var command = new PreparedCommand("import", "Import CSV, JSON or Excel into a map, set or log, or an archive into the store", PrepareAsync)
         {
             FileName, Into, Key, DryRun, Format, Encoding, Separator, Decimal, Dates, Text, Number, Header, Sheet, Name,
         };
@@ -100,7 +100,7 @@ internal static class ImportCommand
         {
             var (code, message) = Failure.Of(stopped.InnerException!);
             var done = stopped.Report;
-            throw new CommandException(code, FormattableString.Invariant($"{message.TrimEnd('.')}. Stored before that: {ImportTold.Count(done.Added + done.Changed, What(target))}{(done.Line == 0 ? "" : $", up to line {done.Line}")}. To go on without making anything twice, repeat the command"));
+            throw new CommandException(code, FormattableString.Invariant($"{message.TrimEnd('.')}. Stored before that: {ImportTold.Count(done.Added + done.Changed, What(target))}{(done.Line == 0 ? "" : $", up to line {done.Line}")}. To resume without duplicates, repeat the command"));
         }
     }
 

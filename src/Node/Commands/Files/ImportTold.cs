@@ -22,16 +22,16 @@ internal static class ImportTold
         }
         foreach (string note in report.Notes) Failure.Warn(Console.Error, json: false, Report.Visible(note));
         foreach (var (line, why) in report.Problems.Take(ProblemsMax))
-            Failure.Warn(Console.Error, json: false, string.Create(CultureInfo.InvariantCulture, $"line {line} is not taken: {Report.Visible(why)}"));
+            Failure.Warn(Console.Error, json: false, string.Create(CultureInfo.InvariantCulture, $"line {line} is not imported: {Report.Visible(why)}"));
         if (report.NotTaken > ProblemsMax)
-            Failure.Warn(Console.Error, json: false, string.Create(CultureInfo.InvariantCulture, $"{report.NotTaken - ProblemsMax} more lines are not taken; --json lists the first hundred"));
+            Failure.Warn(Console.Error, json: false, string.Create(CultureInfo.InvariantCulture, $"{report.NotTaken - ProblemsMax} more lines are not imported; --json lists the first hundred"));
         if (dryRun)
         {
-            if (report.Columns.Count > 0) output.Table(["column", "taken for"], [.. report.Columns.Select(c => (string[])[Report.Visible(c.Name), c.Kind])]);
+            if (report.Columns.Count > 0) output.Table(["column", "imported as"], [.. report.Columns.Select(c => (string[])[Report.Visible(c.Name), c.Kind])]);
             foreach (var row in report.First) Console.Out.WriteLine(Values.Text(row));
         }
-        string notTaken = report.NotTaken == 0 ? "" : string.Create(CultureInfo.InvariantCulture, $", {report.NotTaken} not taken");
-        Console.Out.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{name}: {Count(report.Added, what)} {(dryRun ? "would be " : "")}added, {report.Changed} changed, {report.Unchanged} as they were{notTaken}"));
+        string notTaken = report.NotTaken == 0 ? "" : string.Create(CultureInfo.InvariantCulture, $", {report.NotTaken} not imported");
+        Console.Out.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{name}: {Count(report.Added, what)} {(dryRun ? "would be " : "")}added, {report.Changed} changed, {report.Unchanged} unchanged{notTaken}"));
     }
 
     /// <summary>A number of things, also of one.</summary>

@@ -13,7 +13,7 @@ internal static class TablesCommand
 {
     public static Command Make()
     {
-        var command = new Command("tables", "Show which objects are tables of SQLite files, and bring them up to date");
+        var command = new Command("tables", "List the live SQL tables of your objects, and update them");
         command.SetAction((parsed, cancel) => ShowAsync(new(parsed), cancel));
 
         command.Subcommands.Add(Add());
@@ -31,23 +31,23 @@ internal static class TablesCommand
         };
         var to = new Option<string?>("--to")
         {
-            Description = "The SQLite file, made if there is none; or a PostgreSQL database: postgresql://USER@HOST/DATABASE",
+            Description = "The SQLite file, which is created if needed; or a PostgreSQL database: postgresql://USER@HOST/DATABASE",
             HelpName = "FILE", Required = true, CustomParser = Paths.Parse,
         };
         var isSure = new Option<bool>("--yes")
         {
-            Description = "Also of a private object, whose table anybody reads who can read the file. Also where edits wait for another node",
+            Description = "Confirm: also for a private object, whose table is not encrypted. Also if edits wait for another node",
         };
         var writes = new Option<bool>("--write")
         {
-            Description = "Write to the objects what any program writes to the tables: row by row, and in a space each transaction as a whole",
+            Description = "Write edits of the tables back to the objects: row by row, or in a space transaction by transaction",
         };
         var refers = new Option<string[]>("--refers")
         {
-            Description = "A column with the keys of another table's rows; hhs_dangling lists those that lead nowhere. Repeat for more",
+            Description = "A column with keys of another table's rows; hhs_dangling lists the keys without a row. Repeat for more",
             HelpName = "TABLE.COLUMN=TABLE", DefaultValueFactory = _ => [],
         };
-        var command = new PreparedCommand("add", "Have a file show objects as tables, which 'hhs serve' keeps current", Prepare)
+        var command = new PreparedCommand("add", "Mirror objects as live tables in SQLite or PostgreSQL, which 'hhs serve' keeps up to date", Prepare)
         {
             objects, to, writes, refers, isSure,
         };
@@ -71,7 +71,7 @@ internal static class TablesCommand
         {
             Description = "The SQLite file, or the address of PostgreSQL", HelpName = "FILE", Required = true, CustomParser = Paths.Parse,
         };
-        var command = new PreparedCommand("drop", "Take a table out of a file; its object stays", Prepare) { table, from };
+        var command = new PreparedCommand("drop", "Remove a table from a database. Its object stays", Prepare) { table, from };
         return Doing(command, (parsed, cancel) =>
         {
             string path = TargetOf(parsed, parsed.GetValue(from)!), name = parsed.GetValue(table)!;
@@ -84,7 +84,7 @@ internal static class TablesCommand
                 }
                 catch (HhsException away) when (files.Forget(path, name))
                 {
-                    return $"{name} is kept current no more. Its table could not be taken away: {away.Message}";
+                    return $"{name} is kept current no more. Its table could not be removed: {away.Message}";
                 }
             });
         });
@@ -93,7 +93,7 @@ internal static class TablesCommand
     private static PreparedCommand Rebuild()
     {
         var file = new Argument<string>("FILE") { Description = "The SQLite file, or the address of PostgreSQL", CustomParser = Paths.Parse! };
-        var command = new PreparedCommand("rebuild", "Fill the tables of a file anew, with columns for all that their objects have by now", Prepare) { file };
+        var command = new PreparedCommand("rebuild", "Refill the tables of a database, with a column for each property that their objects have now", Prepare) { file };
         return Doing(command, (parsed, cancel) =>
         {
             string path = TargetOf(parsed, parsed.GetValue(file)!);
@@ -109,8 +109,8 @@ internal static class TablesCommand
     private static PreparedCommand Check()
     {
         var file = new Argument<string>("FILE") { Description = "The SQLite file, or the address of PostgreSQL", CustomParser = Paths.Parse! };
-        var repair = new Option<bool>("--repair") { Description = "Put right the rows that differ" };
-        var command = new PreparedCommand("check", "Compare each row of a file's tables with its object", Prepare) { file, repair };
+        var repair = new Option<bool>("--repair") { Description = "Repair the rows that differ" };
+        var command = new PreparedCommand("check", "Compare each row of a database's tables with its object", Prepare) { file, repair };
         return Doing(command, (parsed, cancel) =>
         {
             string path = TargetOf(parsed, parsed.GetValue(file)!), shown = PostgresAddress.Shown(path);
@@ -121,7 +121,7 @@ internal static class TablesCommand
                 if (differ.Count == 0) return $"{shown} shows what its objects hold";
                 string rows = string.Join(", ", differ.Select(table => $"{table.Table} ({table.Rows})"));
                 return isRepaired ? $"rows that were put right: {rows}"
-                    : throw new CommandException(ExitCode.Failed, $"rows of {shown} that are not as their objects: {rows}. --repair puts them right");
+                    : throw new CommandException(ExitCode.Failed, $"rows of {shown} that differ from their objects: {rows}. --repair repairs them");
             });
         });
     }
@@ -142,7 +142,7 @@ internal static class TablesCommand
                 rows.Add([PostgresAddress.Shown(path), table.Name, name.Length > 0 ? name : table.Object.ToString(), Standing(table)]);
             }
         }
-        if (!context.Report.Json) context.Report.Table(["file", "table", "object", "is"], rows);
+        if (!context.Report.Json) context.Report.Table(["file", "table", "object", "state"], rows);
         return ExitCode.Ok;
     }
 
@@ -158,7 +158,7 @@ internal static class TablesCommand
 
     private static (string Table, string Column, string Target) Read(string reference) =>
         reference.Split('=') is [var from, { Length: > 0 } target] && from.LastIndexOf('.') is > 0 and var dot && dot < from.Length - 1
-            ? (from[..dot], from[(dot + 1)..], target) : throw CommandException.BadInput($"--refers '{reference}': say it as orders.person=people");
+            ? (from[..dot], from[(dot + 1)..], target) : throw CommandException.BadInput($"--refers '{reference}': expected TABLE.COLUMN=TABLE, such as orders.person=people");
 
     private static async Task<int> AddAsync(ParseResult parsed, string path, string[] objects, bool isWritten,
         (string Table, string Column, string Target)[] refers, bool isSure, CancellationToken cancel)
@@ -173,7 +173,7 @@ internal static class TablesCommand
             if (!isSure && id is { } found && (await (await node.OpenAsync(found, cancel)).StatusAsync(cancel)).IsPrivate)
             {
                 throw CommandException.BadInput($"'{name}' is private, and anybody who can read {PostgresAddress.Shown(path)} would read its table: "
-                    + "add --yes if that is meant, or ask with 'hhs query', which writes nothing to the disk");
+                    + "add --yes if you want that, or use 'hhs query', which writes nothing to the disk");
             }
         }
         await using var files = KeptFiles.Of(node);
@@ -228,7 +228,7 @@ internal static class TablesCommand
         await using var node = await context.OpenOfflineAsync();
         await using var files = KeptFiles.Of(node);
         if (!files.Paths.Contains(path))
-            throw CommandException.NotFound($"{PostgresAddress.Shown(path)} has no tables of hhs: 'hhs tables' shows which files have");
+            throw CommandException.NotFound($"{PostgresAddress.Shown(path)} has no tables of hhs: 'hhs tables' lists the databases that have some");
         try
         {
             string done = await work(files);

@@ -13,8 +13,8 @@ internal static class ActorsCommand
     public static Command Make()
     {
         var path = new Argument<string>("PATH") { Description = "Where to begin: an actor such as mesh or objects, or an object's name or id", DefaultValueFactory = _ => "" };
-        var most = new Option<int>("--most") { Description = "How many children of each actor are shown; the others are counted", HelpName = "N", DefaultValueFactory = _ => 20, CustomParser = Numbers.Parser("--most", "20", 0, 100_000) };
-        var command = new Command("actors", "Show the actors of the running node: what each does, and what waits for it") { path, most };
+        var most = new Option<int>("--most") { Description = "How many children of each actor to show; the others are counted", HelpName = "N", DefaultValueFactory = _ => 20, CustomParser = Numbers.Parser("--most", "20", 0, 100_000) };
+        var command = new Command("actors", "Show the actors of the running node, with their states and mailboxes") { path, most };
         command.SetAction(async (parsed, _) =>
         {
             var context = new CommandContext(parsed);
@@ -41,6 +41,6 @@ internal static class ActorsCommand
         }
         // A node of a cluster has its registry below what finds the other nodes' objects.
         return node.Actors($"objects/{name}", most) ?? node.Actors($"objects/registry/{name}", most)
-            ?? throw CommandException.NotFound($"object {path} has no actor here: it sleeps, or is at another node of the cluster, until somebody uses it here");
+            ?? throw CommandException.NotFound($"object {path} has no actor here: it is unloaded (passivated), or on another node of the cluster");
     }
 }

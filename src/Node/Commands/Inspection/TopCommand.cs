@@ -12,7 +12,7 @@ namespace Hhs.Node.Commands.Inspection;
 /// <remarks>The node measures and answers one look; this process, which has the terminal, asks again and draws.</remarks>
 internal static class TopCommand
 {
-    private static readonly Option<bool> Once = new("--once") { Description = "Look once, for a second, and end; so it is without a terminal, too" };
+    private static readonly Option<bool> Once = new("--once") { Description = "Measure for one second, print and exit. This is the default without a terminal" };
 
     public static Command Make()
     {
@@ -21,7 +21,7 @@ internal static class TopCommand
         {
             var context = new CommandContext(parsed);
             if (CommandIo.Current is { } io) Show(context.Report, await TopSample.TakeAsync(io.Node, cancel));
-            else if (IsLive(parsed) && ControlClient.IsServed(context.DataDirectory)) await AnsiConsole.Live(new Text("Looking at the node for a second")).StartAsync(live => RefreshAsync(context, live, cancel));
+            else if (IsLive(parsed) && ControlClient.IsServed(context.DataDirectory)) await AnsiConsole.Live(new Text("Measuring for a second")).StartAsync(live => RefreshAsync(context, live, cancel));
             else throw await context.NoNodeAsync();
             return ExitCode.Ok;
         });
@@ -81,7 +81,7 @@ internal static class TopCommand
 
     private static string[] Summary(TopSample s) =>
     [
-        $"{Count(s.SessionCount, "session")}, {Count(s.ObjectCount, "object")} ({s.Awake} awake), {s.Entries} entries",
+        $"{Count(s.SessionCount, "session")}, {Count(s.ObjectCount, "object")} ({s.Awake} loaded), {s.Entries} entries",
         $"{Number(s.EntriesPerSecond)} entries/s in {Number(s.CommitsPerSecond)} commits/s{(s.CommitMs is { } ms ? $" of {Number(ms)} ms" : "")}, "
             + $"{Sizes.Text(s.ReceivedPerSecond)}/s in, {Sizes.Text(s.SentPerSecond)}/s out",
     ];

@@ -15,8 +15,8 @@ internal static class VerifyCommand
     public static Command Make()
     {
         var forget = new Option<bool>("--forget") { Description = "Empty the quarantine afterwards" };
-        var salvage = new Option<string?>("--salvage") { Description = "Copy what can still be read of a corrupt store into a new one in this folder", HelpName = "FOLDER", CustomParser = Paths.Parse };
-        var command = new Command("verify", "Check every stored entry again; list what is damaged") { forget, salvage };
+        var salvage = new Option<string?>("--salvage") { Description = "Copy the readable entries of a corrupt store into a new store in this folder", HelpName = "FOLDER", CustomParser = Paths.Parse };
+        var command = new Command("verify", "Check every stored entry again, and list the damaged ones") { forget, salvage };
         command.SetAction((parsed, cancel) => parsed.GetValue(salvage) is { } folder
             ? Task.FromResult(Salvage(new(parsed), folder))
             : RunAsync(new(parsed), parsed.GetValue(forget), cancel));
@@ -27,7 +27,7 @@ internal static class VerifyCommand
     private static int Salvage(CommandContext context, string folder)
     {
         if (context.Settings.Journal.Provider != JournalProvider.Sqlite)
-            throw CommandException.BadInput("--salvage is for a corrupt SQLite file; restore a database by its own means");
+            throw CommandException.BadInput("--salvage is for a corrupt SQLite file: restore a database with its own tools");
         if (!context.HasStore) throw CommandException.NotFound($"there is no store in {context.DataDirectory}: give its folder with --data");
         Directory.CreateDirectory(folder);
         string fresh = Path.Combine(folder, NodeActor.StoreName);

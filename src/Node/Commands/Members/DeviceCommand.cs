@@ -16,11 +16,11 @@ internal static class DeviceCommand
     {
         var peer = new Option<string[]>("--peer")
         {
-            Description = "A relay, or another device of yours, to fetch your private objects from; repeat for more",
+            Description = "A sync server, or another device of yours, that has your private objects; repeat for more",
             HelpName = "KEYID@ws://HOST:PORT", DefaultValueFactory = _ => [],
         };
         var tracker = Trackers.Option();
-        var add = new Command("add", "Have this device be yours: asks for your 24 words, and brings back all your private objects") { peer, tracker };
+        var add = new Command("add", "Make this one of your devices: asks for your recovery phrase, and restores your private objects") { peer, tracker };
         var tls = new TlsOptions(add, listens: false);
         add.SetAction((parsed, cancel) =>
         {
@@ -33,7 +33,7 @@ internal static class DeviceCommand
             }, cancel);
         });
 
-        var command = new Command("device", "List your devices, bring your private objects to this one, or remove a lost one")
+        var command = new Command("device", "List your devices, add this one, or revoke a lost one")
         {
             add, DeviceRemoveCommand.Make(), DeviceList.Name(),
         };
@@ -48,7 +48,7 @@ internal static class DeviceCommand
         {
             await using var stored = await context.StartStoredAsync();
             if ((await TellAsync(context.Report, stored, stored.Devices.AddAsync(words))).Count == 0)
-                context.Report.Write(() => new JsonObject { ["done"] = Nothing }, () => $"{Nothing}: --peer fetches them from a relay, or from another device");
+                context.Report.Write(() => new JsonObject { ["done"] = Nothing }, () => $"{Nothing}: --peer downloads them from a sync server, or from another device");
             return ExitCode.Ok;
         }
         // Peers and trackers are named once somebody listens to what becomes of them.
@@ -77,8 +77,8 @@ internal static class DeviceCommand
     }
 
     private static CommandException Nobody(HhsNode node, PeerTrouble trouble, SearchTime time) => time.WasConnected || trouble.Declined
-        ? CommandException.NotFound("nobody there knows of your private objects: give the --peer that another device of yours was connected to. "
-            + $"A relay that serves some keys alone has to be started with --allow {node.KeyId}, too")
+        ? CommandException.NotFound("no connected peer knows your private objects: give the --peer that another device of yours synced with. "
+            + $"A sync server with an allow list needs --allow {node.KeyId}, too")
         : new(ExitCode.Network, $"no peer could be reached{(trouble.Any is { } why ? $": {why}" : "")}");
 
     // Tells of each object whether this device reads it, or why not.
@@ -93,8 +93,8 @@ internal static class DeviceCommand
             bool reads = why is null && (await (await store.OpenAsync(one.Id)).StatusAsync()).TypeId != SealedType.Id;
             string text = why switch
             {
-                null => reads ? $"this device reads {name}" : $"this device reads {name} once a member is connected who has its key",
-                _ when why == HomeFetch.Nobody => $"not {name}: {why.Value.Detail}. Repeat this when a device that has it is",
+                null => reads ? $"this device reads {name}" : $"this device reads {name} once a user with its key is connected",
+                _ when why == HomeFetch.Nobody => $"not {name}: {why.Value.Detail}. Repeat this when a device that has it is connected",
                 { } refused => $"not {name}: {refused.Detail}",
             };
             report.Write(() => new JsonObject { ["object"] = one.Id.ToString(), ["name"] = name, ["reads"] = reads, ["done"] = text },

@@ -72,7 +72,7 @@ internal static class DeviceList
         var home = await store.Home.ReadAsync();
         var notes = new List<string>();
         if ((await store.Devices.ListAsync()) is [{ IsRemoved: true }, ..])
-            notes.Add("this device was removed. If you have it back, 'hhs device add' lets it in again, by a new key");
+            notes.Add("this device was removed. If you have it back, 'hhs device add' gives it access again, with a new key");
         if (PendingPhrase.In(store.Journal) is not null) notes.Add("the change to a new recovery phrase is not finished: run 'hhs id --new-words' again");
         foreach (var one in await new PhraseChange(store.Host, store.Home).AnnouncedAsync())
             notes.Add($"your device {one.Device} says that you have a new recovery phrase. If so, type it here: 'hhs id --new-words'");

@@ -13,9 +13,9 @@ internal static class DeviceRemoveCommand
     public static Command Make()
     {
         var device = DeviceList.Argument();
-        var yes = new Option<bool>("--yes") { Description = "Do not ask, even if it is the device that you sit at" };
+        var yes = new Option<bool>("--yes") { Description = "Do not ask, even if it is this device" };
         var peer = KnownPeers.Option();
-        var command = new Command("remove", "Have a lost device read nothing that comes: asks for your 24 words") { device, yes, peer };
+        var command = new Command("remove", "Revoke a lost device: it cannot read later changes. Asks for your recovery phrase") { device, yes, peer };
         command.SetAction((parsed, cancel) => RunAsync(new(parsed), parsed.GetValue(device)!, parsed.GetValue(yes), parsed.GetValue(peer)!, cancel));
         return command;
     }
@@ -33,7 +33,7 @@ internal static class DeviceRemoveCommand
         var record = await home.ReadAsync();
         var device = DeviceList.Resolve(record, named);
         if (!isMeant && SameDevice.KeysOf(record, device).Any(new MemberKeys(node.Journal, node.Identity).Has) && (report.Json || !Question.IsYes(IsThis)))
-            throw new CommandException(ExitCode.Refused, "that is the device that you sit at, so nothing was removed. If you mean it, add --yes");
+            throw new CommandException(ExitCode.Refused, "that is the device that you are using, so nothing was removed. If you mean it, add --yes");
 
         var removed = await new DeviceRemoval(node, home, words).RunAsync(device, cancel);
         foreach (var one in removed.Objects) Tell(report, one);
@@ -44,7 +44,7 @@ internal static class DeviceRemoveCommand
         var untaken = await KnownPeers.HandOverAsync(node, [.. removed.Objects.Select(one => one.Object.Id)]);
         if (!isConnected) Failure.Warn(Console.Error, report.Json, Unasked);
         else if (untaken.Count > 0) Failure.Warn(Console.Error, report.Json,
-            $"no peer has heard of the removal in {string.Join(", ", untaken.Select(id => NameOf(home.Fetch.Local(id))))} yet: leave 'hhs serve' running");
+            $"no peer has received the removal in {string.Join(", ", untaken.Select(id => NameOf(home.Fetch.Local(id))))} yet: leave 'hhs serve' running");
         return removed.Objects.Any(one => one.WhyNot is not null) ? ExitCode.Refused : ExitCode.Ok;
     }
 
@@ -52,7 +52,7 @@ internal static class DeviceRemoveCommand
     {
         string name = NameOf(one.Object);
         string text = one.WhyNot is { } why ? $"the device still reads {name}: {why}" : $"the device is removed from {name}";
-        if (one.Closed.Count > 0) text += $". Invitations that were closed: {one.Closed.Count}";
+        if (one.Closed.Count > 0) text += $". Invitations that were revoked: {one.Closed.Count}";
         if (one.Open.Count > 0) text += $". Invitations that are still open: {one.Open.Count}, which 'hhs members {name}' lists";
         report.Write(() => new JsonObject
         {
@@ -64,7 +64,7 @@ internal static class DeviceRemoveCommand
     private static void Tell(Report report, HomeObject elsewhere)
     {
         string name = NameOf(elsewhere);
-        string text = $"{name} is not here: the device still reads it until another device of yours that has it hears of the removal";
+        string text = $"{name} is not here: the device still reads it until another device of yours that has it receives the removal";
         report.Write(() => new JsonObject { ["object"] = elsewhere.Id.ToString(), ["name"] = name, ["reads"] = true, ["done"] = text },
             () => Report.Visible(text));
     }
@@ -76,7 +76,7 @@ internal static class DeviceRemoveCommand
             .Select(field => $"{field.Value.Text("name")} ({field.Key})")];
         string[] objects = [.. written.Where(field => field.Object is not null).Select(field => field.Value.Text("name") ?? field.Kind).Distinct()];
         if (names.Length + objects.Length == 0) return;
-        List<string> said = ["A thief can have changed these, so check them."];
+        List<string> said = ["A thief may have changed these, so check them."];
         if (names.Length > 0) said.Add($"Names that the device gave: {string.Join(", ", names)}.");
         if (objects.Length > 0) said.Add($"Objects that it listed as yours: {string.Join(", ", objects)}.");
         report.Write(() => new JsonObject { ["namesGiven"] = JsonLine.Array(names, name => name), ["objectsNamed"] = JsonLine.Array(objects, name => name) },
@@ -85,8 +85,8 @@ internal static class DeviceRemoveCommand
 
     private static string NameOf(HomeObject one) => one.Name ?? one.Id.ToString();
 
-    private const string IsThis = "That is the device that you sit at. It will read nothing new in your private objects. Remove it?";
+    private const string IsThis = "That is the device that you are using. It will read nothing new in your private objects. Remove it?";
 
-    private const string Unasked = "no peer could be reached. Others write for the device until they hear of the removal, so sync soon. "
-        + "Its changes that are not here yet count no more: 'hhs members OBJECT undo' shows how to bring them back";
+    private const string Unasked = "no peer could be reached. The device can read others' changes until they receive the removal, so sync soon. "
+        + "Its changes that have not arrived here yet are ignored: 'hhs members OBJECT undo' shows how to restore them";
 }

@@ -51,10 +51,10 @@ internal sealed class MemberChanges(CommandContext context, string target)
         }, () => string.Join('\n',
         [
             $"{people.Full(person)} is removed{(removed.Devices.Length == 0 ? "" : $", with {Devices(removed.Devices.Length)}")}",
-            .. closed.Select(link => $"the invitation {link} is closed"),
+            .. closed.Select(link => $"the invitation {link} is revoked"),
             .. open.Select(StillOpen),
         ]));
-        await removal.EndAsync($"what {people.Full(person)} had written and this device has not heard of counts no more: {BringBack(entry)}");
+        await removal.EndAsync($"changes by {people.Full(person)} that had not arrived here yet are ignored: {BringBack(entry)}");
         return ExitCode.Ok;
     }
 
@@ -70,8 +70,8 @@ internal sealed class MemberChanges(CommandContext context, string target)
         string[] guests = [.. (await handle.AllLinksAsync(cancel)).Find(link)!.Guests.Where(guest => members.Member(guest) is not null)];
         context.Report.Write(
             () => new JsonObject { ["done"] = $"{link} is closed", ["entry"] = entry.ToString(), ["guests"] = JsonLine.Array(guests, guest => guest) },
-            () => string.Join('\n', [$"{link} is closed", .. guests.Select(guest => $"{people.Full(KeyId.Parse(guest))} came by it, and stays")]));
-        await removal.EndAsync($"what its guests had written and this device has not heard of counts no more: {BringBack(entry)}");
+            () => string.Join('\n', [$"{link} is revoked", .. guests.Select(guest => $"{people.Full(KeyId.Parse(guest))} joined with it, and stays")]));
+        await removal.EndAsync($"changes by its guests that had not arrived here yet are ignored: {BringBack(entry)}");
         return ExitCode.Ok;
     }
 
@@ -83,7 +83,7 @@ internal sealed class MemberChanges(CommandContext context, string target)
         var handle = await ObjectCommand.OpenAsync(store, target, null);
         var key = (await People.OfAsync(handle)).Parse(who, target);
         var found = (await handle.AllPeopleAsync(cancel)).Anybody(key.ToString())
-            ?? throw new CommandException(ExitCode.Refused, $"{key} is no person of this object, nor a device of one: 'hhs members {target}' shows them");
+            ?? throw new CommandException(ExitCode.Refused, $"{key} is not a user of this object, nor a device of one: 'hhs members {target}' shows them");
         var person = KeyId.Parse(found.Person);
         string given = await OwnNotes.Of(handle).NameAsync(person, name);
         string done = $"{person} is {given} on all your devices";
@@ -92,9 +92,9 @@ internal sealed class MemberChanges(CommandContext context, string target)
     }
 
     private string StillOpen(ObjectLink link) => $"still open: an invitation to {MemberTable.NameOf(link.Right)}, used {link.Used} of {link.Uses}. "
-        + $"'hhs members {target} close {link.Link}' closes it";
+        + $"'hhs members {target} close {link.Link}' revokes it";
 
-    private string BringBack(ContentHash entry) => $"once it is here, 'hhs members {target} undo {entry} --texts' brings it back";
+    private string BringBack(ContentHash entry) => $"once they are here, 'hhs members {target} undo {entry} --texts' restores them";
 
     private static string Devices(int count) => count == 1 ? "1 device" : $"{count} devices";
 }

@@ -24,11 +24,11 @@ internal sealed class MemberTable(Report report, string target, People people, I
         }, () => "");
         if (report.Json) return;
         bool hasNames = members.Any(one => one.Name is not null);
-        report.Table(Row("person", "name", "may", "devices"), [.. members.Select(RowOf)]);
+        report.Table(Row("user", "name", "may", "devices"), [.. members.Select(RowOf)]);
         if (members.Any(one => one.IsShutOut)) Console.Out.WriteLine(
-            $"Who gets nothing new was removed by somebody who may not do that any more: 'hhs members {target} undo' shows by whom, and can undo it.");
-        if (members.Any(one => one.IsExtra)) Console.Out.WriteLine("An invitation has let in more people than it was for, and nobody can tell who was first. "
-            + $"Decide about each who is marked 'extra': 'hhs members {target} add KEYID', or 'remove KEYID'.");
+            $"A user who gets nothing new was removed by somebody who has lost that role. 'hhs members {target} undo' shows by whom, and can undo it.");
+        if (members.Any(one => one.IsExtra)) Console.Out.WriteLine("More people joined with an invitation than it allows, and their order is unknown. "
+            + $"Decide about each user marked 'extra': 'hhs members {target} add KEYID', or 'remove KEYID'.");
 
         string[] RowOf(ObjectMember one) => Row(one.Person.ToString(), people.NameOf(one.Person) ?? "", Marked(one), Devices(one));
 
@@ -45,8 +45,8 @@ internal sealed class MemberTable(Report report, string target, People people, I
             ["name"] = one.Name,
         }, () => "");
         if (report.Json || guests.Count == 0) return;
-        report.Table(["came too late", "to", "devices"], [.. guests.Select(one => (string[])[people.Full(one.Person), RightOf(one), Devices(one)])]);
-        Console.Out.WriteLine("They are out: their invitation was closed elsewhere while they came. Anybody who saw it can be among them. "
+        report.Table(["joined too late", "to", "devices"], [.. guests.Select(one => (string[])[people.Full(one.Person), RightOf(one), Devices(one)])]);
+        Console.Out.WriteLine("They have no access: their invitation was revoked elsewhere while they joined. Anybody who saw it may be among them. "
             + $"Decide about each: 'hhs members {target} add KEYID', or 'remove KEYID'.");
     }
 
@@ -59,7 +59,7 @@ internal sealed class MemberTable(Report report, string target, People people, I
             ["openedBy"] = link.OpenedBy.ToString(), ["ends"] = Ends(link), ["for"] = NoteOf(link)?.For,
         }, () => "");
         if (report.Json || links.Count == 0) return;
-        report.Table(["open link", "lets in to", "used", "ends", "for"], [.. links.Select(RowOf)]);
+        report.Table(["open invitation", "to", "used", "expires", "for"], [.. links.Select(RowOf)]);
 
         string[] RowOf(ObjectLink link) =>
             [link.Link.ToString(), NameOf(link.Right), $"{link.Used} of {link.Uses}", Ends(link) ?? "", NoteOf(link)?.For ?? ""];

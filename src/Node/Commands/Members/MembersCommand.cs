@@ -12,7 +12,7 @@ internal static class MembersCommand
     public static Command Make()
     {
         var target = ObjectCommand.Target();
-        var command = new Command("members", "Show who reads and writes a private object") { target };
+        var command = new Command("members", "List, add or remove the users of a private object") { target };
         command.SetAction((parsed, _) => ShowAsync(new(parsed), parsed.GetValue(target)!));
         foreach (var each in (Command[])[Add(Changes), Remove(Changes), Name(Changes), UndoCommand.Make(target), Close(Changes)]) command.Subcommands.Add(each);
         return command;
@@ -24,12 +24,12 @@ internal static class MembersCommand
     {
         var who = new Argument<string>("CARD or KEYID")
         {
-            Description = "What 'hhs id --card' shows on that device; or the key id of a guest or a former member, or your name for one",
+            Description = "The card that 'hhs id --card' shows on the user's device. For a guest or former user, also the key id or your name for them",
         };
-        var read = new Option<bool>("--read") { Description = "To read alone" };
-        var write = new Option<bool>("--write") { Description = "To write, too. Default, except for a guest who was invited to read" };
-        var manage = new Option<bool>("--manage") { Description = "To let others in and out, too" };
-        var add = new Command("add", "Let somebody read or write") { who, read, write, manage };
+        var read = new Option<bool>("--read") { Description = "As a reader" };
+        var write = new Option<bool>("--write") { Description = "As a writer. This is the default, except for a guest who was invited to read" };
+        var manage = new Option<bool>("--manage") { Description = "As a manager, who may also add and remove users" };
+        var add = new Command("add", "Add a user, who can then read or write") { who, read, write, manage };
         add.SetAction((parsed, cancel) => changes(parsed).AddAsync(parsed.GetValue(who)!, Right(parsed), cancel));
         return add;
 
@@ -41,7 +41,7 @@ internal static class MembersCommand
     private static Command Remove(Func<ParseResult, MemberChanges> changes)
     {
         var (who, peer) = (Person(), KnownPeers.Option());
-        var remove = new Command("remove", "Remove a person, with all devices: they keep what they have read, and get nothing new") { who, peer };
+        var remove = new Command("remove", "Remove a user with all their devices. They keep what was readable before, and get nothing new") { who, peer };
         remove.SetAction((parsed, cancel) => changes(parsed).RemoveAsync(parsed.GetValue(who)!, parsed.GetValue(peer)!, cancel));
         return remove;
     }
@@ -49,21 +49,21 @@ internal static class MembersCommand
     private static Command Name(Func<ParseResult, MemberChanges> changes)
     {
         var (who, name) = (Person(), new Argument<string>("NAME") { Description = "Such as Bob" });
-        var command = new Command("name", "Give a person a name, which only your devices see") { who, name };
+        var command = new Command("name", "Give a user a name, which only your devices see") { who, name };
         command.SetAction((parsed, cancel) => changes(parsed).NameAsync(parsed.GetValue(who)!, parsed.GetValue(name)!, cancel));
         return command;
     }
 
     private static Command Close(Func<ParseResult, MemberChanges> changes)
     {
-        var link = new Argument<string>("KEYID") { Description = "Key id of the link, as 'hhs members OBJECT' shows it" };
+        var link = new Argument<string>("KEYID") { Description = "Key id of the invitation, as 'hhs members OBJECT' shows it" };
         var peer = KnownPeers.Option();
-        var close = new Command("close", "Let nobody in any more by a link that 'hhs share' has made") { link, peer };
+        var close = new Command("close", "Revoke an invitation of 'hhs share': nobody else can join with it") { link, peer };
         close.SetAction((parsed, cancel) => changes(parsed).CloseAsync(parsed.GetValue(link)!, parsed.GetValue(peer)!, cancel));
         return close;
     }
 
-    private static Argument<string> Person() => new("KEYID") { Description = "Key id of the person or of one of their devices, or your name for the person" };
+    private static Argument<string> Person() => new("KEYID") { Description = "Key id of the user or of one of their devices, or your name for the user" };
 
     private static async Task<int> ShowAsync(CommandContext context, string target)
     {

@@ -15,12 +15,12 @@ internal static class UndoCommand
     {
         var what = new Argument<string[]>("KEYID or ENTRY")
         {
-            Description = "Who has made the changes: a person, or one device; or some of them. None shows what there is", Arity = ArgumentArity.ZeroOrMore,
+            Description = "The user or device that made the changes, or single changes. Without it, all changes that can be undone are listed", Arity = ArgumentArity.ZeroOrMore,
         };
-        var yes = new Option<bool>("--yes") { Description = "Do it. Without this, only what would come of it is shown" };
-        var words = new Option<bool>("--words") { Description = "Ask for your 24 words: for what a device had written that was removed by them" };
-        var texts = new Option<bool>("--texts") { Description = "Of a removal's ENTRY: only bring back what the member had written, who stays out" };
-        var command = new Command("undo", "Undo what somebody has changed about the members; shows first what comes back, and what goes")
+        var yes = new Option<bool>("--yes") { Description = "Do it. Without this, you only see a preview" };
+        var words = new Option<bool>("--words") { Description = "Ask for your recovery phrase, to restore the changes of a device that was revoked with it" };
+        var texts = new Option<bool>("--texts") { Description = "With the ENTRY of a removal: restore only what the user wrote. The user stays removed" };
+        var command = new Command("undo", "Undo changes to the list of users. Shows first what is restored and what is lost")
         {
             what, yes, words, texts,
         };
@@ -31,7 +31,7 @@ internal static class UndoCommand
 
     private static async Task<int> RunAsync(CommandContext context, Asked asked, CancellationToken cancel)
     {
-        if (asked.IsForTexts && asked.AsksWords) throw CommandException.BadInput("--texts is for a removed member, --words for a removed device: give one");
+        if (asked.IsForTexts && asked.AsksWords) throw CommandException.BadInput("--texts is for a removed user, --words for a revoked device: give only one");
         var by = asked.AsksWords ? new MemberSecret(PersonInput.ReadWords(context.Report)) : null;
         await using var store = await context.OpenStoredAsync();
         var handle = await ObjectCommand.OpenAsync(store, asked.Target, null);
@@ -50,7 +50,7 @@ internal static class UndoCommand
     }
 
     private static ContentHash IdOf(string text, People people) => ObjectNames.TryParse(text, out var id) ? id : people.Find(text)?.Hash
-        ?? throw CommandException.BadInput($"'{text}' is neither a key id nor an entry, which have 44 characters of Base64, nor a name that you gave");
+        ?? throw CommandException.BadInput($"'{text}' is neither a key id nor an entry (44 characters of Base64), nor a name that you gave");
 
     // Each argument has to name something: a mistyped one among several would look undone.
     private static List<Undoing.Undoable> Meant(IReadOnlyList<Undoing.Undoable> all, IReadOnlyList<ContentHash> ids, Asked asked)
@@ -68,12 +68,12 @@ internal static class UndoCommand
     }
 
     private static CommandException NeedsWords() =>
-        CommandException.BadInput("what a removed device had written comes back by your 24 words alone: add --words");
+        CommandException.BadInput("restoring the changes of a revoked device needs your recovery phrase: add --words");
 
     private static int Show(Report report, IReadOnlyList<Undoing.Undoable> entries, People people)
     {
-        if (!report.Json && entries.Count == 0) Console.Out.WriteLine("nobody has changed anything that can be undone");
-        else if (!report.Json) report.Table(["entry", "by", "says"],
+        if (!report.Json && entries.Count == 0) Console.Out.WriteLine("there are no changes that can be undone");
+        else if (!report.Json) report.Table(["entry", "by", "change"],
             entries.Select(one => (string[])[one.Entry.ToString(), Full(one.Person), string.Join("; ", one.Changes.Select(change => TextOf(change, Full)))]));
         foreach (var one in entries.Where(_ => report.Json))
             report.Write(() => new JsonObject
@@ -112,18 +112,18 @@ internal static class UndoCommand
             yield return "";
             if (comes.Undone.Count == 0)
             {
-                yield return "Nothing is changed: this device has no text that this entry alone keeps out. Sync first, or name all removals of that member.";
+                yield return "Nothing is changed: this entry alone hides no text on this device. Sync first, or name all removals of that user.";
                 yield break;
             }
-            yield return isDone ? "Undone. So" : "Nothing is changed yet: --yes does it. Then";
+            yield return isDone ? "Undone:" : "Nothing is changed yet: --yes does it, with this result:";
             foreach (var (id, before, after) in changed) yield return $"  {people.Full(id)} may {MemberTable.May(after)} (before: {MemberTable.May(before)})";
             foreach (var link in comes.Reopened) yield return $"  the invitation {link} is open again";
-            yield return $"  {comes.Back.Count} writes {verb}count again, and {comes.Gone.Count} {verb}count no more";
+            yield return $"  {comes.Back.Count} writes {verb}count again, and {comes.Gone.Count} {(isDone ? "are" : "would be")} ignored";
             foreach (var writer in comes.Writers) yield return $"  texts by {people.Full(writer)} {verb}come back";
-            if (asked.IsForTexts && changed.Count == 0) yield return "  everybody who is out stays out, and gets no key";
+            if (asked.IsForTexts && changed.Count == 0) yield return "  removed users stay removed, and get no key";
             if (asked.IsForTexts && isDone) yield return $"For texts that arrive later: 'hhs members {asked.Target} undo {comes.Entry} --texts'.";
             if (!isDone && changed.Exists(one => one.Before is null && comes.Writers.Contains(one.Id)))
-                yield return "A member who comes back reads all that was written since. With --texts only the texts come back.";
+                yield return "A user who comes back can read all that was written since. With --texts only the texts come back.";
         }
     }
 

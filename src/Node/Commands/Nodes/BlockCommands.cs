@@ -11,9 +11,9 @@ namespace Hhs.Node.Commands.Nodes;
 internal static class BlockCommands
 {
     public static Command Block() =>
-        On(new Command("block", "Talk to the owner of a key no more: sessions are closed, dials refused, until unblocked"), "blocked", BlockAsync);
+        On(new Command("block", "Block a peer: close its connections, and refuse new ones"), "blocked", BlockAsync);
 
-    public static Command Unblock() => On(new Command("unblock", "Talk to the owner of a key again"), "unblocked", UnblockAsync);
+    public static Command Unblock() => On(new Command("unblock", "Accept a blocked peer again"), "unblocked", UnblockAsync);
 
     private static async Task<string> BlockAsync(HhsNode node, KeyId key)
     {

@@ -11,14 +11,14 @@ internal static class ClusterCommands
 {
     public static Command Make()
     {
-        var status = new Command("status", "Show the nodes of the cluster, and what each has");
+        var status = new Command("status", "Show the nodes of the cluster, with their shards and objects");
         status.SetAction((parsed, _) => OnNodeAsync(parsed, async (context, node) =>
         {
             var (json, rows) = await Membership.DescribeAsync(node);
             if (context.Report.Json) context.Report.Write(() => json, () => "");
             else context.Report.Table(["node", "status", "reachable", "shards", "objects", ""], rows);
         }));
-        var objects = new Command("objects", "Show the ids of the objects that are at this node");
+        var objects = new Command("objects", "List the ids of the objects that are loaded on this node");
         objects.SetAction((parsed, _) => OnNodeAsync(parsed, async (context, node) =>
         {
             var here = await Membership.ObjectsAsync(node);
@@ -26,13 +26,13 @@ internal static class ClusterCommands
             else foreach (var id in here) Console.Out.WriteLine(id);
         }));
         var address = new Argument<string>("NODE") { Description = "HOST:PORT, as 'hhs cluster status' shows it" };
-        var down = new Command("down", "Have the cluster go on without a node that is dead for certain: if it lives, it stops") { address };
+        var down = new Command("down", "Remove (down) a node that is certainly dead. If it still runs, it stops") { address };
         down.SetAction((parsed, _) => OnNodeAsync(parsed, (_, node) =>
         {
             Membership.Down(node, parsed.GetValue(address)!);
             return Task.CompletedTask;
         }));
-        return new Command("cluster", "Show or change the cluster that the running node is one of") { status, objects, down };
+        return new Command("cluster", "Show or change the cluster of the running node") { status, objects, down };
     }
 
     private static async Task<int> OnNodeAsync(ParseResult parsed, Func<CommandContext, HhsNode, Task> work)

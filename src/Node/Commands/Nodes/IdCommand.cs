@@ -9,15 +9,15 @@ namespace Hhs.Node.Commands.Nodes;
 /// <summary><c>hhs id</c>: shows the identity, and makes it if there is none. Needs no store, so it works beside a running node.</summary>
 internal static class IdCommand
 {
-    private static readonly Option<bool> Card = new("--card") { Description = "Show this device's card, for 'hhs members OBJECT add'" };
+    private static readonly Option<bool> Card = new("--card") { Description = "Show this device's card: the public keys that others give to 'hhs members OBJECT add'" };
     private static readonly Option<bool> Words = new("--words")
     {
-        Description = "Show your 24 words, to be written down: they alone bring back your private objects. Deletes them here once you have typed three of them",
+        Description = "Show your recovery phrase (24 words), which restores your private objects. It is deleted here once you type three of its words",
     };
 
     public static Command Make()
     {
-        var command = new Command("id", "Show this node's identity; make one if there is none") { Card, Words };
+        var command = new Command("id", "Show this device's keys, its card or your recovery phrase. Creates a missing identity") { Card, Words };
         NewWords.AddTo(command, Card, Words);
         NewPassphrase.AddTo(command, Card, Words, NewWords.Asked);
         command.SetAction((parsed, cancel) =>
@@ -59,7 +59,7 @@ internal static class IdCommand
         if (context.Report.Json) return ExitCode.Ok;
         if (!PersonInput.IsTypedBack(person))
         {
-            const string Wrong = "these are not the words: they stay here, and whoever takes the device has them. Run 'hhs id --words' again";
+            const string Wrong = "these are not the words. The phrase stays on this device, where a thief would find it. Run 'hhs id --words' again";
             throw new CommandException(ExitCode.Refused, Wrong);
         }
         own.Forget();

@@ -24,16 +24,16 @@ internal static class JoinCommand
 {
     public static Command Make(StoreCommands commands)
     {
-        var what = new Argument<string[]>("ID or INVITATION") { Description = "Id of the object, or what 'hhs share' shows: the link (hhs:...), or all of the words. One that is here can be named by its name", Arity = ArgumentArity.OneOrMore };
+        var what = new Argument<string[]>("ID or INVITATION") { Description = "An invitation of 'hhs share', as a link (hhs:...) or as words; or the object's id; or its name, if you joined it before", Arity = ArgumentArity.OneOrMore };
         var peer = new Option<string[]>("--peer") { Description = "A peer that may have it; repeat for more", HelpName = "KEYID@ws://HOST:PORT", DefaultValueFactory = _ => [] };
         var tracker = Trackers.Option();
-        var name = new Option<string?>("--name") { Description = "Name to give the object in this store" };
-        var until = new Option<bool>("--until-synced") { Description = "End once all is here that every connected peer has announced, and a peer has what was written here" };
-        var timeout = new Option<int?>("--timeout") { Description = "Seconds to look for the object, and with --until-synced for the whole, from when a peer is connected or all have failed. Default: hhs.objects.fetch-timeout", HelpName = "S", CustomParser = Numbers.Optional("--timeout", "30", 1, TimeoutSecondsMax) };
-        var noLan = new Option<bool>("--no-lan") { Description = "Do not look on the local network for who has invited you" };
-        var original = OriginalOptions.VersionOption("The version of the TypeScript original that it is shared with, if its log does not tell");
-        var moved = new Option<bool>("--moved") { Description = "Fetch the copy that a private object goes on as, and give it the object's name" };
-        var command = new Command("join", "Fetch an object from peers, and sync it until Ctrl-C")
+        var name = new Option<string?>("--name") { Description = "Name for the object on this device" };
+        var until = new Option<bool>("--until-synced") { Description = "Exit once you have all changes of the connected peers, and a peer has yours" };
+        var timeout = new Option<int?>("--timeout") { Description = "Seconds to find the object, and with --until-synced to sync it. They count once a peer is connected or all have failed. Default: hhs.objects.fetch-timeout", HelpName = "S", CustomParser = Numbers.Optional("--timeout", "30", 1, TimeoutSecondsMax) };
+        var noLan = new Option<bool>("--no-lan") { Description = "Do not look for the inviting device on this network (local discovery)" };
+        var original = OriginalOptions.VersionOption("Release of the TypeScript version that it is shared with, if its log does not tell");
+        var moved = new Option<bool>("--moved") { Description = "Download the copy to which a private object has moved, and give it the object's name" };
+        var command = new Command("join", "Download an object from peers, and sync it until Ctrl-C")
         {
             what, peer, tracker, name, until, timeout, noLan, original, moved,
         };
@@ -63,7 +63,7 @@ internal static class JoinCommand
             if (parsed.GetValue(noLan) || LanSwitch.IsOff) settings = settings with { Lan = false, IsNeverOnLan = true };
             KeyId[] inviters = settings.IsNeverOnLan ? [] : [.. (from?.Peers ?? []).Select(peer => new KeyId(peer.KeyId))];
             if (settings.Peers.Count + settings.Trackers.Count + inviters.Length == 0)
-                throw CommandException.BadInput("nobody could be asked: give a --peer KEYID@ws://HOST:PORT or a --tracker ws://HOST:PORT");
+                throw CommandException.BadInput("there is no peer to ask: give a --peer KEYID@ws://HOST:PORT or a --tracker ws://HOST:PORT");
             if (parsed.GetValue(timeout) is { } seconds)
                 settings = settings with { Objects = settings.Objects with { FetchTimeout = TimeSpan.FromSeconds(seconds) } };
             if (parsed.GetValue(moved)) return await MovedObject.FollowAsync(context, objectId, copy => JoinAsync(copy, untilSynced: true));
@@ -164,7 +164,7 @@ internal static class JoinCommand
             return json;
         }, () => $"synced: {status.Entries} entries{(ended is null ? "" : $"\n{ended.Text(names.All.FirstOrDefault(one => one.Id == id).Name ?? $"{id}")}")}");
         if (status is { IsPrivate: true, Access: MemberAccess.None })
-            Output.Failure.Warn(Console.Error, context.Report.Json, "this device stores it and cannot read it: the object is private, and you are no member");
+            Output.Failure.Warn(Console.Error, context.Report.Json, "this device stores the object, but cannot read it: it is end-to-end encrypted, and you have no access");
         await MovedObject.TellAsync(context.Report, node.Keeper.Home, status);
         return ExitCode.Ok;
     }
@@ -256,14 +256,14 @@ internal static class JoinCommand
             {
                 if (progress.IsSynced)
                 {
-                    Output.Failure.Warn(Console.Error, report.Json, "nobody who is connected has said that it has what was written here: repeat the command, or leave 'hhs serve' running");
+                    Output.Failure.Warn(Console.Error, report.Json, "no connected peer has confirmed your changes: repeat the command, or leave 'hhs serve' running");
                     return await handle.StatusAsync();
                 }
                 if (await MisfitAsync(node, handle.Id) is { } misfit)
-                    throw new CommandException(ExitCode.Failed, $"{misfit}. 'hhs original {handle.Id.Short}' shows which version is meant here");
+                    throw new CommandException(ExitCode.Failed, $"{misfit}. 'hhs original {handle.Id.Short}' shows which version this device follows");
                 if (!shared) throw NobodyGave(handle.Id, settings, trouble, time);
                 throw new CommandException(ExitCode.Failed, $"not synced after {settings.Objects.FetchTimeout.TotalSeconds:0} s, at {(await handle.StatusAsync()).Entries} entries "
-                    + $"({arrival.Doing(progress)}): repeat the command with a longer --timeout; what has come is kept");
+                    + $"({arrival.Doing(progress)}): repeat the command with a longer --timeout. The downloaded entries are kept");
             }
             await arrival.TellAsync(handle, progress);
             await Task.Delay(Often, cancel);
@@ -286,9 +286,9 @@ internal static class JoinCommand
     private static CommandException NobodyGave(ContentHash id, HhsSettings settings, PeerTrouble trouble, SearchTime time)
     {
         if (trouble.NoRoomFor(id) is { } full)
-            return CommandException.NotFound($"no connected peer has object {id}, and the relay has no room for it: {full.Refused.Limit.Reason()}");
+            return CommandException.NotFound($"no connected peer has object {id}, and the sync server has no room for it: {full.Refused.Limit.Reason()}");
         if (time.WasConnected || trouble.Declined)
-            return CommandException.NotFound($"no connected peer has object {id}: check the id, or ask whoever gave it to you to run 'hhs serve'");
+            return CommandException.NotFound($"no connected peer has object {id}: check the id, or ask its sender to run 'hhs serve'");
         string reason = trouble.Any is { } why ? $": {why}" : "";
         return new(ExitCode.Network, $"no peer could be reached within {settings.Objects.FetchTimeout.TotalSeconds:0} s{reason}");
     }

@@ -30,7 +30,7 @@ internal static class LinkDelivery
             before = hasIt;
             if (!isConnected && (trouble?.IsHeardOf(peers, []) ?? waited.Elapsed > ConnectsWithin)) break;
         }
-        Failure.Warn(Console.Error, context.Report.Json, "no peer that the invitation names has got it yet, so it lets nobody in there: "
+        Failure.Warn(Console.Error, context.Report.Json, "the peers that the invitation names have not received it yet, so nobody can join there: "
             + $"send it with 'hhs join {target} --peer {peers[0]} --until-synced'");
         return false;
     }

@@ -39,7 +39,7 @@ internal static class LinkEntrance
         string may = right == MemberAccess.Read ? "read" : "read and write";
         report.Write(
             () => new JsonObject { ["event"] = "in", ["id"] = handle.Id.ToString(), ["right"] = right.ToString().ToLowerInvariant() },
-            () => $"you are in, and may {may}");
+            () => $"you have access, and may {may}");
     }
 
     // After a wait in vain. A device that came in at an earlier time needs no peer for that.
@@ -51,7 +51,7 @@ internal static class LinkEntrance
         var progress = await handle.ProgressAsync(cancel);
         if (progress.Peers + progress.Unheard == 0) throw nobody();
         throw new CommandException(ExitCode.Failed, opened is null && progress.IsSynced ? $"{LinkMessages.NotOpened.Detail}. Then repeat the command"
-            : "you are not in yet, since the object is not synced: repeat the command with a longer --timeout; what has come is kept");
+            : "you have no access yet, since the object is not synced: repeat the command with a longer --timeout. The downloaded entries are kept");
     }
 
     /// <summary>Writes what the members lack and the device can give, and closes links that are over. Answers whether that came to anything.</summary>

@@ -11,13 +11,13 @@ namespace Hhs.Node.Commands.Nodes;
 /// <summary>Options of <c>hhs share</c> for an invitation that lets people into a private object.</summary>
 internal sealed class LinkOptions
 {
-    private readonly Option<bool> _read = new("--read") { Description = "Of a private object: whoever joins by it reads at once" };
-    private readonly Option<bool> _write = new("--write") { Description = "The same, and writes" };
+    private readonly Option<bool> _read = new("--read") { Description = "For a private object: the invitation gives access to read" };
+    private readonly Option<bool> _write = new("--write") { Description = "For a private object: the invitation gives access to read and write" };
     private readonly Option<int?> _uses = new("--uses")
     {
-        Description = "How many people can come by it. Default: 1", HelpName = "N", CustomParser = Numbers.Optional("--uses", "1 or 20", 1, Change.UsesMax),
+        Description = "How many people can join with it. Default: 1", HelpName = "N", CustomParser = Numbers.Optional("--uses", "1 or 20", 1, Change.UsesMax),
     };
-    private readonly Option<string?> _expires = new("--expires") { Description = "When it ends, such as 30m, 12h or 7d. Default: never", HelpName = "TIME" };
+    private readonly Option<string?> _expires = new("--expires") { Description = "When it expires, such as 30m, 12h or 7d. Default: never", HelpName = "TIME" };
     private readonly Option<string?> _for = new("--for") { Description = "Your name for the guest, on all your devices", HelpName = "NAME" };
 
     public LinkOptions(Command command)
@@ -34,16 +34,16 @@ internal sealed class LinkOptions
         var (uses, expires, name) = (parsed.GetValue(_uses), parsed.GetValue(_expires), parsed.GetValue(_for));
         if (!IsAsked(parsed))
             return uses is null && expires is null && name is null ? null
-                : throw CommandException.BadInput("--for, --uses and --expires are for an invitation that lets in: give --read or --write, too");
-        if (!isPrivate) throw new CommandException(ExitCode.Refused, "the object is open: whoever has an invitation reads it, so leave out --read and --write");
+                : throw CommandException.BadInput("--for, --uses and --expires are for an invitation that gives access: add --read or --write");
+        if (!isPrivate) throw new CommandException(ExitCode.Refused, "the object is not private: anybody with an invitation can read it, so leave out --read and --write");
         if (name is not null && uses > 1) throw CommandException.BadInput("--for names one person: leave out --uses");
         if (name is not null && HomeNames.WhyNot(name) is { } why) throw CommandException.BadInput($"--for: {why}");
         return new(new(parsed.GetValue(_write) ? MemberRight.Write : MemberRight.Read, uses ?? 1, expires is null ? null : Duration(expires), name));
     }
 
     /// <summary>What to know of an invitation to a private object without a link.</summary>
-    public const string ToldOfNone = "Whoever joins by it reads nothing until you let him in, as with 'hhs members OBJECT add CARD'. "
-        + "With --read or --write an invitation lets in by itself.";
+    public const string ToldOfNone = "It gives no access: a guest reads nothing until you run 'hhs members OBJECT add CARD'. "
+        + "With --read or --write, the invitation itself gives access.";
 
     private static TimeSpan Duration(string text) =>
         text.Length > 1 && int.TryParse(text.AsSpan(0, text.Length - 1), NumberStyles.None, CultureInfo.InvariantCulture, out int count)
@@ -72,10 +72,10 @@ internal sealed class NewLink(LinkTerms terms)
     public Task OpenAsync(ObjectHandle handle) => handle.OpenLinkAsync(Key, terms);
 
     /// <summary>What a person is to know of it.</summary>
-    public string Told => $"It lets {Whom} {(terms.Right == MemberRight.Write ? "read and write" : "read")} at once: "
-        + $"whoever sees it first. 'hhs members OBJECT close {Key.KeyId}' ends that."
-        + (terms.For is null ? "" : $" That person is {terms.For} to you, unless the name is somebody else's by then.")
-        + (terms.Expires is null ? "" : " When its time is over, one of your devices closes it, as soon as it runs and is connected.");
+    public string Told => $"It lets {Whom} {(terms.Right == MemberRight.Write ? "read and write" : "read")} at once. "
+        + $"Anybody who sees it can use it. 'hhs members OBJECT close {Key.KeyId}' revokes it."
+        + (terms.For is null ? "" : $" You will see that user as {terms.For}, if the name is still free.")
+        + (terms.Expires is null ? "" : " When it expires, one of your devices revokes it, as soon as that device is online.");
 
     private string Whom => terms.Uses == 1 ? "one person" : $"{terms.Uses} people";
 }

@@ -39,11 +39,11 @@ internal sealed class NearSearch(HhsNode node, HhsSettings settings, PeerTrouble
         bool isHeard = (await node.NearAsync(over)).Nodes.Any(near => near.Key is { } key && inviters.Contains(key));
         if (isHeard) trouble.Near = null;
         else if ((await node.PeersAsync(over)).Count == 0)
-            Failure.Warn(Console.Error, json, $"{NobodyHeard}. It is tried until {settings.Objects.FetchTimeout.TotalSeconds:0} s are over");
+            Failure.Warn(Console.Error, json, $"{NobodyHeard}. The search goes on for up to {settings.Objects.FetchTimeout.TotalSeconds:0} s");
     }
 
-    private static readonly string NobodyHeard = "who has invited you is not heard on this network. 'hhs serve' has to run there, and its firewall to let in "
-        + $"port {LanSocket.Port}, UDP and TCP. A device that was set up anew has to invite again";
+    private static readonly string NobodyHeard = "the device that invited you was not found on this network. Start 'hhs serve' there, and open "
+        + $"port {LanSocket.Port} (UDP and TCP) in its firewall. If that device has a new identity, ask for a new invitation";
 
     private static readonly TimeSpan AddressesAnswerWithin = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Often = TimeSpan.FromMilliseconds(50);

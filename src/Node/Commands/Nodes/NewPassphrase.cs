@@ -11,7 +11,7 @@ internal static class NewPassphrase
 {
     private static readonly Option<bool> Asked = new("--new-passphrase")
     {
-        Description = "Set the passphrase of the identity's file, change it, or remove it by an empty one",
+        Description = "Set or change the passphrase of the identity's file. An empty one removes it",
     };
 
     /// <summary>Has a command take the option, but none of the others with it.</summary>
@@ -20,7 +20,7 @@ internal static class NewPassphrase
         command.Options.Add(Asked);
         command.Validators.Add(parsed =>
         {
-            if (parsed.GetValue(Asked) && others.Any(parsed.GetValue)) parsed.AddError($"{Asked.Name} is for itself: leave the other options out.");
+            if (parsed.GetValue(Asked) && others.Any(parsed.GetValue)) parsed.AddError($"{Asked.Name} cannot be combined: leave the other options out.");
         });
     }
 
@@ -30,7 +30,7 @@ internal static class NewPassphrase
     {
         string file = IdentityFile.PathOf(context.Settings)!;
         // One that is new has not been on the disk without its passphrase.
-        var key = IdentityFile.TryLoad(file, () => context.Passphrase.Given() ?? PassphraseInput.Ask($"Passphrase of {file} until now:"))
+        var key = IdentityFile.TryLoad(file, () => context.Passphrase.Given() ?? PassphraseInput.Ask($"Current passphrase of {file}:"))
             ?? SecretKey.Generate(SystemRandom.Instance);
         string passphrase = PassphraseInput.Ask("New passphrase, empty for none:");
         if (PassphraseInput.Ask("The same again:") != passphrase) throw CommandException.BadInput("these are two different passphrases: nothing was changed");
@@ -39,7 +39,7 @@ internal static class NewPassphrase
         context.Report.Write(
             () => new JsonObject { ["keyId"] = key.KeyId.ToString(), ["file"] = file, ["passphrase"] = has },
             () => $"{file} {(has ? "opens with the new passphrase only" : "has no passphrase now")}. "
-                + "Copies and backups of it that were made before open as they did.");
+                + "Earlier copies and backups of it open as they did.");
         return ExitCode.Ok;
     }
 }

@@ -14,12 +14,12 @@ internal sealed class NewWords
 {
     public static readonly Option<bool> Asked = new("--new-words")
     {
-        Description = "Make a new recovery phrase, because the paper is lost. It opens the same objects, and so does the old one",
+        Description = "Make a new recovery phrase, if you lost the paper. Both the new and the old phrase open your objects",
     };
 
     private static readonly Option<bool> Move = new("--move")
     {
-        Description = "With --new-words: somebody has seen the old phrase. Your objects go on as copies that it does not open",
+        Description = "With --new-words, if somebody has seen the old phrase: move your objects to copies that it does not open",
     };
 
     private static readonly Option<bool> Typed = new("--typed")
@@ -27,7 +27,7 @@ internal sealed class NewWords
         Description = "With --new-words: type a new phrase that you have written down already, on this device or another",
     };
 
-    private static readonly Option<bool> Yes = new("--yes") { Description = "With --move: let all members into the copies, without a question" };
+    private static readonly Option<bool> Yes = new("--yes") { Description = "With --move: add all users to the copies without asking" };
     private static readonly Option<string[]> Peer = KnownPeers.Option();
 
     private readonly Dictionary<KeyId, bool> _answers = [];
@@ -87,7 +87,7 @@ internal sealed class NewWords
         await HandOverAsync(outcomes);
         bool isMoved = outcomes.Any(one => one.MovedTo is not null);
         const string Others = "On each of your other devices, run 'hhs id --new-words' and type the new phrase.";
-        string end = $"This device belongs to the new phrase. {Others}{(isMoved ? " Tell your members: they follow with 'hhs join NAME --moved'." : "")}";
+        string end = $"This device belongs to the new phrase. {Others}{(isMoved ? " Tell the other users: they follow with 'hhs join NAME --moved'." : "")}";
         _report.Write(() => new JsonObject { ["person"] = words.KeyId.ToString(), ["done"] = end }, () => end);
         return outcomes.Any(one => one.Problem is not null) ? ExitCode.Failed : ExitCode.Ok;
     }
@@ -132,16 +132,16 @@ internal sealed class NewWords
         if (_parsed.GetValue(Yes)) return true;
         if (_answers.TryGetValue(member.Person, out bool answer)) return answer;
         string who = _names.Of(member.Person) is { } name ? $"{name} ({member.Person})" : member.Person.ToString();
-        string question = Report.Visible($"{who} is a member of {obj.Name ?? obj.Id.ToString()}. Let this person into the copies, as before?");
+        string question = Report.Visible($"{who} is a user of {obj.Name ?? obj.Id.ToString()}. Add this user to the copies, as before?");
         return _answers[member.Person] = !_report.Json && Question.IsYes(question);
     }
 
     private void Tell(NewWordsOutcome one)
     {
         string name = one.Name ?? one.Id.ToString();
-        List<string> said = [one.MovedTo is { } to ? $"{name} goes on as {to}." : $"The new phrase {(one.NewWordsOpen ? "opens" : "does not open")} {name}."];
+        List<string> said = [one.MovedTo is { } to ? $"{name} has moved to {to}." : $"The new phrase {(one.NewWordsOpen ? "opens" : "does not open")} {name}."];
         if (one.LeftOut.Count > 0)
-            said.Add($"Not let in: {string.Join(", ", one.LeftOut.Select(_names.Shown))}. 'hhs id --new-words --typed --move' asks again.");
+            said.Add($"Not added: {string.Join(", ", one.LeftOut.Select(_names.Shown))}. 'hhs id --new-words --typed --move' asks again.");
         string old = _node.Keeper.Home.Fetch.Local(one.Id).Name ?? one.Id.ToString();
         if (one.LateChanges > 0) said.Add($"Changes that came too late for the copy: {one.LateChanges}. 'hhs log {old}' shows them.");
         if (one.Problem is { } problem) said.Add(problem);
@@ -161,7 +161,7 @@ internal sealed class NewWords
         var untaken = await KnownPeers.HandOverAsync(_node, [.. changed.Concat(homes).Where(home.Fetch.IsHere).Distinct()]);
         string[] names = [.. untaken.Except(homes).Select(id => home.Fetch.Local(id).Name ?? id.ToString())];
         if (untaken.Contains(home.Id!.Value)) names = [.. names, "the list of your objects"];
-        if (names.Length > 0) Failure.Warn(Console.Error, _report.Json, $"no peer has taken {string.Join(", ", names)} yet, so the new phrase "
-            + "alone cannot bring that back. Leave 'hhs serve' running, with a relay that has room");
+        if (names.Length > 0) Failure.Warn(Console.Error, _report.Json, $"no peer has stored {string.Join(", ", names)} yet, so the new phrase "
+            + "alone cannot restore that. Leave 'hhs serve' running, with a sync server that has room");
     }
 }

@@ -13,10 +13,10 @@ internal static class OfferCommand
     public static Command Make()
     {
         var target = ObjectCommand.Target();
-        var to = new Argument<string[]>("WHO") { Description = $"'{EveryoneWord}', or the key ids (or public keys) of those who may have it; none shows to whom it is offered", Arity = ArgumentArity.ZeroOrMore };
-        var holders = new Option<string?>("--holders") { Description = "Offer it to the creators of this capability object and to those who hold a capability of it", HelpName = "CAPS" };
-        var capability = new Option<string?>("--capability") { Description = "The capability that --holders means", HelpName = "CAPABILITY" };
-        var command = new Command("offer", "Say to whom this node offers an object; to others it is as if it were not here") { target, to, holders, capability };
+        var to = new Argument<string[]>("WHO") { Description = $"The allow list: '{EveryoneWord}', or key ids (or public keys) of peers. Without it, the current list is shown", Arity = ArgumentArity.ZeroOrMore };
+        var holders = new Option<string?>("--holders") { Description = "Allow the creators of this permissions object, and the holders of one of its permissions", HelpName = "CAPS" };
+        var capability = new Option<string?>("--capability") { Description = "The permission for --holders", HelpName = "PERMISSION" };
+        var command = new Command("offer", "Choose which peers may download an object (allow list)") { target, to, holders, capability };
         command.SetAction(async (parsed, _) =>
         {
             var context = new CommandContext(parsed);
@@ -28,7 +28,7 @@ internal static class OfferCommand
             if (asked is Audience.Holders holding) await CheckAsync(node, holding, context.Report);
             if (asked is not null) await node.OfferToAsync(id, asked);
             var audience = await node.AudienceAsync(id);
-            context.Report.Write(() => Json(id, audience), () => $"{id} is offered to {Text(audience)}");
+            context.Report.Write(() => Json(id, audience), () => $"{id} can be downloaded by {Text(audience)}");
             return ExitCode.Ok;
         });
         return command;
@@ -36,7 +36,7 @@ internal static class OfferCommand
 
     private static Audience? Read(string[] to, string? holders, string? capability, ObjectNames names)
     {
-        if ((holders is null) != (capability is null)) throw CommandException.BadInput("--holders CAPS and --capability CAPABILITY go together");
+        if ((holders is null) != (capability is null)) throw CommandException.BadInput("--holders CAPS and --capability PERMISSION go together");
         if (holders is not null)
         {
             if (to.Length > 0) throw CommandException.BadInput("either --holders or WHO, not both");
@@ -53,7 +53,7 @@ internal static class OfferCommand
         var (caps, capability) = holders;
         var contents = await new CapabilitiesHandle(await node.OpenAsync(caps)).ContentsAsync();
         if (contents.Capabilities.All(one => one.CapName != capability))
-            Failure.Warn(Console.Error, report.Json, $"there is no capability '{capability}' yet, so only the creators get the object");
+            Failure.Warn(Console.Error, report.Json, $"there is no permission '{capability}' yet, so only the creators get the object");
     }
 
     private static JsonObject Json(ContentHash id, Audience audience)

@@ -17,7 +17,7 @@ internal static class PeerKeys
             var cards = (await PrivateLog.ReadAsync(await node.OpenAsync(id))).Cards;
             if (cards.GroupBy(card => card.Person.KeyId).FirstOrDefault(of => keys.Contains(of.Key)) is not { } person) continue;
             throw CommandException.BadInput(
-                $"{person.Key} is the key of a person, and peers are devices: name {string.Join(", ", person.Select(card => card.Device.KeyId).Distinct())}");
+                $"{person.Key} is the key of a user, and peers are devices: name {string.Join(", ", person.Select(card => card.Device.KeyId).Distinct())}");
         }
     }
 }

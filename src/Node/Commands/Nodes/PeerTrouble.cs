@@ -135,10 +135,10 @@ internal sealed class PeerTrouble
         var (key, at) = (failed.Address.KeyId, failed.Address.Endpoint);
         if (IsWrongKey(failed))
         {
-            return $"the peer at {at.OriginalString} proved another key than {key}, and may have been set up anew: "
+            return $"the peer at {at.OriginalString} proved another key than {key}, and may have a new identity: "
                 + "ask there for a new invitation, or for the address that 'hhs serve' prints";
         }
-        return IsNear(failed.Address) ? $"{key} is on this network, at {at.Host}, and cannot be called there: a firewall there has to let in TCP port {at.Port}"
+        return IsNear(failed.Address) ? $"{key} was found on this network, at {at.Host}, but cannot be reached: open TCP port {at.Port} in its firewall"
             : $"peer {failed.Address}: {Report.Visible(failed.Detail)}";
     }
 
@@ -155,7 +155,7 @@ internal sealed class PeerTrouble
             Receive<TrackerProtocol.TrackerFailed>(failed => trouble.Note(failed, json));
             Receive<TrackerProtocol.TrackerAnswered>(answered => trouble.HeardOf(answered.Tracker));
             Receive<JournalProtocol.JournalFailed>(failed => trouble.Store = failed.Reason);
-            Receive<RelayProtocol.Stopped>(stopped => Output.Failure.Warn(Console.Error, json, $"carried no more: {stopped.Why.Detail}"));
+            Receive<RelayProtocol.Stopped>(stopped => Output.Failure.Warn(Console.Error, json, $"no longer synced: {stopped.Why.Detail}"));
         }
     }
 }

@@ -14,8 +14,8 @@ internal static class PeersCommand
 {
     public static Command Make()
     {
-        var near = new Option<bool>("--near") { Description = "Who is heard on the local network instead, and the ports that a firewall must let in" };
-        var command = new Command("peers", "Show whom the node that runs on this store is connected to") { near };
+        var near = new Option<bool>("--near") { Description = "Show the nodes found on this network (local discovery), and the ports to open in a firewall" };
+        var command = new Command("peers", "Show the peers that are connected to the running node") { near };
         command.SetAction(async (parsed, _) =>
         {
             var context = new CommandContext(parsed);
@@ -32,8 +32,8 @@ internal static class PeersCommand
             foreach (var key in await node.BlockedAsync())
                 context.Report.Write(() => new JsonObject { ["keyId"] = key.ToString(), ["blocked"] = true }, () => $"{key}  blocked");
             if (peers.Count > 0 || context.Report.Json) return ExitCode.Ok;
-            string next = (await node.NearAsync()).Port is null ? "" : ": 'hhs peers --near' says who is heard on this network";
-            Failure.Warn(Console.Error, json: false, $"nobody is connected{next}");
+            string next = (await node.NearAsync()).Port is null ? "" : ": 'hhs peers --near' shows the nodes found on this network";
+            Failure.Warn(Console.Error, json: false, $"no peer is connected{next}");
             return ExitCode.Ok;
         });
         return command;
@@ -41,19 +41,19 @@ internal static class PeersCommand
 
     private static void ShowNear(Report report, NeighboursActor.Near near, IReadOnlySet<KeyId> connected)
     {
-        if (near.Port is not { } port) throw CommandException.NotFound("this node says nothing to the local network: start it by 'hhs serve --lan'");
+        if (near.Port is not { } port) throw CommandException.NotFound("local discovery is off on this node: start it with 'hhs serve --lan'");
         report.Write(
             () => new JsonObject { ["own"] = JsonLine.Array(near.Own, own => $"{own}"), ["udpPort"] = LanSocket.Port, ["tcpPort"] = port },
-            () => $"this node is at {string.Join(", ", near.Own)}: a firewall must let in UDP port {LanSocket.Port} and TCP port {port}");
+            () => $"this node is at {string.Join(", ", near.Own)}: open UDP port {LanSocket.Port} and TCP port {port} in its firewall");
         foreach (var (at, key, ago) in near.Nodes.OrderBy(node => node.Key is null))
         {
             bool isConnected = key is { } known && connected.Contains(known);
             report.Write(
                 () => new JsonObject { ["keyId"] = key?.ToString(), ["remote"] = at, ["heardSecondsAgo"] = (int)ago.TotalSeconds, ["connected"] = isConnected },
-                () => $"{key?.ToString() ?? "somebody not known here"}  at {at}, heard {(int)ago.TotalSeconds} s ago"
+                () => $"{key?.ToString() ?? "an unknown node"}  at {at}, seen {(int)ago.TotalSeconds} s ago"
                     + (key is null ? "" : isConnected ? ", connected" : ", not connected"));
         }
-        if (near.Nodes.Count == 0 && !report.Json) Console.Out.WriteLine("nobody else is heard yet: a node speaks when it starts, and then every half minute");
+        if (near.Nodes.Count == 0 && !report.Json) Console.Out.WriteLine("no other node was found yet: a node announces itself when it starts, and then every half minute");
     }
 
     private static JsonObject Json(MeshProtocol.PeerInfo peer) => new()

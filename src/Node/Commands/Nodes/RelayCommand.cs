@@ -14,20 +14,20 @@ internal static class RelayCommand
     public static Command Make(StoreCommands commands)
     {
         var listen = new Option<string[]>("--listen") { Description = "Address to accept connections on, such as ws://127.0.0.1:4000; port 0 takes a free one; repeat for more", HelpName = "ws://HOST:PORT", DefaultValueFactory = _ => [] };
-        var peer = new Option<string[]>("--peer") { Description = "Another relay to stay connected to, which is offered all that is hosted here; repeat for more", HelpName = "KEYID@ws://HOST:PORT", DefaultValueFactory = _ => [] };
+        var peer = new Option<string[]>("--peer") { Description = "Another sync server to stay connected to, which may download all objects stored here; repeat for more", HelpName = "KEYID@ws://HOST:PORT", DefaultValueFactory = _ => [] };
         var tracker = Trackers.Option();
-        var announce = new Option<string[]>("--announce") { Description = "Address that trackers are to give to others; without it, those listened on; repeat for more", HelpName = "ws://HOST:PORT", DefaultValueFactory = _ => [] };
-        var blind = new Option<bool>("--blind") { Description = "Host nothing, and pass callers on to who runs 'hhs serve --via', unread" };
-        var allow = new Option<string[]>("--allow") { Description = "Key ids that may have objects hosted, and to whom they are offered; without it, everyone", HelpName = "KEYID", DefaultValueFactory = _ => [], AllowMultipleArgumentsPerToken = true };
-        var serveAll = new Option<bool>("--serve-all") { Description = "Offer hosted objects to whoever knows their ids, not to those of --allow alone" };
-        var objects = new Option<int?>("--objects-max") { Description = "Objects hosted in all", HelpName = "N", CustomParser = Numbers.Optional("--objects-max", "10000", 1, int.MaxValue) };
-        var objectsPerKey = new Option<int?>("--objects-per-key-max") { Description = "Objects hosted for one key", HelpName = "N", CustomParser = Numbers.Optional("--objects-per-key-max", "1000", 1, int.MaxValue) };
-        var bytes = new Option<string?>("--bytes-max") { Description = "Bytes hosted in all, such as 10GiB", HelpName = "SIZE" };
-        var bytesPerKey = new Option<string?>("--bytes-per-key-max") { Description = "Bytes hosted for one key", HelpName = "SIZE" };
-        var objectBytes = new Option<string?>("--object-bytes-max") { Description = "Bytes of one object", HelpName = "SIZE" };
-        var retain = new Option<int?>("--retain") { Description = "Days after which an object that nobody has used is dropped", HelpName = "DAYS", CustomParser = Numbers.Optional("--retain", "90", 1, 36_500) };
+        var announce = new Option<string[]>("--announce") { Description = "Address that trackers give to others; repeat for more. Default: those of --listen", HelpName = "ws://HOST:PORT", DefaultValueFactory = _ => [] };
+        var blind = new Option<bool>("--blind") { Description = "Store nothing; only relay encrypted connections to nodes behind routers ('hhs serve --via')" };
+        var allow = new Option<string[]>("--allow") { Description = "Key ids of the peers that may store and download objects here. Default: everyone", HelpName = "KEYID", DefaultValueFactory = _ => [], AllowMultipleArgumentsPerToken = true };
+        var serveAll = new Option<bool>("--serve-all") { Description = "With --allow: still let anybody download an object whose id they know" };
+        var objects = new Option<int?>("--objects-max") { Description = "Most objects stored in all", HelpName = "N", CustomParser = Numbers.Optional("--objects-max", "10000", 1, int.MaxValue) };
+        var objectsPerKey = new Option<int?>("--objects-per-key-max") { Description = "Most objects stored for one key", HelpName = "N", CustomParser = Numbers.Optional("--objects-per-key-max", "1000", 1, int.MaxValue) };
+        var bytes = new Option<string?>("--bytes-max") { Description = "Most bytes stored in all, such as 10GiB", HelpName = "SIZE" };
+        var bytesPerKey = new Option<string?>("--bytes-per-key-max") { Description = "Most bytes stored for one key", HelpName = "SIZE" };
+        var objectBytes = new Option<string?>("--object-bytes-max") { Description = "Most bytes of one object", HelpName = "SIZE" };
+        var retain = new Option<int?>("--retain") { Description = "Days after which an unused object is deleted", HelpName = "DAYS", CustomParser = Numbers.Optional("--retain", "90", 1, 36_500) };
         var health = HealthOption.Make();
-        var command = new Command("relay", "Host any object that peers ask for, until Ctrl-C")
+        var command = new Command("relay", "Run a sync server that stores objects for peers, or a relay (--blind), until Ctrl-C")
         {
             listen, peer, tracker, announce, blind, allow, serveAll, objects, objectsPerKey, bytes, bytesPerKey, objectBytes, retain, health,
         };
@@ -39,7 +39,7 @@ internal static class RelayCommand
             var context = new CommandContext(parsed);
             var settings = context.Settings;
             if (parsed.GetValue(listen) is { Length: > 0 } addresses) settings = settings with { Listen = [.. addresses.Select(Peers.Listen)] };
-            if (settings.Listen.Count == 0) throw CommandException.BadInput("nobody could ask: give --listen ws://127.0.0.1:4000");
+            if (settings.Listen.Count == 0) throw CommandException.BadInput("peers cannot reach this server: give --listen ws://127.0.0.1:4000");
             settings = tls.ApplyTo(settings, parsed);
             cluster.ApplyTo(context, parsed);
             var (relay, quotas) = (settings.Relay, settings.Relay.Quotas);
@@ -69,7 +69,7 @@ internal static class RelayCommand
     /// <summary>For whom a relay hosts, in words for a person.</summary>
     public static string Describe(RelaySettings relay) => relay.Allow.Count == 0
         ? "everyone (keys cost nothing: --allow keeps strangers from filling the disk)"
-        : $"{relay.Allow.Count} {(relay.Allow.Count == 1 ? "key" : "keys")}{(relay.ServeAll ? ", offered to everyone who knows an id" : "")}";
+        : $"{relay.Allow.Count} {(relay.Allow.Count == 1 ? "key" : "keys")}{(relay.ServeAll ? "; anybody who knows an id can download" : "")}";
 
     private static KeyId Key(string text) =>
         KeyId.TryParse(Accents.Seen(text), out var key) ? key : throw CommandException.BadInput($"'{text}' is not a key id: expected 44 characters of Base64, as 'hhs id' shows them");

@@ -15,7 +15,7 @@ internal static class RelayListCommand
 
     public static Command Make()
     {
-        var command = new Command(Name, "Show how much each key has on this relay, and which keys it had no room for");
+        var command = new Command(Name, "Show how much each key stores on this sync server, and for which keys it had no room");
         command.SetAction(async (parsed, cancel) =>
         {
             var context = new CommandContext(parsed);
@@ -35,7 +35,7 @@ internal static class RelayListCommand
             .Select(key => new Use(key, [.. hosted[key]], refused.GetValueOrDefault(key)))
             .OrderByDescending(use => use.Bytes).ToList();
         if (report.Json) uses.ForEach(use => report.Write(() => Json(use), () => ""));
-        else if (uses.Count == 0) Failure.Warn(Console.Error, json: false, "this store hosts nothing for others");
+        else if (uses.Count == 0) Failure.Warn(Console.Error, json: false, "this store holds no objects for others");
         else report.Table(["key", "objects", "size", "last use", "no room"], uses.Select(Row));
         return ExitCode.Ok;
     }

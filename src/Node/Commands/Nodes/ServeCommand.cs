@@ -23,19 +23,19 @@ internal static class ServeCommand
         var peer = new Option<string[]>("--peer") { Description = "A peer to stay connected to; repeat for more", HelpName = "KEYID@ws://HOST:PORT", DefaultValueFactory = _ => [] };
         var via = new Option<string[]>("--via")
         {
-            Description = "A relay through which others can call this node, wherever it is; repeat for more",
+            Description = "Relay by which peers reach this node behind a router (NAT); repeat for more",
             HelpName = "KEYID@wss://HOST", DefaultValueFactory = _ => [],
         };
-        var lan = new Option<bool>("--lan") { Description = "Let peers on the same network find this node without an address, as a bare 'serve' does" };
-        var noLan = new Option<bool>("--no-lan") { Description = "Say nothing to the local network" };
+        var lan = new Option<bool>("--lan") { Description = "Turn on local discovery: peers on this network find this node without an address. Default if you give no address" };
+        var noLan = new Option<bool>("--no-lan") { Description = "Turn off local discovery" };
         var tracker = Trackers.Option();
         var announce = new Option<string[]>("--announce")
         {
-            Description = "Address that invitations, members and trackers give to others; without it, those listened on; repeat for more",
+            Description = "Address that invitations, peer exchange and trackers give to others; repeat for more. Default: those of --listen",
             HelpName = "ws://HOST:PORT", DefaultValueFactory = _ => [],
         };
         var health = HealthOption.Make();
-        var command = new Command("serve", "Serve and sync all objects of the store until Ctrl-C") { listen, peer, via, lan, noLan, tracker, announce, health };
+        var command = new Command("serve", "Sync all your objects with peers, until Ctrl-C") { listen, peer, via, lan, noLan, tracker, announce, health };
         var tls = new TlsOptions(command, listens: true);
         var cluster = new ClusterOptions(command);
         command.SetAction((parsed, cancel) =>
@@ -55,9 +55,9 @@ internal static class ServeCommand
             bool mayUseLan = !parsed.GetValue(noLan) && !LanSwitch.IsOff && !context.IsInCluster;
             settings = settings with { Lan = mayUseLan && (settings.Lan || parsed.GetValue(lan) || !hasAddress), IsNeverOnLan = !mayUseLan };
             if (!hasAddress && !settings.Lan)
-                throw CommandException.BadInput("nobody could be talked to: give --listen ws://127.0.0.1:4000, a --peer, a --tracker, or --via a relay");
+                throw CommandException.BadInput("this node has no way to reach peers: give --listen ws://127.0.0.1:4000, a --peer, a --tracker, or --via a relay");
             if (settings.Via.FirstOrDefault(relay => relay.Endpoint.Scheme == "tcp") is { } tcp)
-                throw CommandException.BadInput($"nobody is called at '{tcp}': give the relay's ws:// or wss:// address");
+                throw CommandException.BadInput($"a relay does not work over '{tcp}': give its ws:// or wss:// address");
             return RunAsync(context, settings, commands, parsed.GetValue(health), cancel);
         });
         return command;
@@ -85,15 +85,15 @@ internal static class ServeCommand
         }, () => string.Join('\n', [
             .. Addresses(node).Select(a => $"listening  {a}"), .. health is null ? (string[])[] : [$"health     {health.Address}"],
             .. lanPort is { } open ? OnAllNetworks(open) : [],
-            .. settings.Relay.Blind ? (string[])["passing    callers on to who runs 'hhs serve --via' with this address"] : [],
-            .. settings.Relay.Enabled ? (string[])[$"hosting    for {RelayCommand.Describe(settings.Relay)}"] : []]));
+            .. settings.Relay.Blind ? (string[])["relaying   to nodes that run 'hhs serve --via' with this address"] : [],
+            .. settings.Relay.Enabled ? (string[])[$"storing    objects for {RelayCommand.Describe(settings.Relay)}"] : []]));
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         var watching = WatchAsync(context.Report, node, ending.Token, context.IsInCluster);
         if (await Task.WhenAny(watching, Membership.RemovedAsync(node)) != watching) await ending.CancelAsync();
         await watching;
         if (!cancel.IsCancellationRequested) await PutOutAsync(context, node);
         if (context.IsInCluster)
-            context.Report.Tell(() => new JsonObject { ["event"] = "leaving" }, () => "leaving    the cluster, handing over what is here");
+            context.Report.Tell(() => new JsonObject { ["event"] = "leaving" }, () => "leaving    the cluster, handing over its objects");
         return ExitCode.Ok;
     }
 
@@ -107,14 +107,14 @@ internal static class ServeCommand
         {
             throw new CommandException(ExitCode.Store, $"a node runs on the store in {context.DataDirectory} already, "
                 + $"or another process has it open{context.StoreHolder}. "
-                + "'hhs peers' says whom it is connected to. Stop it first, or give this one a store of its own: --data DIR");
+                + "'hhs peers' shows its peers. Stop it first, or give this node its own folder: --data DIR");
         }
     }
 
     // Its objects are others' now. What it waits for, a database that it cannot reach above all, nobody needs: whoever runs it wants to start it again.
     private static async Task PutOutAsync(CommandContext context, HhsNode node)
     {
-        var why = Membership.WhyItStopped(node) is { } misfit ? CommandException.BadInput(misfit) : new CommandException(ExitCode.Network, "the others have put this node out of the cluster, or it could not reach them: start it again. What it acknowledged is stored; of what was under way that is not known");
+        var why = Membership.WhyItStopped(node) is { } misfit ? CommandException.BadInput(misfit) : new CommandException(ExitCode.Network, "this node was removed from the cluster (downed), or could not reach the other nodes: start it again. Acknowledged writes are stored. Writes in progress may or may not be");
         if (await Task.WhenAny(node.System.WhenTerminated, Task.Delay(PatienceWithTheEnd)) == node.System.WhenTerminated) throw why;
         Failure.Write(Console.Error, context.Report.Json, why.Code, why.Message);
         Environment.Exit(why.Code);
@@ -122,7 +122,7 @@ internal static class ServeCommand
 
     private static string[] OnAllNetworks(int port) =>
     [
-        "near       peers on the same network find this node without an address",
+        "discovery  on this network: peers find this node without an address",
         $"open       to all networks of this machine: it listens on port {port}, and announces itself there",
         "           to turn that off, use --no-lan or HHS_LAN=off, and give an address with --listen",
     ];

@@ -18,11 +18,11 @@ internal static class ShareCommand
     public static Command Make()
     {
         var target = ObjectCommand.Target();
-        var peer = new Option<string[]>("--peer") { Description = "Where a peer that has the object can be dialled; repeat for more. Default: where this node listens", HelpName = "KEYID@ws://HOST:PORT", DefaultValueFactory = _ => [] };
+        var peer = new Option<string[]>("--peer") { Description = "Address of a peer that has the object; repeat for more. Default: where this node listens", HelpName = "KEYID@ws://HOST:PORT", DefaultValueFactory = _ => [] };
         var tracker = new Option<string[]>("--tracker") { Description = "A tracker that knows peers; repeat for more", HelpName = "[KEYID@]ws://HOST:PORT", DefaultValueFactory = _ => [] };
-        var words = new Option<bool>("--words") { Description = "Also as words, to be read aloud and typed" };
-        var noQr = new Option<bool>("--no-qr") { Description = "Without the QR code" };
-        var command = new Command("share", "Make an invitation to an object, for 'hhs join'") { target, peer, tracker, words, noQr };
+        var words = new Option<bool>("--words") { Description = "Also print it as words, to be read aloud and typed" };
+        var noQr = new Option<bool>("--no-qr") { Description = "Leave out the QR code" };
+        var command = new Command("share", "Print an invitation to an object, for 'hhs join'") { target, peer, tracker, words, noQr };
         var link = new LinkOptions(command);
         command.SetAction(async (parsed, cancel) =>
         {
@@ -37,12 +37,12 @@ internal static class ShareCommand
             bool isPart = status.Part is not null;
             var peers = parsed.GetValue(peer) is { Length: > 0 } given ? Peers.Parse(given) : isPart ? [] : Own(node, context);
             if (isPart && peers.Count + trackers.Count == 0)
-                throw new CommandException(ExitCode.Refused, "only a part of the object is here, and nobody can take it from this node: give the --peer KEYID@ws://HOST:PORT that it came from");
+                throw new CommandException(ExitCode.Refused, "this is a partial copy, and peers cannot download it from this node: give the --peer KEYID@ws://HOST:PORT that it came from");
             // A key is enough on one network, unless a node runs here that says nothing there.
             bool isNear = !LanSwitch.IsOff && (CommandIo.Current is null || context.Settings.Lan);
             if (peers.Count + trackers.Count == 0 && !isNear)
-                throw CommandException.BadInput("nobody could find the object by such an invitation: run 'hhs serve --listen ws://HOST:PORT' meanwhile, "
-                    + "or 'hhs serve --lan' for people on the same network, or give a --peer KEYID@ws://HOST:PORT or a --tracker");
+                throw CommandException.BadInput("the invitation would have no address: first start 'hhs serve --listen ws://HOST:PORT' in another terminal, "
+                    + "or 'hhs serve --lan' for people on this network. Or give a --peer KEYID@ws://HOST:PORT or a --tracker");
             byte[] bytes = Invitations.Write(handle.Id, handle.TypeId, node.KeyId, peers, trackers, opened?.Key);
             if (opened is not null) await opened.OpenAsync(handle);
             PeerAddress[] others = isToSend ? [.. peers.Where(one => one.KeyId != node.KeyId.Hash)] : [];
@@ -81,14 +81,14 @@ internal static class ShareCommand
         IEnumerable<string> Hints()
         {
             if (asQr) yield return QrCode(link);
-            yield return $"It begins with the words: {hint}. 'hhs join' shows them, too: compare them, but all of it is needed to join.";
+            yield return $"It begins with the words: {hint}. 'hhs join' shows them, too, so you can compare. Joining needs the whole invitation.";
             yield return whatItGives;
-            if (isSent == true) yield return "A peer that it names has the object as it is now, so this device can be off meanwhile.";
+            if (isSent == true) yield return "A peer that it names has the object as it is now, so this device can go offline.";
             if (isForNear)
                 yield return "It names no address: it is for people on the same network, while 'hhs serve' runs here. "
                     + "For others, run 'hhs serve --via' with a relay's address, and share again.";
             if (peers.Count > 0 && peers.All(p => p.Endpoint.IsLoopback))
-                yield return "Its addresses are of this machine only: for others, give --peer with an address that they can reach.";
+                yield return "Its addresses work on this machine only. For other machines, serve with --listen ws://0.0.0.0:PORT, or give --peer.";
         }
     }
 
@@ -100,6 +100,6 @@ internal static class ShareCommand
     }
 
     private const int WordsInLine = 8;
-    private const string ToldOfOpen = "Whoever sees it can fetch the object with all its history, and learns the key ids and addresses in it. "
-        + "It cannot be taken back.";
+    private const string ToldOfOpen = "Anybody who sees it can download the object with all its history, and learns the key ids and addresses in it. "
+        + "It cannot be revoked.";
 }

@@ -20,17 +20,17 @@ internal static class TrackerCommand
     public static Command Make()
     {
         var listen = new Option<string[]>("--listen") { Description = "Address to accept connections on, such as ws://127.0.0.1:4433, wss:// or tcp://; port 0 takes a free one; repeat for more", HelpName = "ws://HOST:PORT", DefaultValueFactory = _ => [] };
-        var announcements = new Option<int?>("--max-announcements") { Description = "Announcements held in all", HelpName = "N" };
-        var peers = new Option<int?>("--max-peers") { Description = "Peers held for one topic", HelpName = "N" };
-        var connections = new Option<int?>("--max-connections") { Description = "Connections at once", HelpName = "N" };
+        var announcements = new Option<int?>("--max-announcements") { Description = "Most announcements in all", HelpName = "N" };
+        var peers = new Option<int?>("--max-peers") { Description = "Most peers for one topic", HelpName = "N" };
+        var connections = new Option<int?>("--max-connections") { Description = "Most connections at once", HelpName = "N" };
         var health = HealthOption.Make();
-        var command = new Command("tracker", "Tell peers where others are, until Ctrl-C") { listen, announcements, peers, connections, health };
+        var command = new Command("tracker", "Run a tracker, at which the peers of an object find each other, until Ctrl-C") { listen, announcements, peers, connections, health };
         var tls = new TlsOptions(command, listens: true, dials: false);
         command.SetAction((parsed, cancel) =>
         {
             var context = new CommandContext(parsed);
             Uri[] addresses = parsed.GetValue(listen) is { Length: > 0 } given ? [.. given.Select(Peers.Listen)] : [.. context.Settings.Listen];
-            if (addresses.Length == 0) throw CommandException.BadInput("nobody could ask: give --listen ws://127.0.0.1:4433");
+            if (addresses.Length == 0) throw CommandException.BadInput("peers cannot reach this tracker: give --listen ws://127.0.0.1:4433");
             var settings = context.Settings.Tracker;
             settings = settings with
             {

@@ -15,7 +15,7 @@ internal static class CapsCommands
     public static Command Enroll()
     {
         var keys = new Argument<string[]>("PUBLICKEY") { Description = "Public keys, as 'hhs id' shows them on their owners' machines", Arity = ArgumentArity.OneOrMore };
-        return ObjectCommand.Writing(new Command("enroll", "Make identities known to a capability object") { keys }, async (parsed, node, handle) =>
+        return ObjectCommand.Writing(new Command("enroll", "Add users' public keys to a permissions object") { keys }, async (parsed, node, handle) =>
         {
             PublicKey[] all = [.. parsed.GetValue(keys)!.Select(Keys.ParseKey)];
             var caps = Caps(handle, "enroll");
@@ -26,21 +26,21 @@ internal static class CapsCommands
     }
 
     public static Command Grant() =>
-        OnHolder(new Command("grant", "Give a capability to an identity"),
+        OnHolder(new Command("grant", "Give a permission to a user"),
             async (_, _, caps, who, cap) => (await caps.GrantAsync(who, cap), $"granted {cap}: {who}"));
 
     public static Command Revoke() =>
-        OnHolder(new Command("revoke", "Take a capability from an identity: what it did before stands, what it does concurrently does not"), RevokeAsync);
+        OnHolder(new Command("revoke", "Take a permission from a user. Earlier changes stay, concurrent ones are ignored"), RevokeAsync);
 
     public static Command Advance() => ObjectCommand.Writing(
-        new Command("advance", "Make the present state of an object's capability object count for the object"),
+        new Command("advance", "Apply the current permissions to an object"),
         async (_, _, handle) => (await handle.AdvanceReferenceAsync(), "advanced"));
 
     public static Command Define()
     {
-        var name = new Argument<string>("CAPABILITY") { Description = "Name of the new capability" };
-        var managers = new Option<string[]>("--managed-by") { Description = "Capability whose holders may grant and revoke it; creators always may", HelpName = "CAPABILITY" };
-        return ObjectCommand.Writing(new Command("define", "Make a capability in a capability object") { name, managers }, async (parsed, _, handle) =>
+        var name = new Argument<string>("PERMISSION") { Description = "Name of the new permission" };
+        var managers = new Option<string[]>("--managed-by") { Description = "Permission whose holders may grant and revoke it. The creators always may", HelpName = "PERMISSION" };
+        return ObjectCommand.Writing(new Command("define", "Create a permission in a permissions object") { name, managers }, async (parsed, _, handle) =>
         {
             string[] by = parsed.GetValue(managers) is { Length: > 0 } given ? given : [CapabilityType.CreatorManager];
             CreateOptions.RequireCapability(parsed.GetValue(name)!);
@@ -50,8 +50,8 @@ internal static class CapsCommands
 
     public static Command Abolish()
     {
-        var name = new Argument<string>("CAPABILITY") { Description = "Name of the capability" };
-        return ObjectCommand.Writing(new Command("abolish", "Take a capability away from everybody") { name }, async (parsed, store, handle) =>
+        var name = new Argument<string>("PERMISSION") { Description = "Name of the permission" };
+        return ObjectCommand.Writing(new Command("abolish", "Delete a permission, for all users") { name }, async (parsed, store, handle) =>
         {
             var entry = await Caps(handle, "abolish").DeleteCapabilityAsync(parsed.GetValue(name)!);
             WarnUntilAdvanced(parsed, store, handle.Id);
@@ -73,13 +73,13 @@ internal static class CapsCommands
         if (Dependents.FirstOf(caps, store.Journal) is not { } governed) return;
         string name = new ObjectNames(store.Journal).All.FirstOrDefault(named => named.Id == governed).Name ?? governed.ToString();
         Failure.Warn(Console.Error, parsed.GetValue(GlobalOptions.Json),
-            $"this counts in an object only after 'hhs advance': run it for '{name}', and for each other object with these capabilities");
+            $"this applies to an object only after 'hhs advance': run it for '{name}', and for each other object with these permissions");
     }
 
     private static Command OnHolder(Command command, Func<ParseResult, StoredObjects, CapabilitiesHandle, KeyId, string, Task<(ContentHash?, string)>> write)
     {
-        var who = new Argument<string>("KEYID") { Description = "Key id (or public key) of the identity, as 'hhs id' shows it there" };
-        var cap = new Argument<string>("CAPABILITY") { Description = "Name of the capability" };
+        var who = new Argument<string>("KEYID") { Description = "Key id (or public key) of the user, as 'hhs id' shows it on their device" };
+        var cap = new Argument<string>("PERMISSION") { Description = "Name of the permission" };
         command.Arguments.Add(who);
         command.Arguments.Add(cap);
         return ObjectCommand.Writing(command, (parsed, store, handle) =>
@@ -90,5 +90,5 @@ internal static class CapsCommands
     }
 
     private static CapabilitiesHandle Caps(ObjectHandle handle, string command) =>
-        Kinds.Of(handle.TypeId) == Kinds.Caps || handle.TypeId == SpaceType.Id ? new(handle) : throw Kinds.Wrong(handle, command, "capability object, or space with capabilities");
+        Kinds.Of(handle.TypeId) == Kinds.Caps || handle.TypeId == SpaceType.Id ? new(handle) : throw Kinds.Wrong(handle, command, "permissions object, or a space with permissions");
 }

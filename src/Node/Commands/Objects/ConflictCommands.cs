@@ -18,7 +18,7 @@ internal static class ConflictCommands
     {
         var target = ObjectCommand.Target();
         var child = ObjectCommand.Child();
-        var command = new Command("conflicts", "List what concurrent writes disagree about") { target, child };
+        var command = new Command("conflicts", "List the conflicts between concurrent changes") { target, child };
         command.SetAction((parsed, _) => ListAsync(new(parsed), parsed.GetValue(target)!, parsed.GetValue(child)));
         return command;
     }
@@ -27,12 +27,12 @@ internal static class ConflictCommands
     {
         var words = new Argument<string[]>("CHOICE")
         {
-            Description = "Number or entry of the candidate to keep, as 'hhs conflicts' shows it. "
-                + "Of a space: a transaction, as 'hhs review' shows it, and retry or dismiss",
+            Description = "Number or entry of the value to keep, as 'hhs conflicts' shows it. "
+                + "For a space: a transaction, as 'hhs review' shows it, then retry or dismiss",
             Arity = new ArgumentArity(1, 2),
         };
-        var subject = new Option<string?>("--subject") { Description = "Which conflict, where there are several, as 'hhs conflicts' shows it", HelpName = "TEXT" };
-        return ObjectCommand.Writing(new Command("resolve", "Settle a conflict, or answer a transaction of a space that was not done") { words, subject }, async (parsed, store, handle) =>
+        var subject = new Option<string?>("--subject") { Description = "Which conflict, if there are several, as 'hhs conflicts' shows it", HelpName = "TEXT" };
+        return ObjectCommand.Writing(new Command("resolve", "Resolve a conflict, or retry or dismiss a transaction that was rolled back") { words, subject }, async (parsed, store, handle) =>
         {
             if (handle.TypeId == SpaceType.Id) return await ReviewCommands.ResolveAsync(await SpaceCommand.OpenAsync(handle), parsed.GetValue(words)!);
             string choice = Choice(parsed.GetValue(words)!);
@@ -40,7 +40,7 @@ internal static class ConflictCommands
             string? about = parsed.GetValue(subject);
             var fitting = about is null ? all : [.. all.Where(c => Subject(c) == about)];
             if (fitting.Count == 0)
-                throw CommandException.NotFound(about is null ? "nothing is in conflict" : $"nothing about '{about}' is in conflict: 'hhs conflicts' lists what is");
+                throw CommandException.NotFound(about is null ? "nothing is in conflict" : $"nothing about '{about}' is in conflict: 'hhs conflicts' lists the conflicts");
             if (fitting.Count > 1)
                 throw CommandException.BadInput($"there are {fitting.Count} conflicts: say which with --subject ({string.Join(", ", fitting.Select(Subject))})");
             int index = IsEntry(choice) ? IndexOfEntry(fitting[0], choice) : await IndexOfNumberAsync(store, handle, fitting[0], choice);
@@ -59,14 +59,14 @@ internal static class ConflictCommands
 
     private static int IndexOfEntry(Conflict conflict, string entry) =>
         conflict.Candidates.Index().Where(each => each.Item.Entry.ToString().StartsWith(entry, StringComparison.Ordinal)).ToList() is [var only] ? only.Index
-        : throw CommandException.BadInput($"'{Values.Excerpt(entry)}' is the entry of no candidate: 'hhs conflicts' shows them");
+        : throw CommandException.BadInput($"'{Values.Excerpt(entry)}' is not the entry of a conflicting value: 'hhs conflicts' shows them");
 
     private static async Task<int> IndexOfNumberAsync(StoredObjects store, ObjectHandle handle, Conflict conflict, string choice)
     {
         if (new ShownConflicts(store.Journal).Of(handle.Id) is { } shown && await HasChangedAsync(handle, conflict, shown))
-            throw new CommandException(ExitCode.Refused, "nothing is resolved: the candidates have changed since 'hhs conflicts' numbered them. Run it again");
+            throw new CommandException(ExitCode.Refused, "nothing is resolved: the conflicting values have changed since 'hhs conflicts' numbered them. Run it again");
         int number = NumberOf(choice), count = conflict.Candidates.Count;
-        return number <= count ? number - 1 : throw CommandException.BadInput($"there is no candidate {number}: choose 1 to {count}");
+        return number <= count ? number - 1 : throw CommandException.BadInput($"there is no value {number}: choose 1 to {count}");
     }
 
     private static async Task<bool> HasChangedAsync(ObjectHandle handle, Conflict now, Position shown)

@@ -10,9 +10,9 @@ internal static class CreateCaps
 {
     public static Command Make()
     {
-        var caps = new Option<string[]>("--cap") { Description = "A capability, and the capabilities whose holders may grant and revoke it (default: the creator alone); repeat for more", HelpName = "NAME[=MANAGER,...]", DefaultValueFactory = _ => [] };
-        var command = new Command("caps", "Create a capability object: who may do what. This identity is its creator") { caps };
-        var originals = new OriginalOptions(command, "There, a grant counts again once a deleted capability is made again");
+        var caps = new Option<string[]>("--cap") { Description = "A permission, and the permissions whose holders may grant and revoke it (default: only the creator); repeat for more", HelpName = "NAME[=MANAGER,...]", DefaultValueFactory = _ => [] };
+        var command = new Command("caps", "Create a permissions object, which decides who may write. You are its creator") { caps };
+        var originals = new OriginalOptions(command, "There, a grant counts again once a deleted permission is created again");
         return CreateOptions.Of(command, parsed =>
         {
             bool forOriginals = originals.AreGiven(parsed);
@@ -24,7 +24,7 @@ internal static class CreateCaps
     }
 
     private const string Weakness =
-        $"warning: with the original at {OriginalVersion.D3c0937} a revocation does not last. "
+        $"warning: with the TypeScript version at {OriginalVersion.D3c0937} a revocation does not last. "
         + "Anybody who has seen a signed grant can append it again after it was revoked, and it counts. "
         + "Use it only for objects that you share with people who have that version.";
 }

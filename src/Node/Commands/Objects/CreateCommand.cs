@@ -9,7 +9,7 @@ internal static class CreateCommand
 {
     public static Command Make()
     {
-        var create = new Command("create", "Create an object");
+        var create = new Command("create", "Create an object: a set, list, text, record, counter or another type");
         foreach (var type in Kinds.Types.Descriptions)
         {
             var command = type.ShortName switch { Kinds.Caps => CreateCaps.Make(), "record" => CreateRecord.Make(type), "set" => CreateSet.Make(), "space" => CreateSpace.Make(), _ => Plain(type) };

@@ -14,7 +14,7 @@ internal static class CreateRecord
         var initial = new InitialOptions();
         var fields = new Option<string[]>("--field") { Description = $"A field of the schema, and what it holds: {string.Join(", ", ValueTypes)}, or an object such as counter; repeat for more", HelpName = "FIELD=TYPE", DefaultValueFactory = _ => [] };
         var required = new Option<string[]>("--required") { Description = "A field of the schema that is never removed; needs a --value", HelpName = "FIELD", DefaultValueFactory = _ => [] };
-        var open = new Option<bool>("--open") { Description = "Other fields than those of the schema are allowed" };
+        var open = new Option<bool>("--open") { Description = "Also allow fields that are not in the schema" };
         var command = new Command("record", "Create a record. Operations: set, remove, add, keep, update") { fields, required, open };
         initial.AddTo(command, type);
         return CreateOptions.Of(command, parsed =>

@@ -9,17 +9,17 @@ internal static class CreateSet
 {
     public static Command Make()
     {
-        var elements = new Option<string[]>("--element") { Description = "An element that the set begins with; repeat for more", HelpName = "TEXT", DefaultValueFactory = _ => [] };
-        var barrierAdd = new Option<bool>("--barrier-add") { Description = "Adds can be barriers: they win over concurrent removes" };
-        var barrierDelete = new Option<bool>("--barrier-delete") { Description = "Removes can be barriers: they win over concurrent adds" };
-        var redundant = new Option<bool>("--accept-redundant-delete") { Description = "What is not in the set can be removed" };
+        var elements = new Option<string[]>("--element") { Description = "An initial element of the set; repeat for more", HelpName = "TEXT", DefaultValueFactory = _ => [] };
+        var barrierAdd = new Option<bool>("--barrier-add") { Description = "Add wins: 'hhs add --barrier' wins over concurrent removes" };
+        var barrierDelete = new Option<bool>("--barrier-delete") { Description = "Remove wins: 'hhs remove --barrier' wins over concurrent adds" };
+        var redundant = new Option<bool>("--accept-redundant-delete") { Description = "Allow removing an element that is not in the set" };
         var nested = new Option<bool>("--nested") { Description = "The elements are sets themselves" };
-        var command = new Command("set", "Create a set. Operations: add, delete") { elements, barrierAdd, barrierDelete, redundant, nested };
-        var originals = new OriginalOptions(command, "There, what two people write alike at the same time is one operation");
+        var command = new Command("set", "Create a set (OR-Set). Operations: add, delete") { elements, barrierAdd, barrierDelete, redundant, nested };
+        var originals = new OriginalOptions(command, "There, two equal concurrent changes are one operation");
         return CreateOptions.Of(command, parsed =>
         {
             bool nests = parsed.GetValue(nested), adds = parsed.GetValue(barrierAdd), deletes = parsed.GetValue(barrierDelete);
-            if (adds && deletes) throw CommandException.BadInput("--barrier-add and --barrier-delete exclude each other: choose who wins");
+            if (adds && deletes) throw CommandException.BadInput("--barrier-add and --barrier-delete exclude each other: choose whether add or remove wins");
             if (nests && parsed.GetValue(elements)!.Length > 0) throw CommandException.BadInput("a nested set begins empty: leave out --element");
             return made => SetPayloads.Create(new SetOptions
             {

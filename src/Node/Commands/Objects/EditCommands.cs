@@ -20,9 +20,9 @@ internal static class EditCommands
     /// <summary>Any operation that an object's type describes in words, for types without commands of their own.</summary>
     public static Command Do()
     {
-        var operation = new Argument<string[]>("OPERATION") { Description = "A word of the type, and what it takes: add 5, or set FIELD=VALUE", Arity = ArgumentArity.OneOrMore };
+        var operation = new Argument<string[]>("OPERATION") { Description = "An operation of the type, with its argument: add 5, or set FIELD=VALUE", Arity = ArgumentArity.OneOrMore };
         var json = Values.JsonOption();
-        var command = new Command("do", "Write an operation in the words of the object's type, as 'hhs tx' does in a space") { operation, json };
+        var command = new Command("do", "Apply any operation of the object's type, written as for 'hhs tx --do'") { operation, json };
         return ObjectCommand.Writing(command, async (parsed, _, handle) =>
         {
             string[] words = parsed.GetValue(operation)!;
@@ -41,7 +41,7 @@ internal static class EditCommands
         {
             if (handle.TypeId != CounterType.Id) throw Kinds.Wrong(handle, "inc", "counter");
             long by = parsed.GetValue(amount);
-            if (by == 0) throw CommandException.BadInput("adding 0 says nothing: give another N");
+            if (by == 0) throw CommandException.BadInput("adding 0 changes nothing: give another N");
             return (await new CounterHandle(handle).IncrementAsync(by), $"added {by}");
         });
     }
@@ -50,10 +50,10 @@ internal static class EditCommands
     {
         var words = new Argument<string[]>("[FIELD] VALUE")
         {
-            Description = "The value; of a record, the field and the value; of a row in a map, KEY COLUMN VALUE", Arity = new ArgumentArity(1, 3),
+            Description = "The value. For a record: FIELD VALUE. For a row of a map: KEY COLUMN VALUE", Arity = new ArgumentArity(1, 3),
         };
         var json = Values.JsonOption();
-        return ObjectCommand.Writing(new Command("set", "Write a register, a record's field or a map's cell") { words, json }, async (parsed, _, handle) =>
+        return ObjectCommand.Writing(new Command("set", "Set a register, a record's field or a map's cell") { words, json }, async (parsed, _, handle) =>
         {
             string[] given = parsed.GetValue(words)!;
             bool asJson = parsed.GetValue(json);
@@ -63,7 +63,7 @@ internal static class EditCommands
                 case (RegisterType.Id, [_]): return (await new RegisterHandle(handle).SetAsync(value), $"set {Values.Text(value)}");
                 case (RecordType.Id, [.., _, _]): return await SetFieldAsync(handle, given, asJson ? value : null);
                 case (RegisterType.Id, _): throw CommandException.BadInput("a register has no fields: hhs set REGISTER VALUE (quote a value with spaces)");
-                case (RecordType.Id, _): throw CommandException.BadInput("of a record, name the field too: hhs set RECORD FIELD VALUE");
+                case (RecordType.Id, _): throw CommandException.BadInput("for a record, name the field too: hhs set RECORD FIELD VALUE");
                 default: throw Kinds.Wrong(handle, "set", "register or record");
             }
         });
@@ -90,7 +90,7 @@ internal static class EditCommands
         var from = new Argument<int>("FROM") { Description = "Index of the first character or item", CustomParser = IndexParser("FROM", 0) };
         var count = new Argument<int>("COUNT") { Description = "How many", DefaultValueFactory = _ => 1, CustomParser = Numbers.Parser("COUNT", "1 or 20", 1, int.MaxValue) };
         var at = ObjectCommand.CountedAt();
-        return ObjectCommand.Writing(new Command("delete", "Delete a part of a text or list") { from, count, at }, async (parsed, _, handle) =>
+        return ObjectCommand.Writing(new Command("delete", "Delete a range of a text or list") { from, count, at }, async (parsed, _, handle) =>
         {
             int first = parsed.GetValue(from), many = parsed.GetValue(count);
             var seen = await SeenAsync(handle, parsed.GetValue(at)!);
@@ -127,7 +127,7 @@ internal static class EditCommands
     public static Command Move()
     {
         var from = new Argument<int>("FROM") { Description = "Index of the item to move", CustomParser = IndexParser("FROM", 0) };
-        var before = new Argument<int>("BEFORE") { Description = "Index of the item that it shall stand before, as they are now; -1 for the end", CustomParser = IndexParser("BEFORE", -1) };
+        var before = new Argument<int>("BEFORE") { Description = "Index of the item before which it goes, counted before the move; -1 for the end", CustomParser = IndexParser("BEFORE", -1) };
         var at = ObjectCommand.CountedAt();
         return ObjectCommand.Writing(new Command("move", "Move one item of a list") { from, before, at }, async (parsed, _, handle) =>
         {
@@ -140,7 +140,7 @@ internal static class EditCommands
         });
     }
 
-    public static Command Clear() => ObjectCommand.Writing(new Command("clear", "Take the value out of a register"), async (_, _, handle) =>
+    public static Command Clear() => ObjectCommand.Writing(new Command("clear", "Remove the value of a register"), async (_, _, handle) =>
         handle.TypeId == RegisterType.Id ? (await new RegisterHandle(handle).ClearAsync(), "cleared") : throw Kinds.Wrong(handle, "clear", "register"));
 
     /// <summary>Reads an index; -1, where it may be, is the end.</summary>
@@ -153,7 +153,7 @@ internal static class EditCommands
 
     private static void RequirePart(int from, int count, int length)
     {
-        if (from < 0 || count < 1 || from > length - count) throw CommandException.BadInput($"there is no such part: the object has {length}, indices from 0");
+        if (from < 0 || count < 1 || from > length - count) throw CommandException.BadInput($"there is no such range: the length is {length}, and indices begin at 0");
     }
 
     private const int ItemsNamed = 5;

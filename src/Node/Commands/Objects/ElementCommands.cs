@@ -15,7 +15,7 @@ namespace Hhs.Node.Commands.Objects;
 /// <summary><c>hhs add</c> and <c>hhs remove</c>.</summary>
 internal static class ElementCommands
 {
-    public static Command Add() => Make("add", "Add elements to a set or grow-only set, records to a log, nested objects to a record", "added", (handle, target) => handle.TypeId switch
+    public static Command Add() => Make("add", "Add elements to a set or growset, records to a log, or nested objects to a record", "added", (handle, target) => handle.TypeId switch
     {
         LogType.Id => element => new LogMessages.Append(element),
         RecordType.Id => element => Nested(element, target),
@@ -26,7 +26,7 @@ internal static class ElementCommands
         _ => throw Kinds.Wrong(handle, "add", "set, growset, log or record"),
     });
 
-    public static Command Remove() => Make("remove", "Remove elements from a set, fields or rows from a record", "removed", (handle, target) => handle.TypeId switch
+    public static Command Remove() => Make("remove", "Remove elements from a set, or fields or rows from a record", "removed", (handle, target) => handle.TypeId switch
     {
         RecordType.Id => element => target.Fields!.Remove(
             element is Literal.String field ? field.Value : throw CommandException.BadInput("a field's name is a text")),
@@ -172,11 +172,11 @@ internal sealed class Elements
 
     public Option<string[]> Jsons { get; } = new("--json-element") { Description = "An element as JSON: a number, text, array, object, true or false; repeat for more", HelpName = "JSON", DefaultValueFactory = _ => [] };
 
-    public Option<bool> Stdin { get; } = new("--stdin") { Description = "Read further elements from standard input, one a line; each is reported as soon as it is durable" };
+    public Option<bool> Stdin { get; } = new("--stdin") { Description = "Read further elements from standard input, one a line. Each is reported once it is on disk" };
 
-    public Option<bool> Barrier { get; } = new("--barrier") { Description = "As a barrier, where the set was made for it" };
+    public Option<bool> Barrier { get; } = new("--barrier") { Description = "Win over concurrent changes of the element, in a set made with --barrier-add or --barrier-delete" };
 
-    public Option<string?> Child { get; } = new("--child") { Description = "Not the object itself, but the nested object with this id", HelpName = "ID" };
+    public Option<string?> Child { get; } = new("--child") { Description = "Use the nested object with this id", HelpName = "ID" };
 
     public void AddTo(Command command)
     {

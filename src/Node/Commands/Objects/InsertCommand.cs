@@ -13,7 +13,7 @@ namespace Hhs.Node.Commands.Objects;
 /// <summary><c>hhs insert</c>: as much as there is, in as many operations as that takes.</summary>
 internal static class InsertCommand
 {
-    private static readonly Option<bool> Stdin = new("--stdin") { Description = "Insert what standard input has: into a text as it is, into a list one item a line" };
+    private static readonly Option<bool> Stdin = new("--stdin") { Description = "Insert standard input: into a text as it is, into a list one item a line" };
 
     // What has been read of it: a node that carries the command out gets that in one piece.
     private static readonly Option<string?> Input = new("--input") { Hidden = true };
@@ -22,7 +22,7 @@ internal static class InsertCommand
     {
         var (target, child) = (ObjectCommand.Target(), ObjectCommand.Child());
         var index = new Argument<int>("AT") { Description = "Index before which to insert: 0 for the beginning, -1 for the end", CustomParser = EditCommands.IndexParser("AT", -1) };
-        var values = new Argument<string[]>("VALUE") { Description = "The text; of a list, one or more items", Arity = ArgumentArity.ZeroOrMore };
+        var values = new Argument<string[]>("VALUE") { Description = "The text, or one or more items of a list", Arity = ArgumentArity.ZeroOrMore };
         var json = Values.JsonOption();
         var seen = ObjectCommand.CountedAt();
         var command = new PreparedCommand("insert", "Insert into a text or list", PrepareAsync) { target, index, values, json, Stdin, Input, child, seen };
@@ -30,7 +30,7 @@ internal static class InsertCommand
         command.SetAction(async (parsed, cancel) =>
         {
             var (given, input) = (parsed.GetValue(values)!, parsed.GetValue(Input));
-            if (given.Length == 0 && input is null) throw CommandException.BadInput("nothing to insert is given: add a VALUE, or --stdin");
+            if (given.Length == 0 && input is null) throw CommandException.BadInput("there is nothing to insert: give a VALUE, or --stdin");
             if (given.Length > 0 && input is not null) throw CommandException.BadInput("a VALUE and --stdin exclude each other");
             var context = new CommandContext(parsed);
             await using var store = await context.OpenStoredAsync();

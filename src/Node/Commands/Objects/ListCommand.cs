@@ -14,7 +14,7 @@ internal static class ListCommand
 {
     public static Command Make()
     {
-        var command = new Command("list", "List the objects in the store");
+        var command = new Command("list", "List your objects");
         command.SetAction((parsed, _) => RunAsync(new(parsed)));
         return command;
     }
@@ -62,8 +62,8 @@ internal static class ListCommand
         // Columns that say the same of all are left out.
         List<(string Name, Func<Listed, string> Of)> columns = [("id", o => o.Id.ToString()),
             ("entries", o => o.Entries.ToString(CultureInfo.InvariantCulture))];
-        if (parts.Count > 0) columns.Add(("part", o => o.Part is null ? "whole" : Report.Visible(o.Part)));
-        if (closed.Count > 0) columns.Add(("read by", o => closed.Contains(o.Id) ? "members" : "anybody"));
+        if (parts.Count > 0) columns.Add(("copy", o => o.Part is null ? "full" : Report.Visible(o.Part)));
+        if (closed.Count > 0) columns.Add(("read by", o => closed.Contains(o.Id) ? "its users" : "anybody"));
         columns.Add(("name", o => string.Join(", ", names[o.Id])));
         if (ended.Count > 0) columns.Add(("", o => ended.GetValueOrDefault(o.Id)?.Sentence ?? ""));
         context.Report.Table([.. columns.Select(column => column.Name)], [.. all.Select(o => (string[])[.. columns.Select(column => column.Of(o))])]);

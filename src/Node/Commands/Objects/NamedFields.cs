@@ -97,7 +97,7 @@ internal sealed class NamedFields
     private MapMessages.Put WholeRow(string name, Literal value)
     {
         string key = name.EndsWith('/') ? name[..^1] : name;
-        if (value is not Literal.Map all) throw CommandException.BadInput($"'{Values.Excerpt(name)}' is no cell of this map: {SetCell}");
+        if (value is not Literal.Map all) throw CommandException.BadInput($"'{Values.Excerpt(name)}' is not a cell of this map: {SetCell}");
         if (StoredItem.WhyNoKey(key) is { } why) throw CommandException.BadInput(why);
         return Put(Item(key, all), _items.TryGetValue(key, out var old) ? old.Properties.Entries.ToArray().Select(each => each.Key) : Left(key));
     }
@@ -112,7 +112,7 @@ internal sealed class NamedFields
         if (key is not null && _items.TryGetValue(key, out var item) && item.Properties.Has(property)) return Put(Item(key, Literal.Map.Empty), [property]);
         // A field of a plain record can be removed unseen. In a map the same name would be a row, which stays.
         if (_part is not null && _fields.Any(field => StoredItem.Of(field).Key is null)) return new RecordMessages.Remove(name);
-        string why = _part is null ? "the record has no such field" : $"it is not in the part that is here ({Report.Visible(_part)}). Join a part that has it";
+        string why = _part is null ? "the record has no such field" : $"it is not in this partial copy ({Report.Visible(_part)}). Join a part that has it";
         throw new HhsException(new(RejectCode.InvalidOperation, $"not removed: {Values.Excerpt(name)}: {why}"));
     }
 

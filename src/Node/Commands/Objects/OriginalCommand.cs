@@ -14,10 +14,10 @@ internal static class OriginalCommand
         var target = ObjectCommand.Target();
         var version = new Argument<string?>("VERSION")
         {
-            Description = $"The version from now on, where the log shows none: {string.Join(", ", OriginalVersion.Known)}, or {OriginalVersion.Newest}",
+            Description = $"The release to follow, if the log does not tell: {string.Join(", ", OriginalVersion.Known)}, or {OriginalVersion.Newest}",
             Arity = ArgumentArity.ZeroOrOne,
         };
-        var command = new Command("original", "Show or say which version of the TypeScript original an object is shared with") { target, version };
+        var command = new Command("original", "Show or set the release of the TypeScript version that an object is shared with") { target, version };
         command.SetAction(async (parsed, _) =>
         {
             string? chosen = parsed.GetValue(version);
@@ -29,7 +29,7 @@ internal static class OriginalCommand
             var original = await handle.OriginalAsync();
             context.Report.Write(
                 () => new JsonObject { ["id"] = handle.Id.ToString(), ["original"] = Json(original) },
-                () => $"{handle.Id} is {(original.Version is null ? $"a {Kinds.Of(handle.TypeId)} of ours, which originals do not read" : Text(original))}");
+                () => $"{handle.Id} is {(original.Version is null ? $"a {Kinds.Of(handle.TypeId)} of Hhs.Actors, which the TypeScript version does not read" : Text(original))}");
             return ExitCode.Ok;
         });
         return command;
@@ -37,7 +37,7 @@ internal static class OriginalCommand
 
     /// <summary>In a line for people.</summary>
     public static string Text(SharedOriginal original) =>
-        $"shared with the TypeScript original at {original.Version}{(original.IsAssumed ? ", which is assumed until its log tells" : "")}";
+        $"shared with the TypeScript version at {original.Version}{(original.IsAssumed ? ", which is assumed until its log tells" : "")}";
 
     /// <summary>For scripts; null for objects that originals do not read.</summary>
     public static JsonObject? Json(SharedOriginal original) =>

@@ -7,14 +7,14 @@ namespace Hhs.Node.Commands.Objects;
 internal sealed class OriginalOptions
 {
     private readonly Option<bool> _any;
-    private readonly Option<RuleSet?> _version = VersionOption("The same for one version of it");
+    private readonly Option<RuleSet?> _version = VersionOption("Like --for-originals, for one release");
 
     /// <summary>Adds them to a command.</summary>
     /// <param name="command">The command.</param>
     /// <param name="difference">How objects of that type differ from ours.</param>
     public OriginalOptions(Command command, string difference)
     {
-        _any = new("--for-originals") { Description = $"Of the type that the TypeScript original reads. {difference}" };
+        _any = new("--for-originals") { Description = $"Use the type that the TypeScript version (hhs3-ts) reads. {difference}" };
         command.Options.Add(_any);
         command.Options.Add(_version);
     }
@@ -28,7 +28,7 @@ internal sealed class OriginalOptions
     /// <summary>An option that is a version of the original.</summary>
     public static Option<RuleSet?> VersionOption(string description) => new("--original")
     {
-        Description = $"{description}: {string.Join(", ", OriginalVersion.Known)}, or {OriginalVersion.Newest}. Default: that of hhs.original",
+        Description = $"{description}: {string.Join(", ", OriginalVersion.Known)}, or {OriginalVersion.Newest}. Default: hhs.original",
         HelpName = "VERSION", Arity = ArgumentArity.ZeroOrOne,
         CustomParser = result =>
         {

@@ -20,11 +20,11 @@ internal static partial class QueryCommand
     {
         var sql = new Argument<string[]>("SQL")
         {
-            Description = "The question, such as \"select name, count(*) from people group by 1\"; objects are tables by their names",
+            Description = "The query, such as \"select name, count(*) from people group by 1\". Each object is a table with its name",
             Arity = ArgumentArity.OneOrMore,
         };
         var asCsv = new Option<bool>("--csv") { Description = "Write the rows as CSV, for spreadsheets" };
-        var command = new Command("query", "Ask a question in SQL, in which objects are tables") { sql, asCsv };
+        var command = new Command("query", "Run an SQL query over your objects") { sql, asCsv };
         command.SetAction(async (parsed, cancel) =>
         {
             string[] words = parsed.GetValue(sql)!;
@@ -35,9 +35,9 @@ internal static partial class QueryCommand
             catch (Exception refused) when (refused is DbException or HhsException { Why.Code: RejectCode.InvalidOperation })
             {
                 string why = refused is DbException wrong ? NodeTables.WordsOf("", wrong) : refused.Message;
-                if (why.Contains("only reads", StringComparison.Ordinal)) why += ". Write by 'hhs set' or 'hhs remove', or into the tables of 'hhs tables add --write'";
-                else if (words.Length > 1) why += ". Put the question into quotes: the shell changes '*' and others";
-                else if (!words[0].Contains(' ')) why += $". Ask \"select * from {words[0]}\"";
+                if (why.Contains("only reads", StringComparison.Ordinal)) why += ". Write with 'hhs set' or 'hhs remove', or into the tables of 'hhs tables add --write'";
+                else if (words.Length > 1) why += ". Put the query in quotes: the shell expands '*' and other characters";
+                else if (!words[0].Contains(' ')) why += $". Try \"select * from {words[0]}\"";
                 throw CommandException.BadInput(why);
             }
         });
@@ -49,14 +49,14 @@ internal static partial class QueryCommand
         await using var node = await context.OpenOfflineAsync();
         var read = new Dictionary<string, ObjectProtocol.Status>(StringComparer.Ordinal);
         await using var rows = await NodeQueries.QueryTellingAsync(node, sql, (name, status) => read[name] = status, cancel);
-        if (rows.FieldCount == 0) throw CommandException.BadInput("that asks nothing: a question is such as 'select * from people'");
+        if (rows.FieldCount == 0) throw CommandException.BadInput("that is not a query: try 'select * from people'");
         string[] columns = [.. Enumerable.Range(0, rows.FieldCount).Select(rows.GetName)];
         if (asCsv) await WriteCsvAsync(rows, columns, cancel);
         else if (context.Report.Json) await WriteJsonAsync(rows, Apart(columns), cancel);
         else await WriteTableAsync(context.Report, rows, columns, cancel);
         foreach (var (name, status) in read) await MissingData.WarnAsync(context.Report, node.Keeper.Home, status, name, "queried");
         foreach (string date in DatesIn(sql)) Failure.Warn(Console.Error, context.Report.Json, date);
-        if (await HasMoreAsync(rows, cancel)) throw CommandException.BadInput("what stands behind the ';' is another question: ask it by itself");
+        if (await HasMoreAsync(rows, cancel)) throw CommandException.BadInput("a second query follows the ';': run it by itself");
         return ExitCode.Ok;
     }
 

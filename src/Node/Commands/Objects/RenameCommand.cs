@@ -10,8 +10,8 @@ internal static class RenameCommand
     public static Command Make()
     {
         var target = ObjectCommand.Target();
-        var name = new Argument<string>("NAME") { Description = "What it is called from now on" };
-        var command = new Command("rename", "Give an object another name on this device") { target, name };
+        var name = new Argument<string>("NAME") { Description = "The new name" };
+        var command = new Command("rename", "Rename an object on this device") { target, name };
         command.SetAction(async (parsed, _) =>
         {
             var context = new CommandContext(parsed);

@@ -13,8 +13,8 @@ internal static class ShowCommand
     {
         var target = ObjectCommand.Target();
         var child = ObjectCommand.Child();
-        var at = new Option<string[]>("--at") { Description = "As of this entry of the log; repeat for a version of several", HelpName = "ENTRY", DefaultValueFactory = _ => [] };
-        var command = new Command("show", "Show what an object holds") { target, child, at };
+        var at = new Option<string[]>("--at") { Description = "Show the version at this entry of 'hhs log'; repeat for a version with several latest entries", HelpName = "ENTRY", DefaultValueFactory = _ => [] };
+        var command = new Command("show", "Show the contents of an object") { target, child, at };
         command.SetAction((parsed, _) => RunAsync(new(parsed), parsed.GetValue(target)!, parsed.GetValue(child), ObjectCommand.Version(parsed.GetValue(at)!)));
         return command;
     }
@@ -48,7 +48,7 @@ internal static class ShowCommand
             return ExitCode.Ok;
         }
         if (shown.Rows.Any()) context.Report.Table(shown.Columns, shown.Rows);
-        Console.Out.WriteLine($"{shown.Line}; {status.Entries} entries{(status.IsPrivate ? "; only members read it" : "")}");
+        Console.Out.WriteLine($"{shown.Line}; {status.Entries} entries{(status.IsPrivate ? "; end-to-end encrypted" : "")}");
         if (original is { Version: not null }) Console.Out.WriteLine(OriginalCommand.Text(original));
         if (shown.Warning is { } warning) Console.Out.WriteLine(warning);
         if (ended is not null) Console.Out.WriteLine(ended.Text(target));

@@ -15,15 +15,15 @@ namespace Hhs.Node.Commands.Parts;
 /// <summary><c>hhs claim</c>: signs what an object comes to, or holds what somebody else has signed against the log that is here.</summary>
 internal static class ClaimCommand
 {
-    private static readonly Option<string?> Check = new("--check") { Description = "Whether the claim in this file ('-': standard input) is true by the log that is here", HelpName = "FILE", CustomParser = Paths.Parse };
+    private static readonly Option<string?> Check = new("--check") { Description = "Check the signed snapshot in this file ('-': standard input) against the full copy here", HelpName = "FILE", CustomParser = Paths.Parse };
 
     private static readonly Option<string?> Content = new("--check-content") { Hidden = true };
 
     public static Command Make()
     {
         var target = ObjectCommand.Target();
-        var held = new Option<bool>("--held") { Description = "Of a part: the claim that it rests on, for somebody who has the log to check" };
-        var command = new PreparedCommand("claim", "Sign what an object holds, for whoever takes a part of it; or check such a claim", PreparedCommand.ReadFile(Check, Content, TextOf)) { target, held, Check, Content };
+        var held = new Option<bool>("--held") { Description = "For a partial copy: show the signed snapshot that it relies on, so that a full copy can check it" };
+        var command = new PreparedCommand("claim", "Sign a snapshot of an object for partial copies, or check one", PreparedCommand.ReadFile(Check, Content, TextOf)) { target, held, Check, Content };
         command.SetAction(async (parsed, cancel) =>
         {
             var context = new CommandContext(parsed);
@@ -33,13 +33,13 @@ internal static class ClaimCommand
             var id = new ObjectNames(node.Journal).Resolve(parsed.GetValue(target)!);
             if (parsed.GetValue(held))
             {
-                Show(context.Report, new StoredPart(node.Journal, id).Head?.Claim ?? throw new CommandException(ExitCode.Refused, $"object {id} is here whole, and rests on nobody's claim"));
+                Show(context.Report, new StoredPart(node.Journal, id).Head?.Claim ?? throw new CommandException(ExitCode.Refused, $"object {id} is a full copy, and relies on no signed snapshot"));
                 return ExitCode.Ok;
             }
-            if (claim is not null && claim.Head.Object != id) throw CommandException.BadInput($"the claim is about object {claim.Head.Object}, not about {id}");
+            if (claim is not null && claim.Head.Object != id) throw CommandException.BadInput($"the snapshot is of object {claim.Head.Object}, not of {id}");
             var handle = await node.OpenAsync(id, cancel);
             if ((await handle.StatusAsync(cancel)).Part is not null)
-                throw new CommandException(ExitCode.Refused, $"only a part of object {id} is here, and a claim is made and checked by the log: do it where all of it is{(claim is null ? ". --held shows the claim that the part rests on" : "")}");
+                throw new CommandException(ExitCode.Refused, $"object {id} is a partial copy here: sign or check snapshots on a full copy{(claim is null ? ". --held shows the snapshot that this copy relies on" : "")}");
             if (claim is not null) return await CheckAsync(context.Report, node, handle, claim, cancel);
             Show(context.Report, await node.ClaimAsync(handle, cancel));
             return ExitCode.Ok;
@@ -52,11 +52,11 @@ internal static class ClaimCommand
         try
         {
             string text = path == "-" ? Console.In.ReadToEnd() : InputText.ReadFile(path);
-            return text.Length <= Limits.PayloadBytesMax ? text.Trim() : throw CommandException.BadInput($"{path} is larger than any claim");
+            return text.Length <= Limits.PayloadBytesMax ? text.Trim() : throw CommandException.BadInput($"{path} is larger than any signed snapshot");
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            throw CommandException.BadInput($"the claim cannot be read: {failure.Message}");
+            throw CommandException.BadInput($"the signed snapshot cannot be read: {failure.Message}");
         }
     }
 
@@ -64,9 +64,9 @@ internal static class ClaimCommand
     {
         string name = path == "-" ? "standard input" : path;
         if (!LiteralReader.TryRead(Encoding.UTF8.GetBytes(text), out var literal, out _))
-            throw CommandException.BadInput($"{name} has no claim: expected the line that 'hhs claim OBJECT --json' prints");
+            throw CommandException.BadInput($"{name} has no signed snapshot: expected the line that 'hhs claim OBJECT --json' prints");
         return StateClaim.TryRead(literal, out var claim, out var why) ? claim
-            : throw CommandException.BadInput(why.Code == RejectCode.BadSignature ? $"{name}: the signature is not that of the author, so nobody has claimed this" : $"{name} has no claim: {why.Detail}");
+            : throw CommandException.BadInput(why.Code == RejectCode.BadSignature ? $"{name}: the signature is not the author's, so the snapshot proves nothing" : $"{name} has no signed snapshot: {why.Detail}");
     }
 
     private static async Task<int> CheckAsync(Report report, HhsNode node, ObjectHandle handle, StateClaim claim, CancellationToken cancel)
@@ -78,7 +78,7 @@ internal static class ClaimCommand
         }
         catch (HhsException missing) when (missing.Why.Code == RejectCode.InvalidOperation)
         {
-            throw CommandException.NotFound($"the version that the claim is about is not here: 'hhs join {handle.Id} --peer ... --until-synced' may bring it");
+            throw CommandException.NotFound($"the version of that snapshot is not here: 'hhs join {handle.Id} --peer ... --until-synced' may download it");
         }
         var (author, claimed, truth) = (claim.Author.KeyId, claim.Head.Root, here.Root);
         bool isTrue = claimed == truth;
@@ -86,10 +86,10 @@ internal static class ClaimCommand
         if (!isTrue) FalseClaims.Add(node.Journal, claim);
         report.Write(
             () => new JsonObject { ["isTrue"] = isTrue, ["author"] = author.ToString(), ["claimed"] = claimed.ToString(), ["root"] = truth.ToString(), ["entries"] = here.Entries },
-            () => isTrue ? string.Create(CultureInfo.InvariantCulture, $"true: {author} claimed what the log here comes to, {truth} with {here.Entries} entries")
+            () => isTrue ? string.Create(CultureInfo.InvariantCulture, $"true: {author} signed the state that the log here gives, {truth} with {here.Entries} entries")
                 : $"""
-                FALSE: {author} has signed what the log does not come to at that version. No claim of this key is believed here any more.
-                claimed  {Line(claim.Head)}
+                FALSE: {author} signed a state that the log does not give at that version. This node no longer trusts snapshots of this key.
+                signed   {Line(claim.Head)}
                 true     {Line(here)}
                 """);
         return isTrue ? ExitCode.Ok : ExitCode.Failed;

@@ -16,9 +16,9 @@ internal static class DropCommand
     public static Command Make()
     {
         var target = ObjectCommand.Target();
-        var whole = new Option<bool>("--whole") { Description = "Also where all of the object is here" };
-        var lose = new Option<bool>("--lose-changes") { Description = "Also where no connected peer has all that is here: the rest is lost" };
-        var command = new Command("drop", "Delete an object from this node; peers keep theirs, and do not bring it back unless it is joined or opened again") { target, whole, lose };
+        var whole = new Option<bool>("--whole") { Description = "Also delete a full copy" };
+        var lose = new Option<bool>("--lose-changes") { Description = "Delete it even if no connected peer has all your changes. Those are then lost" };
+        var command = new Command("drop", "Delete an object from this device. Peers keep their copies; 'hhs join' gets it again") { target, whole, lose };
         command.SetAction(async (parsed, cancel) =>
         {
             var context = new CommandContext(parsed);
@@ -30,24 +30,24 @@ internal static class DropCommand
             if (isPart)
             {
                 if (stored.Head is not null && !mayLose && (await (await node.OpenAsync(id, cancel)).StatusAsync(cancel)).Part is { Unconfirmed: > 0 and var count })
-                    throw new CommandException(ExitCode.Refused, $"{count} of the changes that were written here are not confirmed by a peer yet: 'hhs join {id} --peer ... --until-synced' hands them over, --lose-changes lets them go");
+                    throw new CommandException(ExitCode.Refused, $"{count} of your changes are not confirmed by a peer yet. 'hhs join {id} --peer ... --until-synced' sends them; --lose-changes discards them");
                 await node.DropPartAsync(id, cancel);
             }
             else if (!node.Journal.Contains(id, id))   // a part that was dropped leaves its name, by which it is joined again
             {
                 if (!parsed.GetValue(whole))
-                    throw CommandException.NotFound($"nothing of '{name}' is here but its name: 'hhs drop {name} --whole' frees that");
+                    throw CommandException.NotFound($"only the name '{name}' is left here: 'hhs drop {name} --whole' frees it");
                 await node.DropAsync(id, cancel);
             }
             else
             {
                 if (!parsed.GetValue(whole))
-                    throw new CommandException(ExitCode.Refused, $"all of '{name}' is here, and only parts can be dropped without --whole: that deletes it from this node");
+                    throw new CommandException(ExitCode.Refused, $"'{name}' is a full copy: add --whole to delete it from this node");
                 if (!mayLose && !await HasTakerAsync(node, id, cancel))
-                    throw new CommandException(ExitCode.Refused, $"no peer that is connected has all of '{name}', so this may be the last copy: connect to one that takes it, or add --lose-changes to delete it all the same");
+                    throw new CommandException(ExitCode.Refused, $"no connected peer has all of '{name}', so this may be the last copy. Sync with a peer first, or add --lose-changes to delete it anyway");
                 await node.DropAsync(id, cancel);
             }
-            context.Report.Write(() => new JsonObject { ["dropped"] = id.ToString() }, () => isPart ? $"dropped the part of {id} that was here" : $"deleted '{name}' from this node; peers that have it keep it");
+            context.Report.Write(() => new JsonObject { ["dropped"] = id.ToString() }, () => isPart ? $"dropped the partial copy of {id}" : $"deleted '{name}' from this node; peers that have it keep it");
             await WarnOfTablesAsync(context.Report, node, id);
             return ExitCode.Ok;
         });

@@ -29,7 +29,7 @@ internal sealed class PartSearch(HhsNode node, ContentHash id, PartTerms terms, 
 
     /// <summary>Why the part has not come, where somebody has the object.</summary>
     public async Task<CommandException?> FailureAsync() =>
-        await WhyNotAsync() is { IsFound: true } why ? new(ExitCode.Failed, $"the part of {id} was not taken: {why.Why}") : null;
+        await WhyNotAsync() is { IsFound: true } why ? new(ExitCode.Failed, $"the partial copy of {id} was not downloaded: {why.Why}") : null;
 
     /// <summary>Ends the search. What was here before stays; what never came is looked for no more, as a whole object is not.</summary>
     public async Task EndAsync()

@@ -10,7 +10,7 @@ internal static class PartText
 {
     /// <summary>For a person: what is here, by whose word, since when, and what is not safe yet.</summary>
     public static string Of(PartStatus part) =>
-        $"part: {part.Holds}, as {part.ClaimedBy} said at {Time(part)}. {Missing(part)}{Unconfirmed(part.Unconfirmed)}";
+        $"partial copy: {part.Holds}, from a snapshot signed by {part.ClaimedBy}, received at {Time(part)}. {Missing(part)}{Unconfirmed(part.Unconfirmed)}";
 
     public static JsonObject Json(PartStatus part) => new()
     {
@@ -18,7 +18,7 @@ internal static class PartText
     };
 
     private static string Missing(PartStatus part) => part.IsWholeComing ? "The history, which proves it, is on its way."
-        : part.Holds == PartSelection.All.Text ? "The history is not here." : "What else there is, is not here.";
+        : part.Holds == PartSelection.All.Text ? "The history is not here." : "The rest of the object is not here.";
 
     private static string Unconfirmed(int count) => count switch
     {

@@ -14,11 +14,11 @@ namespace Hhs.Node.Commands.Parts;
 /// <param name="isAboutPart">Whether it makes no sense for a whole object.</param>
 internal sealed class WantedPart(PartTerms? asked, IReadOnlyList<KeyId> believed, bool isAboutPart)
 {
-    private static readonly Option<string[]> Part = new("--part") { Description = "Take only this part, and keep it up: 'last 100', 'first 100', 'items a..f', 'item KEY', 'fields a..f', 'field NAME', 'element VALUE', 'hashes 00..7f', or 'all' without the history; repeat for more", HelpName = "PART", DefaultValueFactory = _ => [] };
+    private static readonly Option<string[]> Part = new("--part") { Description = "Partial sync: keep only this part; repeat for more. Parts: 'last 100', 'first 100', 'items a..f', 'item KEY', 'fields a..f', 'field NAME', 'element VALUE', 'hashes 00..7f', or 'all' without the history", HelpName = "PART", DefaultValueFactory = _ => [] };
 
-    private static readonly Option<string[]> Trust = new("--trust") { Description = "Believe the owner of this key about what the object holds, as those are who are named by an address or the invitation; repeat for more", HelpName = "KEYID", DefaultValueFactory = _ => [] };
+    private static readonly Option<string[]> Trust = new("--trust") { Description = "Trust snapshots signed by this key; repeat for more. The keys in --peer and in the invitation are trusted, too", HelpName = "KEYID", DefaultValueFactory = _ => [] };
 
-    private static readonly Option<bool> StateFirst = new("--state-first") { Description = "Have the object usable at once, by the word of who is believed about what it holds; its history follows, and proves it" };
+    private static readonly Option<bool> StateFirst = new("--state-first") { Description = "Start from a snapshot signed by a trusted key, so the object is usable at once. Its history follows, and is checked" };
 
     public static void AddTo(Command command)
     {
@@ -41,7 +41,7 @@ internal sealed class WantedPart(PartTerms? asked, IReadOnlyList<KeyId> believed
         string[] parts = parsed.GetValue(Part)!, trusted = parsed.GetValue(Trust)!;
         bool isStateFirst = parsed.GetValue(StateFirst);
         if (isStateFirst && parts.Length > 0)
-            throw CommandException.BadInput("--state-first is for the whole object, and --part for some of it: give one of them");
+            throw CommandException.BadInput("--state-first is for a full copy, and --part for a partial one: give only one");
         if (isStateFirst) parts = [PartSelection.All.Text];
         KeyId[] believed = [.. trusted.Select(Keys.ParseId).Concat(named.Select(peer => new KeyId(peer.KeyId))).Distinct()];
         if (parts.Length == 0) return trusted.Length == 0 || hasStore ? new(null, believed, trusted.Length > 0) : throw TrustsForNothing;
@@ -51,5 +51,5 @@ internal sealed class WantedPart(PartTerms? asked, IReadOnlyList<KeyId> believed
         return new(terms, believed, true);
     }
 
-    private static CommandException TrustsForNothing => CommandException.BadInput("--trust is for --part and --state-first: of a whole object everything is checked, and nobody has to be believed");
+    private static CommandException TrustsForNothing => CommandException.BadInput("--trust is for --part and --state-first: a full copy checks every change itself, and needs no trusted key");
 }

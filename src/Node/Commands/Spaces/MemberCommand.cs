@@ -10,12 +10,12 @@ internal static class MemberCommand
 {
     public static Command Make()
     {
-        var name = new Argument<string>("NAME") { Description = "What the member is called" };
+        var name = new Argument<string>("NAME") { Description = "Name of the object in the space" };
         var type = new Argument<string?>("TYPE") { Description = $"Its type: {Kinds.Nestable}", Arity = ArgumentArity.ZeroOrOne };
         var initial = new InitialOptions();
-        var requires = new Option<string[]>("--requires", "--require") { Description = "An action of the type and the capability of the space that it takes; repeat for more", HelpName = "ACTION=CAPABILITY", DefaultValueFactory = _ => [] };
+        var requires = new Option<string[]>("--requires", "--require") { Description = "An action of the type, and the permission of the space that it needs; repeat for more", HelpName = "ACTION=PERMISSION", DefaultValueFactory = _ => [] };
         var create = new Option<string?>("--create") { Description = "Instead of TYPE and its options: any create payload", HelpName = "JSON" };
-        var command = new Command("member", "Add a member to a space") { name, type, requires, create };
+        var command = new Command("member", "Add an object to a space") { name, type, requires, create };
         initial.AddTo(command);
         return SpaceCommand.On(command, async (parsed, context, space) =>
         {
@@ -23,7 +23,7 @@ internal static class MemberCommand
             {
                 ({ } text, null) => Values.Parse(text, true) as Literal.Map ?? throw CommandException.BadInput("--create takes a JSON object: the create payload of a type"),
                 (null, { } kind) => Create(kind, parsed),
-                _ => throw CommandException.BadInput($"say what the member is, either by a TYPE ({Kinds.Nestable}) or by --create JSON"),
+                _ => throw CommandException.BadInput($"give either a TYPE ({Kinds.Nestable}) or --create JSON"),
             };
             var member = await space.AddMemberAsync(parsed.GetValue(name)!, payload, parsed.GetValue(requires) is { Length: > 0 } required ? CreateOptions.Requirements(required, "--requires", "action") : null);
             context.Report.Write(
@@ -34,7 +34,7 @@ internal static class MemberCommand
 
         Literal.Map Create(string kind, ParseResult parsed)
         {
-            var known = Kinds.Nested(kind) ?? throw CommandException.BadInput($"no member can be of type '{kind}'; types are {Kinds.Nestable}");
+            var known = Kinds.Nested(kind) ?? throw CommandException.BadInput($"a space cannot hold an object of type '{kind}'; types are {Kinds.Nestable}");
             return known.Create(new(parsed.GetValue(name)!) { Initial = initial.Read(parsed, known), IsMember = true, ForOriginals = true });
         }
     }

@@ -13,15 +13,15 @@ internal static class ReviewCommands
 {
     public static Command Review()
     {
-        var skip = new Option<int>("--skip") { Description = "How many to leave out at the beginning", HelpName = "N", CustomParser = Numbers.Parser("--skip", "0 or 100", 0, int.MaxValue) };
+        var skip = new Option<int>("--skip") { Description = "How many to skip at the beginning", HelpName = "N", CustomParser = Numbers.Parser("--skip", "0 or 100", 0, int.MaxValue) };
         var most = new Option<int>("--most") { Description = $"How many to list at most. Default: {MostDefault}", HelpName = "N", CustomParser = Numbers.Parser("--most", "10 or 1000", 1, 1000), DefaultValueFactory = _ => MostDefault };
-        return SpaceCommand.On(new Command("review", "List the transactions of a space that were not done and that nobody has answered: who won, and why") { skip, most }, async (parsed, context, space) =>
+        return SpaceCommand.On(new Command("review", "List the rolled-back (void) transactions of a space that wait for your decision") { skip, most }, async (parsed, context, space) =>
         {
             var items = await space.ReviewAsync(parsed.GetValue(skip), parsed.GetValue(most));
             var text = new ExplanationText(await space.MembersAsync());
             var contradiction = await Contradiction.FindAsync(space.Object);
             if (context.Report.Json) foreach (var item in items) context.Report.Write(() => JsonOf(item, text, contradiction), () => "");
-            else if (items.Count == 0) Console.Out.WriteLine("nothing waits for an answer");
+            else if (items.Count == 0) Console.Out.WriteLine("no transaction waits for a decision");
             else
             {
                 context.Report.Table(["entry", "author", "", "would do", "why not", "winners"], [.. items.Select(item => (string[])
@@ -31,7 +31,7 @@ internal static class ReviewCommands
                     string.Join("; ", ExplanationText.Done(item)), text.Reason(item),
                     string.Join(", ", item.Winners.First.Select(winner => winner.Short)),
                 ])]);
-                Console.Out.WriteLine("answer with 'hhs resolve SPACE ENTRY retry' or '... dismiss'; 'hhs explain SPACE ENTRY' tells more");
+                Console.Out.WriteLine("decide with 'hhs resolve SPACE ENTRY retry' or '... dismiss'; 'hhs explain SPACE ENTRY' tells more");
             }
             // A script reads an item in each line, and there may be none.
             if (contradiction is not null && context.Report.Json) Failure.Warn(Console.Error, json: true, contradiction.Text);
@@ -43,7 +43,7 @@ internal static class ReviewCommands
     public static Command Explain()
     {
         var entry = SpaceCommand.Entry();
-        return SpaceCommand.On(new Command("explain", "Tell what became of an entry of a space: what it required, what was seen, who won, and whether that is final") { entry }, async (parsed, context, space) =>
+        return SpaceCommand.On(new Command("explain", "Explain why a transaction is committed (live) or rolled back (void), and whether that is final") { entry }, async (parsed, context, space) =>
         {
             var hash = await SpaceCommand.EntryOf(space, parsed.GetValue(entry)!);
             var account = await AccountOf(space, hash);
@@ -62,10 +62,10 @@ internal static class ReviewCommands
         });
     }
 
-    public static Command Seal() => SpaceCommand.On(new Command("seal", "Make final what is known here of a space; its seal authority alone can"), async (_, context, space) =>
+    public static Command Seal() => SpaceCommand.On(new Command("seal", "Make the transactions of a space final, as far as they are here. Only its --seal-authority may"), async (_, context, space) =>
     {
         if (!space.HasFinality)
-            throw new CommandException(ExitCode.Refused, "nobody may seal this space: it was made with --seal-authority none, and nothing in it is ever final");
+            throw new CommandException(ExitCode.Refused, "this space was made with --seal-authority none, so nothing in it is ever final");
         Write(context, await space.SealAsync(), "sealed");
         return ExitCode.Ok;
     });
@@ -74,7 +74,7 @@ internal static class ReviewCommands
     public static async Task<(ContentHash? Entry, string Done)> ResolveAsync(SpaceHandle space, string[] words)
     {
         if (words is not [var text, "retry" or "dismiss"])
-            throw CommandException.BadInput("of a space, say which transaction and how: hhs resolve SPACE ENTRY retry (or dismiss); 'hhs review SPACE' lists them. What plain writes to a member disagree about is settled by writing it anew with 'hhs tx'");
+            throw CommandException.BadInput("for a space, name the transaction and the decision: hhs resolve SPACE ENTRY retry (or dismiss). 'hhs review SPACE' lists them. To resolve a conflict between plain writes, write the value again with 'hhs tx'");
         var transaction = await SpaceCommand.EntryOf(space, text);
         return words[1] == "retry" ? (await space.RetryAsync(transaction), "retried") : (await space.DismissAsync(transaction), "dismissed");
     }
@@ -94,9 +94,9 @@ internal static class ReviewCommands
         foreach (string required in text.Required(account)) Line("required", required);
         foreach (string done in ExplanationText.Done(account)) Line(account.Verdict.IsLive ? "did" : "would do", done);
         await Others("lost to", account.Winners);
-        await Others("counted on", account.Lost);
-        Line("final", account.IsFinal ? "yes: it stays so, unless the seal authority contradicts itself"
-            : space.HasFinality ? $"no: what others wrote can still change it, until {space.Create.SealAuthority} seals" : "never: nobody may seal this space");
+        await Others("relied on", account.Lost);
+        Line("final", account.IsFinal ? "yes: only a contradiction between two seals can change it"
+            : space.HasFinality ? $"no: others' changes can still change it, until {space.Create.SealAuthority} runs 'hhs seal'" : "never: this space has no --seal-authority");
         return lines;
 
         void Line(string what, string says) => lines.Add($"  {what,-11}{says}");

@@ -20,12 +20,12 @@ internal static class ShownSpace
         {
             ["name"] = member.Name, ["id"] = member.Id.ToString(), ["type"] = member.TypeId, ["value"] = snapshot.ValueOf(member) is { } value ? JsonLine.From(value) : null, ["conflict"] = IsDisputed(member),
         });
-        string open = snapshot.OpenCount == 0 ? "" : $"; {snapshot.OpenCount} wait for an answer, see 'hhs review'";
+        string open = snapshot.OpenCount == 0 ? "" : $"; {snapshot.OpenCount} wait for a decision, see 'hhs review'";
         return new(
-            new() { ["members"] = members, ["open"] = snapshot.OpenCount, ["conflicts"] = conflicts.Count, ["contradiction"] = contradiction?.Json }, ["member", "type", "holds", "id", ""],
+            new() { ["members"] = members, ["open"] = snapshot.OpenCount, ["conflicts"] = conflicts.Count, ["contradiction"] = contradiction?.Json }, ["object", "type", "contents", "id", ""],
             [.. snapshot.Members.Select(member => (string[])
                 [Report.Visible(member.Name), Report.Visible(Kinds.Of(member.TypeId)), Report.Visible(Cut(TextOf(snapshot, member))), member.Id.ToString(), IsDisputed(member) ? "conflict" : ""])],
-            $"{snapshot.Members.Count} members{open}") { Warning = contradiction?.Text };
+            $"{snapshot.Members.Count} objects{open}") { Warning = contradiction?.Text };
 
         bool IsDisputed(SpaceMember member) => conflicts.Any(conflict => conflict.Member.Id == member.Id);
     }

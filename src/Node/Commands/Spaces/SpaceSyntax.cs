@@ -27,7 +27,7 @@ internal sealed class SpaceSyntax(IReadOnlyList<SpaceMember> members, bool isJso
         var (member, rest) = Named(text, "--do");
         if (rest.StartsWith('{'))
         {
-            transaction.Do(member, Values.Json(rest, $"'{rest}'") as Literal.Map ?? throw CommandException.BadInput($"--do '{text}': the operation is no JSON object"));
+            transaction.Do(member, Values.Json(rest, $"'{rest}'") as Literal.Map ?? throw CommandException.BadInput($"--do '{text}': the operation is not a JSON object"));
             return;
         }
         var (verb, argument) = Split(rest);
@@ -53,9 +53,9 @@ internal sealed class SpaceSyntax(IReadOnlyList<SpaceMember> members, bool isJso
         {
             [var only] => only,
             [] => throw CommandException.NotFound(members.Count == 0
-                ? $"the space has no member '{text}', nor any other: add one with 'hhs member SPACE NAME TYPE'"
-                : $"the space has no member '{text}': it has {string.Join(", ", members.Take(NamedMax).Select(member => member.Name))}"),
-            _ => throw CommandException.BadInput($"{named.Length} members are called '{text}': give the id instead, one of {string.Join(", ", named.Select(member => member.Id.ToString()))}"),
+                ? $"the space has no object '{text}', nor any other: add one with 'hhs member SPACE NAME TYPE'"
+                : $"the space has no object '{text}': it has {string.Join(", ", members.Take(NamedMax).Select(member => member.Name))}"),
+            _ => throw CommandException.BadInput($"{named.Length} objects of the space are called '{text}': give the id instead, one of {string.Join(", ", named.Select(member => member.Id.ToString()))}"),
         };
     }
 
@@ -66,10 +66,10 @@ internal sealed class SpaceSyntax(IReadOnlyList<SpaceMember> members, bool isJso
         if (text.StartsWith(SpacePayloads.Capabilities + " ", StringComparison.Ordinal) && Split(text) is var (_, asked))
         {
             var (kind, pair) = Split(asked);
-            if (kind != "holds" || pair is null) throw CommandException.BadInput($"--require '{text}': expected capabilities holds KEYID=CAPABILITY");
+            if (kind != "holds" || pair is null) throw CommandException.BadInput($"--require '{text}': expected capabilities holds KEYID=PERMISSION");
             // The '=' that parts them is not the one that a key id ends with.
             int at = pair.LastIndexOf('=');
-            if (at <= 0) throw CommandException.BadInput($"--require '{text}': expected capabilities holds KEYID=CAPABILITY");
+            if (at <= 0) throw CommandException.BadInput($"--require '{text}': expected capabilities holds KEYID=PERMISSION");
             return Requirement.Holds(Keys.ParseId(pair[..at]), pair[(at + 1)..]);
         }
         var (member, rest) = Named(text, "--require");
@@ -86,7 +86,7 @@ internal sealed class SpaceSyntax(IReadOnlyList<SpaceMember> members, bool isJso
         var member = Member(name);
         string rest = text.Length > name.Length ? text[(name.Length + 1)..].Trim() : "";
         if (rest.Length == 0)
-            throw CommandException.BadInput($"{option} '{text}': say what of it, such as \"{(option == "--do" ? "stock add -1" : "stock atLeast 1")}\"");
+            throw CommandException.BadInput($"{option} '{text}': more has to follow the name, such as \"{(option == "--do" ? "stock add -1" : "stock atLeast 1")}\"");
         return (member, rest);
     }
 

@@ -9,17 +9,17 @@ namespace Hhs.Node.Commands.Spaces;
 /// <summary><c>hhs tx SPACE</c>.</summary>
 internal static class TransactCommand
 {
-    private static readonly Option<string?> File = new("--file") { Description = "JSON: {\"require\":[...], \"do\":[...], \"onConflict\":...}, of texts as above or as the space has them", HelpName = "FILE", CustomParser = Paths.Parse };
+    private static readonly Option<string?> File = new("--file") { Description = "JSON: {\"require\":[...], \"do\":[...], \"onConflict\":...}, with texts as for --require and --do, or with JSON payloads", HelpName = "FILE", CustomParser = Paths.Parse };
 
     private static readonly Option<string?> Content = new("--file-content") { Hidden = true };
 
     public static Command Make()
     {
-        var require = new Option<string[]>("--require") { Description = "What must hold: \"seats absent 12\", \"stock atLeast 1\", with || between for one of several; repeat for more", HelpName = "CONDITION", DefaultValueFactory = _ => [] };
-        var does = new Option<string[]>("--do") { Description = "What is done then, in order: \"seats set 12=ann\", \"stock add -1\"; repeat for more", HelpName = "OPERATION", DefaultValueFactory = _ => [] };
-        var onConflict = new Option<string>("--on-conflict") { Description = "What becomes of it if another one wins: void, or review, where somebody is asked", HelpName = "void|review" };
+        var require = new Option<string[]>("--require") { Description = "A precondition: \"seats absent 12\", \"stock atLeast 1\". Put || between alternatives; repeat for more", HelpName = "CONDITION", DefaultValueFactory = _ => [] };
+        var does = new Option<string[]>("--do") { Description = "An operation: \"seats set 12=ann\", \"stock add -1\". Repeat for more, in order", HelpName = "OPERATION", DefaultValueFactory = _ => [] };
+        var onConflict = new Option<string>("--on-conflict") { Description = "If a concurrent transaction wins: void rolls this one back, review also lists it in 'hhs review'", HelpName = "void|review" };
         var json = Values.JsonOption();
-        return SpaceCommand.On(new PreparedCommand("tx", "Change members of a space together, all or nothing, where what is required holds", PreparedCommand.ReadFile(File, Content, TransactionFile.ReadText)) { require, does, onConflict, File, Content, json }, async (parsed, context, space) =>
+        return SpaceCommand.On(new PreparedCommand("tx", "Run a transaction in a space: it commits completely or not at all", PreparedCommand.ReadFile(File, Content, TransactionFile.ReadText)) { require, does, onConflict, File, Content, json }, async (parsed, context, space) =>
         {
             var syntax = new SpaceSyntax(await space.MembersAsync(), parsed.GetValue(json));
             var written = parsed.GetValue(File) is { } path ? TransactionFile.Of(parsed.GetValue(Content)!, path) : TransactionFile.Empty;
@@ -28,7 +28,7 @@ internal static class TransactCommand
             foreach (string text in parsed.GetValue(require)!) transaction.Require(syntax.Condition(text));
             foreach (string text in parsed.GetValue(does)!) syntax.Operation(text, transaction);
             if (transaction.Operations.Count == 0)
-                throw CommandException.BadInput("the transaction does nothing: say what with --do, such as --do \"stock add -1\"");
+                throw CommandException.BadInput("the transaction does nothing: add an operation, such as --do \"stock add -1\"");
             var outcome = await space.TransactAsync(transaction, OnConflictOf(parsed.GetValue(onConflict) ?? written.OnConflict));
             string fate = ExplanationText.Fate(outcome.Verdict.Fate);
             context.Report.Write(

@@ -128,7 +128,7 @@ public sealed class FileCommandTests
         }
         while (code == ExitCode.Ok);
         Assert.Equal(ExitCode.Interrupted, code);
-        Assert.Matches(@"interrupted\. Stored before that: \d+ records?(, up to line \d+)?\. To go on", errors);
+        Assert.Matches(@"interrupted\. Stored before that: \d+ records?(, up to line \d+)?\. To resume", errors);
         var (added, _, unchanged) = await ImportAsync(data, file, "--into", log);
         Assert.Equal(rows, added + unchanged);
     }
@@ -156,8 +156,8 @@ public sealed class FileCommandTests
         Assert.Contains("1 item would be added", dry.Output, StringComparison.Ordinal);
         var done = await data.HhsAsync("import", file);
         Assert.Equal(ExitCode.Failed, done.Code);
-        Assert.Contains("line 3 is not taken: 'id' is empty", done.Errors, StringComparison.Ordinal);
-        Assert.Contains("a: 1 item added, 0 changed, 0 as they were, 2 not taken", done.Output, StringComparison.Ordinal);
+        Assert.Contains("line 3 is not imported: 'id' is empty", done.Errors, StringComparison.Ordinal);
+        Assert.Contains("a: 1 item added, 0 changed, 0 unchanged, 2 not imported", done.Output, StringComparison.Ordinal);
     }
 
     [Theory(Timeout = Hang.Test)]
@@ -178,7 +178,7 @@ public sealed class FileCommandTests
         await File.WriteAllBytesAsync(file, whole[..(whole.Length / 2)], TestContext.Current.CancellationToken);
         var cut = await ann.HhsAsync("import", file);
         Assert.Equal(ExitCode.Failed, cut.Code);
-        Assert.Contains("What is listed is stored", cut.Errors, StringComparison.Ordinal);
+        Assert.Contains("The listed entries are stored", cut.Errors, StringComparison.Ordinal);
         Assert.Contains("leave --into out", (await bob.HhsAsync("import", file, "--into", "x")).Errors, StringComparison.Ordinal);
         Assert.Equal(id, (await bob.HhsAsync("show", "list", "--json")).Json[0].GetProperty("id").GetString());
     }

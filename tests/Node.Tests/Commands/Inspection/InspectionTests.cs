@@ -27,7 +27,7 @@ public sealed class InspectionTests
         string health = JsonDocument.Parse(await serving.LineWithAsync("listening")).RootElement.GetProperty("health").GetString()!;
         var asleep = await data.HhsAsync("actors", "shopping");
         Assert.Equal(3, asleep.Code);
-        Assert.Contains("sleeps", asleep.Errors);
+        Assert.Contains("is unloaded", asleep.Errors);
         Assert.Equal(0, (await data.HhsAsync("add", "shopping", "bread")).Code);
 
         var shown = await data.HhsAsync("actors");
@@ -113,7 +113,7 @@ public sealed class InspectionTests
         await writing;
         Assert.Equal((1, 1, 1), (top.GetProperty("sessionCount").GetInt32(), top.GetProperty("objectCount").GetInt32(), top.GetProperty("awake").GetInt32()));
         Assert.Equal(("shopping", id), (top.GetProperty("objects")[0].GetProperty("name").GetString(), top.GetProperty("objects")[0].GetProperty("id").GetString()));
-        Assert.StartsWith("1 session, 1 object (1 awake)", text.Output, StringComparison.Ordinal);
+        Assert.StartsWith("1 session, 1 object (1 loaded)", text.Output, StringComparison.Ordinal);
         Assert.DoesNotContain('\u001b', text.Output);
     }
 }

@@ -43,7 +43,7 @@ public sealed class ClaimCommandTests
         {
             var refused = await bob.HhsAsync(asked);
             Assert.Equal(1, refused.Code);
-            Assert.Contains("only a part", refused.Errors);
+            Assert.Contains("is a partial copy", refused.Errors);
         }
         string rests = bob.Write("held.json", (await bob.HhsAsync("claim", id, "--held", "--json")).Output);
         Assert.Equal(0, (await alice.HhsAsync("claim", "diary", "--check", rests)).Code);
@@ -85,7 +85,7 @@ public sealed class ClaimCommandTests
         // What nobody has signed proves nothing, and what is not here cannot be judged.
         var forged = await alice.HhsAsync("claim", "diary", "--check", alice.Write("forged.json", own.Replace("\"entries\":4", "\"entries\":5", StringComparison.Ordinal)));
         Assert.Equal(2, forged.Code);
-        Assert.Contains("nobody has claimed this", forged.Errors);
+        Assert.Contains("the snapshot proves nothing", forged.Errors);
         string later = alice.Write("later.json", StateClaim.Make(truth.Head with { Tips = Hhs.Model.Dag.Position.Of(ContentHash.Of("not here"u8)) }, liar).ToLiteral().ToString());
         Assert.Equal(3, (await alice.HhsAsync("claim", "diary", "--check", later)).Code);
         Assert.Equal(2, (await alice.HhsAsync("claim", "diary", "--check", alice.Write("none.json", "{}"))).Code);

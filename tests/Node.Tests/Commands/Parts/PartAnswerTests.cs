@@ -18,7 +18,7 @@ public sealed class PartAnswerTests
         string address = listening.RootElement.GetProperty("addresses")[0].GetString()!;
         await Do(phone, "join", id, "--peer", address, "--name", "costs", "--part", "items a..c", "--until-synced");
 
-        await Fails(phone, ExitCode.Refused, "not removed: zoe: it is not in the part that is here (items a..c)", "remove", "costs", "zoe");
+        await Fails(phone, ExitCode.Refused, "not removed: zoe: it is not in this partial copy (items a..c)", "remove", "costs", "zoe");
         await Do(phone, "remove", "costs", "bob");
         await Do(phone, "join", "costs", "--peer", address, "--until-synced");
         var left = await desk.HhsAsync("query", "select key from costs order by 1", "--json");
@@ -31,6 +31,6 @@ public sealed class PartAnswerTests
             ["query", "select sum(total) from costs"], ["export", "costs"], ["create", "record", "copy", "--from", "costs"],
             ["tables", "add", "costs", "--to", tables], ["tables"],
         ];
-        foreach (string[] command in reading) await Fails(phone, ExitCode.Ok, "only the part that is here (items a..c)", command);
+        foreach (string[] command in reading) await Fails(phone, ExitCode.Ok, "(items a..c), so only a part of the object is", command);
     }
 }

@@ -25,7 +25,7 @@ public sealed class PartCommandTests
         Assert.Contains("49      record 49", shown.Output);
         Assert.DoesNotContain("record 39", shown.Output);
         Assert.Contains("10 of 50 records", shown.Output);
-        Assert.Contains("part: last 10, as ", shown.Output);
+        Assert.Contains("partial copy: last 10, from a snapshot signed by ", shown.Output);
         Assert.Contains("last 10", (await bob.HhsAsync("list")).Output);
         Assert.Equal("last 10", (await bob.HhsAsync("list", "--json")).Json[0].GetProperty("part").GetString());
         Assert.Equal(1, (await bob.HhsAsync("log", "d")).Code);
@@ -43,7 +43,7 @@ public sealed class PartCommandTests
 
         Assert.Equal(0, (await bob.HhsAsync("drop", id[..8])).Code);
         var twice = await bob.HhsAsync("drop", "d");
-        Assert.Equal((3, true), (twice.Code, twice.Errors.Contains("but its name", StringComparison.Ordinal)));
+        Assert.Equal((3, true), (twice.Code, twice.Errors.Contains("only the name", StringComparison.Ordinal)));
         Assert.Equal(0, (await bob.HhsAsync("drop", "d", "--whole")).Code);
         Assert.DoesNotContain(id, (await bob.HhsAsync("list")).Output);
         var whole = await bob.HhsAsync("join", id, "--peer", address, "--until-synced");
@@ -93,23 +93,23 @@ public sealed class PartCommandTests
         var shown = await bob.HhsAsync("show", "people");
         Assert.Contains("cnn", shown.Output);
         Assert.DoesNotContain("dnn", shown.Output);
-        Assert.Contains("What else there is, is not here.", shown.Output);
+        Assert.Contains("The rest of the object is not here.", shown.Output);
         var exported = await bob.HhsAsync("export", "people");
         Assert.Contains("bnn", exported.Output);
-        Assert.Contains("not all of the object is exported", exported.Errors);
+        Assert.Contains("only a part of the object is exported", exported.Errors);
         var outside = await bob.HhsAsync("set", "people", "znn/town", "here");
         Assert.Equal(1, outside.Code);
         Assert.Contains("items a..c", outside.Errors);
         var shared = await bob.HhsAsync("share", "people");
         Assert.Equal(1, shared.Code);
-        Assert.Contains("only a part", shared.Errors);
+        Assert.Contains("this is a partial copy", shared.Errors);
 
         // Another part takes its place.
         var more = await bob.HhsAsync("join", invitation, "--part", "item dnn", "--part", "items a..c", "--part", "item ann", "--until-synced");
         Assert.True(more.Code == 0, more.Errors);
         Assert.Contains("dnn", (await bob.HhsAsync("show", "people")).Output);
         Assert.Equal(1, (await bob.HhsAsync("join", invitation, "--part", "element x")).Code);
-        Assert.Contains("part: item dnn, items a..c", (await bob.HhsAsync("show", "people")).Output);
+        Assert.Contains("partial copy: item dnn, items a..c", (await bob.HhsAsync("show", "people")).Output);
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -191,7 +191,7 @@ public sealed class PartCommandTests
         string address = await AddressOf(last);
         var joined = await carol.HhsAsync("join", "notes", "--peer", address, "--until-synced");
         Assert.True(joined.Code == 0, joined.Errors);
-        Assert.Contains("part: fields a..f", joined.Output);
+        Assert.Contains("partial copy: fields a..f", joined.Output);
         Assert.Contains("new", (await carol.HhsAsync("show", "notes")).Output);
     }
 
@@ -226,7 +226,7 @@ public sealed class PartCommandTests
         Assert.Contains("the whole object is here", joined.Errors);
         var dropped = await data.HhsAsync("drop", "s");
         Assert.Equal(1, dropped.Code);
-        Assert.Contains("only parts can be dropped", dropped.Errors);
+        Assert.Contains("is a full copy: add --whole", dropped.Errors);
     }
 
     internal static async Task<string> CreateLogAsync(DataFolder data, int records)

@@ -34,14 +34,14 @@ public sealed class SpaceCommandsTests
         var json = (await bob.HhsAsync("explain", id, lost, "--json")).Json[0];
         Assert.Equal((0, false, true), (json.GetProperty("failed").GetInt32(), json.GetProperty("final").GetBoolean(), json.GetProperty("canBeFinal").GetBoolean()));
         Assert.Contains("VOID", (await bob.HhsAsync("log", id)).Output, StringComparison.Ordinal);
-        Assert.Contains("2 wait for an answer", (await bob.HhsAsync("show", id)).Output, StringComparison.Ordinal);
+        Assert.Contains("2 wait for a decision", (await bob.HhsAsync("show", id)).Output, StringComparison.Ordinal);
 
         await Fails(bob, ExitCode.Refused, "seats absent 12", "resolve", id, lost, "retry");
         await Do(bob, "resolve", id, lost, "dismiss");
         await Tx(bob, id, "--do", "seats set 12=bob");
         await Do(bob, "resolve", id, also[..10], "retry");
         await Fails(bob, ExitCode.Refused, "resolved already", "resolve", id, also, "retry");
-        Assert.Contains("nothing waits", (await bob.HhsAsync("review", id)).Output, StringComparison.Ordinal);
+        Assert.Contains("no transaction waits", (await bob.HhsAsync("review", id)).Output, StringComparison.Ordinal);
         Assert.Equal("5", Value(await Show(bob, id), "stock").GetString());
         await Fails(bob, ExitCode.Refused, "only the seal authority", "seal", id);
 
@@ -109,7 +109,7 @@ public sealed class SpaceCommandsTests
         await Fails(data, ExitCode.BadInput, "is not a key id", "create", "space", "s", "--seal-authority", "bob");
         await Theatre(data, "--seal-authority", "none");
         await Fails(data, ExitCode.BadInput, "is a space: 'hhs inc' is for a counter", "inc", "theatre");
-        await Fails(data, ExitCode.BadInput, "no member can be of type 'caps'", "member", "theatre", "m", "caps");
+        await Fails(data, ExitCode.BadInput, "cannot hold an object of type 'caps'", "member", "theatre", "m", "caps");
         await Fails(data, ExitCode.Refused, "nothing in it is ever final", "seal", "theatre");
         await Fails(data, ExitCode.BadInput, "does nothing", "tx", "theatre");
         await Fails(data, ExitCode.BadInput, "expected void or review", "tx", "theatre", "--do", "stock add 1", "--on-conflict", "fight");

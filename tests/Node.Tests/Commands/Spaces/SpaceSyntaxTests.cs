@@ -33,7 +33,7 @@ public sealed class SpaceSyntaxTests
     }
 
     [Theory]
-    [InlineData("stock", ExitCode.BadInput, "say what of it")]
+    [InlineData("stock", ExitCode.BadInput, "more has to follow the name")]
     [InlineData("stock foo 1", ExitCode.BadInput, "it has atLeast N, atMost N")]
     [InlineData("stock atLeast x", ExitCode.BadInput, "'x' is not a whole number")]
     [InlineData("seats absent", ExitCode.BadInput, "it has is FIELD=VALUE, present FIELD, absent FIELD")]
@@ -41,8 +41,8 @@ public sealed class SpaceSyntaxTests
     [InlineData("list length 3", ExitCode.BadInput, "such as length 0..10")]
     [InlineData("title is }", ExitCode.BadInput, "is not JSON")]
     [InlineData("ghost absent 1", ExitCode.NotFound, "no member 'ghost': it has stock, grow")]
-    [InlineData("twin atLeast 1", ExitCode.BadInput, "2 members are called 'twin': give the id")]
-    [InlineData("capabilities holds bob", ExitCode.BadInput, "expected capabilities holds KEYID=CAPABILITY")]
+    [InlineData("twin atLeast 1", ExitCode.BadInput, "2 objects of the space are called 'twin': give the id")]
+    [InlineData("capabilities holds bob", ExitCode.BadInput, "expected capabilities holds KEYID=PERMISSION")]
     [InlineData("capabilities holds bob=write", ExitCode.BadInput, "'bob' is not a key id")]
     [InlineData("{\"atLeast\":\"1\"}", ExitCode.BadInput, "names its \"member\"")]
     public void A_condition_that_makes_no_sense_is_refused(string text, int code, string says) => Refused(code, says, syntax => syntax.Condition(text));
@@ -54,7 +54,7 @@ public sealed class SpaceSyntaxTests
     [InlineData("text delete 3..3", ExitCode.BadInput, "there is nothing from 3")]
     [InlineData("text insert -2=x", ExitCode.BadInput, "'-2' is not an index")]
     [InlineData("else set x", ExitCode.BadInput, "or its payload as JSON")]
-    [InlineData("", ExitCode.NotFound, "no member ''")]
+    [InlineData("", ExitCode.NotFound, "no object ''")]
     public void An_operation_that_makes_no_sense_is_refused(string text, int code, string says) => Refused(code, says, syntax => syntax.Operation(text, new Transaction()));
 
     private static void Refused(int code, string says, Action<SpaceSyntax> read)
