@@ -22,14 +22,14 @@ internal static class Membership
     {
         // An identity made here would be another one than that of the other nodes.
         if (settings.Identity is null && IdentityFile.PathOf(settings) is { } file)
-            settings = settings with { Identity = IdentityFile.TryLoad(file) ?? throw CommandException.NotFound($"{file} is not there. All nodes of a cluster share one identity. Make it once with 'hhs id'. Then copy it to each node, or set hhs.identity-file") };
+            settings = settings with { Identity = IdentityFile.TryLoad(file) ?? throw NoIdentity(file) };
         SpareThreads();
         return ClusterNode.StartAsync(settings, config);
     }
 
-    // Objects and commands block threads of the process's pool while they read the database, hundreds of them at once when another node has died. The pool
-    // adds about one a second; until then Akka's timers wait for one, heartbeats are late, and the nodes put one another out. So does Npgsql, which sends all but
-    // the first statement of a batch from a thread of the pool.
+    // Objects and commands block pool threads while they read the database, hundreds at once when another node has died.
+    // The pool adds about one thread a second. Until then Akka's timers wait, heartbeats are late, and the nodes down one another.
+    // Npgsql waits, too: it sends all but the first statement of a batch from a pool thread.
     private static void SpareThreads()
     {
         ThreadPool.GetMinThreads(out int workers, out int ports);
@@ -60,7 +60,8 @@ internal static class Membership
         }
         catch (AskTimeoutException)
         {
-            throw new CommandException(ExitCode.Network, "the node did not list its objects in time: it is very busy, or has not joined its cluster yet. See 'hhs cluster status', and try again");
+            throw new CommandException(ExitCode.Network,
+                "the node did not list its objects in time: it is very busy, or has not joined its cluster yet. See 'hhs cluster status', and try again");
         }
     }
 
@@ -70,9 +71,12 @@ internal static class Membership
         if (!IsOne(node)) throw NotOne();
         var cluster = Akka.Cluster.Cluster.Get(node.System);
         var members = cluster.State.Members;
-        var member = members.FirstOrDefault(m => $"{m.Address.Host}:{m.Address.Port}" == address)
-            ?? throw CommandException.NotFound($"{address} is not a node of the cluster, which has: {string.Join(", ", members.Select(m => $"{m.Address.Host}:{m.Address.Port}"))}");
+        string[] known = [.. members.Select(AddressOf)];
+        var member = members.FirstOrDefault(m => AddressOf(m) == address)
+            ?? throw CommandException.NotFound($"{address} is not a node of the cluster, which has: {string.Join(", ", known)}");
         cluster.Down(member.Address);
+
+        static string AddressOf(Akka.Cluster.Member member) => $"{member.Address.Host}:{member.Address.Port}";
     }
 
     /// <summary>Done when the node is a member of its cluster no more, or none of a cluster's and has ended.</summary>
@@ -92,6 +96,9 @@ internal static class Membership
 
     private static bool IsOne(HhsNode node) => node.System.Settings.ProviderClass.Contains("ClusterActorRefProvider", StringComparison.Ordinal);
 
+    private static CommandException NoIdentity(string file) => CommandException.NotFound(
+        $"{file} is not there. All nodes of a cluster share one identity. Make it once with 'hhs id'. Then copy it to each node, or set hhs.identity-file");
+
     private static CommandException NotOne() =>
         CommandException.NotFound("the running node is not in a cluster: set hhs.cluster.listen and hhs.cluster.seeds");
 
@@ -100,10 +107,18 @@ internal static class Membership
         ["selfNode"] = $"{status.Self}",
         ["members"] = JsonLine.Array(status.Members, m => new JsonObject
         {
-            ["node"] = $"{m.Address}", ["nodeUid"] = m.Uid.ToString(CultureInfo.InvariantCulture), ["status"] = $"{m.Status}", ["roles"] = JsonLine.Array(m.Roles, r => r),
-            ["shards"] = m.Shards, ["objects"] = m.Objects,
+            ["node"] = $"{m.Address}",
+            ["nodeUid"] = m.Uid.ToString(CultureInfo.InvariantCulture),
+            ["status"] = $"{m.Status}",
+            ["roles"] = JsonLine.Array(m.Roles, r => r),
+            ["shards"] = m.Shards,
+            ["objects"] = m.Objects,
         }),
-        ["unreachable"] = JsonLine.Array(status.Members.Where(m => !m.Reachable), m => new JsonObject { ["node"] = $"{m.Address}", ["observedBy"] = JsonLine.Array([$"{status.Self}"], a => a) }),
+        ["unreachable"] = JsonLine.Array(status.Members.Where(m => !m.Reachable), m => new JsonObject
+        {
+            ["node"] = $"{m.Address}",
+            ["observedBy"] = JsonLine.Array([$"{status.Self}"], a => a),
+        }),
         ["leader"] = status.Leader is { } leader ? $"{leader}" : null,
         ["oldest"] = status.Oldest is { } oldest ? $"{oldest}" : null,
     };

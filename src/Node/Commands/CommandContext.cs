@@ -53,14 +53,18 @@ internal sealed class CommandContext
             ? DataDirectoryOf(parsed, new())
             : new CommandContext(parsed).DataDirectory;
 
-    private static string DataDirectoryOf(ParseResult parsed, HhsSettings settings) =>
-        StoreCopy.Folder ?? Path.GetFullPath(parsed.GetValue(GlobalOptions.Data) is { Length: > 0 } asked ? InHome(asked)
-            : Environment.GetEnvironmentVariable("HHS_DATA") is { Length: > 0 } variable ? InHome(variable)
-            : settings.DataDirectory ?? InHome("~/.hhs"));
+    private static string DataDirectoryOf(ParseResult parsed, HhsSettings settings) => StoreCopy.Folder ?? Path.GetFullPath(FolderOf(parsed, settings));
+
+    private static string FolderOf(ParseResult parsed, HhsSettings settings)
+    {
+        if (parsed.GetValue(GlobalOptions.Data) is { Length: > 0 } asked) return InHome(asked);
+        if (Environment.GetEnvironmentVariable("HHS_DATA") is { Length: > 0 } variable) return InHome(variable);
+        return settings.DataDirectory ?? InHome("~/.hhs");
+    }
 
     // Never the folder that one happens to stand in: each would get an identity of its own.
-    private static string InHome(string folder) =>
-        HomeFolder.Resolve(folder) ?? throw CommandException.BadInput($"the data would be in {folder}, but this user has no home folder: give --data DIR, or set $HHS_DATA");
+    private static string InHome(string folder) => HomeFolder.Resolve(folder)
+        ?? throw CommandException.BadInput($"the data would be in {folder}, but this user has no home folder: give --data DIR, or set $HHS_DATA");
 
     public Report Report { get; }
 
@@ -200,7 +204,10 @@ internal sealed class CommandContext
     private void RequireStore()
     {
         if (!HasStore)
-            throw CommandException.NotFound($"there is no store in {DataDirectory}: make an object with 'hhs create set NAME', get one with 'hhs join ID', or give another --data");
+        {
+            throw CommandException.NotFound(
+                $"there is no store in {DataDirectory}: make an object with 'hhs create set NAME', get one with 'hhs join ID', or give another --data");
+        }
     }
 
     // What it includes is named relative to it.
@@ -233,11 +240,14 @@ internal sealed class CommandContext
         {
             return HhsSettings.FromConfig(config);
         }
-        catch (Exception failure) when (failure is FormatException or OverflowException or InvalidCastException or InvalidOperationException or ArgumentException)
+        catch (Exception failure) when (IsWrongKind(failure))
         {
             throw CommandException.BadInput($"the configuration has a value of the wrong kind: {failure.Message}");
         }
     }
+
+    private static bool IsWrongKind(Exception failure) =>
+        failure is FormatException or OverflowException or InvalidCastException or InvalidOperationException or ArgumentException;
 
     private const int IncludesMax = 16;
 }

@@ -17,10 +17,28 @@ namespace Hhs.Node.Commands;
 /// <summary>Options of every <c>hhs create</c>: name, seed, and who may do what. Makes the object and names it.</summary>
 internal sealed class CreateOptions
 {
-    private readonly Option<string?> _seed = new("--seed") { Description = "Text from which the id is derived, together with the options. Default: NAME and a random number, so each object is new", HelpName = "TEXT" };
-    private readonly Option<string?> _caps = new("--caps") { Description = "The permissions object that decides who may write; needs --require", HelpName = "OBJECT" };
-    private readonly Option<string[]> _require = new("--require") { Description = "An operation and the permission that it needs; repeat for more", HelpName = "OPERATION=PERMISSION", DefaultValueFactory = _ => [] };
-    private readonly Option<string[]> _advance = new("--ref-advance") { Description = "A permission whose holders may run 'hhs advance' on the object, as the creators may; repeat for more", HelpName = "PERMISSION", DefaultValueFactory = _ => [] };
+    private readonly Option<string?> _seed = new("--seed")
+    {
+        Description = "Text from which the id is derived, together with the options. Default: NAME and a random number, so each object is new",
+        HelpName = "TEXT",
+    };
+    private readonly Option<string?> _caps = new("--caps")
+    {
+        Description = "The permissions object that decides who may write; needs --require",
+        HelpName = "OBJECT",
+    };
+    private readonly Option<string[]> _require = new("--require")
+    {
+        Description = "An operation and the permission that it needs; repeat for more",
+        HelpName = "OPERATION=PERMISSION",
+        DefaultValueFactory = _ => [],
+    };
+    private readonly Option<string[]> _advance = new("--ref-advance")
+    {
+        Description = "A permission whose holders may run 'hhs advance' on the object, as the creators may; repeat for more",
+        HelpName = "PERMISSION",
+        DefaultValueFactory = _ => [],
+    };
 
     private readonly Option<bool> _private = new("--private")
     {
@@ -94,7 +112,8 @@ internal sealed class CreateOptions
         var all = new Dictionary<string, string[]>(StringComparer.Ordinal);
         foreach (string text in texts)
         {
-            var (name, managers) = text.Contains('=', StringComparison.Ordinal) ? Pair(text, option, "NAME[=MANAGER,...]") : (text, CapabilityType.CreatorManager);
+            bool hasManagers = text.Contains('=', StringComparison.Ordinal);
+            var (name, managers) = hasManagers ? Pair(text, option, "NAME[=MANAGER,...]") : (text, CapabilityType.CreatorManager);
             CreateOptions.RequireCapability(name);
             all[name] = managers.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
         }
@@ -102,8 +121,12 @@ internal sealed class CreateOptions
     }
 
     /// <summary>Parts a text at its first '='.</summary>
-    public static (string Left, string Right) Pair(string text, string option, string shape) =>
-        text.IndexOf('=', StringComparison.Ordinal) is > 0 and var at ? (text[..at], text[(at + 1)..]) : throw CommandException.BadInput($"{option} '{text}': expected {shape}");
+    public static (string Left, string Right) Pair(string text, string option, string shape)
+    {
+        int at = text.IndexOf('=', StringComparison.Ordinal);
+        if (at <= 0) throw CommandException.BadInput($"{option} '{text}': expected {shape}");
+        return (text[..at], text[(at + 1)..]);
+    }
 
     /// <summary>Refuses the name that cannot be a capability's.</summary>
     public static void RequireCapability(string name)
@@ -123,9 +146,16 @@ internal sealed class CreateOptions
         var options = new CreateOptions();
         options.AddTo(command, governed);
         command.SetAction((parsed, _) => RunAsync(
-            parsed, parsed.GetValue(options.Name)!, read(parsed), original?.Invoke(parsed), governed && options.IsPrivate(parsed),
-            governed ? parsed.GetValue(options._from) : null,
-            (store, names) => new(options.Seed(parsed), Creator: store.PublicKey, Authority: governed ? options.Authority(parsed, store.Journal, names) : null)));
+            parsed,
+            parsed.GetValue(options.Name)!,
+            read(parsed),
+            original?.Invoke(parsed),
+            isPrivate: governed && options.IsPrivate(parsed),
+            from: governed ? parsed.GetValue(options._from) : null,
+            (store, names) => new(
+                options.Seed(parsed),
+                Creator: store.PublicKey,
+                Authority: governed ? options.Authority(parsed, store.Journal, names) : null)));
         return command;
     }
 
@@ -155,12 +185,15 @@ internal sealed class CreateOptions
             () => new JsonObject { ["id"] = made.Id.ToString(), ["name"] = name, ["seed"] = create.Text("seed"), ["type"] = made.TypeId,
                 ["private"] = isPrivate },
             () => $"{made.Id}  {name}{(isPrivate ? "  (private)" : "")}");
-        var own = new OwnPerson(store.Journal, store.Identity);
-        if (isPrivate && own.Secret is not null)
-            Failure.Warn(Console.Error, context.Report.Json, "only this device can read it, so it is lost with the device. Write down your recovery phrase: 'hhs id --words'");
-        else if (isPrivate && own.Home is null)   // they were written down before there were homes
-            Failure.Warn(Console.Error, context.Report.Json, "your recovery phrase cannot restore it yet: type the phrase once into 'hhs device add'");
+        if (isPrivate && RecoveryWarning(new(store.Journal, store.Identity)) is { } warning) Failure.Warn(Console.Error, context.Report.Json, warning);
         return ExitCode.Ok;
+    }
+
+    private static string? RecoveryWarning(OwnPerson own)
+    {
+        if (own.Secret is not null) return "only this device can read it, so it is lost with the device. Write down your recovery phrase: 'hhs id --words'";
+        // The phrase was written down by a release without homes.
+        return own.Home is null ? "your recovery phrase cannot restore it yet: type the phrase once into 'hhs device add'" : null;
     }
 
     // A seed can lead to an object that is here. The contents once more would double a counter, a list or a log.
@@ -171,8 +204,8 @@ internal sealed class CreateOptions
         var there = await store.OpenAsync(id);
         if ((await there.StatusAsync()).Entries == 1) return false;
         var value = new ObjectMessages.GetValue();
-        return await there.AskAsync<PlainValue>(value) == await source.AskAsync<PlainValue>(value) ? true
-            : throw new CommandException(ExitCode.Refused, $"this seed makes object {id}, which is here with other contents: give another --seed, or none");
+        if (await there.AskAsync<PlainValue>(value) == await source.AskAsync<PlainValue>(value)) return true;
+        throw new CommandException(ExitCode.Refused, $"this seed makes object {id}, which is here with other contents: give another --seed, or none");
     }
 
     private const int WrittenAtOnce = 1_000;

@@ -14,7 +14,10 @@ internal static class GlobalOptions
 
     public static readonly Option<string?> Config = new("--config")
     {
-        Description = "File with settings (HOCON). reference.conf lists them, with their defaults", HelpName = "FILE", Recursive = true, CustomParser = Paths.Parse,
+        Description = "File with settings (HOCON). reference.conf lists them, with their defaults",
+        HelpName = "FILE",
+        Recursive = true,
+        CustomParser = Paths.Parse,
     };
 
     public static readonly Option<int?> PassphraseFd = new("--passphrase-fd")

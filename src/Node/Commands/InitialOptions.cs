@@ -10,15 +10,32 @@ namespace Hhs.Node.Commands;
 internal sealed class InitialOptions
 {
     private readonly Option<string?> _initial = new("--initial") { Description = "Initial value of a counter or register", HelpName = "VALUE" };
-    private readonly Option<string[]> _elements = new("--element") { Description = "An initial element of a set or growset; repeat for more", HelpName = "TEXT", DefaultValueFactory = _ => [] };
-    private readonly Option<string[]> _fields = new("--value") { Description = "An initial field of a record; repeat for more", HelpName = "FIELD=VALUE", DefaultValueFactory = _ => [] };
+    private readonly Option<string[]> _elements = new("--element")
+    {
+        Description = "An initial element of a set or growset; repeat for more",
+        HelpName = "TEXT",
+        DefaultValueFactory = _ => [],
+    };
+    private readonly Option<string[]> _fields = new("--value")
+    {
+        Description = "An initial field of a record; repeat for more",
+        HelpName = "FIELD=VALUE",
+        DefaultValueFactory = _ => [],
+    };
     private readonly Option<bool> _json = Values.JsonOption();
 
     /// <summary>Adds those that fit a type, or all.</summary>
     public void AddTo(Command command, TypeDescription? only = null)
     {
-        foreach (var (option, types) in ((Option, string[])[])[(_initial, ["N", "VALUE"]), (_elements, ["VALUE...", "TEXT..."]), (_fields, ["FIELD=VALUE..."]), (_json, ["VALUE", "FIELD=VALUE..."])])
-            if (only is null || types.Contains(only.Begins)) command.Options.Add(option);
+        Add(_initial, "N", "VALUE");
+        Add(_elements, "VALUE...", "TEXT...");
+        Add(_fields, "FIELD=VALUE...");
+        Add(_json, "VALUE", "FIELD=VALUE...");
+
+        void Add(Option option, params string[] beginnings)
+        {
+            if (only is null || beginnings.Contains(only.Begins)) command.Options.Add(option);
+        }
     }
 
     /// <summary>What was given for an object of a type; null for nothing.</summary>
@@ -35,8 +52,20 @@ internal sealed class InitialOptions
             ("VALUE", { } value, [], []) => Value(value),
             ("VALUE...", null, _, []) => new Literal.Array([.. elements.Select(Value)]),
             ("TEXT...", null, _, []) => new Literal.Array([.. elements.Select(element => (Literal)element)]),
-            ("FIELD=VALUE...", null, [], _) => fields.Aggregate(Literal.Map.Empty, (map, text) => CreateOptions.Pair(text, "--value", "FIELD=VALUE") is var (field, value) ? map.With(field, Value(value)) : map),
-            _ => throw CommandException.BadInput($"a {type.ShortName} does not begin with anything that {(initial is not null && type.Begins is not ("N" or "VALUE") ? "--initial" : elements.Length > 0 ? "--element" : "--value")} says: leave it out"),
+            ("FIELD=VALUE...", null, [], _) => fields.Aggregate(Literal.Map.Empty, WithField),
+            _ => throw CommandException.BadInput($"a {type.ShortName} does not begin with anything that {Unfit()} says: leave it out"),
         };
+
+        Literal.Map WithField(Literal.Map map, string text)
+        {
+            var (field, value) = CreateOptions.Pair(text, "--value", "FIELD=VALUE");
+            return map.With(field, Value(value));
+        }
+
+        string Unfit()
+        {
+            if (initial is not null && type.Begins is not ("N" or "VALUE")) return "--initial";
+            return elements.Length > 0 ? "--element" : "--value";
+        }
     }
 }

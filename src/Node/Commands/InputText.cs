@@ -28,7 +28,8 @@ internal sealed class InputText : TextReader
         if (Console.IsInputRedirected) Console.SetIn(new InputText(OpenStandardInput, StandardInput));
     }
 
-    // Elements are written while the rest is read. A pipe has to be taken as it comes; a file is looked at to its end first, and nothing of one that is bad is written.
+    // Elements are written while the rest is read, so a pipe is taken as it comes.
+    // A file is checked to its end first: nothing of a bad one is written.
     private static Stream OpenStandardInput()
     {
         var opened = HandedFiles.OpenInput();
@@ -100,7 +101,9 @@ internal sealed class InputText : TextReader
         }
         catch (DecoderFallbackException odd)
         {
-            throw CommandException.BadInput($"{_what} is not UTF-8: it has the byte 0x{odd.BytesUnknown![0]:X2} in line {_bytes!.LineAt(odd.Index)}, as Latin-1 and Windows-1252 do. Save it as UTF-8, or convert it with 'iconv -f WINDOWS-1252 -t UTF-8'");
+            throw CommandException.BadInput(
+                $"{_what} is not UTF-8: it has the byte 0x{odd.BytesUnknown![0]:X2} in line {_bytes!.LineAt(odd.Index)}, as Latin-1 and Windows-1252 do. "
+                + "Save it as UTF-8, or convert it with 'iconv -f WINDOWS-1252 -t UTF-8'");
         }
     }
 

@@ -25,8 +25,12 @@ internal static class Invitations
         || text.Split(' ') is [{ Length: < ContentHash.TextLength }, _, ..];
 
     /// <summary>The first words of an invitation, for comparing.</summary>
-    public static string HintOf(ObjectInvitation invitation) => string.Join(' ', InvitationWords.Write(
-        InvitationCodec.TryWrite(invitation, out byte[] bytes, out var why) ? bytes : throw CommandException.BadInput($"the invitation cannot be written: {why.Detail}")).Take(InvitationWords.HintWords));
+    public static string HintOf(ObjectInvitation invitation)
+    {
+        if (!InvitationCodec.TryWrite(invitation, out byte[] bytes, out var why))
+            throw CommandException.BadInput($"the invitation cannot be written: {why.Detail}");
+        return string.Join(' ', InvitationWords.Write(bytes).Take(InvitationWords.HintWords));
+    }
 
     /// <summary>The invitation to an object, as bytes.</summary>
     /// <param name="id">The object.</param>
@@ -49,6 +53,7 @@ internal static class Invitations
         int at = text.IndexOf('@', StringComparison.Ordinal);
         ContentHash? key = null;
         if (at == ContentHash.TextLength && ContentHash.TryParse(text.AsSpan(0, at), out var named)) key = named;
-        return ObjectInvitations.TryEndpoint(key is null ? text : text[(at + 1)..], out var endpoint, out string why) ? new(key, endpoint) : throw CommandException.BadInput(why);
+        string address = key is null ? text : text[(at + 1)..];
+        return ObjectInvitations.TryEndpoint(address, out var endpoint, out string why) ? new(key, endpoint) : throw CommandException.BadInput(why);
     }
 }

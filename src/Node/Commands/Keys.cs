@@ -12,16 +12,20 @@ namespace Hhs.Node.Commands;
 internal static class Keys
 {
     /// <summary>Reads a key id, or takes it of a public key.</summary>
-    public static KeyId ParseId(string text) =>
-        KeyId.TryParse(Accents.Seen(text), out var id) ? id
-        : TryReadKey(text, out var key) ? key.KeyId
-        : throw Wrong(text, $"a key id: expected {ContentHash.TextLength} characters of Base64, as 'hhs id' shows them there");
+    public static KeyId ParseId(string text)
+    {
+        if (KeyId.TryParse(Accents.Seen(text), out var id)) return id;
+        if (TryReadKey(text, out var key)) return key.KeyId;
+        throw Wrong(text, $"a key id: expected {ContentHash.TextLength} characters of Base64, as 'hhs id' shows them there");
+    }
 
     /// <summary>Reads a public key. A key id is Base64 too, and could be taken for a key of some odd suite.</summary>
-    public static PublicKey ParseKey(string text) =>
-        KeyId.TryParse(Accents.Seen(text), out _) ? throw CommandException.BadInput($"'{text}' is a key id: 'hhs enroll' needs the public key, which 'hhs id' shows below it")
-        : TryReadKey(text, out var key) ? key
-        : throw Wrong(text, "a public key: expected what 'hhs id' shows on its owner's machine");
+    public static PublicKey ParseKey(string text)
+    {
+        if (KeyId.TryParse(Accents.Seen(text), out _))
+            throw CommandException.BadInput($"'{text}' is a key id: 'hhs enroll' needs the public key, which 'hhs id' shows below it");
+        return TryReadKey(text, out var key) ? key : throw Wrong(text, "a public key: expected what 'hhs id' shows on its owner's machine");
+    }
 
     private static CommandException Wrong(string text, string expected) =>
         CommandException.BadInput(CardText.TryRead(text, out _, out _) ? $"that is a card, not {expected}" : $"'{Reject.Excerpt(text)}' is not {expected}");

@@ -16,7 +16,8 @@ internal static class Numbers
     {
         string text = result.Tokens.Count == 1 ? result.Tokens[0].Value : "";
         if (T.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number) && number >= least && number <= most) return number;
-        result.AddError(string.Create(CultureInfo.InvariantCulture, $"{name} must be a whole number such as {examples}, from {least} to {most}: '{text}' is not."));
+        result.AddError(string.Create(
+            CultureInfo.InvariantCulture, $"{name} must be a whole number such as {examples}, from {least} to {most}: '{text}' is not."));
         return default;
     };
 

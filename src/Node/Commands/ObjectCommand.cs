@@ -25,14 +25,17 @@ internal static class ObjectCommand
     };
 
     /// <summary>The version that <c>--at</c> names; null without it.</summary>
-    public static Position? Version(string[] entries) =>
-        entries.Length == 0 ? null : Position.Of([.. entries.Select(e => ContentHash.TryParse(e, out var hash) ? hash
-            : throw CommandException.BadInput($"--at '{e}': expected the {ContentHash.TextLength} characters of an entry, as 'hhs log' shows them"))]);
+    public static Position? Version(string[] entries) => entries.Length == 0 ? null : Position.Of([.. entries.Select(EntryAt)]);
+
+    private static ContentHash EntryAt(string text) => ContentHash.TryParse(text, out var hash)
+        ? hash
+        : throw CommandException.BadInput($"--at '{text}': expected the {ContentHash.TextLength} characters of an entry, as 'hhs log' shows them");
 
     /// <summary>Opens the object, or what is nested in it.</summary>
     public static async Task<ObjectHandle> OpenAsync(StoredObjects store, string target, string? child)
     {
-        ContentHash? childId = child is null ? null : ObjectNames.TryParse(child, out var parsed) ? parsed : throw ObjectNames.BadId(child);
+        ContentHash? childId = null;
+        if (child is not null) childId = ObjectNames.TryParse(child, out var parsed) ? parsed : throw ObjectNames.BadId(child);
         var handle = await store.OpenAsync(new ObjectNames(store.Journal).Resolve(target));
         return childId is { } id ? await handle.NestedAsync(id) : handle;
     }
@@ -100,12 +103,17 @@ internal sealed class ObjectNames(IJournal journal)
     /// <summary>The object that is meant by a name, an id, or the beginning of one.</summary>
     public ContentHash Resolve(string text)
     {
-        // No name is an id. What can be asked for by itself is: a database with thousands of objects is asked for each command.
+        // No name is an id. An id is looked up by itself: listing a database with thousands of objects would slow each command.
         if (TryParse(text, out var id))
-            return journal.BytesOf(id) > 0 || new StoredPart(journal, id).Terms is not null ? id : throw CommandException.NotFound($"object {id} is not here. 'hhs list' shows your objects, and 'hhs join {id} --peer ...' downloads this one");
+        {
+            bool isHere = journal.BytesOf(id) > 0 || new StoredPart(journal, id).Terms is not null;
+            if (isHere) return id;
+            throw CommandException.NotFound($"object {id} is not here. 'hhs list' shows your objects, and 'hhs join {id} --peer ...' downloads this one");
+        }
         if (Find(text) is { } found) return found;
-        throw text.Length >= ContentHash.TextLength ? BadId(text)
-            : CommandException.NotFound($"no object here has the name '{text}', or an id that begins with it (give at least {PrefixLengthMin} characters). 'hhs list' shows your objects");
+        if (text.Length >= ContentHash.TextLength) throw BadId(text);
+        throw CommandException.NotFound(
+            $"no object here has the name '{text}', or an id that begins with it (give at least {PrefixLengthMin} characters). 'hhs list' shows your objects");
     }
 
     /// <summary>The object here with a name, or with an id that begins so; null if there is none.</summary>
@@ -113,7 +121,8 @@ internal sealed class ObjectNames(IJournal journal)
     {
         if (_names.TryFind(text, out var named)) return named;
         if (text.Length is < PrefixLengthMin or >= ContentHash.TextLength) return null;
-        ContentHash[] matching = [.. journal.Objects.Select(o => o.ObjectId).Union(StoredPart.All(journal)).Where(o => o.ToString().StartsWith(Accents.Seen(text), StringComparison.Ordinal))];
+        var all = journal.Objects.Select(o => o.ObjectId).Union(StoredPart.All(journal));
+        ContentHash[] matching = [.. all.Where(id => id.ToString().StartsWith(Accents.Seen(text), StringComparison.Ordinal))];
         return matching switch
         {
             [var only] => only,
@@ -136,10 +145,14 @@ internal sealed class ObjectNames(IJournal journal)
             + $"expected {ContentHash.TextLength} characters of Base64, as 'hhs list' shows them");
 
     /// <summary>The create payload of an object in the store.</summary>
-    public static Literal.Map CreatePayload(IJournal journal, ContentHash id) =>
-        journal.TryReadPayload(id, id, out var json) && LiteralReader.TryRead(json.Span, out var literal, out _) && literal is Literal.Map map ? map
-            : new StoredPart(journal, id).Head?.Create.Payload is Literal.Map ofPart ? ofPart
-            : throw new CommandException(ExitCode.Store, $"the first entry of object {id} is damaged. Run 'hhs verify', then download the object again with 'hhs join {id} --peer ...'");
+    public static Literal.Map CreatePayload(IJournal journal, ContentHash id)
+    {
+        if (journal.TryReadPayload(id, id, out var json) && LiteralReader.TryRead(json.Span, out var literal, out _) && literal is Literal.Map map)
+            return map;
+        if (new StoredPart(journal, id).Head?.Create.Payload is Literal.Map ofPart) return ofPart;
+        throw new CommandException(ExitCode.Store,
+            $"the first entry of object {id} is damaged. Run 'hhs verify', then download the object again with 'hhs join {id} --peer ...'");
+    }
 
     private const int PrefixLengthMin = 6;
     private static readonly Lock Naming = new();   // a node carries out several commands at once

@@ -13,13 +13,17 @@ internal sealed class PassphraseInput(int? descriptor)
     public string Read(HhsSettings settings)
     {
         string file = IdentityFile.PathOf(settings)!;
-        return Given() ?? (Console.IsInputRedirected
-            ? throw CommandException.BadInput($"{file} has a passphrase: set {Variable}, or give --passphrase-fd 3 3<FILE") : Ask($"Passphrase of {file}:"));
+        if (Given() is { } given) return given;
+        if (Console.IsInputRedirected) throw CommandException.BadInput($"{file} has a passphrase: set {Variable}, or give --passphrase-fd 3 3<FILE");
+        return Ask($"Passphrase of {file}:");
     }
 
     /// <summary>What the command was given; null if nothing.</summary>
-    public string? Given() => descriptor is { } file ? ReadLine(file)
-        : Environment.GetEnvironmentVariable(Variable) is { Length: > 0 } variable ? variable : null;
+    public string? Given()
+    {
+        if (descriptor is { } file) return ReadLine(file);
+        return Environment.GetEnvironmentVariable(Variable) is { Length: > 0 } variable ? variable : null;
+    }
 
     /// <summary>Asks for a line: in a terminal without showing it.</summary>
     public static string Ask(string question)

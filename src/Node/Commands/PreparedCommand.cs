@@ -2,15 +2,20 @@ using System.CommandLine;
 
 namespace Hhs.Node.Commands;
 
-/// <summary>Command whose arguments are completed by the process that they were typed in: a running node that carries it out has other folders, pipes and rights.</summary>
+/// <summary>Command whose arguments are completed by the process that they were typed in.</summary>
+/// <remarks>A running node that carries it out has other folders, pipes and rights.</remarks>
 internal sealed class PreparedCommand(string name, string description, PreparedCommand.Preparation prepare) : Command(name, description)
 {
     /// <summary>Completes the arguments of a parsed command.</summary>
     public delegate Task<PreparedArguments> Preparation(ParseResult parsed, string[] arguments, CancellationToken cancel);
 
     /// <summary>Completes the arguments, if the parsed command is one that needs it.</summary>
-    public static async Task<PreparedArguments> PrepareAsync(ParseResult parsed, string[] arguments, CancellationToken cancel) =>
-        parsed.CommandResult.Command is PreparedCommand command && parsed.Action == command.Action ? await command.Prepare(parsed, arguments, cancel) : new(arguments);
+    public static async Task<PreparedArguments> PrepareAsync(ParseResult parsed, string[] arguments, CancellationToken cancel)
+    {
+        if (parsed.CommandResult.Command is not PreparedCommand command) return new(arguments);
+        bool isForHelp = parsed.Action != command.Action;
+        return isForHelp ? new(arguments) : await command.Prepare(parsed, arguments, cancel);
+    }
 
     /// <summary>Puts the text of a file, if one is named, into a hidden option.</summary>
     /// <param name="file">Names the file.</param>

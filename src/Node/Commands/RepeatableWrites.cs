@@ -12,7 +12,7 @@ using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands;
 
-/// <summary>Writes that can be repeated after an interruption: what is stored of them is found in the object's log by the name of the import, and not made twice.</summary>
+/// <summary>Writes that can be repeated after an interruption: stored ones are found in the log by the import's name, and skipped.</summary>
 /// <remarks>
 /// The nonce of each operation says which import it is of, by whom and to which object, and what was written. So the input may have been mended
 /// meanwhile, and what was stored without being acknowledged is found, too.
@@ -50,7 +50,8 @@ internal sealed class RepeatableWrites
         if (given is not null && !isFound)
             throw CommandException.BadInput("a set made with --for-originals cannot store the name of an import: leave --import out");
         string name = given ?? parsed.GetValue(Fresh) ?? NewName();
-        var writes = new RepeatableWrites(handle, name, Short(new Literal.Array(handle.Id.ToString(), store.PublicKey.KeyId.ToString(), parsed.CommandResult.Command.Name, name)), isFound);
+        string mark = Short(new Literal.Array(handle.Id.ToString(), store.PublicKey.KeyId.ToString(), parsed.CommandResult.Command.Name, name));
+        var writes = new RepeatableWrites(handle, name, mark, isFound);
         if (given is not null) await writes.FindAsync(handle.Id == handle.Root ? handle : await store.OpenAsync(handle.Root), cancel);
         return writes;
     }
@@ -93,8 +94,8 @@ internal sealed class RepeatableWrites
 
     private void Find(ContentHash entry, Literal? said)
     {
-        if ((said as Literal.Map)?.Text(GuardedObject.Nonce) is not { Length: > 2 * MarkLength } nonce || !nonce.StartsWith(_mark, StringComparison.Ordinal))
-            return;
+        if ((said as Literal.Map)?.Text(GuardedObject.Nonce) is not { Length: > 2 * MarkLength } nonce) return;
+        if (!nonce.StartsWith(_mark, StringComparison.Ordinal)) return;
         string content = nonce[MarkLength..(2 * MarkLength)];
         if (!_stored.TryGetValue(content, out var entries)) _stored.Add(content, entries = []);
         entries.Enqueue(entry);

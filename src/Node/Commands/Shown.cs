@@ -34,13 +34,15 @@ internal sealed record Shown(JsonParts Json, IReadOnlyList<string> Columns, IEnu
         SequenceType.Id => ListAsync(new(handle), at),
         SetType.Id or NativeSetType.Id => SetAsync(handle, at),
         SpaceType.Id => Spaces.ShownSpace.ReadAsync(handle, at),
-        SealedType.Id => Task.FromResult(new Shown(new(), [], [],
-            "end-to-end encrypted: this device has no access, or no key yet. If the object is yours, run 'hhs device add' with your recovery phrase")),
+        SealedType.Id => Unread(
+            "end-to-end encrypted: this device has no access, or no key yet. If the object is yours, run 'hhs device add' with your recovery phrase"),
         TextType.Id => TextAsync(new(handle), at),
         _ when Kinds.Of(handle.TypeId) == Kinds.Caps => CapsAsync(handle, at),
         _ when Kinds.Types.Describe(handle.TypeId) is not null => ValueAsync(handle, at),
-        _ => Task.FromResult(new Shown(new(), [], [], $"the type {Report.Visible(handle.TypeId)} is not known here: its entries are stored and synced, but cannot be shown")),
+        _ => Unread($"the type {Report.Visible(handle.TypeId)} is not known here: its entries are stored and synced, but cannot be shown"),
     };
+
+    private static Task<Shown> Unread(string why) => Task.FromResult(new Shown(new(), [], [], why));
 
     private static async Task<Shown> CounterAsync(CounterHandle counter, Position? at)
     {
@@ -48,24 +50,36 @@ internal sealed record Shown(JsonParts Json, IReadOnlyList<string> Columns, IEnu
         var totals = await counter.TotalsAsync(at);
         // A JSON number is a double to most readers.
         var byAuthor = new JsonObject([.. totals.Select(t => KeyValuePair.Create(t.Key, (JsonNode?)Number(t.Value)))]);
-        return new(new() { ["value"] = Number(total), ["byAuthor"] = byAuthor }, ["author", "total"], [.. totals.Select(t => (string[])[t.Key, Number(t.Value)])], $"value {Number(total)}");
+        return new(
+            new() { ["value"] = Number(total), ["byAuthor"] = byAuthor },
+            ["author", "total"],
+            [.. totals.Select(t => (string[])[t.Key, Number(t.Value)])],
+            $"value {Number(total)}");
     }
 
     // Of any type, as it describes itself.
     private static async Task<Shown> ValueAsync(ObjectHandle handle, Position? at)
     {
         var (value, row) = await handle.AskAsync<PlainValue>(new ObjectMessages.GetValue(), at);
-        if (row is not null && value is Literal.Array rows)
-            return new(new() { [$"{row}s"] = JsonLine.Each(rows.Items.ToArray(), JsonLine.From) }, [row], rows.Items.ToArray().Select(each => (string[])[Values.Text(each)]), $"{rows.Items.Length} {row}s");
-        return new(new() { ["value"] = value is null ? null : JsonLine.From(value) }, [], [], $"value {(value is null ? "(nothing)" : Values.Text(value))}");
+        if (row is null || value is not Literal.Array rows) return new(new() { ["value"] = JsonOf(value) }, [], [], $"value {TextOf(value)}");
+        var items = rows.Items.ToArray();
+        return new(
+            new() { [$"{row}s"] = JsonLine.Each(items, JsonLine.From) },
+            [row],
+            items.Select(each => (string[])[Values.Text(each)]),
+            $"{items.Length} {row}s");
     }
 
     private static async Task<Shown> LogAsync(LogHandle log, Position? at)
     {
-        var (before, records) = await log.Object.AskAsync<LogMessages.HeldRecords>(new LogMessages.GetHeld(), at);   // of a part the first ones are not here
+        // A partial copy lacks the first records.
+        var (before, records) = await log.Object.AskAsync<LogMessages.HeldRecords>(new LogMessages.GetHeld(), at);
+        var json = JsonLine.Each(records, r => new JsonObject { ["entry"] = r.Entry.ToString(), ["author"] = r.Author, ["value"] = JsonLine.From(r.Value) });
         return new(
-            new() { ["records"] = JsonLine.Each(records, r => new JsonObject { ["entry"] = r.Entry.ToString(), ["author"] = r.Author, ["value"] = JsonLine.From(r.Value) }) },
-            ["record", "value", "author"], records.Select((r, i) => (string[])[Number(before + i), Values.Text(r.Value), r.Author ?? ""]), before == 0 ? $"{records.Count} records" : $"{records.Count} of {before + records.Count} records");
+            new() { ["records"] = json },
+            ["record", "value", "author"],
+            records.Select((r, i) => (string[])[Number(before + i), Values.Text(r.Value), r.Author ?? ""]),
+            before == 0 ? $"{records.Count} records" : $"{records.Count} of {before + records.Count} records");
     }
 
     private static async Task<Shown> RecordAsync(RecordHandle record, Position? at)
@@ -83,8 +97,17 @@ internal sealed record Shown(JsonParts Json, IReadOnlyList<string> Columns, IEnu
         });
         var all = new JsonParts { ["fields"] = json, ["conflicts"] = disputed };
         if (await Files.ShownMap.ReadAsync(record, fields, all, Disputed(disputed), at) is { } map) return map;
-        return new(all, ["field", "value", ""],
-            fields.Select(f => (string[])[Report.Visible(f.Name), f.Child is { } child ? $"({(kinds[child] is { } kind ? Report.Visible(kind) : "not here:")} {child})" : ShownCandidate.Text(f.Candidates[^1]), f.IsDisputed ? Mark : ""]), $"{fields.Count} fields{Disputed(disputed)}");
+        return new(
+            all,
+            ["field", "value", ""],
+            fields.Select(f => (string[])[Report.Visible(f.Name), ContentOf(f), f.IsDisputed ? Mark : ""]),
+            $"{fields.Count} fields{Disputed(disputed)}");
+
+        string ContentOf(RecordField field)
+        {
+            if (field.Child is not { } child) return ShownCandidate.Text(field.Candidates[^1]);
+            return kinds[child] is { } kind ? $"({Report.Visible(kind)} {child})" : $"(not here: {child})";
+        }
     }
 
     private static async Task<Shown> RegisterAsync(RegisterHandle register, Position? at)
@@ -92,10 +115,12 @@ internal sealed record Shown(JsonParts Json, IReadOnlyList<string> Columns, IEnu
         var candidates = await register.CandidatesAsync(at);
         var value = candidates.Count == 0 ? null : candidates[^1].Value;
         bool isDisputed = Conflict.IsAmong(candidates);
+        int disputed = isDisputed ? 1 : 0;
         return new(
-            new() { ["value"] = value is null ? null : JsonLine.From(value), ["candidates"] = JsonLine.Array(candidates, ShownCandidate.Json), ["conflicts"] = isDisputed ? 1 : 0 },
-            ["value", "author", ""], [.. candidates.Reverse().Select(c => (string[])[ShownCandidate.Text(c), c.Author ?? "", isDisputed ? Mark : ""])],
-            $"value {(value is null ? "(nothing)" : Values.Text(value))}{Disputed(isDisputed ? 1 : 0)}");
+            new() { ["value"] = JsonOf(value), ["candidates"] = JsonLine.Array(candidates, ShownCandidate.Json), ["conflicts"] = disputed },
+            ["value", "author", ""],
+            [.. candidates.Reverse().Select(c => (string[])[ShownCandidate.Text(c), c.Author ?? "", isDisputed ? Mark : ""])],
+            $"value {TextOf(value)}{Disputed(disputed)}");
     }
 
     private static async Task<Shown> ListAsync(SequenceHandle list, Position? at)
@@ -115,7 +140,9 @@ internal sealed record Shown(JsonParts Json, IReadOnlyList<string> Columns, IEnu
                 ["contentsHash"] = contents.Hash.ToString(),
                 ["elements"] = JsonLine.Each(contents.Elements, e => new JsonObject { ["hash"] = e.Hash.ToString(), ["element"] = JsonLine.From(e.Element) }),
             },
-            ["hash", "element"], contents.Elements.Select(e => (string[])[e.Hash.ToString(), Values.Text(e.Element)]), $"{contents.Elements.Count} elements, contents hash {contents.Hash}");
+            ["hash", "element"],
+            contents.Elements.Select(e => (string[])[e.Hash.ToString(), Values.Text(e.Element)]),
+            $"{contents.Elements.Count} elements, contents hash {contents.Hash}");
     }
 
     private static async Task<Shown> TextAsync(TextHandle text, Position? at)
@@ -132,11 +159,21 @@ internal sealed record Shown(JsonParts Json, IReadOnlyList<string> Columns, IEnu
             ["capability"] = c.CapName, ["managedBy"] = JsonLine.Array(c.ManagedBy, m => m), ["holders"] = JsonLine.Array(c.Holders, h => h),
         });
         return new(
-            new() { ["creators"] = JsonLine.Array(contents.Creators, c => c), ["identities"] = JsonLine.Array(contents.Identities, i => i), ["capabilities"] = json },
+            new()
+            {
+                ["creators"] = JsonLine.Array(contents.Creators, c => c),
+                ["identities"] = JsonLine.Array(contents.Identities, i => i),
+                ["capabilities"] = json,
+            },
             ["permission", "managed by", "held by (besides the creators)"],
-            [.. contents.Capabilities.Select(c => (string[])[Report.Visible(c.CapName), Report.Visible(string.Join(", ", c.ManagedBy)), string.Join(", ", c.Holders)])],
+            [.. contents.Capabilities.Select(c => (string[])
+                [Report.Visible(c.CapName), Report.Visible(string.Join(", ", c.ManagedBy)), string.Join(", ", c.Holders)])],
             $"creators {string.Join(", ", contents.Creators)}; {contents.Identities.Count} users known");
     }
+
+    private static JsonNode? JsonOf(Literal? value) => value is null ? null : JsonLine.From(value);
+
+    private static string TextOf(Literal? value) => value is null ? "(nothing)" : Values.Text(value);
 
     private static string Disputed(int count) => count == 0 ? "" : $"; {count} in conflict, see 'hhs conflicts'";
 

@@ -9,9 +9,16 @@ internal static class ShownCandidate
 {
     public static JsonObject Json(ConflictCandidate candidate) => new()
     {
-        ["entry"] = candidate.Entry.ToString(), ["author"] = candidate.Author, ["value"] = candidate.Value is { } value ? JsonLine.From(value) : null, ["child"] = candidate.Child?.ToString(),
+        ["entry"] = candidate.Entry.ToString(),
+        ["author"] = candidate.Author,
+        ["value"] = candidate.Value is { } value ? JsonLine.From(value) : null,
+        ["child"] = candidate.Child?.ToString(),
     };
 
-    public static string Text(ConflictCandidate candidate) =>
-        candidate.Value is { } value ? Values.Text(value) : candidate.Child is { } child ? $"(object {child})" : "(nothing)";
+    public static string Text(ConflictCandidate candidate) => candidate switch
+    {
+        { Value: { } value } => Values.Text(value),
+        { Child: { } child } => $"(object {child})",
+        _ => "(nothing)",
+    };
 }

@@ -11,7 +11,8 @@ internal static class Sizes
     public static long? Read(Option<string?> option, ParseResult parsed)
     {
         if (parsed.GetValue(option) is not { } text) return null;
-        return TryParse(text, out long size) ? size : throw CommandException.BadInput($"{option.Name} must be a size such as 512MiB or 10GiB: '{text}' is not.");
+        if (TryParse(text, out long size)) return size;
+        throw CommandException.BadInput($"{option.Name} must be a size such as 512MiB or 10GiB: '{text}' is not.");
     }
 
     public static bool TryParse(string text, out long size)

@@ -40,13 +40,17 @@ internal sealed class TypeWords(Func<string, Literal> value, string text)
         Kinds.Types.Describe(typeId) is { Conditions: { Count: > 0 } all } ? string.Join(", ", all) : "none in words";
 
     /// <summary>The operations of a type, for a message.</summary>
-    public static string OperationsOf(string typeId) => Kinds.Types.Describe(typeId) is { Operations: { Count: > 0 } all }
-        ? string.Join(", ", all.Select(one => one.Takes.StartsWith("INDEX", StringComparison.Ordinal) ? $"{one.Words} (-1 is the end)" : one.Words)) : "none in words";
+    public static string OperationsOf(string typeId) =>
+        Kinds.Types.Describe(typeId) is { Operations: { Count: > 0 } all } ? string.Join(", ", all.Select(WordsOf)) : "none in words";
+
+    private static string WordsOf(TypeOperation operation) =>
+        operation.Takes.StartsWith("INDEX", StringComparison.Ordinal) ? $"{operation.Words} (-1 is the end)" : operation.Words;
 
     // What a type says that it takes; null where there is something missing, or too much.
     private Literal[]? Read(string takes, string? given, bool isOperation)
     {
-        if (given is null || takes.Length == 0) return given is null && takes.Length == 0 ? [] : null;
+        if (takes.Length == 0) return given is null ? [] : null;
+        if (given is null) return null;
         string[] parts = takes.Split('=');
         if (parts.Length == 2)
         {
@@ -59,7 +63,9 @@ internal sealed class TypeWords(Func<string, Literal> value, string text)
         if (given.Split("..") is not [var from, var to])
             throw CommandException.BadInput($"'{text}': expected {word} {takes}, such as {word} 0..{(isOperation ? 5 : 10)}");
         var (first, last) = (Index(from), Index(to));
-        return !isOperation ? [first, last] : first < last ? [first, last - first] : throw CommandException.BadInput($"'{text}': there is nothing from {first} to before {last}");
+        if (!isOperation) return [first, last];
+        if (first >= last) throw CommandException.BadInput($"'{text}': there is nothing from {first} to before {last}");
+        return [first, last - first];
     }
 
     private Literal One(string kind, string given, bool isOperation) => kind switch
@@ -71,8 +77,15 @@ internal sealed class TypeWords(Func<string, Literal> value, string text)
     };
 
     // An operation has a number of 64 bits, a condition one of any length.
-    private string Whole(string given, bool isOperation) => given.Length <= DigitsMax && BigInteger.TryParse(given, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number)
-        && (!isOperation || (number >= long.MinValue && number <= long.MaxValue)) ? number.ToString(CultureInfo.InvariantCulture) : throw CommandException.BadInput($"'{text}': '{given}' is not a whole number such as 5 or -3");
+    private string Whole(string given, bool isOperation)
+    {
+        if (given.Length <= DigitsMax && BigInteger.TryParse(given, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number))
+        {
+            bool fits64Bits = number >= long.MinValue && number <= long.MaxValue;
+            if (fits64Bits || !isOperation) return number.ToString(CultureInfo.InvariantCulture);
+        }
+        throw CommandException.BadInput($"'{text}': '{given}' is not a whole number such as 5 or -3");
+    }
 
     private int Index(string given) => int.TryParse(given, NumberStyles.None, CultureInfo.InvariantCulture, out int number)
         ? number : throw CommandException.BadInput($"'{text}': '{given}' is not an index: 0, 1, 2 and so on");

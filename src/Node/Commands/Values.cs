@@ -20,9 +20,12 @@ internal static class Values
     /// <summary>Reads JSON that a person supplied.</summary>
     /// <param name="text">The JSON text.</param>
     /// <param name="what">What it is called in a message.</param>
-    public static Literal Json(string text, string what) =>
-        LiteralReader.TryReadInput(Encoding.UTF8.GetBytes(text), out var literal, out var why) ? literal
-        : throw CommandException.BadInput(why.Code == RejectCode.Malformed ? $"{what} is not JSON: {why.Detail}" : $"{what} cannot be taken: {why.Detail}");
+    public static Literal Json(string text, string what)
+    {
+        if (LiteralReader.TryReadInput(Encoding.UTF8.GetBytes(text), out var literal, out var why)) return literal;
+        string fault = why.Code == RejectCode.Malformed ? "is not JSON" : "cannot be taken";
+        throw CommandException.BadInput($"{what} {fault}: {why.Detail}");
+    }
 
     /// <summary>A text as it is, anything else as JSON; harmless to a terminal.</summary>
     public static string Text(Literal value) => Report.Visible(value is Literal.String text ? text.Value : value.ToString());

@@ -86,14 +86,16 @@ internal sealed class ControlServer : IAsyncDisposable
         var output = new ControlOutput(stream);
         try
         {
-            if (await reader.ReadLineAsync(cancel.Token) is not { } line || ControlMessage.FromLine(line) is not ControlMessage.Run { Arguments: not null } run)
-                return;
+            if (await reader.ReadLineAsync(cancel.Token) is not { } line) return;
+            if (ControlMessage.FromLine(line) is not ControlMessage.Run { Arguments: not null } run) return;
             if (_commands(run.Arguments) is not { } command) return;
             cancel.Token.ThrowIfCancellationRequested();
             output.Say(new ControlMessage.Begun(AsksForInput: true));
             using var input = new ControlInput(output);
             var feeding = FeedAsync(reader, input, cancel);
-            var io = new CommandIo(input, output.Of(text => new ControlMessage.Output(text)), output.Of(text => new ControlMessage.Error(text)), _node, _settings)
+            var results = output.Of(text => new ControlMessage.Output(text));
+            var errors = output.Of(text => new ControlMessage.Error(text));
+            var io = new CommandIo(input, results, errors, _node, _settings)
             {
                 Ending = _ending.Token, ReadSecret = input.ReadSecret,
             };
@@ -141,7 +143,7 @@ internal sealed class ControlServer : IAsyncDisposable
         // Most are done in a moment. One can go on until it is told to stop, or wait a minute for an object of another node, and has acknowledged nothing.
         await Task.WhenAll(_running.Keys).WaitAsync(CommandsEnd).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _ending.Cancel();
-        // Whoever is still here writes, on a busy machine. Without an answer his caller does not know whether that counts.
+        // A command that still runs is writing, on a busy machine. Without an answer its caller does not know whether the write is stored.
         await Task.WhenAll(_running.Keys).WaitAsync(WritesEnd).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         try
         {

@@ -17,13 +17,14 @@ internal sealed class Exporter : IDisposable
     /// <summary>Null where no collector is named: none is looked for at OpenTelemetry's default address.</summary>
     public static Exporter? Start()
     {
-        bool all = IsSet("OTEL_EXPORTER_OTLP_ENDPOINT"), traces = all || IsSet("OTEL_EXPORTER_OTLP_TRACES_ENDPOINT"), metrics = all || IsSet("OTEL_EXPORTER_OTLP_METRICS_ENDPOINT");
+        bool all = IsSet("OTEL_EXPORTER_OTLP_ENDPOINT");
+        bool traces = all || IsSet("OTEL_EXPORTER_OTLP_TRACES_ENDPOINT");
+        bool metrics = all || IsSet("OTEL_EXPORTER_OTLP_METRICS_ENDPOINT");
         if (!traces && !metrics) return null;
-        return new(
-        [
-            .. traces ? (IDisposable[])[Sdk.CreateTracerProviderBuilder().ConfigureResource(Describe).AddSource(HhsActivitySource.Name).AddOtlpExporter().Build()] : [],
-            .. metrics ? (IDisposable[])[Sdk.CreateMeterProviderBuilder().ConfigureResource(Describe).AddMeter(HhsMeter.Name).AddOtlpExporter().Build()] : [],
-        ]);
+        var providers = new List<IDisposable>();
+        if (traces) providers.Add(Sdk.CreateTracerProviderBuilder().ConfigureResource(Describe).AddSource(HhsActivitySource.Name).AddOtlpExporter().Build());
+        if (metrics) providers.Add(Sdk.CreateMeterProviderBuilder().ConfigureResource(Describe).AddMeter(HhsMeter.Name).AddOtlpExporter().Build());
+        return new([.. providers]);
     }
 
     // What the environment says stands.
@@ -33,8 +34,12 @@ internal sealed class Exporter : IDisposable
         .AddTelemetrySdk().AddEnvironmentVariableDetector();
 
     // One that cannot be read would be passed over, and the default address taken.
-    private static bool IsSet(string variable) => Environment.GetEnvironmentVariable(variable) is { Length: > 0 } text && (Uri.TryCreate(text, UriKind.Absolute, out var address) && address.Scheme is "http" or "https"
-        ? true : throw CommandException.BadInput($"{variable} must be the address of a collector, such as http://127.0.0.1:4317: '{text}' is not"));
+    private static bool IsSet(string variable)
+    {
+        if (Environment.GetEnvironmentVariable(variable) is not { Length: > 0 } text) return false;
+        if (Uri.TryCreate(text, UriKind.Absolute, out var address) && address.Scheme is "http" or "https") return true;
+        throw CommandException.BadInput($"{variable} must be the address of a collector, such as http://127.0.0.1:4317: '{text}' is not");
+    }
 
     public void Dispose()
     {

@@ -45,8 +45,12 @@ internal sealed class HealthEndpoint : IAsyncDisposable
     {
         string path = $"{context.Request.Path}".TrimEnd('/');
         string? refusal = WhyForbidden(_listening, context.Connection.RemoteIpAddress, context.Request.Host, path);
-        var (status, type, text) = refusal is not null ? (StatusCodes.Status403Forbidden, Plain, $"{refusal}\n")
-            : HttpMethods.IsGet(context.Request.Method) ? await AnswerAsync(path) : (StatusCodes.Status405MethodNotAllowed, Plain, "");
+        var (status, type, text) = refusal switch
+        {
+            not null => (StatusCodes.Status403Forbidden, Plain, $"{refusal}\n"),
+            _ when HttpMethods.IsGet(context.Request.Method) => await AnswerAsync(path),
+            _ => (StatusCodes.Status405MethodNotAllowed, Plain, ""),
+        };
         context.Response.StatusCode = status;
         context.Response.ContentType = type;
         await context.Response.WriteAsync(text);
@@ -67,16 +71,29 @@ internal sealed class HealthEndpoint : IAsyncDisposable
     private async Task<(int Status, string Type, string Text)> AnswerAsync(string path) => path switch
     {
         "/health/live" => (StatusCodes.Status200OK, Plain, "live\n"),
-        "/health/ready" => _node is not null && await _node.WhyNotReadyAsync() is { } why ? (StatusCodes.Status503ServiceUnavailable, Plain, $"not ready: {why}\n") : (StatusCodes.Status200OK, Plain, "ready\n"),
+        "/health/ready" when await WhyNotReadyAsync() is { } why => (StatusCodes.Status503ServiceUnavailable, Plain, $"not ready: {why}\n"),
+        "/health/ready" => (StatusCodes.Status200OK, Plain, "ready\n"),
         "/metrics" => (StatusCodes.Status200OK, "text/plain; version=0.0.4", _metrics.Write()),
-        "/cluster/members" when _node is not null && await Membership.MembersAsync(_node) is { } members => (StatusCodes.Status200OK, "application/json", members),
-        _ when _node is not null && $"{path}/".StartsWith(ActorsPath, StringComparison.Ordinal) && _node.Actors($"{path}/"[ActorsPath.Length..].TrimStart('/')) is { } actors =>
-            (StatusCodes.Status200OK, "application/json", JsonLine.Of(ShownActors.Json(ShownActors.WithoutIds(actors)))),
+        "/cluster/members" when await MembersAsync() is { } members => (StatusCodes.Status200OK, Json, members),
+        _ when ActorsAt($"{path}/") is { } actors => (StatusCodes.Status200OK, Json, actors),
         _ => (StatusCodes.Status404NotFound, Plain, ""),
     };
+
+    // A tracker has no node.
+    private async Task<string?> WhyNotReadyAsync() => _node is null ? null : await _node.WhyNotReadyAsync();
+
+    private async Task<string?> MembersAsync() => _node is null ? null : await Membership.MembersAsync(_node);
+
+    private string? ActorsAt(string path)
+    {
+        if (_node is null || !path.StartsWith(ActorsPath, StringComparison.Ordinal)) return null;
+        var actors = _node.Actors(path[ActorsPath.Length..].TrimStart('/'));
+        return actors is null ? null : JsonLine.Of(ShownActors.Json(ShownActors.WithoutIds(actors)));
+    }
 
     public ValueTask DisposeAsync() => _server!.DisposeAsync();
 
     private const string ActorsPath = "/actors/";
+    private const string Json = "application/json";
     private const string Plain = "text/plain; charset=utf-8";
 }

@@ -1,6 +1,6 @@
 namespace Hhs.Node.Output;
 
-/// <summary>Ends the process soon after Ctrl-C or SIGTERM if its command has not ended by then: it waits for what does not come, or computes. What was acknowledged is stored.</summary>
+/// <summary>Ends the process soon after Ctrl-C or SIGTERM, if its command still waits or computes then. Acknowledged writes are stored.</summary>
 internal sealed class EndSoon : IDisposable
 {
     private readonly CancellationTokenRegistration _asked;

@@ -21,7 +21,8 @@ internal static class Failure
         ObjectDisposedException when CommandIo.Current is not null => (ExitCode.Store, NodeStopped),
         OperationCanceledException => (ExitCode.Interrupted, "interrupted"),
         // Only an object that has failed for good, or that is on its way to another node, does not answer.
-        HhsException { Why.Code: RejectCode.TimedOut } late => (ExitCode.Store, $"{late.Message} ('hhs verify' looks for damaged entries, --verbose shows more)"),
+        HhsException { Why.Code: RejectCode.TimedOut } late =>
+            (ExitCode.Store, $"{late.Message} ('hhs verify' looks for damaged entries, --verbose shows more)"),
         AskTimeoutException => (ExitCode.Store, "an object did not answer: run 'hhs verify' to look for damaged entries, or repeat with --verbose to see why"),
         HhsException { Why.Code: RejectCode.NotStored } full => (ExitCode.Store, full.Message),
         HhsException refused => (ExitCode.Refused, refused.Message),

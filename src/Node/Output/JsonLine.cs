@@ -9,7 +9,11 @@ namespace Hhs.Node.Output;
 internal static class JsonLine
 {
     // Base64 has '+', which the default encoder would write as an escape. The output is no HTML.
-    public static readonly JsonSerializerOptions Options = new(JsonSerializerDefaults.Web) { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, MaxDepth = DepthMax };
+    public static readonly JsonSerializerOptions Options = new(JsonSerializerDefaults.Web)
+    {
+        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
+        MaxDepth = DepthMax,
+    };
 
     public static string Of(JsonNode node) => node.ToJsonString(Options);
 

@@ -12,7 +12,8 @@ internal sealed class StatusLine(Report report)
     {
         if (_told == (objects, parts, entries, peers)) return;
         _told = (objects, parts, entries, peers);
-        string text = string.Create(CultureInfo.InvariantCulture, $"{objects} objects, {(parts > 0 ? $"{parts} partial copies, " : "")}{entries} entries, {peers} peers");
+        string partial = parts > 0 ? $"{parts} partial copies, " : "";
+        string text = string.Create(CultureInfo.InvariantCulture, $"{objects} objects, {partial}{entries} entries, {peers} peers");
         if (report.Terminal) Report.Try(() => Console.Out.Write($"\r{text.PadRight(60)}"));
         else report.Tell(() =>
         {

@@ -56,9 +56,18 @@ internal static class BackupCommands
         var (report, replaced) = SqliteBackup.Restore(file, store, said => Warn(context, said));
         string identity = IdentityFile.PathOf(context.Settings)!;
         bool known = File.Exists(identity);
+        string aside = replaced is null ? "" : $" The store that was there is now {replaced}.";
+        string noIdentity = known ? "" : $" There is no {identity}: put yours there, or the next command makes a new one.";
         context.Report.Write(
-            () => new JsonObject { ["store"] = store, ["objects"] = report.Objects, ["entries"] = report.Entries, ["replaced"] = replaced, ["identity"] = known ? identity : null },
-            () => $"{Told(report)} are in {store}.{(replaced is null ? "" : $" The store that was there is now {replaced}.")}{(known ? "" : $" There is no {identity}: put yours there, or the next command makes a new one.")} Sync before you write or seal: peers have the changes since the backup.");
+            () => new JsonObject
+            {
+                ["store"] = store,
+                ["objects"] = report.Objects,
+                ["entries"] = report.Entries,
+                ["replaced"] = replaced,
+                ["identity"] = known ? identity : null,
+            },
+            () => $"{Told(report)} are in {store}.{aside}{noIdentity} Sync before you write or seal: peers have the changes since the backup.");
         if (report.HasWholePhrase) Warn(context, $"{file} is of an older release, and has your recovery phrase. Make a new backup, and delete that file");
         if (report.IsPhraseUnwritten) WarnOfPhrase(context);
         return ExitCode.Ok;

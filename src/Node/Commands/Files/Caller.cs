@@ -2,7 +2,7 @@ using System.CommandLine;
 
 namespace Hhs.Node.Commands.Files;
 
-/// <summary>Folder, standard input and terminal of the process that a command about files was typed in: a running node that carries it out has others.</summary>
+/// <summary>Folder, standard input and terminal of the process that a command was typed in. A running node that carries it out has others.</summary>
 internal static class Caller
 {
     private static readonly Option<string?> Folder = new("--caller-folder") { Hidden = true };
@@ -16,8 +16,16 @@ internal static class Caller
     }
 
     /// <summary>Adds it to the arguments.</summary>
-    public static PreparedArguments Add(string[] arguments, KeptInput? input = null) => new(PreparedCommand.With(
-        arguments, [$"{Folder.Name}={Environment.CurrentDirectory}", .. input is null ? (string[])[] : [$"{Input.Name}={input.Path}"], .. Console.IsErrorRedirected ? (string[])[] : [Terminal.Name]]), input);
+    public static PreparedArguments Add(string[] arguments, KeptInput? input = null)
+    {
+        List<string> options = [$"{Folder.Name}={Environment.CurrentDirectory}"];
+        if (input is not null) options.Add($"{Input.Name}={input.Path}");
+        if (!Console.IsErrorRedirected) options.Add(Terminal.Name);
+        return new(PreparedCommand.With(arguments, [.. options]), input);
+    }
+
+    /// <summary>The preparation of a command that needs the caller's folder and terminal, and no input.</summary>
+    public static Task<PreparedArguments> Prepare(ParseResult parsed, string[] arguments, CancellationToken cancel) => Task.FromResult(Add(arguments));
 
     /// <summary>A path as it was meant where it was typed.</summary>
     public static string PathOf(ParseResult parsed, string path) => Path.GetFullPath(path, parsed.GetValue(Folder) ?? Environment.CurrentDirectory);
@@ -26,7 +34,8 @@ internal static class Caller
     public static string? InputOf(ParseResult parsed) => parsed.GetValue(Input);
 
     /// <summary>Shows how far a command is, where a person looks at it.</summary>
-    public static IProgress<T>? Progress<T>(ParseResult parsed, string what) where T : struct => parsed.GetValue(Terminal) ? new Shown<T>(Console.Error, what) : null;
+    public static IProgress<T>? Progress<T>(ParseResult parsed, string what) where T : struct =>
+        parsed.GetValue(Terminal) ? new Shown<T>(Console.Error, what) : null;
 
     // System.Progress would report on other threads, late and out of order.
     private sealed class Shown<T>(TextWriter to, string what) : IProgress<T>

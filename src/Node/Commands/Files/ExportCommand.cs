@@ -11,13 +11,25 @@ internal static class ExportCommand
 {
     public static Command Make()
     {
-        var objects = new Argument<string[]>("OBJECT") { Description = "Name, id, or the first 6 or more characters of an id; several for an archive", Arity = ArgumentArity.OneOrMore };
+        var objects = new Argument<string[]>("OBJECT")
+        {
+            Description = "Name, id, or the first 6 or more characters of an id; several for an archive",
+            Arity = ArgumentArity.OneOrMore,
+        };
         var to = new Option<string?>("--to") { Description = "The file to write. Default: standard output", HelpName = "FILE", CustomParser = Paths.Parse };
-        var archive = new Option<string?>("--archive") { Description = "Write the objects with their full history into this file, for 'hhs import'. It includes the objects that they refer to", HelpName = "FILE", CustomParser = Paths.Parse };
+        var archive = new Option<string?>("--archive")
+        {
+            Description = "Write the objects with their full history into this file, for 'hhs import'. It includes the objects that they refer to",
+            HelpName = "FILE",
+            CustomParser = Paths.Parse,
+        };
         var format = ImportCommand.Choice<FileFormat>("--format", "The format, if the file's name does not tell. Default: csv");
         var separator = ImportCommand.SeparatorOption("Separator between cells");
         var mark = ImportCommand.Choice<DecimalMark>("--decimal", "Decimal mark of numbers. Some spreadsheets need a comma");
-        var command = new PreparedCommand("export", "Export an object as CSV, TSV, JSON or text, or objects as an archive", (_, arguments, _) => Task.FromResult(Caller.Add(arguments))) { objects, to, archive, format, separator, mark };
+        var command = new PreparedCommand("export", "Export an object as CSV, TSV, JSON or text, or objects as an archive", Caller.Prepare)
+        {
+            objects, to, archive, format, separator, mark,
+        };
         Caller.AddTo(command);
         command.SetAction((parsed, cancel) =>
         {
@@ -25,9 +37,15 @@ internal static class ExportCommand
             if (parsed.GetValue(archive) == "-") throw CommandException.BadInput("an archive cannot be written to standard output: name a file");
             if (parsed.GetValue(archive) is { } whole) return ArchiveCommands.ExportAsync(parsed, new(parsed), Caller.PathOf(parsed, whole), named, cancel);
             if (named.Length > 1) throw CommandException.BadInput("one object makes one table: name one, or use --archive FILE");
-            var options = new ExportOptions { Format = parsed.GetValue(format), Separator = parsed.GetValue(separator), Decimal = parsed.GetValue(mark) ?? DecimalMark.Point };
+            var options = new ExportOptions
+            {
+                Format = parsed.GetValue(format),
+                Separator = parsed.GetValue(separator),
+                Decimal = parsed.GetValue(mark) ?? DecimalMark.Point,
+            };
             string? path = parsed.GetValue(to) is { } file and not ("-" or "/dev/stdout") ? Caller.PathOf(parsed, file) : null;
-            if (options.Format == FileFormat.Xlsx || (options.Format is null && path?.EndsWith(".xlsx", StringComparison.OrdinalIgnoreCase) == true))
+            bool isNamedAsWorkbook = path?.EndsWith(".xlsx", StringComparison.OrdinalIgnoreCase) == true;
+            if (options.Format == FileFormat.Xlsx || (options.Format is null && isNamedAsWorkbook))
                 throw CommandException.BadInput("workbooks can only be imported: write a .csv, which spreadsheets open");
             return RunAsync(new(parsed), named[0], path, options, cancel);
         });

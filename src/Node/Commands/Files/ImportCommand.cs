@@ -12,24 +12,54 @@ namespace Hhs.Node.Commands.Files;
 /// <summary><c>hhs import</c>: the rows of a file into an object, or the objects of an archive into the store.</summary>
 internal static class ImportCommand
 {
-    private static readonly Argument<string> FileName = new("FILE") { Description = "CSV, TSV, JSON, JSON Lines, .xlsx, or an archive of 'hhs export --archive'; - for standard input", CustomParser = Paths.Parse! };
-    private static readonly Option<string?> Into = new("--into") { Description = "The map, set or log that gets the rows. Default: the map named like the file, which is created if needed", HelpName = "OBJECT" };
+    private static readonly Argument<string> FileName = new("FILE")
+    {
+        Description = "CSV, TSV, JSON, JSON Lines, .xlsx, or an archive of 'hhs export --archive'; - for standard input",
+        CustomParser = Paths.Parse!,
+    };
+    private static readonly Option<string?> Into = new("--into")
+    {
+        Description = "The map, set or log that gets the rows. Default: the map named like the file, which is created if needed",
+        HelpName = "OBJECT",
+    };
     private static readonly Option<bool> DryRun = new("--dry-run") { Description = "Show what would be imported, and write nothing" };
 
-    private static readonly Option<string?> Key = new("--key") { Description = "Column with the key of each item of a map. Default: 'key' or 'id'", HelpName = "COLUMN" };
+    private static readonly Option<string?> Key = new("--key")
+    {
+        Description = "Column with the key of each item of a map. Default: 'key' or 'id'",
+        HelpName = "COLUMN",
+    };
     private static readonly Option<FileFormat?> Format = Choice<FileFormat>("--format", "The format, if the file's name and content do not tell");
-    private static readonly Option<string?> Encoding = new("--encoding") { Description = "Encoding of a text that is not UTF-8, such as windows-1252", HelpName = "NAME" };
+    private static readonly Option<string?> Encoding = new("--encoding")
+    {
+        Description = "Encoding of a text that is not UTF-8, such as windows-1252",
+        HelpName = "NAME",
+    };
     private static readonly Option<char?> Separator = SeparatorOption("Separator between cells");
     private static readonly Option<DecimalMark?> Decimal = Choice<DecimalMark>("--decimal", "Decimal mark of numbers");
     private static readonly Option<DateOrder?> Dates = Choice<DateOrder>("--dates", "Order of day and month in dates such as 01/02/2024");
-    private static readonly Option<string[]> Text = new("--text") { Description = "A column to import as text, whatever it looks like; repeat for more", HelpName = "COLUMN", DefaultValueFactory = _ => [] };
+    private static readonly Option<string[]> Text = new("--text")
+    {
+        Description = "A column to import as text, whatever it looks like; repeat for more",
+        HelpName = "COLUMN",
+        DefaultValueFactory = _ => [],
+    };
     private static readonly Option<string[]> Number = new("--number")
     {
         Description = "A column to import as numbers, without a currency or other unit; repeat for more", HelpName = "COLUMN", DefaultValueFactory = _ => [],
     };
-    private static readonly Option<int?> Header = new("--header") { Description = "Line with the column names; 0 for none", HelpName = "LINE", CustomParser = Numbers.Optional("--header", "1 or 0", 0, int.MaxValue) };
+    private static readonly Option<int?> Header = new("--header")
+    {
+        Description = "Line with the column names; 0 for none",
+        HelpName = "LINE",
+        CustomParser = Numbers.Optional("--header", "1 or 0", 0, int.MaxValue),
+    };
     private static readonly Option<string?> Sheet = new("--sheet") { Description = "Sheet of a workbook", HelpName = "NAME" };
-    private static readonly Option<string?> Name = new("--import") { Description = "Any name for this import into a log. A later run with the same name skips what is stored already. Default: the file's name", HelpName = "NAME" };
+    private static readonly Option<string?> Name = new("--import")
+    {
+        Description = "Any name for this import into a log. A later run with the same name skips what is stored already. Default: the file's name",
+        HelpName = "NAME",
+    };
 
     public static Command Make()
     {
@@ -81,14 +111,21 @@ internal static class ImportCommand
         if (!File.Exists(path)) throw CommandException.NotFound($"there is no file {path}");
         if (input is null) RequireImportable(path);
         if (ArchiveFiles.IsArchive(path))
-            return await ArchiveCommands.ImportAsync(parsed, context, path, [.. new Option[] { Into, DryRun, Key }.Where(o => parsed.GetResult(o) is { Implicit: false })], cancel);
-        string name = parsed.GetValue(Into) ?? (input is null ? Path.GetFileNameWithoutExtension(path) : throw CommandException.BadInput("say with --into OBJECT where the rows go"));
+        {
+            Option[] forRows = [Into, DryRun, Key];
+            Option[] unfit = [.. forRows.Where(option => parsed.GetResult(option) is { Implicit: false })];
+            return await ArchiveCommands.ImportAsync(parsed, context, path, unfit, cancel);
+        }
+        string? into = parsed.GetValue(Into);
+        if (into is null && input is not null) throw CommandException.BadInput("say with --into OBJECT where the rows go");
+        string name = into ?? Path.GetFileNameWithoutExtension(path);
         await using var node = await context.StartOfflineAsync();
         var target = await FindAsync(node, name);
         var file = SourceFile.At(path) with { Name = input is null ? Path.GetFileName(path) : "standard input" };
         try
         {
-            var report = await ObjectFiles.ImportAsync(target, () => MakeAsync(node, name), null, file, Options(parsed), Caller.Progress<int>(parsed, "rows"), cancel);
+            var progress = Caller.Progress<int>(parsed, "rows");
+            var report = await ObjectFiles.ImportAsync(target, () => MakeAsync(node, name), null, file, Options(parsed), progress, cancel);
             ImportTold.Write(context.Report, report, name, What(target), parsed.GetValue(DryRun));
             return report.NotTaken > 0 ? ExitCode.Failed : ExitCode.Ok;
         }
@@ -100,7 +137,9 @@ internal static class ImportCommand
         {
             var (code, message) = Failure.Of(stopped.InnerException!);
             var done = stopped.Report;
-            throw new CommandException(code, FormattableString.Invariant($"{message.TrimEnd('.')}. Stored before that: {ImportTold.Count(done.Added + done.Changed, What(target))}{(done.Line == 0 ? "" : $", up to line {done.Line}")}. To resume without duplicates, repeat the command"));
+            string stored = ImportTold.Count(done.Added + done.Changed, What(target));
+            string upTo = done.Line == 0 ? "" : $", up to line {done.Line}";
+            throw new CommandException(code, $"{message.TrimEnd('.')}. Stored before that: {stored}{upTo}. To resume without duplicates, repeat the command");
         }
     }
 
@@ -119,8 +158,18 @@ internal static class ImportCommand
 
     private static ImportOptions Options(ParseResult parsed) => new()
     {
-        Key = parsed.GetValue(Key), Format = parsed.GetValue(Format), Encoding = parsed.GetValue(Encoding), Separator = parsed.GetValue(Separator), Decimal = parsed.GetValue(Decimal), Dates = parsed.GetValue(Dates),
-        Text = parsed.GetValue(Text)!, Number = parsed.GetValue(Number)!, Header = parsed.GetValue(Header), Sheet = parsed.GetValue(Sheet), Name = parsed.GetValue(Name), DryRun = parsed.GetValue(DryRun),
+        Key = parsed.GetValue(Key),
+        Format = parsed.GetValue(Format),
+        Encoding = parsed.GetValue(Encoding),
+        Separator = parsed.GetValue(Separator),
+        Decimal = parsed.GetValue(Decimal),
+        Dates = parsed.GetValue(Dates),
+        Text = parsed.GetValue(Text)!,
+        Number = parsed.GetValue(Number)!,
+        Header = parsed.GetValue(Header),
+        Sheet = parsed.GetValue(Sheet),
+        Name = parsed.GetValue(Name),
+        DryRun = parsed.GetValue(DryRun),
     };
 
     private static async Task<ObjectHandle?> FindAsync(HhsNode node, string name)
@@ -140,7 +189,14 @@ internal static class ImportCommand
     {
         if (unclear.Option is not { } option) return unclear.Cause;
         bool isName = option is nameof(ImportOptions.Key) or nameof(ImportOptions.Sheet);
-        return $"{unclear.Cause}: add {string.Join(", or ", unclear.Choices.DefaultIfEmpty("NAME").Select(choice => $"--{Typed(option)} {(!isName ? Typed(choice) : choice.All(char.IsLetterOrDigit) ? choice : $"\"{choice}\"")}"))}";
+        var choices = unclear.Choices.DefaultIfEmpty("NAME").Select(choice => $"--{Typed(option)} {AsArgument(choice)}");
+        return $"{unclear.Cause}: add {string.Join(", or ", choices)}";
+
+        string AsArgument(string choice)
+        {
+            if (!isName) return Typed(choice);
+            return choice.All(char.IsLetterOrDigit) ? choice : $"\"{choice}\"";
+        }
     }
 
     // As it is typed: DayFirst is day-first.

@@ -14,24 +14,32 @@ internal static class ImportTold
         {
             output.Write(() => new JsonObject
             {
-                ["into"] = name, ["added"] = report.Added, ["changed"] = report.Changed, ["unchanged"] = report.Unchanged, ["notTaken"] = report.NotTaken, ["dryRun"] = dryRun,
-                ["problems"] = JsonLine.Array(report.Problems, p => new JsonObject { ["line"] = p.Line, ["why"] = p.Why }), ["notes"] = JsonLine.Array(report.Notes, n => n),
-                ["columns"] = JsonLine.Array(report.Columns, c => new JsonObject { ["name"] = c.Name, ["kind"] = c.Kind }), ["first"] = dryRun ? JsonLine.Array(report.First, JsonLine.From) : null,
+                ["into"] = name,
+                ["added"] = report.Added,
+                ["changed"] = report.Changed,
+                ["unchanged"] = report.Unchanged,
+                ["notTaken"] = report.NotTaken,
+                ["dryRun"] = dryRun,
+                ["problems"] = JsonLine.Array(report.Problems, p => new JsonObject { ["line"] = p.Line, ["why"] = p.Why }),
+                ["notes"] = JsonLine.Array(report.Notes, n => n),
+                ["columns"] = JsonLine.Array(report.Columns, c => new JsonObject { ["name"] = c.Name, ["kind"] = c.Kind }),
+                ["first"] = dryRun ? JsonLine.Array(report.First, JsonLine.From) : null,
             }, () => "");
             return;
         }
-        foreach (string note in report.Notes) Failure.Warn(Console.Error, json: false, Report.Visible(note));
-        foreach (var (line, why) in report.Problems.Take(ProblemsMax))
-            Failure.Warn(Console.Error, json: false, string.Create(CultureInfo.InvariantCulture, $"line {line} is not imported: {Report.Visible(why)}"));
-        if (report.NotTaken > ProblemsMax)
-            Failure.Warn(Console.Error, json: false, string.Create(CultureInfo.InvariantCulture, $"{report.NotTaken - ProblemsMax} more lines are not imported; --json lists the first hundred"));
+        foreach (string note in report.Notes) Warn(Report.Visible(note));
+        foreach (var (line, why) in report.Problems.Take(ProblemsMax)) Warn($"line {line} is not imported: {Report.Visible(why)}");
+        if (report.NotTaken > ProblemsMax) Warn($"{report.NotTaken - ProblemsMax} more lines are not imported; --json lists the first hundred");
         if (dryRun)
         {
             if (report.Columns.Count > 0) output.Table(["column", "imported as"], [.. report.Columns.Select(c => (string[])[Report.Visible(c.Name), c.Kind])]);
             foreach (var row in report.First) Console.Out.WriteLine(Values.Text(row));
         }
         string notTaken = report.NotTaken == 0 ? "" : string.Create(CultureInfo.InvariantCulture, $", {report.NotTaken} not imported");
-        Console.Out.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{name}: {Count(report.Added, what)} {(dryRun ? "would be " : "")}added, {report.Changed} changed, {report.Unchanged} unchanged{notTaken}"));
+        string added = $"{Count(report.Added, what)} {(dryRun ? "would be added" : "added")}";
+        Console.Out.WriteLine($"{name}: {added}, {report.Changed} changed, {report.Unchanged} unchanged{notTaken}");
+
+        static void Warn(string said) => Failure.Warn(Console.Error, json: false, said);
     }
 
     /// <summary>A number of things, also of one.</summary>

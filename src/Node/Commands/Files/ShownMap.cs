@@ -16,8 +16,9 @@ internal static class ShownMap
     public static async Task<Shown?> ReadAsync(RecordHandle record, IReadOnlyList<RecordField> fields, JsonParts json, string disputed, Position? at)
     {
         bool isList = fields.Any(field => field is { Name: ListMessages.Order, Child: not null });
-        if (fields.Any(field => !(isList && field.Name == ListMessages.Order) && (StoredItem.Of(field.Name).Key is null || field.Child is not null)))
-            return null;
+        bool IsOrder(RecordField field) => isList && field.Name == ListMessages.Order;
+        static bool IsOfItem(RecordField field) => StoredItem.Of(field.Name).Key is not null && field.Child is null;
+        if (!fields.All(field => IsOrder(field) || IsOfItem(field))) return null;
         var items = await record.Object.AskAsync<IReadOnlyList<StoredItem>>(isList ? new ListMessages.Get() : new MapMessages.Get(), at);
         // The properties of a removed item stay as fields.
         if (items.Count == 0 && (fields.Count == 0 || !await record.Object.AskAsync<bool>(new MapMessages.HadItems(), at))) return null;
@@ -27,8 +28,13 @@ internal static class ShownMap
         string[] names = [.. items.SelectMany(item => item.Properties.Entries.ToArray().Select(e => e.Key)).Distinct().Order(StringComparer.Ordinal)];
         bool isTable = names.Length is > 0 and <= ColumnsMax && items.All(item => item.Itself!.Equals(Literal.Boolean.True));
         string[] columns = isTable ? [.. names.Select(Report.Visible)] : ["item"];
-        return new(json, ["key", .. columns, ""], items.Select(item => (string[])
-            [Report.Visible(item.Key), .. isTable ? names.Select(name => Cell(item.Properties[name])) : [Text(Whole(item))], marked.Contains(item.Key) ? Shown.Mark : ""]), $"{items.Count} items{disputed}");
+        return new(json, ["key", .. columns, ""], items.Select(RowOf), $"{items.Count} items{disputed}");
+
+        string[] RowOf(StoredItem item)
+        {
+            var cells = isTable ? names.Select(name => Cell(item.Properties[name])) : [Text(Whole(item))];
+            return [Report.Visible(item.Key), .. cells, marked.Contains(item.Key) ? Shown.Mark : ""];
+        }
     }
 
     private static Literal Whole(StoredItem item) => item.Itself!.Equals(Literal.Boolean.True) && item.Properties.Count > 0 ? item.Properties : item.Itself;

@@ -47,7 +47,7 @@ internal static class TablesCommand
             Description = "A column with keys of another table's rows; hhs_dangling lists the keys without a row. Repeat for more",
             HelpName = "TABLE.COLUMN=TABLE", DefaultValueFactory = _ => [],
         };
-        var command = new PreparedCommand("add", "Mirror objects as live tables in SQLite or PostgreSQL, which 'hhs serve' keeps up to date", Prepare)
+        var command = new PreparedCommand("add", "Mirror objects as live tables in SQLite or PostgreSQL, which 'hhs serve' keeps up to date", Caller.Prepare)
         {
             objects, to, writes, refers, isSure,
         };
@@ -71,7 +71,7 @@ internal static class TablesCommand
         {
             Description = "The SQLite file, or the address of PostgreSQL", HelpName = "FILE", Required = true, CustomParser = Paths.Parse,
         };
-        var command = new PreparedCommand("drop", "Remove a table from a database. Its object stays", Prepare) { table, from };
+        var command = new PreparedCommand("drop", "Remove a table from a database. Its object stays", Caller.Prepare) { table, from };
         return Doing(command, (parsed, cancel) =>
         {
             string path = TargetOf(parsed, parsed.GetValue(from)!), name = parsed.GetValue(table)!;
@@ -93,7 +93,7 @@ internal static class TablesCommand
     private static PreparedCommand Rebuild()
     {
         var file = new Argument<string>("FILE") { Description = "The SQLite file, or the address of PostgreSQL", CustomParser = Paths.Parse! };
-        var command = new PreparedCommand("rebuild", "Refill the tables of a database, with a column for each property that their objects have now", Prepare) { file };
+        var command = new PreparedCommand("rebuild", "Refill the tables of a database, with columns for all current properties", Caller.Prepare) { file };
         return Doing(command, (parsed, cancel) =>
         {
             string path = TargetOf(parsed, parsed.GetValue(file)!);
@@ -110,7 +110,7 @@ internal static class TablesCommand
     {
         var file = new Argument<string>("FILE") { Description = "The SQLite file, or the address of PostgreSQL", CustomParser = Paths.Parse! };
         var repair = new Option<bool>("--repair") { Description = "Repair the rows that differ" };
-        var command = new PreparedCommand("check", "Compare each row of a database's tables with its object", Prepare) { file, repair };
+        var command = new PreparedCommand("check", "Compare each row of a database's tables with its object", Caller.Prepare) { file, repair };
         return Doing(command, (parsed, cancel) =>
         {
             string path = TargetOf(parsed, parsed.GetValue(file)!), shown = PostgresAddress.Shown(path);
@@ -156,9 +156,15 @@ internal static class TablesCommand
         return all;
     }
 
-    private static (string Table, string Column, string Target) Read(string reference) =>
-        reference.Split('=') is [var from, { Length: > 0 } target] && from.LastIndexOf('.') is > 0 and var dot && dot < from.Length - 1
-            ? (from[..dot], from[(dot + 1)..], target) : throw CommandException.BadInput($"--refers '{reference}': expected TABLE.COLUMN=TABLE, such as orders.person=people");
+    private static (string Table, string Column, string Target) Read(string reference)
+    {
+        if (reference.Split('=') is [var from, { Length: > 0 } target])
+        {
+            int dot = from.LastIndexOf('.');
+            if (dot > 0 && dot < from.Length - 1) return (from[..dot], from[(dot + 1)..], target);
+        }
+        throw CommandException.BadInput($"--refers '{reference}': expected TABLE.COLUMN=TABLE, such as orders.person=people");
+    }
 
     private static async Task<int> AddAsync(ParseResult parsed, string path, string[] objects, bool isWritten,
         (string Table, string Column, string Target)[] refers, bool isSure, CancellationToken cancel)
@@ -208,10 +214,13 @@ internal static class TablesCommand
 
     private static string Standing(TableStatus table)
     {
-        string stands = table.Trouble ?? (table.IsCurrent ? "up to date" : table.Waiting > 0 ? "" : "behind its object");
-        string waiting = table.Waiting == 0 || table.IsCurrent ? "" : table.Waiting == 1 ? "1 edit waits" : $"{table.Waiting} edits wait";
-        string refused = table.Refused == 0 ? "" : $"{table.Refused} edits were refused: select * from hhs_refused";
-        return string.Join("; ", ((string[])[stands, waiting, refused]).Where(part => part.Length > 0));
+        var said = new List<string>();
+        if (table.Trouble is { } trouble) said.Add(trouble);
+        else if (table.IsCurrent) said.Add("up to date");
+        else if (table.Waiting == 0) said.Add("behind its object");
+        if (table.Waiting > 0 && !table.IsCurrent) said.Add(table.Waiting == 1 ? "1 edit waits" : $"{table.Waiting} edits wait");
+        if (table.Refused > 0) said.Add($"{table.Refused} edits were refused: select * from hhs_refused");
+        return string.Join("; ", said);
     }
 
     private static JsonObject Told(string path, TableStatus table) => new()
@@ -242,8 +251,6 @@ internal static class TablesCommand
     }
 
     private static string TargetOf(ParseResult parsed, string target) => PostgresAddress.IsOne(target) ? target : Caller.PathOf(parsed, target);
-
-    private static Task<PreparedArguments> Prepare(ParseResult parsed, string[] arguments, CancellationToken cancel) => Task.FromResult(Caller.Add(arguments));
 
     private static PreparedCommand Doing(PreparedCommand command, Func<ParseResult, CancellationToken, Task<int>> run)
     {

@@ -12,14 +12,25 @@ internal static class ActorsCommand
 {
     public static Command Make()
     {
-        var path = new Argument<string>("PATH") { Description = "Where to begin: an actor such as mesh or objects, or an object's name or id", DefaultValueFactory = _ => "" };
-        var most = new Option<int>("--most") { Description = "How many children of each actor to show; the others are counted", HelpName = "N", DefaultValueFactory = _ => 20, CustomParser = Numbers.Parser("--most", "20", 0, 100_000) };
+        var path = new Argument<string>("PATH")
+        {
+            Description = "Where to begin: an actor such as mesh or objects, or an object's name or id",
+            DefaultValueFactory = _ => "",
+        };
+        var most = new Option<int>("--most")
+        {
+            Description = "How many children of each actor to show; the others are counted",
+            HelpName = "N",
+            DefaultValueFactory = _ => 20,
+            CustomParser = Numbers.Parser("--most", "20", 0, 100_000),
+        };
         var command = new Command("actors", "Show the actors of the running node, with their states and mailboxes") { path, most };
         command.SetAction(async (parsed, _) =>
         {
             var context = new CommandContext(parsed);
             if (CommandIo.Current is not { } io) throw await context.NoNodeAsync();
-            var tree = ShownActors.Named(Find(io.Node, parsed.GetValue(path)!, parsed.GetValue(most)), new ObjectNames(io.Node.Journal).All.ToLookup(n => n.Id, n => n.Name));
+            var found = Find(io.Node, parsed.GetValue(path)!, parsed.GetValue(most));
+            var tree = ShownActors.Named(found, new ObjectNames(io.Node.Journal).All.ToLookup(n => n.Id, n => n.Name));
             if (context.Report.Json) context.Report.Write(() => ShownActors.Json(tree), () => "");
             else context.Report.Table(ShownActors.Columns, ShownActors.Rows(tree));
             return ExitCode.Ok;

@@ -12,7 +12,10 @@ namespace Hhs.Node.Commands.Inspection;
 /// <remarks>The node measures and answers one look; this process, which has the terminal, asks again and draws.</remarks>
 internal static class TopCommand
 {
-    private static readonly Option<bool> Once = new("--once") { Description = "Measure for one second, print and exit. This is the default without a terminal" };
+    private static readonly Option<bool> Once = new("--once")
+    {
+        Description = "Measure for one second, print and exit. This is the default without a terminal",
+    };
 
     public static Command Make()
     {
@@ -20,9 +23,13 @@ internal static class TopCommand
         command.SetAction(async (parsed, cancel) =>
         {
             var context = new CommandContext(parsed);
-            if (CommandIo.Current is { } io) Show(context.Report, await TopSample.TakeAsync(io.Node, cancel));
-            else if (IsLive(parsed) && ControlClient.IsServed(context.DataDirectory)) await AnsiConsole.Live(new Text("Measuring for a second")).StartAsync(live => RefreshAsync(context, live, cancel));
-            else throw await context.NoNodeAsync();
+            if (CommandIo.Current is { } io)
+            {
+                Show(context.Report, await TopSample.TakeAsync(io.Node, cancel));
+                return ExitCode.Ok;
+            }
+            if (!IsLive(parsed) || !ControlClient.IsServed(context.DataDirectory)) throw await context.NoNodeAsync();
+            await AnsiConsole.Live(new Text("Measuring for a second")).StartAsync(live => RefreshAsync(context, live, cancel));
             return ExitCode.Ok;
         });
         return command;
@@ -45,8 +52,9 @@ internal static class TopCommand
         try
         {
             int? code = await ControlClient.TryRunAsync(folder, ["top", "--once", "--json"], answer, errors, cancel);
-            return code == ExitCode.Ok ? JsonSerializer.Deserialize<TopSample>(answer.ToString(), JsonLine.Options)
-                : code is null || cancel.IsCancellationRequested ? null : throw new CommandException(code.Value, errors.ToString().Trim());
+            if (code == ExitCode.Ok) return JsonSerializer.Deserialize<TopSample>(answer.ToString(), JsonLine.Options);
+            if (code is null || cancel.IsCancellationRequested) return null;
+            throw new CommandException(code.Value, errors.ToString().Trim());
         }
         catch (OperationCanceledException)
         {

@@ -17,8 +17,17 @@ namespace Hhs.Node.Commands.Inspection;
 /// <param name="Sessions">The sessions with the longest round trips.</param>
 /// <param name="Objects">The objects that grew most.</param>
 internal sealed record TopSample(
-    int SessionCount, int ObjectCount, int Awake, long Entries, double EntriesPerSecond, double CommitsPerSecond, double? CommitMs, double ReceivedPerSecond, double SentPerSecond,
-    IReadOnlyList<TopSample.Session> Sessions, IReadOnlyList<TopSample.Growing> Objects)
+    int SessionCount,
+    int ObjectCount,
+    int Awake,
+    long Entries,
+    double EntriesPerSecond,
+    double CommitsPerSecond,
+    double? CommitMs,
+    double ReceivedPerSecond,
+    double SentPerSecond,
+    IReadOnlyList<TopSample.Session> Sessions,
+    IReadOnlyList<TopSample.Growing> Objects)
 {
     /// <summary>A peer that is connected.</summary>
     public sealed record Session(string KeyId, string Remote, bool Inbound, double? RoundTripMs);
@@ -35,13 +44,26 @@ internal sealed record TopSample(
         var now = await node.ObjectsAsync();
         var sessions = await node.PeersAsync();
         double commits = rates["hhs.journal.commits"];
-        (ContentHash Id, long Grown)[] growing = [.. now.Select(o => (o.Id, Grown: o.Entries - before.GetValueOrDefault(o.Id))).Where(o => o.Grown > 0).OrderByDescending(o => o.Grown).Take(Most)];
+        var growing = now
+            .Select(o => (o.Id, Grown: o.Entries - before.GetValueOrDefault(o.Id)))
+            .Where(o => o.Grown > 0)
+            .OrderByDescending(o => o.Grown)
+            .Take(Most)
+            .ToArray();
         var names = growing.Length == 0 ? null : new ObjectNames(node.Journal).All.ToLookup(n => n.Id, n => n.Name);
+        var slowest = sessions.OrderByDescending(s => s.RoundTrip).Take(Most);
         return new(
-            sessions.Count, now.Count, AwakeIn(node), now.Sum(o => o.Entries), rates.PerSecond(rates["hhs.journal.entries"]), rates.PerSecond(commits),
-            commits > 0 ? Math.Round(rates["hhs.journal.commit.duration"] / commits * 1000, 2) : null, rates.PerSecond(rates["hhs.transport.bytes_received"]), rates.PerSecond(rates["hhs.transport.bytes_sent"]),
-            [.. sessions.OrderByDescending(s => s.RoundTrip).Take(Most).Select(s => new Session(s.KeyId.ToString(), Report.Visible(s.Remote), s.Inbound, s.RoundTrip?.TotalMilliseconds))],
-            [.. growing.Select(o => new Growing(o.Id.ToString(), Report.Visible(string.Join(", ", names![o.Id])), rates.PerSecond(o.Grown)))]);
+            SessionCount: sessions.Count,
+            ObjectCount: now.Count,
+            Awake: AwakeIn(node),
+            Entries: now.Sum(o => o.Entries),
+            EntriesPerSecond: rates.PerSecond(rates["hhs.journal.entries"]),
+            CommitsPerSecond: rates.PerSecond(commits),
+            CommitMs: commits > 0 ? Math.Round(rates["hhs.journal.commit.duration"] / commits * 1000, 2) : null,
+            ReceivedPerSecond: rates.PerSecond(rates["hhs.transport.bytes_received"]),
+            SentPerSecond: rates.PerSecond(rates["hhs.transport.bytes_sent"]),
+            Sessions: [.. slowest.Select(s => new Session(s.KeyId.ToString(), Report.Visible(s.Remote), s.Inbound, s.RoundTrip?.TotalMilliseconds))],
+            Objects: [.. growing.Select(o => new Growing(o.Id.ToString(), Report.Visible(string.Join(", ", names![o.Id])), rates.PerSecond(o.Grown)))]);
     }
 
     // Beside its objects the registry has one actor, for those that sleep.

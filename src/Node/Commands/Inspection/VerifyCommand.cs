@@ -15,7 +15,12 @@ internal static class VerifyCommand
     public static Command Make()
     {
         var forget = new Option<bool>("--forget") { Description = "Empty the quarantine afterwards" };
-        var salvage = new Option<string?>("--salvage") { Description = "Copy the readable entries of a corrupt store into a new store in this folder", HelpName = "FOLDER", CustomParser = Paths.Parse };
+        var salvage = new Option<string?>("--salvage")
+        {
+            Description = "Copy the readable entries of a corrupt store into a new store in this folder",
+            HelpName = "FOLDER",
+            CustomParser = Paths.Parse,
+        };
         var command = new Command("verify", "Check every stored entry again, and list the damaged ones") { forget, salvage };
         command.SetAction((parsed, cancel) => parsed.GetValue(salvage) is { } folder
             ? Task.FromResult(Salvage(new(parsed), folder))
@@ -33,8 +38,10 @@ internal static class VerifyCommand
         string fresh = Path.Combine(folder, NodeActor.StoreName);
         if (File.Exists(fresh)) throw CommandException.BadInput($"{fresh} exists already: give a folder without a store");
         var saved = SqliteSalvage.Copy(Path.Combine(context.DataDirectory, NodeActor.StoreName), fresh);
-        context.Report.Write(() => new JsonObject { ["objects"] = saved.Objects, ["entries"] = saved.Entries, ["lost"] = saved.Lost, ["store"] = fresh },
-            () => string.Create(CultureInfo.InvariantCulture, $"{saved.Entries} entries of {saved.Objects} objects are in {fresh}; {saved.Lost} could not be read. Copy {IdentityFile.Name} there and use --data {folder}; peers supply the rest."));
+        context.Report.Write(
+            () => new JsonObject { ["objects"] = saved.Objects, ["entries"] = saved.Entries, ["lost"] = saved.Lost, ["store"] = fresh },
+            () => $"{saved.Entries} entries of {saved.Objects} objects are in {fresh}; {saved.Lost} could not be read. "
+                + $"Copy {IdentityFile.Name} there and use --data {folder}; peers supply the rest.");
         if (Path.Combine(context.DataDirectory, KeyFile.FileName) is var key && File.Exists(key))
             Failure.Warn(Console.Error, context.Report.Json, $"move {key} there, too: it has half of your recovery phrase");
         return saved.Lost == 0 ? ExitCode.Ok : ExitCode.Failed;
@@ -47,16 +54,26 @@ internal static class VerifyCommand
         var verified = await VerifyAsync(context.Report, journal, total).WaitAsync(cancel);
         var damaged = journal.Quarantine;
         if (forget) journal.ForgetQuarantine();
-        context.Report.Write(() => new JsonObject
-        {
-            ["entries"] = verified.Entries, ["payloadBytes"] = verified.PayloadBytes, ["newlyQuarantined"] = verified.NewlyQuarantined.Count,
-            ["quarantine"] = JsonLine.Array(damaged, q => new JsonObject { ["object"] = q.ObjectId.ToString(), ["entry"] = q.Entry?.ToString(), ["reason"] = q.Reason }),
-        }, () => string.Create(CultureInfo.InvariantCulture, $"{verified.Entries} entries are intact ({verified.PayloadBytes} bytes of payloads); {damaged.Count} are in quarantine, {verified.NewlyQuarantined.Count} of them newly found."));
+        context.Report.Write(
+            () => new JsonObject
+            {
+                ["entries"] = verified.Entries,
+                ["payloadBytes"] = verified.PayloadBytes,
+                ["newlyQuarantined"] = verified.NewlyQuarantined.Count,
+                ["quarantine"] = JsonLine.Array(damaged, q => new JsonObject
+                {
+                    ["object"] = q.ObjectId.ToString(), ["entry"] = q.Entry?.ToString(), ["reason"] = q.Reason,
+                }),
+            },
+            () => $"{verified.Entries} entries are intact ({verified.PayloadBytes} bytes of payloads); "
+                + $"{damaged.Count} are in quarantine, {verified.NewlyQuarantined.Count} of them newly found.");
         if (damaged.Count == 0) return ExitCode.Ok;
         if (!context.Report.Json)
         {
-            context.Report.Table(["object", "entry", "reason"], [.. damaged.Select(q => (string[])[q.ObjectId.ToString(), q.Entry?.ToString() ?? "?", q.Reason])]);
-            Console.Out.WriteLine("Peers supply these entries again: serve the store, or 'hhs join ID --peer ...'. 'hhs verify --forget' empties the quarantine.");
+            var rows = damaged.Select(q => (string[])[q.ObjectId.ToString(), q.Entry?.ToString() ?? "?", q.Reason]);
+            context.Report.Table(["object", "entry", "reason"], [.. rows]);
+            Console.Out.WriteLine(
+                "Peers supply these entries again: serve the store, or 'hhs join ID --peer ...'. 'hhs verify --forget' empties the quarantine.");
         }
         return ExitCode.Failed;
     }

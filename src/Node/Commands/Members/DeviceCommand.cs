@@ -48,7 +48,7 @@ internal static class DeviceCommand
         {
             await using var stored = await context.StartStoredAsync();
             if ((await TellAsync(context.Report, stored, stored.Devices.AddAsync(words))).Count == 0)
-                context.Report.Write(() => new JsonObject { ["done"] = Nothing }, () => $"{Nothing}: --peer downloads them from a sync server, or from another device");
+                context.Report.Write(() => new JsonObject { ["done"] = Nothing }, () => $"{Nothing}: {HowToGetThem}");
             return ExitCode.Ok;
         }
         // Peers and trackers are named once somebody listens to what becomes of them.
@@ -105,5 +105,6 @@ internal static class DeviceCommand
     }
 
     private const string Nothing = "no private objects of yours are here";
+    private const string HowToGetThem = "--peer downloads them from a sync server, or from another device";
     private static readonly TimeSpan BetweenLooks = TimeSpan.FromMilliseconds(100);
 }

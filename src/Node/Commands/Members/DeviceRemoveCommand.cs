@@ -32,7 +32,8 @@ internal static class DeviceRemoveCommand
         // The name is the one that you saw here: a thief can have renamed devices since.
         var record = await home.ReadAsync();
         var device = DeviceList.Resolve(record, named);
-        if (!isMeant && SameDevice.KeysOf(record, device).Any(new MemberKeys(node.Journal, node.Identity).Has) && (report.Json || !Question.IsYes(IsThis)))
+        bool needsConsent = !isMeant && SameDevice.KeysOf(record, device).Any(new MemberKeys(node.Journal, node.Identity).Has);
+        if (needsConsent && (report.Json || !Question.IsYes(IsThis)))
             throw new CommandException(ExitCode.Refused, "that is the device that you are using, so nothing was removed. If you mean it, add --yes");
 
         var removed = await new DeviceRemoval(node, home, words).RunAsync(device, cancel);

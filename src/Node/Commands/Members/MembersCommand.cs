@@ -33,9 +33,12 @@ internal static class MembersCommand
         add.SetAction((parsed, cancel) => changes(parsed).AddAsync(parsed.GetValue(who)!, Right(parsed), cancel));
         return add;
 
-        MemberRight? Right(ParseResult parsed) => parsed.GetValue(manage) ? MemberRight.Manage
-            : parsed.GetValue(write) ? MemberRight.Write
-            : parsed.GetValue(read) ? MemberRight.Read : null;
+        MemberRight? Right(ParseResult parsed)
+        {
+            if (parsed.GetValue(manage)) return MemberRight.Manage;
+            if (parsed.GetValue(write)) return MemberRight.Write;
+            return parsed.GetValue(read) ? MemberRight.Read : null;
+        }
     }
 
     private static Command Remove(Func<ParseResult, MemberChanges> changes)

@@ -15,7 +15,8 @@ internal static class UndoCommand
     {
         var what = new Argument<string[]>("KEYID or ENTRY")
         {
-            Description = "The user or device that made the changes, or single changes. Without it, all changes that can be undone are listed", Arity = ArgumentArity.ZeroOrMore,
+            Description = "The user or device that made the changes, or single changes. Without it, all changes that can be undone are listed",
+            Arity = ArgumentArity.ZeroOrMore,
         };
         var yes = new Option<bool>("--yes") { Description = "Do it. Without this, you only see a preview" };
         var words = new Option<bool>("--words") { Description = "Ask for your recovery phrase, to restore the changes of a device that was revoked with it" };
@@ -49,8 +50,12 @@ internal static class UndoCommand
         return ExitCode.Ok;
     }
 
-    private static ContentHash IdOf(string text, People people) => ObjectNames.TryParse(text, out var id) ? id : people.Find(text)?.Hash
-        ?? throw CommandException.BadInput($"'{text}' is neither a key id nor an entry (44 characters of Base64), nor a name that you gave");
+    private static ContentHash IdOf(string text, People people)
+    {
+        if (ObjectNames.TryParse(text, out var id)) return id;
+        return people.Find(text)?.Hash
+            ?? throw CommandException.BadInput($"'{text}' is neither a key id nor an entry (44 characters of Base64), nor a name that you gave");
+    }
 
     // Each argument has to name something: a mistyped one among several would look undone.
     private static List<Undoing.Undoable> Meant(IReadOnlyList<Undoing.Undoable> all, IReadOnlyList<ContentHash> ids, Asked asked)

@@ -48,12 +48,14 @@ internal sealed class ArrivalLine : IDisposable
     }
 
     /// <summary>What an object that is not in sync waits for.</summary>
-    public string Doing(SyncProgress progress) =>
-        progress.Peers + progress.Unheard == 0 ? "no peer that has it is connected any more"
-        : progress.Waiting > 0 ? $"{progress.Waiting} more are on their way or wait for something that is not here"
-        : progress.IsUnderWay ? $"a peer is still sending, {Received} so far"
-        : progress.Behind > 0 ? "a peer does not send what it announces"
-        : "a peer has not said yet what it has";
+    public string Doing(SyncProgress progress) => progress switch
+    {
+        { Peers: 0, Unheard: 0 } => "no peer that has it is connected any more",
+        { Waiting: > 0 } => $"{progress.Waiting} more are on their way or wait for something that is not here",
+        { IsUnderWay: true } => $"a peer is still sending, {Received} so far",
+        { Behind: > 0 } => "a peer does not send what it announces",
+        _ => "a peer has not said yet what it has",
+    };
 
     private string Received => string.Create(CultureInfo.InvariantCulture, $"{Interlocked.Read(ref _received) / 1000:N0} kB");
 

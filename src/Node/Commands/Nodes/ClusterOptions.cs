@@ -6,8 +6,17 @@ namespace Hhs.Node.Commands.Nodes;
 /// <summary>Options that place a node in a cluster; what is not given is the configuration's.</summary>
 internal sealed class ClusterOptions
 {
-    private readonly Option<string?> _listen = new("--cluster") { Description = "Run as a node of a cluster. The other nodes reach it at this address", HelpName = "HOST:PORT" };
-    private readonly Option<string[]> _seeds = new("--seed-node") { Description = "A seed node of the cluster; the first node names itself, too. Repeat for more, in the same order on every node", HelpName = "HOST:PORT", DefaultValueFactory = _ => [] };
+    private readonly Option<string?> _listen = new("--cluster")
+    {
+        Description = "Run as a node of a cluster. The other nodes reach it at this address",
+        HelpName = "HOST:PORT",
+    };
+    private readonly Option<string[]> _seeds = new("--seed-node")
+    {
+        Description = "A seed node of the cluster; the first node names itself, too. Repeat for more, in the same order on every node",
+        HelpName = "HOST:PORT",
+        DefaultValueFactory = _ => [],
+    };
 
     public ClusterOptions(Command command)
     {

@@ -9,7 +9,10 @@ namespace Hhs.Node.Commands.Nodes;
 /// <summary><c>hhs id</c>: shows the identity, and makes it if there is none. Needs no store, so it works beside a running node.</summary>
 internal static class IdCommand
 {
-    private static readonly Option<bool> Card = new("--card") { Description = "Show this device's card: the public keys that others give to 'hhs members OBJECT add'" };
+    private static readonly Option<bool> Card = new("--card")
+    {
+        Description = "Show this device's card: the public keys that others give to 'hhs members OBJECT add'",
+    };
     private static readonly Option<bool> Words = new("--words")
     {
         Description = "Show your recovery phrase (24 words), which restores your private objects. It is deleted here once you type three of its words",

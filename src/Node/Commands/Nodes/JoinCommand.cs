@@ -24,12 +24,27 @@ internal static class JoinCommand
 {
     public static Command Make(StoreCommands commands)
     {
-        var what = new Argument<string[]>("ID or INVITATION") { Description = "An invitation of 'hhs share', as a link (hhs:...) or as words; or the object's id; or its name, if you joined it before", Arity = ArgumentArity.OneOrMore };
-        var peer = new Option<string[]>("--peer") { Description = "A peer that may have it; repeat for more", HelpName = "KEYID@ws://HOST:PORT", DefaultValueFactory = _ => [] };
+        var what = new Argument<string[]>("ID or INVITATION")
+        {
+            Description = "An invitation of 'hhs share', as a link (hhs:...) or as words; or the object's id; or its name, if you joined it before",
+            Arity = ArgumentArity.OneOrMore,
+        };
+        var peer = new Option<string[]>("--peer")
+        {
+            Description = "A peer that may have it; repeat for more",
+            HelpName = "KEYID@ws://HOST:PORT",
+            DefaultValueFactory = _ => [],
+        };
         var tracker = Trackers.Option();
         var name = new Option<string?>("--name") { Description = "Name for the object on this device" };
         var until = new Option<bool>("--until-synced") { Description = "Exit once you have all changes of the connected peers, and a peer has yours" };
-        var timeout = new Option<int?>("--timeout") { Description = "Seconds to find the object, and with --until-synced to sync it. They count once a peer is connected or all have failed. Default: hhs.objects.fetch-timeout", HelpName = "S", CustomParser = Numbers.Optional("--timeout", "30", 1, TimeoutSecondsMax) };
+        var timeout = new Option<int?>("--timeout")
+        {
+            Description = "Seconds to find the object, and with --until-synced to sync it. "
+                + "They count once a peer is connected or all have failed. Default: hhs.objects.fetch-timeout",
+            HelpName = "S",
+            CustomParser = Numbers.Optional("--timeout", "30", 1, TimeoutSecondsMax),
+        };
         var noLan = new Option<bool>("--no-lan") { Description = "Do not look for the inviting device on this network (local discovery)" };
         var original = OriginalOptions.VersionOption("Release of the TypeScript version that it is shared with, if its log does not tell");
         var moved = new Option<bool>("--moved") { Description = "Download the copy to which a private object has moved, and give it the object's name" };
@@ -43,10 +58,15 @@ internal static class JoinCommand
         {
             string asked = string.Join(' ', parsed.GetValue(what)!);
             var context = new CommandContext(parsed);
-            var named = ObjectNames.TryParse(asked, out var id) ? id : InvitationUri.LooksLike(asked) ? null : FromStore(context, journal => new ObjectNames(journal).Find(asked));
+            var named = Named(context, asked);
             var invitation = named is null && Invitations.IsMeant(asked) ? Invitations.Parse(asked) : null;
             var objectId = named ?? invitation?.Object ?? throw ObjectNames.BadId(asked);
-            var settings = tls.ApplyTo(context.Settings, parsed) with { Listen = [], Peers = [.. context.Settings.Peers, .. Peers.Parse(parsed.GetValue(peer)!)], Trackers = [.. context.Settings.Trackers, .. Trackers.Parse(parsed.GetValue(tracker)!)] };
+            var settings = tls.ApplyTo(context.Settings, parsed) with
+            {
+                Listen = [],
+                Peers = [.. context.Settings.Peers, .. Peers.Parse(parsed.GetValue(peer)!)],
+                Trackers = [.. context.Settings.Trackers, .. Trackers.Parse(parsed.GetValue(tracker)!)],
+            };
             // Where nobody is named, those are asked from whom the object came.
             bool isNamed = settings.Peers.Count + settings.Trackers.Count > 0;
             var from = invitation ?? (isNamed ? null : FromStore(context, journal => new Inviters(journal).Of(objectId)));
@@ -76,6 +96,13 @@ internal static class JoinCommand
         return command;
     }
 
+    // The object that an id or a local name stands for; null for anything else.
+    private static ContentHash? Named(CommandContext context, string asked)
+    {
+        if (ObjectNames.TryParse(asked, out var id)) return id;
+        return InvitationUri.LooksLike(asked) ? null : FromStore(context, journal => new ObjectNames(journal).Find(asked));
+    }
+
     private static T? FromStore<T>(CommandContext context, Func<IJournal, T?> read)
     {
         T? found = default;
@@ -87,13 +114,15 @@ internal static class JoinCommand
     private static void ShowInvitation(Output.Report report, ObjectInvitation invitation)
     {
         string hint = Invitations.HintOf(invitation);
+        string type = invitation.TypeName.Length > 0 ? $" ({invitation.TypeName}, says the invitation)" : "";
         report.Write(
             () => new JsonObject
             {
                 ["event"] = "invited", ["id"] = invitation.Object.ToString(), ["type"] = invitation.TypeName, ["begins"] = hint,
-                ["peers"] = Output.JsonLine.Array(ObjectInvitations.PeersOf(invitation), p => p.ToString()), ["trackers"] = Output.JsonLine.Array(invitation.Trackers, t => t.ToString()),
+                ["peers"] = Output.JsonLine.Array(ObjectInvitations.PeersOf(invitation), p => p.ToString()),
+                ["trackers"] = Output.JsonLine.Array(invitation.Trackers, t => t.ToString()),
             },
-            () => $"invited to {invitation.Object}{(invitation.TypeName.Length > 0 ? $" ({invitation.TypeName}, says the invitation)" : "")}, which begins with the words: {hint}");
+            () => $"invited to {invitation.Object}{type}, which begins with the words: {hint}");
     }
 
     private static async Task<int> RunAsync(
@@ -102,7 +131,8 @@ internal static class JoinCommand
     {
         using var arrival = new ArrivalLine(context.Report);   // counts from the first byte on
         // Peers and trackers are named once somebody listens to what becomes of them.
-        await using var node = await context.StartAsync(settings with { Peers = [], Trackers = [], Objects = settings.Objects with { FetchTimeout = SearchTime.Longest(settings) } });
+        var patient = settings.Objects with { FetchTimeout = SearchTime.Longest(settings) };
+        await using var node = await context.StartAsync(settings with { Peers = [], Trackers = [], Objects = patient });
         await using var control = CommandIo.Current is null ? ControlServer.Start(node, settings, commands) : null;
         var trouble = PeerTrouble.Watch(node, context.Report.Json, ofNeighbours: true);
         foreach (var peer in settings.Peers) node.AddPeer(peer);
@@ -116,7 +146,9 @@ internal static class JoinCommand
         // Before the first entry comes.
         if (original is not null && isNew) StoredReplica.KeepOriginal(node.Journal, id, original.Name);
         var part = wanted.Of(node.Journal, id);
-        var handle = part is null ? await OpenAsync(node, settings, id, null, trouble, time, cancel) : await TakeAsync(node, settings, id, new(node, id, part, context.Report.Json), trouble, time, cancel);
+        var handle = part is null
+            ? await OpenAsync(node, settings, id, null, trouble, time, cancel)
+            : await TakeAsync(node, settings, id, new(node, id, part, context.Report.Json), trouble, time, cancel);
         if (name is not null) names.Give(name, id);
         if (original is not null && (await handle.OriginalAsync(cancel)).Version != original.Name)
             await handle.ShareWithOriginalAsync(original.Name, cancel);
@@ -162,11 +194,16 @@ internal static class JoinCommand
             };
             if (ended is not null) json["ended"] = ended.Json();
             return json;
-        }, () => $"synced: {status.Entries} entries{(ended is null ? "" : $"\n{ended.Text(names.All.FirstOrDefault(one => one.Id == id).Name ?? $"{id}")}")}");
+        }, () => $"synced: {status.Entries} entries{(ended is null ? "" : $"\n{ended.Text(NameHere())}")}");
         if (status is { IsPrivate: true, Access: MemberAccess.None })
-            Output.Failure.Warn(Console.Error, context.Report.Json, "this device stores the object, but cannot read it: it is end-to-end encrypted, and you have no access");
+        {
+            Output.Failure.Warn(Console.Error, context.Report.Json,
+                "this device stores the object, but cannot read it: it is end-to-end encrypted, and you have no access");
+        }
         await MovedObject.TellAsync(context.Report, node.Keeper.Home, status);
         return ExitCode.Ok;
+
+        string NameHere() => names.All.FirstOrDefault(one => one.Id == id).Name ?? $"{id}";
     }
 
     private static async Task WatchAsync(Output.Report report, HhsNode node, ObjectHandle handle, CancellationToken cancel)
@@ -201,7 +238,8 @@ internal static class JoinCommand
             handle.Id, handle.TypeId, (owner ?? node.KeyId).Hash, [.. peers.SelectMany(of => of.Take(addressesMax))], [.. trackers], out bytes, out _);
     }
 
-    private static async Task<ObjectHandle> TakeAsync(HhsNode node, HhsSettings settings, ContentHash id, PartSearch part, PeerTrouble trouble, SearchTime time, CancellationToken cancel)
+    private static async Task<ObjectHandle> TakeAsync(
+        HhsNode node, HhsSettings settings, ContentHash id, PartSearch part, PeerTrouble trouble, SearchTime time, CancellationToken cancel)
     {
         try
         {
@@ -214,7 +252,8 @@ internal static class JoinCommand
         }
     }
 
-    private static async Task<ObjectHandle> OpenAsync(HhsNode node, HhsSettings settings, ContentHash id, PartSearch? part, PeerTrouble trouble, SearchTime time, CancellationToken cancel)
+    private static async Task<ObjectHandle> OpenAsync(
+        HhsNode node, HhsSettings settings, ContentHash id, PartSearch? part, PeerTrouble trouble, SearchTime time, CancellationToken cancel)
     {
         while (true)
         {
@@ -224,7 +263,7 @@ internal static class JoinCommand
                 cancel.ThrowIfCancellationRequested();
                 ThrowIfHopeless(trouble, settings.Peers);
                 if (part is not null) await part.LookAsync();
-                if (await time.IsOverAsync()) throw (part is null ? null : await part.FailureAsync()) ?? NobodyGave(id, settings, trouble, time);
+                await ThrowIfOverAsync();
             }
             try
             {
@@ -233,22 +272,30 @@ internal static class JoinCommand
             catch (HhsException refused) when (refused.Why.Code == RejectCode.TimedOut)
             {
                 // A node that was running already gives up after a time of its own.
-                if (await time.IsOverAsync()) throw (part is null ? null : await part.FailureAsync()) ?? NobodyGave(id, settings, trouble, time);
+                await ThrowIfOverAsync();
             }
+        }
+
+        async Task ThrowIfOverAsync()
+        {
+            if (!await time.IsOverAsync()) return;
+            var ofPart = part is null ? null : await part.FailureAsync();
+            throw ofPart ?? NobodyGave(id, settings, trouble, time);
         }
     }
 
     // Other peers may connect and write at any time: what is waited for is all that those who are connected have announced, and that one of
     // them has what was written here. What has only just connected may be about to say more, so it takes two looks.
     private static async Task<ObjectProtocol.Status> SyncAsync(
-        HhsNode node, HhsSettings settings, ObjectHandle handle, PeerTrouble trouble, SearchTime time, ArrivalLine arrival, Output.Report report, CancellationToken cancel)
+        HhsNode node, HhsSettings settings, ObjectHandle handle, PeerTrouble trouble, SearchTime time, ArrivalLine arrival, Output.Report report,
+        CancellationToken cancel)
     {
         bool shared = false, before = false;
         while (true)
         {
             var progress = await handle.ProgressAsync();
-            if (progress is { IsSynced: true, Untaken: 0 } && before && await handle.StatusAsync() is { Part: not { IsWholeComing: true } } status)
-                return status;
+            bool isSettled = progress is { IsSynced: true, Untaken: 0 } && before;
+            if (isSettled && await handle.StatusAsync() is { Part: not { IsWholeComing: true } } status) return status;
             before = progress.IsSynced;
             shared |= progress.Peers + progress.Unheard > 0;
             ThrowIfHopeless(trouble, settings.Peers);
@@ -256,14 +303,17 @@ internal static class JoinCommand
             {
                 if (progress.IsSynced)
                 {
-                    Output.Failure.Warn(Console.Error, report.Json, "no connected peer has confirmed your changes: repeat the command, or leave 'hhs serve' running");
+                    Output.Failure.Warn(Console.Error, report.Json,
+                        "no connected peer has confirmed your changes: repeat the command, or leave 'hhs serve' running");
                     return await handle.StatusAsync();
                 }
                 if (await MisfitAsync(node, handle.Id) is { } misfit)
                     throw new CommandException(ExitCode.Failed, $"{misfit}. 'hhs original {handle.Id.Short}' shows which version this device follows");
                 if (!shared) throw NobodyGave(handle.Id, settings, trouble, time);
-                throw new CommandException(ExitCode.Failed, $"not synced after {settings.Objects.FetchTimeout.TotalSeconds:0} s, at {(await handle.StatusAsync()).Entries} entries "
-                    + $"({arrival.Doing(progress)}): repeat the command with a longer --timeout. The downloaded entries are kept");
+                int entries = (await handle.StatusAsync()).Entries;
+                throw new CommandException(ExitCode.Failed,
+                    $"not synced after {settings.Objects.FetchTimeout.TotalSeconds:0} s, at {entries} entries ({arrival.Doing(progress)}): "
+                    + "repeat the command with a longer --timeout. The downloaded entries are kept");
             }
             await arrival.TellAsync(handle, progress);
             await Task.Delay(Often, cancel);

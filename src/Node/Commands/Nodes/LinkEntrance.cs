@@ -50,8 +50,9 @@ internal static class LinkEntrance
         if (opened is not null && (await handle.StatusAsync(cancel)).Access >= given) return;
         var progress = await handle.ProgressAsync(cancel);
         if (progress.Peers + progress.Unheard == 0) throw nobody();
-        throw new CommandException(ExitCode.Failed, opened is null && progress.IsSynced ? $"{LinkMessages.NotOpened.Detail}. Then repeat the command"
-            : "you have no access yet, since the object is not synced: repeat the command with a longer --timeout. The downloaded entries are kept");
+        if (opened is null && progress.IsSynced) throw new CommandException(ExitCode.Failed, $"{LinkMessages.NotOpened.Detail}. Then repeat the command");
+        throw new CommandException(ExitCode.Failed,
+            "you have no access yet, since the object is not synced: repeat the command with a longer --timeout. The downloaded entries are kept");
     }
 
     /// <summary>Writes what the members lack and the device can give, and closes links that are over. Answers whether that came to anything.</summary>

@@ -33,9 +33,12 @@ internal sealed class LinkOptions
     {
         var (uses, expires, name) = (parsed.GetValue(_uses), parsed.GetValue(_expires), parsed.GetValue(_for));
         if (!IsAsked(parsed))
-            return uses is null && expires is null && name is null ? null
-                : throw CommandException.BadInput("--for, --uses and --expires are for an invitation that gives access: add --read or --write");
-        if (!isPrivate) throw new CommandException(ExitCode.Refused, "the object is not private: anybody with an invitation can read it, so leave out --read and --write");
+        {
+            if (uses is null && expires is null && name is null) return null;
+            throw CommandException.BadInput("--for, --uses and --expires are for an invitation that gives access: add --read or --write");
+        }
+        if (!isPrivate)
+            throw new CommandException(ExitCode.Refused, "the object is not private: anybody with an invitation can read it, so leave out --read and --write");
         if (name is not null && uses > 1) throw CommandException.BadInput("--for names one person: leave out --uses");
         if (name is not null && HomeNames.WhyNot(name) is { } why) throw CommandException.BadInput($"--for: {why}");
         return new(new(parsed.GetValue(_write) ? MemberRight.Write : MemberRight.Read, uses ?? 1, expires is null ? null : Duration(expires), name));
@@ -45,16 +48,19 @@ internal sealed class LinkOptions
     public const string ToldOfNone = "It gives no access: a guest reads nothing until you run 'hhs members OBJECT add CARD'. "
         + "With --read or --write, the invitation itself gives access.";
 
-    private static TimeSpan Duration(string text) =>
-        text.Length > 1 && int.TryParse(text.AsSpan(0, text.Length - 1), NumberStyles.None, CultureInfo.InvariantCulture, out int count)
-            && count is > 0 and <= CountMax ? text[^1] switch
-            {
-                'm' => TimeSpan.FromMinutes(count),
-                'h' => TimeSpan.FromHours(count),
-                'd' => TimeSpan.FromDays(count),
-                _ => throw BadDuration(text),
-            }
-            : throw BadDuration(text);
+    private static TimeSpan Duration(string text)
+    {
+        if (text.Length < 2) throw BadDuration(text);
+        bool isNumber = int.TryParse(text.AsSpan(0, text.Length - 1), NumberStyles.None, CultureInfo.InvariantCulture, out int count);
+        if (!isNumber || count is 0 or > CountMax) throw BadDuration(text);
+        return text[^1] switch
+        {
+            'm' => TimeSpan.FromMinutes(count),
+            'h' => TimeSpan.FromHours(count),
+            'd' => TimeSpan.FromDays(count),
+            _ => throw BadDuration(text),
+        };
+    }
 
     private static CommandException BadDuration(string text) =>
         CommandException.BadInput($"--expires must be a number of minutes, hours or days, such as 30m, 12h or 7d: '{text}' is not");

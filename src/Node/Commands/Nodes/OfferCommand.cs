@@ -13,8 +13,16 @@ internal static class OfferCommand
     public static Command Make()
     {
         var target = ObjectCommand.Target();
-        var to = new Argument<string[]>("WHO") { Description = $"The allow list: '{EveryoneWord}', or key ids (or public keys) of peers. Without it, the current list is shown", Arity = ArgumentArity.ZeroOrMore };
-        var holders = new Option<string?>("--holders") { Description = "Allow the creators of this permissions object, and the holders of one of its permissions", HelpName = "CAPS" };
+        var to = new Argument<string[]>("WHO")
+        {
+            Description = $"The allow list: '{EveryoneWord}', or key ids (or public keys) of peers. Without it, the current list is shown",
+            Arity = ArgumentArity.ZeroOrMore,
+        };
+        var holders = new Option<string?>("--holders")
+        {
+            Description = "Allow the creators of this permissions object, and the holders of one of its permissions",
+            HelpName = "CAPS",
+        };
         var capability = new Option<string?>("--capability") { Description = "The permission for --holders", HelpName = "PERMISSION" };
         var command = new Command("offer", "Choose which peers may download an object (allow list)") { target, to, holders, capability };
         command.SetAction(async (parsed, _) =>

@@ -48,12 +48,14 @@ internal static class PeersCommand
         foreach (var (at, key, ago) in near.Nodes.OrderBy(node => node.Key is null))
         {
             bool isConnected = key is { } known && connected.Contains(known);
+            string state = isConnected ? ", connected" : ", not connected";
             report.Write(
                 () => new JsonObject { ["keyId"] = key?.ToString(), ["remote"] = at, ["heardSecondsAgo"] = (int)ago.TotalSeconds, ["connected"] = isConnected },
                 () => $"{key?.ToString() ?? "an unknown node"}  at {at}, seen {(int)ago.TotalSeconds} s ago"
-                    + (key is null ? "" : isConnected ? ", connected" : ", not connected"));
+                    + (key is null ? "" : state));
         }
-        if (near.Nodes.Count == 0 && !report.Json) Console.Out.WriteLine("no other node was found yet: a node announces itself when it starts, and then every half minute");
+        if (near.Nodes.Count == 0 && !report.Json) Console.Out.WriteLine(
+            "no other node was found yet: a node announces itself when it starts, and then every half minute");
     }
 
     private static JsonObject Json(MeshProtocol.PeerInfo peer) => new()
@@ -63,6 +65,12 @@ internal static class PeersCommand
         ["noRoomFor"] = JsonLine.Array(peer.NoRoomFor, refused => refused.Id.ToString()),
     };
 
-    private static string Text(MeshProtocol.PeerInfo peer) =>
-        $"{peer.KeyId}  {(peer.Inbound ? "from" : "to")} {peer.Remote}{(peer.Kind == PeerKind.Original ? "  original" : "")}{(peer.RoundTrip is { } time ? string.Create(CultureInfo.InvariantCulture, $"  {time.TotalMilliseconds:0.0} ms") : "")}{(peer.Note is { } note ? $"  {note}" : "")}";
+    private static string Text(MeshProtocol.PeerInfo peer)
+    {
+        List<string> said = [$"{peer.KeyId}", $"{(peer.Inbound ? "from" : "to")} {peer.Remote}"];
+        if (peer.Kind == PeerKind.Original) said.Add("original");
+        if (peer.RoundTrip is { } time) said.Add(string.Create(CultureInfo.InvariantCulture, $"{time.TotalMilliseconds:0.0} ms"));
+        if (peer.Note is { } note) said.Add(note);
+        return string.Join("  ", said);
+    }
 }

@@ -14,7 +14,12 @@ internal static class PlaygroundCommand
 {
     public static Command Make()
     {
-        var port = new Option<int?>("--port") { Description = "Port on 127.0.0.1 for the page. Default: a free one", HelpName = "PORT", CustomParser = Numbers.Optional("--port", "8080", 0, 65_535) };
+        var port = new Option<int?>("--port")
+        {
+            Description = "Port on 127.0.0.1 for the page. Default: a free one",
+            HelpName = "PORT",
+            CustomParser = Numbers.Optional("--port", "8080", 0, 65_535),
+        };
         var open = new Option<bool>("--open") { Description = "Open it in the browser" };
         var command = new Command("playground", "Try it in a web page, with peers side by side, until Ctrl-C") { port, open };
         command.SetAction((parsed, cancel) => RunAsync(new(parsed), parsed.GetValue(port) ?? 0, parsed.GetValue(open), cancel));
@@ -28,7 +33,9 @@ internal static class PlaygroundCommand
         await using var site = await PlaygroundSite.StartAsync(new(folder), port);
         await using var node = await HhsNode.StartAsync(SettingsFor(site), context.SystemConfig);
         site.Peer = node.Address().ToString();
-        context.Report.Write(() => new JsonObject { ["event"] = "listening", ["page"] = site.Address, ["peer"] = site.Peer }, () => $"playground  {site.Address}\nCtrl-C ends it.");
+        context.Report.Write(
+            () => new JsonObject { ["event"] = "listening", ["page"] = site.Address, ["peer"] = site.Peer },
+            () => $"playground  {site.Address}\nCtrl-C ends it.");
         if (open) Open(site.Address, context.Report.Json);
         await Task.WhenAny(Task.Delay(Timeout.Infinite, cancel), node.System.WhenTerminated);
         return ExitCode.Ok;

@@ -13,19 +13,55 @@ internal static class RelayCommand
 {
     public static Command Make(StoreCommands commands)
     {
-        var listen = new Option<string[]>("--listen") { Description = "Address to accept connections on, such as ws://127.0.0.1:4000; port 0 takes a free one; repeat for more", HelpName = "ws://HOST:PORT", DefaultValueFactory = _ => [] };
-        var peer = new Option<string[]>("--peer") { Description = "Another sync server to stay connected to, which may download all objects stored here; repeat for more", HelpName = "KEYID@ws://HOST:PORT", DefaultValueFactory = _ => [] };
+        var listen = new Option<string[]>("--listen")
+        {
+            Description = "Address to accept connections on, such as ws://127.0.0.1:4000; port 0 takes a free one; repeat for more",
+            HelpName = "ws://HOST:PORT",
+            DefaultValueFactory = _ => [],
+        };
+        var peer = new Option<string[]>("--peer")
+        {
+            Description = "Another sync server to stay connected to, which may download all objects stored here; repeat for more",
+            HelpName = "KEYID@ws://HOST:PORT",
+            DefaultValueFactory = _ => [],
+        };
         var tracker = Trackers.Option();
-        var announce = new Option<string[]>("--announce") { Description = "Address that trackers give to others; repeat for more. Default: those of --listen", HelpName = "ws://HOST:PORT", DefaultValueFactory = _ => [] };
+        var announce = new Option<string[]>("--announce")
+        {
+            Description = "Address that trackers give to others; repeat for more. Default: those of --listen",
+            HelpName = "ws://HOST:PORT",
+            DefaultValueFactory = _ => [],
+        };
         var blind = new Option<bool>("--blind") { Description = "Store nothing; only relay encrypted connections to nodes behind routers ('hhs serve --via')" };
-        var allow = new Option<string[]>("--allow") { Description = "Key ids of the peers that may store and download objects here. Default: everyone", HelpName = "KEYID", DefaultValueFactory = _ => [], AllowMultipleArgumentsPerToken = true };
+        var allow = new Option<string[]>("--allow")
+        {
+            Description = "Key ids of the peers that may store and download objects here. Default: everyone",
+            HelpName = "KEYID",
+            DefaultValueFactory = _ => [],
+            AllowMultipleArgumentsPerToken = true,
+        };
         var serveAll = new Option<bool>("--serve-all") { Description = "With --allow: still let anybody download an object whose id they know" };
-        var objects = new Option<int?>("--objects-max") { Description = "Most objects stored in all", HelpName = "N", CustomParser = Numbers.Optional("--objects-max", "10000", 1, int.MaxValue) };
-        var objectsPerKey = new Option<int?>("--objects-per-key-max") { Description = "Most objects stored for one key", HelpName = "N", CustomParser = Numbers.Optional("--objects-per-key-max", "1000", 1, int.MaxValue) };
+        var objects = new Option<int?>("--objects-max")
+        {
+            Description = "Most objects stored in all",
+            HelpName = "N",
+            CustomParser = Numbers.Optional("--objects-max", "10000", 1, int.MaxValue),
+        };
+        var objectsPerKey = new Option<int?>("--objects-per-key-max")
+        {
+            Description = "Most objects stored for one key",
+            HelpName = "N",
+            CustomParser = Numbers.Optional("--objects-per-key-max", "1000", 1, int.MaxValue),
+        };
         var bytes = new Option<string?>("--bytes-max") { Description = "Most bytes stored in all, such as 10GiB", HelpName = "SIZE" };
         var bytesPerKey = new Option<string?>("--bytes-per-key-max") { Description = "Most bytes stored for one key", HelpName = "SIZE" };
         var objectBytes = new Option<string?>("--object-bytes-max") { Description = "Most bytes of one object", HelpName = "SIZE" };
-        var retain = new Option<int?>("--retain") { Description = "Days after which an unused object is deleted", HelpName = "DAYS", CustomParser = Numbers.Optional("--retain", "90", 1, 36_500) };
+        var retain = new Option<int?>("--retain")
+        {
+            Description = "Days after which an unused object is deleted",
+            HelpName = "DAYS",
+            CustomParser = Numbers.Optional("--retain", "90", 1, 36_500),
+        };
         var health = HealthOption.Make();
         var command = new Command("relay", "Run a sync server that stores objects for peers, or a relay (--blind), until Ctrl-C")
         {
@@ -52,7 +88,8 @@ internal static class RelayCommand
             };
             settings = settings with
             {
-                Peers = [.. settings.Peers, .. Peers.Parse(parsed.GetValue(peer)!)], Trackers = [.. settings.Trackers, .. Trackers.Parse(parsed.GetValue(tracker)!)],
+                Peers = [.. settings.Peers, .. Peers.Parse(parsed.GetValue(peer)!)],
+                Trackers = [.. settings.Trackers, .. Trackers.Parse(parsed.GetValue(tracker)!)],
                 Announce = [.. settings.Announce, .. parsed.GetValue(announce)!.Select(Peers.Listen)],
                 Relay = relay with
                 {
@@ -67,10 +104,14 @@ internal static class RelayCommand
     }
 
     /// <summary>For whom a relay hosts, in words for a person.</summary>
-    public static string Describe(RelaySettings relay) => relay.Allow.Count == 0
-        ? "everyone (keys cost nothing: --allow keeps strangers from filling the disk)"
-        : $"{relay.Allow.Count} {(relay.Allow.Count == 1 ? "key" : "keys")}{(relay.ServeAll ? "; anybody who knows an id can download" : "")}";
+    public static string Describe(RelaySettings relay)
+    {
+        if (relay.Allow.Count == 0) return "everyone (keys cost nothing: --allow keeps strangers from filling the disk)";
+        string keys = relay.Allow.Count == 1 ? "1 key" : $"{relay.Allow.Count} keys";
+        return relay.ServeAll ? $"{keys}; anybody who knows an id can download" : keys;
+    }
 
-    private static KeyId Key(string text) =>
-        KeyId.TryParse(Accents.Seen(text), out var key) ? key : throw CommandException.BadInput($"'{text}' is not a key id: expected 44 characters of Base64, as 'hhs id' shows them");
+    private static KeyId Key(string text) => KeyId.TryParse(Accents.Seen(text), out var key)
+        ? key
+        : throw CommandException.BadInput($"'{text}' is not a key id: expected 44 characters of Base64, as 'hhs id' shows them");
 }

@@ -19,14 +19,27 @@ internal static class ServeCommand
 {
     public static Command Make(StoreCommands commands)
     {
-        var listen = new Option<string[]>("--listen") { Description = "Address to accept connections on, such as ws://127.0.0.1:4000; port 0 takes a free one", HelpName = "ws://HOST:PORT", DefaultValueFactory = _ => [] };
-        var peer = new Option<string[]>("--peer") { Description = "A peer to stay connected to; repeat for more", HelpName = "KEYID@ws://HOST:PORT", DefaultValueFactory = _ => [] };
+        var listen = new Option<string[]>("--listen")
+        {
+            Description = "Address to accept connections on, such as ws://127.0.0.1:4000; port 0 takes a free one",
+            HelpName = "ws://HOST:PORT",
+            DefaultValueFactory = _ => [],
+        };
+        var peer = new Option<string[]>("--peer")
+        {
+            Description = "A peer to stay connected to; repeat for more",
+            HelpName = "KEYID@ws://HOST:PORT",
+            DefaultValueFactory = _ => [],
+        };
         var via = new Option<string[]>("--via")
         {
             Description = "Relay by which peers reach this node behind a router (NAT); repeat for more",
             HelpName = "KEYID@wss://HOST", DefaultValueFactory = _ => [],
         };
-        var lan = new Option<bool>("--lan") { Description = "Turn on local discovery: peers on this network find this node without an address. Default if you give no address" };
+        var lan = new Option<bool>("--lan")
+        {
+            Description = "Turn on local discovery: peers on this network find this node without an address. Default if you give no address",
+        };
         var noLan = new Option<bool>("--no-lan") { Description = "Turn off local discovery" };
         var tracker = Trackers.Option();
         var announce = new Option<string[]>("--announce")
@@ -47,7 +60,8 @@ internal static class ServeCommand
             cluster.ApplyTo(context, parsed);
             settings = settings with
             {
-                Peers = [.. settings.Peers, .. Peers.Parse(parsed.GetValue(peer)!)], Trackers = [.. settings.Trackers, .. Trackers.Parse(parsed.GetValue(tracker)!)],
+                Peers = [.. settings.Peers, .. Peers.Parse(parsed.GetValue(peer)!)],
+                Trackers = [.. settings.Trackers, .. Trackers.Parse(parsed.GetValue(tracker)!)],
                 Via = [.. settings.Via, .. Peers.Parse(parsed.GetValue(via)!)],
                 Announce = [.. settings.Announce, .. parsed.GetValue(announce)!.Select(Peers.Listen)],
             };
@@ -55,7 +69,10 @@ internal static class ServeCommand
             bool mayUseLan = !parsed.GetValue(noLan) && !LanSwitch.IsOff && !context.IsInCluster;
             settings = settings with { Lan = mayUseLan && (settings.Lan || parsed.GetValue(lan) || !hasAddress), IsNeverOnLan = !mayUseLan };
             if (!hasAddress && !settings.Lan)
-                throw CommandException.BadInput("this node has no way to reach peers: give --listen ws://127.0.0.1:4000, a --peer, a --tracker, or --via a relay");
+            {
+                throw CommandException.BadInput(
+                    "this node has no way to reach peers: give --listen ws://127.0.0.1:4000, a --peer, a --tracker, or --via a relay");
+            }
             if (settings.Via.FirstOrDefault(relay => relay.Endpoint.Scheme == "tcp") is { } tcp)
                 throw CommandException.BadInput($"a relay does not work over '{tcp}': give its ws:// or wss:// address");
             return RunAsync(context, settings, commands, parsed.GetValue(health), cancel);
@@ -82,11 +99,7 @@ internal static class ServeCommand
         {
             ["event"] = "listening", ["keyId"] = node.KeyId.ToString(), ["addresses"] = JsonLine.Array(Addresses(node), a => a),
             ["lan"] = settings.Lan, ["lanPort"] = lanPort, ["health"] = health?.Address,
-        }, () => string.Join('\n', [
-            .. Addresses(node).Select(a => $"listening  {a}"), .. health is null ? (string[])[] : [$"health     {health.Address}"],
-            .. lanPort is { } open ? OnAllNetworks(open) : [],
-            .. settings.Relay.Blind ? (string[])["relaying   to nodes that run 'hhs serve --via' with this address"] : [],
-            .. settings.Relay.Enabled ? (string[])[$"storing    objects for {RelayCommand.Describe(settings.Relay)}"] : []]));
+        }, () => string.Join('\n', FirstLines(node, settings, health?.Address, lanPort)));
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         var watching = WatchAsync(context.Report, node, ending.Token, context.IsInCluster);
         if (await Task.WhenAny(watching, Membership.RemovedAsync(node)) != watching) await ending.CancelAsync();
@@ -114,18 +127,29 @@ internal static class ServeCommand
     // Its objects are others' now. What it waits for, a database that it cannot reach above all, nobody needs: whoever runs it wants to start it again.
     private static async Task PutOutAsync(CommandContext context, HhsNode node)
     {
-        var why = Membership.WhyItStopped(node) is { } misfit ? CommandException.BadInput(misfit) : new CommandException(ExitCode.Network, "this node was removed from the cluster (downed), or could not reach the other nodes: start it again. Acknowledged writes are stored. Writes in progress may or may not be");
+        var why = Membership.WhyItStopped(node) is { } misfit ? CommandException.BadInput(misfit) : Downed();
         if (await Task.WhenAny(node.System.WhenTerminated, Task.Delay(PatienceWithTheEnd)) == node.System.WhenTerminated) throw why;
         Failure.Write(Console.Error, context.Report.Json, why.Code, why.Message);
         Environment.Exit(why.Code);
     }
 
-    private static string[] OnAllNetworks(int port) =>
-    [
-        "discovery  on this network: peers find this node without an address",
-        $"open       to all networks of this machine: it listens on port {port}, and announces itself there",
-        "           to turn that off, use --no-lan or HHS_LAN=off, and give an address with --listen",
-    ];
+    private static CommandException Downed() => new(ExitCode.Network,
+        "this node was removed from the cluster (downed), or could not reach the other nodes: start it again. "
+        + "Acknowledged writes are stored. Writes in progress may or may not be");
+
+    private static IEnumerable<string> FirstLines(HhsNode node, HhsSettings settings, string? health, int? lanPort)
+    {
+        foreach (string address in Addresses(node)) yield return $"listening  {address}";
+        if (health is not null) yield return $"health     {health}";
+        if (lanPort is { } port)
+        {
+            yield return "discovery  on this network: peers find this node without an address";
+            yield return $"open       to all networks of this machine: it listens on port {port}, and announces itself there";
+            yield return "           to turn that off, use --no-lan or HHS_LAN=off, and give an address with --listen";
+        }
+        if (settings.Relay.Blind) yield return "relaying   to nodes that run 'hhs serve --via' with this address";
+        if (settings.Relay.Enabled) yield return $"storing    objects for {RelayCommand.Describe(settings.Relay)}";
+    }
 
     private static IEnumerable<string> Addresses(HhsNode node) =>
         node.Addresses.Select(address => address.ToString().TrimEnd('/')).Concat(node.Doors.Select(door => $"{door}"));

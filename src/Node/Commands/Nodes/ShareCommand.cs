@@ -18,8 +18,18 @@ internal static class ShareCommand
     public static Command Make()
     {
         var target = ObjectCommand.Target();
-        var peer = new Option<string[]>("--peer") { Description = "Address of a peer that has the object; repeat for more. Default: where this node listens", HelpName = "KEYID@ws://HOST:PORT", DefaultValueFactory = _ => [] };
-        var tracker = new Option<string[]>("--tracker") { Description = "A tracker that knows peers; repeat for more", HelpName = "[KEYID@]ws://HOST:PORT", DefaultValueFactory = _ => [] };
+        var peer = new Option<string[]>("--peer")
+        {
+            Description = "Address of a peer that has the object; repeat for more. Default: where this node listens",
+            HelpName = "KEYID@ws://HOST:PORT",
+            DefaultValueFactory = _ => [],
+        };
+        var tracker = new Option<string[]>("--tracker")
+        {
+            Description = "A tracker that knows peers; repeat for more",
+            HelpName = "[KEYID@]ws://HOST:PORT",
+            DefaultValueFactory = _ => [],
+        };
         var words = new Option<bool>("--words") { Description = "Also print it as words, to be read aloud and typed" };
         var noQr = new Option<bool>("--no-qr") { Description = "Leave out the QR code" };
         var command = new Command("share", "Print an invitation to an object, for 'hhs join'") { target, peer, tracker, words, noQr };
@@ -35,9 +45,13 @@ internal static class ShareCommand
             var opened = link.Of(parsed, status.IsPrivate);
             var trackers = (asked.Length > 0 ? asked : context.Settings.Trackers.Select(t => t.ToString())).Select(Invitations.Tracker).ToList();
             bool isPart = status.Part is not null;
-            var peers = parsed.GetValue(peer) is { Length: > 0 } given ? Peers.Parse(given) : isPart ? [] : Own(node, context);
+            IReadOnlyList<PeerAddress> peers = Peers.Parse(parsed.GetValue(peer)!);
+            if (peers.Count == 0 && !isPart) peers = Own(node, context);
             if (isPart && peers.Count + trackers.Count == 0)
-                throw new CommandException(ExitCode.Refused, "this is a partial copy, and peers cannot download it from this node: give the --peer KEYID@ws://HOST:PORT that it came from");
+            {
+                throw new CommandException(ExitCode.Refused,
+                    "this is a partial copy, and peers cannot download it from this node: give the --peer KEYID@ws://HOST:PORT that it came from");
+            }
             // A key is enough on one network, unless a node runs here that says nothing there.
             bool isNear = !LanSwitch.IsOff && (CommandIo.Current is null || context.Settings.Lan);
             if (peers.Count + trackers.Count == 0 && !isNear)

@@ -19,12 +19,20 @@ internal static class TrackerCommand
 {
     public static Command Make()
     {
-        var listen = new Option<string[]>("--listen") { Description = "Address to accept connections on, such as ws://127.0.0.1:4433, wss:// or tcp://; port 0 takes a free one; repeat for more", HelpName = "ws://HOST:PORT", DefaultValueFactory = _ => [] };
+        var listen = new Option<string[]>("--listen")
+        {
+            Description = "Address to accept connections on, such as ws://127.0.0.1:4433, wss:// or tcp://; port 0 takes a free one; repeat for more",
+            HelpName = "ws://HOST:PORT",
+            DefaultValueFactory = _ => [],
+        };
         var announcements = new Option<int?>("--max-announcements") { Description = "Most announcements in all", HelpName = "N" };
         var peers = new Option<int?>("--max-peers") { Description = "Most peers for one topic", HelpName = "N" };
         var connections = new Option<int?>("--max-connections") { Description = "Most connections at once", HelpName = "N" };
         var health = HealthOption.Make();
-        var command = new Command("tracker", "Run a tracker, at which the peers of an object find each other, until Ctrl-C") { listen, announcements, peers, connections, health };
+        var command = new Command("tracker", "Run a tracker, at which the peers of an object find each other, until Ctrl-C")
+        {
+            listen, announcements, peers, connections, health,
+        };
         var tls = new TlsOptions(command, listens: true, dials: false);
         command.SetAction((parsed, cancel) =>
         {
@@ -89,7 +97,10 @@ internal static class TrackerCommand
         var dialable = ready.Listening.SelectMany(listening => DialableAddresses.Of(listening, [], tls));
         string[] addresses = [.. dialable.Select(l => new PeerAddress(ready.KeyId.Hash, l).ToString().TrimEnd('/'))];
         report.Tell(
-            () => new JsonObject { ["event"] = "tracking", ["keyId"] = ready.KeyId.ToString(), ["addresses"] = JsonLine.Array(addresses, a => a), ["health"] = health },
+            () => new JsonObject
+            {
+                ["event"] = "tracking", ["keyId"] = ready.KeyId.ToString(), ["addresses"] = JsonLine.Array(addresses, a => a), ["health"] = health,
+            },
             () => string.Join('\n', addresses.Select(a => $"tracking   {a}").Concat(health is null ? [] : [$"health     {health}"])));
     }
 

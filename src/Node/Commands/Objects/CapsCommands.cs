@@ -14,7 +14,11 @@ internal static class CapsCommands
 {
     public static Command Enroll()
     {
-        var keys = new Argument<string[]>("PUBLICKEY") { Description = "Public keys, as 'hhs id' shows them on their owners' machines", Arity = ArgumentArity.OneOrMore };
+        var keys = new Argument<string[]>("PUBLICKEY")
+        {
+            Description = "Public keys, as 'hhs id' shows them on their owners' machines",
+            Arity = ArgumentArity.OneOrMore,
+        };
         return ObjectCommand.Writing(new Command("enroll", "Add users' public keys to a permissions object") { keys }, async (parsed, node, handle) =>
         {
             PublicKey[] all = [.. parsed.GetValue(keys)!.Select(Keys.ParseKey)];
@@ -39,7 +43,11 @@ internal static class CapsCommands
     public static Command Define()
     {
         var name = new Argument<string>("PERMISSION") { Description = "Name of the new permission" };
-        var managers = new Option<string[]>("--managed-by") { Description = "Permission whose holders may grant and revoke it. The creators always may", HelpName = "PERMISSION" };
+        var managers = new Option<string[]>("--managed-by")
+        {
+            Description = "Permission whose holders may grant and revoke it. The creators always may",
+            HelpName = "PERMISSION",
+        };
         return ObjectCommand.Writing(new Command("define", "Create a permission in a permissions object") { name, managers }, async (parsed, _, handle) =>
         {
             string[] by = parsed.GetValue(managers) is { Length: > 0 } given ? given : [CapabilityType.CreatorManager];
@@ -89,6 +97,9 @@ internal static class CapsCommands
         });
     }
 
-    private static CapabilitiesHandle Caps(ObjectHandle handle, string command) =>
-        Kinds.Of(handle.TypeId) == Kinds.Caps || handle.TypeId == SpaceType.Id ? new(handle) : throw Kinds.Wrong(handle, command, "permissions object, or a space with permissions");
+    private static CapabilitiesHandle Caps(ObjectHandle handle, string command)
+    {
+        bool hasCapabilities = Kinds.Of(handle.TypeId) == Kinds.Caps || handle.TypeId == SpaceType.Id;
+        return hasCapabilities ? new(handle) : throw Kinds.Wrong(handle, command, "permissions object, or a space with permissions");
+    }
 }

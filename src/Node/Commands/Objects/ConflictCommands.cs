@@ -32,17 +32,21 @@ internal static class ConflictCommands
             Arity = new ArgumentArity(1, 2),
         };
         var subject = new Option<string?>("--subject") { Description = "Which conflict, if there are several, as 'hhs conflicts' shows it", HelpName = "TEXT" };
-        return ObjectCommand.Writing(new Command("resolve", "Resolve a conflict, or retry or dismiss a transaction that was rolled back") { words, subject }, async (parsed, store, handle) =>
+        var command = new Command("resolve", "Resolve a conflict, or retry or dismiss a transaction that was rolled back") { words, subject };
+        return ObjectCommand.Writing(command, async (parsed, store, handle) =>
         {
             if (handle.TypeId == SpaceType.Id) return await ReviewCommands.ResolveAsync(await SpaceCommand.OpenAsync(handle), parsed.GetValue(words)!);
             string choice = Choice(parsed.GetValue(words)!);
             var all = await handle.ConflictsAsync();
             string? about = parsed.GetValue(subject);
             var fitting = about is null ? all : [.. all.Where(c => Subject(c) == about)];
-            if (fitting.Count == 0)
-                throw CommandException.NotFound(about is null ? "nothing is in conflict" : $"nothing about '{about}' is in conflict: 'hhs conflicts' lists the conflicts");
+            if (fitting.Count == 0 && about is null) throw CommandException.NotFound("nothing is in conflict");
+            if (fitting.Count == 0) throw CommandException.NotFound($"nothing about '{about}' is in conflict: 'hhs conflicts' lists the conflicts");
             if (fitting.Count > 1)
-                throw CommandException.BadInput($"there are {fitting.Count} conflicts: say which with --subject ({string.Join(", ", fitting.Select(Subject))})");
+            {
+                string subjects = string.Join(", ", fitting.Select(Subject));
+                throw CommandException.BadInput($"there are {fitting.Count} conflicts: say which with --subject ({subjects})");
+            }
             int index = IsEntry(choice) ? IndexOfEntry(fitting[0], choice) : await IndexOfNumberAsync(store, handle, fitting[0], choice);
             return (await handle.ResolveAsync(fitting[0], index), $"kept {ShownCandidate.Text(fitting[0].Candidates[index])}");
         });
@@ -57,14 +61,20 @@ internal static class ConflictCommands
     private static int NumberOf(string choice) =>
         int.TryParse(choice, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out int number) ? number : 0;
 
-    private static int IndexOfEntry(Conflict conflict, string entry) =>
-        conflict.Candidates.Index().Where(each => each.Item.Entry.ToString().StartsWith(entry, StringComparison.Ordinal)).ToList() is [var only] ? only.Index
-        : throw CommandException.BadInput($"'{Values.Excerpt(entry)}' is not the entry of a conflicting value: 'hhs conflicts' shows them");
+    private static int IndexOfEntry(Conflict conflict, string entry)
+    {
+        var matching = conflict.Candidates.Index().Where(each => each.Item.Entry.ToString().StartsWith(entry, StringComparison.Ordinal)).ToList();
+        if (matching is [var only]) return only.Index;
+        throw CommandException.BadInput($"'{Values.Excerpt(entry)}' is not the entry of a conflicting value: 'hhs conflicts' shows them");
+    }
 
     private static async Task<int> IndexOfNumberAsync(StoredObjects store, ObjectHandle handle, Conflict conflict, string choice)
     {
         if (new ShownConflicts(store.Journal).Of(handle.Id) is { } shown && await HasChangedAsync(handle, conflict, shown))
-            throw new CommandException(ExitCode.Refused, "nothing is resolved: the conflicting values have changed since 'hhs conflicts' numbered them. Run it again");
+        {
+            throw new CommandException(ExitCode.Refused,
+                "nothing is resolved: the conflicting values have changed since 'hhs conflicts' numbered them. Run it again");
+        }
         int number = NumberOf(choice), count = conflict.Candidates.Count;
         return number <= count ? number - 1 : throw CommandException.BadInput($"there is no value {number}: choose 1 to {count}");
     }
@@ -87,20 +97,35 @@ internal static class ConflictCommands
         await using var store = await context.OpenStoredAsync();
         var handle = await ObjectCommand.OpenAsync(store, target, child);
         var version = (await handle.StatusAsync()).Frontier;
-        // Of a space: the member's name, then what it is there.
-        IReadOnlyList<Conflict> conflicts = handle.TypeId != SpaceType.Id ? await handle.ConflictsAsync(version)
-            : [.. (await handle.AskAsync<IReadOnlyList<MemberConflict>>(new SpaceMessages.Conflicts())).Select(each => each.Conflict with { Subject = $"{each.Member.Name}/{each.Conflict.Subject}".TrimEnd('/') })];
+        var conflicts = handle.TypeId == SpaceType.Id ? await OfSpaceAsync(handle) : await handle.ConflictsAsync(version);
         if (conflicts.Count > 0 && handle.TypeId != SpaceType.Id) new ShownConflicts(store.Journal).Keep(handle.Id, version);
         if (context.Report.Json)
         {
-            foreach (var conflict in conflicts)
-                context.Report.Write(() => new JsonObject { ["subject"] = Subject(conflict), ["candidates"] = JsonLine.Array(conflict.Candidates, ShownCandidate.Json) }, () => "");
+            foreach (var conflict in conflicts) context.Report.Write(() => Json(conflict), () => "");
             return ExitCode.Ok;
         }
         if (conflicts.Count == 0) Console.Out.WriteLine("nothing is in conflict");
-        else context.Report.Table(["subject", "choice", "value", "author", "entry"], [.. conflicts.SelectMany(c => c.Candidates.Select((each, i) => (string[])
-            [Report.Visible(Subject(c)), (i + 1).ToString(CultureInfo.InvariantCulture) + (i == c.Candidates.Count - 1 ? " (shown)" : ""), ShownCandidate.Text(each), each.Author ?? "", each.Entry.ToString()]))]);
+        else context.Report.Table(["subject", "choice", "value", "author", "entry"], [.. conflicts.SelectMany(RowsOf)]);
         return ExitCode.Ok;
+    }
+
+    // The subject is the name of the object in the space, then the subject within that object.
+    private static async Task<IReadOnlyList<Conflict>> OfSpaceAsync(ObjectHandle space)
+    {
+        var all = await space.AskAsync<IReadOnlyList<MemberConflict>>(new SpaceMessages.Conflicts());
+        return [.. all.Select(each => each.Conflict with { Subject = $"{each.Member.Name}/{each.Conflict.Subject}".TrimEnd('/') })];
+    }
+
+    private static JsonObject Json(Conflict conflict) =>
+        new() { ["subject"] = Subject(conflict), ["candidates"] = JsonLine.Array(conflict.Candidates, ShownCandidate.Json) };
+
+    private static IEnumerable<string[]> RowsOf(Conflict conflict)
+    {
+        foreach (var (i, each) in conflict.Candidates.Index())
+        {
+            string choice = i == conflict.Candidates.Count - 1 ? $"{i + 1} (shown)" : $"{i + 1}";
+            yield return [Report.Visible(Subject(conflict)), choice, ShownCandidate.Text(each), each.Author ?? "", each.Entry.ToString()];
+        }
     }
 
     // Of a nested object: the ids on the way to it, then what it is there.

@@ -12,7 +12,14 @@ internal static class CreateCommand
         var create = new Command("create", "Create an object: a set, list, text, record, counter or another type");
         foreach (var type in Kinds.Types.Descriptions)
         {
-            var command = type.ShortName switch { Kinds.Caps => CreateCaps.Make(), "record" => CreateRecord.Make(type), "set" => CreateSet.Make(), "space" => CreateSpace.Make(), _ => Plain(type) };
+            var command = type.ShortName switch
+            {
+                Kinds.Caps => CreateCaps.Make(),
+                "record" => CreateRecord.Make(type),
+                "set" => CreateSet.Make(),
+                "space" => CreateSpace.Make(),
+                _ => Plain(type),
+            };
             if (type.Name != type.ShortName) command.Aliases.Add(type.Name);
             create.Subcommands.Add(command);
         }
@@ -25,6 +32,10 @@ internal static class CreateCommand
         var initial = new InitialOptions();
         var command = new Command(type.ShortName, $"Create {type.Title}. Operations: {string.Join(", ", type.Operations.Select(operation => operation.Word))}");
         initial.AddTo(command, type);
-        return CreateOptions.Of(command, parsed => initial.Read(parsed, type) is var begins ? made => type.Create(made with { Initial = begins }) : null!);
+        return CreateOptions.Of(command, parsed =>
+        {
+            var begins = initial.Read(parsed, type);
+            return made => type.Create(made with { Initial = begins });
+        });
     }
 }

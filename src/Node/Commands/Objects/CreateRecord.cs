@@ -12,14 +12,25 @@ internal static class CreateRecord
     public static Command Make(TypeDescription type)
     {
         var initial = new InitialOptions();
-        var fields = new Option<string[]>("--field") { Description = $"A field of the schema, and what it holds: {string.Join(", ", ValueTypes)}, or an object such as counter; repeat for more", HelpName = "FIELD=TYPE", DefaultValueFactory = _ => [] };
-        var required = new Option<string[]>("--required") { Description = "A field of the schema that is never removed; needs a --value", HelpName = "FIELD", DefaultValueFactory = _ => [] };
+        var fields = new Option<string[]>("--field")
+        {
+            Description = $"A field of the schema, and what it holds: {string.Join(", ", ValueTypes)}, or an object such as counter; repeat for more",
+            HelpName = "FIELD=TYPE",
+            DefaultValueFactory = _ => [],
+        };
+        var required = new Option<string[]>("--required")
+        {
+            Description = "A field of the schema that is never removed; needs a --value",
+            HelpName = "FIELD",
+            DefaultValueFactory = _ => [],
+        };
         var open = new Option<bool>("--open") { Description = "Also allow fields that are not in the schema" };
         var command = new Command("record", "Create a record. Operations: set, remove, add, keep, update") { fields, required, open };
         initial.AddTo(command, type);
         return CreateOptions.Of(command, parsed =>
         {
-            var (begins, schema) = (initial.Read(parsed, type) as Literal.Map, Schema(parsed.GetValue(fields)!, parsed.GetValue(required)!, parsed.GetValue(open)));
+            var begins = initial.Read(parsed, type) as Literal.Map;
+            var schema = Schema(parsed.GetValue(fields)!, parsed.GetValue(required)!, parsed.GetValue(open));
             return made => made.Governed(RecordPayloads.Create(made.Seed, begins is null ? null : AsAsked(begins, schema), schema, parsed.GetValue(open)));
         });
     }
@@ -29,7 +40,8 @@ internal static class CreateRecord
     {
         foreach (var (name, value) in values.Entries.ToArray())
         {
-            if (schema?.GetValueOrDefault(name) is { Type: not ("string" or "any") } && value is Literal.String { Value: var text } && Values.IsJson(text))
+            bool asksForOther = schema?.GetValueOrDefault(name) is { Type: not ("string" or "any") };
+            if (asksForOther && value is Literal.String { Value: var text } && Values.IsJson(text))
                 values = values.With(name, Values.Parse(text, asJson: true));
         }
         return values;
@@ -46,7 +58,10 @@ internal static class CreateRecord
             bool isValue = ValueTypes.Contains(type);
             string? content = Kinds.Nested(type, field)?.Text("type");
             if (!isValue && content is null)
-                throw CommandException.BadInput($"--field '{text}': '{type}' is not a type; a field holds {string.Join(", ", ValueTypes)}, or one of {Kinds.Nestable}");
+            {
+                throw CommandException.BadInput(
+                    $"--field '{text}': '{type}' is not a type; a field holds {string.Join(", ", ValueTypes)}, or one of {Kinds.Nestable}");
+            }
             schema[field] = isValue ? new(type, required.Contains(field)) : new("object", ContentType: content);
         }
         if (required.FirstOrDefault(f => !schema.ContainsKey(f)) is { } unknown)

@@ -9,7 +9,12 @@ internal static class CreateSet
 {
     public static Command Make()
     {
-        var elements = new Option<string[]>("--element") { Description = "An initial element of the set; repeat for more", HelpName = "TEXT", DefaultValueFactory = _ => [] };
+        var elements = new Option<string[]>("--element")
+        {
+            Description = "An initial element of the set; repeat for more",
+            HelpName = "TEXT",
+            DefaultValueFactory = _ => [],
+        };
         var barrierAdd = new Option<bool>("--barrier-add") { Description = "Add wins: 'hhs add --barrier' wins over concurrent removes" };
         var barrierDelete = new Option<bool>("--barrier-delete") { Description = "Remove wins: 'hhs remove --barrier' wins over concurrent adds" };
         var redundant = new Option<bool>("--accept-redundant-delete") { Description = "Allow removing an element that is not in the set" };
@@ -23,7 +28,10 @@ internal static class CreateSet
             if (nests && parsed.GetValue(elements)!.Length > 0) throw CommandException.BadInput("a nested set begins empty: leave out --element");
             return made => SetPayloads.Create(new SetOptions
             {
-                Seed = made.Seed, InitialElements = parsed.GetValue(elements)!, ContentType = nests ? SetType.Id : null, AcceptRedundantDelete = parsed.GetValue(redundant),
+                Seed = made.Seed,
+                InitialElements = parsed.GetValue(elements)!,
+                ContentType = nests ? SetType.Id : null,
+                AcceptRedundantDelete = parsed.GetValue(redundant),
                 SupportBarrierAdd = adds ? true : null, SupportBarrierDelete = deletes ? true : null, Authority = made.Authority,
             }, originals.AreGiven(parsed));
         }, original: originals.Version);

@@ -20,7 +20,11 @@ internal static class EditCommands
     /// <summary>Any operation that an object's type describes in words, for types without commands of their own.</summary>
     public static Command Do()
     {
-        var operation = new Argument<string[]>("OPERATION") { Description = "An operation of the type, with its argument: add 5, or set FIELD=VALUE", Arity = ArgumentArity.OneOrMore };
+        var operation = new Argument<string[]>("OPERATION")
+        {
+            Description = "An operation of the type, with its argument: add 5, or set FIELD=VALUE",
+            Arity = ArgumentArity.OneOrMore,
+        };
         var json = Values.JsonOption();
         var command = new Command("do", "Apply any operation of the object's type, written as for 'hhs tx --do'") { operation, json };
         return ObjectCommand.Writing(command, async (parsed, _, handle) =>
@@ -36,7 +40,12 @@ internal static class EditCommands
 
     public static Command Inc()
     {
-        var amount = new Argument<long>("N") { Description = "What to add, negative or positive", DefaultValueFactory = _ => 1, CustomParser = Numbers.Parser("N", "5 or -3", long.MinValue, long.MaxValue) };
+        var amount = new Argument<long>("N")
+        {
+            Description = "What to add, negative or positive",
+            DefaultValueFactory = _ => 1,
+            CustomParser = Numbers.Parser("N", "5 or -3", long.MinValue, long.MaxValue),
+        };
         return ObjectCommand.Writing(new Command("inc", "Add to a counter") { amount }, async (parsed, _, handle) =>
         {
             if (handle.TypeId != CounterType.Id) throw Kinds.Wrong(handle, "inc", "counter");
@@ -88,7 +97,12 @@ internal static class EditCommands
     public static Command Delete()
     {
         var from = new Argument<int>("FROM") { Description = "Index of the first character or item", CustomParser = IndexParser("FROM", 0) };
-        var count = new Argument<int>("COUNT") { Description = "How many", DefaultValueFactory = _ => 1, CustomParser = Numbers.Parser("COUNT", "1 or 20", 1, int.MaxValue) };
+        var count = new Argument<int>("COUNT")
+        {
+            Description = "How many",
+            DefaultValueFactory = _ => 1,
+            CustomParser = Numbers.Parser("COUNT", "1 or 20", 1, int.MaxValue),
+        };
         var at = ObjectCommand.CountedAt();
         return ObjectCommand.Writing(new Command("delete", "Delete a range of a text or list") { from, count, at }, async (parsed, _, handle) =>
         {
@@ -127,7 +141,11 @@ internal static class EditCommands
     public static Command Move()
     {
         var from = new Argument<int>("FROM") { Description = "Index of the item to move", CustomParser = IndexParser("FROM", 0) };
-        var before = new Argument<int>("BEFORE") { Description = "Index of the item before which it goes, counted before the move; -1 for the end", CustomParser = IndexParser("BEFORE", -1) };
+        var before = new Argument<int>("BEFORE")
+        {
+            Description = "Index of the item before which it goes, counted before the move; -1 for the end",
+            CustomParser = IndexParser("BEFORE", -1),
+        };
         var at = ObjectCommand.CountedAt();
         return ObjectCommand.Writing(new Command("move", "Move one item of a list") { from, before, at }, async (parsed, _, handle) =>
         {
@@ -148,12 +166,17 @@ internal static class EditCommands
         Numbers.Parser(name, least < 0 ? "0, 3 or -1 for the end" : "0 or 3", least, int.MaxValue);
 
     /// <summary>The index that was meant.</summary>
-    public static int Index(int at, int length) =>
-        at == -1 ? length : at >= 0 && at <= length ? at : throw CommandException.BadInput($"there is no index {at}: it goes from 0 to {length}, and -1 is the end");
+    public static int Index(int at, int length)
+    {
+        if (at == -1) return length;
+        if (at < 0 || at > length) throw CommandException.BadInput($"there is no index {at}: it goes from 0 to {length}, and -1 is the end");
+        return at;
+    }
 
     private static void RequirePart(int from, int count, int length)
     {
-        if (from < 0 || count < 1 || from > length - count) throw CommandException.BadInput($"there is no such range: the length is {length}, and indices begin at 0");
+        if (from < 0 || count < 1 || from > length - count)
+            throw CommandException.BadInput($"there is no such range: the length is {length}, and indices begin at 0");
     }
 
     private const int ItemsNamed = 5;

@@ -15,26 +15,40 @@ namespace Hhs.Node.Commands.Objects;
 /// <summary><c>hhs add</c> and <c>hhs remove</c>.</summary>
 internal static class ElementCommands
 {
-    public static Command Add() => Make("add", "Add elements to a set or growset, records to a log, or nested objects to a record", "added", (handle, target) => handle.TypeId switch
+    public static Command Add() => Make("add", "Add elements to a set or growset, records to a log, or nested objects to a record", "added", Adding);
+
+    public static Command Remove() => Make("remove", "Remove elements from a set, or fields or rows from a record", "removed", Removing);
+
+    private static Func<Literal, IObjectCommand> Adding(ObjectHandle handle, Target target) => handle.TypeId switch
     {
         LogType.Id => element => new LogMessages.Append(element),
         RecordType.Id => element => Nested(element, target),
-        // An element of a nested set is a set: the text is its seed, the entry its id.
-        SetType.Id or NativeSetType.Id when target.Nested => element => new SetMessages.Add(SetPayloads.Create(new SetOptions { Seed = element is Literal.String seed ? seed.Value : element.ToString() })),
+        SetType.Id or NativeSetType.Id when target.Nested => NestedSet,
         SetType.Id or NativeSetType.Id => element => new SetMessages.Add(element, target.Barrier),
         _ when Kinds.Types.Describe(handle.TypeId)?.Operation("add") is { Takes: "VALUE" } => element => new ObjectMessages.Do("add", element),
         _ => throw Kinds.Wrong(handle, "add", "set, growset, log or record"),
-    });
+    };
 
-    public static Command Remove() => Make("remove", "Remove elements from a set, or fields or rows from a record", "removed", (handle, target) => handle.TypeId switch
+    private static Func<Literal, IObjectCommand> Removing(ObjectHandle handle, Target target) => handle.TypeId switch
     {
-        RecordType.Id => element => target.Fields!.Remove(
-            element is Literal.String field ? field.Value : throw CommandException.BadInput("a field's name is a text")),
-        SetType.Id or NativeSetType.Id when target.Nested => element => new SetMessages.Remove(
-            element is Literal.String text && ContentHash.TryParse(text.Value, out var id) ? id : throw ObjectNames.BadId(element.ToString()), target.Barrier),
+        RecordType.Id => element => target.Fields!.Remove(FieldName(element)),
+        SetType.Id or NativeSetType.Id when target.Nested => element => new SetMessages.Remove(NestedId(element), target.Barrier),
         SetType.Id or NativeSetType.Id => element => SetMessages.RemoveAny(element, target.Barrier),
         _ => throw Kinds.Wrong(handle, "remove", "set or record"),
-    });
+    };
+
+    private static string FieldName(Literal element) =>
+        element is Literal.String field ? field.Value : throw CommandException.BadInput("a field's name is a text");
+
+    private static ContentHash NestedId(Literal element) =>
+        element is Literal.String text && ContentHash.TryParse(text.Value, out var id) ? id : throw ObjectNames.BadId(element.ToString());
+
+    // An element of a nested set is a set: the text is its seed, the entry its id.
+    private static SetMessages.Add NestedSet(Literal element)
+    {
+        string seed = element is Literal.String text ? text.Value : element.ToString();
+        return new(SetPayloads.Create(new SetOptions { Seed = seed }));
+    }
 
     // The field is the seed of the object that it holds, the entry the object's id. A name can have '=', a type cannot.
     private static RecordMessages.Add Nested(Literal element, Target target)
@@ -45,14 +59,19 @@ internal static class ElementCommands
         var (field, kind) = (text[..at], text[(at + 1)..]);
         if (target.Fields!.HoldsObject(field))
             Failure.Warn(Console.Error, target.IsJson, $"'{Report.Visible(field)}' held another object: an empty one takes its place");
-        return new(field, Kinds.Nested(kind, field) ?? throw CommandException.BadInput($"'{Values.Excerpt(text)}': no object of type '{Values.Excerpt(kind)}' can be in a field; types are {Kinds.Nestable}"));
+        if (Kinds.Nested(kind, field) is { } create) return new(field, create);
+        throw CommandException.BadInput($"'{Values.Excerpt(text)}': no object of type '{Values.Excerpt(kind)}' can be in a field; types are {Kinds.Nestable}");
     }
 
     // Many writes are under way at once, each told when it is durable.
     private static Command Make(string name, string description, string verb, Func<ObjectHandle, Target, Func<Literal, IObjectCommand>> operations)
     {
         var elements = new Elements();
-        var command = new PreparedCommand(name, description, (parsed, arguments, _) => Task.FromResult(new PreparedArguments(parsed.GetValue(elements.Stdin) ? RepeatableWrites.Named(parsed, arguments) : arguments)));
+        var command = new PreparedCommand(name, description, (parsed, arguments, _) =>
+        {
+            string[] named = parsed.GetValue(elements.Stdin) ? RepeatableWrites.Named(parsed, arguments) : arguments;
+            return Task.FromResult(new PreparedArguments(named));
+        });
         elements.AddTo(command);
         RepeatableWrites.AddTo(command);
         command.SetAction(async (parsed, cancel) =>
@@ -113,7 +132,9 @@ internal static class ElementCommands
             lock (_beginning) { }   // after it, nothing more begins
             while (_underWay.Reader.TryRead(out var one) && one is not null) await EndAsync(one.Element, one.Done, patience.Token);
             var (code, message) = Failure.Of(_failure ?? new OperationCanceledException(cancel));
-            throw new CommandException(code, _last is null ? message : $"{message.TrimEnd('.')}. Stored before that: {_stored}, the last of them {Values.Excerpt(_last)}{writes.HowToGoOn()}");
+            if (_last is null) throw new CommandException(code, message);
+            string stored = $"Stored before that: {_stored}, the last of them {Values.Excerpt(_last)}";
+            throw new CommandException(code, $"{message.TrimEnd('.')}. {stored}{writes.HowToGoOn()}");
         }
 
         private async Task BeginAsync(IEnumerable<Literal> elements, CancellationToken stop)
@@ -143,7 +164,9 @@ internal static class ElementCommands
             {
                 var entry = await done.WaitAsync(patience);
                 (_last, _stored) = (element, _stored + 1);
-                report.Write(() => new JsonObject { [verb] = JsonLine.From(element), ["entry"] = entry.ToString() }, () => $"{verb} {Values.Text(element)}  {entry}");
+                report.Write(
+                    () => new JsonObject { [verb] = JsonLine.From(element), ["entry"] = entry.ToString() },
+                    () => $"{verb} {Values.Text(element)}  {entry}");
                 return true;
             }
             catch (HhsException refused)
@@ -166,17 +189,28 @@ internal static class ElementCommands
 /// <summary>Arguments and options of the commands that write elements: texts, any JSON, or lines of standard input.</summary>
 internal sealed class Elements
 {
-    public Argument<string> Object { get; } = new("OBJECT") { Description = "Name, id, or the first 6 or more characters of an id" };
+    public Argument<string> Object { get; } = ObjectCommand.Target();
 
     public Argument<string[]> Texts { get; } = new("ELEMENT") { Description = "Elements, as text", Arity = ArgumentArity.ZeroOrMore };
 
-    public Option<string[]> Jsons { get; } = new("--json-element") { Description = "An element as JSON: a number, text, array, object, true or false; repeat for more", HelpName = "JSON", DefaultValueFactory = _ => [] };
+    public Option<string[]> Jsons { get; } = new("--json-element")
+    {
+        Description = "An element as JSON: a number, text, array, object, true or false; repeat for more",
+        HelpName = "JSON",
+        DefaultValueFactory = _ => [],
+    };
 
-    public Option<bool> Stdin { get; } = new("--stdin") { Description = "Read further elements from standard input, one a line. Each is reported once it is on disk" };
+    public Option<bool> Stdin { get; } = new("--stdin")
+    {
+        Description = "Read further elements from standard input, one a line. Each is reported once it is on disk",
+    };
 
-    public Option<bool> Barrier { get; } = new("--barrier") { Description = "Win over concurrent changes of the element, in a set made with --barrier-add or --barrier-delete" };
+    public Option<bool> Barrier { get; } = new("--barrier")
+    {
+        Description = "Win over concurrent changes of the element, in a set made with --barrier-add or --barrier-delete",
+    };
 
-    public Option<string?> Child { get; } = new("--child") { Description = "Use the nested object with this id", HelpName = "ID" };
+    public Option<string?> Child { get; } = ObjectCommand.Child();
 
     public void AddTo(Command command)
     {

@@ -21,7 +21,11 @@ internal static class InsertCommand
     public static Command Make()
     {
         var (target, child) = (ObjectCommand.Target(), ObjectCommand.Child());
-        var index = new Argument<int>("AT") { Description = "Index before which to insert: 0 for the beginning, -1 for the end", CustomParser = EditCommands.IndexParser("AT", -1) };
+        var index = new Argument<int>("AT")
+        {
+            Description = "Index before which to insert: 0 for the beginning, -1 for the end",
+            CustomParser = EditCommands.IndexParser("AT", -1),
+        };
         var values = new Argument<string[]>("VALUE") { Description = "The text, or one or more items of a list", Arity = ArgumentArity.ZeroOrMore };
         var json = Values.JsonOption();
         var seen = ObjectCommand.CountedAt();
@@ -42,11 +46,13 @@ internal static class InsertCommand
             {
                 TextType.Id when given.Length > 1 => throw CommandException.BadInput("a text takes one VALUE: put it in quotes"),
                 TextType.Id => await IntoTextAsync(new(handle), at, input ?? given[0], writes, cancel),
-                SequenceType.Id => await IntoListAsync(new(handle), at, [.. (input is null ? given : Lines(input)).Select(v => Values.Parse(v, parsed.GetValue(json)))], writes, cancel),
+                SequenceType.Id => await IntoListAsync(new(handle), at, Items(), writes, cancel),
                 _ => throw Kinds.Wrong(handle, "insert", "text or list"),
             };
             context.Report.Write(() => new JsonObject { ["done"] = done, ["entry"] = entry.ToString() }, () => $"{done}  {entry}");
             return ExitCode.Ok;
+
+            Literal[] Items() => [.. (input is null ? given : Lines(input)).Select(item => Values.Parse(item, parsed.GetValue(json)))];
         });
         return command;
     }
@@ -60,16 +66,22 @@ internal static class InsertCommand
         return new([.. RepeatableWrites.Named(parsed, arguments).Select(argument => argument == Stdin.Name ? $"{Input.Name}={text}" : argument)]);
     }
 
-    private static async Task<(ContentHash Entry, string Done)> IntoTextAsync(TextHandle text, int at, string all, RepeatableWrites writes, CancellationToken cancel)
+    private static async Task<(ContentHash Entry, string Done)> IntoTextAsync(
+        TextHandle text, int at, string all, RepeatableWrites writes, CancellationToken cancel)
     {
         var parts = new Progress(writes, all.Length, "characters", cancel);
-        return (await text.InsertAsync(EditCommands.Index(at, (await text.TextAsync()).Length), all, (part, operation) => parts.WriteAsync(part, part.Length, operation)), parts.Done);
+        int index = EditCommands.Index(at, (await text.TextAsync()).Length);
+        var entry = await text.InsertAsync(index, all, (part, operation) => parts.WriteAsync(part, part.Length, operation));
+        return (entry, parts.Done);
     }
 
-    private static async Task<(ContentHash Entry, string Done)> IntoListAsync(SequenceHandle list, int at, Literal[] all, RepeatableWrites writes, CancellationToken cancel)
+    private static async Task<(ContentHash Entry, string Done)> IntoListAsync(
+        SequenceHandle list, int at, Literal[] all, RepeatableWrites writes, CancellationToken cancel)
     {
         var parts = new Progress(writes, all.Length, "items", cancel);
-        return (await list.InsertAsync(EditCommands.Index(at, (await list.ItemsAsync()).Count), all, (part, operation) => parts.WriteAsync(new Literal.Array(part), part.Length, operation)), parts.Done);
+        int index = EditCommands.Index(at, (await list.ItemsAsync()).Count);
+        var entry = await list.InsertAsync(index, all, (part, operation) => parts.WriteAsync(new Literal.Array(part), part.Length, operation));
+        return (entry, parts.Done);
     }
 
     // One part after the other: where it is stopped, it says how far it has come.

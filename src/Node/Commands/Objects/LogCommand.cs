@@ -44,8 +44,10 @@ internal static class LogCommand
         // Of a type that is not known here nothing is judged.
         var counts = Kinds.Types.TryGet(handle.TypeId, out _) ? await handle.CountingAsync([.. entries.Select(e => e.Hash)]) : [.. entries.Select(_ => true)];
         // Of a private object, what its members read.
-        var opened = (await handle.StatusAsync(cancel)).IsPrivate && handle.TypeId != SealedType.Id
-            ? await handle.AskAsync<IReadOnlyList<Literal?>>(new MemberMessages.GetOperations([.. entries.Select(e => e.Hash)]), null, cancel) : null;
+        bool isReadHere = (await handle.StatusAsync(cancel)).IsPrivate && handle.TypeId != SealedType.Id;
+        var opened = isReadHere
+            ? await handle.AskAsync<IReadOnlyList<Literal?>>(new MemberMessages.GetOperations([.. entries.Select(e => e.Hash)]), null, cancel)
+            : null;
         foreach (var (i, entry) in entries.Index())
         {
             var said = opened?[i];
@@ -87,7 +89,13 @@ internal static class LogCommand
                 own = _tips.Count;
                 _tips.Add(null);
             }
-            var cells = _tips.Select((tip, i) => i == own ? '*' : ended.Contains(i) ? '/' : tip is null ? ' ' : '|').ToArray();
+            var cells = _tips.Select((tip, i) => tip switch
+            {
+                _ when i == own => '*',
+                _ when ended.Contains(i) => '/',
+                null => ' ',
+                _ => '|',
+            }).ToArray();
             foreach (int lane in ended) _tips[lane] = null;
             _tips[own] = entry.Hash;
             while (_tips is [.., null]) _tips.RemoveAt(_tips.Count - 1);

@@ -82,8 +82,11 @@ internal sealed class NamedFields
     public IObjectCommand Set(string name, Literal value)
     {
         var (key, property) = StoredItem.Of(name);
-        if (key is not null && property.Length > 0 && (_items.TryGetValue(key, out var old) ? old.Properties.Count > 0 : _isMap))
-            return Put(Item(key, Literal.Map.Of((property, value))), old is null ? Left(key) : []);
+        if (key is not null && property.Length > 0)
+        {
+            bool hasCells = _items.TryGetValue(key, out var old) ? old.Properties.Count > 0 : _isMap;
+            if (hasCells) return Put(Item(key, Literal.Map.Of((property, value))), old is null ? Left(key) : []);
+        }
         bool isNoCell = key is null || property.Length == 0;
         if (isNoCell && !_items.ContainsKey(name) && HasColumns) return WholeRow(name, value);
         if (_fields.Contains(name) || !_items.TryGetValue(name, out var item)) return new RecordMessages.Set((name, value));

@@ -27,9 +27,10 @@ internal static class OriginalCommand
             var handle = await ObjectCommand.OpenAsync(store, parsed.GetValue(target)!, null);
             if (chosen is not null) await handle.ShareWithOriginalAsync(chosen);
             var original = await handle.OriginalAsync();
+            string ours = $"a {Kinds.Of(handle.TypeId)} of Hhs.Actors, which the TypeScript version does not read";
             context.Report.Write(
                 () => new JsonObject { ["id"] = handle.Id.ToString(), ["original"] = Json(original) },
-                () => $"{handle.Id} is {(original.Version is null ? $"a {Kinds.Of(handle.TypeId)} of Hhs.Actors, which the TypeScript version does not read" : Text(original))}");
+                () => $"{handle.Id} is {(original.Version is null ? ours : Text(original))}");
             return ExitCode.Ok;
         });
         return command;

@@ -35,7 +35,8 @@ internal static partial class QueryCommand
             catch (Exception refused) when (refused is DbException or HhsException { Why.Code: RejectCode.InvalidOperation })
             {
                 string why = refused is DbException wrong ? NodeTables.WordsOf("", wrong) : refused.Message;
-                if (why.Contains("only reads", StringComparison.Ordinal)) why += ". Write with 'hhs set' or 'hhs remove', or into the tables of 'hhs tables add --write'";
+                if (why.Contains("only reads", StringComparison.Ordinal))
+                    why += ". Write with 'hhs set' or 'hhs remove', or into the tables of 'hhs tables add --write'";
                 else if (words.Length > 1) why += ". Put the query in quotes: the shell expands '*' and other characters";
                 else if (!words[0].Contains(' ')) why += $". Try \"select * from {words[0]}\"";
                 throw CommandException.BadInput(why);

@@ -13,7 +13,12 @@ internal static class ShowCommand
     {
         var target = ObjectCommand.Target();
         var child = ObjectCommand.Child();
-        var at = new Option<string[]>("--at") { Description = "Show the version at this entry of 'hhs log'; repeat for a version with several latest entries", HelpName = "ENTRY", DefaultValueFactory = _ => [] };
+        var at = new Option<string[]>("--at")
+        {
+            Description = "Show the version at this entry of 'hhs log'; repeat for a version with several latest entries",
+            HelpName = "ENTRY",
+            DefaultValueFactory = _ => [],
+        };
         var command = new Command("show", "Show the contents of an object") { target, child, at };
         command.SetAction((parsed, _) => RunAsync(new(parsed), parsed.GetValue(target)!, parsed.GetValue(child), ObjectCommand.Version(parsed.GetValue(at)!)));
         return command;
@@ -33,7 +38,10 @@ internal static class ShowCommand
         {
             var json = new JsonParts
             {
-                ["id"] = status.Id.ToString(), ["type"] = handle.TypeId, ["names"] = JsonLine.Array(names.All.Where(n => n.Id == status.Id), n => n.Name), ["entries"] = status.Entries,
+                ["id"] = status.Id.ToString(),
+                ["type"] = handle.TypeId,
+                ["names"] = JsonLine.Array(names.All.Where(n => n.Id == status.Id), n => n.Name),
+                ["entries"] = status.Entries,
                 ["frontier"] = JsonLine.Array(status.Frontier, h => h.ToString()),
             };
             if (status.IsPrivate) json["private"] = true;

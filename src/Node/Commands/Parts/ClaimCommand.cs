@@ -15,15 +15,24 @@ namespace Hhs.Node.Commands.Parts;
 /// <summary><c>hhs claim</c>: signs what an object comes to, or holds what somebody else has signed against the log that is here.</summary>
 internal static class ClaimCommand
 {
-    private static readonly Option<string?> Check = new("--check") { Description = "Check the signed snapshot in this file ('-': standard input) against the full copy here", HelpName = "FILE", CustomParser = Paths.Parse };
+    private static readonly Option<string?> Check = new("--check")
+    {
+        Description = "Check the signed snapshot in this file ('-': standard input) against the full copy here",
+        HelpName = "FILE",
+        CustomParser = Paths.Parse,
+    };
 
     private static readonly Option<string?> Content = new("--check-content") { Hidden = true };
 
     public static Command Make()
     {
         var target = ObjectCommand.Target();
-        var held = new Option<bool>("--held") { Description = "For a partial copy: show the signed snapshot that it relies on, so that a full copy can check it" };
-        var command = new PreparedCommand("claim", "Sign a snapshot of an object for partial copies, or check one", PreparedCommand.ReadFile(Check, Content, TextOf)) { target, held, Check, Content };
+        var held = new Option<bool>("--held")
+        {
+            Description = "For a partial copy: show the signed snapshot that it relies on, so that a full copy can check it",
+        };
+        var prepare = PreparedCommand.ReadFile(Check, Content, TextOf);
+        var command = new PreparedCommand("claim", "Sign a snapshot of an object for partial copies, or check one", prepare) { target, held, Check, Content };
         command.SetAction(async (parsed, cancel) =>
         {
             var context = new CommandContext(parsed);
@@ -33,13 +42,18 @@ internal static class ClaimCommand
             var id = new ObjectNames(node.Journal).Resolve(parsed.GetValue(target)!);
             if (parsed.GetValue(held))
             {
-                Show(context.Report, new StoredPart(node.Journal, id).Head?.Claim ?? throw new CommandException(ExitCode.Refused, $"object {id} is a full copy, and relies on no signed snapshot"));
+                if (new StoredPart(node.Journal, id).Head?.Claim is not { } relied)
+                    throw new CommandException(ExitCode.Refused, $"object {id} is a full copy, and relies on no signed snapshot");
+                Show(context.Report, relied);
                 return ExitCode.Ok;
             }
             if (claim is not null && claim.Head.Object != id) throw CommandException.BadInput($"the snapshot is of object {claim.Head.Object}, not of {id}");
             var handle = await node.OpenAsync(id, cancel);
             if ((await handle.StatusAsync(cancel)).Part is not null)
-                throw new CommandException(ExitCode.Refused, $"object {id} is a partial copy here: sign or check snapshots on a full copy{(claim is null ? ". --held shows the snapshot that this copy relies on" : "")}");
+            {
+                string orHeld = claim is null ? ". --held shows the snapshot that this copy relies on" : "";
+                throw new CommandException(ExitCode.Refused, $"object {id} is a partial copy here: sign or check snapshots on a full copy{orHeld}");
+            }
             if (claim is not null) return await CheckAsync(context.Report, node, handle, claim, cancel);
             Show(context.Report, await node.ClaimAsync(handle, cancel));
             return ExitCode.Ok;
@@ -65,8 +79,9 @@ internal static class ClaimCommand
         string name = path == "-" ? "standard input" : path;
         if (!LiteralReader.TryRead(Encoding.UTF8.GetBytes(text), out var literal, out _))
             throw CommandException.BadInput($"{name} has no signed snapshot: expected the line that 'hhs claim OBJECT --json' prints");
-        return StateClaim.TryRead(literal, out var claim, out var why) ? claim
-            : throw CommandException.BadInput(why.Code == RejectCode.BadSignature ? $"{name}: the signature is not the author's, so the snapshot proves nothing" : $"{name} has no signed snapshot: {why.Detail}");
+        if (StateClaim.TryRead(literal, out var claim, out var why)) return claim;
+        if (why.Code == RejectCode.BadSignature) throw CommandException.BadInput($"{name}: the signature is not the author's, so the snapshot proves nothing");
+        throw CommandException.BadInput($"{name} has no signed snapshot: {why.Detail}");
     }
 
     private static async Task<int> CheckAsync(Report report, HhsNode node, ObjectHandle handle, StateClaim claim, CancellationToken cancel)
@@ -85,8 +100,16 @@ internal static class ClaimCommand
         // With the log here it is the proof, so nothing that its author says is believed here any more.
         if (!isTrue) FalseClaims.Add(node.Journal, claim);
         report.Write(
-            () => new JsonObject { ["isTrue"] = isTrue, ["author"] = author.ToString(), ["claimed"] = claimed.ToString(), ["root"] = truth.ToString(), ["entries"] = here.Entries },
-            () => isTrue ? string.Create(CultureInfo.InvariantCulture, $"true: {author} signed the state that the log here gives, {truth} with {here.Entries} entries")
+            () => new JsonObject
+            {
+                ["isTrue"] = isTrue,
+                ["author"] = author.ToString(),
+                ["claimed"] = claimed.ToString(),
+                ["root"] = truth.ToString(),
+                ["entries"] = here.Entries,
+            },
+            () => isTrue
+                ? $"true: {author} signed the state that the log here gives, {truth} with {here.Entries} entries"
                 : $"""
                 FALSE: {author} signed a state that the log does not give at that version. This node no longer trusts snapshots of this key.
                 signed   {Line(claim.Head)}

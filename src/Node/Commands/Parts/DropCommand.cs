@@ -29,8 +29,7 @@ internal static class DropCommand
             bool isPart = stored.Terms is not null, mayLose = parsed.GetValue(lose);
             if (isPart)
             {
-                if (stored.Head is not null && !mayLose && (await (await node.OpenAsync(id, cancel)).StatusAsync(cancel)).Part is { Unconfirmed: > 0 and var count })
-                    throw new CommandException(ExitCode.Refused, $"{count} of your changes are not confirmed by a peer yet. 'hhs join {id} --peer ... --until-synced' sends them; --lose-changes discards them");
+                if (stored.Head is not null && !mayLose) await RequireConfirmedAsync(node, id, cancel);
                 await node.DropPartAsync(id, cancel);
             }
             else if (!node.Journal.Contains(id, id))   // a part that was dropped leaves its name, by which it is joined again
@@ -44,14 +43,28 @@ internal static class DropCommand
                 if (!parsed.GetValue(whole))
                     throw new CommandException(ExitCode.Refused, $"'{name}' is a full copy: add --whole to delete it from this node");
                 if (!mayLose && !await HasTakerAsync(node, id, cancel))
-                    throw new CommandException(ExitCode.Refused, $"no connected peer has all of '{name}', so this may be the last copy. Sync with a peer first, or add --lose-changes to delete it anyway");
+                {
+                    throw new CommandException(ExitCode.Refused,
+                        $"no connected peer has all of '{name}', so this may be the last copy. "
+                        + "Sync with a peer first, or add --lose-changes to delete it anyway");
+                }
                 await node.DropAsync(id, cancel);
             }
-            context.Report.Write(() => new JsonObject { ["dropped"] = id.ToString() }, () => isPart ? $"dropped the partial copy of {id}" : $"deleted '{name}' from this node; peers that have it keep it");
+            context.Report.Write(
+                () => new JsonObject { ["dropped"] = id.ToString() },
+                () => isPart ? $"dropped the partial copy of {id}" : $"deleted '{name}' from this node; peers that have it keep it");
             await WarnOfTablesAsync(context.Report, node, id);
             return ExitCode.Ok;
         });
         return command;
+    }
+
+    private static async Task RequireConfirmedAsync(HhsNode node, ContentHash id, CancellationToken cancel)
+    {
+        var handle = await node.OpenAsync(id, cancel);
+        if ((await handle.StatusAsync(cancel)).Part is not { Unconfirmed: > 0 and var count }) return;
+        throw new CommandException(ExitCode.Refused,
+            $"{count} of your changes are not confirmed by a peer yet. 'hhs join {id} --peer ... --until-synced' sends them; --lose-changes discards them");
     }
 
     private static async Task WarnOfTablesAsync(Report report, HhsNode node, ContentHash id)

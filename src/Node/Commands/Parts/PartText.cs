@@ -17,8 +17,11 @@ internal static class PartText
         ["holds"] = part.Holds, ["claimedBy"] = part.ClaimedBy.ToString(), ["takenAt"] = Time(part), ["unconfirmed"] = part.Unconfirmed,
     };
 
-    private static string Missing(PartStatus part) => part.IsWholeComing ? "The history, which proves it, is on its way."
-        : part.Holds == PartSelection.All.Text ? "The history is not here." : "The rest of the object is not here.";
+    private static string Missing(PartStatus part)
+    {
+        if (part.IsWholeComing) return "The history, which proves it, is on its way.";
+        return part.Holds == PartSelection.All.Text ? "The history is not here." : "The rest of the object is not here.";
+    }
 
     private static string Unconfirmed(int count) => count switch
     {

@@ -14,11 +14,26 @@ namespace Hhs.Node.Commands.Parts;
 /// <param name="isAboutPart">Whether it makes no sense for a whole object.</param>
 internal sealed class WantedPart(PartTerms? asked, IReadOnlyList<KeyId> believed, bool isAboutPart)
 {
-    private static readonly Option<string[]> Part = new("--part") { Description = "Partial sync: keep only this part; repeat for more. Parts: 'last 100', 'first 100', 'items a..f', 'item KEY', 'fields a..f', 'field NAME', 'element VALUE', 'hashes 00..7f', or 'all' without the history", HelpName = "PART", DefaultValueFactory = _ => [] };
+    private static readonly Option<string[]> Part = new("--part")
+    {
+        Description = "Partial sync: keep only this part; repeat for more. "
+            + "Parts: 'last 100', 'first 100', 'items a..f', 'item KEY', 'fields a..f', 'field NAME', 'element VALUE', 'hashes 00..7f'. "
+            + "'all' is everything but the history",
+        HelpName = "PART",
+        DefaultValueFactory = _ => [],
+    };
 
-    private static readonly Option<string[]> Trust = new("--trust") { Description = "Trust snapshots signed by this key; repeat for more. The keys in --peer and in the invitation are trusted, too", HelpName = "KEYID", DefaultValueFactory = _ => [] };
+    private static readonly Option<string[]> Trust = new("--trust")
+    {
+        Description = "Trust snapshots signed by this key; repeat for more. The keys in --peer and in the invitation are trusted, too",
+        HelpName = "KEYID",
+        DefaultValueFactory = _ => [],
+    };
 
-    private static readonly Option<bool> StateFirst = new("--state-first") { Description = "Start from a snapshot signed by a trusted key, so the object is usable at once. Its history follows, and is checked" };
+    private static readonly Option<bool> StateFirst = new("--state-first")
+    {
+        Description = "Start from a snapshot signed by a trusted key, so the object is usable at once. Its history follows, and is checked",
+    };
 
     public static void AddTo(Command command)
     {
@@ -27,9 +42,13 @@ internal sealed class WantedPart(PartTerms? asked, IReadOnlyList<KeyId> believed
         command.Options.Add(Trust);
     }
 
-    /// <summary>What to take: the part asked for, or else the one that is here, which those who are named now can keep up, too. Null for the whole object.</summary>
-    public PartTerms? Of(IJournal journal, ContentHash id) =>
-        asked ?? (new StoredPart(journal, id).Terms is { } held ? held with { Trusted = [.. held.Trusted.Union(believed)] } : isAboutPart ? throw TrustsForNothing : null);
+    /// <summary>The part to take; null for a full copy. A part that is here stays, and the peers that are named now are trusted for it, too.</summary>
+    public PartTerms? Of(IJournal journal, ContentHash id)
+    {
+        if (asked is not null) return asked;
+        if (new StoredPart(journal, id).Terms is { } held) return held with { Trusted = [.. held.Trusted.Union(believed)] };
+        return isAboutPart ? throw TrustsForNothing : null;
+    }
 
     /// <summary>Reads the options.</summary>
     /// <param name="parsed">The command line.</param>
@@ -44,12 +63,19 @@ internal sealed class WantedPart(PartTerms? asked, IReadOnlyList<KeyId> believed
             throw CommandException.BadInput("--state-first is for a full copy, and --part for a partial one: give only one");
         if (isStateFirst) parts = [PartSelection.All.Text];
         KeyId[] believed = [.. trusted.Select(Keys.ParseId).Concat(named.Select(peer => new KeyId(peer.KeyId))).Distinct()];
-        if (parts.Length == 0) return trusted.Length == 0 || hasStore ? new(null, believed, trusted.Length > 0) : throw TrustsForNothing;
-        var terms = new PartTerms(
-            [.. parts.Select(part => PartSelection.TryParse(part, out var selection, out string why) ? selection : throw CommandException.BadInput($"--part {why}")).Distinct()], believed) { ThenWhole = isStateFirst };
+        if (parts.Length == 0)
+        {
+            if (trusted.Length > 0 && !hasStore) throw TrustsForNothing;
+            return new(null, believed, isAboutPart: trusted.Length > 0);
+        }
+        var terms = new PartTerms([.. parts.Select(Selection).Distinct()], believed) { ThenWhole = isStateFirst };
         if (type.Length > 0 && terms.WhyNotOf(type) is { } unfit) throw new CommandException(ExitCode.Refused, unfit);
         return new(terms, believed, true);
     }
 
-    private static CommandException TrustsForNothing => CommandException.BadInput("--trust is for --part and --state-first: a full copy checks every change itself, and needs no trusted key");
+    private static PartSelection Selection(string part) =>
+        PartSelection.TryParse(part, out var selection, out string why) ? selection : throw CommandException.BadInput($"--part {why}");
+
+    private static CommandException TrustsForNothing =>
+        CommandException.BadInput("--trust is for --part and --state-first: a full copy checks every change itself, and needs no trusted key");
 }

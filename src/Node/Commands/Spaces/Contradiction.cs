@@ -16,7 +16,12 @@ internal sealed record Contradiction(string SealAuthority, IReadOnlyList<Content
     public string Text => $"NOT FINAL: {SpaceText.Contradiction(SealAuthority, Seals)}";
 
     /// <summary>For a script.</summary>
-    public JsonObject Json => new() { ["sealAuthority"] = SealAuthority, ["seals"] = JsonLine.Array(Seals, seal => seal.ToString()), ["says"] = SpaceText.Contradiction(SealAuthority, Seals) };
+    public JsonObject Json => new()
+    {
+        ["sealAuthority"] = SealAuthority,
+        ["seals"] = JsonLine.Array(Seals, seal => seal.ToString()),
+        ["says"] = SpaceText.Contradiction(SealAuthority, Seals),
+    };
 
     /// <summary>Looks for one; null in the ordinary case.</summary>
     public static async Task<Contradiction?> FindAsync(ObjectHandle space, Position? at = null) =>

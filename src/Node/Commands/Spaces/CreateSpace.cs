@@ -10,18 +10,36 @@ internal static class CreateSpace
 {
     public static Command Make()
     {
-        var caps = new Option<string[]>("--capability", "--cap") { Description = "A permission of the space, and the permissions whose holders may grant and revoke it (default: only the creator); repeat for more", HelpName = "NAME[=MANAGER,...]", DefaultValueFactory = _ => [] };
-        var requires = new Option<string[]>("--requires", "--require") { Description = $"An action and the permission that it needs. Actions: {string.Join(", ", Actions)}; repeat for more", HelpName = "ACTION=PERMISSION", DefaultValueFactory = _ => [] };
-        var seals = new Option<string?>("--seal-authority") { Description = "The user who may make transactions final: a key id, or 'none'. Default: you", HelpName = "KEYID|none" };
+        var caps = new Option<string[]>("--capability", "--cap")
+        {
+            Description = "A permission of the space, and the permissions whose holders may grant and revoke it (default: only the creator); repeat for more",
+            HelpName = "NAME[=MANAGER,...]",
+            DefaultValueFactory = _ => [],
+        };
+        var requires = new Option<string[]>("--requires", "--require")
+        {
+            Description = $"An action and the permission that it needs. Actions: {string.Join(", ", Actions)}; repeat for more",
+            HelpName = "ACTION=PERMISSION",
+            DefaultValueFactory = _ => [],
+        };
+        var seals = new Option<string?>("--seal-authority")
+        {
+            Description = "The user who may make transactions final: a key id, or 'none'. Default: you",
+            HelpName = "KEYID|none",
+        };
         var command = new Command("space", "Create a space: objects that change together in transactions. You are its creator") { caps, requires, seals };
         return CreateOptions.Of(command, parsed =>
         {
-            var capabilities = CreateOptions.Capabilities(parsed.GetValue(caps)!, "--capability").ToDictionary(cap => cap.Key, cap => (IReadOnlyList<string>)cap.Value, StringComparer.Ordinal);
+            var capabilities = CreateOptions.Capabilities(parsed.GetValue(caps)!, "--capability")
+                .ToDictionary(cap => cap.Key, cap => (IReadOnlyList<string>)cap.Value, StringComparer.Ordinal);
             var required = CreateOptions.Requirements(parsed.GetValue(requires)!, "--requires", "action");
             if (required.Count > 0 && capabilities.Count == 0)
                 throw CommandException.BadInput("--requires needs a --capability: such as --capability buy --requires transact=buy");
             if (required.Keys.FirstOrDefault(action => !Actions.Contains(action)) is { } unknown)
-                throw CommandException.BadInput($"--requires '{unknown}={required[unknown]}': '{unknown}' is not an action of a space; the actions are {string.Join(", ", Actions)}");
+            {
+                throw CommandException.BadInput(
+                    $"--requires '{unknown}={required[unknown]}': '{unknown}' is not an action of a space; the actions are {string.Join(", ", Actions)}");
+            }
             string? authority = parsed.GetValue(seals);
             KeyId? sealer = authority is null or SpaceCreate.NoSealAuthority ? null : Keys.ParseId(authority);
             return made => SpacePayloads.Create(new SpaceOptions

@@ -29,10 +29,17 @@ internal sealed class ExplanationText(IReadOnlyList<SpaceMember> members)
     {
         var json = new JsonObject
         {
-            ["entry"] = account.Entry.ToString(), ["action"] = account.Action, ["author"] = account.Author, ["fate"] = Fate(account.Verdict.Fate), ["final"] = account.IsFinal,
+            ["entry"] = account.Entry.ToString(),
+            ["action"] = account.Action,
+            ["author"] = account.Author,
+            ["fate"] = Fate(account.Verdict.Fate),
+            ["final"] = account.IsFinal,
             ["reason"] = account.Verdict.Reason?.GetType().Name, ["why"] = account.Verdict.Reason is null ? null : Reason(account),
             ["require"] = JsonLine.Array(Required(account), each => each), ["operations"] = JsonLine.Array(Done(account), each => each),
-            ["winners"] = Entries(account.Winners), ["winnerCount"] = account.Winners.Count, ["lost"] = Entries(account.Lost), ["lostCount"] = account.Lost.Count,
+            ["winners"] = Entries(account.Winners),
+            ["winnerCount"] = account.Winners.Count,
+            ["lost"] = Entries(account.Lost),
+            ["lostCount"] = account.Lost.Count,
         };
         if (account.Transaction is { } transaction) json["transaction"] = transaction.ToString();
         if (account.Verdict.Reason is SettledReason.ConditionFails(var index, var seen)) (json["failed"], json["seen"]) = (index, JsonLine.From(seen));

@@ -13,7 +13,12 @@ internal static class MemberCommand
         var name = new Argument<string>("NAME") { Description = "Name of the object in the space" };
         var type = new Argument<string?>("TYPE") { Description = $"Its type: {Kinds.Nestable}", Arity = ArgumentArity.ZeroOrOne };
         var initial = new InitialOptions();
-        var requires = new Option<string[]>("--requires", "--require") { Description = "An action of the type, and the permission of the space that it needs; repeat for more", HelpName = "ACTION=PERMISSION", DefaultValueFactory = _ => [] };
+        var requires = new Option<string[]>("--requires", "--require")
+        {
+            Description = "An action of the type, and the permission of the space that it needs; repeat for more",
+            HelpName = "ACTION=PERMISSION",
+            DefaultValueFactory = _ => [],
+        };
         var create = new Option<string?>("--create") { Description = "Instead of TYPE and its options: any create payload", HelpName = "JSON" };
         var command = new Command("member", "Add an object to a space") { name, type, requires, create };
         initial.AddTo(command);
@@ -21,11 +26,13 @@ internal static class MemberCommand
         {
             var payload = (parsed.GetValue(create), parsed.GetValue(type)) switch
             {
-                ({ } text, null) => Values.Parse(text, true) as Literal.Map ?? throw CommandException.BadInput("--create takes a JSON object: the create payload of a type"),
+                ({ } text, null) => Values.Parse(text, true) as Literal.Map
+                    ?? throw CommandException.BadInput("--create takes a JSON object: the create payload of a type"),
                 (null, { } kind) => Create(kind, parsed),
                 _ => throw CommandException.BadInput($"give either a TYPE ({Kinds.Nestable}) or --create JSON"),
             };
-            var member = await space.AddMemberAsync(parsed.GetValue(name)!, payload, parsed.GetValue(requires) is { Length: > 0 } required ? CreateOptions.Requirements(required, "--requires", "action") : null);
+            var required = parsed.GetValue(requires) is { Length: > 0 } given ? CreateOptions.Requirements(given, "--requires", "action") : null;
+            var member = await space.AddMemberAsync(parsed.GetValue(name)!, payload, required);
             context.Report.Write(
                 () => new JsonObject { ["entry"] = member.Id.ToString(), ["member"] = member.Id.ToString(), ["name"] = member.Name, ["type"] = member.TypeId },
                 () => $"{member.Id}  {Report.Visible(member.Name)}");

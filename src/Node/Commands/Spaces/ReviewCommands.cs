@@ -13,9 +13,21 @@ internal static class ReviewCommands
 {
     public static Command Review()
     {
-        var skip = new Option<int>("--skip") { Description = "How many to skip at the beginning", HelpName = "N", CustomParser = Numbers.Parser("--skip", "0 or 100", 0, int.MaxValue) };
-        var most = new Option<int>("--most") { Description = $"How many to list at most. Default: {MostDefault}", HelpName = "N", CustomParser = Numbers.Parser("--most", "10 or 1000", 1, 1000), DefaultValueFactory = _ => MostDefault };
-        return SpaceCommand.On(new Command("review", "List the rolled-back (void) transactions of a space that wait for your decision") { skip, most }, async (parsed, context, space) =>
+        var skip = new Option<int>("--skip")
+        {
+            Description = "How many to skip at the beginning",
+            HelpName = "N",
+            CustomParser = Numbers.Parser("--skip", "0 or 100", 0, int.MaxValue),
+        };
+        var most = new Option<int>("--most")
+        {
+            Description = $"How many to list at most. Default: {MostDefault}",
+            HelpName = "N",
+            CustomParser = Numbers.Parser("--most", "10 or 1000", 1, 1000),
+            DefaultValueFactory = _ => MostDefault,
+        };
+        var command = new Command("review", "List the rolled-back (void) transactions of a space that wait for your decision") { skip, most };
+        return SpaceCommand.On(command, async (parsed, context, space) =>
         {
             var items = await space.ReviewAsync(parsed.GetValue(skip), parsed.GetValue(most));
             var text = new ExplanationText(await space.MembersAsync());
@@ -43,7 +55,8 @@ internal static class ReviewCommands
     public static Command Explain()
     {
         var entry = SpaceCommand.Entry();
-        return SpaceCommand.On(new Command("explain", "Explain why a transaction is committed (live) or rolled back (void), and whether that is final") { entry }, async (parsed, context, space) =>
+        var command = new Command("explain", "Explain why a transaction is committed (live) or rolled back (void), and whether that is final") { entry };
+        return SpaceCommand.On(command, async (parsed, context, space) =>
         {
             var hash = await SpaceCommand.EntryOf(space, parsed.GetValue(entry)!);
             var account = await AccountOf(space, hash);
@@ -62,19 +75,27 @@ internal static class ReviewCommands
         });
     }
 
-    public static Command Seal() => SpaceCommand.On(new Command("seal", "Make the transactions of a space final, as far as they are here. Only its --seal-authority may"), async (_, context, space) =>
+    public static Command Seal()
     {
-        if (!space.HasFinality)
-            throw new CommandException(ExitCode.Refused, "this space was made with --seal-authority none, so nothing in it is ever final");
-        Write(context, await space.SealAsync(), "sealed");
-        return ExitCode.Ok;
-    });
+        var command = new Command("seal", "Make the transactions of a space final, as far as they are here. Only its --seal-authority may");
+        return SpaceCommand.On(command, async (_, context, space) =>
+        {
+            if (!space.HasFinality)
+                throw new CommandException(ExitCode.Refused, "this space was made with --seal-authority none, so nothing in it is ever final");
+            Write(context, await space.SealAsync(), "sealed");
+            return ExitCode.Ok;
+        });
+    }
 
     /// <summary>Answers a transaction that was not done.</summary>
     public static async Task<(ContentHash? Entry, string Done)> ResolveAsync(SpaceHandle space, string[] words)
     {
         if (words is not [var text, "retry" or "dismiss"])
-            throw CommandException.BadInput("for a space, name the transaction and the decision: hhs resolve SPACE ENTRY retry (or dismiss). 'hhs review SPACE' lists them. To resolve a conflict between plain writes, write the value again with 'hhs tx'");
+        {
+            throw CommandException.BadInput(
+                "for a space, name the transaction and the decision: hhs resolve SPACE ENTRY retry (or dismiss). "
+                + "'hhs review SPACE' lists them. To resolve a conflict between plain writes, write the value again with 'hhs tx'");
+        }
         var transaction = await SpaceCommand.EntryOf(space, text);
         return words[1] == "retry" ? (await space.RetryAsync(transaction), "retried") : (await space.DismissAsync(transaction), "dismissed");
     }
@@ -95,8 +116,12 @@ internal static class ReviewCommands
         foreach (string done in ExplanationText.Done(account)) Line(account.Verdict.IsLive ? "did" : "would do", done);
         await Others("lost to", account.Winners);
         await Others("relied on", account.Lost);
-        Line("final", account.IsFinal ? "yes: only a contradiction between two seals can change it"
-            : space.HasFinality ? $"no: others' changes can still change it, until {space.Create.SealAuthority} runs 'hhs seal'" : "never: this space has no --seal-authority");
+        Line("final", (account.IsFinal, space.HasFinality) switch
+        {
+            (true, _) => "yes: only a contradiction between two seals can change it",
+            (false, true) => $"no: others' changes can still change it, until {space.Create.SealAuthority} runs 'hhs seal'",
+            (false, false) => "never: this space has no --seal-authority",
+        });
         return lines;
 
         void Line(string what, string says) => lines.Add($"  {what,-11}{says}");

@@ -18,14 +18,27 @@ internal static class ShownSpace
         var conflicts = await handle.AskAsync<IReadOnlyList<MemberConflict>>(new SpaceMessages.Conflicts(), at);
         var members = JsonLine.Array(snapshot.Members, member => new JsonObject
         {
-            ["name"] = member.Name, ["id"] = member.Id.ToString(), ["type"] = member.TypeId, ["value"] = snapshot.ValueOf(member) is { } value ? JsonLine.From(value) : null, ["conflict"] = IsDisputed(member),
+            ["name"] = member.Name,
+            ["id"] = member.Id.ToString(),
+            ["type"] = member.TypeId,
+            ["value"] = snapshot.ValueOf(member) is { } value ? JsonLine.From(value) : null,
+            ["conflict"] = IsDisputed(member),
         });
         string open = snapshot.OpenCount == 0 ? "" : $"; {snapshot.OpenCount} wait for a decision, see 'hhs review'";
         return new(
-            new() { ["members"] = members, ["open"] = snapshot.OpenCount, ["conflicts"] = conflicts.Count, ["contradiction"] = contradiction?.Json }, ["object", "type", "contents", "id", ""],
-            [.. snapshot.Members.Select(member => (string[])
-                [Report.Visible(member.Name), Report.Visible(Kinds.Of(member.TypeId)), Report.Visible(Cut(TextOf(snapshot, member))), member.Id.ToString(), IsDisputed(member) ? "conflict" : ""])],
+            new() { ["members"] = members, ["open"] = snapshot.OpenCount, ["conflicts"] = conflicts.Count, ["contradiction"] = contradiction?.Json },
+            ["object", "type", "contents", "id", ""],
+            [.. snapshot.Members.Select(RowOf)],
             $"{snapshot.Members.Count} objects{open}") { Warning = contradiction?.Text };
+
+        string[] RowOf(SpaceMember member) =>
+        [
+            Report.Visible(member.Name),
+            Report.Visible(Kinds.Of(member.TypeId)),
+            Report.Visible(Cut(TextOf(snapshot, member))),
+            member.Id.ToString(),
+            IsDisputed(member) ? "conflict" : "",
+        ];
 
         bool IsDisputed(SpaceMember member) => conflicts.Any(conflict => conflict.Member.Id == member.Id);
     }
@@ -35,7 +48,8 @@ internal static class ShownSpace
     {
         null => member is RegisterMember ? "(nothing)" : "(not read)",
         Literal.Array items when member is not RegisterMember => string.Join(", ", items.Items.ToArray().Select(SpaceText.Argument)),
-        Literal.Map fields when member is not RegisterMember => string.Join(", ", fields.Entries.ToArray().Select(field => $"{field.Key}={SpaceText.Argument(field.Value)}")),
+        Literal.Map fields when member is not RegisterMember =>
+            string.Join(", ", fields.Entries.ToArray().Select(field => $"{field.Key}={SpaceText.Argument(field.Value)}")),
         var value => SpaceText.Argument(value),
     };
 

@@ -44,12 +44,17 @@ internal static class SpaceCommand
     public static async Task<ContentHash> EntryOf(SpaceHandle space, string text)
     {
         if (ContentHash.TryParse(text, out var hash)) return hash;
-        ContentHash[] matching = text.Length < PrefixLengthMin ? []
-            : [.. (await space.Object.LogAsync().ToListAsync()).Select(entry => entry.Hash).Where(entry => entry.ToString().StartsWith(text, StringComparison.Ordinal))];
+        ContentHash[] matching = [];
+        if (text.Length >= PrefixLengthMin)
+        {
+            var entries = await space.Object.LogAsync().ToListAsync();
+            matching = [.. entries.Select(entry => entry.Hash).Where(entry => entry.ToString().StartsWith(text, StringComparison.Ordinal))];
+        }
         return matching switch
         {
             [var only] => only,
-            [] => throw CommandException.NotFound($"no entry here begins with '{text}' (give at least {PrefixLengthMin} characters): 'hhs review' and 'hhs log' show them"),
+            [] => throw CommandException.NotFound(
+                $"no entry here begins with '{text}' (give at least {PrefixLengthMin} characters): 'hhs review' and 'hhs log' show them"),
             _ => throw CommandException.BadInput($"'{text}' is ambiguous: {string.Join(", ", matching.Select(m => m.ToString()))}"),
         };
     }

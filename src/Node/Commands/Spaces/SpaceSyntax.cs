@@ -8,7 +8,7 @@ using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Spaces;
 
-/// <summary>Conditions and operations as a person types them: <c>seats absent 12</c>, <c>stock add -1</c>. Which there are, <see cref="TypeWords"/> says.</summary>
+/// <summary>Conditions and operations as a person types them: <c>seats absent 12</c>, <c>stock add -1</c>. See <see cref="TypeWords"/>.</summary>
 /// <param name="members">The members of the space.</param>
 /// <param name="isJson">Whether values are JSON.</param>
 internal sealed class SpaceSyntax(IReadOnlyList<SpaceMember> members, bool isJson)
@@ -27,12 +27,18 @@ internal sealed class SpaceSyntax(IReadOnlyList<SpaceMember> members, bool isJso
         var (member, rest) = Named(text, "--do");
         if (rest.StartsWith('{'))
         {
-            transaction.Do(member, Values.Json(rest, $"'{rest}'") as Literal.Map ?? throw CommandException.BadInput($"--do '{text}': the operation is not a JSON object"));
+            if (Values.Json(rest, $"'{rest}'") is not Literal.Map payload)
+                throw CommandException.BadInput($"--do '{text}': the operation is not a JSON object");
+            transaction.Do(member, payload);
             return;
         }
         var (verb, argument) = Split(rest);
         if (Words(text).Operation(member.TypeId, verb, argument) is not var (operation, given))
-            throw CommandException.BadInput($"--do '{text}': a {Kinds.Of(member.TypeId)} has no operation '{verb}'; it has {TypeWords.OperationsOf(member.TypeId)}, or its payload as JSON");
+        {
+            throw CommandException.BadInput(
+                $"--do '{text}': a {Kinds.Of(member.TypeId)} has no operation '{verb}'; "
+                + $"it has {TypeWords.OperationsOf(member.TypeId)}, or its payload as JSON");
+        }
         try
         {
             transaction.Do(member, operation, given);
@@ -55,7 +61,8 @@ internal sealed class SpaceSyntax(IReadOnlyList<SpaceMember> members, bool isJso
             [] => throw CommandException.NotFound(members.Count == 0
                 ? $"the space has no object '{text}', nor any other: add one with 'hhs member SPACE NAME TYPE'"
                 : $"the space has no object '{text}': it has {string.Join(", ", members.Take(NamedMax).Select(member => member.Name))}"),
-            _ => throw CommandException.BadInput($"{named.Length} objects of the space are called '{text}': give the id instead, one of {string.Join(", ", named.Select(member => member.Id.ToString()))}"),
+            _ => throw CommandException.BadInput(
+                $"{named.Length} objects of the space are called '{text}': give the id instead, one of {string.Join(", ", named.Select(one => one.Id))}"),
         };
     }
 
@@ -74,23 +81,30 @@ internal sealed class SpaceSyntax(IReadOnlyList<SpaceMember> members, bool isJso
         }
         var (member, rest) = Named(text, "--require");
         var (word, argument) = Split(rest);
-        return Words(text).Condition(member, word, argument)
-            ?? throw CommandException.BadInput($"--require '{text}': a {Kinds.Of(member.TypeId)} has no condition '{word}'; it has {TypeWords.ConditionsOf(member.TypeId)}, or any as JSON");
+        if (Words(text).Condition(member, word, argument) is { } condition) return condition;
+        throw CommandException.BadInput(
+            $"--require '{text}': a {Kinds.Of(member.TypeId)} has no condition '{word}'; it has {TypeWords.ConditionsOf(member.TypeId)}, or any as JSON");
     }
 
     // A name can have spaces: the longest one that fits is meant.
     private (SpaceMember Member, string Says) Named(string text, string option)
     {
-        string name = members.SelectMany(member => (string[])[.. Accents.Spellings(member.Name), member.Id.ToString()]).Where(name => text.StartsWith(name + " ", StringComparison.Ordinal))
-            .MaxBy(name => name.Length) ?? Split(text).Word;
+        var spellings = members.SelectMany(member => (string[])[.. Accents.Spellings(member.Name), member.Id.ToString()]);
+        var fitting = spellings.Where(name => text.StartsWith(name + " ", StringComparison.Ordinal));
+        string name = fitting.MaxBy(name => name.Length) ?? Split(text).Word;
         var member = Member(name);
         string rest = text.Length > name.Length ? text[(name.Length + 1)..].Trim() : "";
-        if (rest.Length == 0)
-            throw CommandException.BadInput($"{option} '{text}': more has to follow the name, such as \"{(option == "--do" ? "stock add -1" : "stock atLeast 1")}\"");
-        return (member, rest);
+        if (rest.Length > 0) return (member, rest);
+        string example = option == "--do" ? "stock add -1" : "stock atLeast 1";
+        throw CommandException.BadInput($"{option} '{text}': more has to follow the name, such as \"{example}\"");
     }
 
-    private static (string Word, string? Argument) Split(string? text) => (text ?? "").IndexOf(' ', StringComparison.Ordinal) is >= 0 and var at ? (text![..at], text[(at + 1)..]) : (text ?? "", null);
+    private static (string Word, string? Argument) Split(string? text)
+    {
+        text ??= "";
+        int at = text.IndexOf(' ', StringComparison.Ordinal);
+        return at < 0 ? (text, null) : (text[..at], text[(at + 1)..]);
+    }
 
     // In JSON a member can be named, too.
     private Literal WithIds(Literal literal, string text)

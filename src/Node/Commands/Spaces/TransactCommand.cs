@@ -9,17 +9,41 @@ namespace Hhs.Node.Commands.Spaces;
 /// <summary><c>hhs tx SPACE</c>.</summary>
 internal static class TransactCommand
 {
-    private static readonly Option<string?> File = new("--file") { Description = "JSON: {\"require\":[...], \"do\":[...], \"onConflict\":...}, with texts as for --require and --do, or with JSON payloads", HelpName = "FILE", CustomParser = Paths.Parse };
+    private static readonly Option<string?> File = new("--file")
+    {
+        Description = "JSON: {\"require\":[...], \"do\":[...], \"onConflict\":...}, with texts as for --require and --do, or with JSON payloads",
+        HelpName = "FILE",
+        CustomParser = Paths.Parse,
+    };
 
     private static readonly Option<string?> Content = new("--file-content") { Hidden = true };
 
     public static Command Make()
     {
-        var require = new Option<string[]>("--require") { Description = "A precondition: \"seats absent 12\", \"stock atLeast 1\". Put || between alternatives; repeat for more", HelpName = "CONDITION", DefaultValueFactory = _ => [] };
-        var does = new Option<string[]>("--do") { Description = "An operation: \"seats set 12=ann\", \"stock add -1\". Repeat for more, in order", HelpName = "OPERATION", DefaultValueFactory = _ => [] };
-        var onConflict = new Option<string>("--on-conflict") { Description = "If a concurrent transaction wins: void rolls this one back, review also lists it in 'hhs review'", HelpName = "void|review" };
+        var require = new Option<string[]>("--require")
+        {
+            Description = "A precondition: \"seats absent 12\", \"stock atLeast 1\". Put || between alternatives; repeat for more",
+            HelpName = "CONDITION",
+            DefaultValueFactory = _ => [],
+        };
+        var does = new Option<string[]>("--do")
+        {
+            Description = "An operation: \"seats set 12=ann\", \"stock add -1\". Repeat for more, in order",
+            HelpName = "OPERATION",
+            DefaultValueFactory = _ => [],
+        };
+        var onConflict = new Option<string>("--on-conflict")
+        {
+            Description = "If a concurrent transaction wins: void rolls this one back, review also lists it in 'hhs review'",
+            HelpName = "void|review",
+        };
         var json = Values.JsonOption();
-        return SpaceCommand.On(new PreparedCommand("tx", "Run a transaction in a space: it commits completely or not at all", PreparedCommand.ReadFile(File, Content, TransactionFile.ReadText)) { require, does, onConflict, File, Content, json }, async (parsed, context, space) =>
+        var prepare = PreparedCommand.ReadFile(File, Content, TransactionFile.ReadText);
+        var command = new PreparedCommand("tx", "Run a transaction in a space: it commits completely or not at all", prepare)
+        {
+            require, does, onConflict, File, Content, json,
+        };
+        return SpaceCommand.On(command, async (parsed, context, space) =>
         {
             var syntax = new SpaceSyntax(await space.MembersAsync(), parsed.GetValue(json));
             var written = parsed.GetValue(File) is { } path ? TransactionFile.Of(parsed.GetValue(Content)!, path) : TransactionFile.Empty;
@@ -32,7 +56,10 @@ internal static class TransactCommand
             var outcome = await space.TransactAsync(transaction, OnConflictOf(parsed.GetValue(onConflict) ?? written.OnConflict));
             string fate = ExplanationText.Fate(outcome.Verdict.Fate);
             context.Report.Write(
-                () => new JsonObject { ["entry"] = outcome.Entry.ToString(), ["fate"] = fate, ["final"] = outcome.IsFinal, ["canBeFinal"] = outcome.CanBeFinal },
+                () => new JsonObject
+                {
+                    ["entry"] = outcome.Entry.ToString(), ["fate"] = fate, ["final"] = outcome.IsFinal, ["canBeFinal"] = outcome.CanBeFinal,
+                },
                 () => $"{fate}  {outcome.Entry}{(outcome.Verdict.IsLive ? "" : ": 'hhs explain' says why")}");
             return ExitCode.Ok;
         });
@@ -82,9 +109,12 @@ internal sealed record TransactionFile(IReadOnlyList<Literal> Require, IReadOnly
         foreach (var item in Require) transaction.Require(syntax.Condition(item is Literal.String text ? text.Value : item.ToString()));
         foreach (var item in Do)
         {
-            if (item is Literal.String text) syntax.Operation(text.Value, transaction);
-            else if (item is Literal.Map map && map.Text("member") is { } member && map["payload"] is Literal.Map payload) transaction.Do(syntax.Member(member), payload);
-            else throw CommandException.BadInput($"in \"do\": '{item}' is neither a text such as \"stock add -1\" nor {{\"member\":...,\"payload\":{{...}}}}");
+            if (item is Literal.String text)
+                syntax.Operation(text.Value, transaction);
+            else if (item is Literal.Map map && map.Text("member") is { } member && map["payload"] is Literal.Map payload)
+                transaction.Do(syntax.Member(member), payload);
+            else
+                throw CommandException.BadInput($"in \"do\": '{item}' is neither a text such as \"stock add -1\" nor {{\"member\":...,\"payload\":{{...}}}}");
         }
     }
 
