@@ -23,7 +23,7 @@ public sealed partial class LostAndSeenTests
         await Done(laptop, "insert", "diary", "0", "zebras");
         var removed = await TypeAsync(laptop, $"{words}\ny", "device", "remove", "Laptop");
         Assert.Contains("the device is removed from diary", removed.Output, StringComparison.Ordinal);
-        Assert.Contains("'hhs device add' and your recovery phrase give it access again", (await Done(laptop, "device")).Output, StringComparison.Ordinal);
+        Assert.Contains("'hhs device add' gives it access again", (await Done(laptop, "device")).Output, StringComparison.Ordinal);
 
         Assert.Contains("this device reads diary", (await TypeAsync(laptop, words, "device", "add")).Output, StringComparison.Ordinal);
         await Done(laptop, "insert", "diary", "0", "two ");

@@ -40,7 +40,7 @@ public sealed class SpaceSyntaxTests
     [InlineData("seats is 12", ExitCode.BadInput, "expected FIELD=VALUE")]
     [InlineData("list length 3", ExitCode.BadInput, "such as length 0..10")]
     [InlineData("title is }", ExitCode.BadInput, "is not JSON")]
-    [InlineData("ghost absent 1", ExitCode.NotFound, "no member 'ghost': it has stock, grow")]
+    [InlineData("ghost absent 1", ExitCode.NotFound, "no object 'ghost': it has stock, grow")]
     [InlineData("twin atLeast 1", ExitCode.BadInput, "2 objects of the space are called 'twin': give the id")]
     [InlineData("capabilities holds bob", ExitCode.BadInput, "expected capabilities holds KEYID=PERMISSION")]
     [InlineData("capabilities holds bob=write", ExitCode.BadInput, "'bob' is not a key id")]
