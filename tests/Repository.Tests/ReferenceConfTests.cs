@@ -73,6 +73,18 @@ public sealed partial class ReferenceConfTests
     }
 
     [Fact]
+    public void The_file_begins_with_fifteen_settings_and_what_to_set_each_for()
+    {
+        string first = Text[..Text.IndexOf("\n}", StringComparison.Ordinal)];
+        string[] lines = first.Split('\n');
+        Assert.Equal(15, lines.Count(KeyLine().IsMatch));
+        Assert.Equal(15, lines.Count(line => line.StartsWith("  # To ", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public void No_key_is_there_twice() => Assert.Equal(AllKeys.Length, Text.Split('\n').Count(KeyLine().IsMatch));
+
+    [Fact]
     public void The_annotated_example_holds_known_keys_and_is_accepted()
     {
         var example = ConfigurationFactory.ParseString(Repository.Read("hocon/node.conf"));
@@ -164,7 +176,7 @@ public sealed partial class ReferenceConfTests
         nameof(HhsSettings.Registry), nameof(HhsSettings.Store), nameof(HhsSettings.Types),
     ];
 
-    [GeneratedRegex(@"^\s*[a-z][a-z-]*\s*=")]
+    [GeneratedRegex(@"^\s*[a-z][a-z.-]*\s*=")]
     private static partial Regex KeyLine();
 
     [GeneratedRegex(@"^(\d+)(\s*[A-Za-z]*)$")]
