@@ -27,6 +27,12 @@ public sealed record Conflict(string Subject, IReadOnlyList<ConflictCandidate> C
     public static bool IsAmong(IReadOnlyList<ConflictCandidate> candidates) =>
         candidates.Any(candidate => candidate.Child != candidates[0].Child || !Equals(candidate.Value, candidates[0].Value));
 
+    /// <summary>The candidate that is shown, whether or not there are others; null if there is none.</summary>
+    internal static ConflictCandidate? ShownAmong(IReadOnlyList<ConflictCandidate> candidates) => candidates.Count == 0 ? null : candidates[Shown];
+
+    /// <summary>Place of the shown write among concurrent ones. They ascend by hash, so the last is the same on every replica.</summary>
+    internal static Index Shown => ^1;
+
     /// <summary>Ids of the nested objects that it is in, outermost first; empty for the object's own.</summary>
     public IReadOnlyList<ContentHash> Path { get; init; } = [];
 

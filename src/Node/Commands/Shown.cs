@@ -105,7 +105,7 @@ internal sealed record Shown(JsonParts Json, IReadOnlyList<string> Columns, IEnu
 
         string ContentOf(RecordField field)
         {
-            if (field.Child is not { } child) return ShownCandidate.Text(field.Candidates[^1]);
+            if (field.Child is not { } child) return ShownCandidate.Text(field.Shown);
             return kinds[child] is { } kind ? $"({Report.Visible(kind)} {child})" : $"(not here: {child})";
         }
     }
@@ -113,7 +113,7 @@ internal sealed record Shown(JsonParts Json, IReadOnlyList<string> Columns, IEnu
     private static async Task<Shown> RegisterAsync(RegisterHandle register, Position? at)
     {
         var candidates = await register.CandidatesAsync(at);
-        var value = candidates.Count == 0 ? null : candidates[^1].Value;
+        var value = Conflict.ShownAmong(candidates)?.Value;
         bool isDisputed = Conflict.IsAmong(candidates);
         int disputed = isDisputed ? 1 : 0;
         return new(

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Hhs.Model.Dag;
 using Hhs.Model.Json;
+using Hhs.Model.Types;
 using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Collections;
@@ -125,7 +126,8 @@ internal sealed class MapItems
     private bool IsLater(string key, string property, string other)
     {
         var log = _record.Scope.Log;
-        int at = _view.Entries(StoredItem.Field(key, property))[^1], otherAt = _view.Entries(StoredItem.Field(key, other))[^1];
+        int at = _view.Entries(StoredItem.Field(key, property))[Conflict.Shown];
+        int otherAt = _view.Entries(StoredItem.Field(key, other))[Conflict.Shown];
         if (log.Includes(log.VersionOf(at), otherAt)) return true;
         if (log.Includes(log.VersionOf(otherAt), at)) return false;
         return log.HashOf(at).CompareTo(log.HashOf(otherAt)) > 0;   // concurrent

@@ -89,7 +89,8 @@ internal sealed class StoredItem(string key, Literal? itself, Literal.Map proper
     public static Literal? AddedAs(IReadOnlyList<ConflictCandidate> candidates) => candidates.LastOrDefault(c => c.Value is not null)?.Value;
 
     /// <summary>What the field of a property says; null where there is none, and the item has it as it was added.</summary>
-    public static Literal? ChangedTo(IReadOnlyList<ConflictCandidate> candidates) => candidates.Count == 0 ? null : candidates[^1].Value ?? ItemJson.Absent;
+    public static Literal? ChangedTo(IReadOnlyList<ConflictCandidate> candidates) =>
+        Conflict.ShownAmong(candidates) is { } shown ? shown.Value ?? ItemJson.Absent : null;
 
     /// <summary>The same item, its properties spelled as in the item that is here: names that differ in case alone are one property.</summary>
     /// <remarks>

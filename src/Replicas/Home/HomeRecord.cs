@@ -27,7 +27,7 @@ internal sealed record HomeRecord(IReadOnlyList<HomeField> Fields, HomeDevices D
         foreach (var field in fields)
         {
             if (field.Name.Split(' ') is not [var kind, var key] || field.Value is not Literal.Map value) continue;
-            read.Add(new(kind, key, value, log.AuthorOf(field.Candidates[^1].Entry)));
+            read.Add(new(kind, key, value, log.AuthorOf(field.Shown.Entry)));
         }
         return new(read, new(log));
     }

@@ -34,7 +34,8 @@ public static class RecordMessages
         internal static IReadOnlyList<RecordField> Among(IEnumerable<string> names, RecordView view) =>
         [
             .. names.Select(field => new RecordField(field, view.Candidates(field)))
-                .Where(field => field.Candidates is [.., { Value: not null } or { Child: not null }]).OrderBy(field => field.Name, StringComparer.Ordinal),
+                .Where(field => Conflict.ShownAmong(field.Candidates) is { Value: not null } or { Child: not null })
+                .OrderBy(field => field.Name, StringComparer.Ordinal),
         ];
     }
 }
@@ -45,11 +46,14 @@ public static class RecordMessages
 public sealed record RecordField(string Name, IReadOnlyList<ConflictCandidate> Candidates)
 {
     /// <summary>The value; null if the field holds a nested object.</summary>
-    public Literal? Value => Candidates[^1].Value;
+    public Literal? Value => Shown.Value;
 
     /// <summary>The nested object's id; null if the field holds a value.</summary>
-    public Model.Hashing.ContentHash? Child => Candidates[^1].Child;
+    public Model.Hashing.ContentHash? Child => Shown.Child;
 
     /// <summary>Whether concurrent writes disagree about the field.</summary>
     public bool IsDisputed => Conflict.IsAmong(Candidates);
+
+    /// <summary>The write that the field shows.</summary>
+    internal ConflictCandidate Shown => Candidates[Conflict.Shown];
 }

@@ -139,7 +139,7 @@ internal sealed class MemberEdits
         var held = seen.Where(field => !Conflict.IsAmong(_fields.GetValueOrDefault(field, []))).ToLookup(_fields.ContainsKey);
         return
         [
-            .. held[true].Select(field => KeyValuePair.Create(field, _fields[field][^1].Value!)).Chunk(RecordPayloads.FieldsMax)
+            .. held[true].Select(field => KeyValuePair.Create(field, _fields[field][Conflict.Shown].Value!)).Chunk(RecordPayloads.FieldsMax)
                 .Select(fields => record.Condition("equals", Literal.Map.FromPairs(fields))),
             .. held[false].Select(field => record.IsAbsent(field)),
         ];

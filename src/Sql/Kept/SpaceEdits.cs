@@ -97,7 +97,7 @@ internal sealed class SpaceEdits(SpaceHandle space, IReadOnlyDictionary<string, 
         var (table, edits) = tables.FirstOrDefault(each => each.Value.Member.Id.ToString() == condition.Text("member"));
         if (edits?.Member is not RecordMember record || seen is not Literal.Map { Entries: [var (field, _)] }) return lost.Message;
         _now ??= await space.ReadAsync([.. tables.Values.Select(each => each.Member)], cancel).ConfigureAwait(false);
-        return _now.FieldsOf(record).FirstOrDefault(each => each.Name == field)?.Candidates[^1] is { } winner
+        return _now.FieldsOf(record).FirstOrDefault(each => each.Name == field)?.Shown is { } winner
             ? $"{table} {field.TrimEnd('/')} has {SpaceText.Argument(winner.Value!)} by now: {winner.Author} was first"
             : $"{table} has no {field.TrimEnd('/')}";
     }

@@ -61,7 +61,7 @@ internal sealed record Disputed(string Key, string Property, string? Shown, stri
     public static IReadOnlyList<Disputed> In(IEnumerable<Conflict> conflicts, RowKind kind) => [.. from conflict in conflicts
         let field = kind == RowKind.Record ? (Key: conflict.Subject, Property: "value") : StoredItem.Of(conflict.Subject)
         where field.Key is not null
-        let shown = conflict.Candidates[^1]
+        let shown = conflict.Candidates[Conflict.Shown]
         from other in conflict.Candidates
         where !Equals(other.Value, shown.Value)
         select new Disputed(field.Key!, field.Property, TextOf(shown.Value), TextOf(other.Value), other.Author)];
