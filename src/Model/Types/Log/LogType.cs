@@ -24,13 +24,3 @@ public sealed class LogType() : NativeType(LogType.Id, ["append"])
     /// <inheritdoc/>
     public override ReplicatedObject Open(ObjectScope scope, Literal.Map create) => new ReplicatedLog(scope, create);
 }
-
-/// <summary>Payloads of a log.</summary>
-public static class LogPayloads
-{
-    /// <summary>A new, empty log.</summary>
-    public static Literal.Map Create(string seed) => NativeCreate.Of(LogType.Id, seed);
-
-    /// <summary>Appends a record.</summary>
-    public static Literal.Map Append(Literal value) => Literal.Map.Of(("action", "append"), ("value", value));
-}

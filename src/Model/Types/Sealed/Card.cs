@@ -46,35 +46,6 @@ internal sealed class Card
     private const string Protocol = "hhs-actors/card/v1";
 }
 
-/// <summary>Word of a person that a device is not his any more, in any object and for good.</summary>
-internal sealed class Strike
-{
-    private Strike(Literal.Map map, PublicKey person, string device) => (Map, Person, Device) = (map, person, device);
-
-    public Literal.Map Map { get; }
-
-    public PublicKey Person { get; }
-
-    /// <summary>The device's key id.</summary>
-    public string Device { get; }
-
-    public static Strike Make(MemberSecret person, string device)
-    {
-        var said = Literal.Map.Of(("device", device), ("person", person.Signing.PublicKey.ToBase64()));
-        return new(said.With("byPerson", Statement.Sign(said, Protocol, person.Signing)), person.Signing.PublicKey, device);
-    }
-
-    /// <inheritdoc cref="Card.Read"/>
-    public static Strike? Read(Literal? literal, bool isJudged = false)
-    {
-        if (literal is not Literal.Map { Count: 3 } map || Statement.ReadKey(map.Text("person")) is not { } person
-            || !KeyId.TryParse(map.Text("device"), out var device)) return null;
-        return isJudged || Statement.IsSigned(map.Without("byPerson"), Protocol, map.Text("byPerson"), person) ? new(map, person, device.ToString()) : null;
-    }
-
-    private const string Protocol = "hhs-actors/strike/v1";
-}
-
 /// <summary>An owner, as the create entry names him: his own key reads, so that his words alone lead to everything.</summary>
 internal sealed record Owner(PublicKey Person, BoxKeys Boxes)
 {
