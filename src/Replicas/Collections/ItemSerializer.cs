@@ -210,5 +210,5 @@ internal sealed class ItemSerializer<T> where T : notnull
     }
 
     private const string Differs = "what is read back differs. Give it properties that can be set, or a JsonConverter";
-    private const string TooLong = "it has more than 65,536 bytes of JSON. Keep its parts as items, or a file beside it";
+    private static string TooLong => $"it has more than {PayloadValue.BytesMaxText} bytes of JSON. Keep its parts as items, or a file beside it";
 }

@@ -19,7 +19,7 @@ public static class GrowSetPayloads
     /// <summary>Why an operation, free of nonce, author and signature, is none of a grow-only set; null if it is one.</summary>
     internal static Reject? Check(Literal.Map operation) =>
         AddFormat.Accepts(operation) && ((Literal.Array)operation["elements"]!).Items.Length > 0 ? null
-        : new(RejectCode.InvalidOperation, "a grow-only set takes add, with 1 to 1024 elements of at most 65,536 bytes each");
+        : new(RejectCode.InvalidOperation, $"a grow-only set takes add, with 1 to 1024 elements of at most {PayloadValue.BytesMaxText} bytes each");
 
     private static readonly PayloadFormat AddFormat = new(
         ("action", true, PayloadFormat.Constant("add")),

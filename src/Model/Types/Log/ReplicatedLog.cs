@@ -37,7 +37,7 @@ public sealed class ReplicatedLog(ObjectScope scope, Literal.Map create) : Guard
 
     /// <inheritdoc/>
     protected override Verdict CheckOperation(Literal.Map operation, DagVersion at) =>
-        AppendFormat.Accepts(operation) ? Verdict.Valid : Invalid("a log takes append, with a value of at most 65,536 bytes");
+        AppendFormat.Accepts(operation) ? Verdict.Valid : Invalid($"a log takes append, with a value of at most {PayloadValue.BytesMaxText} bytes");
 
     /// <inheritdoc/>
     protected override IEnumerable<Tag> DescribeCreate() => [];

@@ -51,7 +51,7 @@ public static class RecordPayloads
     internal static Reject? CheckSet(Literal.Map operation, RecordSchema? schema)
     {
         if (!SetFormat.Accepts(operation) || operation["fields"] is not Literal.Map { Count: > 0 } fields)
-            return Invalid(SetFormat.Refusal(operation, "a set writes 1 to 64 fields, with values of at most 65,536 bytes"));
+            return Invalid(SetFormat.Refusal(operation, $"a set writes 1 to 64 fields, with values of at most {PayloadValue.BytesMaxText} bytes"));
         foreach (var (name, value) in fields.Entries)
         {
             if (schema?.CheckValue(name, value) is { } why) return Invalid(why);

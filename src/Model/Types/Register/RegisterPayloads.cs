@@ -16,7 +16,7 @@ public static class RegisterPayloads
 
     /// <summary>Why an operation, free of nonce, author and signature, is none of a register; null if it is one.</summary>
     internal static Reject? Check(Literal.Map operation) => ClearFormat.Accepts(operation) || SetFormat.Accepts(operation) ? null
-        : new(RejectCode.InvalidOperation, "a register takes set, with a value of at most 65,536 bytes, and clear");
+        : new(RejectCode.InvalidOperation, $"a register takes set, with a value of at most {PayloadValue.BytesMaxText} bytes, and clear");
 
     private static readonly PayloadFormat SetFormat = new(
         ("action", true, PayloadFormat.Constant("set")),

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Hhs.Model.Json;
 
 namespace Hhs.Model.Types;
@@ -7,6 +8,9 @@ public static class PayloadValue
 {
     /// <summary>Longest canonical text of one value, in bytes; an operation with a longer one is refused.</summary>
     public const int BytesMax = 65_536;
+
+    /// <summary><see cref="BytesMax"/> as messages spell it.</summary>
+    internal static string BytesMaxText => BytesMax.ToString("N0", CultureInfo.InvariantCulture);
 
     /// <summary>Whether a value is small enough, by its canonical text.</summary>
     internal static bool IsSmall(Literal value) => value switch

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
@@ -30,7 +31,10 @@ public abstract class ReplicatedRuns : GuardedObject
         RunOperation.Insert insert => CheckRun(operation) ?? CheckAnchor(insert.Anchor, at) ?? Verdict.Valid,
         RunOperation.Delete delete => CheckDelete(delete, at) ?? Verdict.Valid,
         RunOperation.Move move => CheckMove(move, at) ?? Verdict.Valid,
-        _ => Invalid("the operation has a field missing, unknown or out of bounds: a delete has at most 1,024 entries, 64 ranges in each, and 65,536 units in a range"),
+        _ => Invalid(string.Create(
+            CultureInfo.InvariantCulture,
+            $"the operation has a field missing, unknown or out of bounds: a delete has at most {RunOperation.DeletedEntriesMax:N0} entries, "
+            + $"{RunOperation.RangesOfEntryMax} ranges in each, and {RunOperation.RunLengthMax:N0} units in a range")),
     };
 
     internal override IEnumerable<int> StandsOn(Literal.Map payload, DagVersion at) => ElementId.TryRead(payload["element"], out var moved)

@@ -69,7 +69,7 @@ public sealed class ReplicatedSequence(ObjectScope scope, Literal.Map create) : 
         if (insert["items"] is not Literal.Array { Items.Length: > 0 and <= SequencePayloads.ItemsMax } items) return Invalid("an insert has 1 to 1024 items");
         foreach (var item in items.Items)
         {
-            if (!PayloadValue.IsSmall(item)) return Invalid("an item is longer than 65,536 bytes");
+            if (!PayloadValue.IsSmall(item)) return Invalid($"an item is longer than {PayloadValue.BytesMaxText} bytes");
         }
         return null;
     }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Runtime.InteropServices;
 using Hhs.Model.Dag;
 using Hhs.Model.Json;
@@ -43,7 +44,7 @@ public sealed class ReplicatedText(ObjectScope scope, Literal.Map create) : Repl
     internal override bool Moves => false;
 
     internal override Verdict? CheckRun(Literal.Map insert) => insert.Text("text") is { Length: > 0 and <= TextPayloads.UnitsMax }
-        ? null : Invalid("an insert has 1 to 65,536 UTF-16 units of text");
+        ? null : Invalid(string.Create(CultureInfo.InvariantCulture, $"an insert has 1 to {TextPayloads.UnitsMax:N0} UTF-16 units of text"));
 
     internal override int LengthOf(Literal.Map insert) => insert.Text("text")!.Length;
 
