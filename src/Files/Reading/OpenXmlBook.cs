@@ -8,7 +8,11 @@ using Hhs.Files.Spelling;
 namespace Hhs.Files.Reading;
 
 /// <summary>An .xlsx, read cell by cell as the XML that it is. Only the texts that its cells share and their formats are kept.</summary>
-/// <remarks>Elements are known by their names alone: those of strict workbooks are in other namespaces.</remarks>
+/// <remarks>
+/// The library behind <see cref="BinaryBook"/> reads .xlsx too, but does not say which cells are formulas. A formula without a result would
+/// come in as an empty cell, and delete what was there. That library also keeps cells of any length, and takes texts in date cells for dates.
+/// Elements are known by their names alone: those of strict workbooks are in other namespaces.
+/// </remarks>
 internal sealed partial class OpenXmlBook : IWorkbook
 {
     private readonly Dictionary<string, ZipArchiveEntry> _parts = new(StringComparer.OrdinalIgnoreCase);
