@@ -25,8 +25,9 @@ public sealed partial class Replica
     internal RuleSet? Chosen { get; set; }
 
     /// <summary>Name of the rule set, with a mark if no entry has told it yet, to be kept beside the object; null for types of ours.</summary>
-    internal string? KnownRules =>
-        Object is null || !RuleSet.IsOfOriginal(Object.TypeId) ? null : _scope.AreRulesFound ? Rules.Name : Rules.Name + Assumed;
+    internal string? KnownRules => Object is not null && RuleSet.IsOfOriginal(Object.TypeId) ? MarkedRulesName : null;
+
+    private string MarkedRulesName => _scope.AreRulesFound ? Rules.Name : Rules.Name + Assumed;
 
     /// <summary>Has the object begin with what was known of its rule set elsewhere.</summary>
     /// <exception cref="InvalidDataException">These rules are not known here.</exception>

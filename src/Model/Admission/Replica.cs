@@ -18,7 +18,14 @@ public sealed partial class Replica
     private readonly ObjectScope _scope;
     private readonly TypeRegistry _types;
 
-    private Replica(ContentHash id, DagLog log, IPayloadSource payloads, TypeRegistry types, IForeignObjects? foreign, IRandomSource? nonces, HeldPart? held = null)
+    private Replica(
+        ContentHash id,
+        DagLog log,
+        IPayloadSource payloads,
+        TypeRegistry types,
+        IForeignObjects? foreign,
+        IRandomSource? nonces,
+        HeldPart? held = null)
     {
         (Log, _types) = (log, types);
         _scope = new(id, log, payloads, types, foreign ?? NoForeignObjects.Instance) { Nonces = nonces, Held = held };
@@ -47,7 +54,12 @@ public sealed partial class Replica
     /// <param name="types">The types known here.</param>
     /// <param name="foreign">The other objects known here; null for none.</param>
     /// <exception cref="ArgumentException">The index is not that of an object of a known type.</exception>
-    public static Replica Reopen(ContentHash id, IEnumerable<(Header Header, IReadOnlyList<Tag> Tags)> index, IPayloadSource payloads, TypeRegistry types, IForeignObjects? foreign = null) =>
+    public static Replica Reopen(
+        ContentHash id,
+        IEnumerable<(Header Header, IReadOnlyList<Tag> Tags)> index,
+        IPayloadSource payloads,
+        TypeRegistry types,
+        IForeignObjects? foreign = null) =>
         Reopen(id, index, payloads, types, foreign, null);
 
     /// <summary>The same for a replica that is written to: what its objects sign gets a nonce, which makes it an entry of its own.</summary>
@@ -59,7 +71,12 @@ public sealed partial class Replica
     /// <param name="nonces">What makes nonces; null for none.</param>
     /// <exception cref="ArgumentException">The index is not that of an object of a known type.</exception>
     public static Replica Reopen(
-        ContentHash id, IEnumerable<(Header Header, IReadOnlyList<Tag> Tags)> index, IPayloadSource payloads, TypeRegistry types, IForeignObjects? foreign, IRandomSource? nonces)
+        ContentHash id,
+        IEnumerable<(Header Header, IReadOnlyList<Tag> Tags)> index,
+        IPayloadSource payloads,
+        TypeRegistry types,
+        IForeignObjects? foreign,
+        IRandomSource? nonces)
     {
         var log = new DagLog();
         foreach (var (header, tags) in index) log.Append(header, tags);
@@ -98,7 +115,8 @@ public sealed partial class Replica
     {
         var replica = new Replica(create.Hash, new(), payloads, types, foreign, nonces, held);
         replica.TakeRules(rules);
-        if (create.Payload is not Literal.Map payload || !types.TryGet(payload.Text("type") ?? "", out var type)) throw new InvalidDataException("the type of the object is not known here");
+        if (create.Payload is not Literal.Map payload || !types.TryGet(payload.Text("type") ?? "", out var type))
+            throw new InvalidDataException("the type of the object is not known here");
         if (type.CheckCreate(payload, types, null) is { } why) throw new InvalidDataException(why.Detail);
         replica.BeginRules(create, isFound: !RuleSet.IsOfOriginal(type.TypeId));
         hold(create.Hash, payload);
@@ -137,8 +155,12 @@ public sealed partial class Replica
         var assumed = Rules;
         bool isTold = TryFindRules(entry);
         var why = WhyNot(entry, at);
-        // Who has all of the object may know that it follows other rules.
-        if (isTold && _scope.Held is not null && (assumed != Rules || entry.Difference != 0 || Object!.IsOfOneVersion((Literal.Map)entry.Payload))) why = WaitFor(entry.Header.PrevEntryHashes);
+        if (isTold && _scope.Held is not null)
+        {
+            // A replica of the whole object may know that it follows other rules.
+            bool dependsOnRules = assumed != Rules || entry.Difference != 0 || Object!.IsOfOneVersion((Literal.Map)entry.Payload);
+            if (dependsOnRules) why = WaitFor(entry.Header.PrevEntryHashes);
+        }
         if (why is { } not)
         {
             if (assumed != Rules) Follow(assumed);   // only what stays in the log tells
@@ -161,11 +183,13 @@ public sealed partial class Replica
     // The object's id is the hash of its create entry at the empty position.
     private Judgement AdmitCreate(Entry entry)
     {
-        if (entry.Hash != Id) return new Judgement.Refused(new(RejectCode.InvalidOperation, "the first entry of an object must be the create entry that its id names"));
+        if (entry.Hash != Id)
+            return new Judgement.Refused(new(RejectCode.InvalidOperation, "the first entry of an object must be the create entry that its id names"));
         if (entry.Payload is not Literal.Map create || create.Text("action") != "create" || create.Text("type") is not { } typeId)
             return new Judgement.Refused(new(RejectCode.InvalidOperation, "a create payload has an action 'create' and a type"));
         // Of a type that is not known here the object is kept and relayed, unless that is switched off.
-        IReplicatedType? type = _types.TryGet(typeId, out var known) ? known : _types.RelaysUnknown ? new OpaqueType(typeId) : null;
+        IReplicatedType? type = _types.TryGet(typeId, out var known) ? known : null;
+        if (type is null && _types.RelaysUnknown) type = new OpaqueType(typeId);
         if (type is null) return new Judgement.Refused(new(RejectCode.Unsupported, $"unknown type '{Reject.Excerpt(typeId)}'"));
         bool isOfOriginal = RuleSet.IsOfOriginal(typeId);
         BeginRules(entry, isFound: !isOfOriginal || known is null);
@@ -175,7 +199,8 @@ public sealed partial class Replica
         // What was chosen for it is not what its capability object follows, and that decides.
         if (isOfOriginal && Object.References.Count > 0) _scope.AreRulesFound = false;
         var tags = Object.TagsOfCreate();
-        return Append(entry, isOfOriginal && known is not null ? tags.Append(new(RulesKey, _scope.AreRulesFound ? Rules.Name : Rules.Name + Assumed)) : tags);
+        if (isOfOriginal && known is not null) return Append(entry, tags.Append(new(RulesKey, MarkedRulesName)));
+        return Append(entry, tags);
     }
 
     private static Judgement.Waiting WaitFor(Position missing) => new([.. missing.Select(Dependency.OnEntry)]);

@@ -17,8 +17,12 @@ public sealed partial class DagLog
         CoverQuery.Run(this, from, to, filter, predicate);
 
     /// <summary>As the other one, but concurrent is also what lacks only some of the tips. Nothing is concurrent with the empty version.</summary>
-    internal IReadOnlyList<int> ConcurrentCover(DagVersion from, DagVersion to, TagFilter filter, Func<int, bool>? predicate, bool besideATip) =>
-        ReferenceEquals(from, to) || (besideATip && to.Tips.Length == 0) ? [] : CoverQuery.Run(this, from, to, filter, predicate, besideATip);
+    internal IReadOnlyList<int> ConcurrentCover(DagVersion from, DagVersion to, TagFilter filter, Func<int, bool>? predicate, bool besideATip)
+    {
+        if (ReferenceEquals(from, to)) return [];
+        if (besideATip && to.Tips.Length == 0) return [];
+        return CoverQuery.Run(this, from, to, filter, predicate, besideATip);
+    }
 
     /// <summary>Whether an entry is concurrent with a version: outside its history, and without any of its tips, or at least one, in its own.</summary>
     internal bool IsConcurrent(DagVersion version, int entry, bool besideATip) => !Includes(version, entry) && !IsAbove(entry, version, ofAllTips: besideATip);

@@ -81,7 +81,12 @@ public sealed partial class DagLog
     {
         var hashes = header.PrevEntryHashes.Hashes;
         Span<int> prev = hashes.Length <= 64 ? stackalloc int[hashes.Length] : new int[hashes.Length];
-        if (_base is not null) prev = TryAbove(header.PrevEntryHashes, out int[]? above) ? above : throw new ArgumentException($"a predecessor of entry {header.Hash.Short} is not in the log", nameof(header));
+        if (_base is not null)
+        {
+            if (!TryAbove(header.PrevEntryHashes, out int[]? above))
+                throw new ArgumentException($"a predecessor of entry {header.Hash.Short} is not in the log", nameof(header));
+            prev = above;
+        }
         else for (int i = 0; i < prev.Length; i++)
         {
             if (!_hashes.TryFind(hashes[i], out prev[i]))

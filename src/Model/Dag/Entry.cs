@@ -57,7 +57,14 @@ public sealed class Entry
     internal bool IsRespelled => Difference != TextDifference.None && CanonicalJson.Hash(Payload) != Header.PayloadHash;
 
     /// <summary>Spelling that a control character in the payload tells; null where there is none.</summary>
-    internal Spelling? ToldSpelling => !Difference.HasFlag(TextDifference.Escapes) ? null : IsRespelled ? Spelling.Rfc8785 : Spelling.D3c0937;
+    internal Spelling? ToldSpelling
+    {
+        get
+        {
+            if (!Difference.HasFlag(TextDifference.Escapes)) return null;
+            return IsRespelled ? Spelling.Rfc8785 : Spelling.D3c0937;
+        }
+    }
 
     /// <summary>Why an object does not take the payload that spells as given; null if it does. Of most payloads there is one text.</summary>
     /// <remarks>What the entry says there is another payload with the same text, which another peer may have: see <see cref="TextDifference.Order"/>.</remarks>

@@ -32,7 +32,9 @@ public sealed class HeaderConverter : FormConverter<Header>
 
     internal static Header Read(Literal.Map map, FieldNames names)
     {
-        var header = new Header(names.Hash(map, nameof(Header.PayloadHash)), PositionConverter.Read(names.Get<Literal.Array>(map, nameof(Header.PrevEntryHashes))));
+        var header = new Header(
+            names.Hash(map, nameof(Header.PayloadHash)),
+            PositionConverter.Read(names.Get<Literal.Array>(map, nameof(Header.PrevEntryHashes))));
         return header.Hash == names.Hash(map, nameof(Header.Hash)) ? header : throw new JsonException("the header does not hash to its name");
     }
 }

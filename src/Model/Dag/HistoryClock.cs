@@ -132,8 +132,9 @@ public sealed class HistoryClock
         bool aHasAll = true, bHasAll = true;
         for (int i = 0; i < length; i++)
         {
-            object? x = i < a.Length ? a[i] : null, y = i < b.Length ? b[i] : null;
-            object? both = x is null ? y : y is null ? x : Merge(x, y, height - 1, memo);
+            object? x = i < a.Length ? a[i] : null;
+            object? y = i < b.Length ? b[i] : null;
+            object? both = x is not null && y is not null ? Merge(x, y, height - 1, memo) : x ?? y;
             aHasAll &= ReferenceEquals(both, x);
             bHasAll &= ReferenceEquals(both, y);
             merged[i] = both;
@@ -150,7 +151,8 @@ public sealed class HistoryClock
             int[] x = (int[]?)a ?? [], y = (int[]?)b ?? [];
             for (int i = 0; i < Slots; i++)
             {
-                int left = i < x.Length ? x[i] : 0, right = i < y.Length ? y[i] : 0;
+                int left = i < x.Length ? x[i] : 0;
+                int right = i < y.Length ? y[i] : 0;
                 if (left != right) found.Add(new(firstChain + i, left, right));
             }
             return;
@@ -159,7 +161,9 @@ public sealed class HistoryClock
         for (int i = 0; i < Math.Max(p.Length, q.Length); i++)
         {
             int first = firstChain + (i << (height * SlotBits));
-            Compare(i < p.Length ? p[i] : null, i < q.Length ? q[i] : null, height - 1, first, found);
+            object? leftChild = i < p.Length ? p[i] : null;
+            object? rightChild = i < q.Length ? q[i] : null;
+            Compare(leftChild, rightChild, height - 1, first, found);
         }
     }
 

@@ -17,8 +17,11 @@ internal struct Postings
     public readonly int Chain(int n) => _lists is null ? _chain : _lists.Chains[n];
 
     /// <summary>How many of the postings in the n-th chain are before a position of that chain.</summary>
-    public readonly int CountBelow(int n, int position) =>
-        _lists is not null ? _lists.Positions[n].CountBelow(position) : _position < position ? 1 : 0;
+    public readonly int CountBelow(int n, int position)
+    {
+        if (_lists is not null) return _lists.Positions[n].CountBelow(position);
+        return _position < position ? 1 : 0;
+    }
 
     /// <summary>Position in the n-th chain of its k-th posting.</summary>
     public readonly int Position(int n, int k) => _lists is null ? _position : _lists.Positions[n][k];

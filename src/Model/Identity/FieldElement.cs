@@ -48,8 +48,10 @@ internal readonly struct FieldElement
         ulong r1 = ((x0 * y1) & Mask) + ((x1 * y0) & Mask) + High(a0, b0);
         ulong r2 = ((x0 * y2) & Mask) + ((x1 * y1) & Mask) + ((x2 * y0) & Mask) + High(a0, b1) + High(a1, b0);
         ulong r3 = ((x0 * y3) & Mask) + ((x1 * y2) & Mask) + ((x2 * y1) & Mask) + ((x3 * y0) & Mask) + High(a0, b2) + High(a1, b1) + High(a2, b0);
-        ulong r4 = ((x0 * y4) & Mask) + ((x1 * y3) & Mask) + ((x2 * y2) & Mask) + ((x3 * y1) & Mask) + ((x4 * y0) & Mask) + High(a0, b3) + High(a1, b2) + High(a2, b1) + High(a3, b0);
-        ulong r5 = ((x1 * y4) & Mask) + ((x2 * y3) & Mask) + ((x3 * y2) & Mask) + ((x4 * y1) & Mask) + High(a0, b4) + High(a1, b3) + High(a2, b2) + High(a3, b1) + High(a4, b0);
+        ulong r4 = ((x0 * y4) & Mask) + ((x1 * y3) & Mask) + ((x2 * y2) & Mask) + ((x3 * y1) & Mask) + ((x4 * y0) & Mask)
+            + High(a0, b3) + High(a1, b2) + High(a2, b1) + High(a3, b0);
+        ulong r5 = ((x1 * y4) & Mask) + ((x2 * y3) & Mask) + ((x3 * y2) & Mask) + ((x4 * y1) & Mask)
+            + High(a0, b4) + High(a1, b3) + High(a2, b2) + High(a3, b1) + High(a4, b0);
         ulong r6 = ((x2 * y4) & Mask) + ((x3 * y3) & Mask) + ((x4 * y2) & Mask) + High(a1, b4) + High(a2, b3) + High(a3, b2) + High(a4, b1);
         ulong r7 = ((x3 * y4) & Mask) + ((x4 * y3) & Mask) + High(a2, b4) + High(a3, b3) + High(a4, b2);
         ulong r8 = ((x4 * y4) & Mask) + High(a3, b4) + High(a4, b3);

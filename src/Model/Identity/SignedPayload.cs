@@ -6,7 +6,8 @@ namespace Hhs.Model.Identity;
 /// <summary>Payloads that carry their author and a signature, as the original wrote them at d3c0937.</summary>
 /// <remarks>
 /// The signature covers the canonical payload without its <c>signature</c> field; <c>author</c> is covered, object and position
-/// are not, so such a payload can be replayed elsewhere. Later originals and our own types sign over more. Source: docs/protocol/identities.md#signed-payloads-of-the-originals-types.
+/// are not, so such a payload can be replayed elsewhere. Later originals and our own types sign over more.
+/// Source: docs/protocol/identities.md#signed-payloads-of-the-originals-types.
 /// </remarks>
 public static class SignedPayload
 {

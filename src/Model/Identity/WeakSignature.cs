@@ -8,8 +8,11 @@ namespace Hhs.Model.Identity;
 internal static class WeakSignature
 {
     /// <summary>Whether stricter rules refuse the signature, whatever the message.</summary>
-    public static bool Is(ReadOnlySpan<byte> key, ReadOnlySpan<byte> signature) =>
-        key.Length == 32 && signature.Length == 64 && (!IsCanonical(key) || HasSmallOrder(key) || !IsCanonical(signature[..32]));
+    public static bool Is(ReadOnlySpan<byte> key, ReadOnlySpan<byte> signature)
+    {
+        if (key.Length != 32 || signature.Length != 64) return false;
+        return !IsCanonical(key) || HasSmallOrder(key) || !IsCanonical(signature[..32]);
+    }
 
     // A point is its y, with the sign of x in the highest bit. That of x = 0 is 0, and only y = 1 and y = -1 have that x.
     private static bool IsCanonical(ReadOnlySpan<byte> point) =>

@@ -24,7 +24,8 @@ public readonly struct FieldNames(JsonSerializerOptions options)
 
     /// <summary>What a field holds.</summary>
     /// <exception cref="JsonException">Nothing, or something else.</exception>
-    public T Get<T>(Literal.Map map, string name) where T : Literal => As<T>(Find(map, name) ?? throw new JsonException($"'{this[name]}' is missing"), $"a literal {typeof(T).Name} as '{this[name]}'");
+    public T Get<T>(Literal.Map map, string name) where T : Literal =>
+        As<T>(Find(map, name) ?? throw new JsonException($"'{this[name]}' is missing"), $"a literal {typeof(T).Name} as '{this[name]}'");
 
     /// <summary>The text that a field holds.</summary>
     /// <exception cref="JsonException">Nothing, or something else.</exception>
@@ -33,15 +34,23 @@ public readonly struct FieldNames(JsonSerializerOptions options)
     /// <summary>The id that a field holds.</summary>
     /// <exception cref="JsonException">Nothing, or something else.</exception>
     public ContentHash Hash(Literal.Map map, string name) =>
-        ContentHash.TryParse(Text(map, name), out var hash) ? hash : throw new JsonException($"'{this[name]}' is not an id: 44 characters of padded Base64 expected");
+        ContentHash.TryParse(Text(map, name), out var hash)
+            ? hash
+            : throw new JsonException($"'{this[name]}' is not an id: 44 characters of padded Base64 expected");
 
     /// <summary>The whole number, from 0 up, that a field holds.</summary>
     /// <exception cref="JsonException">Nothing, or something else.</exception>
-    public int Whole(Literal.Map map, string name) =>
-        Get<Literal.Number>(map, name).Value is var number and >= 0 and <= int.MaxValue && number == Math.Truncate(number) ? (int)number : throw new JsonException($"'{this[name]}' is no whole number");
+    public int Whole(Literal.Map map, string name)
+    {
+        double number = Get<Literal.Number>(map, name).Value;
+        bool isWhole = number is >= 0 and <= int.MaxValue && number == Math.Truncate(number);
+        return isWhole ? (int)number : throw new JsonException($"'{this[name]}' is no whole number");
+    }
 
     internal static ContentHash HashOf(Literal literal) =>
-        literal is Literal.String text && ContentHash.TryParse(text.Value, out var hash) ? hash : throw new JsonException("an id was expected: 44 characters of padded Base64");
+        literal is Literal.String text && ContentHash.TryParse(text.Value, out var hash)
+            ? hash
+            : throw new JsonException("an id was expected: 44 characters of padded Base64");
 
     internal static T As<T>(Literal literal, string what) where T : Literal => literal as T ?? throw new JsonException($"{what} was expected");
 }

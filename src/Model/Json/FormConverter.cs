@@ -20,7 +20,8 @@ public abstract class FormConverter<T> : JsonConverter<T> where T : class
         FromLiteral(LiteralText.Read(ref reader, isInput: false), new(options));
 
     /// <inheritdoc/>
-    public sealed override void Write(Utf8JsonWriter writer, T value, JsonSerializerOptions options) => LiteralText.Write(writer, ToLiteral(value, new(options)));
+    public sealed override void Write(Utf8JsonWriter writer, T value, JsonSerializerOptions options) =>
+        LiteralText.Write(writer, ToLiteral(value, new(options)));
 }
 
 /// <summary>A list of tuples as a list of plain objects: a serializer makes empty ones of them.</summary>
@@ -35,7 +36,8 @@ public abstract class TuplesConverter<T> : FormConverter<IReadOnlyList<T>>
     protected abstract T FromMap(Literal.Map map, FieldNames names);
 
     /// <inheritdoc/>
-    protected sealed override Literal ToLiteral(IReadOnlyList<T> value, FieldNames names) => new Literal.Array([.. value.Select(tuple => (Literal)ToMap(tuple, names))]);
+    protected sealed override Literal ToLiteral(IReadOnlyList<T> value, FieldNames names) =>
+        new Literal.Array([.. value.Select(tuple => (Literal)ToMap(tuple, names))]);
 
     /// <inheritdoc/>
     protected sealed override IReadOnlyList<T> FromLiteral(Literal literal, FieldNames names)

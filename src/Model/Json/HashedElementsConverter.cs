@@ -10,5 +10,6 @@ public sealed class HashedElementsConverter : TuplesConverter<(ContentHash Hash,
         Literal.Map.Of((names[nameof(tuple.Hash)], tuple.Hash.ToString()), (names[nameof(tuple.Element)], tuple.Element));
 
     /// <inheritdoc/>
-    protected override (ContentHash Hash, Literal Element) FromMap(Literal.Map map, FieldNames names) => (names.Hash(map, "Hash"), names.Get<Literal>(map, "Element"));
+    protected override (ContentHash Hash, Literal Element) FromMap(Literal.Map map, FieldNames names) =>
+        (names.Hash(map, "Hash"), names.Get<Literal>(map, "Element"));
 }

@@ -38,7 +38,10 @@ public ref struct LiteralReader
         TryRead(utf8, Limits.PayloadBytesMax, out literal, out why);
 
     /// <summary>Reads what a person or another program wrote: refuses also a number that a double would change, such as an id of 64 bits.</summary>
-    /// <remarks>What peers sent and what is stored has been such a number for long, and is read by <see cref="TryRead(ReadOnlySpan{byte}, out Literal, out Reject)"/>.</remarks>
+    /// <remarks>
+    /// Numbers that peers sent, and stored ones, are doubles already.
+    /// They are read by <see cref="TryRead(ReadOnlySpan{byte}, out Literal, out Reject)"/>.
+    /// </remarks>
     public static bool TryReadInput(ReadOnlySpan<byte> utf8, out Literal literal, out Reject why) =>
         TryRead(utf8, Limits.PayloadBytesMax, Source.Person, out literal, out why);
 
@@ -156,7 +159,8 @@ public ref struct LiteralReader
         }
         if (_source == Source.Person && !NumberText.Keeps(digits, value))
         {
-            _why = new(RejectCode.OverLimit, $"the number {Reject.Excerpt(Encoding.ASCII.GetString(digits))} would become {new Literal.Number(value)}: write it as text, in quotes");
+            string written = Reject.Excerpt(Encoding.ASCII.GetString(digits));
+            _why = new(RejectCode.OverLimit, $"the number {written} would become {new Literal.Number(value)}: write it as text, in quotes");
             return null;
         }
         return new Literal.Number(value);

@@ -10,7 +10,7 @@ namespace Hhs.Model.Json.Converters;
 internal static class LiteralText
 {
     /// <param name="reader">At the value.</param>
-    /// <param name="isInput">Whether it is to be a payload, and somebody else may have written it; else it is the form of something that we have written.</param>
+    /// <param name="isInput">True for a future payload, which somebody else may have written. False for a form that we have written.</param>
     /// <exception cref="JsonException">The value is no literal, or longer or deeper than allowed.</exception>
     public static Literal Read(ref Utf8JsonReader reader, bool isInput)
     {
@@ -20,7 +20,10 @@ internal static class LiteralText
             throw new JsonException($"a value has at most {Limits.PayloadBytesMax} bytes of JSON text");
         using var document = JsonDocument.ParseValue(ref reader);
         var text = JsonMarshal.GetRawUtf8Value(document.RootElement);
-        return (isInput ? LiteralReader.TryReadInput(text, out var literal, out var why) : LiteralReader.TryRead(text, int.MaxValue, out literal, out why)) ? literal : throw new JsonException(why.Detail);
+        bool isRead = isInput
+            ? LiteralReader.TryReadInput(text, out var literal, out var why)
+            : LiteralReader.TryRead(text, int.MaxValue, out literal, out why);
+        return isRead ? literal! : throw new JsonException(why.Detail);
     }
 
     public static void Write(Utf8JsonWriter writer, Literal literal)
@@ -43,7 +46,8 @@ internal static class LiteralText
                 writer.WriteEndObject();
                 break;
             case Literal.Boolean boolean: writer.WriteBooleanValue(boolean.Value); break;
-            case Literal.Number number: writer.WriteRawValue(JsonText.Write(number), skipInputValidation: true); break;   // the writer's own digits do not always read back
+            // The writer's own digits do not always read back.
+            case Literal.Number number: writer.WriteRawValue(JsonText.Write(number), skipInputValidation: true); break;
             // The writer escapes a plus, which ids have, and nothing else of theirs: whoever searches for one is to find it.
             case Literal.String text when text.Value.Contains('+') && !text.Value.AsSpan().ContainsAnyExcept(Base64):
                 writer.WriteStringValue(JsonEncodedText.Encode(text.Value, JavaScriptEncoder.UnsafeRelaxedJsonEscaping));

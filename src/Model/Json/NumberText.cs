@@ -35,7 +35,9 @@ internal static class NumberText
     {
         int exponent = text.IndexOfAny((byte)'e', (byte)'E');
         var written = exponent < 0 ? text : text[..exponent];
-        int first = written.IndexOfAnyInRange((byte)'1', (byte)'9'), last = written.LastIndexOfAnyInRange((byte)'1', (byte)'9'), point = written.IndexOf((byte)'.');
+        int first = written.IndexOfAnyInRange((byte)'1', (byte)'9');
+        int last = written.LastIndexOfAnyInRange((byte)'1', (byte)'9');
+        int point = written.IndexOf((byte)'.');
         if (first < 0) return true;
         int count = last - first + (point > first && point < last ? 0 : 1);
         if (value == 0 || count > DigitsMax) return false;

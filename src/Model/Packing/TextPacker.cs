@@ -81,7 +81,9 @@ internal sealed class TextPacker(int names = 0)
     {
         if (ContentHash.TryParse(digits, out var hash))
         {
-            int ago = _mentioned.TryGetValue(hash, out int last) ? _mentions - 1 - last : Earlier?.Invoke(hash) is >= 0 and var before ? _mentions + before : -1;
+            int ago = -1;
+            if (_mentioned.TryGetValue(hash, out int last)) ago = _mentions - 1 - last;
+            else if (Earlier?.Invoke(hash) is >= 0 and var before) ago = _mentions + before;
             if (ago >= 0)
             {
                 _text.Add((byte)TextMark.Known);

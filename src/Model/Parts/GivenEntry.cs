@@ -35,7 +35,7 @@ internal sealed record GivenEntry(ContentHash Name, Literal.Map Payload, IReadOn
         (ReplicatedRegister, StateNames.Value) => Writes(range.Items, isRegister: true),
         (ReplicatedRecord, StateNames.Fields) => Writes(range.Items, isRegister: false),
         (ReplicatedSequence, StateNames.Items) => Runs(Inserts(range.Items)),
-        (ReplicatedText, StateNames.Runs) => Runs(range.Items.Select(item => ("text", Part(item, 2) is Literal.String { Value.Length: > 0 } run && run.Value.Length == item.Size ? (Literal)run : throw Wrong(), item.Size))),
+        (ReplicatedText, StateNames.Runs) => Runs(range.Items.Select(item => ("text", (Literal)TextOf(item), item.Size))),
         _ => [],
     };
 
@@ -44,18 +44,30 @@ internal sealed record GivenEntry(ContentHash Name, Literal.Map Payload, IReadOn
     private static GivenEntry Element(ReplicatedSet set, StateItem item)
     {
         var element = HeldRange.ValueOf(item);
-        if (set.Create.ContentType is { } typeId && !(element is Literal.Map create && create.Text("type") == typeId && set.Scope.Types.TryGet(typeId, out var type) && type.CheckCreate(create, set.Scope.Types, set.Scope) is null)) throw Wrong();
+        if (set.Create.ContentType is { } typeId && !IsCreateOf(typeId, element, set.Scope)) throw Wrong();
         var hash = HashIn(item.Key.Span);
         if (set.Create.ContentType is null && !set.NamesOf(element).Contains(hash)) throw Wrong();
         return Plain(hash, Literal.Map.Of(("action", "add"), ("element", element)));
     }
 
+    private static bool IsCreateOf(string typeId, Literal element, ObjectScope container) =>
+        element is Literal.Map create
+        && create.Text("type") == typeId
+        && container.Types.TryGet(typeId, out var type)
+        && type.CheckCreate(create, container.Types, container) is null;
+
+    private static Literal.String TextOf(StateItem item) =>
+        Part(item, 2) is Literal.String { Value.Length: > 0 } run && run.Value.Length == item.Size ? run : throw Wrong();
+
     // Under another hash it would not be found again, or be taken for what is not here.
     private static ContentHash HashOf(Literal element, StateItem item, Spelling spelling) =>
         HashIn(item.Key.Span) is var key && CanonicalJson.Hash(element, spelling) == key ? key : throw Wrong();
 
-    private static GivenEntry Record(StateItem item) =>
-        ContentHash.TryParse(item.Key.Span[Math.Min(8, item.Key.Length)..], out var entry) ? Plain(entry, By(Part(item, 0), LogPayloads.Append(Part(item, 1)))) : throw Wrong();
+    private static GivenEntry Record(StateItem item)
+    {
+        if (!ContentHash.TryParse(item.Key.Span[Math.Min(8, item.Key.Length)..], out var entry)) throw Wrong();
+        return Plain(entry, By(Part(item, 0), LogPayloads.Append(Part(item, 1))));
+    }
 
     // The sum is that of the authors and of those without one, and what the counter began with is in it.
     private static IEnumerable<GivenEntry> Sums(ReplicatedCounter counter, IReadOnlyList<StateItem> items)
@@ -64,7 +76,8 @@ internal sealed record GivenEntry(ContentHash Name, Literal.Map Payload, IReadOn
         int room = items.Count + SumOperationsMax;
         foreach (var item in items.OrderByDescending(item => item.Key.Length))
         {
-            if (HeldRange.ValueOf(item) is not Literal.String { Value.Length: <= SumDigitsMax } text || !BigInteger.TryParse(text.Value, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var sum)) throw Wrong();
+            if (HeldRange.ValueOf(item) is not Literal.String { Value.Length: <= SumDigitsMax } text) throw Wrong();
+            if (!BigInteger.TryParse(text.Value, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var sum)) throw Wrong();
             string author = Encoding.UTF8.GetString(item.Key.Span);
             if (author.Length == 0) sum += rest;
             else rest -= sum;
@@ -105,9 +118,12 @@ internal sealed record GivenEntry(ContentHash Name, Literal.Map Payload, IReadOn
             if (HeldRange.ValueOf(item) is not Literal.Array candidates) throw Wrong();
             foreach (var candidate in candidates.Items)
             {
-                if (candidate is not Literal.Array { Items: [Literal.String name, Literal.String author, ..] and { Length: <= 4 } parts } || !ContentHash.TryParse(name.Value, out var entry)) throw Wrong();
+                if (candidate is not Literal.Array { Items: [Literal.String name, Literal.String author, ..] and { Length: <= 4 } parts }) throw Wrong();
+                if (!ContentHash.TryParse(name.Value, out var entry)) throw Wrong();
                 if (!entries.TryGetValue(entry, out var known)) entries.Add(entry, known = (author, []));
-                known.Written.Add((Encoding.UTF8.GetString(item.Key.Span), parts.Length == 3 ? parts[2] : null, parts.Length == 4 ? ChildIn(parts[2]) : null));
+                var value = parts.Length == 3 ? parts[2] : null;
+                ContentHash? child = parts.Length == 4 ? ChildIn(parts[2]) : null;
+                known.Written.Add((Encoding.UTF8.GetString(item.Key.Span), value, child));
             }
         }
         foreach (var (name, (author, written)) in entries)
@@ -115,10 +131,12 @@ internal sealed record GivenEntry(ContentHash Name, Literal.Map Payload, IReadOn
             string[] fields = [.. written.Select(one => one.Field)];
             bool isRemoval = written[0].Value is null;
             // A nested object is not here, but that the field holds it is.
-            var payload = written is [{ Child: { } child }] && !isRegister ? RecordPayloads.Keep(fields[0], child)
-                : written.Exists(one => one.Child is not null || one.Value is null != isRemoval) ? throw Wrong()
-                : isRegister ? isRemoval ? RegisterPayloads.Clear : RegisterPayloads.Set(written[0].Value!)
-                : isRemoval ? RecordPayloads.Remove(fields) : RecordPayloads.Set([.. written.Select(one => (one.Field, one.Value!))]);
+            Literal.Map payload;
+            if (written is [{ Child: { } child }] && !isRegister) payload = RecordPayloads.Keep(fields[0], child);
+            else if (written.Exists(one => one.Child is not null || (one.Value is null) != isRemoval)) throw Wrong();
+            else if (isRegister) payload = isRemoval ? RegisterPayloads.Clear : RegisterPayloads.Set(written[0].Value!);
+            else if (isRemoval) payload = RecordPayloads.Remove(fields);
+            else payload = RecordPayloads.Set([.. written.Select(one => (one.Field, one.Value!))]);
             yield return new(name, By(author, payload), fields);
         }
     }
@@ -136,9 +154,11 @@ internal sealed record GivenEntry(ContentHash Name, Literal.Map Payload, IReadOn
         }
     }
 
-    private static Literal.Map By(Literal author, Literal.Map payload) => author is Literal.String { Value.Length: > 0 } ? payload.With(SignedPayload.Author, author) : payload;
+    private static Literal.Map By(Literal author, Literal.Map payload) =>
+        author is Literal.String { Value.Length: > 0 } ? payload.With(SignedPayload.Author, author) : payload;
 
-    private static Literal Part(StateItem item, int number) => HeldRange.ValueOf(item) is Literal.Array parts && parts.Items.Length > number ? parts.Items[number] : throw Wrong();
+    private static Literal Part(StateItem item, int number) =>
+        HeldRange.ValueOf(item) is Literal.Array parts && parts.Items.Length > number ? parts.Items[number] : throw Wrong();
 
     private static ContentHash ChildIn(Literal id) => id is Literal.String text && ContentHash.TryParse(text.Value, out var child) ? child : throw Wrong();
 

@@ -40,8 +40,16 @@ internal sealed class HeldPart(IReadOnlyList<HeldRange> ranges, string descripti
     {
         if (FollowsClaimsOnly)
             return new(RejectCode.Declined, "only the state of the object is here, and lists and texts are changed on top of their log: take the whole object");
-        if (!CanFollow(operation)) return new(RejectCode.Declined, "a part does not know what else would count under other capabilities: advance the reference where the whole object is");
-        return obj.Describe(operation, default).All(Has) ? null : new(RejectCode.Declined, $"the operation is about what is not in the part of the object that is here ({description}): take a larger part, or the whole object");
+        if (!CanFollow(operation))
+        {
+            return new(
+                RejectCode.Declined,
+                "a part does not know what else would count under other capabilities: advance the reference where the whole object is");
+        }
+        if (obj.Describe(operation, default).All(Has)) return null;
+        return new(
+            RejectCode.Declined,
+            $"the operation is about what is not in the part of the object that is here ({description}): take a larger part, or the whole object");
     }
 
     /// <summary>Says that a part cannot tell.</summary>
@@ -52,7 +60,8 @@ internal sealed class HeldPart(IReadOnlyList<HeldRange> ranges, string descripti
     }
 
     /// <summary>What is thrown where something is not here.</summary>
-    public NotHeldException Missing(string what) => new($"{what} is not in the part of the object that is here ({description}): take a larger part, or the whole object");
+    public NotHeldException Missing(string what) =>
+        new($"{what} is not in the part of the object that is here ({description}): take a larger part, or the whole object");
 
     private bool Covers(string collection, ReadOnlyMemory<byte> key) => ranges.Any(range => range.Collection == collection && range.Covers(key));
 }

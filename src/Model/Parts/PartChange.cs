@@ -63,19 +63,27 @@ internal sealed class PartChange : IPayloadSource
         return change;
     }
 
-    private static IEnumerable<HeldRange> ContentOf(ReplicatedObject part) => ((HeldPart)part.Scope.Held!).Ranges.Where(range => range.Collection != StateNames.Authority);
+    private static IEnumerable<HeldRange> ContentOf(ReplicatedObject part) =>
+        ((HeldPart)part.Scope.Held!).Ranges.Where(range => range.Collection != StateNames.Authority);
 
     private void Items(ReplicatedObject before, DagVersion at, ReplicatedObject after, HeldRange[] has)
     {
         Dictionary<string, StateItem> old = ItemsOf(before, at), now = ItemsOf(after, after.Scope.Log.FrontierVersion);
         // A counter's sums are one thing: the total has them all.
-        var common = after is ReplicatedCounter ? [] : old.Where(item => !has.Any(range => range.Covers(item.Value.Key)) || (now.TryGetValue(item.Key, out var same) && same.Value.Span.SequenceEqual(item.Value.Value.Span))).ToDictionary();
+        var common = after is ReplicatedCounter ? [] : old.Where(item => !IsHeld(item.Value) || IsUnchanged(item.Key, item.Value)).ToDictionary();
         var shared = Lay(common.Values, _log.Frontier, has[0]);
         Before = VersionOf(Lay(old.Where(item => !common.ContainsKey(item.Key)).Select(item => item.Value), shared, has[0]));
         After = VersionOf(Lay(now.Where(item => !common.ContainsKey(item.Key)).Select(item => item.Value), shared, has[0]));
 
-        Dictionary<string, StateItem> ItemsOf(ReplicatedObject part, DagVersion version) =>
-            (part.StateAt(version).FirstOrDefault(each => each.Name == has[0].Collection)?.Items() ?? []).ToDictionary(item => Convert.ToHexString(item.Key.Span), StringComparer.Ordinal);
+        bool IsHeld(StateItem item) => has.Any(range => range.Covers(item.Key));
+
+        bool IsUnchanged(string key, StateItem item) => now.TryGetValue(key, out var same) && same.Value.Span.SequenceEqual(item.Value.Span);
+
+        Dictionary<string, StateItem> ItemsOf(ReplicatedObject part, DagVersion version)
+        {
+            var items = part.StateAt(version).FirstOrDefault(each => each.Name == has[0].Collection)?.Items() ?? [];
+            return items.ToDictionary(item => Convert.ToHexString(item.Key.Span), StringComparer.Ordinal);
+        }
     }
 
     // Writes of one place stand beside one another, and all above what both have.
@@ -114,7 +122,10 @@ internal sealed class PartChange : IPayloadSource
                 lastNow = change.Beside(record, lastNow, ref spine);
                 continue;
             }
-            for (; next < old.Length && old[next].Entry != record.Entry; next++) if (!nows.Contains(old[next].Entry)) lastOld = change.Beside(old[next], lastOld, ref spine);
+            for (; next < old.Length && old[next].Entry != record.Entry; next++)
+            {
+                if (!nows.Contains(old[next].Entry)) lastOld = change.Beside(old[next], lastOld, ref spine);
+            }
             next++;
             spine = change.Append(record.Entry, PayloadOf(record), [spine]);
         }
@@ -125,7 +136,11 @@ internal sealed class PartChange : IPayloadSource
 
     private static LogRecord[] RecordsOf(ReplicatedLog part, DagVersion at) => [.. part.View(at).Page(part.Scope.Held!.RecordsBefore, int.MaxValue)];
 
-    private static Literal.Map PayloadOf(LogRecord record) => LogPayloads.Append(record.Value) is var payload && record.Author is { } author ? payload.With(SignedPayload.Author, author) : payload;
+    private static Literal.Map PayloadOf(LogRecord record)
+    {
+        var payload = LogPayloads.Append(record.Value);
+        return record.Author is { } author ? payload.With(SignedPayload.Author, author) : payload;
+    }
 
     // A record that one of the two has, and an entry that says nothing in its place for the other.
     private ContentHash Beside(LogRecord record, ContentHash last, ref ContentHash spine)
@@ -147,5 +162,6 @@ internal sealed class PartChange : IPayloadSource
         return name;
     }
 
-    private DagVersion VersionOf(Position position) => _log.TryVersion(position, out var version) ? _log.MinimalCover(version) : throw new UnreachableException("entries of our own");
+    private DagVersion VersionOf(Position position) =>
+        _log.TryVersion(position, out var version) ? _log.MinimalCover(version) : throw new UnreachableException("entries of our own");
 }

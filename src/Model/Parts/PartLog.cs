@@ -70,13 +70,23 @@ internal static class PartLog
     public static ObjectAuthority? AuthorityOf(ReplicatedObject obj) => (obj as GuardedObject)?.Authority ?? (obj as Types.Set.ReplicatedSet)?.Authority;
 
     // Ranges can overlap, and one entry can have written into several.
-    private static HeldRange Together(HeldRange[] ranges) => ranges is [var only] || ranges[0].Items.All(item => item.Key.IsEmpty) ? ranges[0]
-        : ranges[0] with { Items = [.. ranges.SelectMany(range => range.Items).DistinctBy(item => Convert.ToHexString(item.Key.Span)).Order(Comparer<StateItem>.Create((one, other) => StateTree.Compare(one.Key, other.Key)))] };
+    private static HeldRange Together(HeldRange[] ranges)
+    {
+        if (ranges.Length == 1 || ranges[0].Items.All(item => item.Key.IsEmpty)) return ranges[0];
+        var items = ranges.SelectMany(range => range.Items)
+            .DistinctBy(item => Convert.ToHexString(item.Key.Span))
+            .Order(Comparer<StateItem>.Create((one, other) => StateTree.Compare(one.Key, other.Key)));
+        return ranges[0] with { Items = [.. items] };
+    }
 
     private static Position? AdvancedTo(HeldPart held)
     {
         if (held.Ranges.FirstOrDefault(range => range.Collection == StateNames.Authority) is not { Items: [var item] }) return null;
-        return HeldRange.ValueOf(item) is Literal.Array hashes ? Position.Of([.. hashes.Items.ToArray().Select(hash => ContentHash.TryParse((hash as Literal.String)?.Value, out var entry) ? entry
-            : throw new InvalidDataException("the state has an authority that is none"))]) : null;
+        if (HeldRange.ValueOf(item) is not Literal.Array hashes) return null;
+        return Position.Of([.. hashes.Items.ToArray().Select(EntryOf)]);
+
+        static ContentHash EntryOf(Literal hash) => ContentHash.TryParse((hash as Literal.String)?.Value, out var entry)
+            ? entry
+            : throw new InvalidDataException("the state has an authority that is none");
     }
 }

@@ -13,7 +13,9 @@ internal static class RunEdits
         var view = list.View(list.Scope.Log.FrontierVersion);
         Literal[] old = [.. view.Items()], items = [.. now.Items.Select(item => ((Literal.Array)HeldRange.ValueOf(item)).Items[2])];
         var (start, removed, added) = Between(old.Length, items.Length, (i, j) => old[i].Equals(items[j]));
-        return [.. removed > 0 ? SequencePayloads.Delete(view, start, removed) : [], .. items[start..(start + added)].Chunk(SequencePayloads.ItemsMax).Reverse().Select(some => SequencePayloads.Insert(view, start, some))];
+        var deletes = removed > 0 ? SequencePayloads.Delete(view, start, removed) : [];
+        var inserts = items[start..(start + added)].Chunk(SequencePayloads.ItemsMax).Reverse().Select(some => SequencePayloads.Insert(view, start, some));
+        return [.. deletes, .. inserts];
     }
 
     /// <summary>Operations on the text as it is.</summary>
@@ -33,8 +35,10 @@ internal static class RunEdits
         var (start, removed, added) = Between(old.Length, now.Length, (i, j) => old[i] == now[j]);
         if (start > 0 && char.IsHighSurrogate(now.Length > start - 1 ? now[start - 1] : old[start - 1]))
             (start, removed, added) = (start - 1, removed + 1, added + 1);
-        bool endsWithin = (start + removed < old.Length && char.IsLowSurrogate(old[start + removed])) || (start + added < now.Length && char.IsLowSurrogate(now[start + added]));
+        bool endsWithin = IsWithinPair(old, start + removed) || IsWithinPair(now, start + added);
         return endsWithin ? (start, removed + 1, added + 1) : (start, removed, added);
+
+        static bool IsWithinPair(string text, int at) => at < text.Length && char.IsLowSurrogate(text[at]);
     }
 
     // What is left between what two rows have in common at their beginnings and at their ends.

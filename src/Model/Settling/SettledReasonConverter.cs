@@ -31,7 +31,8 @@ public sealed class SettledReasonConverter : FormConverter<SettledReason>
             "conditionFails" => new SettledReason.ConditionFails(names.Whole(map, "Index"), names.Get<Literal>(map, "Seen")),
             "dismissed" => new SettledReason.Dismissed(names.Hash(map, "By")),
             "inapplicable" => new SettledReason.Inapplicable(names.Whole(map, "Index"), new(
-                Enum.TryParse<RejectCode>(names.Text(map, "Code"), out var code) ? code : throw new JsonException("the code of the reason is not known here"), names.Text(map, "Detail"))),
+                Enum.TryParse<RejectCode>(names.Text(map, "Code"), out var code) ? code : throw new JsonException("the code of the reason is not known here"),
+                names.Text(map, "Detail"))),
             "memberVoid" => new SettledReason.MemberVoid(names.Hash(map, "Member")),
             "notAllowed" => new SettledReason.NotAllowed(names.Text(map, "Capability")),
             "resolved" => new SettledReason.Resolved(),

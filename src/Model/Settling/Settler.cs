@@ -83,7 +83,12 @@ public sealed class Settler<TState>(DagLog log, ISettlingRules<TState> rules) wh
         var added = log.EntriesBetween(known.Version, version);
         bool isMoved = known.Last is { } end && difference.Between(end.Authority, version);
         var newSeals = added.Where(rules.IsSeal).ToList();
-        var kept = newSeals.Count > 0 ? LastSealBelow(known.Last, newSeals) : isMoved ? known.Last!.Seal : LastUnmoved(known.Last, added);
+        var kept = (newSeals.Count, isMoved) switch
+        {
+            (> 0, _) => LastSealBelow(known.Last, newSeals),
+            (_, true) => known.Last!.Seal,
+            _ => LastUnmoved(known.Last, added),
+        };
         var old = After(known.Last, kept);
         var order = newSeals.Count > 0 ? InParts(kept, old.Select(node => node.Entry).Where(rules.IsSeal).Concat(newSeals), version)
             : [.. SettledOrder.Sort(log, [.. old.Select(node => node.Entry), .. added], rules.RankOf).Select(entry => (entry, version))];

@@ -16,7 +16,10 @@ internal static class StateAnswer
     /// <param name="state">Its state at the version.</param>
     /// <param name="collection">The collection's name.</param>
     /// <param name="range">The items that are asked for.</param>
-    /// <param name="bytesMax">The answer ends with the leaf that takes it beyond this length. Long values that come after it in that leaf are left out, but for the first of all.</param>
+    /// <param name="bytesMax">
+    /// The answer ends with the leaf that takes it beyond this length. Later long values of that leaf are left out.
+    /// The first long value of all is always sent.
+    /// </param>
     /// <param name="to">Where it is written.</param>
     public static void Write(ReplicatedObject of, ObjectState state, string collection, StateRange range, int bytesMax, JsonBuffer to)
     {
@@ -39,7 +42,8 @@ internal static class StateAnswer
                 length += item.Length;
             }
         }
-        RangeProof.Write(tree, first, end - 1, item => values.TryGetValue(item.Held, out var value) ? (ReadOnlyMemory<byte>?)value : null, to);   // a plain null would be an empty value
+        // A plain null would be an empty value.
+        RangeProof.Write(tree, first, end - 1, item => values.TryGetValue(item.Held, out var value) ? (ReadOnlyMemory<byte>?)value : null, to);
     }
 
     /// <summary>Writes the proof of a collection's root, or that there is none.</summary>
@@ -57,7 +61,13 @@ internal static class StateAnswer
     /// <param name="bytes">The answer.</param>
     /// <param name="range">What is proven; without items where the collection holds nothing.</param>
     /// <param name="why">The reason, if it is false.</param>
-    public static bool TryRead(StateHead head, string collection, bool isKeyed, ReadOnlyMemory<byte> bytes, [NotNullWhen(true)] out ProvenRange? range, out Reject why)
+    public static bool TryRead(
+        StateHead head,
+        string collection,
+        bool isKeyed,
+        ReadOnlyMemory<byte> bytes,
+        [NotNullWhen(true)] out ProvenRange? range,
+        out Reject why)
     {
         range = null;
         if (!RangeProof.TryTake(ref bytes, out var names, out why) || !names.TryVerify(head.Collections, head.Object, isKeyed: true, out var named, out why))

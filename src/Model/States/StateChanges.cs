@@ -99,7 +99,13 @@ internal static class StateChanges
     /// <summary>Whether changes can be asked for in such a range: others are of different items each time.</summary>
     public static bool IsFor(StateRange range) => range is StateRange.Keys or StateRange.Places(0, int.MaxValue);
 
-    private static bool TryTouched(ReplicatedObject of, ObjectState state, string collection, DagVersion since, out IEnumerable<ReadOnlyMemory<byte>> keys, out Func<ReadOnlyMemory<byte>, StateItem?> find)
+    private static bool TryTouched(
+        ReplicatedObject of,
+        ObjectState state,
+        string collection,
+        DagVersion since,
+        out IEnumerable<ReadOnlyMemory<byte>> keys,
+        out Func<ReadOnlyMemory<byte>, StateItem?> find)
     {
         (keys, find) = ([], static _ => null);
         var changed = of.StateSince(since, state.Version);
@@ -130,7 +136,8 @@ internal static class StateChanges
 
     private static bool IsBefore(StateRange range, ReadOnlyMemory<byte> key) => range is StateRange.Keys(var from, _) && StateTree.Compare(key, from) < 0;
 
-    private static bool IsIn(StateRange range, ReadOnlyMemory<byte> key) => !IsBefore(range, key) && (range is not StateRange.Keys(_, var upTo) || StateTree.Compare(key, upTo) <= 0);
+    private static bool IsIn(StateRange range, ReadOnlyMemory<byte> key) =>
+        !IsBefore(range, key) && (range is not StateRange.Keys(_, var upTo) || StateTree.Compare(key, upTo) <= 0);
 
     private const int EntriesMax = 1 << 17;
     private const int KeyBytesMin = 8;

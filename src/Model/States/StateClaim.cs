@@ -37,7 +37,8 @@ public sealed class StateClaim
         claim = null;
         why = new(RejectCode.Malformed, "a claim has a field missing, unknown or out of bounds");
         if (literal is not Literal.Map { Count: 4 } map || map["state"] is not { } state) return false;
-        if (!CapabilityType.Ours.TryReadKey(map.Text(KeyField) ?? "", map.Text(SignedPayload.Author) ?? "") || !PublicKey.TryDecodeBase64(map.Text(KeyField)!, out var author, out _)) return false;
+        if (!CapabilityType.Ours.TryReadKey(map.Text(KeyField) ?? "", map.Text(SignedPayload.Author) ?? "")) return false;
+        if (!PublicKey.TryDecodeBase64(map.Text(KeyField)!, out var author, out _)) return false;
         Span<byte> signature = stackalloc byte[BoundSignature.SignatureBytes];
         if (!BoundSignature.TryReadSignature(map, signature) || !StateHead.TryRead(state, out var head, out why)) return false;
         if (!author.TryVerify(MessageOf(head), signature, out why)) return false;

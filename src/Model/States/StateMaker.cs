@@ -51,7 +51,8 @@ internal sealed class StateMaker
         {
             string name = collection.Name;
             Dictionary<ContentHash, ReadOnlyMemory<byte>> longOnes = [];
-            var tree = _before?.Trees.GetValueOrDefault(name) ?? (_before is null || collection.TouchedSince is null ? null : empty);
+            var tree = _before?.Trees.GetValueOrDefault(name);
+            if (_before is not null && collection.TouchedSince is not null) tree ??= empty;
             if (tree is not null && _before!.Sources.TryGetValue(name, out object? source) && ReferenceEquals(source, collection.Source))
             {
                 if (!collection.IsKeyed) longOnes = _before.Rows[name];
@@ -93,7 +94,8 @@ internal sealed class StateMaker
             yield return null;
         }
         if (since is null && _before is not null) named.UnionWith(_before.Trees.Keys);
-        var names = (_before?.Names ?? empty).With([.. named.Where(name => _before?.Trees.GetValueOrDefault(name) != trees.GetValueOrDefault(name)).Select(name => ItemOf(name, trees.GetValueOrDefault(name)))]);
+        var changed = named.Where(name => _before?.Trees.GetValueOrDefault(name) != trees.GetValueOrDefault(name));
+        var names = (_before?.Names ?? empty).With([.. changed.Select(name => ItemOf(name, trees.GetValueOrDefault(name)))]);
         int entries = (int)HistoryClock.Differences(HistoryClock.Empty, _at.Clock).Sum(part => (long)part.Right);
         State = new(new(_of.Id, _of.TypeId, _of.Scope.Log.PositionOf(_at), entries, names.Root), _at, names) { Trees = trees, Rows = rows, Sources = sources };
     }

@@ -55,8 +55,9 @@ internal sealed class AdvanceJudge(ObjectAuthority authority, ICapabilities caps
     private IEnumerable<int> Beside(int advance, Func<int, bool>? passes)
     {
         var imported = ImportedBy(advance);
-        return _scope.ConcurrentCover(from, _scope.Log.VersionOf(advance), authority.AdvanceFilter, other => !IsAbove(other, imported) || passes?.Invoke(other) != false)
-            .Where(other => IsAbove(other, imported));
+        return _scope.ConcurrentCover(from, _scope.Log.VersionOf(advance), authority.AdvanceFilter, Counts).Where(other => IsAbove(other, imported));
+
+        bool Counts(int other) => !IsAbove(other, imported) || passes?.Invoke(other) != false;
     }
 
     private bool IsSureToBeLive(int advance) =>

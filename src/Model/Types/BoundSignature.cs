@@ -36,7 +36,8 @@ public static class BoundSignature
     }
 
     /// <summary>The bytes that are signed.</summary>
-    public static byte[] MessageOf(Literal.Map payload, ObjectScope scope, string typeId, Position prevEntryHashes) => CanonicalJson.Write(Literal.Map.Of(   // in the order of their keys, which saves sorting
+    public static byte[] MessageOf(Literal.Map payload, ObjectScope scope, string typeId, Position prevEntryHashes) => CanonicalJson.Write(Literal.Map.Of(
+        // In the order of their keys, which saves sorting.
         ("object", scope.Id.ToString()),
         ("payload", payload.Without(SignedPayload.Signature)),
         ("prevEntryHashes", prevEntryHashes.ToLiteral()),

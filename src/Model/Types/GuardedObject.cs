@@ -38,7 +38,10 @@ public abstract class GuardedObject : ReplicatedObject
         if (map.TryGet(Nonce, out var nonce) && nonce is not Literal.String { Value.Length: <= NonceUnitsMax })
             return Invalid("a nonce is a text of at most 64 units");
         if (Authority is null)
-            return map.Has(SignedPayload.Author) || map.Has(SignedPayload.Signature) ? Invalid("the object takes no authored operations") : CheckOperation(Bare(map), at);
+        {
+            bool isAuthored = map.Has(SignedPayload.Author) || map.Has(SignedPayload.Signature);
+            return isAuthored ? Invalid("the object takes no authored operations") : CheckOperation(Bare(map), at);
+        }
         if (Authority.CheckReadable(at) is { } unreadable) return unreadable;
         if (action == ObjectAuthority.RefAdvance) return Authority.CheckRefAdvance(map, at);
         if (!map.Has(SignedPayload.Author) || !map.Has(SignedPayload.Signature)) return Invalid("the operation needs an author and a signature");
@@ -49,7 +52,8 @@ public abstract class GuardedObject : ReplicatedObject
         return authority == Verdict.Valid ? verdict : authority;
     }
 
-    internal sealed override Reject? WhyNotAllowed(Literal.Map payload, DagVersion at) => Authority?.WhyNotAllowed(payload, at) ?? base.WhyNotAllowed(payload, at);
+    internal sealed override Reject? WhyNotAllowed(Literal.Map payload, DagVersion at) =>
+        Authority?.WhyNotAllowed(payload, at) ?? base.WhyNotAllowed(payload, at);
 
     internal override IEnumerable<int> StandsOn(Literal.Map payload, DagVersion at) => (Authority?.Advances(at) ?? []).Concat(base.StandsOn(payload, at));
 
@@ -77,8 +81,9 @@ public abstract class GuardedObject : ReplicatedObject
 
     /// <summary>Which entries count in views from a version, as a predicate for covers; null where all do.</summary>
     /// <remarks>
-    /// The create entry counts always; what is nested counts while it counts for the container too, and what <see cref="ObjectScope.IsLive"/> leaves out never does. Make one a view: it
-    /// remembers its answers. Throws <see cref="MissingDependencyException"/> when an authority is not here.
+    /// The create entry always counts. A nested entry counts while it counts for the container too.
+    /// Entries that <see cref="ObjectScope.IsLive"/> leaves out never count. Make one predicate for each view: it remembers its answers.
+    /// Throws <see cref="MissingDependencyException"/> when an authority is not here.
     /// </remarks>
     public Func<int, bool>? Counts(DagVersion from) => Scope.Counting(Authority, from);
 
@@ -95,7 +100,7 @@ public abstract class GuardedObject : ReplicatedObject
     private protected IEnumerable<StateCollection> WithAuthority(IEnumerable<StateCollection> collections, DagVersion at) =>
         Authority is null ? collections : collections.Prepend(AuthorityCollection.Of(Authority, at));
 
-    /// <summary>The collections of the type's own, and of what is nested: see <see cref="ReplicatedObject.StateAt"/>, which has the authority as well.</summary>
+    /// <summary>The collections of the type's own, and of nested objects. <see cref="ReplicatedObject.StateAt"/> has the authority as well.</summary>
     internal virtual IEnumerable<StateCollection> CollectionsAt(DagVersion at) => [];
 
     internal sealed override Verdict? CheckReadable(DagVersion at) => Authority?.CheckReadable(at) ?? Scope.Container?.CheckReadable(at);

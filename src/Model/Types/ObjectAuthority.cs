@@ -172,17 +172,20 @@ public sealed partial class ObjectAuthority
     }
 
     /// <summary>The signature that <see cref="Check"/> will check; null where its key is not known yet.</summary>
-    internal SignatureClaim? SignatureOf(Literal.Map payload, Position prevEntryHashes) =>
-        Find(out var caps) is not null || payload.Text(SignedPayload.Author) is not { } author || !caps.TryGetKey(author, out var key) ? null
-        : _isBound ? new(payload, key, new(_owner.Scope, _owner.TypeId, prevEntryHashes))
-        : OriginalSignature.ClaimOf(payload, key, _owner.Scope, prevEntryHashes);
+    internal SignatureClaim? SignatureOf(Literal.Map payload, Position prevEntryHashes)
+    {
+        if (Find(out var caps) is not null) return null;
+        if (payload.Text(SignedPayload.Author) is not { } author || !caps.TryGetKey(author, out var key)) return null;
+        if (_isBound) return new(payload, key, new(_owner.Scope, _owner.TypeId, prevEntryHashes));
+        return OriginalSignature.ClaimOf(payload, key, _owner.Scope, prevEntryHashes);
+    }
 
     private Verdict? CheckSignature(ICapabilities caps, Literal.Map payload, DagVersion at, bool isOpen, out string author)
     {
         author = payload.Text(SignedPayload.Author) ?? "";
         if (!KeyId.TryParse(author, out _)) return Invalid("the author is not a key id");
-        // An identity is never removed, so a key that is not known can only become known. Where a capability is needed that comes too late: it is granted only to
-        // who is enrolled, and the version that counts is here.
+        // An identity is never removed, so a key that is not known can only become known. That comes too late where a capability is needed:
+        // only enrolled keys are granted one, and the version that counts is here.
         if (!caps.TryGetKey(author, out var key))
             return isOpen ? new Verdict.Waiting(Dependency.OnObject(caps.Scope.Id)) : Invalid($"author '{author}' is not an identity");
         Reject why = default;
@@ -220,7 +223,8 @@ public sealed partial class ObjectAuthority
         Dependency? missing = null;
         foreach (int entry in Advances(at)) missing ??= Add(entry);
         foreach (int entry in _owner.Scope.ConcurrentCover(from, at, AdvanceFilter, _owner.Scope.IsLive)) missing ??= Add(entry);
-        version = missing is not null ? DagVersion.Empty : tips.Count == 0 ? caps.Scope.Log.VersionOf(0) : caps.Scope.Log.VersionOf([.. tips]);
+        if (missing is not null) version = DagVersion.Empty;
+        else version = tips.Count == 0 ? caps.Scope.Log.VersionOf(0) : caps.Scope.Log.VersionOf([.. tips]);
         if (_owner.Scope.Rules.JudgesRefAdvances) version = caps.Scope.Log.MinimalCover(version);
         return missing;
 

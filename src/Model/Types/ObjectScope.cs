@@ -104,9 +104,12 @@ public sealed class ObjectScope
     /// <summary>Which entries count for an object of this scope in views from a version, as a predicate for covers; null where all do.</summary>
     internal Func<int, bool>? Counting(ObjectAuthority? authority, DagVersion from)
     {
-        var outer = Container is not null ? Container.Counts(from) : Outside is not null ? Outside.Counts(from) : IsLive;
+        Func<int, bool>? outer;
+        if (Container is not null) outer = Container.Counts(from);
+        else outer = Outside is not null ? Outside.Counts(from) : IsLive;
         var own = authority?.Counts(from);
-        return own is null ? outer : outer is null ? own : entry => outer(entry) && own(entry);
+        if (own is null || outer is null) return own ?? outer;
+        return entry => outer(entry) && own(entry);
     }
 
     /// <summary>The lower bound of change between two versions for an object of this scope: of the log, and of the authorities over it.</summary>

@@ -31,14 +31,21 @@ public abstract class ReplicatedObject(ObjectScope scope)
     public abstract Verdict Check(Literal payload, DagVersion at);
 
     /// <summary>Whether a valid operation decides what counts of what others wrote concurrently: it is to stand on all that is known.</summary>
-    internal virtual bool DecidesAboutOthers(Literal.Map payload) => payload.Text("action") == ObjectAuthority.RefAdvance || (Within(payload, out var operation) is { } child && child.DecidesAboutOthers(operation));
+    internal virtual bool DecidesAboutOthers(Literal.Map payload)
+    {
+        if (payload.Text("action") == ObjectAuthority.RefAdvance) return true;
+        return Within(payload, out var operation) is { } child && child.DecidesAboutOthers(operation);
+    }
 
     /// <summary>Why the author of an operation that is valid at one version has no right to it at another; null where he has.</summary>
     /// <exception cref="MissingDependencyException">An observed object is not here.</exception>
     internal virtual Reject? WhyNotAllowed(Literal.Map payload, DagVersion at) => Within(payload, out var operation)?.WhyNotAllowed(operation, at);
 
     /// <summary>The entries that an operation at a version has to stand on, beside those that it names.</summary>
-    /// <remarks>They are what it overrides, and what its author's right rests on. For a version with more tips than an entry may name: what is left out counts as unseen.</remarks>
+    /// <remarks>
+    /// These are the entries that it overrides, and those that its author's right rests on.
+    /// They matter where a version has more tips than an entry may name: tips that are left out count as unseen.
+    /// </remarks>
     internal virtual IEnumerable<int> StandsOn(Literal.Map payload, DagVersion at) => Within(payload, out var operation)?.StandsOn(operation, at) ?? [];
 
     /// <summary>What can be written at a version before an operation without a difference to what both come to, so that it joins tips for it.</summary>
@@ -93,7 +100,8 @@ public abstract class ReplicatedObject(ObjectScope scope)
     /// <exception cref="MissingDependencyException">An observed object is not here.</exception>
     internal virtual IEnumerable<StateCollection> StateAt(DagVersion at) => [];
 
-    /// <summary>Those of the collections that may differ from an earlier version's; one that is not there any more is named, and holds nothing. Null where the type does not say.</summary>
+    /// <summary>The collections that may differ from an earlier version's; null where the type does not say.</summary>
+    /// <remarks>A collection that is gone is named, and holds nothing.</remarks>
     /// <remarks>A type that holds many nested objects leaves out those that nobody touched: to look into each costs more than what has changed.</remarks>
     internal virtual IEnumerable<StateCollection>? StateSince(DagVersion before, DagVersion at) => null;
 
@@ -135,7 +143,9 @@ public abstract class ReplicatedObject(ObjectScope scope)
     {
         if (condition.Count != 1) return null;
         var (kind, argument) = condition.Entries[0];
-        return ConditionOf(kind, argument, at)?.Under(CheckReadable, operation => References.Count > 0 && operation.Text("action") == ObjectAuthority.RefAdvance);
+        return ConditionOf(kind, argument, at)?.Under(CheckReadable, IsAdvance);
+
+        bool IsAdvance(Literal.Map operation) => References.Count > 0 && operation.Text("action") == ObjectAuthority.RefAdvance;
     }
 
     /// <summary>The type's condition of a kind; null if there is none, or the argument is not one for it. A type without conditions refuses all.</summary>

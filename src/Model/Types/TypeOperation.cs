@@ -47,14 +47,25 @@ public sealed class TypeOperation
     internal bool IsOnPlaces { get; private init; }
 
     /// <summary>Whether these are arguments for it.</summary>
-    public bool Fits(Literal[] arguments) => (arguments.Length == _kinds.Length || (_takesSeveral && arguments.Length > _kinds.Length))
-        && _kinds.Zip(arguments, (kind, given) => kind == "VALUE" || (kind is "FIELD" or "TEXT" ? given is Literal.String : TryWhole(given, out _)))
-            .All(fits => fits);
+    public bool Fits(Literal[] arguments)
+    {
+        bool isCountRight = arguments.Length == _kinds.Length || (_takesSeveral && arguments.Length > _kinds.Length);
+        return isCountRight && _kinds.Zip(arguments, IsOfKind).All(fits => fits);
+
+        static bool IsOfKind(string kind, Literal given) => kind switch
+        {
+            "VALUE" => true,
+            "FIELD" or "TEXT" => given is Literal.String,
+            _ => TryWhole(given, out _),
+        };
+    }
 
     /// <summary>The payloads that it comes to; with the object and a version, for one on places.</summary>
     /// <exception cref="ArgumentException">It does not take these arguments, or there is no such place.</exception>
     internal IEnumerable<Literal.Map> Make(Literal[] arguments, ReplicatedObject? on = null, DagVersion? at = null) =>
-        Fits(arguments) ? _make(arguments, on, at) : throw new ArgumentException($"'{Word}' takes {(Takes.Length == 0 ? "nothing" : Takes)}");
+        Fits(arguments)
+            ? _make(arguments, on, at)
+            : throw new ArgumentException($"'{Word}' takes {(Takes.Length == 0 ? "nothing" : Takes)}");
 
     /// <summary>The number that an argument says.</summary>
     /// <exception cref="ArgumentException">It is no whole number.</exception>

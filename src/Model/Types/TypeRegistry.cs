@@ -35,9 +35,11 @@ public sealed partial class TypeRegistry
     /// <summary>Rule set that a new object follows.</summary>
     /// <param name="create">Its create payload.</param>
     /// <param name="chosen">What it is to follow if it is of one of the original's types; null for <see cref="OriginalRules"/>.</param>
-    internal RuleSet RulesOf(Literal.Map create, RuleSet? chosen = null) => RuleSet.IsOfOriginal(create.Text("type") ?? "") ? chosen ?? OriginalRules : RuleSet.Ours;
+    internal RuleSet RulesOf(Literal.Map create, RuleSet? chosen = null) =>
+        RuleSet.IsOfOriginal(create.Text("type") ?? "") ? chosen ?? OriginalRules : RuleSet.Ours;
 
-    /// <summary>The same where objects are here already: a program finds its own by equal options, also one that an earlier version spelled otherwise.</summary>
+    /// <summary>The same where objects are here already.</summary>
+    /// <remarks>A program finds its own object by equal options, also one that an earlier version spelled otherwise.</remarks>
     internal RuleSet RulesOf(Literal.Map create, RuleSet? chosen, Func<ContentHash, bool> isHere)
     {
         var rules = RulesOf(create, chosen);
@@ -72,7 +74,11 @@ public sealed partial class TypeRegistry
 
     /// <summary>The descriptions of all types, in the order of their names.</summary>
     public IReadOnlyList<TypeDescription> Descriptions =>
-        field ??= [.. _types.Values.Select(type => type.Description).OfType<TypeDescription>().DistinctBy(type => type.Name).OrderBy(type => type.Name, StringComparer.Ordinal)];
+        field ??= [.. _types.Values
+            .Select(type => type.Description)
+            .OfType<TypeDescription>()
+            .DistinctBy(type => type.Name)
+            .OrderBy(type => type.Name, StringComparer.Ordinal)];
 
     /// <summary>The descriptions of the types whose objects can be in others.</summary>
     public IReadOnlyList<TypeDescription> Nestable =>

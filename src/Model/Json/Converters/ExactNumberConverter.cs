@@ -8,14 +8,18 @@ using System.Text.Json.Serialization;
 namespace Hhs.Model.Json.Converters;
 
 /// <summary>A whole number of any size as a JSON number with all its digits. Readers that hold numbers as doubles, as browsers do, round beyond 2^53.</summary>
-/// <remarks>Our own types use it. Whoever serializes a <see cref="BigInteger"/> alone adds it to the options: System.Text.Json makes an object of its properties.</remarks>
+/// <remarks>
+/// Our own types use it. Add it to your options to serialize a <see cref="BigInteger"/> alone.
+/// Without it, System.Text.Json makes an object of the number's properties.
+/// </remarks>
 public sealed class ExactNumberConverter : JsonConverter<BigInteger>
 {
     /// <inheritdoc/>
     public override BigInteger Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) => ReadNumber(ref reader);
 
     /// <inheritdoc/>
-    public override void Write(Utf8JsonWriter writer, BigInteger value, JsonSerializerOptions options) => writer.WriteRawValue(value.ToString(CultureInfo.InvariantCulture));
+    public override void Write(Utf8JsonWriter writer, BigInteger value, JsonSerializerOptions options) =>
+        writer.WriteRawValue(value.ToString(CultureInfo.InvariantCulture));
 
     internal static BigInteger ReadNumber(ref Utf8JsonReader reader)
     {

@@ -57,7 +57,10 @@ internal sealed class NodeCutter
         byte[] bytes = _level == 0 ? _bytes.Written.ToArray() : [];
         // A leaf has its last key itself: that of the item may be a part of something large, which would be kept for it.
         var lastKey = _level == 0 && Count > 0 ? bytes.AsMemory(_lastKeyAt, _lastKey.Length) : _lastKey;
-        var node = new TreeNode(ContentHash.Of(_bytes.Written), lastKey, checked((int)_size), Count, isEnded, bytes) { Kept = _kept.Length == 0 ? default(ReadOnlyMemory<byte>) : _kept.Written.ToArray() };
+        var node = new TreeNode(ContentHash.Of(_bytes.Written), lastKey, checked((int)_size), Count, isEnded, bytes)
+        {
+            Kept = _kept.Length == 0 ? default(ReadOnlyMemory<byte>) : _kept.Written.ToArray(),
+        };
         _kept.Clear();
         (Count, _size) = (0, 0);
         return node;

@@ -17,7 +17,9 @@ internal readonly struct ProofItem
 
     public static void Write(in TreeItem item, ReadOnlyMemory<byte>? value, JsonBuffer to)
     {
-        bool isNamedByValue = value is { } named && item.Key.Length == ContentHash.SizeBytes && SHA256.HashData(named.Span).AsSpan().SequenceEqual(item.Key.Span);
+        bool isNamedByValue = value is { } named
+            && item.Key.Length == ContentHash.SizeBytes
+            && SHA256.HashData(named.Span).AsSpan().SequenceEqual(item.Key.Span);
         Varint.Write(isNamedByValue ? 0 : item.Key.Length + 1, to);
         if (!isNamedByValue) to.Add(item.Key.Span);
         Varint.Write(item.Size, to);
@@ -45,7 +47,8 @@ internal readonly struct ProofItem
         var value = from[..held];
         from = from[held..];
         if (keyCode == 0) key = SHA256.HashData(value.Span);
-        item = new(isWhole ? TreeItem.Of(new(key, value, size)) : TreeItem.OfDigest(key, size, length, value), isWhole ? (ReadOnlyMemory<byte>?)value : null);
+        if (isWhole) item = new(TreeItem.Of(new(key, value, size)), value);
+        else item = new(TreeItem.OfDigest(key, size, length, value), null);
         return true;
     }
 

@@ -114,7 +114,9 @@ internal sealed class RangeProof
         ReadOnlyMemory<byte>? keyBefore = neighbour?.Before[^1].LastKey;
         // A claim can be of a tree that nobody would build.
         if (isKeyed && !IsAscending(keyBefore)) return false;
-        range = new([.. _items.Select(item => new ProvenItem(item.Item.Key, item.Item.Size, item.Value))], (int)before, (int)(before + size), keyBefore, _levels.All(level => level.After.Length == 0));
+        bool reachesEnd = _levels.All(level => level.After.Length == 0);
+        var items = _items.Select(item => new ProvenItem(item.Item.Key, item.Item.Size, item.Value));
+        range = new([.. items], (int)before, (int)(before + size), keyBefore, reachesEnd);
         why = default;
         return true;
     }
@@ -210,9 +212,12 @@ internal sealed class ProvenRange
     public bool IsAtEnd { get; }
 
     /// <summary>Whether every item with a key from one up to another is among them: what is not, is not there.</summary>
-    public bool Covers(ReadOnlyMemory<byte> from, ReadOnlyMemory<byte> upTo) =>
-        (KeyBefore is not { } before || StateTree.Compare(before, from) < 0)
-        && (IsAtEnd || (Items.Count > 0 && StateTree.Compare(Items[^1].Key, upTo) >= 0));
+    public bool Covers(ReadOnlyMemory<byte> from, ReadOnlyMemory<byte> upTo)
+    {
+        if (KeyBefore is { } before && StateTree.Compare(before, from) >= 0) return false;
+        if (IsAtEnd) return true;
+        return Items.Count > 0 && StateTree.Compare(Items[^1].Key, upTo) >= 0;
+    }
 }
 
 /// <summary>An item that is proven to be there.</summary>

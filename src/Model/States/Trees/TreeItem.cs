@@ -9,7 +9,8 @@ namespace Hhs.Model.States;
 /// <remarks>Source: docs/protocol/states.md#the-tree.</remarks>
 internal readonly struct TreeItem
 {
-    private TreeItem(ReadOnlyMemory<byte> key, int size, int length, ReadOnlyMemory<byte> held, ReadOnlyMemory<byte> value = default) => (Key, Size, Length, Held, Value) = (key, size, length, held, value);
+    private TreeItem(ReadOnlyMemory<byte> key, int size, int length, ReadOnlyMemory<byte> held, ReadOnlyMemory<byte> value = default) =>
+        (Key, Size, Length, Held, Value) = (key, size, length, held, value);
 
     public ReadOnlyMemory<byte> Key { get; }
 
@@ -30,7 +31,9 @@ internal readonly struct TreeItem
     public bool IsKept => Length is > ShortMax and <= KeptBytes;
 
     public static TreeItem Of(in StateItem item) =>
-        item.Value.Length <= ShortMax ? new(item.Key, item.Size, item.Value.Length, item.Value) : new(item.Key, item.Size, item.Value.Length, SHA256.HashData(item.Value.Span), item.Value);
+        item.Value.Length <= ShortMax
+            ? new(item.Key, item.Size, item.Value.Length, item.Value)
+            : new(item.Key, item.Size, item.Value.Length, SHA256.HashData(item.Value.Span), item.Value);
 
     /// <summary>The same with its value, taken from the front of what is kept.</summary>
     public TreeItem With(ref ReadOnlyMemory<byte> kept)

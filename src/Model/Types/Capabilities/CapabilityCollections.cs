@@ -41,7 +41,8 @@ internal static class CapabilityCollections
         StateItem? Identity(ReadOnlyMemory<byte> key)
         {
             string id = Encoding.UTF8.GetString(key.Span);
-            return !caps.IsCreator(id) && view.IsIdentity(id) && caps.TryGetKey(id, out var known) ? new(key, CanonicalJson.Write(known.ToBase64())) : null;
+            if (caps.IsCreator(id) || !view.IsIdentity(id)) return null;
+            return caps.TryGetKey(id, out var known) ? new(key, CanonicalJson.Write(known.ToBase64())) : null;
         }
 
         StateItem? Capability(ReadOnlyMemory<byte> key)

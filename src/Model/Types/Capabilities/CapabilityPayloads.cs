@@ -19,13 +19,14 @@ public static class CapabilityPayloads
         IReadOnlyDictionary<string, string[]> initialCaps, string? enrollCapability = null)
     {
         foreach (string capName in initialCaps.Keys) RequireFree(capName);
+        var caps = initialCaps.Select(cap => KeyValuePair.Create(cap.Key, (Literal)Literal.Map.Of(("managedBy", Texts(cap.Value)))));
         var payload = Literal.Map.Of(
             ("action", "create"),
             ("type", type.TypeId),
             ("seed", seed),
             ("creators", Texts(creators.Select(key => key.KeyId.ToString()))),
             ("creatorKeys", Texts(creators.Select(key => key.ToBase64()))),
-            ("initialCaps", Literal.Map.FromPairs([.. initialCaps.Select(cap => KeyValuePair.Create(cap.Key, (Literal)Literal.Map.Of(("managedBy", Texts(cap.Value)))))])));
+            ("initialCaps", Literal.Map.FromPairs([.. caps])));
         if (!type.IsOurs) payload = payload.With("hashAlgorithm", "sha256");
         return enrollCapability is null ? payload : payload.With("enrollCapability", enrollCapability);
     }
@@ -68,8 +69,8 @@ public static class CapabilityPayloads
     // Peers may define it, since the original lets them: its holders manage nothing, which is not what its name says.
     private static void RequireFree(string capName)
     {
-        if (capName == CapabilityType.CreatorManager)
-            throw new ArgumentException($"'{capName}' is reserved: as a manager it stands for the creators, so no capability can be called so", nameof(capName));
+        if (capName != CapabilityType.CreatorManager) return;
+        throw new ArgumentException($"'{capName}' is reserved: as a manager it stands for the creators, so no capability can be called so", nameof(capName));
     }
 
     private static Literal.Map WithOrigins(Literal.Map payload, IReadOnlyList<ContentHash>? origins) => origins is null ? payload

@@ -51,8 +51,11 @@ public sealed class CapabilityType : IReplicatedType
         CapabilityCreate.TryRead(create, this, out var why) is null ? why : null;
 
     /// <inheritdoc/>
-    public ReplicatedObject Open(ObjectScope scope, Literal.Map create) =>
-        new ReplicatedCapabilities(scope, this, CapabilityCreate.TryRead(create, this, out var why) ?? throw new ArgumentException(why.ToString(), nameof(create)));
+    public ReplicatedObject Open(ObjectScope scope, Literal.Map create)
+    {
+        var read = CapabilityCreate.TryRead(create, this, out var why) ?? throw new ArgumentException(why.ToString(), nameof(create));
+        return new ReplicatedCapabilities(scope, this, read);
+    }
 
     /// <summary>Whether a Base64 text is a key whose id is the one given; for our type, in its one spelling and of a suite that we know.</summary>
     internal bool TryReadKey(string text, string keyId)

@@ -112,7 +112,9 @@ public sealed class ReplicatedCapabilities(ObjectScope scope, CapabilityType typ
     internal override Literal.Map? Before(Literal.Map payload, DagVersion at, SecretKey author)
     {
         if (!View(at).HasCapability(author.KeyId.ToString(), Create.EnrollCapability)) return null;
-        return CapabilityPayloads.AddIdentity(Scope.TagsWithKey(CapabilityTags.Ids).FirstOrDefault() is { Value: { } known } && TryGetKey(known, out var key) ? key : author.PublicKey);
+        if (Scope.TagsWithKey(CapabilityTags.Ids).FirstOrDefault() is { Value: { } known } && TryGetKey(known, out var key))
+            return CapabilityPayloads.AddIdentity(key);
+        return CapabilityPayloads.AddIdentity(author.PublicKey);
     }
 
     internal override Literal.Map SignedAt(Literal.Map payload, DagVersion at, SecretKey author) => Sign(payload, at, author);
@@ -124,9 +126,12 @@ public sealed class ReplicatedCapabilities(ObjectScope scope, CapabilityType typ
         return OriginalSignature.RulesOf(payload, key, Scope, prevEntryHashes);
     }
 
-    internal override SignatureClaim? SignatureOf(Literal.Map payload, Position prevEntryHashes) =>
-        payload.Text(SignedPayload.Author) is not { } author || !TryGetKey(author, out var key) ? null
-        : Type.IsOurs ? new(payload, key, new(Scope, TypeId, prevEntryHashes)) : OriginalSignature.ClaimOf(payload, key, Scope, prevEntryHashes);
+    internal override SignatureClaim? SignatureOf(Literal.Map payload, Position prevEntryHashes)
+    {
+        if (payload.Text(SignedPayload.Author) is not { } author || !TryGetKey(author, out var key)) return null;
+        if (Type.IsOurs) return new(payload, key, new(Scope, TypeId, prevEntryHashes));
+        return OriginalSignature.ClaimOf(payload, key, Scope, prevEntryHashes);
+    }
 
     /// <summary>Whether an operation whose author is known to be its author is valid on top of a version: all but position and signature.</summary>
     internal Reject? CheckAuthored(Literal.Map map, DagVersion at)

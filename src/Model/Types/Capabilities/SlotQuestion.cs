@@ -49,7 +49,8 @@ internal sealed class SlotQuestion(ObjectScope scope, SlotPair pair, DagVersion 
         bool? isRevoked = IsRevokedBeside();
         if (isRevoked == true) return false;
         bool? isGranted = IsGranted();
-        return isGranted == false ? false : isRevoked is null ? null : isGranted;
+        if (isGranted == false) return false;
+        return isRevoked is null ? null : isGranted;
     }
 
     private bool? IsRevokedBeside()

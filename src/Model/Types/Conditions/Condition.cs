@@ -72,5 +72,6 @@ public sealed class Condition
             var other => throw new System.Diagnostics.UnreachableException(other.ToString()),
         }, operation => isFalsifiedBy(operation) || CanFalsify(operation));
 
-    private static ConditionOutcome Decided((bool Holds, Literal Seen) look) => ConditionOutcome.Of(look.Holds, SeenValue.Short(look.Seen, Limits.ConditionSeenBytesMax));
+    private static ConditionOutcome Decided((bool Holds, Literal Seen) look) =>
+        ConditionOutcome.Of(look.Holds, SeenValue.Short(look.Seen, Limits.ConditionSeenBytesMax));
 }

@@ -8,7 +8,9 @@ public abstract record ConditionOutcome
     private ConditionOutcome() { }   // closed: the three below are all there are
 
     /// <summary>It holds.</summary>
-    /// <param name="Seen">The value seen, at most <see cref="Limits.ConditionSeenBytesMax"/> bytes; of a composition, an array of those of the parts asked.</param>
+    /// <param name="Seen">
+    /// The value seen, at most <see cref="Limits.ConditionSeenBytesMax"/> bytes. A composition has an array, with the value of each part that was asked.
+    /// </param>
     public sealed record Holds(Literal Seen) : ConditionOutcome;
 
     /// <summary>It does not hold.</summary>

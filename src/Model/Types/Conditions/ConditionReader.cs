@@ -17,9 +17,11 @@ internal sealed class ConditionReader<TCondition> where TCondition : class
 
     private ConditionReader(Func<Literal.Map, TCondition?> readOne, Func<TCondition[], bool, TCondition> compose) => (_readOne, _compose) = (readOne, compose);
 
-    /// <summary>Why the text of a condition, or of several that are written together, is too long; null if it is not. To be asked before they are read.</summary>
+    /// <summary>Why the text of a condition, or of several that are written together, is too long; null if it is not. Ask before reading them.</summary>
     public static Reject? WhyTooLong(Literal conditions) =>
-        CanonicalJson.Write(conditions).Length > Limits.ConditionBytesMax ? new(RejectCode.OverLimit, $"conditions have at most {Limits.ConditionBytesMax} bytes") : null;
+        CanonicalJson.Write(conditions).Length > Limits.ConditionBytesMax
+            ? new(RejectCode.OverLimit, $"conditions have at most {Limits.ConditionBytesMax} bytes")
+            : null;
 
     /// <summary>Reads a condition; null and the reason if it is malformed or over another limit.</summary>
     /// <remarks>

@@ -20,10 +20,14 @@ internal static class CounterCollections
 
         StateItem Total() => CollectionItems.Sum(default, view.Value.Total);
 
-        StateItem? Find(string author) => view.Value.ByAuthor.GetValueOrDefault(author) is { IsZero: false } sum ? CollectionItems.Sum(CollectionItems.KeyOf(author), sum) : null;
+        StateItem? Find(string author) =>
+            view.Value.ByAuthor.GetValueOrDefault(author) is { IsZero: false } sum ? CollectionItems.Sum(CollectionItems.KeyOf(author), sum) : null;
 
         // The total goes with any of them.
-        IEnumerable<string> Touched(DagVersion before) =>
-            counter.Scope.EntriesSince(counter.Authority, before, at, ReplicatedCounter.AmountKey) is { Count: > 0 } entries ? entries.Select(counter.AuthorOf).OfType<string>().Append("").Distinct() : [];
+        IEnumerable<string> Touched(DagVersion before)
+        {
+            if (counter.Scope.EntriesSince(counter.Authority, before, at, ReplicatedCounter.AmountKey) is not { Count: > 0 } entries) return [];
+            return entries.Select(counter.AuthorOf).OfType<string>().Append("").Distinct();
+        }
     }
 }

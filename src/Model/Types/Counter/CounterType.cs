@@ -8,7 +8,8 @@ namespace Hhs.Model.Types.Counter;
 
 /// <summary>The counter, <c>hhs-actors/counter_v1</c>.</summary>
 /// <remarks>Source: docs/types/counter.md.</remarks>
-public sealed class CounterType() : NativeType(CounterType.Id, ["add"], ("initial", false, initial => CounterPayloads.TryReadAmount(initial, out _))), IFoldedType
+public sealed class CounterType()
+    : NativeType(CounterType.Id, ["add"], ("initial", false, initial => CounterPayloads.TryReadAmount(initial, out _))), IFoldedType
 {
     /// <summary>The type id.</summary>
     public const string Id = "hhs-actors/counter_v1";

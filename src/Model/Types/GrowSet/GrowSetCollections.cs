@@ -22,7 +22,8 @@ internal sealed class GrowSetCollections
         return new(StateNames.Elements, IsKeyed: true, elements.All)
         {
             TouchedSince = before => set.Scope.EntriesSince(set.Authority, before, at, ReplicatedGrowSet.ElementsKey)
-                .SelectMany(entry => set.Scope.TagsOf(entry, ReplicatedGrowSet.ElementsKey)).Select(tag => (ReadOnlyMemory<byte>)CollectionItems.KeyOf(tag.ValueAsHash!.Value)),
+                .SelectMany(entry => set.Scope.TagsOf(entry, ReplicatedGrowSet.ElementsKey))
+                .Select(tag => (ReadOnlyMemory<byte>)CollectionItems.KeyOf(tag.ValueAsHash!.Value)),
             Find = key => key.Length == ContentHash.SizeBytes ? elements.Find(ContentHash.FromDigest(key.Span)) : null,
         };
     }

@@ -20,7 +20,13 @@ public sealed class GrowSetState : MemberState
     public IEnumerable<Literal> Elements() => _elements.OrderBy(element => element.Key).Select(element => element.Value);
 
     internal override IEnumerable<StateCollection> Collections =>
-        [PersistentCollection.Of(StateNames.Elements, _elements, (key, element) => new StateItem(key, CanonicalJson.Write(element)), operation => ElementsIn(operation).Select(CanonicalJson.Hash))];
+    [
+        PersistentCollection.Of(
+            StateNames.Elements,
+            _elements,
+            (key, element) => new StateItem(key, CanonicalJson.Write(element)),
+            operation => ElementsIn(operation).Select(CanonicalJson.Hash)),
+    ];
 
     /// <inheritdoc/>
     public override Reject? Check(Literal.Map operation) => GrowSetPayloads.Check(operation);

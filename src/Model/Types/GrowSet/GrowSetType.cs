@@ -8,7 +8,8 @@ namespace Hhs.Model.Types.GrowSet;
 
 /// <summary>The grow-only set, <c>hhs-actors/growset_v1</c>.</summary>
 /// <remarks>Source: docs/types/growset.md.</remarks>
-public sealed class GrowSetType() : NativeType(GrowSetType.Id, ["add"], ("initial", false, PayloadFormat.ArrayOf(PayloadValue.Small, GrowSetPayloads.ElementsMax))), IFoldedType
+public sealed class GrowSetType()
+    : NativeType(GrowSetType.Id, ["add"], ("initial", false, PayloadFormat.ArrayOf(PayloadValue.Small, GrowSetPayloads.ElementsMax))), IFoldedType
 {
     /// <summary>The type id.</summary>
     public const string Id = "hhs-actors/growset_v1";

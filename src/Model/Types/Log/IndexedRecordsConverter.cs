@@ -17,7 +17,9 @@ public sealed class IndexedRecordsConverter : TuplesConverter<(int Index, LogRec
     protected override (int Index, LogRecord Record) FromMap(Literal.Map map, FieldNames names)
     {
         var record = names.Get<Literal.Map>(map, "Record");
-        return (names.Whole(map, "Index"),
-            new(names.Hash(record, nameof(LogRecord.Entry)), (names.Find(record, nameof(LogRecord.Author)) as Literal.String)?.Value, names.Get<Literal>(record, nameof(LogRecord.Value))));
+        return (names.Whole(map, "Index"), new(
+            names.Hash(record, nameof(LogRecord.Entry)),
+            (names.Find(record, nameof(LogRecord.Author)) as Literal.String)?.Value,
+            names.Get<Literal>(record, nameof(LogRecord.Value))));
     }
 }

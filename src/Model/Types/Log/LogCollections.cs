@@ -13,15 +13,18 @@ internal static class LogCollections
     {
         var scope = log.Scope;
         var view = log.View(at);
-        return new(StateNames.Records, IsKeyed: true, () => scope.Log.EntriesBetween(DagVersion.Empty, at, TagFilter.OfKeys(scope.Tag(ReplicatedLog.AppendTag.Key, "").Key)).Where(view.Has).Select(ItemOf))
+        return new(StateNames.Records, IsKeyed: true, () => Appends().Where(view.Has).Select(ItemOf))
         {
             TouchedSince = before => scope.EntriesSince(log.Authority, before, at, ReplicatedLog.AppendTag.Key).Select(KeyOf),
             Find = key => TryFind(key.Span, out int record) && view.Has(record) ? ItemOf(record) : null,
         };
 
+        IEnumerable<int> Appends() => scope.Log.EntriesBetween(DagVersion.Empty, at, TagFilter.OfKeys(scope.Tag(ReplicatedLog.AppendTag.Key, "").Key));
+
         ReadOnlyMemory<byte> KeyOf(int record) => CollectionItems.KeyOf(log.GenerationOf(record), scope.Log.HashOf(record));
 
-        StateItem ItemOf(int record) => CollectionItems.Record(log.GenerationOf(record), scope.Log.HashOf(record), log.AuthorOf(record), scope.PayloadOf(record)["value"]!);
+        StateItem ItemOf(int record) =>
+            CollectionItems.Record(log.GenerationOf(record), scope.Log.HashOf(record), log.AuthorOf(record), scope.PayloadOf(record)["value"]!);
 
         bool TryFind(ReadOnlySpan<byte> key, out int record)
         {

@@ -73,7 +73,8 @@ public sealed record LogRecord(ContentHash Entry, string? Author, Literal Value)
 /// <param name="RevisionBound">A version below which nothing differs.</param>
 public sealed record LogDelta(
     [property: JsonConverter(typeof(IndexedRecordsConverter))] IReadOnlyList<(int Index, LogRecord Record)> Added,
-    [property: JsonConverter(typeof(IndexedRecordsConverter))] IReadOnlyList<(int Index, LogRecord Record)> Removed, DagVersion RevisionBound) : ObjectDelta(RevisionBound)
+    [property: JsonConverter(typeof(IndexedRecordsConverter))] IReadOnlyList<(int Index, LogRecord Record)> Removed,
+    DagVersion RevisionBound) : ObjectDelta(RevisionBound)
 {
     /// <inheritdoc/>
     public override bool IsEmpty => Added.Count + Removed.Count == 0;

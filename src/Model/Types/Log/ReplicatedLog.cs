@@ -87,7 +87,8 @@ public sealed class ReplicatedLog(ObjectScope scope, Literal.Map create) : Guard
 
     private List<(int Index, LogRecord Record)> Missing(LogView of, LogView than, DagVersion bound)
     {
-        return [.. Scope.Log.EntriesBetween(bound, of.At, Filter).Where(e => of.Has(e) && !than.Has(e)).Select(e => (of.IndexOf(e), RecordOf(e))).OrderBy(e => e.Item1)];
+        var missing = Scope.Log.EntriesBetween(bound, of.At, Filter).Where(e => of.Has(e) && !than.Has(e));
+        return [.. missing.Select(e => (Index: of.IndexOf(e), Record: RecordOf(e))).OrderBy(each => each.Index)];
     }
 
     private void NoteGenerations()

@@ -39,7 +39,9 @@ internal sealed class CandidateList
     }
 
     /// <summary>The first candidates of a register or a field as explanations show them, in order; a number at the end says how many more there are.</summary>
-    /// <remarks>A value is <c>{"value": v}</c>, a nested object <c>{"object": id}</c>, a removal <c>{}</c>. Source: docs/types/conditions.md, what was seen.</remarks>
+    /// <remarks>
+    /// A value is <c>{"value": v}</c>, a nested object <c>{"object": id}</c>, a removal <c>{}</c>. Source: docs/types/conditions.md, what was seen.
+    /// </remarks>
     public static Literal Seen(IReadOnlyList<ConflictCandidate> candidates)
     {
         var seen = candidates.Take(SeenMax).Select(Seen);

@@ -49,7 +49,8 @@ internal static class CollectionItems
     public static StateItem? Candidates(ReadOnlyMemory<byte> key, IReadOnlyList<ConflictCandidate> candidates)
     {
         if (candidates is [{ Value: { } only, Child: null } single]) return new(key, Single(single, only));
-        return candidates.All(candidate => candidate is { Value: null, Child: null }) ? null : new(key, CanonicalJson.Write(new Literal.Array([.. candidates.Select(Of)])));
+        if (candidates.All(candidate => candidate is { Value: null, Child: null })) return null;
+        return new(key, CanonicalJson.Write(new Literal.Array([.. candidates.Select(Of)])));
     }
 
     // Nearly every field of a large record is so: written without the literals in between.

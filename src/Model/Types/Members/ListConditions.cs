@@ -21,7 +21,13 @@ internal static class ListConditions
         {
             int length = count(at, from);
             return (!(length < min) && !(length > max), length);
-        }, operation => (min is not null && canShrink(operation)) || (max is not null && canGrow(operation)));
+        }, CanFalsify);
+
+        bool CanFalsify(Literal.Map operation)
+        {
+            if (min is not null && canShrink(operation)) return true;
+            return max is not null && canGrow(operation);
+        }
     }
 
     /// <summary>Reads <c>{"index": n, "value": v}</c>.</summary>

@@ -54,7 +54,13 @@ internal sealed class MemberReplay : IPayloadSource
     }
 
     public void Append(in MemberOperation operation) =>
-        Append(operation.Id, operation.Payload, _log.PositionOf(Below(operation)), operation.Entry, operation.Author, [.. Object.Describe(operation.Payload, operation.Id)]);
+        Append(
+            operation.Id,
+            operation.Payload,
+            _log.PositionOf(Below(operation)),
+            operation.Entry,
+            operation.Author,
+            [.. Object.Describe(operation.Payload, operation.Id)]);
 
     private void Append(ContentHash id, Literal.Map payload, Position on, int source, string? author, IEnumerable<Tag> tags)
     {

@@ -7,7 +7,8 @@ namespace Hhs.Model.Types.Members;
 internal static class NestedCollections
 {
     /// <summary>Its collections.</summary>
-    public static IEnumerable<StateCollection> Of(ReplicatedObject nested, DagVersion at) => nested.StateAt(at).Select(each => each.Under(nested.Id.ToString()));
+    public static IEnumerable<StateCollection> Of(ReplicatedObject nested, DagVersion at) =>
+        nested.StateAt(at).Select(each => each.Under(nested.Id.ToString()));
 
     /// <summary>Those that may differ from an earlier version's.</summary>
     /// <param name="nested">The object.</param>

@@ -15,7 +15,10 @@ internal static class PersistentCollection
     /// <param name="item">The item under a key; null for none.</param>
     /// <param name="touched">What an operation bears on.</param>
     public static StateCollection Of<TValue>(
-        string name, ImmutableSortedDictionary<string, TValue> map, Func<ReadOnlyMemory<byte>, TValue, StateItem?> item, Func<Literal.Map, IEnumerable<string>> touched) =>
+        string name,
+        ImmutableSortedDictionary<string, TValue> map,
+        Func<ReadOnlyMemory<byte>, TValue, StateItem?> item,
+        Func<Literal.Map, IEnumerable<string>> touched) =>
         Of(name, map, CollectionItems.IsKey, CollectionItems.KeyOf, key => Encoding.UTF8.GetString(key.Span), item, touched);
 
     /// <summary>The collection of a map by hashes.</summary>
@@ -24,7 +27,10 @@ internal static class PersistentCollection
     /// <param name="item">The item under a key; null for none.</param>
     /// <param name="touched">What an operation bears on.</param>
     public static StateCollection Of<TValue>(
-        string name, ImmutableDictionary<ContentHash, TValue> map, Func<ReadOnlyMemory<byte>, TValue, StateItem?> item, Func<Literal.Map, IEnumerable<ContentHash>> touched) =>
+        string name,
+        ImmutableDictionary<ContentHash, TValue> map,
+        Func<ReadOnlyMemory<byte>, TValue, StateItem?> item,
+        Func<Literal.Map, IEnumerable<ContentHash>> touched) =>
         Of(name, map, _ => true, CollectionItems.KeyOf, key => key.Length == ContentHash.SizeBytes ? ContentHash.FromDigest(key.Span) : default, item, touched);
 
     private static StateCollection Of<TKey, TValue>(

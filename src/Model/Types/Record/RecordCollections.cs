@@ -20,14 +20,19 @@ internal sealed class RecordCollections
     public static IEnumerable<StateCollection> Of(ReplicatedRecord record, DagVersion at)
     {
         var collections = new RecordCollections(record, at);
-        return record.Holdings.Children.Where(collections.Holds).SelectMany(id => record.TryGetChild(id, out var child) ? NestedCollections.Of(child, at) : []).Prepend(collections.Fields);
+        return record.Holdings.Children.Where(collections.Holds).SelectMany(OfChild).Prepend(collections.Fields);
+
+        IEnumerable<StateCollection> OfChild(ContentHash id) => record.TryGetChild(id, out var child) ? NestedCollections.Of(child, at) : [];
     }
 
     /// <summary>Those that may differ from an earlier version's.</summary>
     public static IEnumerable<StateCollection> Since(ReplicatedRecord record, DagVersion before, DagVersion at)
     {
         RecordCollections now = new(record, at), then = new(record, before);
-        return now.TouchedChildren(before).SelectMany(id => record.TryGetChild(id, out var child) ? NestedCollections.Since(child, then.Holds(id), now.Holds(id), before, at) : []).Prepend(now.Fields);
+        return now.TouchedChildren(before).SelectMany(OfChild).Prepend(now.Fields);
+
+        IEnumerable<StateCollection> OfChild(ContentHash id) =>
+            record.TryGetChild(id, out var child) ? NestedCollections.Since(child, then.Holds(id), now.Holds(id), before, at) : [];
     }
 
     private StateCollection Fields => new(StateNames.Fields, IsKeyed: true, All)
@@ -45,16 +50,24 @@ internal sealed class RecordCollections
         }
         // As they were stored: in any other order, each payload costs as much to read as its neighbours together.
         fields.Sort(static (one, other) => one.Entry.CompareTo(other.Entry));
-        return fields.Select(field => field.IsOnly ? CollectionItems.Candidates(CollectionItems.KeyOf(field.Name), [_record.CandidateOf(field.Entry, field.Name)]) : ItemOf(field.Name)).OfType<StateItem>();
+        return fields.Select(field => field.IsOnly ? Undisputed(field.Entry, field.Name) : ItemOf(field.Name)).OfType<StateItem>();
+
+        StateItem? Undisputed(int entry, string name) => CollectionItems.Candidates(CollectionItems.KeyOf(name), [_record.CandidateOf(entry, name)]);
     }
 
     private StateItem? ItemOf(string field) => CollectionItems.Candidates(CollectionItems.KeyOf(field), _view.Candidates(field));
 
-    private IEnumerable<string> TouchedFields(DagVersion before) => Touched(before, ReplicatedRecord.FieldKey).Select(tag => tag.Value).Distinct().Where(CollectionItems.IsKey);
+    private IEnumerable<string> TouchedFields(DagVersion before) =>
+        Touched(before, ReplicatedRecord.FieldKey).Select(tag => tag.Value).Distinct().Where(CollectionItems.IsKey);
 
     // Those that were changed, and those that a field may hold from now on or no more.
-    private ContentHash[] TouchedChildren(DagVersion before) => !_record.Holdings.Children.Any() ? []
-        : [.. Touched(before, ReplicatedRecord.ChildKey).Select(tag => tag.ValueAsHash!.Value).Concat(TouchedFields(before).SelectMany(_record.Holdings.ChildrenIn)).Distinct()];
+    private ContentHash[] TouchedChildren(DagVersion before)
+    {
+        if (!_record.Holdings.Children.Any()) return [];
+        var written = Touched(before, ReplicatedRecord.ChildKey).Select(tag => tag.ValueAsHash!.Value);
+        var inTouchedFields = TouchedFields(before).SelectMany(_record.Holdings.ChildrenIn);
+        return [.. written.Concat(inTouchedFields).Distinct()];
+    }
 
     private IEnumerable<Tag> Touched(DagVersion before, string key) =>
         _record.Scope.EntriesSince(_record.Authority, before, _at, key).SelectMany(entry => _record.Scope.TagsOf(entry, key));

@@ -35,7 +35,10 @@ internal static class RecordConditions
                 seen.Add(found);
             }
             return (true, Literal.Map.FromPairs([.. seen]));
-        }, operation => wanted.Any(field => Writes(operation, field.Key) && !(operation["fields"] is Literal.Map written && field.Value.Equals(written[field.Key]))));
+        }, operation => wanted.Any(field => Writes(operation, field.Key) && !WritesSame(operation, field.Key, field.Value)));
+
+        static bool WritesSame(Literal.Map operation, string field, Literal value) =>
+            operation["fields"] is Literal.Map written && value.Equals(written[field]);
     }
 
     private static ConditionRule<CandidatesOf> Candidates(

@@ -40,9 +40,11 @@ public sealed class RecordSchema
     }
 
     /// <summary>Why a field may not hold a value; null if it may.</summary>
-    internal string? CheckValue(string field, Literal value) =>
-        !_fields.TryGetValue(field, out var rule) ? IsOpen ? null : $"the schema has no field '{Reject.Excerpt(field)}'"
-        : rule.Accepts(value) ? null : $"the value is not what the schema says of field '{Reject.Excerpt(field)}'";
+    internal string? CheckValue(string field, Literal value)
+    {
+        if (!_fields.TryGetValue(field, out var rule)) return IsOpen ? null : $"the schema has no field '{Reject.Excerpt(field)}'";
+        return rule.Accepts(value) ? null : $"the value is not what the schema says of field '{Reject.Excerpt(field)}'";
+    }
 
     /// <summary>Why a field may not hold a nested object of a type; null if it may.</summary>
     internal string? CheckObject(string field, string typeId)

@@ -33,7 +33,8 @@ public sealed class RecordState : MemberState
     internal override MemberState MadeBy(string author) =>
         new RecordState(_schema, _fields.SetItems(_fields.Select(field => KeyValuePair.Create(field.Key, field.Value.MadeBy(author)))));
 
-    internal override IEnumerable<StateCollection> Collections => [PersistentCollection.Of(StateNames.Fields, _fields, (key, writes) => CollectionItems.Candidates(key, writes.Candidates), RecordPayloads.FieldsOf)];
+    internal override IEnumerable<StateCollection> Collections =>
+        [PersistentCollection.Of(StateNames.Fields, _fields, (key, writes) => CollectionItems.Candidates(key, writes.Candidates), RecordPayloads.FieldsOf)];
 
     /// <inheritdoc/>
     public override Reject? Check(Literal.Map operation) => operation.Text("action") switch
@@ -55,5 +56,6 @@ public sealed class RecordState : MemberState
     }
 
     /// <inheritdoc/>
-    public override MemberCondition? ConditionOf(string kind, Literal argument) => RecordConditions.Of(kind, argument)?.Of<RecordState>(state => state.Candidates);
+    public override MemberCondition? ConditionOf(string kind, Literal argument) =>
+        RecordConditions.Of(kind, argument)?.Of<RecordState>(state => state.Candidates);
 }

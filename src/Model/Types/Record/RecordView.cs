@@ -14,7 +14,8 @@ public sealed class RecordView
     internal RecordView(ReplicatedRecord record, DagVersion at, DagVersion from) => (_record, _at, _counts) = (record, at, record.Counts(from));
 
     /// <summary>The fields that hold something, in ordinal order.</summary>
-    public IReadOnlyList<string> Fields() => [.. _record.FieldsEver.Where(field => Winner(field) is { Value: not null } or { Child: not null }).Order(StringComparer.Ordinal)];
+    public IReadOnlyList<string> Fields() =>
+        [.. _record.FieldsEver.Where(field => Winner(field) is { Value: not null } or { Child: not null }).Order(StringComparer.Ordinal)];
 
     /// <summary>The literal that a field holds; null if it holds none.</summary>
     public Literal? Value(string field) => Winner(field)?.Value;

@@ -76,7 +76,10 @@ public sealed class ReplicatedRecord : GuardedObject, IConflictView
         var own = FieldsEver.Where(field => view.Entries(field).Count > 1).Order(StringComparer.Ordinal)
             .Select(field => new Conflict(field, view.Candidates(field))).Where(conflict => Conflict.IsAmong(conflict.Candidates));
         if (!Scope.TagsWithKey(MadeKey).Any()) return [.. own];
-        var nested = FieldsEver.Select(field => (Name: field, Child: view.Child(field))).Where(field => field.Child is not null).OrderBy(field => field.Name, StringComparer.Ordinal);
+        var nested = FieldsEver
+            .Select(field => (Name: field, Child: view.Child(field)))
+            .Where(field => field.Child is not null)
+            .OrderBy(field => field.Name, StringComparer.Ordinal);
         return [.. own, .. nested.SelectMany(field => Conflict.Within(field.Child!, at, from))];
     }
 
@@ -86,8 +89,8 @@ public sealed class ReplicatedRecord : GuardedObject, IConflictView
         if (choice < 0 || choice >= conflict.Candidates.Count) throw new ArgumentException("no such candidate", nameof(choice));
         if (conflict.Path.Count > 0)
         {
-            return TryGetChild(conflict.Path[0], out var inner)
-                ? RecordPayloads.Update(inner.Id, conflict.ResolveWithin(inner, choice)) : throw new ArgumentException("no such nested object", nameof(conflict));
+            if (!TryGetChild(conflict.Path[0], out var inner)) throw new ArgumentException("no such nested object", nameof(conflict));
+            return RecordPayloads.Update(inner.Id, conflict.ResolveWithin(inner, choice));
         }
         var chosen = conflict.Candidates[choice];
         if (chosen.Child is { } child) return RecordPayloads.Keep(conflict.Subject, child);
@@ -113,7 +116,9 @@ public sealed class ReplicatedRecord : GuardedObject, IConflictView
 
     internal override IEnumerable<int> StandsOn(Literal.Map payload, DagVersion at)
     {
-        string[] fields = payload.Text("field") is { } field ? [field] : payload.Has("fields") ? RecordPayloads.FieldsOf(payload) : [];
+        string[] fields = [];
+        if (payload.Text("field") is { } field) fields = [field];
+        else if (payload.Has("fields")) fields = RecordPayloads.FieldsOf(payload);
         return base.StandsOn(payload, at).Concat(fields.SelectMany(name => Scope.Log.Cover(at, TagFilter.Of(FieldTag(name)))));
     }
 
@@ -146,7 +151,8 @@ public sealed class ReplicatedRecord : GuardedObject, IConflictView
             case "add":
                 string own = entry.ToString();
                 var made = OpenChild(entry, (Literal.Map)operation["element"]!);
-                return [new Tag(FieldKey, operation.Text("field")!), new Tag(MadeKey, entry), new Tag(ChildKey, entry), .. made.TagsOfCreate().Select(tag => InnerTag(own, tag))];
+                var inner = made.TagsOfCreate().Select(tag => InnerTag(own, tag));
+                return [new Tag(FieldKey, operation.Text("field")!), new Tag(MadeKey, entry), new Tag(ChildKey, entry), .. inner];
             case "update":
                 string id = operation.Text("elementHash")!;
                 if (Scope.Held is not null) return [new Tag(ChildKey, id)];
@@ -187,9 +193,11 @@ public sealed class ReplicatedRecord : GuardedObject, IConflictView
     }
 
     /// <inheritdoc/>
-    protected override Condition? ConditionOf(string kind, Literal argument, DagVersion at) => kind == "inside"
-        ? ConditionInside(argument, at, id => TryGetChild(id, out var child) ? child : null)
-        : RecordConditions.Of(kind, argument)?.On((version, from) => View(version, from).Candidates) ?? base.ConditionOf(kind, argument, at);
+    protected override Condition? ConditionOf(string kind, Literal argument, DagVersion at)
+    {
+        if (kind == "inside") return ConditionInside(argument, at, id => TryGetChild(id, out var child) ? child : null);
+        return RecordConditions.Of(kind, argument)?.On((version, from) => View(version, from).Candidates) ?? base.ConditionOf(kind, argument, at);
+    }
 
     private sealed record ReadPayload(int Entry, Literal.Map Payload);
 
@@ -229,7 +237,8 @@ public sealed class ReplicatedRecord : GuardedObject, IConflictView
     private ReplicatedObject? ChildIn(Literal.Map operation, DagVersion at)
     {
         var id = ContentHash.Parse(operation.Text("elementHash")!);
-        return Scope.Log.TryIndex(id, out int entry) && Scope.Log.Includes(at, entry) && TryGetChild(id, out var child) ? child : null;
+        bool isInHistory = Scope.Log.TryIndex(id, out int entry) && Scope.Log.Includes(at, entry);
+        return isInHistory && TryGetChild(id, out var child) ? child : null;
     }
 
     private ReplicatedObject OpenChild(ContentHash id, Literal.Map element)

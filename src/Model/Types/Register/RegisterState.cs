@@ -19,7 +19,8 @@ public sealed class RegisterState : MemberState
 
     internal override MemberState MadeBy(string author) => new RegisterState(_writes.MadeBy(author));
 
-    internal override IEnumerable<StateCollection> Collections => [new(StateNames.Value, IsKeyed: true, () => Item is { } item ? [item] : []) { Find = key => key.IsEmpty ? Item : null }];
+    internal override IEnumerable<StateCollection> Collections =>
+        [new(StateNames.Value, IsKeyed: true, () => Item is { } item ? [item] : []) { Find = key => key.IsEmpty ? Item : null }];
 
     private StateItem? Item => CollectionItems.Candidates(default, _writes.Candidates);
 
@@ -34,5 +35,6 @@ public sealed class RegisterState : MemberState
     }
 
     /// <inheritdoc/>
-    public override MemberCondition? ConditionOf(string kind, Literal argument) => RegisterConditions.Of(kind, argument)?.Of<RegisterState>(state => state._writes.Candidates);
+    public override MemberCondition? ConditionOf(string kind, Literal argument) =>
+        RegisterConditions.Of(kind, argument)?.Of<RegisterState>(state => state._writes.Candidates);
 }

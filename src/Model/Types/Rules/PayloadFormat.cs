@@ -61,7 +61,8 @@ internal sealed class PayloadFormat(params (string Name, bool Required, Func<Lit
     public static Func<Literal, bool> MapOf(Func<Literal, bool> value, int countMax) => new MapBound(value, countMax, 0, 256).Accepts;
 
     /// <summary>The same with keys of so many units.</summary>
-    public static Func<Literal, bool> MapOf(Func<Literal, bool> value, int countMax, int keyUnitsMin, int keyUnitsMax) => new MapBound(value, countMax, keyUnitsMin, keyUnitsMax).Accepts;
+    public static Func<Literal, bool> MapOf(Func<Literal, bool> value, int countMax, int keyUnitsMin, int keyUnitsMax) =>
+        new MapBound(value, countMax, keyUnitsMin, keyUnitsMax).Accepts;
 
     /// <summary>The strings in an array that passed its format; none when it is absent.</summary>
     public static string[] Texts(Literal? array) => array is Literal.Array a ? [.. a.Items.ToArray().Select(item => ((Literal.String)item).Value)] : [];
@@ -70,7 +71,8 @@ internal sealed class PayloadFormat(params (string Name, bool Required, Func<Lit
     {
         public override bool Accepts(Literal literal) => literal is Literal.String { Value.Length: var length } && length >= unitsMin && length <= unitsMax;
 
-        public override string? LimitOf(Literal literal) => literal is Literal.String { Value.Length: var length } && length > unitsMax ? AtMost(unitsMax, "characters") : null;
+        public override string? LimitOf(Literal literal) =>
+            literal is Literal.String { Value.Length: var length } && length > unitsMax ? AtMost(unitsMax, "characters") : null;
     }
 
     private sealed class ArrayBound(Func<Literal, bool> item, int countMax) : PayloadBound
@@ -85,8 +87,12 @@ internal sealed class PayloadFormat(params (string Name, bool Required, Func<Lit
             return true;
         }
 
-        public override string? LimitOf(Literal literal) => literal is not Literal.Array array ? null
-            : array.Items.Length > countMax ? AtMost(countMax, "items") : array.Items.ToArray().Select(each => LimitOf(item, each)).FirstOrDefault(limit => limit is not null);
+        public override string? LimitOf(Literal literal)
+        {
+            if (literal is not Literal.Array array) return null;
+            if (array.Items.Length > countMax) return AtMost(countMax, "items");
+            return array.Items.ToArray().Select(each => LimitOf(item, each)).FirstOrDefault(limit => limit is not null);
+        }
     }
 
     private sealed class MapBound(Func<Literal, bool> value, int countMax, int keyUnitsMin, int keyUnitsMax) : PayloadBound

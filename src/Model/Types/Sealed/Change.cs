@@ -39,24 +39,40 @@ internal abstract record Change
     public sealed record Undoes(ContentHash Entry) : Change;
 
     /// <summary>Reads what a peer sent; null if it is none.</summary>
-    public static Change? Read(Literal literal, bool isJudged) =>
-        literal is not Literal.Map map ? null : (map.Count, map.Entries.Length == 0 ? "" : map.Entries[0].Key) switch
+    public static Change? Read(Literal literal, bool isJudged) => literal is Literal.Map { Count: > 0 } map ? ReadMap(map, isJudged) : null;
+
+    // A change is known by the number of its fields, and the name of the first.
+    private static Change? ReadMap(Literal.Map map, bool isJudged) => (map.Count, map.Entries[0].Key) switch
     {
         (1, "card") => Card.Read(map["card"], isJudged) is { } card ? new Brings(card) : null,
         (1, "close") => IdIn(map, "close") is { } id ? new Closes(id) : null,
         (1, "strike") => Strike.Read(map["strike"], isJudged) is { } strike ? new Strikes(strike) : null,
         (2, "gives") => IdIn(map, "person") is { } id && RightIn(map, "gives") is { } right ? new Gives(id, right) : null,
         (2, "person") => IdIn(map, "person") is { } id && RightIn(map, "takes") is { } right ? new Takes(id, right) : null,
-        (4, "byLink") => IdIn(map, "join") is { } id && Card.Read(map["card"], isJudged) is { } card
-            && map.Text("byLink") is { Length: <= SignatureUnitsMax } by && RightIn(map, "right") is { } right && right < Right.Manage
-            ? new Joins(id, card, by, right) : null,
+        (4, "byLink") => ReadJoins(map, isJudged),
         (1, "undo") => ContentHash.TryParse(map.Text("undo"), out var entry) ? new Undoes(entry) : null,
-        (5, "boxes") => Statement.ReadKey(map.Text("link")) is { } link && BoxKeys.Read(map.Text("boxes")) is { } boxes && RightIn(map, "right") is { } right
-            && right < Right.Manage
-            && map["uses"] is { } uses && PayloadValue.TryReadWhole(uses, 1, UsesMax, out int count)
-                && map.Text("byLink") is { Length: <= SignatureUnitsMax } by ? new Opens(link, boxes, right, count, by) : null,
+        (5, "boxes") => ReadOpens(map),
         _ => null,
     };
+
+    private static Joins? ReadJoins(Literal.Map map, bool isJudged)
+    {
+        if (IdIn(map, "join") is not { } id) return null;
+        if (Card.Read(map["card"], isJudged) is not { } card) return null;
+        if (map.Text("byLink") is not { Length: <= SignatureUnitsMax } by) return null;
+        if (RightIn(map, "right") is not { } right || right >= Right.Manage) return null;
+        return new(id, card, by, right);
+    }
+
+    private static Opens? ReadOpens(Literal.Map map)
+    {
+        if (Statement.ReadKey(map.Text("link")) is not { } link) return null;
+        if (BoxKeys.Read(map.Text("boxes")) is not { } boxes) return null;
+        if (RightIn(map, "right") is not { } right || right >= Right.Manage) return null;
+        if (map["uses"] is not { } uses || !PayloadValue.TryReadWhole(uses, 1, UsesMax, out int count)) return null;
+        if (map.Text("byLink") is not { Length: <= SignatureUnitsMax } by) return null;
+        return new(link, boxes, right, count, by);
+    }
 
     /// <summary>The change as a payload has it.</summary>
     public Literal.Map ToLiteral() => this switch

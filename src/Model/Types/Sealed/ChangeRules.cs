@@ -1,4 +1,5 @@
 using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
 
 namespace Hhs.Model.Types.Sealed;
 
@@ -41,23 +42,37 @@ internal sealed class ChangeRules(SealedObject obj, DagVersion at)
         Change.Closes(var link) => right < Right.Manage ? "only who manages closes a link"
             : obj.Within(at, SealedTags.Link, link).Count == 0 ? "there is no such link" : null,
         Change.Gives(var person, var what) => WhyNotDecided(person, what, right),
-        Change.Opens opens => right < Right.Manage ? "only who manages opens a link" : IsKnown(opens.Id) ? "the link's key is here already"
-            : Statement.IsSigned(Change.OpeningText(obj.Id, opens.Right, opens.Uses), Change.OpeningProtocol, opens.ByLink, opens.Link) ? null
-                : "the link has not signed this",
+        Change.Opens opens => WhyNotOpened(opens, right),
         Change.Strikes(var strike) => Has(SealedTags.Struck, SealedTags.StruckBy(strike.Device, strike.Person.KeyId.ToString()))
             ? "the device is struck already" : null,   // it may come later
-        Change.Undoes(var undone) => right < Right.Own ? "only an owner undoes what others have said"
-            : obj.Scope.Log.TryIndex(undone, out int number) && number > 0 && obj.Scope.Log.Includes(at, number) ? null
-            : "there is no such entry before this one",
+        Change.Undoes(var undone) => WhyNotUndone(undone, right),
         // Also from who lacks it: somebody may void the entry that took it.
         Change.Takes(var person, var what) => WhyNotDecided(person, (Right)Math.Max((int)what, (int)_judge.OfPerson(person, at)), right),
         _ => "who comes in by a link does nothing else at once",
     };
 
+    private string? WhyNotOpened(Change.Opens opens, Right right)
+    {
+        if (right < Right.Manage) return "only who manages opens a link";
+        if (IsKnown(opens.Id)) return "the link's key is here already";
+        bool isSigned = Statement.IsSigned(Change.OpeningText(obj.Id, opens.Right, opens.Uses), Change.OpeningProtocol, opens.ByLink, opens.Link);
+        return isSigned ? null : "the link has not signed this";
+    }
+
+    private string? WhyNotUndone(ContentHash undone, Right right)
+    {
+        if (right < Right.Own) return "only an owner undoes what others have said";
+        bool isBefore = obj.Scope.Log.TryIndex(undone, out int number) && number > 0 && obj.Scope.Log.Includes(at, number);
+        return isBefore ? null : "there is no such entry before this one";
+    }
+
     // Owners decide who manages; who manages, about all others.
-    private string? WhyNotDecided(string person, Right about, Right right) => obj.Owners.ContainsKey(person) ? "an owner has every right"
-        : right < Right.Manage || (about == Right.Manage && right < Right.Own)
-            ? "only who manages gives and takes rights, and only an owner those of who manages" : null;
+    private string? WhyNotDecided(string person, Right about, Right right)
+    {
+        if (obj.Owners.ContainsKey(person)) return "an owner has every right";
+        var needed = about == Right.Manage ? Right.Own : Right.Manage;
+        return right < needed ? "only who manages gives and takes rights, and only an owner those of who manages" : null;
+    }
 
     private string? WhyNotBrought(Card card, Right right, string? own, Change[] others)
     {

@@ -7,7 +7,8 @@ namespace Hhs.Model.Types.Sealed;
 /// <summary>Contents of a private object, as its members have them: an object of its own type, on a graph of what they can open.</summary>
 /// <remarks>
 /// An entry keeps its name there. What says nothing to anybody is not in it. What cannot be opened yet waits, with all that builds on it, so nobody sees
-/// a wrong state. Entries that take rights away stand there, too, on one another: so a version shows what was known of rights. Source: docs/types/private.md#reading.
+/// a wrong state. Entries that take rights away stand there, too, on one another: so a version shows what was known of rights.
+/// Source: docs/types/private.md#reading.
 /// </remarks>
 internal sealed class Contents : IPayloadSource, IOutsideJudge
 {
@@ -90,7 +91,8 @@ internal sealed class Contents : IPayloadSource, IOutsideJudge
     public DagVersion BoundOf(DagVersion start, DagVersion end)
     {
         var (from, to) = (_sealed.JudgeFrom(Outside(start)), _sealed.JudgeFrom(Outside(end)));
-        return from == to || !(from.IsDecided || to.IsDecided) ? ObjectDelta.BoundOf(Log, start, end) : ObjectDelta.SealedBoundOf(Log, start, end);
+        bool areRightsSame = from == to || !(from.IsDecided || to.IsDecided);
+        return areRightsSame ? ObjectDelta.BoundOf(Log, start, end) : ObjectDelta.SealedBoundOf(Log, start, end);
     }
 
     // Which contents, by their numbers there, are not void; null where none is.

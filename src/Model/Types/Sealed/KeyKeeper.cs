@@ -20,7 +20,8 @@ internal sealed class KeyKeeper(SealedObject obj, Keyring keys, MemberSecret own
         if (_last is { } known && known.From.Tips.SequenceEqual(from.Tips)) return (known.Epoch, known.Missing);
         var before = _last;
         _last = null;   // a damaged record can end either way half done
-        _last = before is { Epoch: { } epoch } && keys.Loose.SequenceEqual([epoch]) && before.TryFollow(from, at) ? before : WorkOut(from, at);
+        bool hasFollowed = before is { Epoch: { } epoch } && keys.Loose.SequenceEqual([epoch]) && before.TryFollow(from, at);
+        _last = hasFollowed ? before! : WorkOut(from, at);
         return (_last.Epoch, _last.Missing);
     }
 

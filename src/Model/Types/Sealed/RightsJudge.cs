@@ -54,7 +54,9 @@ internal sealed class RightsJudge(SealedObject obj, DagVersion from)
             : null;   // of two persons' device nobody knows whose it is
         var joins = obj.Within(at, SealedTags.Guest, device).Where(entry => IsOpen(obj.JoinIn(entry)!.Link, _log.VersionOf(entry)))
             .Select(entry => obj.JoinIn(entry)!).ToLookup(join => join.Card.Person.KeyId.ToString());
-        return joins.Count == 1 && joins.First() is var only && !IsStruck(device, only.Key, at) ? (only.Key, only.Max(join => join.Right)) : null;
+        if (joins.Count != 1) return null;
+        var only = joins.First();
+        return IsStruck(device, only.Key, at) ? null : (only.Key, only.Max(join => join.Right));
     }
 
     // Anybody can bring an old strike to an old place. What was written beside it is void only if the person's own key has brought it, and no owner has sent
@@ -78,9 +80,13 @@ internal sealed class RightsJudge(SealedObject obj, DagVersion from)
     public Change.Opens? Open(string link, DagVersion at) => OpeningOf(link, at) is { } entry ? obj.OpeningIn(entry, link) : null;
 
     /// <summary>The entry by which it is open.</summary>
-    public int? OpeningOf(string link, DagVersion at) =>
-        obj.Within(at, SealedTags.Link, link).Where(IsByManager).Take(2).ToArray() is [var opening]   // opened twice, apart, nobody knows on which terms
-        && !obj.Within(at, SealedTags.Closed, link).Any(IsByManager) && !Beside(at, SealedTags.Closed, link, IsByManager) ? opening : null;
+    public int? OpeningOf(string link, DagVersion at)
+    {
+        // Opened twice, apart, nobody knows on which terms.
+        if (obj.Within(at, SealedTags.Link, link).Where(IsByManager).Take(2).ToArray() is not [var opening]) return null;
+        bool isClosed = obj.Within(at, SealedTags.Closed, link).Any(IsByManager) || Beside(at, SealedTags.Closed, link, IsByManager);
+        return isClosed ? null : opening;
+    }
 
     // An entry is judged at its own version: what is beside it is beside that, however many predecessors it has.
     private bool IsByManager(int entry) => Manages(obj.AuthorOf(entry), _log.VersionOf(entry)) && !IsUndone(entry);
@@ -93,8 +99,12 @@ internal sealed class RightsJudge(SealedObject obj, DagVersion from)
     private IReadOnlyList<int> UndoingOf(int entry) => obj.Within(From, SealedTags.Undone, _log.HashOf(entry).ToString());
 
     // Asked of authors: rests on what owners and persons have signed, and on nothing else.
-    private bool Manages(string key, DagVersion at) =>
-        obj.Owners.ContainsKey(key) || (DeviceOfCard(key, at) is { } person && (obj.Owners.ContainsKey(person) || Has(person, Right.Manage, at)));
+    private bool Manages(string key, DagVersion at)
+    {
+        if (obj.Owners.ContainsKey(key)) return true;
+        if (DeviceOfCard(key, at) is not { } person) return false;
+        return obj.Owners.ContainsKey(person) || Has(person, Right.Manage, at);
+    }
 
     private string? DeviceOfCard(string key, DagVersion at) => obj.Within(at, SealedTags.Device, key).Count > 0 ? DeviceOf(key, at)?.Person : null;
 
@@ -115,14 +125,20 @@ internal sealed class RightsJudge(SealedObject obj, DagVersion from)
         bool Counts(int entry)
         {
             if (_counts.TryGetValue((entry, right), out bool known)) return known;
-            return _counts[(entry, right)] = obj.JoinIn(entry) is { } join ? IsLetIn(entry, join) : right == Right.Manage
-                ? IsByOwner(entry) && !IsUndone(entry) : IsByManager(entry);
+            bool counts;
+            if (obj.JoinIn(entry) is { } join) counts = IsLetIn(entry, join);
+            else if (right == Right.Manage) counts = IsByOwner(entry) && !IsUndone(entry);
+            else counts = IsByManager(entry);
+            return _counts[(entry, right)] = counts;
         }
     }
 
-    private bool IsByOwner(int entry) =>
-        obj.AuthorOf(entry) is var author && (obj.Owners.ContainsKey(author)
-            || (DeviceOfCard(author, _log.VersionOf(entry)) is { } person && obj.Owners.ContainsKey(person)));
+    private bool IsByOwner(int entry)
+    {
+        string author = obj.AuthorOf(entry);
+        if (obj.Owners.ContainsKey(author)) return true;
+        return DeviceOfCard(author, _log.VersionOf(entry)) is { } person && obj.Owners.ContainsKey(person);
+    }
 
     private bool Beside(DagVersion at, string key, string value, Func<int, bool>? counts) =>
         _log.ConcurrentCover(From, at, Filter(key, value), counts).Count > 0;

@@ -37,8 +37,12 @@ internal sealed class SealedWriter(SealedObject obj, Contents contents, KeyKeepe
     }
 
     /// <summary>Whether somebody at a version lacks a key that this member can give him, or has one that he is to lack.</summary>
-    public bool IsToHandOut(DagVersion at) => contents.Object is not null && obj.JudgeFrom(at).Of(own.Id, at) >= Right.Read
-        && keys.At(Known) is var (epoch, missing) && (epoch is null || missing.Count > 0);
+    public bool IsToHandOut(DagVersion at)
+    {
+        if (contents.Object is null || obj.JudgeFrom(at).Of(own.Id, at) < Right.Read) return false;
+        var (epoch, missing) = keys.At(Known);
+        return epoch is null || missing.Count > 0;
+    }
 
     /// <summary>The entry that says something on top of a version, and whether it does: where many lack the key, some entries only hand it out.</summary>
     /// <param name="operation">What members are to read; null for nothing.</param>

@@ -19,9 +19,11 @@ internal static class Statement
     }
 
     /// <summary>Reads a key of the one suite that our types take; null if it is none.</summary>
-    public static PublicKey? ReadKey(string? text) =>
-        text is { Length: KeyUnits } && PublicKey.TryDecodeBase64(text, out var key, out _) && key.Suite == Ed25519.Suite.Name && key.ToBase64() == text ? key
-            : null;
+    public static PublicKey? ReadKey(string? text)
+    {
+        if (text is not { Length: KeyUnits } || !PublicKey.TryDecodeBase64(text, out var key, out _)) return null;
+        return key.Suite == Ed25519.Suite.Name && key.ToBase64() == text ? key : null;
+    }
 
     private static byte[] TextOf(Literal.Map said, string protocol) => CanonicalJson.Write(said.With("protocol", protocol));
 

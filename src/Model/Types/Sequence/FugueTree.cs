@@ -103,7 +103,9 @@ internal sealed class FugueTree(DagLog log)
     /// <summary>Takes up a tree that was written down, into one that is empty; false if it is damaged.</summary>
     public bool TryTake(ref ReadOnlySpan<byte> from)
     {
-        if (!Varint.TryTake(ref from, out int count) || !RunIndex.TryTakeAscending(ref from, out int[] entries) || !RunIndex.TryTakeAscending(ref from, out int[] firsts) || entries.Length != firsts.Length) return false;
+        if (!Varint.TryTake(ref from, out int count)) return false;
+        if (!RunIndex.TryTakeAscending(ref from, out int[] entries)) return false;
+        if (!RunIndex.TryTakeAscending(ref from, out int[] firsts) || entries.Length != firsts.Length) return false;
         (_left, _right) = (new int[Math.Max(16, count)], new int[Math.Max(16, count)]);
         int[] ofRoot = new int[1];
         if (!TryTake(ref from, _left) || !TryTake(ref from, _right) || !TryTake(ref from, ofRoot) || !Varint.TryTake(ref from, out int siblings)) return false;

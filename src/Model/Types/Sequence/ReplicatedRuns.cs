@@ -43,9 +43,13 @@ public abstract class ReplicatedRuns : GuardedObject
     internal override Literal.Map? Before(Literal.Map payload, DagVersion at, SecretKey author) => payload.Text("action") switch
     {
         "move" => payload,
-        "delete" => payload.With("elements", Literal.Map.FromPairs([.. ((Literal.Map)payload["elements"]!).Entries.ToArray().Where(each => MadeBy(ContentHash.Parse(each.Key), at) is not null)])),
+        "delete" => payload.With("elements", MadeUpTo(at, (Literal.Map)payload["elements"]!)),
         _ => base.Before(payload, at, author),
     };
+
+    // The ranges of a delete whose elements are there at a version.
+    private Literal.Map MadeUpTo(DagVersion at, Literal.Map elements) =>
+        Literal.Map.FromPairs([.. elements.Entries.ToArray().Where(each => MadeBy(ContentHash.Parse(each.Key), at) is not null)]);
 
     /// <inheritdoc/>
     protected override IEnumerable<Tag> DescribeCreate() => [];

@@ -7,7 +7,10 @@ using Hhs.Model.Packing;
 namespace Hhs.Model.Types.Sequence;
 
 /// <summary>Stored index of a list or text: what was worked out from its log.</summary>
-/// <remarks>In a long one it is quicker to read that back than to apply every entry again. It is of one store, since it names entries by their numbers there, and it is checked against their names. Whatever does not fit is forgotten, and made anew.</remarks>
+/// <remarks>
+/// A long list reads it back more quickly than it applies every entry again. It belongs to one store, since it names entries by their numbers there.
+/// It is checked against their names. An index that does not fit is forgotten, and made anew.
+/// </remarks>
 internal static class RunIndex
 {
     /// <summary>Begins with the log that it is of: how many entries, their names, and the tips.</summary>

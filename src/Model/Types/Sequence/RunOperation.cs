@@ -27,7 +27,9 @@ internal abstract record RunOperation
         switch (payload.Text("action"))
         {
             case "insert":
-                return TryReadAnchor(payload, out var place) && payload.Has(runField) && payload.Count == (place.Parent is null ? 3 : 4) ? new Insert(place) : null;
+                if (!TryReadAnchor(payload, out var place) || !payload.Has(runField)) return null;
+                int fields = place.Parent is null ? 3 : 4;
+                return payload.Count == fields ? new Insert(place) : null;
             case "delete":
                 return payload.Count == 2 && TryReadRanges(payload["elements"], out var ranges) ? new Delete(ranges) : null;
             case "move":
@@ -48,7 +50,8 @@ internal abstract record RunOperation
             parent = id;
         }
         string? side = payload.Text("side");
-        if (side is not ("L" or "R") || (parent is null && side == "L")) return false;
+        if (side is not ("L" or "R")) return false;
+        if (parent is null && side == "L") return false;
         anchor = new(parent, side == "L" ? TreeSide.Left : TreeSide.Right);
         return true;
     }

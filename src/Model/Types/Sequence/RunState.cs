@@ -182,8 +182,13 @@ internal sealed class RunState
     public bool TryTake(ref ReadOnlySpan<byte> from, DagVersion version)
     {
         if (!Tree.TryTake(ref from)) return false;
-        if (!RunIndex.TryTakeAscending(ref from, out int[] deletes) || !RunIndex.TryTakeAscending(ref from, out int[] ends) || !RunIndex.TryTake(ref from, out int[] ranges)) return false;
-        if (!RunIndex.TryTake(ref from, out int[] spots) || !RunIndex.TryTake(ref from, out int[] elements) || !RunIndex.TryTake(ref from, out int[] moved) || !RunIndex.TryTake(ref from, out int[] shown)) return false;
+        if (!RunIndex.TryTakeAscending(ref from, out int[] deletes)) return false;
+        if (!RunIndex.TryTakeAscending(ref from, out int[] ends)) return false;
+        if (!RunIndex.TryTake(ref from, out int[] ranges)) return false;
+        if (!RunIndex.TryTake(ref from, out int[] spots)) return false;
+        if (!RunIndex.TryTake(ref from, out int[] elements)) return false;
+        if (!RunIndex.TryTake(ref from, out int[] moved)) return false;
+        if (!RunIndex.TryTake(ref from, out int[] shown)) return false;
         if (deletes.Length != ends.Length || spots.Length != elements.Length || moved.Length != shown.Length) return false;
         foreach (int entry in deletes) _deleteEntry.Add(entry);
         foreach (int end in ends) _deleteEnd.Add(end);

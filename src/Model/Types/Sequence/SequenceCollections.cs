@@ -7,7 +7,8 @@ namespace Hhs.Model.Types.Sequence;
 /// <remarks>Source: docs/protocol/states.md.</remarks>
 internal static class SequenceCollections
 {
-    public static IEnumerable<StateCollection> Of(ReplicatedSequence sequence, SequenceView view) => [new(StateNames.Items, IsKeyed: false, () => Items(sequence, view))];
+    public static IEnumerable<StateCollection> Of(ReplicatedSequence sequence, SequenceView view) =>
+        [new(StateNames.Items, IsKeyed: false, () => Items(sequence, view))];
 
     private static IEnumerable<StateItem> Items(ReplicatedSequence sequence, SequenceView view)
     {

@@ -52,7 +52,8 @@ public static class SequencePayloads
         {
             var (entry, offset, count) = ranges[next++];
             int end = offset + count;
-            for (; next < ranges.Length && ranges[next].Entry == entry && ranges[next].Offset <= end; next++) end = Math.Max(end, ranges[next].Offset + ranges[next].Count);
+            for (; next < ranges.Length && ranges[next].Entry == entry && ranges[next].Offset <= end; next++)
+                end = Math.Max(end, ranges[next].Offset + ranges[next].Count);
             numbers.Add((double)offset);
             numbers.Add((double)(end - offset));
             if (next < ranges.Length && ranges[next].Entry == entry && numbers.Count < 2 * RunOperation.RangesOfEntryMax) continue;

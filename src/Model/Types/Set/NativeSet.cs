@@ -32,11 +32,13 @@ public sealed class NativeSet : GuardedObject, IConflictView
 
     internal override IEnumerable<StateCollection> CollectionsAt(DagVersion at) => SetCollections.Of(Elements, at);
 
-    internal override IEnumerable<StateCollection> StateSince(DagVersion before, DagVersion at) => WithAuthority(SetCollections.Since(Elements, before, at), at);
+    internal override IEnumerable<StateCollection> StateSince(DagVersion before, DagVersion at) =>
+        WithAuthority(SetCollections.Since(Elements, before, at), at);
 
     internal override IEnumerable<int> StandsOn(Literal.Map payload, DagVersion at) => base.StandsOn(payload, at).Concat(Elements.StandsOn(payload, at));
 
-    internal override Literal.Map? Before(Literal.Map payload, DagVersion at, SecretKey author) => Elements.Before(payload, at, author) ?? base.Before(payload, at, author);
+    internal override Literal.Map? Before(Literal.Map payload, DagVersion at, SecretKey author) =>
+        Elements.Before(payload, at, author) ?? base.Before(payload, at, author);
 
     internal override ReplicatedObject? Nested(ContentHash id) => Elements.Nested(id);
 

@@ -53,9 +53,12 @@ public sealed class ReplicatedSet : ReplicatedObject, IConflictView
     }
 
     /// <summary>Hashes that an element can have here: first the one by the rules that the set follows.</summary>
-    internal IReadOnlyList<ContentHash> NamesOf(Literal element) =>
-        !IsOfAllVersions || !TwoTexts.Of(element).HasFlag(TextDifference.Escapes) ? [NameOf(element)]
-        : [NameOf(element), CanonicalJson.Hash(element, Scope.Rules.Spelling == Spelling.Rfc8785 ? Spelling.D3c0937 : Spelling.Rfc8785)];
+    internal IReadOnlyList<ContentHash> NamesOf(Literal element)
+    {
+        if (!IsOfAllVersions || !TwoTexts.Of(element).HasFlag(TextDifference.Escapes)) return [NameOf(element)];
+        var other = Scope.Rules.Spelling == Spelling.Rfc8785 ? Spelling.D3c0937 : Spelling.Rfc8785;
+        return [NameOf(element), CanonicalJson.Hash(element, other)];
+    }
 
     // Of what is being judged, as its entry spells it: so all replicas name it alike, whatever rules they assume.
     private ContentHash NameOf(Literal element) => CanonicalJson.Hash(element, IsOfAllVersions && Scope.Judged is { } judged ? judged : Scope.Rules.Spelling);
@@ -67,8 +70,11 @@ public sealed class ReplicatedSet : ReplicatedObject, IConflictView
     internal bool HasBarrierDeletesOnly => Create.SupportBarrierDelete && Scope.Rules.JudgesBarrierDeletesByVersion;
 
     /// <summary>A delete that the set takes. Until its rules are found it is a barrier where the set has them: that fits all.</summary>
-    internal Literal.Map DeleteOf(ContentHash element, bool barrier = false) =>
-        SetPayloads.Delete(element, Create.SupportBarrierDelete ? barrier || HasBarrierDeletesOnly || !Scope.AreRulesFound : barrier ? true : null);
+    internal Literal.Map DeleteOf(ContentHash element, bool barrier = false)
+    {
+        if (!Create.SupportBarrierDelete) return SetPayloads.Delete(element, barrier ? true : null);
+        return SetPayloads.Delete(element, barrier || HasBarrierDeletesOnly || !Scope.AreRulesFound);
+    }
 
     /// <summary>What the set holds at a version, as judged from a later one.</summary>
     public SetView View(DagVersion at, DagVersion from) => new(this, at, from);
@@ -95,7 +101,8 @@ public sealed class ReplicatedSet : ReplicatedObject, IConflictView
 
     internal override ReplicatedObject? Nested(ContentHash id) => TryGetChild(id, out var child) ? child : null;
 
-    internal override Reject? WhyNotAllowed(Literal.Map payload, DagVersion at) => payload.Text("action") == "update" ? base.WhyNotAllowed(payload, at) : Authority?.WhyNotAllowed(payload, at);
+    internal override Reject? WhyNotAllowed(Literal.Map payload, DagVersion at) =>
+        payload.Text("action") == "update" ? base.WhyNotAllowed(payload, at) : Authority?.WhyNotAllowed(payload, at);
 
     internal override IEnumerable<int> StandsOn(Literal.Map payload, DagVersion at)
     {
@@ -177,7 +184,8 @@ public sealed class ReplicatedSet : ReplicatedObject, IConflictView
 
     private Verdict CheckDelete(Literal.Map payload, DagVersion at)
     {
-        if (!(Authority is null ? DeleteFormat : AuthoredDeleteFormat).Accepts(payload)) return Invalid((Authority is null ? DeleteFormat : AuthoredDeleteFormat).Refusal(payload, "a delete has a field missing, unknown or out of bounds"));
+        var format = Authority is null ? DeleteFormat : AuthoredDeleteFormat;
+        if (!format.Accepts(payload)) return Invalid(format.Refusal(payload, "a delete has a field missing, unknown or out of bounds"));
         if (!Create.SupportBarrierDelete && payload.Has("barrier")) return Invalid("barrier delete is not supported by this set");
         if (HasBarrierDeletesOnly && payload["barrier"] != Literal.Boolean.True) return Invalid("a delete in this set has to be a barrier");
         string element = payload.Text("elementHash")!;
@@ -238,8 +246,12 @@ public sealed class ReplicatedSet : ReplicatedObject, IConflictView
             ? new Tag[] { ElementTag(payload, entry) } : DescribeAny(payload, entry);
 
     // What a part begins with has the name of its element.
-    private Tag ElementTag(Literal.Map add, ContentHash entry) => new(ElementsKey,
-        Create.ContentType is not null || (Scope.Held is not null && NamesOf(add["element"]!).Contains(entry)) ? entry : NameOf(add["element"]!));
+    private Tag ElementTag(Literal.Map add, ContentHash entry)
+    {
+        if (Create.ContentType is not null) return new(ElementsKey, entry);
+        bool isGiven = Scope.Held is not null && NamesOf(add["element"]!).Contains(entry);
+        return new(ElementsKey, isGiven ? entry : NameOf(add["element"]!));
+    }
 
     private IEnumerable<Tag> DescribeAny(Literal.Map payload, ContentHash entry)
     {

@@ -19,7 +19,10 @@ internal sealed class SetCollections
     public static IEnumerable<StateCollection> Of(ReplicatedSet set, DagVersion at)
     {
         var collections = new SetCollections(set, at);
-        return set.Create.ContentType is null ? collections.Own : collections.Own.Concat(collections.Present().SelectMany(each => set.TryGetChild(each.Element, out var child) ? NestedCollections.Of(child, at) : []));
+        if (set.Create.ContentType is null) return collections.Own;
+        return collections.Own.Concat(collections.Present().SelectMany(each => OfChild(each.Element)));
+
+        IEnumerable<StateCollection> OfChild(ContentHash id) => set.TryGetChild(id, out var child) ? NestedCollections.Of(child, at) : [];
     }
 
     /// <summary>Those that may differ from an earlier version's.</summary>
@@ -28,7 +31,10 @@ internal sealed class SetCollections
         SetCollections now = new(set, at), then = new(set, before);
         if (set.Create.ContentType is null) return now.Own;
         var touched = now.Touched(before, ReplicatedSet.ElementsKey).Concat(now.Touched(before, ReplicatedSet.ChildrenKey)).Distinct();
-        return now.Own.Concat(touched.SelectMany(id => set.TryGetChild(id, out var child) ? NestedCollections.Since(child, then._view.HasByHash(id), now._view.HasByHash(id), before, at) : []));
+        return now.Own.Concat(touched.SelectMany(OfChild));
+
+        IEnumerable<StateCollection> OfChild(ContentHash id) =>
+            set.TryGetChild(id, out var child) ? NestedCollections.Since(child, then._view.HasByHash(id), now._view.HasByHash(id), before, at) : [];
     }
 
     private IEnumerable<StateCollection> Own
@@ -38,7 +44,7 @@ internal sealed class SetCollections
             yield return new(StateNames.Elements, IsKeyed: true, () => Present().Select(each => ItemOf(each.Element, each.Entry)))
             {
                 TouchedSince = before => Touched(before, ReplicatedSet.ElementsKey).Select(element => (ReadOnlyMemory<byte>)CollectionItems.KeyOf(element)),
-                Find = key => key.Length == ContentHash.SizeBytes && ContentHash.FromDigest(key.Span) is var element && _view.AddOf(element) is { } entry ? ItemOf(element, entry) : null,
+                Find = key => key.Length == ContentHash.SizeBytes ? Find(ContentHash.FromDigest(key.Span)) : null,
             };
             if (_set.Authority is { } authority) yield return AuthorityCollection.Of(authority, _at);
         }
@@ -56,8 +62,13 @@ internal sealed class SetCollections
         return present;
     }
 
-    private StateItem ItemOf(ContentHash element, int entry) =>
-        CollectionItems.Element(element, _set.Scope.PayloadOf(entry) is var payload && payload.Text("action") == "add" ? payload["element"]! : _view.Initial[element]);
+    private StateItem ItemOf(ContentHash element, int entry)
+    {
+        var payload = _set.Scope.PayloadOf(entry);
+        return CollectionItems.Element(element, payload.Text("action") == "add" ? payload["element"]! : _view.Initial[element]);
+    }
+
+    private StateItem? Find(ContentHash element) => _view.AddOf(element) is { } entry ? ItemOf(element, entry) : null;
 
     // Membership can differ only by an entry above the revision bound: see SetDelta.
     private IEnumerable<ContentHash> Touched(DagVersion before, string key) => _set.Scope.EntriesSince(_set.Authority, before, _at, key)

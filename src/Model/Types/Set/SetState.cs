@@ -29,8 +29,13 @@ public sealed class SetState : MemberState
         _elements.OrderBy(element => element.Key).Select(element => ValueOf(element.Value)).OfType<Literal>();
 
     internal override IEnumerable<StateCollection> Collections =>
-        [PersistentCollection.Of(StateNames.Elements, _elements, (key, writes) => ValueOf(writes) is { } element ? new StateItem(key, CanonicalJson.Write(element)) : null,
-            operation => TryElement(operation, out var element) ? [element] : [])];
+    [
+        PersistentCollection.Of(
+            StateNames.Elements,
+            _elements,
+            (key, writes) => ValueOf(writes) is { } element ? new StateItem(key, CanonicalJson.Write(element)) : null,
+            operation => TryElement(operation, out var element) ? [element] : []),
+    ];
 
     /// <inheritdoc/>
     public override Reject? Check(Literal.Map operation)
@@ -48,8 +53,9 @@ public sealed class SetState : MemberState
     public override MemberState? Apply(in MemberOperation operation, out Reject why)
     {
         why = default;
-        return TryElement(operation.Payload, out var hash)
-            ? new SetState(_create, _elements.SetItem(hash, _elements.GetValueOrDefault(hash, CandidateList.Empty).With(operation, operation.Payload["element"]))) : this;
+        if (!TryElement(operation.Payload, out var hash)) return this;
+        var writes = _elements.GetValueOrDefault(hash, CandidateList.Empty).With(operation, operation.Payload["element"]);
+        return new SetState(_create, _elements.SetItem(hash, writes));
     }
 
     /// <inheritdoc/>

@@ -26,10 +26,13 @@ internal sealed class Explainer(ReplicatedSpace space, Settlement settlement, Sp
         {
             SettledReason.NotAllowed(var capability) => explanation with { Winners = InOrder(Barriers(node, entry.Author, capability)) },
             SettledReason.ConditionFails(var index, _) => Condition(explanation, node, transaction!.Require[index]),
-            SettledReason.MemberVoid => explanation with { Lost = InOrder(Lost(node, Touching([.. MembersOf(transaction ?? entry).Where(member => !settlement.State.Members.ContainsKey(member.Entry))]))) },
-            SettledReason.Inapplicable(var index, _) => explanation with { Lost = InOrder(Lost(node, Touching([OperationsOf(entry).ElementAt(index).Member]))) },
+            SettledReason.MemberVoid => explanation with { Lost = InOrder(Lost(node, Touching([.. MembersOf(transaction ?? entry).Where(IsVoid)]))) },
+            SettledReason.Inapplicable(var index, _) =>
+                explanation with { Lost = InOrder(Lost(node, Touching([OperationsOf(entry).ElementAt(index).Member]))) },
             _ => explanation,
         };
+
+        bool IsVoid(MemberDefinition member) => !settlement.State.Members.ContainsKey(member.Entry);
     }
 
     private Explanation Condition(Explanation explanation, Settled<SpaceState> node, SpaceCondition condition)
@@ -64,7 +67,8 @@ internal sealed class Explainer(ReplicatedSpace space, Settlement settlement, Sp
         settlement.State.NotLive.Where(entry => entry != node.Entry && _log.Precedes(entry, node.Entry) && concerns(entry));
 
     private IEnumerable<int> Barriers(Settled<SpaceState> node, string keyId, string capability) =>
-        (authority?.BarriersAgainst(keyId, capability, node.Authority) ?? []).Where(entry => !_log.Precedes(entry, node.Entry) && !_log.Precedes(node.Entry, entry));
+        (authority?.BarriersAgainst(keyId, capability, node.Authority) ?? [])
+            .Where(entry => !_log.Precedes(entry, node.Entry) && !_log.Precedes(node.Entry, entry));
 
     private Func<int, bool> Touching(MemberDefinition[] members) =>
         entry => members.Any(member => member.Entry == entry) || OperationsOf(reader.EntryAt(entry)).Any(op => members.Contains(op.Member));

@@ -27,8 +27,11 @@ public sealed class MemberDefinitionConverter : FormConverter<MemberDefinition>
     protected override MemberDefinition FromLiteral(Literal literal, FieldNames names) => Read(FieldNames.As<Literal.Map>(literal, "an object"), names);
 
     internal static Literal.Map Write(MemberDefinition value, FieldNames names) => Literal.Map.Of(
-        (names[nameof(MemberDefinition.Entry)], value.Entry), (names[nameof(MemberDefinition.Id)], value.Id.ToString()), (names[nameof(MemberDefinition.Name)], value.Name),
-        (names[nameof(MemberDefinition.Type)], value.Type.TypeId), (names[nameof(MemberDefinition.Create)], value.Create),
+        (names[nameof(MemberDefinition.Entry)], value.Entry),
+        (names[nameof(MemberDefinition.Id)], value.Id.ToString()),
+        (names[nameof(MemberDefinition.Name)], value.Name),
+        (names[nameof(MemberDefinition.Type)], value.Type.TypeId),
+        (names[nameof(MemberDefinition.Create)], value.Create),
         (names[nameof(MemberDefinition.Requires)], Literal.Map.FromPairs([.. value.Requires.Select(r => KeyValuePair.Create(r.Key, (Literal)r.Value))])));
 
     internal static MemberDefinition Read(Literal.Map map, FieldNames names)
@@ -37,8 +40,12 @@ public sealed class MemberDefinitionConverter : FormConverter<MemberDefinition>
         var requires = new Dictionary<string, string>(StringComparer.Ordinal);
         foreach (var (action, capability) in names.Get<Literal.Map>(map, nameof(MemberDefinition.Requires)).Entries)
             requires.Add(action, FieldNames.As<Literal.String>(capability, "a capability's name").Value);
-        return new(names.Whole(map, nameof(MemberDefinition.Entry)), names.Hash(map, nameof(MemberDefinition.Id)), names.Text(map, nameof(MemberDefinition.Name)),
+        return new(
+            names.Whole(map, nameof(MemberDefinition.Entry)),
+            names.Hash(map, nameof(MemberDefinition.Id)),
+            names.Text(map, nameof(MemberDefinition.Name)),
             TypeRegistry.BuiltIn.TryGet(type, out var known) ? known : throw new JsonException($"the type '{Reject.Excerpt(type)}' is not known here"),
-            names.Get<Literal.Map>(map, nameof(MemberDefinition.Create)), requires);
+            names.Get<Literal.Map>(map, nameof(MemberDefinition.Create)),
+            requires);
     }
 }

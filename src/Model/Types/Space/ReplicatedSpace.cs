@@ -1,9 +1,10 @@
+using System.Diagnostics;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
-using Hhs.Model.States;
 using Hhs.Model.Settling;
+using Hhs.Model.States;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Capabilities;
 using Hhs.Model.Types.Counter;
@@ -49,7 +50,8 @@ public sealed class ReplicatedSpace : ReplicatedObject
     /// <remarks>
     /// The seal authority contradicts itself then, and what only they sealed is not final.
     /// In ascending order, at most <see cref="Limits.WinnersMax"/>; none in the ordinary case, and none any more once a seal is on top of them all.
-    /// One key on one machine never does that, since it seals on top of all it has written: its identity is in use elsewhere, or its store lacks what it sealed.
+    /// One key on one machine never does that, since it seals on top of all it has written.
+    /// So its identity is in use elsewhere, or its store lacks what it sealed.
     /// Source: docs/protocol/spaces.md.
     /// </remarks>
     public IReadOnlyList<ContentHash> ContradictingSeals(DagVersion at)
@@ -113,7 +115,8 @@ public sealed class ReplicatedSpace : ReplicatedObject
         return _rules.JudgeNew(entry, at, before).Reason switch
         {
             null => null,
-            SettledReason.NotAllowed(var capability) => Invalid(capability.Length == 0 ? "only the transaction's author and creators may resolve it" : $"the author does not have capability '{capability}'"),
+            SettledReason.NotAllowed("") => Invalid("only the transaction's author and creators may resolve it"),
+            SettledReason.NotAllowed(var capability) => Invalid($"the author does not have capability '{capability}'"),
             SettledReason.ConditionFails(var index, _) => Invalid($"condition {index} does not hold"),
             SettledReason.Inapplicable(var index, var reason) => reason with { Detail = $"operation {index}: {reason.Detail}" },
             SettledReason.MemberVoid => Invalid("a member is void"),
@@ -151,7 +154,8 @@ public sealed class ReplicatedSpace : ReplicatedObject
     }
 
     /// <inheritdoc/>
-    public override SpaceDelta Delta(DagVersion start, DagVersion end) => SpaceDelta.Between(Settle(start), Settle(end), this, ObjectDelta.BoundOf(Scope.Log, start, end));
+    public override SpaceDelta Delta(DagVersion start, DagVersion end) =>
+        SpaceDelta.Between(Settle(start), Settle(end), this, ObjectDelta.BoundOf(Scope.Log, start, end));
 
     internal override IEnumerable<StateCollection> StateAt(DagVersion at)
     {
@@ -160,12 +164,17 @@ public sealed class ReplicatedSpace : ReplicatedObject
     }
 
     /// <summary>The payload as it has to be to become an entry on top of a version: with a nonce, and signed.</summary>
-    public Literal.Map Sign(Literal.Map payload, DagVersion at, SecretKey author) => SpacePayloads.Sign(Scope.Once(payload), author, Scope, Scope.Log.PositionOf(at));
+    public Literal.Map Sign(Literal.Map payload, DagVersion at, SecretKey author) =>
+        SpacePayloads.Sign(Scope.Once(payload), author, Scope, Scope.Log.PositionOf(at));
 
-    private int NumberOf(string hash) => Scope.Log.TryIndex(ContentHash.Parse(hash), out int number) ? number : throw new System.Diagnostics.UnreachableException("an admitted resolve of nothing");
+    private int NumberOf(string hash) =>
+        Scope.Log.TryIndex(ContentHash.Parse(hash), out int number) ? number : throw new UnreachableException("an admitted resolve of nothing");
 
-    private static IEnumerable<string> MembersIn(Literal.Map payload) => payload["ops"] is Literal.Array ops
-        ? ops.Items.ToArray().Select(op => ((Literal.Map)op).Text("member")!) : payload.Text("member") is { } member ? [member] : [];
+    private static IEnumerable<string> MembersIn(Literal.Map payload)
+    {
+        if (payload["ops"] is Literal.Array ops) return ops.Items.ToArray().Select(op => ((Literal.Map)op).Text("member")!);
+        return payload.Text("member") is { } member ? [member] : [];
+    }
 
     private static Reject Invalid(string detail) => new(RejectCode.InvalidOperation, detail);
 

@@ -19,7 +19,8 @@ internal sealed record Sealing(DagVersion FinalVersion, IReadOnlyList<(ContentHa
         for (int i = 1; i < seals.Count && isChain; i++) isChain = log.Precedes(seals[i - 1], seals[i]);
         if (isChain) return new(seals.Count == 0 ? DagVersion.Empty : log.VersionOf(seals[^1]), [], 0);
 
-        // Few contradict another one, and many may come after them: whatever is beside an earlier seal is beside one of the highest of those, and likewise downwards.
+        // Few seals contradict another one, and many may come after them.
+        // A seal beside an earlier one is beside one of the highest of those, and likewise downwards.
         int[] unsound = [.. BesideOthers(seals, log.Precedes).Union(BesideOthers(Enumerable.Reverse(seals), (one, other) => log.Precedes(other, one))).Order()];
         var first = new SortedSet<(ContentHash One, ContentHash Other)>();
         int count = 0;

@@ -17,7 +17,13 @@ public sealed class Settlement
     private readonly Lazy<Sealing> _sealing;
     private readonly Explainer _explainer;
 
-    internal Settlement(ReplicatedSpace space, SpaceEntryReader reader, SpaceAuthority? authority, DagVersion version, Settled<SpaceState>? last, SpaceState state)
+    internal Settlement(
+        ReplicatedSpace space,
+        SpaceEntryReader reader,
+        SpaceAuthority? authority,
+        DagVersion version,
+        Settled<SpaceState>? last,
+        SpaceState state)
     {
         (_space, _reader, Version, _last, _state) = (space, reader, version, last, state);
         _byEntry = new(() => Nodes().ToDictionary(node => node.Entry), isThreadSafe: false);

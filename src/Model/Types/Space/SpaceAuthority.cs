@@ -17,7 +17,8 @@ internal sealed class SpaceAuthority : IPayloadSource
     public SpaceAuthority(ObjectScope space, SpaceEntryReader reader, Literal.Map create)
     {
         (_log, _reader, _create) = (space.Log, reader, create);
-        Capabilities = (ReplicatedCapabilities)CapabilityType.Ours.Open(new ObjectScope(space.Id, space.Log, this, space.Types, NoForeignObjects.Instance), create);
+        var scope = new ObjectScope(space.Id, space.Log, this, space.Types, NoForeignObjects.Instance);
+        Capabilities = (ReplicatedCapabilities)CapabilityType.Ours.Open(scope, create);
     }
 
     public ReplicatedCapabilities Capabilities { get; }
@@ -53,11 +54,12 @@ internal sealed class SpaceAuthority : IPayloadSource
     }
 
     /// <summary>The entries that take a capability away from somebody, as far as a version knows.</summary>
-    public IEnumerable<int> BarriersAgainst(string keyId, string capability, DagVersion from) => _log.EntriesBetween(DagVersion.Empty, from, Barrier).Where(entry =>
-    {
-        var payload = PayloadOf(_log.HashOf(entry));
-        return payload.Text("capName") == capability && (payload.Text("action") == "delete-cap" || payload.Text("grantee") == keyId);
-    });
+    public IEnumerable<int> BarriersAgainst(string keyId, string capability, DagVersion from) =>
+        _log.EntriesBetween(DagVersion.Empty, from, Barrier).Where(entry =>
+        {
+            var payload = PayloadOf(_log.HashOf(entry));
+            return payload.Text("capName") == capability && (payload.Text("action") == "delete-cap" || payload.Text("grantee") == keyId);
+        });
 
     private static readonly TagFilter Barrier = TagFilter.OfKeys(CapabilityTags.Barrier);
 }

@@ -43,8 +43,13 @@ internal abstract class SpaceCondition
         public override bool CanFalsify(SpaceState state, MemberDefinition changed, Literal.Map operation) =>
             changed.Equals(member) && state.Members.TryGetValue(member.Entry, out var own) && own.ConditionOf(kind, argument)?.IsFalsifiedBy(operation) == true;
 
-        public override Reject? Check(SpaceState state) => state.Members.TryGetValue(member.Entry, out var own) && own.ConditionOf(kind, argument) is null
-            ? new(RejectCode.InvalidOperation, $"member '{Reject.Excerpt(member.Name)}' has no condition '{Reject.Excerpt(kind)}', or not with what it says") : null;
+        public override Reject? Check(SpaceState state)
+        {
+            if (!state.Members.TryGetValue(member.Entry, out var own) || own.ConditionOf(kind, argument) is not null) return null;
+            return new(
+                RejectCode.InvalidOperation,
+                $"member '{Reject.Excerpt(member.Name)}' has no condition '{Reject.Excerpt(kind)}', or not with what it says");
+        }
     }
 
     /// <summary>That somebody has a capability.</summary>
@@ -83,7 +88,8 @@ internal abstract class SpaceCondition
             return (needsAll, new Literal.Array([.. seen]));
         }
 
-        public override bool CanFalsify(SpaceState state, MemberDefinition changed, Literal.Map operation) => parts.Any(part => part.CanFalsify(state, changed, operation));
+        public override bool CanFalsify(SpaceState state, MemberDefinition changed, Literal.Map operation) =>
+            parts.Any(part => part.CanFalsify(state, changed, operation));
 
         public override Reject? Check(SpaceState state) => parts.Select(part => part.Check(state)).FirstOrDefault(why => why is not null);
     }

@@ -9,7 +9,8 @@ namespace Hhs.Model.Types.Space;
 /// <param name="Members">Ids of the members whose states differ.</param>
 /// <param name="IsSealed">Whether the seals differ, and with them what is final.</param>
 /// <param name="RevisionBound">A version below which nothing differs.</param>
-public sealed record SpaceDelta(IReadOnlyList<ChangedFate> Fates, IReadOnlyList<ContentHash> Members, bool IsSealed, DagVersion RevisionBound) : ObjectDelta(RevisionBound)
+public sealed record SpaceDelta(IReadOnlyList<ChangedFate> Fates, IReadOnlyList<ContentHash> Members, bool IsSealed, DagVersion RevisionBound)
+    : ObjectDelta(RevisionBound)
 {
     /// <inheritdoc/>
     public override bool IsEmpty => Fates.Count + Members.Count == 0 && !IsSealed;
@@ -51,7 +52,10 @@ public sealed record SpaceDelta(IReadOnlyList<ChangedFate> Fates, IReadOnlyList<
         var members = start.State.Members.Keys.Union(end.State.Members.Keys)
             .Where(member => !ReferenceEquals(start.State.Members.GetValueOrDefault(member), end.State.Members.GetValueOrDefault(member)));
         bool isSealed = DiffersInSeals(start.Last?.Seal, end.Last?.Seal);
-        return new(fates, [.. members.Order().Select(log.HashOf)], isSealed, bound) { ContradictingSeals = isSealed ? space.ContradictingSeals(end.Version) : [] };
+        return new(fates, [.. members.Order().Select(log.HashOf)], isSealed, bound)
+        {
+            ContradictingSeals = isSealed ? space.ContradictingSeals(end.Version) : [],
+        };
     }
 
     // One that contradicts the last seal can have its place before it.

@@ -23,7 +23,8 @@ internal abstract record SpaceEntry(string Author)
     /// <param name="Payload">The operation as the capability object takes it: with author and signature.</param>
     public sealed record Capability(string Author, Literal.Map Payload) : SpaceEntry(Author);
 
-    public sealed record Transact(string Author, SpaceCondition[] Require, (MemberDefinition Target, Literal.Map Payload)[] Ops, bool IsReviewed) : SpaceEntry(Author)
+    public sealed record Transact(string Author, SpaceCondition[] Require, (MemberDefinition Target, Literal.Map Payload)[] Ops, bool IsReviewed)
+        : SpaceEntry(Author)
     {
         /// <summary>The members that its conditions and operations name, in that order.</summary>
         public IEnumerable<MemberDefinition> Members => Require.SelectMany(condition => condition.Members).Concat(Ops.Select(op => op.Target)).Distinct();
@@ -43,9 +44,16 @@ internal abstract record SpaceEntry(string Author)
 /// <param name="Create">The create payload.</param>
 /// <param name="Requires">The capability that each action on it takes.</param>
 [JsonConverter(typeof(MemberDefinitionConverter))]
-public sealed record MemberDefinition(int Entry, ContentHash Id, string Name, IReplicatedType Type, Literal.Map Create, IReadOnlyDictionary<string, string> Requires)
+public sealed record MemberDefinition(
+    int Entry,
+    ContentHash Id,
+    string Name,
+    IReplicatedType Type,
+    Literal.Map Create,
+    IReadOnlyDictionary<string, string> Requires)
 {
-    internal MemberState Start(TypeRegistry types, string author) => (Type as IFoldedType)?.Start(Create, Id, Entry)?.MadeBy(author) ?? ReplayedState.Initial(Type, Create, Id, types, author);
+    internal MemberState Start(TypeRegistry types, string author) =>
+        (Type as IFoldedType)?.Start(Create, Id, Entry)?.MadeBy(author) ?? ReplayedState.Initial(Type, Create, Id, types, author);
 
     /// <inheritdoc/>
     public bool Equals(MemberDefinition? other) => other is not null && other.Entry == Entry;

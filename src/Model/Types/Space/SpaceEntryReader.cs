@@ -97,9 +97,13 @@ internal sealed class SpaceEntryReader(ObjectScope scope, SpaceCreate create)
         if (Bare((Literal.Map)payload["payload"]!, out why) is not { } operation) return null;
         if (payload.Text("member") == SpacePayloads.Capabilities)
         {
-            if (create.Capabilities is null) why = Invalid("the space has no capabilities");
-            return create.Capabilities is null ? null
-                : new SpaceEntry.Capability(author, operation.With(SignedPayload.Author, author).With(SignedPayload.Signature, payload.Text(SignedPayload.Signature)!));
+            if (create.Capabilities is null)
+            {
+                why = Invalid("the space has no capabilities");
+                return null;
+            }
+            var signed = operation.With(SignedPayload.Author, author).With(SignedPayload.Signature, payload.Text(SignedPayload.Signature)!);
+            return new SpaceEntry.Capability(author, signed);
         }
         return MemberIn(payload, at, out why) is { } target ? new SpaceEntry.Operation(author, target, operation) : null;
     }
@@ -140,9 +144,11 @@ internal sealed class SpaceEntryReader(ObjectScope scope, SpaceCreate create)
     // The operation itself; what tells it from an equal one is said by the entry that it is in.
     private static Literal.Map? Bare(Literal.Map operation, out Reject why)
     {
-        why = operation.Has(SignedPayload.Author) || operation.Has(SignedPayload.Signature) ? Invalid("operations in a space have no author of their own")
-            : operation.TryGet(GuardedObject.Nonce, out var nonce) && !PayloadFormat.Text(GuardedObject.NonceUnitsMax)(nonce) ? Invalid("a nonce is a text of at most 64 units")
-            : default;
+        why = default;
+        if (operation.Has(SignedPayload.Author) || operation.Has(SignedPayload.Signature))
+            why = Invalid("operations in a space have no author of their own");
+        else if (operation.TryGet(GuardedObject.Nonce, out var nonce) && !PayloadFormat.Text(GuardedObject.NonceUnitsMax)(nonce))
+            why = Invalid("a nonce is a text of at most 64 units");
         return why.Detail is null ? GuardedObject.Bare(operation) : null;
     }
 
@@ -158,7 +164,10 @@ internal sealed class SpaceEntryReader(ObjectScope scope, SpaceCreate create)
     private MemberDefinition? MemberIn(Literal.Map map, DagVersion at, out Reject why)
     {
         why = default;
-        if (ContentHash.TryParse(map.Text("member"), out var id) && scope.Log.TryIndex(id, out int number) && scope.Log.Includes(at, number) && Member(number) is { } member) return member;
+        if (ContentHash.TryParse(map.Text("member"), out var id) && scope.Log.TryIndex(id, out int number))
+        {
+            if (scope.Log.Includes(at, number) && Member(number) is { } member) return member;
+        }
         why = Invalid("there is no such member in the history of the entry");
         return null;
     }
@@ -177,7 +186,8 @@ internal sealed class SpaceEntryReader(ObjectScope scope, SpaceCreate create)
         var id = number < scope.Log.Count ? scope.Log.HashOf(number) : default;
         var made = (Literal.Map)payload["create"]!;
         why = default;
-        if (!scope.Types.TryGet(made.Text("type") ?? "", out var type)) why = new(RejectCode.Unsupported, $"the type '{Reject.Excerpt(made.Text("type") ?? "")}' of the member is not known");
+        string typeId = made.Text("type") ?? "";
+        if (!scope.Types.TryGet(typeId, out var type)) why = new(RejectCode.Unsupported, $"the type '{Reject.Excerpt(typeId)}' of the member is not known");
         else if (!type.CanBeNested) why = Invalid("objects of this type cannot be members of a space");
         else if (made.Has("capabilityRef")) why = Invalid("a member of a space has no authority of its own: use requires");
         else if (type.CheckCreate(made, scope.Types, null) is { } invalid) why = invalid;

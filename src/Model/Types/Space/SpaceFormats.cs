@@ -10,7 +10,8 @@ internal static class SpaceFormats
 {
     public const int NameUnitsMax = 64;
 
-    private static readonly Func<Literal, bool> MemberId = literal => literal is Literal.String { Value: SpacePayloads.Capabilities } || PayloadFormat.Hash(literal);
+    private static readonly Func<Literal, bool> MemberId =
+        literal => literal is Literal.String { Value: SpacePayloads.Capabilities } || PayloadFormat.Hash(literal);
     private static readonly Func<Literal, bool> IsMap = literal => literal is Literal.Map;
 
     private static readonly PayloadFormat OpInTransaction = new(("member", true, PayloadFormat.Hash), ("payload", true, IsMap));
@@ -34,7 +35,15 @@ internal static class SpaceFormats
     public static readonly PayloadFormat Seal = Of("seal");
 
     /// <summary>The format of entries with an action; null where there are none.</summary>
-    public static PayloadFormat? For(string? action) => action switch { "member" => Member, "op" => Op, "transact" => Transact, "resolve" => Resolve, "seal" => Seal, _ => null };
+    public static PayloadFormat? For(string? action) => action switch
+    {
+        "member" => Member,
+        "op" => Op,
+        "transact" => Transact,
+        "resolve" => Resolve,
+        "seal" => Seal,
+        _ => null,
+    };
 
     private static PayloadFormat Of(string action, params (string, bool, Func<Literal, bool>)[] fields) => new([
         ("action", true, PayloadFormat.Constant(action)),

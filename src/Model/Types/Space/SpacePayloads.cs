@@ -22,8 +22,10 @@ public static class SpacePayloads
         else if (options.SealAuthority is { } authority) create = create.With("sealAuthority", authority.ToString());
         if (options.Capabilities is { } capabilities)
         {
-            var initial = Literal.Map.FromPairs([.. capabilities.Select(cap => KeyValuePair.Create(cap.Key, (Literal)Literal.Map.Of(("managedBy", Texts(cap.Value)))))]);
-            create = create.With("capabilities", Literal.Map.Of(("initialCaps", initial)).WithIf("enrollCapability", options.EnrollCapability is { } enroll ? (Literal)enroll : null));
+            var caps = capabilities.Select(cap => KeyValuePair.Create(cap.Key, (Literal)Literal.Map.Of(("managedBy", Texts(cap.Value)))));
+            var section = Literal.Map.Of(("initialCaps", Literal.Map.FromPairs([.. caps])))
+                .WithIf("enrollCapability", options.EnrollCapability is { } enroll ? (Literal)enroll : null);
+            create = create.With("capabilities", section);
         }
         return options.Requires.Count == 0 ? create : create.With("requires", Map(options.Requires));
     }

@@ -38,8 +38,17 @@ internal sealed class SpaceRules(ObjectScope scope, SpaceCreate create, SpaceEnt
         _ => authority is not null,
     };
 
-    public IEnumerable<int> BarriersBetween(DagVersion one, DagVersion other) => ReferenceEquals(one, other) ? []
-        : [.. _log.EntriesBetween(one, other, Barrier), .. _log.EntriesBetween(other, one, Barrier), .. _log.EntriesBetween(one, other, Dismissal), .. _log.EntriesBetween(other, one, Dismissal)];
+    public IEnumerable<int> BarriersBetween(DagVersion one, DagVersion other)
+    {
+        if (ReferenceEquals(one, other)) return [];
+        return
+        [
+            .. _log.EntriesBetween(one, other, Barrier),
+            .. _log.EntriesBetween(other, one, Barrier),
+            .. _log.EntriesBetween(one, other, Dismissal),
+            .. _log.EntriesBetween(other, one, Dismissal),
+        ];
+    }
 
     public (SettledVerdict Verdict, SpaceState After) Settle(int entry, int place, SpaceState? before, DagVersion from) =>
         Judge(reader.EntryAt(entry), new(entry, _log.HashOf(entry), place, _log.VersionOf(entry), from), before ?? SpaceState.Empty, isNew: false);
@@ -53,8 +62,12 @@ internal sealed class SpaceRules(ObjectScope scope, SpaceCreate create, SpaceEnt
         switch (entry)
         {
             case SpaceEntry.Member(var author, var definition):
-                return NotAllowed(TakenBy(entry), author, at) is { } denied ? Others(denied, at, before)
-                    : (SettledVerdict.Live, before with { Members = before.Members.Add(at.Number, definition.Start(scope.Types, author)), Places = before.Places.Add(at.Number, at.Place) });
+                if (NotAllowed(TakenBy(entry), author, at) is { } denied) return Others(denied, at, before);
+                return (SettledVerdict.Live, before with
+                {
+                    Members = before.Members.Add(at.Number, definition.Start(scope.Types, author)),
+                    Places = before.Places.Add(at.Number, at.Place),
+                });
             case SpaceEntry.Operation(var author, var target, var payload):
                 var why = NotAllowed(TakenBy(entry), author, at) ?? MemberVoid([target], before);
                 if (why is not null) return Others(why, at, before);
@@ -121,7 +134,11 @@ internal sealed class SpaceRules(ObjectScope scope, SpaceCreate create, SpaceEnt
         return null;
     }
 
-    private static SettledReason? Apply(ReadOnlySpan<(MemberDefinition Target, MemberOperation Operation)> operations, SpaceState before, bool isNew, out SpaceState after)
+    private static SettledReason? Apply(
+        ReadOnlySpan<(MemberDefinition Target, MemberOperation Operation)> operations,
+        SpaceState before,
+        bool isNew,
+        out SpaceState after)
     {
         after = before;
         var members = before.Members;
@@ -169,7 +186,8 @@ internal sealed class SpaceRules(ObjectScope scope, SpaceCreate create, SpaceEnt
     private static IEnumerable<string> Required(MemberDefinition target, Literal.Map operation) =>
         operation.Text("action") is { } action && target.Requires.TryGetValue(action, out string? capability) ? [capability] : [];
 
-    private bool Has(string keyId, string capability, DagVersion at, DagVersion from) => create.IsCreator(keyId) || (authority?.Has(keyId, capability, at, from) ?? false);
+    private bool Has(string keyId, string capability, DagVersion at, DagVersion from) =>
+        create.IsCreator(keyId) || (authority?.Has(keyId, capability, at, from) ?? false);
 
     private Func<int, bool> BelowOf(int entry) => earlier => _log.Precedes(earlier, entry);
 

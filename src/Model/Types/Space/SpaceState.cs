@@ -10,9 +10,14 @@ namespace Hhs.Model.Types.Space;
 /// <param name="Closed">The transactions that are not live and have been resolved.</param>
 /// <param name="Others">The other entries that are not live.</param>
 internal sealed record SpaceState(
-    ImmutableDictionary<int, MemberState> Members, ImmutableDictionary<int, int> Places, ImmutableDictionary<int, int> Open, ImmutableHashSet<int> Closed, ImmutableHashSet<int> Others)
+    ImmutableDictionary<int, MemberState> Members,
+    ImmutableDictionary<int, int> Places,
+    ImmutableDictionary<int, int> Open,
+    ImmutableHashSet<int> Closed,
+    ImmutableHashSet<int> Others)
 {
-    public static readonly SpaceState Empty = new(ImmutableDictionary<int, MemberState>.Empty, ImmutableDictionary<int, int>.Empty, ImmutableDictionary<int, int>.Empty, [], []);
+    public static readonly SpaceState Empty =
+        new(ImmutableDictionary<int, MemberState>.Empty, ImmutableDictionary<int, int>.Empty, ImmutableDictionary<int, int>.Empty, [], []);
 
     /// <summary>Every entry that is not live.</summary>
     public IEnumerable<int> NotLive => Open.Keys.Concat(Closed).Concat(Others);

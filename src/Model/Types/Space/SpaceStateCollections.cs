@@ -1,4 +1,5 @@
 using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.States;
 
@@ -16,14 +17,21 @@ internal static class SpaceStateCollections
         var state = settled.State;
         (DagVersion Before, ILookup<int, Literal.Map> Operations)? known = null;
         yield return new(StateNames.Members, IsKeyed: false, () => settled.Members.Select(Of)) { Source = state.Places };
-        yield return new(StateNames.Open, IsKeyed: false, () => state.Open.OrderBy(open => open.Value).Select(open => new StateItem(default, CanonicalJson.Write(space.Scope.Log.HashOf(open.Key).ToString())))) { Source = state.Open };
+        yield return new(StateNames.Open, IsKeyed: false, () => state.Open.OrderBy(open => open.Value).Select(open => Of(space.Scope.Log.HashOf(open.Key))))
+        {
+            Source = state.Open,
+        };
         foreach (var (member, own) in state.Members)
         {
             string id = space.Scope.Log.HashOf(member).ToString();
             foreach (var collection in own.Collections)
             {
                 var touched = collection.TouchedBy;
-                yield return collection.Under(id) with { Source = own, TouchedSince = touched is null ? null : before => OperationsSince(before)[member].SelectMany(TouchedBy) };
+                yield return collection.Under(id) with
+                {
+                    Source = own,
+                    TouchedSince = touched is null ? null : before => OperationsSince(before)[member].SelectMany(TouchedBy),
+                };
 
                 // A member that is new has what it began with, too.
                 IEnumerable<ReadOnlyMemory<byte>> TouchedBy(Literal.Map operation) =>
@@ -40,5 +48,8 @@ internal static class SpaceStateCollections
         }
     }
 
-    private static StateItem Of(MemberDefinition member) => new(default, CanonicalJson.Write(new Literal.Array(member.Id.ToString(), member.Name, member.Create)));
+    private static StateItem Of(MemberDefinition member) =>
+        new(default, CanonicalJson.Write(new Literal.Array(member.Id.ToString(), member.Name, member.Create)));
+
+    private static StateItem Of(ContentHash transaction) => new(default, CanonicalJson.Write(transaction.ToString()));
 }

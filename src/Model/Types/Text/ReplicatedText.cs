@@ -31,13 +31,16 @@ public sealed class ReplicatedText(ObjectScope scope, Literal.Map create) : Repl
     internal override IEnumerable<StateCollection> CollectionsAt(DagVersion at) => TextCollections.Of(this, View(at));
 
     // As many units as the value has: a character, a word, or all that a rename replaces.
-    internal override Condition? ElementAt(int index, Literal value) => value is not Literal.String { Value: { Length: > 0 and <= TextPayloads.UnitsMax } units } ? null
-        : new((at, from) =>
+    internal override Condition? ElementAt(int index, Literal value)
+    {
+        if (value is not Literal.String { Value: { Length: > 0 and <= TextPayloads.UnitsMax } units }) return null;
+        return new((at, from) =>
         {
             var view = View(at, from);
             string? part = index < view.Count ? view.Substring(index, Math.Min(units.Length, view.Count - index)) : null;
             return (part == units, ListConditions.SeenElement(view.Count, part is null ? null : (Literal)part));
         }, _ => true);
+    }
 
     internal override string RunField => "text";
 
