@@ -59,7 +59,11 @@ public sealed class ConnectionPlaces<T>(int max, int perHostMax) where T : class
     }
 
     // Of networks with as many, the one whose oldest has waited longest.
-    private T Oldest() => _unfinished.Values.OrderByDescending(waiting => waiting.Count).ThenBy(waiting => _all[waiting.First!.Value].Serial).First().First!.Value;
+    private T Oldest()
+    {
+        var networks = _unfinished.Values.OrderByDescending(waiting => waiting.Count).ThenBy(waiting => _all[waiting.First!.Value].Serial);
+        return networks.First().First!.Value;
+    }
 
     private void Forget(Place place)
     {

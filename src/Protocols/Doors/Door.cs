@@ -40,8 +40,12 @@ internal static class Door
     public static Uri At(Uri relay, params ReadOnlySpan<string> path) => new($"{relay.GetLeftPart(UriPartial.Path).TrimEnd('/')}/{string.Join('/', path)}");
 
     /// <summary>The address that a door has at the relay of another door; null if its name is none.</summary>
-    public static string? Beside(string other, Uri door) =>
-        door.Segments[^1] is var name && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_') ? other[..(other.LastIndexOf('/') + 1)] + name : null;
+    public static string? Beside(string other, Uri door)
+    {
+        string name = door.Segments[^1];
+        bool isName = name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_');
+        return isName ? other[..(other.LastIndexOf('/') + 1)] + name : null;
+    }
 
     /// <summary>Whether an address leads through a relay.</summary>
     public static bool IsDoor(Uri address) => address.AbsolutePath.Split('/') is [.., CallPath, { Length: NameChars }];

@@ -286,7 +286,8 @@ internal sealed class Introducer(KeyId self, int peersWanted)
     private bool See(Acquaintance member, ContentHash id, string? dialled)
     {
         var before = member.Said.GetValueOrDefault(self);
-        IReadOnlyList<string> reached = dialled is not null && ToldAddress.MayBeTold(dialled) ? [dialled] : before?.Addresses ?? [];
+        var reached = before?.Addresses ?? [];
+        if (dialled is not null && ToldAddress.MayBeTold(dialled)) reached = [dialled];
         if (before is not null && before.Objects.Contains(id) && reached.SequenceEqual(before.Addresses)) return false;
         var seen = new Introduction(member.Key, reached, [id, .. before?.Objects ?? []]);
         member.Take(self, self, seen);

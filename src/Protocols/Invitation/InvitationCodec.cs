@@ -85,8 +85,10 @@ public static class InvitationCodec
     {
         invitation = null;
         why = default;
-        if (bytes.Length is < BytesMin or > BytesMax || bytes.Length % 3 != 0) why = new(RejectCode.Malformed, $"an invitation is not of {bytes.Length} bytes: it is incomplete, or something else");
-        else if (!Checksum(bytes[..^ChecksumBytes]).AsSpan().SequenceEqual(bytes[^ChecksumBytes..])) why = new(RejectCode.HashMismatch, "the invitation is mistyped or incomplete: its checksum does not fit");
+        if (bytes.Length is < BytesMin or > BytesMax || bytes.Length % 3 != 0)
+            why = new(RejectCode.Malformed, $"an invitation is not of {bytes.Length} bytes: it is incomplete, or something else");
+        else if (!Checksum(bytes[..^ChecksumBytes]).AsSpan().SequenceEqual(bytes[^ChecksumBytes..]))
+            why = new(RejectCode.HashMismatch, "the invitation is mistyped or incomplete: its checksum does not fit");
         else if (bytes[0] is not (Version or VersionWithLink))
             why = new(RejectCode.Unsupported,
                 $"the invitation is of version {bytes[0]}, and only versions up to {VersionWithLink} are known here: a newer release may read it");
@@ -101,11 +103,16 @@ public static class InvitationCodec
         return invitation is not null;
     }
 
-    private static string? Excess(ObjectInvitation invitation) =>
-        invitation.TypeName.Length > TypeNameCharsMax || !invitation.TypeName.All(c => c is > ' ' and < '\x7f') ? $"the name of a type is at most {TypeNameCharsMax} printable characters of ASCII"
-        : invitation.Peers.Count > PeersMax || invitation.Trackers.Count > PeersMax ? $"an invitation names at most {PeersMax} peers and {PeersMax} trackers"
-        : invitation.Peers.Any(p => p.Endpoints.Count > EndpointsMax) ? $"an invitation names at most {EndpointsMax} addresses of one peer"
-        : null;
+    private static string? Excess(ObjectInvitation invitation)
+    {
+        if (invitation.TypeName.Length > TypeNameCharsMax || !invitation.TypeName.All(c => c is > ' ' and < '\x7f'))
+            return $"the name of a type is at most {TypeNameCharsMax} printable characters of ASCII";
+        if (invitation.Peers.Count > PeersMax || invitation.Trackers.Count > PeersMax)
+            return $"an invitation names at most {PeersMax} peers and {PeersMax} trackers";
+        if (invitation.Peers.Any(p => p.Endpoints.Count > EndpointsMax))
+            return $"an invitation names at most {EndpointsMax} addresses of one peer";
+        return null;
+    }
 
     private static void Endpoint(List<byte> to, InvitedEndpoint endpoint)
     {

@@ -17,7 +17,8 @@ internal ref struct InvitationReader(ReadOnlySpan<byte> rest)
         var secret = hasLink ? Take(SecretKey.SeedBytes) : [];
         if (hasLink && secret.Length == 0) return null;
         if (Text() is not { } type || Peers() is not { } peers || Trackers() is not { } trackers) return null;
-        return _rest.Length < 3 ? new(id, type, peers, trackers) { Link = hasLink ? SecretKey.FromSeed(secret) : null } : null;
+        if (_rest.Length >= 3) return null;
+        return new(id, type, peers, trackers) { Link = hasLink ? SecretKey.FromSeed(secret) : null };
     }
 
     private List<InvitedPeer>? Peers()
@@ -46,7 +47,8 @@ internal ref struct InvitationReader(ReadOnlySpan<byte> rest)
         {
             if (Byte() is not { } named || named > 1) return null;
             ContentHash? key = named == 1 ? Hash() : null;
-            if ((named == 1 && key is null) || Endpoint() is not { } endpoint) return null;
+            if (named == 1 && key is null) return null;
+            if (Endpoint() is not { } endpoint) return null;
             trackers.Add(new(key, endpoint));
         }
         return trackers;
@@ -54,7 +56,10 @@ internal ref struct InvitationReader(ReadOnlySpan<byte> rest)
 
     private InvitedEndpoint? Endpoint()
     {
-        if (Byte() is not { } scheme || scheme >= InvitedEndpoint.Schemes.Count || Host() is not { } host || Take(2) is not { Length: 2 } port || Text() is not { } path) return null;
+        if (Byte() is not { } scheme || scheme >= InvitedEndpoint.Schemes.Count) return null;
+        if (Host() is not { } host) return null;
+        if (Take(2) is not { Length: 2 } port) return null;
+        if (Text() is not { } path) return null;
         string text = $"{InvitedEndpoint.Schemes[scheme]}://{host}:{BinaryPrimitives.ReadUInt16BigEndian(port)}{path}";
         return InvitedEndpoint.TryParse(text, out var endpoint, out _) && endpoint.ToString() == text ? endpoint : null;
     }

@@ -16,16 +16,22 @@ public static class InvitationUri
     public static bool LooksLike(string text) => Plain(text).StartsWith(Prefix, StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Reads a link; false and the reason when it is none. Whether the bytes are an invitation is <see cref="InvitationCodec"/>'s to say.</summary>
-    /// <remarks>Line breaks, <c>&gt;</c>, brackets, quotes and full stops are passed over: mail programs and people put them into a link and around it.</remarks>
+    /// <remarks>
+    /// Line breaks, <c>&gt;</c>, brackets, quotes and full stops are passed over: mail programs and people put them into a link and around it.
+    /// </remarks>
     public static bool TryRead(string text, out byte[] bytes, out Reject why)
     {
         text = Plain(text);
         bytes = [];
         why = default;
-        if (!text.StartsWith(Prefix, StringComparison.OrdinalIgnoreCase)) why = new(RejectCode.Malformed, $"an invitation begins with {Prefix}");
-        else if (text.Length > Prefix.Length + CharsMax) why = new(RejectCode.OverLimit, $"an invitation has at most {Prefix.Length + CharsMax} characters");
-        else if (Strange(text.AsSpan(Prefix.Length)) is >= 0 and var at) why = new(RejectCode.Malformed, $"character {Prefix.Length + at + 1} of the invitation is none that can stand there");
-        else if ((text.Length - Prefix.Length) % 4 != 0) why = new(RejectCode.Malformed, "the invitation is mistyped or incomplete: characters are missing, or too many");
+        if (!text.StartsWith(Prefix, StringComparison.OrdinalIgnoreCase))
+            why = new(RejectCode.Malformed, $"an invitation begins with {Prefix}");
+        else if (text.Length > Prefix.Length + CharsMax)
+            why = new(RejectCode.OverLimit, $"an invitation has at most {Prefix.Length + CharsMax} characters");
+        else if (Strange(text.AsSpan(Prefix.Length)) is >= 0 and var at)
+            why = new(RejectCode.Malformed, $"character {Prefix.Length + at + 1} of the invitation is none that can stand there");
+        else if ((text.Length - Prefix.Length) % 4 != 0)
+            why = new(RejectCode.Malformed, "the invitation is mistyped or incomplete: characters are missing, or too many");
         else bytes = Base64Url.DecodeFromChars(text.AsSpan(Prefix.Length));
         return why == default;
     }

@@ -47,10 +47,16 @@ public static class InvitationWords
         int[] numbers = new int[words.Length];
         for (int i = 0; i < words.Length; i++)
         {
-            if (!TryNumber(words[i], out numbers[i])) return Refuse(RejectCode.Malformed, $"word {i + 1} is mistyped: '{words[i][..Math.Min(words[i].Length, 12)]}' is no word of an invitation", out why);
+            if (TryNumber(words[i], out numbers[i])) continue;
+            string shown = words[i][..Math.Min(words[i].Length, 12)];
+            return Refuse(RejectCode.Malformed, $"word {i + 1} is mistyped: '{shown}' is no word of an invitation", out why);
         }
         if (words.Length < wordsMin)
-            return Refuse(RejectCode.Malformed, $"{words.Length} words are only the beginning of an invitation: enough to compare it with another, not to join. All of the words are needed, or the link", out why);
+        {
+            string detail = $"{words.Length} words are only the beginning of an invitation: enough to compare it with another, not to join. "
+                + "All of the words are needed, or the link";
+            return Refuse(RejectCode.Malformed, detail, out why);
+        }
         if (words.Length % 2 != 0) return Refuse(RejectCode.Malformed, "the invitation is incomplete: a word is missing, or one too many", out why);
         bytes = new byte[words.Length / 2 * 3];
         for (int i = 0, at = 0; i < numbers.Length; i += 2)
@@ -80,7 +86,8 @@ public static class InvitationWords
         if (word.Length != 4) return false;
         for (int i = 0; i < 4; i += 2)
         {
-            int consonant = Consonants.IndexOf(char.ToLowerInvariant(word[i]), StringComparison.Ordinal), vowel = Vowels.IndexOf(char.ToLowerInvariant(word[i + 1]), StringComparison.Ordinal);
+            int consonant = Consonants.IndexOf(char.ToLowerInvariant(word[i]), StringComparison.Ordinal);
+            int vowel = Vowels.IndexOf(char.ToLowerInvariant(word[i + 1]), StringComparison.Ordinal);
             if (consonant < 0 || vowel < 0) return false;
             number = (number << 6) | (consonant << 2) | vowel;
         }

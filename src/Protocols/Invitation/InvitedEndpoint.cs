@@ -35,8 +35,10 @@ public sealed record InvitedEndpoint
         else
         {
             string path = uri.PathAndQuery == "/" ? "" : uri.PathAndQuery;
-            if (host.Length is 0 or > HostCharsMax || path.Length > PathCharsMax) why = $"the host has at most {HostCharsMax} characters, the path {PathCharsMax}";
-            else if (!(host + path).All(c => c is > ' ' and < '\x7f') || uri.DnsSafeHost.Contains('%', StringComparison.Ordinal)) why = "an address is printable ASCII, without an IPv6 zone";
+            if (host.Length is 0 or > HostCharsMax || path.Length > PathCharsMax)
+                why = $"the host has at most {HostCharsMax} characters, the path {PathCharsMax}";
+            else if (!(host + path).All(c => c is > ' ' and < '\x7f') || uri.DnsSafeHost.Contains('%', StringComparison.Ordinal))
+                why = "an address is printable ASCII, without an IPv6 zone";
             else endpoint = new(uri.Scheme, host, uri.Port, path);
         }
         return endpoint is not null;

@@ -119,8 +119,10 @@ public static class MuxCodec
     }
 
     private static byte AbilitiesOf(MuxFrame.Hello hello) => (byte)(
-        (hello.TakesEntries ? TakesEntries : 0) | (hello.TakesParts ? TakesParts : 0)
-        | (hello.TakesWide ? TakesWide : 0) | (hello.TakesRfc8785 ? TakesRfc8785 : 0)
+        (hello.TakesEntries ? TakesEntries : 0)
+        | (hello.TakesParts ? TakesParts : 0)
+        | (hello.TakesWide ? TakesWide : 0)
+        | (hello.TakesRfc8785 ? TakesRfc8785 : 0)
         | (hello.TakesIntroductions ? TakesIntroductions : 0));
 
     private static byte[] WriteControl(byte sub, string topic)

@@ -100,7 +100,8 @@ internal sealed class BaseDownload(PartContext context, int moveAfter)
                 if (BitOperations.PopCount(entries) < asked.Length) peer.States.Remove(_root);   // a later one will have them
                 else _toCover.Remove(asked);
                 break;
-            case PartMessage.Decline when question.Before is not null: _before.Remove(question.Range); break;   // it is too much, or the base is forgotten: all is asked for
+            // It is too much, or the base is forgotten: all is asked for.
+            case PartMessage.Decline when question.Before is not null: _before.Remove(question.Range); break;
             case PartMessage.Decline: peer.States.Remove(_root); break;
             default: context.Fail(peer, new(RejectCode.UnexpectedMessage, "an answer to another question"), Charges.Unexpected); break;
         }
@@ -151,24 +152,26 @@ internal sealed class BaseDownload(PartContext context, int moveAfter)
     }
 
     // Anybody can show a state. What it has in its history is not proven, and what is written here would be lost by a lie: only who is believed is asked that.
-    private bool IsSource(PartPeer peer) => peer.States.Contains(_root) && !context.IsShunned(peer) && (_toCover.Count == 0 || context.Replica.Believes(peer.Claim!));
+    private bool IsSource(PartPeer peer)
+    {
+        if (!peer.States.Contains(_root) || context.IsShunned(peer)) return false;
+        return _toCover.Count == 0 || context.Replica.Believes(peer.Claim!);
+    }
 
     private bool TryBegin()
     {
         if (context.Now < _notBefore) return false;
         var replica = context.Replica;
         int has = replica.Base?.Entries ?? 0;
-        var best = context.Peers.Values
-            .Where(peer => context.IsAskable(peer) && peer.Claim is { } claim && peer.States.Contains(peer.ClaimRoot) && !_unfit.Contains(peer.ClaimRoot) && IsDue(claim.Head, has) && replica.Believes(claim))
-            .MaxBy(peer => peer.Claim!.Head.Entries);
+        var best = context.Peers.Values.Where(peer => HasNextBase(peer, has)).MaxBy(peer => peer.Claim!.Head.Entries);
         if (best is null) return false;
         (_target, _root) = (best.Claim!, best.ClaimRoot);
         _wanted = replica.Wanted;
         _downloads.AddRange(_wanted.Select(range => new RangeDownload(range)));
         for (int i = 0; i < _wanted.Count && replica.Base is not null; i++)
         {
-            if (_wanted[i] is { IsKeyed: true } wanted && StateChanges.IsFor(wanted.Range) && replica.Held.FirstOrDefault(wanted.IsMetBy) is { Items.Count: <= ItemsMax } held)
-                _before.Add(i, held);
+            if (_wanted[i] is not { IsKeyed: true } wanted || !StateChanges.IsFor(wanted.Range)) continue;
+            if (replica.Held.FirstOrDefault(wanted.IsMetBy) is { Items.Count: <= ItemsMax } held) _before.Add(i, held);
         }
         if (_root != replica.Base?.Root) MustHave(replica.OwnUncovered, replica.Base?.Tips ?? Position.Empty);
         return true;
@@ -182,11 +185,20 @@ internal sealed class BaseDownload(PartContext context, int moveAfter)
         return _toCover.Count > 0;
     }
 
+    private bool HasNextBase(PartPeer peer, int has)
+    {
+        if (!context.IsAskable(peer) || peer.Claim is not { } claim) return false;
+        if (!peer.States.Contains(peer.ClaimRoot) || _unfit.Contains(peer.ClaimRoot)) return false;
+        return IsDue(claim.Head, has) && context.Replica.Believes(claim);
+    }
+
     private bool IsDue(StateHead head, int has)
     {
         if (head.Entries <= has) return context.Replica.IsLacking && head.Entries == has;
-        return has == 0 || context.IsBehind || context.Replica.IsLacking || head.Entries - has >= moveAfter
-            || (_uncoveredSince is { } since && (_isAwaited || context.Now - since >= context.Settings.KeepAliveEvery));
+        if (has == 0 || context.IsBehind || context.Replica.IsLacking) return true;
+        if (head.Entries - has >= moveAfter) return true;
+        if (_uncoveredSince is not { } since) return false;
+        return _isAwaited || context.Now - since >= context.Settings.KeepAliveEvery;
     }
 
     private void MustHave(IReadOnlyList<Entry> own, Position tips)
@@ -216,7 +228,8 @@ internal sealed class BaseDownload(PartContext context, int moveAfter)
         context.Send(question.Peer, question switch
         {
             { Covers: { } entries } => new PartMessage.Covers(_number, _root, entries),
-            { Before: not null } => new PartMessage.AskChanges(_number, _root, _wanted[question.Range].Collection, _wanted[question.Range].Range, context.Replica.Base!.Tips),
+            { Before: not null } =>
+                new PartMessage.AskChanges(_number, _root, _wanted[question.Range].Collection, _wanted[question.Range].Range, context.Replica.Base!.Tips),
             _ => new PartMessage.Ask(_number, _root, _wanted[question.Range].Collection, _downloads[question.Range].Next),
         });
         context.WakeAt(PartContext.Fetch, context.Now + context.Settings.StallTimeout);
@@ -243,7 +256,8 @@ internal sealed class BaseDownload(PartContext context, int moveAfter)
         }
         question.Peer.Failures = 0;
         if (_downloads.Sum(each => each.Bytes) <= PartBytesMax) return;
-        context.Do(new SyncEffect.Issue(new(RejectCode.OverLimit, $"the part has more than {PartBytesMax >> 20} MiB: take a smaller one, or the whole object")));
+        var tooLarge = new Reject(RejectCode.OverLimit, $"the part has more than {PartBytesMax >> 20} MiB: take a smaller one, or the whole object");
+        context.Do(new SyncEffect.Issue(tooLarge));
         _unfit.Add(_root);
         GiveUp();
     }

@@ -69,7 +69,8 @@ internal sealed class BaseFollower(PartContext context)
     /// <summary>A peer has claimed a state: if that has what is beside the base, it is to be the next one.</summary>
     public void Claimed(PartPeer peer)
     {
-        if (peer.Claim is { } claim && claim.Head.Entries > (context.Replica.Base?.Entries ?? 0) && claim.Head.Tips.Any(_beside.Contains)) context.IsBehind |= context.Replica.Believes(claim);
+        if (peer.Claim is not { } claim || claim.Head.Entries <= (context.Replica.Base?.Entries ?? 0)) return;
+        if (claim.Head.Tips.Any(_beside.Contains)) context.IsBehind |= context.Replica.Believes(claim);
     }
 
     /// <summary>The replica has these now.</summary>
@@ -127,7 +128,8 @@ internal sealed class BaseFollower(PartContext context)
             ContentHash[] start = [.. peer.Announced.Where(tip => !IsHere(tip) && !_beside.Contains(tip)).Take(StartMax)];
             if (start.Length == 0) continue;
             _walk = new(peer, context.NewRequestId(), start, context.Now);
-            context.Send(peer, new SyncMessage.HeaderRequest(_walk.RequestId, context.Replica.Id, start, context.Replica.Frontier.Take(WireLimits.HashesMax).ToArray(), EntriesMax, false) { Packed = true });
+            var limits = context.Replica.Frontier.Take(WireLimits.HashesMax).ToArray();
+            context.Send(peer, new SyncMessage.HeaderRequest(_walk.RequestId, context.Replica.Id, start, limits, EntriesMax, false) { Packed = true });
             context.WakeAt(PartContext.Fetch, context.Now + context.Settings.RequestTimeout);
             return true;
         }

@@ -49,7 +49,8 @@ internal sealed record WantedRange(string Collection, bool IsKeyed, StateRange R
     /// <summary>Whether a range that was taken earlier is what is wanted.</summary>
     public bool IsMetBy(HeldRange held) => held.Collection == Collection && (Range, held.Range) switch
     {
-        (StateRange.Keys(var from, var upTo), StateRange.Keys(var heldFrom, var heldUpTo)) => from.Span.SequenceEqual(heldFrom.Span) && upTo.Span.SequenceEqual(heldUpTo.Span),
+        (StateRange.Keys(var from, var upTo), StateRange.Keys(var heldFrom, var heldUpTo)) =>
+            from.Span.SequenceEqual(heldFrom.Span) && upTo.Span.SequenceEqual(heldUpTo.Span),
         var (wanted, was) => wanted == was,
     };
 }

@@ -101,7 +101,8 @@ internal sealed class PartServer(SecretKey key)
         _took = TimeSpan.Zero;
     }
 
-    private IReadOnlyList<(PeerId To, PartMessage Message)> ToAll(PartMessage.Claim claim) => [.. _followers.Order().Select(peer => (peer, (PartMessage)claim))];
+    private IReadOnlyList<(PeerId To, PartMessage Message)> ToAll(PartMessage.Claim claim) =>
+        [.. _followers.Order().Select(peer => (peer, (PartMessage)claim))];
 
     // True if there is something new to tell.
     [MemberNotNullWhen(true, nameof(_claim))]

@@ -42,7 +42,12 @@ internal sealed class PartSync
     public int Peers => _context.Peers.Count;
 
     /// <summary>Who claims a state of the object, and is not believed.</summary>
-    public IReadOnlyList<KeyId> Doubted => [.. _context.Peers.Values.Select(peer => peer.Claim).OfType<StateClaim>().Where(claim => !_replica.Believes(claim)).Select(claim => claim.Author.KeyId).Distinct()];
+    public IReadOnlyList<KeyId> Doubted => [.. _context.Peers.Values
+        .Select(peer => peer.Claim)
+        .OfType<StateClaim>()
+        .Where(claim => !_replica.Believes(claim))
+        .Select(claim => claim.Author.KeyId)
+        .Distinct()];
 
     /// <summary>How far the part has come up with those who have all of the object and are believed.</summary>
     public SyncProgress Progress
@@ -77,7 +82,9 @@ internal sealed class PartSync
                 break;
             case SyncInput.EntryDeferred i: if (!_download.Deferred(i.Entry)) _follower.Deferred(i.Entry); break;
             case SyncInput.EntryRefused i: OnRefused(i); break;
-            case SyncInput.MessageArrived i: if (_context.Peers.TryGetValue(i.Peer, out var peer) && !_context.IsShunned(peer)) OnMessage(peer, i.Message); break;
+            case SyncInput.MessageArrived i:
+                if (_context.Peers.TryGetValue(i.Peer, out var peer) && !_context.IsShunned(peer)) OnMessage(peer, i.Message);
+                break;
             case SyncInput.PartTold: break;   // a part answers nobody
             case SyncInput.PeerJoined i: OnJoined(i); break;
             case SyncInput.PeerLeft i: OnLeft(i); break;
@@ -254,7 +261,8 @@ internal sealed class PartSync
     {
         if (!EntriesMessage.TryOpen(bytes, out var message, out var why)) Charge(peer, why, Charges.Malformed);
         else if (message.Kind == EntriesMessage.Answer) _follower.Answered(peer, message, _download.IsMoving);
-        else if (message.Kind == EntriesMessage.News && peer.Vain.IsOverdrawn(_context.Now)) _context.IsBehind = true;   // the next claim has what is good in it
+        else if (message.Kind == EntriesMessage.News && peer.Vain.IsOverdrawn(_context.Now))
+            _context.IsBehind = true;   // the next claim has what is good in it
         else if (message.Kind == EntriesMessage.News)
         {
             if (message.TryRead(out var entries, out var frontier, out why)) _follower.Heard(peer, frontier, entries, _download.IsMoving);

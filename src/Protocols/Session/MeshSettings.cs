@@ -41,7 +41,8 @@ public sealed record MeshSettings
     /// <summary>Charges forgiven in a minute.</summary>
     public int ChargesForgivenPerMinute { get; init; } = 10;
 
-    /// <summary>Topics asked for and not here that a session remembers, to offer them when they are opened later; further ones are declined and not remembered.</summary>
+    /// <summary>Topics asked for and not here that a session remembers, to offer them when they are opened later.</summary>
+    /// <remarks>Further ones are declined and not remembered.</remarks>
     public int DeclinedTopicsMax { get; init; } = 1024;
 
     /// <summary>First pause before a peer is asked again for topics that it declined; doubles up to <see cref="OfferAgainMax"/>.</summary>

@@ -12,8 +12,9 @@ namespace Hhs.Protocols.Session;
 
 /// <summary>Session with one peer, from the handshake to its end: which topics both sides carry, when to ask for one again, ping, or close.</summary>
 /// <remarks>
-/// One a connection. No clock, socket or thread in here: each method takes an input and the time, what is to be done comes out of <see cref="SecureLink.TryTake"/>, in order.
-/// Greeting: our own nodes say which one they are. Admitting: whoever runs the session judges the connection. Negotiating: an original agrees on a first topic.
+/// Each connection has one. No clock, socket or thread in here: each method takes an input and the time.
+/// Effects come out of <see cref="SecureLink.TryTake"/>, in order.
+/// Greeting: our own nodes say which one they are. Admitting: the session's driver judges the connection. Negotiating: an original agrees on a first topic.
 /// A peer's fault ends this session and nothing else. Source: docs/protocol/topics.md, docs/protocol/original.md#connections-and-topics.
 /// </remarks>
 internal sealed class PeerSession : SecureLink
@@ -88,7 +89,9 @@ internal sealed class PeerSession : SecureLink
         switch (timer, _phase)
         {
             case (SessionTimer.Deadline, SessionPhase.Greeting): Fail(RejectCode.TimedOut, "no hello came"); break;
-            case (SessionTimer.Deadline, SessionPhase.Negotiating): Carry(_negotiation.Advance(_negotiationState, new NegotiationInput.DeadlinePassed())); break;
+            case (SessionTimer.Deadline, SessionPhase.Negotiating):
+                Carry(_negotiation.Advance(_negotiationState, new NegotiationInput.DeadlinePassed()));
+                break;
             case (SessionTimer.Check, _): Check(isReading); break;
             case (SessionTimer.Probe, _):
                 if (_keepAlive.LastHeard < _probed) Close(new(RejectCode.TimedOut, "no answer to a ping"));
@@ -267,7 +270,9 @@ internal sealed class PeerSession : SecureLink
     {
         switch (frame)
         {
-            case MuxFrame.Interest(var asked): if (!Topics.OnInterest(asked)) Charge(new(RejectCode.Malformed, "interest in what is no object's id"), 1, _now); break;
+            case MuxFrame.Interest(var asked):
+                if (!Topics.OnInterest(asked)) Charge(new(RejectCode.Malformed, "interest in what is no object's id"), 1, _now);
+                break;
             case MuxFrame.Accept(var accepted): Topics.OnAccept(accepted); break;
             case MuxFrame.Reject(var rejected):
                 if (!Topics.OnReject(rejected)) Charge(new(RejectCode.UnexpectedMessage, "joins and leaves a topic again and again"), 1, _now);

@@ -7,7 +7,10 @@ using Hhs.Protocols.Handshake;
 namespace Hhs.Protocols.Session;
 
 /// <summary>Encrypted link to a peer that has proved its key: the handshake, then whole messages in both directions.</summary>
-/// <remarks>No clock, socket or thread in here: what is to be done comes out of <see cref="TryTake"/>, in order. Source: docs/protocol/handshake.md, docs/protocol/secure-channel.md.</remarks>
+/// <remarks>
+/// No clock, socket or thread in here: effects come out of <see cref="TryTake"/>, in order.
+/// Source: docs/protocol/handshake.md, docs/protocol/secure-channel.md.
+/// </remarks>
 /// <param name="handshake">Our side of the handshake.</param>
 /// <param name="timeout">Longest that anything here is waited for.</param>
 internal class SecureLink(IHandshake handshake, TimeSpan timeout) : IDisposable

@@ -212,7 +212,8 @@ internal sealed class SessionTopics
         _session.Add(new SessionEffect.Dropped("interest in a topic that is not here"));
         // No charge: whoever has many objects may offer them all.
         if (_declinedByUs.Count >= _declinedMax || !_declinedByUs.Add(topic)) return;
-        if (_declinedByUs.Count == _declinedMax) _session.Add(new SessionEffect.Issue($"has asked for {_declinedMax} topics that are not here; further ones are forgotten"));
+        if (_declinedByUs.Count == _declinedMax)
+            _session.Add(new SessionEffect.Issue($"has asked for {_declinedMax} topics that are not here; further ones are forgotten"));
     }
 
     private void TellNoRoom(string topic, RelayLimit? limit)

@@ -9,7 +9,10 @@ public abstract record SwarmEffect
     public sealed record ArmTimer(TimeSpan After) : SwarmEffect;
 
     /// <summary>Connect to the candidate for the topic, or ask it over a connection that is there.</summary>
-    /// <remarks>Answered by <see cref="SwarmInput.PeerOpened"/>, <see cref="SwarmInput.Declined"/> or <see cref="SwarmInput.DialFailed"/>; no answer counts as a failure after a while.</remarks>
+    /// <remarks>
+    /// Answered by <see cref="SwarmInput.PeerOpened"/>, <see cref="SwarmInput.Declined"/> or <see cref="SwarmInput.DialFailed"/>.
+    /// No answer counts as a failure after a while.
+    /// </remarks>
     /// <param name="Candidate">Whom.</param>
     /// <param name="Failures">How often in a row that came to nothing before.</param>
     public sealed record Dial(SwarmCandidate Candidate, int Failures) : SwarmEffect;

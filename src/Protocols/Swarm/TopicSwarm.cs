@@ -132,7 +132,9 @@ public sealed class TopicSwarm(KeyId self, SwarmSettings settings)
         }
 
         var connected = Connected();
-        foreach (var (candidate, attempts) in wanted <= 0 && dialling == 0 ? [] : explores ? _candidates.OrderBy(c => c.Value.TriedAt) : InOrder())
+        IEnumerable<KeyValuePair<SwarmCandidate, Attempts>> inTurn = [];
+        if (wanted > 0 || dialling != 0) inTurn = explores ? _candidates.OrderBy(c => c.Value.TriedAt) : InOrder();
+        foreach (var (candidate, attempts) in inTurn)
         {
             if (dialling == settings.DialsMax) break;
             if (attempts.IsDialling || attempts.NotBefore > now || connected.Contains(candidate.KeyId)) continue;
@@ -153,7 +155,8 @@ public sealed class TopicSwarm(KeyId self, SwarmSettings settings)
         _candidates.GroupBy(c => c.Key.KeyId).OrderBy(one => one.Min(c => c.Value.Failures))
             .SelectMany(one => one.OrderBy(c => c.Value.Failures).ThenByDescending(c => c.Value.NamedAt));
 
-    // The next moment at which there will be something to do. Nobody explores while peers are wanting: that moment passes, and naming it then would wake us at once, for ever.
+    // The next moment at which there will be something to do. The swarm does not explore while peers are wanting.
+    // The moment to explore then passes, and naming it would wake us at once, for ever.
     private TimeSpan NextWake(TimeSpan now, int dialling, Dictionary<KeyId, Attempts> underWay)
     {
         var moments = _peers.Values.Select(p => p.LeaveAt).Concat(_candidates.Values.Select(a => a.DialledAt + settings.DialPatience)).OfType<TimeSpan>();

@@ -24,7 +24,11 @@ internal sealed class DeferredEntries(SyncSettings settings, WaitingRoom ofAll)
     public bool Contains(ContentHash hash) => _entries.ContainsKey(hash) || _names.ContainsKey(hash);
 
     /// <summary>The entry that was put off, if this is it or stands on it; null if it waits for nothing.</summary>
-    public ContentHash? LowestOf(ContentHash hash) => _entries.ContainsKey(hash) ? hash : _names.TryGetValue(hash, out var lowest) ? lowest : null;
+    public ContentHash? LowestOf(ContentHash hash)
+    {
+        if (_entries.ContainsKey(hash)) return hash;
+        return _names.TryGetValue(hash, out var lowest) ? lowest : null;
+    }
 
     /// <summary>Keeps an entry that was put off, or its name.</summary>
     public void Add(Entry entry, PeerId from, int bytes, TimeSpan now)

@@ -108,7 +108,8 @@ internal sealed partial class Fetcher
             }
             if (IsOtherwiseSpelled(fetch.Peer, entry)) return;
             fetch.Received++;
-            if (pending.Find(entry.Hash) is { State: PendingState.AwaitingPayload } awaiting && !TryHold(fetch, awaiting, entry, bytes + PendingEntries.SizeOf(entry.Header))) return;
+            if (pending.Find(entry.Hash) is not { State: PendingState.AwaitingPayload } awaiting) continue;
+            if (!TryHold(fetch, awaiting, entry, bytes + PendingEntries.SizeOf(entry.Header))) return;
         }
         if (message.Number == 0) Finish(fetch);
         else if (entries.Count == 0) Fail(fetch.Peer, "no entries, though some are left");
@@ -161,7 +162,9 @@ internal sealed partial class Fetcher
         var taken = context.Now - walk.SentAt;
         if (taken < SlowAfter || taken * left / walk.Received < SlowAfter) return false;
         double enough = walk.Bytes / walk.Received >= SharedBytesMin ? 0 : 1.5 * walk.Received / taken.TotalSeconds;
-        return context.Peers.Values.Any(p => p != walk.Peer && !context.IsShunned(p) && p.NotBefore <= context.Now && p.Speed.PerSecond > enough && p.Announced?.Any(pending.IsUnknown) == true);
+        return context.Peers.Values.Any(p => IsFree(p) && p.Speed.PerSecond > enough && p.Announced?.Any(pending.IsUnknown) == true);
+
+        bool IsFree(SyncPeer other) => other != walk.Peer && !context.IsShunned(other) && other.NotBefore <= context.Now;
     }
 
     private const int SharedBytesMin = 100;   // an entry; its header takes 33

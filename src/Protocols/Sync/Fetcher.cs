@@ -1,5 +1,6 @@
 using Hhs.Model;
 using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
 using Hhs.Protocols.Wire;
 
 namespace Hhs.Protocols.Sync;
@@ -315,7 +316,8 @@ internal sealed partial class Fetcher(SyncContext context, PendingEntries pendin
             Fail(peer, "payloads before the headers were complete");
             return;
         }
-        bool mayBeInherited = context.Now - peer.JoinedAt < _settings.RequestTimeout && (peer.Inherited.Count < InheritedMax || peer.Inherited.Contains(requestId));
+        bool isNewcomer = context.Now - peer.JoinedAt < _settings.RequestTimeout;
+        bool mayBeInherited = isNewcomer && (peer.Inherited.Count < InheritedMax || peer.Inherited.Contains(requestId));
         if (mayBeInherited) peer.Inherited.Add(requestId);
         else context.Charge(peer, new(RejectCode.UnexpectedMessage, "an answer to nothing that was asked"), Charges.Unexpected);
     }
@@ -329,13 +331,17 @@ internal sealed partial class Fetcher(SyncContext context, PendingEntries pendin
     // A walk may take its time if it brings something: others wait for its end.
     private TimeSpan DeadlineOf(Fetch.Headers walk)
     {
-        var others = context.Peers.Values.Where(p => p != walk.Peer && p.Announced is not null && !p.IsPart && p.NotBefore <= context.Now && !context.IsShunned(p)).ToArray();
+        var others = context.Peers.Values.Where(p => p != walk.Peer && CanBeAsked(p)).ToArray();
         if (others.Length == 0) return walk.LastHeard + _settings.RequestTimeout;
-        bool isKnownElsewhere = walk.Peer.Kind == PeerKind.Native && others.Any(p => walk.Start.Take(StartLooked).Any(hash => p.Announced!.Contains(hash) || pending.IsHeldBy(hash, p.Id)));
+        bool isKnownElsewhere = walk.Peer.Kind == PeerKind.Native && others.Any(p => walk.Start.Take(StartLooked).Any(hash => Knows(p, hash)));
         var bySilence = walk.LastHeard + (isKnownElsewhere ? _settings.Patience : _settings.StallTimeout);
         if (walk.IsPacked) return bySilence;   // one that is slow is found out by IsTooSlow
         var byPace = walk.SentAt + _settings.StallTimeout + (HeaderTime * walk.Received);
         return byPace < bySilence ? byPace : bySilence;
+
+        bool CanBeAsked(SyncPeer peer) => peer.Announced is not null && !peer.IsPart && peer.NotBefore <= context.Now && !context.IsShunned(peer);
+
+        bool Knows(SyncPeer peer, ContentHash hash) => peer.Announced!.Contains(hash) || pending.IsHeldBy(hash, peer.Id);
     }
 
     private TimeSpan DeadlineOf(Fetch.Payloads fetch)

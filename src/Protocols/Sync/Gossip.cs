@@ -85,7 +85,9 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
     private bool IsToBeTold(SyncPeer peer)
     {
         var target = TargetFor(peer);
-        return peer.IsToldAgain || (!target.Equals(peer.LastSent) && (!tree.IsChosen(peer, target) || peer.Lacks(target) || IsReceiptDue(peer)));
+        if (peer.IsToldAgain) return true;
+        if (target.Equals(peer.LastSent)) return false;
+        return !tree.IsChosen(peer, target) || peer.Lacks(target) || IsReceiptDue(peer);
     }
 
     /// <summary>Tells the lazy peers, all together, those of them that have not shown to know by now.</summary>
@@ -206,9 +208,12 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
 
     // An original drops what comes while it does not sync an object, and says the same again, or less, when it does. Only
     // one whose tips we all have is answered sooner for it: two peers cannot both be behind the other and go on for ever.
-    private bool HasMissedOurs(SyncPeer peer, Position announced) =>
-        peer.Kind == PeerKind.Original && peer.Announced is { } before && announced.All(context.Replica.Contains)
-        && (announced.Equals(before) || NewestOf(announced) < NewestOf(before));
+    private bool HasMissedOurs(SyncPeer peer, Position announced)
+    {
+        if (peer.Kind != PeerKind.Original || peer.Announced is not { } before) return false;
+        if (!announced.All(context.Replica.Contains)) return false;
+        return announced.Equals(before) || NewestOf(announced) < NewestOf(before);
+    }
 
     // The newest entry of a history is among its tips, so this number cannot fall while a copy grows.
     private int NewestOf(Position tips) => tips.Aggregate(-1, (newest, tip) => context.Replica.TryIndex(tip, out int index) ? Math.Max(newest, index) : newest);
@@ -260,7 +265,8 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
     }
 
     // An original with an allow list tells those nothing who are not on it. What they write it takes.
-    private bool IsSilent(SyncPeer peer) => peer.Kind == PeerKind.Original && peer.Announced is null && peer.Has.Count == 0 && context.Now - peer.JoinedAt >= SilentAfter;
+    private bool IsSilent(SyncPeer peer) =>
+        peer.Kind == PeerKind.Original && peer.Announced is null && peer.Has.Count == 0 && context.Now - peer.JoinedAt >= SilentAfter;
 
     /// <summary>A frontier that names nothing that the peer would have to ask for.</summary>
     public static Position NothingNewTo(SyncPeer peer, ContentHash id) => peer.Has.Count > 0 ? peer.Has : Position.Of(id);

@@ -188,7 +188,12 @@ internal sealed class HeaderFetcher(SyncContext context, PendingEntries pending,
     private void Ask(SyncPeer peer, ContentHash[] start, bool isLong, int room)
     {
         // An original paces each response, so one walk is to bring all; ours clamps as it likes.
-        int max = peer.Kind == PeerKind.Original ? room : Math.Min(room, Math.Min(isLong ? LongWalk(peer) : FirstHeaders, _settings.HeadersPerResponseMax));
+        int max = room;
+        if (peer.Kind != PeerKind.Original)
+        {
+            int wanted = isLong ? LongWalk(peer) : FirstHeaders;
+            max = Math.Min(room, Math.Min(wanted, _settings.HeadersPerResponseMax));
+        }
         Send(new(peer, context.NewRequestId(), context.Now, start, max) { IsLong = isLong });
     }
 
@@ -204,7 +209,10 @@ internal sealed class HeaderFetcher(SyncContext context, PendingEntries pending,
         // Its own tips too: where we have written since, it knows none of ours, and would walk to the root.
         var limits = peer.Has.Union(context.Replica.Frontier).Concat(peer.Kind == PeerKind.Native ? Sample(peer) : []).Take(WireLimits.HashesMax).ToArray();
         bool autoPayload = !walk.IsLong || peer.Kind == PeerKind.Original;
-        context.Send(peer, new SyncMessage.HeaderRequest(walk.RequestId, context.Replica.Id, walk.Start, limits, walk.MaxHeaders, autoPayload) { Packed = walk.IsPacked });
+        context.Send(peer, new SyncMessage.HeaderRequest(walk.RequestId, context.Replica.Id, walk.Start, limits, walk.MaxHeaders, autoPayload)
+        {
+            Packed = walk.IsPacked,
+        });
     }
 
     // Where many write at once the peer may know none of our tips yet: older entries of ours tell it what we have. One of ours

@@ -19,7 +19,11 @@ internal sealed class MisfitPeers
     }
 
     /// <summary>Why nothing is to be tried with the peer for now; null if it may be.</summary>
-    public Reject? Find(KeyId? key, TimeSpan now) => key is { } peer && _keys.TryGetValue(peer, out var found) && now < found.Until ? found.Why : null;
+    public Reject? Find(KeyId? key, TimeSpan now)
+    {
+        if (key is not { } peer || !_keys.TryGetValue(peer, out var found)) return null;
+        return now < found.Until ? found.Why : null;
+    }
 
     private const int KeysMax = 256;
     private static readonly TimeSpan First = TimeSpan.FromMinutes(1), Longest = TimeSpan.FromHours(1);

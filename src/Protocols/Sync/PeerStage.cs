@@ -75,7 +75,8 @@ internal sealed class PeerStage(int stageEntries)
         // Its tips may have been unknown when it announced them.
         if (announced is not null) Learn(announced, replica);
         if (_whole || replica.Count - _low <= stageEntries) return Capped(replica.Frontier);
-        if (_tips is null || _end - _low <= (IsEarly ? stageEntries / 2 : 0)) Advance(replica, announced ?? Position.Empty);
+        int leftMax = IsEarly ? stageEntries / 2 : 0;
+        if (_tips is null || _end - _low <= leftMax) Advance(replica, announced ?? Position.Empty);
 
         // Its own tips go with the stage, or a peer that stages for us in turn would not hear how far we have come. Those that
         // it takes from the stage do not: it tells of each entry that it takes, and is not to be answered each time.

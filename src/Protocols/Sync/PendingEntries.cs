@@ -94,7 +94,10 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
     private PendingEntry? Below(PendingEntry entry)
     {
         if (entry.Header is null) return null;
-        foreach (var prev in entry.Header.PrevEntryHashes.Hashes) { if (_entries.TryGetValue(prev, out var below) && below.State != PendingState.Offered) return below; }
+        foreach (var prev in entry.Header.PrevEntryHashes.Hashes)
+        {
+            if (_entries.TryGetValue(prev, out var below) && below.State != PendingState.Offered) return below;
+        }
         return null;
     }
 
@@ -221,7 +224,10 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
     // What the object has seen stays in any case. Answers whether anything went.
     private bool Drop(PeerShare share, Func<PendingEntry, bool> which)
     {
-        var dropped = _entries.Values.Where(e => e.IsLive && e.Source == share && e.State is PendingState.AwaitingPayload or PendingState.Held && which(e)).ToArray();
+        var dropped = _entries.Values
+            .Where(e => e.IsLive && e.Source == share)
+            .Where(e => e.State is PendingState.AwaitingPayload or PendingState.Held && which(e))
+            .ToArray();
         foreach (var entry in dropped)
         {
             ForgetContent(entry);

@@ -25,7 +25,8 @@ internal sealed class Pusher(SyncContext context)
         if (lacks.Length is 0 or > EntriesMax) return null;
         if (_last.Target.Equals(target) && _last.Entries.AsSpan().SequenceEqual(lacks)) return _last.Message;
 
-        if (!EntryTexts.TryRead(context, lacks, EntriesMax, TextBytesMax, out var entries) || entries.Count < lacks.Length || entries.Sum(e => e.Json.Length) > TextBytesMax) return null;
+        if (!EntryTexts.TryRead(context, lacks, EntriesMax, TextBytesMax, out var entries)) return null;
+        if (entries.Count < lacks.Length || entries.Sum(e => e.Json.Length) > TextBytesMax) return null;
         var buffer = context.Buffer();
         EntriesWriter.News(target, entries, buffer);
         _last = (target, lacks, buffer.Written.ToArray());

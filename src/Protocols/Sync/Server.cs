@@ -17,7 +17,8 @@ internal sealed class Server(SyncContext context)
     {
         if (peer.Requests.Count >= _settings.RequestsQueuedMax || (peer.Requests.Count > 0 && peer.Requests.Append(request).Sum(HashesIn) > HashesQueuedMax))
         {
-            context.Charge(peer, new(RejectCode.OverLimit, $"more than {_settings.RequestsQueuedMax} requests at a time, or more than {HashesQueuedMax} hashes in them"), Charges.OverLimit);
+            string detail = $"more than {_settings.RequestsQueuedMax} requests at a time, or more than {HashesQueuedMax} hashes in them";
+            context.Charge(peer, new(RejectCode.OverLimit, detail), Charges.OverLimit);
             return;
         }
         peer.Requests.Enqueue(request);
@@ -107,7 +108,9 @@ internal sealed class Server(SyncContext context)
         // So does what it was sent, which it may still be judging; if it has dropped that it will ask for it by name.
         var had = (request.Packed ? peer.Has.Concat(peer.Given) : peer.Has).Except(request.Start);
         int steps = 0;
-        var entries = peer.Kind == PeerKind.Original ? Walks.BreadthFirst(context.ReplicaFor(peer), request.Start, [.. request.Limits, .. had], max) : Walks.Above(context.ReplicaFor(peer), request.Start, request.Limits, had, max, out steps);
+        var entries = peer.Kind == PeerKind.Original
+            ? Walks.BreadthFirst(context.ReplicaFor(peer), request.Start, [.. request.Limits, .. had], max)
+            : Walks.Above(context.ReplicaFor(peer), request.Start, request.Limits, had, max, out steps);
         peer.Vain.Spend(VainWork.Walking(Math.Max(steps, entries.Length)), context.Now);   // it may cancel the answer
         bool complete = entries.Length < max;   // as the original: an exact fit counts as incomplete
         if (request.Packed)

@@ -18,7 +18,8 @@ public abstract record SyncEffect
     /// <summary>A part stands on a new base from now on, with these in the place of all that it had (<see cref="PartSync"/> only).</summary>
     /// <remarks>
     /// Answered by <see cref="SyncInput.EntriesAdmitted"/>, of no entries, when the replica shows it. If it has written more by then than the state is known to
-    /// have, it stays where it is and answers by <see cref="SyncInput.EntryDeferred"/> of the state's root; by <see cref="SyncInput.EntryRefused"/> if nothing can be made of the state.
+    /// have, it stays where it is and answers by <see cref="SyncInput.EntryDeferred"/> of the state's root.
+    /// It answers by <see cref="SyncInput.EntryRefused"/> if nothing can be made of the state.
     /// </remarks>
     /// <param name="Claim">The claim.</param>
     /// <param name="Ranges">What each wanted range holds in that state.</param>

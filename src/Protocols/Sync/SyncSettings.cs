@@ -66,7 +66,10 @@ public sealed record SyncSettings
     public TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(2);
 
     /// <summary>Peers of one object.</summary>
-    /// <remarks>A further one waits until another leaves, or gives way in turn: one that has brought nothing after 5 s, others after <see cref="KeepAliveEvery"/>.</remarks>
+    /// <remarks>
+    /// A further one waits until another leaves, or gives way in turn.
+    /// A peer that has brought nothing gives way after 5 s, others after <see cref="KeepAliveEvery"/>.
+    /// </remarks>
     public int PeersMax { get; init; } = 64;
 
     /// <summary>Headers held that are not admitted yet; beyond it the peer that has brought most of them starts over.</summary>
@@ -109,6 +112,8 @@ public sealed record SyncSettings
     public int WaitingBytesMax { get; init; } = 8 << 20;
 
     /// <summary>The same for all objects of a node together.</summary>
-    /// <remarks>So much may also wait for predecessors; beyond it each object holds a 128th of <see cref="PendingPayloadBytesMax"/> of that, not a quarter.</remarks>
+    /// <remarks>
+    /// So much may also wait for predecessors. Beyond it each object holds a 128th of <see cref="PendingPayloadBytesMax"/> of that, not a quarter.
+    /// </remarks>
     public int WaitingBytesOfAllMax { get; init; } = 64 << 20;
 }

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
 using Hhs.Protocols.Parts;
 using Hhs.Protocols.Wire;
 
@@ -89,7 +90,9 @@ public sealed class TopicSync
         int untaken = _context.Replica.Frontier.Count(tip => !_context.Peers.Values.Any(p => p.Announced?.Contains(tip) == true && Counts(p)));
         return new(heard, unheard, behind, PendingEntries, _fetcher.IsBusy || (inParts && now - LastActive < NextPartWithin)) { Untaken = untaken };
 
-        bool Counts(SyncPeer peer) => !_context.IsShunned(peer) && !peer.IsPart && (keys is null || (peer.KeyId is { } key && keys.Contains(key.Hash)));
+        bool Counts(SyncPeer peer) => !_context.IsShunned(peer) && !peer.IsPart && IsMeant(peer.KeyId);
+
+        bool IsMeant(KeyId? id) => keys is null || (id is { } key && keys.Contains(key.Hash));
     }
 
     /// <summary>Takes one input; answers what is to be done, in order.</summary>
@@ -116,16 +119,22 @@ public sealed class TopicSync
     }
 
     /// <summary>The frontier that a peer has told last, if it is ours; else null.</summary>
-    internal Position? AgreedWith(PeerId id) =>
-        _context.Peers.TryGetValue(id, out var peer) && !_context.IsShunned(peer) && _context.Replica.Frontier.Equals(peer.Announced) ? peer.Announced : null;
+    internal Position? AgreedWith(PeerId id)
+    {
+        if (!_context.Peers.TryGetValue(id, out var peer) || _context.IsShunned(peer)) return null;
+        return _context.Replica.Frontier.Equals(peer.Announced) ? peer.Announced : null;
+    }
 
     /// <summary>The machine is not used any more.</summary>
     internal void Release() => _pending.Release();
 
-    private bool IsQuiet(SyncPeer peer) =>
-        peer.Responding is null && peer.Requests.Count == 0 && !peer.Questions.IsFollowing && peer.Questions.Count == 0
-        && peer.Rescue.Step is RescueStep.Waiting or RescueStep.Resting
-        && (peer.Announced is null || _context.IsShunned(peer) || !peer.Announced.Any(_pending.IsUnknown));
+    private bool IsQuiet(SyncPeer peer)
+    {
+        if (peer.Responding is not null || peer.Requests.Count != 0) return false;
+        if (peer.Questions.IsFollowing || peer.Questions.Count != 0) return false;
+        if (peer.Rescue.Step is not (RescueStep.Waiting or RescueStep.Resting)) return false;
+        return peer.Announced is null || _context.IsShunned(peer) || !peer.Announced.Any(_pending.IsUnknown);
+    }
 
     private void OnDrained(SyncInput.Drained input)
     {

@@ -5,7 +5,8 @@ internal sealed class WaitingRoom(long bytesMax)
 {
     private long _bytes, _ahead;
 
-    /// <summary>Whether payloads that wait for predecessors take as much as entries that wait for other objects may. Then each object keeps but a few.</summary>
+    /// <summary>Whether payloads that wait for predecessors take as much as entries that wait for other objects may.</summary>
+    /// <remarks>Then each object keeps only a few.</remarks>
     public bool IsCrowded => Interlocked.Read(ref _ahead) > bytesMax;
 
     public bool TryTake(int bytes)

@@ -35,7 +35,13 @@ internal static class Walks
         Above(replica, start, limits, stops, max, out _);
 
     /// <summary>The same; <paramref name="steps"/> says how many entries were looked at.</summary>
-    public static int[] Above(ISyncReplica replica, IEnumerable<ContentHash> start, IEnumerable<ContentHash> limits, IEnumerable<ContentHash> stops, int max, out int steps)
+    public static int[] Above(
+        ISyncReplica replica,
+        IEnumerable<ContentHash> start,
+        IEnumerable<ContentHash> limits,
+        IEnumerable<ContentHash> stops,
+        int max,
+        out int steps)
     {
         var isHad = new Dictionary<int, bool>();
         var queue = new PriorityQueue<int, int>();

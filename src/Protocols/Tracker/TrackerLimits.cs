@@ -3,7 +3,10 @@ using Hhs.Model;
 namespace Hhs.Protocols.Tracker;
 
 /// <summary>Bounds on messages between a tracker and its clients.</summary>
-/// <remarks>What is over one is refused as <see cref="RejectCode.OverLimit"/>, unless it says otherwise. The original has none; its client says everything in one message, so these are well above what a node carries.</remarks>
+/// <remarks>
+/// A message over a bound is refused as <see cref="RejectCode.OverLimit"/>, unless the bound says otherwise.
+/// The original has none, and its client says everything in one message. So these are well above what a node carries.
+/// </remarks>
 public static class TrackerLimits
 {
     /// <summary>Longest request, in bytes: that many topics with times of validity fit twice.</summary>

@@ -102,7 +102,8 @@ internal ref struct TrackerRequestReader
     {
         topic = (item as Literal.String)?.Value ?? "";
         if (topic.Length == 0) return Fail("a topic is no text");
-        return Encoding.UTF8.GetByteCount(topic) <= TrackerLimits.TopicBytesMax || Fail($"a topic of more than {TrackerLimits.TopicBytesMax} bytes", RejectCode.OverLimit);
+        if (Encoding.UTF8.GetByteCount(topic) <= TrackerLimits.TopicBytesMax) return true;
+        return Fail($"a topic of more than {TrackerLimits.TopicBytesMax} bytes", RejectCode.OverLimit);
     }
 
     private bool TryList(Literal.Map map, string field, int most, out ReadOnlySpan<Literal> items)

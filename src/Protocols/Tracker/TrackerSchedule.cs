@@ -9,9 +9,10 @@ namespace Hhs.Protocols.Tracker;
 /// <remarks>
 /// One request is out at a time, and only so many in a minute, since a tracker counts them: a node of very many topics asks for them in
 /// turn. Questions go first, since somebody waits for them; then goodbyes; then announcements, those that are due soon together
-/// with those that are due. While questions wait, every other request is one of the others. A tracker that does not answer is tried again after pauses that grow; one
-/// that answers by an error is asked the next thing, and told the same again only after a pause. No clock, socket or thread
-/// in here. Source: docs/protocol/trackers.md.
+/// with those that are due. While questions wait, every other request is one of the others.
+/// A tracker that does not answer is tried again after pauses that grow.
+/// One that answers by an error is asked the next thing, and told the same again only after a pause.
+/// No clock, socket or thread in here. Source: docs/protocol/trackers.md.
 /// </remarks>
 /// <param name="self">Our own key, and the addresses to announce; without any nothing is announced.</param>
 /// <param name="settings">Paces and bounds.</param>
@@ -155,8 +156,9 @@ public sealed class TrackerSchedule(TrackerPeer self, TrackerClientSettings sett
         {
             var peers = named.GetValueOrDefault(topic, []).Where(p => p.KeyId != _self.KeyId).ToList();
             _dice.Shuffle(peers);
-            effects.Add(new TrackerScheduleEffect.Found(topic,
-                [.. peers.SelectMany(p => p.Addresses.Where(a => DialAddress.HasScheme(a, query.Schemes)).Select(a => new SwarmCandidate(p.KeyId, a))).Distinct().Take(settings.CandidatesMax)]));
+            var candidates = peers.SelectMany(
+                p => p.Addresses.Where(a => DialAddress.HasScheme(a, query.Schemes)).Select(a => new SwarmCandidate(p.KeyId, a)));
+            effects.Add(new TrackerScheduleEffect.Found(topic, [.. candidates.Distinct().Take(settings.CandidatesMax)]));
         }
     }
 
@@ -182,7 +184,8 @@ public sealed class TrackerSchedule(TrackerPeer self, TrackerClientSettings sett
     {
         TimeSpan? wake = _asked.Count > 0 ? _askAt : null;
         if (_leaving.Count > 0) wake = _notBefore;
-        return FirstDue() is { } due && (wake is not { } earliest || due < earliest) ? due : wake;
+        if (FirstDue() is not { } due) return wake;
+        return wake is null || due < wake ? due : wake;
     }
 
     // Looked for again only after a change: a node may carry very many, and ask for each.

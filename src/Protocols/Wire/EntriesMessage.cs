@@ -17,7 +17,8 @@ internal sealed class EntriesMessage
 {
     private readonly ReadOnlyMemory<byte> _run;
 
-    private EntriesMessage(byte kind, string? requestId, int number, ReadOnlyMemory<byte> run) => (Kind, RequestId, Number, _run) = (kind, requestId, number, run);
+    private EntriesMessage(byte kind, string? requestId, int number, ReadOnlyMemory<byte> run) =>
+        (Kind, RequestId, Number, _run) = (kind, requestId, number, run);
 
     /// <summary>Which of the three it is.</summary>
     public byte Kind { get; }
@@ -139,7 +140,9 @@ internal sealed class EntriesMessage
         int at = 0;
         while (at < count)
         {
-            if (!Varint.TryTake(ref rest, out int chained) || chained > count - at || (chained > 0 && at == 0 && outside == 0)) return false;
+            if (!Varint.TryTake(ref rest, out int chained) || chained > count - at) return false;
+            bool hasNothingBefore = at == 0 && outside == 0;
+            if (chained > 0 && hasNothingBefore) return false;
             for (int end = at + chained; at < end; at++) links[at] = [at - 1];
             if (at == count) break;
             if (!TryReferences(ref rest, at, outside, Limits.PrevEntryHashesReadMax, out links[at])) return false;

@@ -12,7 +12,9 @@ using Hhs.Model.States;
 namespace Hhs.Protocols.Parts;
 
 /// <summary>Binary format of <see cref="PartMessage"/>s.</summary>
-/// <remarks>Shape: <c>0x04 || kind || fields</c>. Numbers are varints; bytes and texts have their length before them. Source: docs/protocol/part-messages.md.</remarks>
+/// <remarks>
+/// Shape: <c>0x04 || kind || fields</c>. Numbers are varints; bytes and texts have their length before them. Source: docs/protocol/part-messages.md.
+/// </remarks>
 internal static class PartCodec
 {
     public static bool IsForPart(byte kind) => kind is Answer or Claim or Covered or Decline;
@@ -81,9 +83,9 @@ internal static class PartCodec
         message = kind switch
         {
             Ask => ReadAsk(number, ref rest),
-            AskChanges => ReadAsk(number, ref rest) is var (_, root, collection, range) && TryNames(ref rest, Limits.PrevEntryHashesReadMax, out var since) ? new PartMessage.AskChanges(number, root, collection, range, Position.Of(since)) : null,
+            AskChanges => ReadAskChanges(number, ref rest),
             Covered => ReadCovered(number, ref rest),
-            Covers => TryName(ref rest, out var state) && TryNames(ref rest, PartMessage.EntriesMax, out var entries) && entries.Length > 0 ? new PartMessage.Covers(number, state, entries) : null,
+            Covers => ReadCovers(number, ref rest),
             Decline => ReadDecline(number, ref rest),
             Follow => new PartMessage.Follow(),
             Stands => TryNames(ref rest, PartMessage.TipsMax, out var tips) ? new PartMessage.Stands(Position.Of(tips)) : null,
@@ -117,6 +119,19 @@ internal static class PartCodec
         if (!Deflate.TryExpand(rest[^span.Length..], length, out byte[] proofs)) return false;
         (message, why) = (new PartMessage.Answer(number, proofs), default);
         return true;
+    }
+
+    private static PartMessage.AskChanges? ReadAskChanges(int number, ref ReadOnlySpan<byte> rest)
+    {
+        if (ReadAsk(number, ref rest) is not var (_, root, collection, range)) return null;
+        if (!TryNames(ref rest, Limits.PrevEntryHashesReadMax, out var since)) return null;
+        return new(number, root, collection, range, Position.Of(since));
+    }
+
+    private static PartMessage.Covers? ReadCovers(int number, ref ReadOnlySpan<byte> rest)
+    {
+        if (!TryName(ref rest, out var state) || !TryNames(ref rest, PartMessage.EntriesMax, out var entries)) return null;
+        return entries.Length > 0 ? new(number, state, entries) : null;
     }
 
     private static PartMessage.Ask? ReadAsk(int number, ref ReadOnlySpan<byte> rest)

@@ -49,8 +49,11 @@ internal abstract record PartMessage
     public static bool IsForPart(ReadOnlySpan<byte> message) => IsOne(message) && message.Length > 1 && PartCodec.IsForPart(message[1]);
 
     /// <summary>Reads what a peer sent. Never throws.</summary>
-    /// <remarks>Errors: <see cref="RejectCode.Malformed"/>, <see cref="RejectCode.OverLimit"/>; of a claim <see cref="RejectCode.BadSignature"/>, too.</remarks>
-    public static bool TryRead(ReadOnlyMemory<byte> bytes, [NotNullWhen(true)] out PartMessage? message, out Reject why) => PartCodec.TryRead(bytes, out message, out why);
+    /// <remarks>
+    /// Errors: <see cref="RejectCode.Malformed"/>, <see cref="RejectCode.OverLimit"/>; of a claim <see cref="RejectCode.BadSignature"/>, too.
+    /// </remarks>
+    public static bool TryRead(ReadOnlyMemory<byte> bytes, [NotNullWhen(true)] out PartMessage? message, out Reject why) =>
+        PartCodec.TryRead(bytes, out message, out why);
 
     /// <summary>Appends the message's bytes.</summary>
     public void Write(JsonBuffer to) => PartCodec.Write(this, to);

@@ -7,7 +7,9 @@ using Hhs.Model.Json;
 namespace Hhs.Protocols.Wire;
 
 /// <summary>A message between the sync machines of two peers, one JSON object in UTF-8.</summary>
-/// <remarks>Shape: the parameter names are the wire's field names, in the order the original writes them. Source: docs/protocol/sync-messages.md#the-messages.</remarks>
+/// <remarks>
+/// Shape: the parameter names are the wire's field names, in the order the original writes them. Source: docs/protocol/sync-messages.md#the-messages.
+/// </remarks>
 public abstract record SyncMessage
 {
     private SyncMessage() { }   // closed: the kinds below are all there are
