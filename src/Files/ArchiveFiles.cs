@@ -18,17 +18,28 @@ public static class ArchiveFiles
     /// <param name="cancel">Ends it; no file is left.</param>
     /// <exception cref="Hhs.Actors.Journal.JournalException">One of them is not here.</exception>
     /// <exception cref="IOException">The file cannot be written. A node's own files and SQLite databases are never replaced.</exception>
-    public static Task<ArchiveReport> ExportArchiveAsync(this HhsNode node, IReadOnlyList<ContentHash> objects, string path, IProgress<long>? progress = null, CancellationToken cancel = default) =>
+    public static Task<ArchiveReport> ExportArchiveAsync(
+        this HhsNode node,
+        IReadOnlyList<ContentHash> objects,
+        string path,
+        IProgress<long>? progress = null,
+        CancellationToken cancel = default) =>
         Task.Run(() => WholeFile.WriteAsync(path, isSecret: true,
             file => new ArchiveExport(node.Journal, file, progress, cancel).WriteAsync(Given.Items(objects))), cancel);
 
     /// <summary>Takes the objects of an archive.</summary>
-    /// <remarks>Each entry is checked and judged as if a peer had sent it. The same archive can be taken up after a stop: what is here is not taken again.</remarks>
+    /// <remarks>
+    /// Each entry is checked and judged as if a peer had sent it. The same archive can be taken up after a stop: entries that are here are passed over.
+    /// </remarks>
     /// <param name="node">The node that is to have them.</param>
     /// <param name="path">The archive.</param>
     /// <param name="progress">Told how many entries have been read.</param>
     /// <param name="cancel">Stops it; the answer says what is stored.</param>
-    public static Task<ArchiveReport> ImportArchiveAsync(this HhsNode node, string path, IProgress<long>? progress = null, CancellationToken cancel = default) => Task.Run(async () =>
+    public static Task<ArchiveReport> ImportArchiveAsync(
+        this HhsNode node,
+        string path,
+        IProgress<long>? progress = null,
+        CancellationToken cancel = default) => Task.Run(async () =>
     {
         var file = File.OpenRead(path);
         await using (file.ConfigureAwait(false)) return await new ArchiveImport(node, node.Journal, file, progress, cancel).ReadAsync().ConfigureAwait(false);

@@ -26,20 +26,56 @@ public static class ObjectFiles
     /// <param name="cancel">Stops it between two writes.</param>
     /// <exception cref="ImportException">The file cannot be taken, or not without an option. Nothing is written.</exception>
     /// <exception cref="ImportStoppedException">It was cancelled, or a write was refused. What is stored is in its report.</exception>
-    public static Task<ImportReport> ImportAsync(this ObjectHandle target, string path, ImportOptions? options = null, IProgress<int>? progress = null, CancellationToken cancel = default) =>
+    public static Task<ImportReport> ImportAsync(
+        this ObjectHandle target,
+        string path,
+        ImportOptions? options = null,
+        IProgress<int>? progress = null,
+        CancellationToken cancel = default) =>
         ImportAsync(target, null, null, SourceFile.At(path), options ?? new(), progress, cancel);
 
-    /// <summary>Puts the rows of a file into a map, one item each: see <see cref="ImportAsync(ObjectHandle, string, ImportOptions?, IProgress{int}?, CancellationToken)"/>.</summary>
-    /// <remarks>Columns are properties by their names in JSON, whatever their case and blanks. A row that is no <typeparamref name="T"/> is not taken.</remarks>
-    public static async Task<ImportReport> ImportAsync<T>(this IReplicatedMap<T> target, string path, ImportOptions? options = null, IProgress<int>? progress = null, CancellationToken cancel = default) where T : notnull =>
-        await ImportAsync((await target.RecordAsync(cancel).ConfigureAwait(false)).Object, null, target is ReplicatedMap<T> map ? ItemType.Of(map.Format) : null, SourceFile.At(path), options ?? new(), progress, cancel).ConfigureAwait(false);
+    /// <summary>
+    /// Puts the rows of a file into a map, one item each:
+    /// see <see cref="ImportAsync(ObjectHandle, string, ImportOptions?, IProgress{int}?, CancellationToken)"/>.
+    /// </summary>
+    /// <remarks>
+    /// Columns are properties by their names in JSON, whatever their case and blanks. A row that is no <typeparamref name="T"/> is not taken.
+    /// </remarks>
+    public static async Task<ImportReport> ImportAsync<T>(
+        this IReplicatedMap<T> target,
+        string path,
+        ImportOptions? options = null,
+        IProgress<int>? progress = null,
+        CancellationToken cancel = default) where T : notnull
+    {
+        var record = await target.RecordAsync(cancel).ConfigureAwait(false);
+        var type = target is ReplicatedMap<T> map ? ItemType.Of(map.Format) : null;
+        return await ImportAsync(record.Object, null, type, SourceFile.At(path), options ?? new(), progress, cancel).ConfigureAwait(false);
+    }
 
-    /// <summary>Puts the rows of a file into a log, one record each: see <see cref="ImportAsync(ObjectHandle, string, ImportOptions?, IProgress{int}?, CancellationToken)"/>.</summary>
-    /// <remarks>Columns are properties by their names in JSON, whatever their case and blanks. A row that is no <typeparamref name="T"/> is not taken.</remarks>
-    public static async Task<ImportReport> ImportAsync<T>(this IReplicatedLog<T> target, string path, ImportOptions? options = null, IProgress<int>? progress = null, CancellationToken cancel = default) where T : notnull =>
-        await ImportAsync((await target.LogAsync(cancel).ConfigureAwait(false)).Object, null, target is ReplicatedLog<T> log ? ItemType.Of(log.Format) : null, SourceFile.At(path), options ?? new(), progress, cancel).ConfigureAwait(false);
+    /// <summary>
+    /// Puts the rows of a file into a log, one record each:
+    /// see <see cref="ImportAsync(ObjectHandle, string, ImportOptions?, IProgress{int}?, CancellationToken)"/>.
+    /// </summary>
+    /// <remarks>
+    /// Columns are properties by their names in JSON, whatever their case and blanks. A row that is no <typeparamref name="T"/> is not taken.
+    /// </remarks>
+    public static async Task<ImportReport> ImportAsync<T>(
+        this IReplicatedLog<T> target,
+        string path,
+        ImportOptions? options = null,
+        IProgress<int>? progress = null,
+        CancellationToken cancel = default) where T : notnull
+    {
+        var handle = await target.LogAsync(cancel).ConfigureAwait(false);
+        var type = target is ReplicatedLog<T> log ? ItemType.Of(log.Format) : null;
+        return await ImportAsync(handle.Object, null, type, SourceFile.At(path), options ?? new(), progress, cancel).ConfigureAwait(false);
+    }
 
-    /// <summary>Writes what a map, a set, a log or a list holds into a file, which takes the place of one that is there once it is complete. A text is written as it is.</summary>
+    /// <summary>
+    /// Writes what a map, a set, a log or a list holds into a file. A text is written as it is.
+    /// Once it is complete, the file takes the place of one that is there.
+    /// </summary>
     /// <returns>How many rows it has, or lines.</returns>
     /// <exception cref="HhsException">The object has neither.</exception>
     /// <exception cref="IOException">The file cannot be written. A node's own files and SQLite databases are never replaced.</exception>
@@ -52,16 +88,25 @@ public static class ObjectFiles
         return await WholeFile.WriteAsync(path, isSecret: status.IsPrivate, async file =>
         {
             var text = new StreamWriter(file, encoding);
-            await using (text.ConfigureAwait(false)) return await ExportAsync(source, text, (options ?? new()) with { Format = format }, cancel).ConfigureAwait(false);
+            await using (text.ConfigureAwait(false))
+                return await ExportAsync(source, text, (options ?? new()) with { Format = format }, cancel).ConfigureAwait(false);
         }).ConfigureAwait(false);
     }
 
     /// <summary>Writes the items of a map into a file: see <see cref="ExportAsync(ObjectHandle, string, ExportOptions?, CancellationToken)"/>.</summary>
-    public static async Task<int> ExportAsync<T>(this IReplicatedMap<T> source, string path, ExportOptions? options = null, CancellationToken cancel = default) where T : notnull =>
+    public static async Task<int> ExportAsync<T>(
+        this IReplicatedMap<T> source,
+        string path,
+        ExportOptions? options = null,
+        CancellationToken cancel = default) where T : notnull =>
         await (await source.RecordAsync(cancel).ConfigureAwait(false)).Object.ExportAsync(path, options, cancel).ConfigureAwait(false);
 
     /// <summary>Writes the records of a log into a file: see <see cref="ExportAsync(ObjectHandle, string, ExportOptions?, CancellationToken)"/>.</summary>
-    public static async Task<int> ExportAsync<T>(this IReplicatedLog<T> source, string path, ExportOptions? options = null, CancellationToken cancel = default) where T : notnull =>
+    public static async Task<int> ExportAsync<T>(
+        this IReplicatedLog<T> source,
+        string path,
+        ExportOptions? options = null,
+        CancellationToken cancel = default) where T : notnull =>
         await (await source.LogAsync(cancel).ConfigureAwait(false)).Object.ExportAsync(path, options, cancel).ConfigureAwait(false);
 
     /// <summary>Writes what a map, a set, a log or a list holds as text, and a text as it is.</summary>
@@ -77,8 +122,15 @@ public static class ObjectFiles
         {
             FileFormat.Json or FileFormat.Jsonl => await JsonExport.WriteAsync(rows, options.Format == FileFormat.Jsonl, to, cancel).ConfigureAwait(false),
             FileFormat.Xlsx => throw new ArgumentException("workbooks are only read: write CSV, which spreadsheets open", nameof(options)),
-            _ => await new CsvExport(rows, options.Separator ?? (options.Format == FileFormat.Tsv ? '\t' : mark == ',' ? ';' : ','), mark).WriteAsync(to, cancel).ConfigureAwait(false),
+            _ => await new CsvExport(rows, SeparatorOf(options, mark), mark).WriteAsync(to, cancel).ConfigureAwait(false),
         };
+    }
+
+    private static char SeparatorOf(ExportOptions options, char decimalMark)
+    {
+        if (options.Separator is { } asked) return asked;
+        if (options.Format == FileFormat.Tsv) return '\t';
+        return decimalMark == ',' ? ';' : ',';
     }
 
     private static async Task<int> WriteTextAsync(TextHandle source, TextWriter to, CancellationToken cancel)
@@ -101,7 +153,14 @@ public static class ObjectFiles
     };
 
     /// <summary>The same for a map that is made once the file has turned out to be one that can be taken, or whose items are of a known type.</summary>
-    internal static Task<ImportReport> ImportAsync(ObjectHandle? target, Func<Task<ObjectHandle>>? make, ItemType? type, SourceFile file, ImportOptions options, IProgress<int>? progress, CancellationToken cancel) => Task.Run(async () =>
+    internal static Task<ImportReport> ImportAsync(
+        ObjectHandle? target,
+        Func<Task<ObjectHandle>>? make,
+        ItemType? type,
+        SourceFile file,
+        ImportOptions options,
+        IProgress<int>? progress,
+        CancellationToken cancel) => Task.Run(async () =>
     {
         RowWriter writer = target?.TypeId switch
         {

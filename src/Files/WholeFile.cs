@@ -50,6 +50,7 @@ internal static class WholeFile
     /// <summary>Says which folder is missing. None is made: a stick that is not there has one, too.</summary>
     public static void RequireFolder(string path)
     {
-        if (Path.GetDirectoryName(Path.GetFullPath(path)) is { } folder && !Directory.Exists(folder)) throw new DirectoryNotFoundException($"there is no folder {folder}: make it first, or name another one");
+        if (Path.GetDirectoryName(Path.GetFullPath(path)) is { } folder && !Directory.Exists(folder))
+            throw new DirectoryNotFoundException($"there is no folder {folder}: make it first, or name another one");
     }
 }

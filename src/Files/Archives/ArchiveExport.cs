@@ -10,7 +10,8 @@ namespace Hhs.Files.Archives;
 
 /// <summary>Export of objects with their logs into one file.</summary>
 /// <remarks>
-/// The file is text, packed by gzip, a JSON value a line: a head, then each object with its entries, at last their number, by which a file that was cut off shows.
+/// The file is text, packed by gzip, with a JSON value a line. A head comes first, then each object with its entries.
+/// Their number comes last, which shows whether the file was cut off.
 /// An entry takes two lines: its name with its header, and its payload as it is stored.
 /// </remarks>
 internal sealed class ArchiveExport(IJournal journal, Stream to, IProgress<long>? progress, CancellationToken cancel)
@@ -46,7 +47,12 @@ internal sealed class ArchiveExport(IJournal journal, Stream to, IProgress<long>
         void Visit(ContentHash id)
         {
             if (!seen.Add(id)) return;
-            if (journal.BytesOf(id) == 0) throw new JournalException(JournalFault.MissingPredecessor, $"object {id}, by which another one is judged, is not here: connect to a peer that has it first");
+            if (journal.BytesOf(id) == 0)
+            {
+                throw new JournalException(
+                    JournalFault.MissingPredecessor,
+                    $"object {id}, by which another one is judged, is not here: connect to a peer that has it first");
+            }
             foreach (var reference in StoredReplica.References(id, journal).Order()) Visit(reference);
             all.Add(id);
         }

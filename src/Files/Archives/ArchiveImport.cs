@@ -17,7 +17,8 @@ internal sealed class ArchiveImport(HhsNode node, IJournal journal, Stream from,
     private readonly List<ArchivedObject> _objects = [];
     private readonly List<Entry> _batch = [];
     private readonly LocalNames _names = new(journal);
-    private readonly Lazy<ILookup<ContentHash, string>> _given = new(() => new LocalNames(journal).All.ToLookup(n => n.Id, n => n.Name));   // before the import: it names each object once
+    // The names from before the import: it names each object once.
+    private readonly Lazy<ILookup<ContentHash, string>> _given = new(() => new LocalNames(journal).All.ToLookup(n => n.Id, n => n.Name));
     private long _entries;
     private int _batchBytes, _earlyBytes;
     private string? _rules;   // of the object at hand
@@ -55,7 +56,8 @@ internal sealed class ArchiveImport(HhsNode node, IJournal journal, Stream from,
 
     private async Task<Exception?> ReadAsync(ArchiveLines lines)
     {
-        if (await lines.NextAsync(cancel).ConfigureAwait(false) is not Literal.Map head || head[ArchiveExport.Head] is not Literal.Number { Value: var version }) throw lines.Damaged("no archive of hhs begins so");
+        var head = await lines.NextAsync(cancel).ConfigureAwait(false) as Literal.Map;
+        if (head?[ArchiveExport.Head] is not Literal.Number { Value: var version }) throw lines.Damaged("no archive of hhs begins so");
         if (version > ArchiveExport.Version) throw new InvalidDataException("the archive is of a later release: install that");
         while (true)
         {
@@ -74,7 +76,8 @@ internal sealed class ArchiveImport(HhsNode node, IJournal journal, Stream from,
                 if (!Replica.KnowsRules(_rules)) throw new InvalidDataException("an object follows rules that are not known here: install a newer release");
                 _objects.Add(new(id, line.Text(ArchiveExport.Name), 0, 0));
             }
-            else if (line[ArchiveExport.End] is Literal.Number { Value: var count }) return count == _entries ? null : lines.Damaged($"the archive had {count} entries, and {_entries} are left");
+            else if (line[ArchiveExport.End] is Literal.Number { Value: var count })
+                return count == _entries ? null : lines.Damaged($"the archive had {count} entries, and {_entries} are left");
             else throw lines.Damaged("it says nothing that is known");
         }
     }

@@ -4,7 +4,9 @@ namespace Hhs.Files;
 
 /// <summary>Contents of an archive that was written or read.</summary>
 /// <param name="Objects">The objects, those first by which others are judged.</param>
-/// <param name="Stopped">Why it did not go on to the end: the file is damaged or cut off, an entry was refused, somebody has stopped it. Null where all is done.</param>
+/// <param name="Stopped">
+/// Why it did not go on to the end: the file is damaged or cut off, an entry was refused, somebody has stopped it. Null where all is done.
+/// </param>
 public sealed record ArchiveReport(IReadOnlyList<ArchivedObject> Objects, Exception? Stopped = null);
 
 /// <summary>An object of an archive.</summary>

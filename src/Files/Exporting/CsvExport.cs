@@ -26,7 +26,7 @@ internal sealed class CsvExport(ExportRows rows, char separator, char decimalMar
         bool areMaps = true;
         await foreach (var row in rows.Read().WithCancellation(cancel).ConfigureAwait(false))
         {
-            areMaps &= row is Literal.Map { Count: > 0 } && row is Literal.Map map && map.Entries.ToArray().All(e => e.Key.Length > 0 && !e.Key.Any(char.IsControl));
+            areMaps &= row is Literal.Map { Count: > 0 } map && map.Entries.ToArray().All(e => e.Key.Length > 0 && !e.Key.Any(char.IsControl));
             Look(_only, row);
             if (areMaps) foreach (var (name, value) in ((Literal.Map)row).Entries.ToArray()) Look(ColumnOf(name), value);
         }
@@ -37,7 +37,8 @@ internal sealed class CsvExport(ExportRows rows, char separator, char decimalMar
         await using (csv.ConfigureAwait(false))
         {
             // The key first, as people look for it there.
-            string[] names = isTable ? [.. _columns.Keys.OrderBy(name => MapWriter.IsKey(name) ? 0 : 1)] : [rows.ValueName!];
+            var keyFirst = _columns.Keys.OrderBy(name => MapWriter.IsKey(name) ? 0 : 1);
+            string[] names = isTable ? [.. keyFirst] : [rows.ValueName!];
             if (names.Length == 0) names = [MapWriter.KeyColumn];
             foreach (string name in names) Write(csv, CellText.Write(name));
             await csv.EndRecordAsync(cancel).ConfigureAwait(false);
@@ -81,5 +82,9 @@ internal sealed class CsvExport(ExportRows rows, char separator, char decimalMar
     private static bool IsDecimal(Literal.String text) => NumberSpelling.Decimal(text.Value) is not null;
 
     // Also around what another program, or the import, could take for a separator.
-    private static void Write(CsvWriter csv, string cell) => csv.WriteField(cell, cell.AsSpan().ContainsAny(",;|\t") || cell is [' ', ..] or [.., ' '] ? CsvQuoting.Always : CsvQuoting.WhenNeeded);
+    private static void Write(CsvWriter csv, string cell)
+    {
+        bool needsQuotes = cell.AsSpan().ContainsAny(",;|\t") || cell is [' ', ..] or [.., ' '];
+        csv.WriteField(cell, needsQuotes ? CsvQuoting.Always : CsvQuoting.WhenNeeded);
+    }
 }

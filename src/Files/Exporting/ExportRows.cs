@@ -25,7 +25,9 @@ internal sealed record ExportRows(string? ValueName, Func<IAsyncEnumerable<Liter
         SequenceType.Id => new("item", Of(await new SequenceHandle(source).ItemsAsync(cancel: cancel).ConfigureAwait(false))),
         _ => await source.AskAsync<PlainValue>(new ObjectMessages.GetValue(), null, cancel).ConfigureAwait(false) is { Row: { } row, Value: Literal.Array rows }
             ? new(row, Of(rows.Items.ToArray()))
-            : throw new HhsException(new(RejectCode.InvalidOperation, $"a {ObjectFiles.KindOf(source)} makes no file: a map, a set, a log, a list or a text does")),
+            : throw new HhsException(new(
+                RejectCode.InvalidOperation,
+                $"a {ObjectFiles.KindOf(source)} makes no file: a map, a set, a log, a list or a text does")),
     };
 
     private static Func<IAsyncEnumerable<Literal>> Of(IEnumerable<Literal> rows) => rows.ToAsyncEnumerable;
@@ -34,7 +36,11 @@ internal sealed record ExportRows(string? ValueName, Func<IAsyncEnumerable<Liter
     private static async Task<ExportRows> LogAsync(ObjectHandle source, CancellationToken cancel)
     {
         var status = await source.StatusAsync(cancel).ConfigureAwait(false);
-        if (status.Part is not null) return new("record", Of([.. (await source.AskAsync<LogMessages.HeldRecords>(new LogMessages.GetHeld(), null, cancel).ConfigureAwait(false)).Records.Select(record => record.Value)]));
+        if (status.Part is not null)
+        {
+            var held = await source.AskAsync<LogMessages.HeldRecords>(new LogMessages.GetHeld(), null, cancel).ConfigureAwait(false);
+            return new("record", Of([.. held.Records.Select(record => record.Value)]));
+        }
         var at = status.Frontier;
         return new("record", () => PagesAsync(cancel));
 

@@ -34,7 +34,8 @@ public sealed record ImportReport
     public int Line { get; init; }
 
     /// <summary>The numbers, for a person.</summary>
-    public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Added} added, {Changed} changed, {Unchanged} as they were, {NotTaken} not taken");
+    public override string ToString() =>
+        string.Create(CultureInfo.InvariantCulture, $"{Added} added, {Changed} changed, {Unchanged} as they were, {NotTaken} not taken");
 }
 
 /// <summary>A row that was not taken.</summary>

@@ -19,10 +19,14 @@ internal sealed class BinaryBook(Stream stream) : IWorkbook
     {
         get
         {
-            do yield return new(_book.Name, _book.VisibleState == "visible", Rows(), [.. (_book.MergeCells ?? []).Where(m => m.FromRow < m.ToRow).Select(m => new MergedCells(m.FromRow + 1, m.ToRow + 1, m.FromColumn))]);
+            do yield return new(_book.Name, _book.VisibleState == "visible", Rows(), [.. Merged()]);
             while (_book.NextResult());
         }
     }
+
+    // Only cells that reach over several rows matter.
+    private IEnumerable<MergedCells> Merged() =>
+        (_book.MergeCells ?? []).Where(m => m.FromRow < m.ToRow).Select(m => new MergedCells(m.FromRow + 1, m.ToRow + 1, m.FromColumn));
 
     public void Dispose() => _book.Dispose();
 

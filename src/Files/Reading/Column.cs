@@ -8,11 +8,15 @@ namespace Hhs.Files.Reading;
 
 /// <summary>A column of a table. It is looked at from its first to its last cell before the first is read, so that one file always gives the same.</summary>
 /// <remarks>
-/// A column is of numbers, truths or dates if all its cells are; one word in it makes all of them texts, since 12 and A12 are of one kind. What can be a code as well as a number
-/// or a date is one where no other cell shows that it is none: what has become a number cannot be made a code again.
+/// A column is of numbers, truths or dates if all its cells are. One word in it makes all of them texts, since 12 and A12 are of one kind.
+/// A cell that can be a code as well as a number or a date stays a code, until another cell shows otherwise.
+/// A number cannot be made a code again.
 /// </remarks>
 /// <param name="name">What it is called.</param>
-/// <param name="known">What its cells are, as somebody has said or an app takes them: a <see cref="CellText.Kind.Word"/> for texts. A cell that is none then says nothing of the others. Null to find out.</param>
+/// <param name="known">
+/// The kind of its cells, as somebody has said or an app takes them: a <see cref="CellText.Kind.Word"/> for texts.
+/// A cell of another kind then says nothing of the others. Null to find out.
+/// </param>
 /// <param name="hasDates">Whether somebody has said how dates are written.</param>
 internal sealed partial class Column(string name, CellText.Kind? known, bool hasDates)
 {
@@ -72,7 +76,15 @@ internal sealed partial class Column(string name, CellText.Kind? known, bool has
 
     private bool IsDated => !_isText && Has(CellText.Kind.Date) && !HasOther(CellText.Kind.Date, CellText.Kind.Marked) && (Code ?? OtherDate) is null;
 
-    private (int Line, string Text)? Code => known is not null ? null : Rounded ?? _numbers.Code ?? (hasDates ? null : _dates.Version);
+    private (int Line, string Text)? Code
+    {
+        get
+        {
+            if (known is not null) return null;
+            if ((Rounded ?? _numbers.Code) is { } code) return code;
+            return hasDates ? null : _dates.Version;
+        }
+    }
 
     private (int Line, string Text)? Version => known is null && _numbers.AreVersions ? _numbers.LostZero : null;
 
@@ -90,7 +102,13 @@ internal sealed partial class Column(string name, CellText.Kind? known, bool has
         string text = cell.Text.Trim(CellText.Blanks);
         if (cell.Value is null && RoundedCode.Is(text)) _rounded ??= (line, text);
         if (_isText) return;
-        var kind = cell.Value switch { null => CellText.Of(text), Literal.Number => CellText.Kind.Number, Literal.Boolean => CellText.Kind.Boolean, _ => CellText.Kind.Date };
+        var kind = cell.Value switch
+        {
+            null => CellText.Of(text),
+            Literal.Number => CellText.Kind.Number,
+            Literal.Boolean => CellText.Kind.Boolean,
+            _ => CellText.Kind.Date,
+        };
         if (IsBit(cell)) kind = CellText.Kind.Boolean;
         var at = (line, Reject.Excerpt(text));
         if (HasUnits && kind is not (CellText.Kind.Number or CellText.Kind.Nothing)) _noNumber ??= at;
@@ -116,7 +134,11 @@ internal sealed partial class Column(string name, CellText.Kind? known, bool has
     }
 
     /// <summary>Whether all other cells are numbers, so that a word on top of them is their unit.</summary>
-    public bool HasUnit(Cell first) => CellText.Of(first.Text.Trim(CellText.Blanks)) == CellText.Kind.Word && first.Text.Length <= UnitLengthMax && IsNumeric && Has(CellText.Kind.Number);
+    public bool HasUnit(Cell first)
+    {
+        bool isShortWord = CellText.Of(first.Text.Trim(CellText.Blanks)) == CellText.Kind.Word && first.Text.Length <= UnitLengthMax;
+        return isShortWord && IsNumeric && Has(CellText.Kind.Number);
+    }
 
     /// <summary>Decides, once all cells have been looked at.</summary>
     /// <param name="mark">The decimal mark.</param>
@@ -144,8 +166,13 @@ internal sealed partial class Column(string name, CellText.Kind? known, bool has
             ? $"'{name}' has more than one unit: line {line} has '{text}', and lines before it have {Reject.Excerpt(_unit!)}" : null;
     }
 
-    private string? DoubtOfDates() => (_dates.LastCentury ?? (hasDates || !_dayFirst ? null : _dates.YearAtEitherEnd)) is var (line, text)
-        ? $"'{name}' has years of two digits: {text} in line {line} is taken for {DateSpelling.Read(text, _dayFirst)}" : null;
+    private string? DoubtOfDates()
+    {
+        var doubted = _dates.LastCentury;
+        if (!hasDates && _dayFirst) doubted ??= _dates.YearAtEitherEnd;
+        if (doubted is not var (line, text)) return null;
+        return $"'{name}' has years of two digits: {text} in line {line} is taken for {DateSpelling.Read(text, _dayFirst)}";
+    }
 
     private string? DoubtOfNumbers(bool isMarkGuessed)
     {

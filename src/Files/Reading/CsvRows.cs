@@ -93,7 +93,9 @@ internal sealed class CsvRows(TextFile file, char separator, int skip) : IEnumer
         }
         catch (CsvFormatException failure)
         {
-            throw new ImportException(failure.Message.Contains(nameof(CsvReaderOptions.MaxRecordSize), StringComparison.Ordinal) ? $"line {failure.LineNumber} has more than {SheetRow.BytesMax >> 20} MiB" : $"it cannot be read as a table: {failure.Message}");
+            if (failure.Message.Contains(nameof(CsvReaderOptions.MaxRecordSize), StringComparison.Ordinal))
+                throw new ImportException($"line {failure.LineNumber} has more than {SheetRow.BytesMax >> 20} MiB");
+            throw new ImportException($"it cannot be read as a table: {failure.Message}");
         }
     }
 

@@ -27,35 +27,55 @@ internal sealed record HeaderRow(int Line, IReadOnlyList<(string Name, bool IsGi
             ? first.Index().Skip(above).FirstOrDefault(
                 row => row.Item.Filled >= width || (width > 2 && row.Item.Filled == width - 1), first.Index().Skip(above).MaxBy(row => row.Item.Filled)).Index
             : first.Index().FirstOrDefault(row => row.Item.Line == line, (-1, default)).Index;
-        // Groups of columns stand above the names of some, and those of the others reach over both lines.
-        if (line is null && at + 1 < first.Count && first[at + 1].Filled > first[at].Filled && first[at].Cells.Zip(first[at + 1].Cells).Any(c => !c.First.IsEmpty && c.First == c.Second)) at++;
+        if (line is null && at + 1 < first.Count && HasGroups(first[at], first[at + 1])) at++;
         if (at < 0) throw new ImportException($"line {line} has no names: it is empty, or beyond line {first[^1].Line}");
         var names = first[at];
         if (names.Cells.Length < width)
             throw new ImportException($"line {names.Line} has {names.Cells.Length} names, and most lines have {width} values: add the name that is missing");
         if (line is null) RequireNames(names, first, at, width, valueName);
         var notes = new List<string>();
-        if (at > 0) notes.Add(at == 1 ? $"line {first[0].Line} is left out: it stands above the columns' names" : $"lines {first[0].Line} to {first[at - 1].Line} are left out: they stand above the columns' names");
+        if (at == 1) notes.Add($"line {first[0].Line} is left out: it stands above the columns' names");
+        else if (at > 1) notes.Add($"lines {first[0].Line} to {first[at - 1].Line} are left out: they stand above the columns' names");
         return new(names.Line, Named(names, notes), notes);
     }
+
+    // Groups of columns stand above the names of some, and those of the others reach over both lines.
+    private static bool HasGroups(SheetRow upper, SheetRow lower) =>
+        lower.Filled > upper.Filled && upper.Cells.Zip(lower.Cells).Any(c => !c.First.IsEmpty && c.First == c.Second);
 
     // A bank begins with names and values, such as the account and its balance, and an empty line. That can be more than there are rows.
     private static int FactsAbove(IReadOnlyList<SheetRow> first)
     {
         int at = first.Index().FirstOrDefault(row => row.Item.Filled > 2).Index;
-        return at is > 0 and <= FactsMax && first[at].Filled > 4 && first[at].Line > first[at - 1].Line + 1 ? at : 0;
+        if (at is <= 0 or > FactsMax) return 0;
+        bool followsEmptyLine = first[at].Line > first[at - 1].Line + 1;
+        return first[at].Filled > 4 && followsEmptyLine ? at : 0;
     }
 
     private static void RequireNames(SheetRow names, IReadOnlyList<SheetRow> first, int at, int width, string? valueName)
     {
         var kinds = names.Cells.Where(c => !c.IsEmpty).Select(c => (Cell: c, Kind: KindOf(c))).ToArray();
         // Years are names, too, beside words.
-        var value = kinds.FirstOrDefault(k => k.Kind is not (CellText.Kind.Word or CellText.Kind.Marked) && !(IsYear(k.Cell.Text) && kinds.Any(other => other.Kind == CellText.Kind.Word)));
-        if (value.Cell.Text is { } odd) throw new ImportException($"line {names.Line} has '{Reject.Excerpt(odd)}' where the columns' names are expected", nameof(ImportOptions.Header), "0 if there are none", $"{names.Line + 1} if line {names.Line + 1} has them");
+        bool hasWords = kinds.Any(k => k.Kind == CellText.Kind.Word);
+        var value = kinds.FirstOrDefault(k => k.Kind is not (CellText.Kind.Word or CellText.Kind.Marked) && !(hasWords && IsYear(k.Cell.Text)));
+        if (value.Cell.Text is { } odd)
+        {
+            throw new ImportException(
+                $"line {names.Line} has '{Reject.Excerpt(odd)}' where the columns' names are expected",
+                nameof(ImportOptions.Header),
+                "0 if there are none",
+                $"{names.Line + 1} if line {names.Line + 1} has them");
+        }
         if (width > 1 || valueName is null || names.Cells[0].Text.Trim(CellText.Blanks).Equals(valueName, StringComparison.OrdinalIgnoreCase)) return;
         // Of one column of words nobody can say whether the first is its name, nor of one word.
         if (at + 1 == first.Count || first.Skip(at + 1).SelectMany(row => row.Cells).Any(c => !c.IsEmpty && KindOf(c) == CellText.Kind.Word))
-            throw new ImportException($"'{Reject.Excerpt(names.Cells[0].Text)}' in line {names.Line} can be the column's name, or the first value", nameof(ImportOptions.Header), $"{names.Line} for a name", "0 for a value");
+        {
+            throw new ImportException(
+                $"'{Reject.Excerpt(names.Cells[0].Text)}' in line {names.Line} can be the column's name, or the first value",
+                nameof(ImportOptions.Header),
+                $"{names.Line} for a name",
+                "0 for a value");
+        }
     }
 
     private static (string, bool)[] Named(SheetRow row, List<string> notes)
@@ -75,7 +95,10 @@ internal sealed record HeaderRow(int Line, IReadOnlyList<(string Name, bool IsGi
 
     private static CellText.Kind KindOf(Cell cell) => cell.Value is null ? CellText.Of(cell.Text.Trim(CellText.Blanks)) : CellText.Kind.Number;
 
-    private static bool IsYear(string text) => text.Trim(CellText.Blanks) is { Length: 4 } year && int.TryParse(year, NumberStyles.None, CultureInfo.InvariantCulture, out int number) && number is >= 1800 and < 2100;
+    private static bool IsYear(string text) =>
+        text.Trim(CellText.Blanks) is { Length: 4 } year
+            && int.TryParse(year, NumberStyles.None, CultureInfo.InvariantCulture, out int number)
+            && number is >= 1800 and < 2100;
 
     // As spreadsheets call their columns.
     public static string Letter(int index) => index < 26 ? $"{(char)('A' + index)}" : Letter((index / 26) - 1) + Letter(index % 26);

@@ -33,11 +33,16 @@ internal sealed class JsonSource : IImportSource
         _isArray = first[0].TrimStart()[0] == '[';
         // Values that end with their line, of which one may be damaged where the file is called so.
         isLines &= !_isArray;
-        _isLines = Row(1, first[0]).Problem is null ? first.Count > 1 || isLines : isLines && first.Count > 1 && Row(2, first[1]).Problem is null;
+        if (Row(1, first[0]).Problem is null) _isLines = first.Count > 1 || isLines;
+        else _isLines = isLines && first.Count > 1 && Row(2, first[1]).Problem is null;
         if (_isLines) return;
         var values = Values().Take(2).ToArray();
-        if (!_isArray && values is [{ Fields: { } fields }] && fields.FirstOrDefault(f => f.Value is Literal.Array array && array.Items is [Literal.Map, ..]).Key is { } wrapped)
-            throw new ImportException($"it is one value, with the rows in its '{Reject.Excerpt(wrapped)}': save these as a file of their own");
+        if (!_isArray && values is [{ Fields: { } fields }])
+        {
+            string? wrapped = fields.FirstOrDefault(f => f.Value is Literal.Array { Items: [Literal.Map, ..] }).Key;
+            if (wrapped is not null)
+                throw new ImportException($"it is one value, with the rows in its '{Reject.Excerpt(wrapped)}': save these as a file of their own");
+        }
         foreach (var _ in Values()) { }
     }
 
@@ -77,7 +82,8 @@ internal sealed class JsonSource : IImportSource
     private IEnumerable<ImportRow> Values()
     {
         using var stream = Bounded.Json(_file.OpenUtf8(), _isArray);
-        var elements = JsonSerializer.DeserializeAsyncEnumerable<JsonElement>(stream, topLevelValues: !_isArray, LenientSerializer, _cancel).ToBlockingEnumerable(_cancel).GetEnumerator();
+        var all = JsonSerializer.DeserializeAsyncEnumerable<JsonElement>(stream, topLevelValues: !_isArray, LenientSerializer, _cancel);
+        var elements = all.ToBlockingEnumerable(_cancel).GetEnumerator();
         using (elements)
         {
             for (int number = 1; Next(elements); number++) yield return Row(number, elements.Current);
@@ -100,8 +106,11 @@ internal sealed class JsonSource : IImportSource
     {
         try
         {
-            if (element.ValueKind != JsonValueKind.Object) return new(number, null, element.ValueKind == JsonValueKind.Null ? null : Value(element), element.ValueKind == JsonValueKind.Null ? "it is null" : null);
-            var fields = element.EnumerateObject().Select(p => KeyValuePair.Create(p.Name, p.Value.ValueKind == JsonValueKind.Null ? null : Value(p.Value))).ToArray();
+            if (element.ValueKind == JsonValueKind.Null) return new(number, null, null, "it is null");
+            if (element.ValueKind != JsonValueKind.Object) return new(number, null, Value(element));
+            var fields = element.EnumerateObject()
+                .Select(p => KeyValuePair.Create(p.Name, p.Value.ValueKind == JsonValueKind.Null ? null : Value(p.Value)))
+                .ToArray();
             return new(number, fields, Literal.Map.FromPairs([.. fields.Select(f => KeyValuePair.Create(f.Key, f.Value ?? ItemJson.Null))]));
         }
         catch (InvalidOperationException)

@@ -18,7 +18,16 @@ internal sealed partial class NumberCells
     public bool AreMeasured { get; private set; }
 
     /// <summary>A cell that can be a code, if no other shows that it is none: 12E1 can be a room, (2) and 2- a place in a list, +4930123 a telephone.</summary>
-    public (int Line, string Text)? Code => _hasDecimals ? null : _exponent ?? (_hasUnsigned ? null : _signed) ?? (_hasNegative ? null : _plus);
+    public (int Line, string Text)? Code
+    {
+        get
+        {
+            if (_hasDecimals) return null;
+            var signed = _hasUnsigned ? null : _signed;
+            var plus = _hasNegative ? null : _plus;
+            return _exponent ?? signed ?? plus;
+        }
+    }
 
     /// <summary>A cell such as 1.10 beside 2.5, if all can be versions.</summary>
     public (int Line, string Text)? LostZero => _hasNoVersion || _beforeOneDigit.Count == 0 ? null : _endsInZero;

@@ -61,7 +61,11 @@ internal sealed partial class OpenXmlBook : IWorkbook
                 if (xml.LocalName == "sheet")
                 {
                     var (name, isVisible) = (xml.GetAttribute("name") ?? "", xml.GetAttribute("state") is null or "visible");
-                    while (xml.MoveToNextAttribute()) if (xml.LocalName == "id" && relations.Find(r => r.Id == xml.Value) is { Type: "worksheet" } sheet) _sheets.Add((name, isVisible, sheet.Part));
+                    while (xml.MoveToNextAttribute())
+                    {
+                        if (xml.LocalName != "id") continue;
+                        if (relations.Find(r => r.Id == xml.Value) is { Type: "worksheet" } sheet) _sheets.Add((name, isVisible, sheet.Part));
+                    }
                 }
                 else if (xml.LocalName == "workbookPr") _from1904 = IsTrue(xml.GetAttribute("date1904"));
                 else if (xml.LocalName == "calcPr") _isCalculatedLater = IsTrue(xml.GetAttribute("fullCalcOnLoad"));
@@ -116,8 +120,10 @@ internal sealed partial class OpenXmlBook : IWorkbook
                 while (cells.Count <= column) cells.Add(new(""));
                 cells[column] = cell;
             }
-            else if (xml.LocalName == "mergeCell" && xml.GetAttribute("ref")?.Split(':') is [var first, var last] && RowOf(first) < RowOf(last) && merged.Count < MergedMax)
-                merged.Add(new(RowOf(first), RowOf(last), ColumnOf(first) ?? 0));
+            else if (xml.LocalName == "mergeCell" && xml.GetAttribute("ref")?.Split(':') is [var first, var last])
+            {
+                if (RowOf(first) < RowOf(last) && merged.Count < MergedMax) merged.Add(new(RowOf(first), RowOf(last), ColumnOf(first) ?? 0));
+            }
         }
         if (cells.Count > 0) yield return new(row, [.. cells]);
     }
@@ -125,20 +131,25 @@ internal sealed partial class OpenXmlBook : IWorkbook
     private Cell? CellOf(XmlReader xml)
     {
         string? type = xml.GetAttribute("t");
-        var format = int.TryParse(xml.GetAttribute("s"), CultureInfo.InvariantCulture, out int style) && style >= 0 && style < _formats.Count ? _formats[style] : General;
+        var format = ItemAt(_formats, xml.GetAttribute("s")) ?? General;
         string text = Text(xml, out bool isFormula);
         // Programs write formulas without a result, or with 0 for all, and leave them to the spreadsheet that opens the file.
-        if (isFormula && type != "str" && (text.Length == 0 || (text == "0" && _isCalculatedLater))) return Cell.NotCalculated;
+        bool lacksResult = text.Length == 0 || (text == "0" && _isCalculatedLater);
+        if (isFormula && type != "str" && lacksResult) return Cell.NotCalculated;
         if (text.Length == 0) return null;
         return type switch
         {
-            "s" => int.TryParse(text, CultureInfo.InvariantCulture, out int shared) && shared >= 0 && shared < _texts.Count ? new Cell(_texts[shared]) : throw new InvalidDataException("a cell has a text that is not there"),
+            "s" => new Cell(ItemAt(_texts, text) ?? throw new InvalidDataException("a cell has a text that is not there")),
             "b" => IsTrue(text) ? new("true", true) : new("false", false),
             "d" => format.Show(text),
             null or "n" when double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out double value) => format.Show(value, _from1904),
             _ => new(text),
         };
     }
+
+    // Cells name their format and their shared text by its number.
+    private static T? ItemAt<T>(List<T> items, string? number) where T : class =>
+        int.TryParse(number, CultureInfo.InvariantCulture, out int at) && at >= 0 && at < items.Count ? items[at] : null;
 
     // What stands in an element, but not how it is pronounced, nor the formula that has made it.
     private string Text(XmlReader xml, out bool isFormula)
@@ -161,7 +172,10 @@ internal sealed partial class OpenXmlBook : IWorkbook
             if (_text.Length > Cell.UnitsMax) throw Cell.TooLong();
         }
         string text = _text.ToString();
-        return text.Contains("_x", StringComparison.Ordinal) ? Escaped().Replace(text, m => ((char)int.Parse(m.Groups["code"].ValueSpan, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture)).ToString()) : text;
+        return text.Contains("_x", StringComparison.Ordinal) ? Escaped().Replace(text, Unescaped) : text;
+
+        static string Unescaped(Match escape) =>
+            ((char)int.Parse(escape.Groups["code"].ValueSpan, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture)).ToString();
     }
 
     // To the next element.
@@ -171,7 +185,12 @@ internal sealed partial class OpenXmlBook : IWorkbook
         return false;
     }
 
-    private static bool Step(XmlReader xml) => !xml.Read() ? false : xml.Depth <= DepthMax ? true : throw new InvalidDataException("its elements stand too deep in one another");
+    private static bool Step(XmlReader xml)
+    {
+        if (!xml.Read()) return false;
+        if (xml.Depth > DepthMax) throw new InvalidDataException("its elements stand too deep in one another");
+        return true;
+    }
 
     private XmlReader Read(string part, long unitsMax = 0) => XmlReader.Create(
         Bounded.Xml(_parts.TryGetValue(part, out var entry) ? entry.Open() : throw new InvalidDataException($"it has no {part}")),
@@ -203,7 +222,8 @@ internal sealed partial class OpenXmlBook : IWorkbook
         return column == 0 ? null : column - 1;
     }
 
-    private static int RowOf(string at) => int.TryParse(at.AsSpan().TrimStart("ABCDEFGHIJKLMNOPQRSTUVWXYZ"), CultureInfo.InvariantCulture, out int row) ? row : 0;
+    private static int RowOf(string at) =>
+        int.TryParse(at.AsSpan().TrimStart("ABCDEFGHIJKLMNOPQRSTUVWXYZ"), CultureInfo.InvariantCulture, out int row) ? row : 0;
 
     private static bool IsTrue(string? text) => text is "1" or "true";
 

@@ -10,7 +10,8 @@ namespace Hhs.Files.Reading;
 internal sealed record SourceFile(string Name, Func<Stream> Open)
 {
     /// <summary>A file on the disk.</summary>
-    public static SourceFile At(string path) => new(Path.GetFileName(path), () => new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete));
+    public static SourceFile At(string path) =>
+        new(Path.GetFileName(path), () => new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete));
 
     /// <summary>Finds out what the file is, and looks at all of it.</summary>
     /// <param name="options">What somebody has decided.</param>
@@ -34,7 +35,10 @@ internal sealed record SourceFile(string Name, Func<Stream> Open)
         using (var stream = Open()) Array.Resize(ref start, stream.ReadAtLeast(start, start.Length, throwOnEndOfStream: false));
         string text = Encoding.Latin1.GetString(start);
         if (text.StartsWith("PK", StringComparison.Ordinal))
-            return text.Contains("opendocument", StringComparison.Ordinal) ? throw new ImportException("it is an OpenDocument sheet: save it as .xlsx or .csv") : FileFormat.Xlsx;
+        {
+            if (text.Contains("opendocument", StringComparison.Ordinal)) throw new ImportException("it is an OpenDocument sheet: save it as .xlsx or .csv");
+            return FileFormat.Xlsx;
+        }
         if (text.StartsWith("\u00d0\u00cf\u0011\u00e0", StringComparison.Ordinal)) return FileFormat.Xlsx;   // of Excel before 2007
         string content = text.Replace("\0", "", StringComparison.Ordinal).TrimStart('\u00ef', '\u00bb', '\u00bf', '\u00ff', '\u00fe', ' ', '\t', '\r', '\n');
         foreach (var (begins, what) in Others) if (content.StartsWith(begins, StringComparison.Ordinal)) throw new ImportException(what);
@@ -61,7 +65,8 @@ internal sealed record SourceFile(string Name, Func<Stream> Open)
     private static bool IsJson(string start)
     {
         if (!start.StartsWith('[') && !start.StartsWith('{')) return false;
-        var reader = new Utf8JsonReader(Encoding.UTF8.GetBytes(start), isFinalBlock: false, new(new() { AllowMultipleValues = true, AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip }));
+        var lenient = new JsonReaderOptions { AllowMultipleValues = true, AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip };
+        var reader = new Utf8JsonReader(Encoding.UTF8.GetBytes(start), isFinalBlock: false, new(lenient));
         try
         {
             while (reader.Read()) { }

@@ -20,7 +20,13 @@ internal sealed class Table : IImportSource
     /// <param name="valueName">What the only column of such an object's export is called; null for a map.</param>
     /// <param name="kindOf">What an app takes the cells of a column for; null where that is not known.</param>
     /// <param name="cancel">Ends it.</param>
-    public Table(IEnumerable<SheetRow> rows, ImportOptions options, bool hasPoint, string? valueName, Func<string, CellText.Kind?>? kindOf, CancellationToken cancel)
+    public Table(
+        IEnumerable<SheetRow> rows,
+        ImportOptions options,
+        bool hasPoint,
+        string? valueName,
+        Func<string, CellText.Kind?>? kindOf,
+        CancellationToken cancel)
     {
         _rows = rows.Where(row => row.Cells.Any(c => !c.IsEmpty) && !IsFence(row));
         var first = _rows.Take(HeaderRow.RowsMax).ToArray();
@@ -34,7 +40,11 @@ internal sealed class Table : IImportSource
         LookAtAll(cancel);
         Settle(options, hasPoint);
 
-        CellText.Kind? KindOf(string name) => texts.Contains(name) ? CellText.Kind.Word : amounts.Contains(name) ? CellText.Kind.Number : kindOf?.Invoke(name);
+        CellText.Kind? KindOf(string name)
+        {
+            if (texts.Contains(name)) return CellText.Kind.Word;
+            return amounts.Contains(name) ? CellText.Kind.Number : kindOf?.Invoke(name);
+        }
     }
 
     /// <summary>Notes of the reader that has made the lines.</summary>
@@ -58,7 +68,8 @@ internal sealed class Table : IImportSource
         {
             if (row.Width > _columns.Length)
             {
-                yield return new(row.Line, null, null, $"it has {row.Width} values, and there are {_columns.Length} columns: put a value that has the separator in it into quotes");
+                string problem = $"it has {row.Width} values, and there are {_columns.Length} columns: put a value that has the separator in it into quotes";
+                yield return new(row.Line, null, null, problem);
                 continue;
             }
             var fields = new KeyValuePair<string, Literal?>[used.Length];
@@ -98,7 +109,8 @@ internal sealed class Table : IImportSource
         if (first is not { } top) return;
         _hasRows = true;
         var words = top.Cells.Index().Where(c => CellText.Of(c.Item.Text.Trim(CellText.Blanks)) != CellText.Kind.Nothing).ToArray();
-        if (words.Length > 0 && words.Length < _columns.Length && Array.TrueForAll(words, c => c.Index < _columns.Length && _columns[c.Index].HasUnit(c.Item))) _leftOut.Add(top.Line, "it has units");
+        bool fillsSome = words.Length > 0 && words.Length < _columns.Length;
+        if (fillsSome && Array.TrueForAll(words, c => c.Index < _columns.Length && _columns[c.Index].HasUnit(c.Item))) _leftOut.Add(top.Line, "it has units");
         else Look(top);
     }
 
@@ -110,8 +122,9 @@ internal sealed class Table : IImportSource
     private bool HasTotals(SheetRow row)
     {
         string[] texts = [.. row.Cells.Where(cell => !cell.IsEmpty).Select(cell => cell.Text.Trim(CellText.Blanks))];
-        return texts.Length > 1 && texts.Length < _columns.Length && TotalWords.Contains(texts[0].TrimEnd(':', '：'))
-            && texts.Any(text => CellText.Of(text) == CellText.Kind.Number || NumberSpelling.HasUnit(text));
+        if (texts.Length <= 1 || texts.Length >= _columns.Length) return false;
+        if (!TotalWords.Contains(texts[0].TrimEnd(':', '：'))) return false;
+        return texts.Any(text => CellText.Of(text) == CellText.Kind.Number || NumberSpelling.HasUnit(text));
     }
 
     // What one column says holds for the others, since one program wrote the file.
@@ -119,18 +132,34 @@ internal sealed class Table : IImportSource
     {
         char[] marks = [.. _columns.Select(c => c.OwnMark).OfType<char>().Distinct()];
         bool[] orders = [.. _columns.Select(c => c.OwnDayFirst).OfType<bool>().Distinct()];
-        char? mark = options.Decimal is { } asked ? asked == DecimalMark.Comma ? ',' : '.' : marks.Length == 1 ? marks[0] : null;
-        bool? dayFirst = options.Dates is { } order ? order == DateOrder.DayFirst : orders.Length == 1 ? orders[0] : null;
+        char? mark = marks.Length == 1 ? marks[0] : null;
+        if (options.Decimal is { } asked) mark = asked == DecimalMark.Comma ? ',' : '.';
+        bool? dayFirst = orders.Length == 1 ? orders[0] : null;
+        if (options.Dates is { } order) dayFirst = order == DateOrder.DayFirst;
         foreach (var column in _columns)
         {
             if (mark is null && !hasPoint && column.AmbiguousNumber is var (numberLine, number))
-                throw new ImportException($"'{number}' in line {numberLine}, column '{column.Name}', can be a thousand and more, or a number with three decimals", nameof(ImportOptions.Decimal), nameof(DecimalMark.Point), nameof(DecimalMark.Comma));
+            {
+                throw new ImportException(
+                    $"'{number}' in line {numberLine}, column '{column.Name}', can be a thousand and more, or a number with three decimals",
+                    nameof(ImportOptions.Decimal),
+                    nameof(DecimalMark.Point),
+                    nameof(DecimalMark.Comma));
+            }
             if (dayFirst is null && column.AmbiguousDate is var (dateLine, date))
-                throw new ImportException($"'{date}' in line {dateLine}, column '{column.Name}', can begin with the day or with the month", nameof(ImportOptions.Dates), nameof(DateOrder.DayFirst), nameof(DateOrder.MonthFirst));
+            {
+                throw new ImportException(
+                    $"'{date}' in line {dateLine}, column '{column.Name}', can begin with the day or with the month",
+                    nameof(ImportOptions.Dates),
+                    nameof(DateOrder.DayFirst),
+                    nameof(DateOrder.MonthFirst));
+            }
             // 15.000 is fifteen thousand in much of the world, also in a file with commas between its cells or with a time such as 8.30.
-            bool isGuessed = options.Decimal is null && (mark is null || (mark == '.' && !hasPoint && column.AmbiguousNumber?.Text.Contains('.') == true));
+            bool mayBeThousands = mark == '.' && !hasPoint && column.AmbiguousNumber?.Text.Contains('.') == true;
+            bool isGuessed = options.Decimal is null && (mark is null || mayBeThousands);
             char ownMark = options.Decimal is null ? column.OwnMark ?? mark ?? '.' : mark!.Value;
-            column.Settle(ownMark, options.Dates is null ? column.OwnDayFirst ?? dayFirst ?? true : dayFirst!.Value, isGuessed);
+            bool ownDayFirst = options.Dates is null ? column.OwnDayFirst ?? dayFirst ?? true : dayFirst!.Value;
+            column.Settle(ownMark, ownDayFirst, isGuessed);
         }
     }
 

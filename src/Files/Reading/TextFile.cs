@@ -22,8 +22,15 @@ internal sealed class TextFile
         var stream = _open();
         Span<byte> start = stackalloc byte[3];
         int length = stream.ReadAtLeast(start, 3, throwOnEndOfStream: false);
-        var marked = length >= 2 && start is [0xff, 0xfe, ..] ? Encoding.Unicode : length >= 2 && start is [0xfe, 0xff, ..] ? Encoding.BigEndianUnicode : _encoding;
-        stream.Position = marked is UnicodeEncoding && start[0] is 0xff or 0xfe ? 2 : start is [0xef, 0xbb, 0xbf] ? 3 : 0;
+        var marked = start[..length] switch
+        {
+            [0xff, 0xfe, ..] => Encoding.Unicode,
+            [0xfe, 0xff, ..] => Encoding.BigEndianUnicode,
+            _ => _encoding,
+        };
+        // A byte order mark is passed over.
+        if (marked is UnicodeEncoding && start[0] is 0xff or 0xfe) stream.Position = 2;
+        else stream.Position = start is [0xef, 0xbb, 0xbf] ? 3 : 0;
         return marked is UTF8Encoding ? stream : Encoding.CreateTranscodingStream(stream, marked, Encoding.UTF8);
     }
 
@@ -42,7 +49,14 @@ internal sealed class TextFile
                 continue;
             }
             byte[] bytes = [.. line];
-            if (!Utf8.IsValid(bytes) || next < 0) return new($"line {number} is not UTF-8. As windows-1252 it reads: {Excerpt(bytes)}", nameof(ImportOptions.Encoding), "windows-1252 if that is right", "windows-1250, windows-1251, shift_jis, gbk or another one if not");
+            if (!Utf8.IsValid(bytes) || next < 0)
+            {
+                return new(
+                    $"line {number} is not UTF-8. As windows-1252 it reads: {Excerpt(bytes)}",
+                    nameof(ImportOptions.Encoding),
+                    "windows-1252 if that is right",
+                    "windows-1250, windows-1251, shift_jis, gbk or another one if not");
+            }
             line.Clear();
             number++;
         }
@@ -62,12 +76,14 @@ internal sealed class TextFile
         try
         {
             var known = CodePagesEncodingProvider.Instance.GetEncoding(name) ?? Encoding.GetEncoding(name);
-            return known is UTF8Encoding ? Strict : CodePagesEncodingProvider.Instance.GetEncoding(known.CodePage, EncoderFallback.ExceptionFallback, DecoderFallback.ExceptionFallback)
+            if (known is UTF8Encoding) return Strict;
+            return CodePagesEncodingProvider.Instance.GetEncoding(known.CodePage, EncoderFallback.ExceptionFallback, DecoderFallback.ExceptionFallback)
                 ?? Encoding.GetEncoding(known.CodePage, EncoderFallback.ExceptionFallback, DecoderFallback.ExceptionFallback);
         }
         catch (Exception unknown) when (unknown is ArgumentException or NotSupportedException)
         {
-            throw new ImportException($"there is no encoding '{name}'", nameof(ImportOptions.Encoding), "utf-8", "utf-16", "windows-1252", "windows-1250", "shift_jis");
+            string[] common = ["utf-8", "utf-16", "windows-1252", "windows-1250", "shift_jis"];
+            throw new ImportException($"there is no encoding '{name}'", nameof(ImportOptions.Encoding), common);
         }
     }
 
@@ -77,7 +93,12 @@ internal sealed class TextFile
         using var stream = open();
         Span<byte> start = stackalloc byte[4];
         stream.ReadAtLeast(start, start.Length, throwOnEndOfStream: false);
-        return start is [not 0, 0, not 0, 0] ? Encoding.Unicode : start is [0, not 0, 0, not 0] ? Encoding.BigEndianUnicode : Strict;
+        return start switch
+        {
+            [not 0, 0, not 0, 0] => Encoding.Unicode,
+            [0, not 0, 0, not 0] => Encoding.BigEndianUnicode,
+            _ => Strict,
+        };
     }
 
     private static readonly Encoding Western = CodePagesEncodingProvider.Instance.GetEncoding(1252)!;
@@ -98,7 +119,8 @@ internal sealed class TextFile
 
         public override int Read() => Decoded(text, t => t.Read());
 
-        public override int Read(char[] buffer, int index, int count) => Decoded((text, buffer, index, count), static r => r.text.Read(r.buffer, r.index, r.count));
+        public override int Read(char[] buffer, int index, int count) =>
+            Decoded((text, buffer, index, count), static r => r.text.Read(r.buffer, r.index, r.count));
 
         /// <summary>The next line; of a very long one its beginning.</summary>
         public override string? ReadLine() => Decoded(this, reader => reader.Line());

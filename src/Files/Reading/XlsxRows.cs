@@ -21,9 +21,15 @@ internal sealed class XlsxRows(Func<Stream> open, string sheet) : IEnumerable<Sh
             return (s.Name, HasRows: filled.Length > 0, IsTable: filled.Count(cells => cells > 1) > 1);
         })).Where(s => s.HasRows).ToList();
         if (sheets.Count == 0) throw new ImportException("there is nothing in it");
-        var meant = asked is not null ? sheets.FindAll(s => string.Equals(s.Name, asked, StringComparison.OrdinalIgnoreCase)) : sheets.Exists(s => s.IsTable) ? sheets.FindAll(s => s.IsTable) : sheets;
+        var meant = sheets;
+        if (asked is not null) meant = sheets.FindAll(s => string.Equals(s.Name, asked, StringComparison.OrdinalIgnoreCase));
+        else if (sheets.Exists(s => s.IsTable)) meant = sheets.FindAll(s => s.IsTable);
         if (meant.Count != 1)
-            throw new ImportException(asked is null ? "it has several sheets with tables" : $"it has no sheet '{asked}', or nothing is in it", nameof(ImportOptions.Sheet), [.. (meant.Count == 0 ? sheets : meant).Select(s => s.Name)]);
+        {
+            string cause = asked is null ? "it has several sheets with tables" : $"it has no sheet '{asked}', or nothing is in it";
+            var choices = meant.Count == 0 ? sheets : meant;
+            throw new ImportException(cause, nameof(ImportOptions.Sheet), [.. choices.Select(s => s.Name)]);
+        }
         var rows = new XlsxRows(open, meant[0].Name);
         rows.Look(cancel);
         return rows;
@@ -40,7 +46,11 @@ internal sealed class XlsxRows(Func<Stream> open, string sheet) : IEnumerable<Sh
             for (int i = 0; i < cells.Length; i++)
             {
                 if (cells[i].Text is null) cells[i] = new("");
-                if (cells[i] == Cell.NotCalculated) throw new ImportException($"line {line}, column {HeaderRow.Letter(i)} has a formula that was never calculated: open the file in a spreadsheet, and save it there");
+                if (cells[i] == Cell.NotCalculated)
+                {
+                    string place = $"line {line}, column {HeaderRow.Letter(i)}";
+                    throw new ImportException($"{place} has a formula that was never calculated: open the file in a spreadsheet, and save it there");
+                }
                 if (_merged.TryGetValue((line, i), out int last)) shown[i] = (cells[i], last);
             }
             foreach (var (column, (cell, last)) in shown) if (line <= last) cells[column] = cell;
@@ -83,9 +93,13 @@ internal sealed class XlsxRows(Func<Stream> open, string sheet) : IEnumerable<Sh
         {
             throw new ImportException("it has a password: save it without one");
         }
-        catch (Exception failure) when (failure is ExcelReaderException or InvalidDataException or XmlException or FormatException or OverflowException or InvalidOperationException or NotSupportedException or ArgumentException or IndexOutOfRangeException)
+        catch (Exception failure) when (IsOfDamage(failure))
         {
             throw new ImportException($"it is no workbook that can be read ({failure.Message.TrimEnd('.')}): save it again as .xlsx or .csv");
         }
     }
+
+    private static bool IsOfDamage(Exception failure) => failure
+        is ExcelReaderException or InvalidDataException or XmlException or FormatException or OverflowException
+        or InvalidOperationException or NotSupportedException or ArgumentException or IndexOutOfRangeException;
 }

@@ -15,7 +15,8 @@ internal readonly partial record struct Amount(string Before, string Number, str
         text = Digits.Plain(text);
         int first = text.AsSpan().IndexOfAnyInRange('0', '9'), last = text.AsSpan().LastIndexOfAnyInRange('0', '9');
         if (first < 0) return null;
-        if (first > 0 && text[first - 1] is '.' or ',' && (first == 1 || !char.IsLetter(text[first - 2]))) first--;   // .5 kg, and not Fr.5
+        bool followsMark = first > 0 && text[first - 1] is '.' or ',';
+        if (followsMark && (first == 1 || !char.IsLetter(text[first - 2]))) first--;   // .5 kg, and not Fr.5
         string number = text[first..(last + 1)];
         if (!NumberSpelling.IsNumber(number)) number = number.Replace(' ', '\u00a0');   // an amount is no telephone number
         return NumberSpelling.IsNumber(number) ? new(text[..first], number, text[(last + 1)..]) : null;

@@ -33,7 +33,9 @@ internal static partial class CellText
     public static bool NeedsMark(string text)
     {
         text = text.TrimStart(Mark);   // one that has some already needs another just where the rest needs one
-        if (text.Length == 0 || text[0] is '=' or '+' or '-' or '@' or '＝' or '＋' or '－' or '＠' || text.Trim(Blanks) != text || text.StartsWith("```", StringComparison.Ordinal)) return true;
+        if (text.Length == 0) return true;
+        bool looksLikeFormula = text[0] is '=' or '+' or '-' or '@' or '＝' or '＋' or '－' or '＠';
+        if (looksLikeFormula || text.Trim(Blanks) != text || text.StartsWith("```", StringComparison.Ordinal)) return true;
         return Of(text) switch
         {
             Kind.Word => Guessed().IsMatch(text),
@@ -56,12 +58,19 @@ internal static partial class CellText
     };
 
     /// <summary>True or false, as spreadsheets in several languages say it; null for anything else.</summary>
-    public static bool? Truth(string text) =>
-        text.Equals("true", StringComparison.OrdinalIgnoreCase) || True.Contains(text) ? true : text.Equals("false", StringComparison.OrdinalIgnoreCase) || False.Contains(text) ? false : null;
+    public static bool? Truth(string text)
+    {
+        if (text.Equals("true", StringComparison.OrdinalIgnoreCase) || True.Contains(text)) return true;
+        if (text.Equals("false", StringComparison.OrdinalIgnoreCase) || False.Contains(text)) return false;
+        return null;
+    }
 
     /// <summary>An array or a map; null for anything else.</summary>
-    public static Literal? Json(string text) =>
-        text is ['[' or '{', ..] && LiteralReader.TryReadInput(Encoding.UTF8.GetBytes(text), out var literal, out _) && literal is Literal.Array or Literal.Map ? literal : null;
+    public static Literal? Json(string text)
+    {
+        if (text is not ['[' or '{', ..] || !LiteralReader.TryReadInput(Encoding.UTF8.GetBytes(text), out var literal, out _)) return null;
+        return literal is Literal.Array or Literal.Map ? literal : null;
+    }
 
     /// <summary>What may stand around the text of a cell. Exports of fixed width fill up with NUL.</summary>
     public static readonly char[] Blanks = [' ', '\t', '\r', '\n', '\u00a0', '\ufeff', '\0'];
@@ -84,6 +93,10 @@ internal static partial class CellText
     private static readonly HashSet<string> False = new(StringComparer.Ordinal) { "FALSCH", "FAUX", "FALSO", "ONWAAR", "FALSKT", "FAŁSZ", "YANLIŞ", "ЛОЖЬ" };
 
     // 007 would lose its zeros, and 3-4, 10:12, 12 a or SEPT2 become dates and times.
-    [GeneratedRegex(@"^([0-9]+([.,:/-][0-9]+){0,2}( [ap]m?)?|(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*[ -]?[0-9]{1,4}|[0-9]{1,4}[ -]?(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*)$", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
+    private const string Month = "(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*";
+
+    [GeneratedRegex(
+        "^([0-9]+([.,:/-][0-9]+){0,2}( [ap]m?)?|" + Month + "[ -]?[0-9]{1,4}|[0-9]{1,4}[ -]?" + Month + ")$",
+        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex Guessed();
 }

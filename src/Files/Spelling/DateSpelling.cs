@@ -13,7 +13,8 @@ internal static partial class DateSpelling
         if (text.Length is < 6 or > LengthMax) return null;
         text = Digits.Plain(text);
         if (!text.AsSpan().ContainsAnyInRange('0', '9')) return null;
-        if (text is [_, _, _, _, '-', _, _, '-', _, _] && DateOnly.TryParseExact(text, "yyyy-MM-dd", CultureInfo.InvariantCulture, DateTimeStyles.None, out _)) return text;   // most are so
+        bool looksLikeIso = text is [_, _, _, _, '-', _, _, '-', _, _];   // most are so
+        if (looksLikeIso && DateOnly.TryParseExact(text, "yyyy-MM-dd", CultureInfo.InvariantCulture, DateTimeStyles.None, out _)) return text;
         int year, month, day;
         Match match;
         if (char.IsAsciiDigit(text[0]) && (match = Numeric().Match(text)).Success)
@@ -21,7 +22,8 @@ internal static partial class DateSpelling
             int first = Number(match, "a"), second = Number(match, "b"), third = Number(match, "c");
             if (match.Groups["a"].Length == 4) (year, month, day) = (first, second, match.Groups["c"].Length <= 2 ? third : 0);
             // 24-01-31 can begin with the year, and no one writes 12.31.2024.
-            else if (match.Groups["a"].Length > 2 || match.Groups["c"].Length == 3 || (match.Groups["c"].Length < 3 && match.Groups["s"].Value == "-")) return null;
+            else if (match.Groups["a"].Length > 2 || match.Groups["c"].Length == 3) return null;
+            else if (match.Groups["c"].Length < 3 && match.Groups["s"].Value == "-") return null;
             else (year, month, day) = dayFirst || match.Groups["s"].Value == "." ? (Year(third), second, first) : (Year(third), first, second);
         }
         else if (char.IsAsciiDigit(text[0]) && (match = Spaced().Match(text)).Success)
@@ -35,7 +37,8 @@ internal static partial class DateSpelling
         else return null;
         if (year is < 1000 or > 2999 || month is < 1 or > 12 || day < 1 || day > DateTime.DaysInMonth(year, month)) return null;
         string date = string.Create(CultureInfo.InvariantCulture, $"{year:0000}-{month:00}-{day:00}");
-        return match.Groups["time"] is not { Success: true, Value: var time } ? date : Time(time) is { } written ? $"{date}T{written}" : null;
+        if (match.Groups["time"] is not { Success: true, Value: var time }) return date;
+        return Time(time) is { } written ? $"{date}T{written}" : null;
     }
 
     /// <summary>Whether a date can be a version, such as 1.2.10.</summary>
@@ -49,7 +52,7 @@ internal static partial class DateSpelling
 
     /// <summary>A date of a workbook.</summary>
     public static string Write(DateTime date) =>
-        date.TimeOfDay == TimeSpan.Zero ? date.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture) : date.ToString("yyyy-MM-dd'T'HH:mm:ss.FFF", CultureInfo.InvariantCulture);
+        date.ToString(date.TimeOfDay == TimeSpan.Zero ? "yyyy-MM-dd" : "yyyy-MM-dd'T'HH:mm:ss.FFF", CultureInfo.InvariantCulture);
 
     private static string? Time(string text)
     {
@@ -76,7 +79,12 @@ internal static partial class DateSpelling
     private static int Number(Match match, string group) => int.Parse(match.Groups[group].ValueSpan, CultureInfo.InvariantCulture);
 
     // As spreadsheets take two digits.
-    private static int Year(int year) => year < 30 ? 2000 + year : year < 100 ? 1900 + year : year;
+    private static int Year(int year) => year switch
+    {
+        < 30 => 2000 + year,
+        < 100 => 1900 + year,
+        _ => year,
+    };
 
     private const int LengthMax = 48;
     private const RegexOptions Plain = RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture;
@@ -93,7 +101,9 @@ internal static partial class DateSpelling
     [GeneratedRegex("^[0-9][0-9][./](?:0?[1-9]|1[0-2])[./](?:0[1-9]|[12][0-9]|3[01])(?![0-9])", Plain)]
     private static partial Regex ShortYear();
 
-    [GeneratedRegex(@"^(?<a>[0-9]{1,4})(?<s>[-/.])(?<b>[0-9]{1,2})\k<s>(?<c>[0-9]{1,4})(?:(?:T|,? +)(?<time>[0-9].*))?$", RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
+    [GeneratedRegex(
+        @"^(?<a>[0-9]{1,4})(?<s>[-/.])(?<b>[0-9]{1,2})\k<s>(?<c>[0-9]{1,4})(?:(?:T|,? +)(?<time>[0-9].*))?$",
+        RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture)]
     private static partial Regex Numeric();
 
     // 2024年12月31日, 2024. 12. 31. and 31. 12. 2024

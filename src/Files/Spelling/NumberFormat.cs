@@ -37,15 +37,24 @@ internal sealed partial class NumberFormat(string? format)
     };
 
     /// <summary>A date as somebody sees it; of a time of day, on any day.</summary>
-    public Cell Show(DateTime date) => (_kind ??= Find()) is Kind.Number or Kind.Code ? DateSpelling.Write(date) is var text ? new(text, text) : default
-        : Show((date - Origin).TotalDays is var days && days < 61 ? days - 1 : days);
+    public Cell Show(DateTime date)
+    {
+        if ((_kind ??= Find()) is Kind.Number or Kind.Code)
+        {
+            string text = DateSpelling.Write(date);
+            return new(text, text);
+        }
+        double days = (date - Origin).TotalDays;
+        return Show(days < 61 ? days - 1 : days);
+    }
 
     /// <summary>A date or a time of a strict workbook as somebody sees it: 2024-12-31, 2024-12-31T08:30:00, 08:29:59.99999999999.</summary>
     public Cell Show(string iso)
     {
         int point = iso.IndexOf('.', StringComparison.Ordinal);
         string text = point < 0 ? iso : iso[..Math.Min(iso.Length, point + 8)];   // .NET reads no smaller parts of a second
-        return DateTime.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.NoCurrentDateDefault, out var date) ? date.Year > 1 ? Show(date) : Show(date.TimeOfDay.TotalDays) : new(iso);
+        if (!DateTime.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.NoCurrentDateDefault, out var date)) return new(iso);
+        return date.Year > 1 ? Show(date) : Show(date.TimeOfDay.TotalDays);
     }
 
     // No spreadsheet has longer ones, and each cell is shown by all of it.
@@ -58,7 +67,9 @@ internal sealed partial class NumberFormat(string? format)
         bool hasTime = _plain.AsSpan().ContainsAny("hs");
         if (_plain.AsSpan().ContainsAny("yd") || _plain.Contains("mmm", StringComparison.Ordinal) || (_plain.Contains('m') && !hasTime))
             return hasTime ? Kind.DateAndTime : Kind.Date;
-        return _plain.Contains('[') ? Kind.Duration : hasTime ? Kind.Time : _sections.Any(IsCode) ? Kind.Code : Kind.Number;
+        if (_plain.Contains('[')) return Kind.Duration;
+        if (hasTime) return Kind.Time;
+        return _sections.Any(IsCode) ? Kind.Code : Kind.Number;
     }
 
     private Cell Date(double days)
@@ -74,9 +85,11 @@ internal sealed partial class NumberFormat(string? format)
     private string Time(long milliseconds)
     {
         long hours = milliseconds / Milliseconds(1d / 24);
-        string rest = string.Create(CultureInfo.InvariantCulture, $"{milliseconds / 60_000 % 60:00}{(_plain.Contains('s') ? $":{milliseconds / 1000 % 60:00}" : "")}");
+        string rest = string.Create(CultureInfo.InvariantCulture, $"{milliseconds / 60_000 % 60:00}");
+        if (_plain.Contains('s')) rest += string.Create(CultureInfo.InvariantCulture, $":{milliseconds / 1000 % 60:00}");
         if (_plain.Contains('.') && milliseconds % 1000 is > 0 and var part) rest += string.Create(CultureInfo.InvariantCulture, $".{part:000}").TrimEnd('0');
-        return hours == 0 && !_plain.Contains('h') ? rest : hours.ToString(_plain.Contains("hh", StringComparison.Ordinal) ? "00" : "0", CultureInfo.InvariantCulture) + ":" + rest;
+        if (hours == 0 && !_plain.Contains('h')) return rest;
+        return hours.ToString(_plain.Contains("hh", StringComparison.Ordinal) ? "00" : "0", CultureInfo.InvariantCulture) + ":" + rest;
     }
 
     // 00000 shows a number with its leading zeros, and 000-00 with what stands between its digits. Blanks and the like only part thousands.
@@ -84,13 +97,17 @@ internal sealed partial class NumberFormat(string? format)
     {
         var parts = Parts().Matches(section).ToArray();
         int first = Array.FindIndex(parts, p => p.Groups["digit"].Success), last = Array.FindLastIndex(parts, p => p.Groups["digit"].Success);
-        return first < last && !Array.Exists(parts, p => p.Groups["other"].Success) && (parts[first].Value == "0" || parts[first..last].Any(p => p.Groups["literal"].Value.AsSpan().ContainsAnyExcept(Thousands)));
+        if (first >= last || Array.Exists(parts, p => p.Groups["other"].Success)) return false;
+        return parts[first].Value == "0" || parts[first..last].Any(p => p.Groups["literal"].Value.AsSpan().ContainsAnyExcept(Thousands));
     }
 
     private string Code(double value)
     {
         // Telephones with and without an area code: [<=9999999]000-0000;(000) 000-0000
-        string section = _sections.Length > 1 && UpTo().Match(_sections[0]) is { Success: true } limit && value > double.Parse(limit.Groups["most"].ValueSpan, CultureInfo.InvariantCulture) ? _sections[1] : _sections[0];
+        bool isBeyondFirst = _sections.Length > 1
+            && UpTo().Match(_sections[0]) is { Success: true } limit
+            && value > double.Parse(limit.Groups["most"].ValueSpan, CultureInfo.InvariantCulture);
+        string section = _sections[isBeyondFirst ? 1 : 0];
         string digits = value.ToString("0", CultureInfo.InvariantCulture);
         var text = new StringBuilder();
         int left = digits.Length;
@@ -99,7 +116,8 @@ internal sealed partial class NumberFormat(string? format)
         for (int i = parts.Length - 1; i >= 0; i--)
         {
             if (!parts[i].Groups["digit"].Success) text.Insert(0, parts[i].Groups["literal"].Value);
-            else if (i == first) text.Insert(0, left > 0 ? digits[..left] : parts[i].Value == "0" ? "0" : "");
+            else if (i == first && left > 0) text.Insert(0, digits[..left]);
+            else if (i == first) text.Insert(0, parts[i].Value == "0" ? "0" : "");
             else if (left > 0) text.Insert(0, digits[--left]);
             else if (parts[i].Value == "0") text.Insert(0, '0');
         }
@@ -120,7 +138,9 @@ internal sealed partial class NumberFormat(string? format)
     [GeneratedRegex("\"[^\"]*\"|\\\\.|_.|\\*.|\\[(?![hHmMsS]+\\])[^\\]]*\\]|[aA][mM]?/[pP][mM]?", RegexOptions.ExplicitCapture)]
     private static partial Regex Literals();
 
-    [GeneratedRegex("\"(?<literal>[^\"]*)\"|\\\\(?<literal>.)|_.|\\*.|\\[[^\\]]*\\]|(?<digit>[0#?])|(?<literal>[-+(): ])|(?<other>.)", RegexOptions.ExplicitCapture)]
+    [GeneratedRegex(
+        "\"(?<literal>[^\"]*)\"|\\\\(?<literal>.)|_.|\\*.|\\[[^\\]]*\\]|(?<digit>[0#?])|(?<literal>[-+(): ])|(?<other>.)",
+        RegexOptions.ExplicitCapture)]
     private static partial Regex Parts();
 
     [GeneratedRegex(@"\[<=?(?<most>[0-9]{1,15})\]", RegexOptions.ExplicitCapture)]

@@ -5,8 +5,9 @@ namespace Hhs.Files.Spelling;
 
 /// <summary>Numbers as people and spreadsheets write them: 1,234.50, 1.234,50, 1'234.50, 1,23,456, (12), 12-, +12, 1.2E+03.</summary>
 /// <remarks>
-/// What a number would lose is none: leading zeros, and whole numbers of more than 15 digits, are those of codes. A blank between thousands has to be one that does not break,
-/// unless there are decimals: 555 123 456 can be a telephone, and 192.168.100.200 is an address.
+/// Leading zeros, and whole numbers of more than 15 digits, are those of codes: a number would lose them.
+/// A blank between thousands has to be one that does not break, unless there are decimals.
+/// 555 123 456 can be a telephone, and 192.168.100.200 is an address.
 /// </remarks>
 internal static class NumberSpelling
 {
@@ -33,8 +34,9 @@ internal static class NumberSpelling
         // A word in front is a name: item 1.
         if (first > 0 && text[..first].Trim() is var before && before.Any(char.IsLetter) && !(before.Length == 3 && before.All(char.IsAsciiLetterUpper)))
             return false;
-        return first >= 0 && text.Length - (last + 1 - first) <= UnitLengthMax && (first == 0 || last == text.Length - 1)
-            && IsNumber(text.AsSpan(first, last + 1 - first));
+        if (first < 0 || text.Length - (last + 1 - first) > UnitLengthMax) return false;
+        bool isOnOneSide = first == 0 || last == text.Length - 1;
+        return isOnOneSide && IsNumber(text.AsSpan(first, last + 1 - first));
     }
 
     /// <summary>The number in a text with a currency or another unit around it, such as -$12.50 or 60,00 €; the text itself where there is none.</summary>
@@ -107,15 +109,22 @@ internal static class NumberSpelling
             {
                 // India has groups of two before the last three digits.
                 isIndian |= group == ',' && sinceGroup == 2 && whole <= 4;
-                if (group == '\0' ? whole > 3 : group != unit || sinceGroup != (isIndian ? 2 : 3)) return 0;
+                int groupDigits = isIndian ? 2 : 3;
+                bool fits = group == '\0' ? whole <= 3 : group == unit && sinceGroup == groupDigits;
+                if (!fits) return 0;
                 (group, sinceGroup) = (unit, 0);
             }
             else return 0;
         }
-        if (group != '\0' && !fraction && (sinceGroup != 3 || group == ' ' || (group == '.' && whole > 9 && IPAddress.TryParse(text, out _)))) return 0;
+        if (group != '\0' && !fraction)
+        {
+            if (sinceGroup != 3 || group == ' ') return 0;
+            if (group == '.' && whole > 9 && IPAddress.TryParse(text, out _)) return 0;
+        }
         if (hasPlus && decimals > SignedDecimalsMax) return 0;   // +1.5551234567 is a telephone
         bool isEmpty = whole + decimals == 0 || (fraction && decimals == 0);
-        return isEmpty || significant > (decimals == 0 ? DigitsMax : DigitsMax + 2) ? 0 : at;
+        int significantMax = decimals == 0 ? DigitsMax : DigitsMax + 2;
+        return isEmpty || significant > significantMax ? 0 : at;
     }
 
     private static bool IsExponent(ReadOnlySpan<char> text)

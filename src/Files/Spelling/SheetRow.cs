@@ -39,5 +39,13 @@ internal sealed record ImportRow(int Line, IReadOnlyList<KeyValuePair<string, Li
     public IReadOnlyList<string>? Texts { get; init; }
 
     /// <summary>The row as one value; null for an empty one.</summary>
-    public Literal? Whole => Value ?? (Fields is { Count: > 1 } ? Literal.Map.FromPairs([.. Fields.Where(f => f.Value is not null).Select(f => KeyValuePair.Create(f.Key, f.Value!))]) : null);
+    public Literal? Whole
+    {
+        get
+        {
+            if (Value is not null) return Value;
+            if (Fields is not { Count: > 1 }) return null;
+            return Literal.Map.FromPairs([.. Fields.Where(f => f.Value is not null).Select(f => KeyValuePair.Create(f.Key, f.Value!))]);
+        }
+    }
 }

@@ -12,7 +12,8 @@ internal sealed record ItemType(IReadOnlyList<string> Properties, Func<string, T
 {
     private readonly PropertyNames _names = new(Properties);
 
-    public static ItemType Of<T>(ItemSerializer<T> format) where T : notnull => new([.. format.Names], format.TypeOf, value => format.TryRead(value, out _, out string why) ? null : why);
+    public static ItemType Of<T>(ItemSerializer<T> format) where T : notnull =>
+        new([.. format.Names], format.TypeOf, value => format.TryRead(value, out _, out string why) ? null : why);
 
     /// <summary>What the cells of a column have to be: a telephone number is a text, though it may look like a number.</summary>
     public CellText.Kind? KindOf(string column) => TypeOf(_names.Nearest(column) ?? column) is not { IsEnum: false } type ? null : Type.GetTypeCode(type) switch

@@ -121,7 +121,8 @@ internal sealed class LogWriter(ObjectHandle log, ItemType? type, string name, I
                 records.Add((row.Line, new ObjectMessages.Marked(nonce, new LogMessages.Append(value!))));
             }
         }
-        foreach (var some in records.Chunk(OperationsAtOnce)) await WriteAsync(() => log.ApplyAllAsync([.. some.Select(r => r.Append)]), some[^1].Line, some.Length).ConfigureAwait(false);
+        foreach (var some in records.Chunk(OperationsAtOnce))
+            await WriteAsync(() => log.ApplyAllAsync([.. some.Select(r => r.Append)]), some[^1].Line, some.Length).ConfigureAwait(false);
     }
 
     /// <inheritdoc/>

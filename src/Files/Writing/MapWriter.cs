@@ -44,8 +44,11 @@ internal sealed class MapWriter(ObjectHandle? map, ItemType? type, ImportOptions
         foreach (string name in type?.Properties ?? []) _names.Add(name);
         if (Map is not null) await LookAtItemsAsync(Map, cancel).ConfigureAwait(false);
         string[] columns = ColumnsOf(source);
-        _key = Options.Key is { } asked ? PropertyNames.Find(columns, asked) : columns.Contains(KeyBesideKey) ? KeyBesideKey : PropertyNames.Find(columns, KeyColumn) ?? PropertyNames.Find(columns, "id");
-        if (_key is null) throw Options.Key is null ? NoKey(source, columns, cancel) : new($"there is no column '{Options.Key}'", nameof(ImportOptions.Key), columns);
+        if (Options.Key is { } asked) _key = PropertyNames.Find(columns, asked);
+        else if (columns.Contains(KeyBesideKey)) _key = KeyBesideKey;
+        else _key = PropertyNames.Find(columns, KeyColumn) ?? PropertyNames.Find(columns, "id");
+        if (_key is null)
+            throw Options.Key is null ? NoKey(source, columns, cancel) : new($"there is no column '{Options.Key}'", nameof(ImportOptions.Key), columns);
         _keyIsProperty = _key != KeyBesideKey && (_key != KeyColumn) && (!PropertyNames.AreSame(_key, KeyColumn) || _names.Has(KeyColumn));
         string[] properties = [.. columns.Distinct().Where(column => column != ItselfColumn && (column != _key || _keyIsProperty))];
         if (properties.GroupBy(WithoutSlash).FirstOrDefault(same => same.Count() > 1) is { } twins)
@@ -94,24 +97,35 @@ internal sealed class MapWriter(ObjectHandle? map, ItemType? type, ImportOptions
     // Offers the columns that have another value in each row.
     private static ImportException NoKey(IImportSource source, string[] columns, CancellationToken cancel)
     {
-        var keys = columns.Distinct(StringComparer.Ordinal).ToDictionary(name => name, _ => new HashSet<string>(StringComparer.Ordinal), StringComparer.Ordinal);
+        var keys = columns
+            .Distinct(StringComparer.Ordinal)
+            .ToDictionary(name => name, _ => new HashSet<string>(StringComparer.Ordinal), StringComparer.Ordinal);
         foreach (var row in source.Rows().Where(row => row.Fields is not null).TakeWhile(_ => keys.Count > 0))
         {
             cancel.ThrowIfCancellationRequested();
             var values = row.Fields!.ToLookup(field => field.Key, field => KeyOf(field.Value), StringComparer.Ordinal);
-            foreach (var (name, seen) in keys) if ((values[name].FirstOrDefault() ?? "") is var key && (key.Length == 0 || !seen.Add(key))) keys.Remove(name);
+            foreach (var (name, seen) in keys)
+            {
+                string key = values[name].FirstOrDefault() ?? "";
+                if (key.Length == 0 || !seen.Add(key)) keys.Remove(name);
+            }
         }
         string[] unique = [.. columns.Where(keys.ContainsKey)];
-        return unique.Length > 0 ? new("no column is called 'key' or 'id', to tell the items of a map apart", nameof(ImportOptions.Key), unique)
-            : new("no column tells all rows apart, as a map needs; a log takes them all. If the first row of each key will do", nameof(ImportOptions.Key), columns);
+        if (unique.Length > 0) return new("no column is called 'key' or 'id', to tell the items of a map apart", nameof(ImportOptions.Key), unique);
+        return new(
+            "no column tells all rows apart, as a map needs; a log takes them all. If the first row of each key will do",
+            nameof(ImportOptions.Key),
+            columns);
     }
 
     private async Task LookAtItemsAsync(ObjectHandle record, CancellationToken cancel)
     {
-        foreach (var item in await record.AskAsync<IReadOnlyList<StoredItem>>(new MapMessages.Get(), null, cancel).ConfigureAwait(false)) _items.Add(item.Key, item);
+        var items = await record.AskAsync<IReadOnlyList<StoredItem>>(new MapMessages.Get(), null, cancel).ConfigureAwait(false);
+        foreach (var item in items) _items.Add(item.Key, item);
         foreach (var item in _items.Values) foreach (var (name, _) in item.Properties.Entries) _names.Add(name);
         var fields = _items.Count > 0 ? [] : await new RecordHandle(record).FieldsAsync(cancel: cancel).ConfigureAwait(false);
-        if (fields.Any(field => StoredItem.Of(field.Name).Key is null)) throw new ImportException("the record has fields of its own, and is no map: import into another object");
+        if (fields.Any(field => StoredItem.Of(field.Name).Key is null))
+            throw new ImportException("the record has fields of its own, and is no map: import into another object");
         _isEmpty = _items.Count + fields.Count == 0;
     }
 
@@ -154,7 +168,10 @@ internal sealed class MapWriter(ObjectHandle? map, ItemType? type, ImportOptions
         properties.RemoveAll(p => p.Key == ItselfColumn);
         // A spreadsheet has saved the barcode as 4.00638E+12, and the item still has all its digits.
         properties.RemoveAll(p => p.Value is Literal.String text && RoundedCode.IsOf(text.Value, known[p.Key]));
-        if (type?.WhyNot(itself.Equals(Literal.Boolean.True) ? MapOf([.. known.Entries.ToArray().Select(p => KeyValuePair.Create(p.Key, (Literal?)p.Value)), .. properties]) : itself) is { } unfit)
+        Literal Written() => itself.Equals(Literal.Boolean.True)
+            ? MapOf([.. known.Entries.ToArray().Select(p => KeyValuePair.Create(p.Key, (Literal?)p.Value)), .. properties])
+            : itself;
+        if (type?.WhyNot(Written()) is { } unfit)
         {
             Refuse(row.Line, unfit);
             return null;
@@ -169,8 +186,11 @@ internal sealed class MapWriter(ObjectHandle? map, ItemType? type, ImportOptions
     }
 
     // Of equal names the last one counts, and takes the others' place also where its cell is empty.
-    private static Literal.Map MapOf(IReadOnlyList<KeyValuePair<string, Literal?>> properties) =>
-        Literal.Map.FromPairs([.. properties.Reverse().DistinctBy(p => p.Key).Where(p => p.Value is not null).Select(p => KeyValuePair.Create(p.Key, p.Value!))]);
+    private static Literal.Map MapOf(IReadOnlyList<KeyValuePair<string, Literal?>> properties)
+    {
+        var latest = properties.Reverse().DistinctBy(p => p.Key);
+        return Literal.Map.FromPairs([.. latest.Where(p => p.Value is not null).Select(p => KeyValuePair.Create(p.Key, p.Value!))]);
+    }
 
     // How many fields they take only the record knows.
     private async Task PutAsync(IReadOnlyList<StoredItem> items)
@@ -211,8 +231,10 @@ internal sealed class MapWriter(ObjectHandle? map, ItemType? type, ImportOptions
             properties.Add(new(name, value));
         }
         int longest = properties.Count == 0 ? 0 : properties.Max(p => p.Key.Length);
-        why = key.Length == 0 ? $"'{_key}' is empty" : key.Length + 1 + longest > RecordPayloads.NameUnitsMax ? $"the key and the name of a property have more than {RecordPayloads.NameUnitsMax - 1} characters together"
-            : _keys.Add(key) ? "" : $"'{_key}' is '{Reject.Excerpt(key)}', as in a line before";
+        if (key.Length == 0) why = $"'{_key}' is empty";
+        else if (key.Length + 1 + longest > RecordPayloads.NameUnitsMax)
+            why = $"the key and the name of a property have more than {RecordPayloads.NameUnitsMax - 1} characters together";
+        else why = _keys.Add(key) ? "" : $"'{_key}' is '{Reject.Excerpt(key)}', as in a line before";
         return why.Length == 0;
     }
 
@@ -229,10 +251,16 @@ internal sealed class MapWriter(ObjectHandle? map, ItemType? type, ImportOptions
     /// <summary>Whether it is that one where none is called so.</summary>
     public static bool IsId(string column) => PropertyNames.AreSame(column, "id");
 
-    private static bool IsSame(Literal? was, Literal? value) =>
-        value is null ? was is null || was.Equals(ItemJson.Null) : value.Equals(was) || IsSameNumber(value, was) || IsSameNumber(was, value);
+    private static bool IsSame(Literal? was, Literal? value)
+    {
+        if (value is null) return was is null || was.Equals(ItemJson.Null);
+        return value.Equals(was) || IsSameNumber(value, was) || IsSameNumber(was, value);
+    }
 
     // Apps keep 1.10 as text, see ItemJson.
-    private static bool IsSameNumber(Literal? number, Literal? text) =>
-        number is Literal.Number { Value: var value } && text is Literal.String { Value: var written } && double.TryParse(written, NumberStyles.Float, CultureInfo.InvariantCulture, out double same) && same == value;
+    private static bool IsSameNumber(Literal? number, Literal? text)
+    {
+        if (number is not Literal.Number { Value: var value } || text is not Literal.String { Value: var written }) return false;
+        return double.TryParse(written, NumberStyles.Float, CultureInfo.InvariantCulture, out double same) && same == value;
+    }
 }

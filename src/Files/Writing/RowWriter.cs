@@ -30,7 +30,14 @@ internal abstract class RowWriter(ImportOptions options)
     /// <summary>What has been done so far.</summary>
     public ImportReport Report(IImportSource source) => new()
     {
-        Added = _added, Changed = _changed, Unchanged = _unchanged, NotTaken = _notTaken, Problems = _problems, First = _first, Line = Writes.Line, Columns = source.Columns,
+        Added = _added,
+        Changed = _changed,
+        Unchanged = _unchanged,
+        NotTaken = _notTaken,
+        Problems = _problems,
+        First = _first,
+        Line = Writes.Line,
+        Columns = source.Columns,
         Notes = [.. source.Notes, .. Notes, .. ((string?[])[Respelled, Doubt]).OfType<string>()],
     };
 
@@ -81,9 +88,7 @@ internal abstract class RowWriter(ImportOptions options)
     }
 
     /// <summary>Why a value cannot be kept; null if it can.</summary>
-    protected static string? WhyNot(Literal value) =>
-        value is Literal.Boolean or Literal.Number or Literal.String { Value.Length: <= PayloadValue.BytesMax / 4 } || CanonicalJson.Write(value).Length <= PayloadValue.BytesMax ? null
-            : $"it has more than {PayloadValue.BytesMax} bytes";
+    protected static string? WhyNot(Literal value) => PayloadValue.IsSmall(value) ? null : $"it has more than {PayloadValue.BytesMax} bytes";
 
     /// <summary>How many operations are asked for together: each question costs more than an operation.</summary>
     protected const int OperationsAtOnce = 128;

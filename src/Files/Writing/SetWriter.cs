@@ -30,7 +30,10 @@ internal sealed class SetWriter(ObjectHandle set, ImportOptions options) : RowWr
             else Keep();
         }
         Literal[] asked = [.. elements.Select(e => e.Element)];
-        var known = await set.AskAsync<IReadOnlyList<bool>>(set.TypeId == GrowSetType.Id ? new GrowSetMessages.ContainsAll(asked) : new SetMessages.ContainsAll(asked), null, cancel).ConfigureAwait(false);
+        var known = await set.AskAsync<IReadOnlyList<bool>>(
+            set.TypeId == GrowSetType.Id ? new GrowSetMessages.ContainsAll(asked) : new SetMessages.ContainsAll(asked),
+            null,
+            cancel).ConfigureAwait(false);
         var missing = new List<(int Line, Literal Element)>();
         foreach (var ((row, element), isThere) in elements.Zip(known))
         {
@@ -43,7 +46,11 @@ internal sealed class SetWriter(ObjectHandle set, ImportOptions options) : RowWr
         }
         if (set.TypeId != GrowSetType.Id)
         {
-            foreach (var some in missing.Chunk(OperationsAtOnce)) await WriteAsync(() => set.ApplyAllAsync([.. some.Select(m => new SetMessages.Add(m.Element))]), some[^1].Line, some.Length).ConfigureAwait(false);
+            foreach (var some in missing.Chunk(OperationsAtOnce))
+            {
+                var adds = some.Select(m => new SetMessages.Add(m.Element));
+                await WriteAsync(() => set.ApplyAllAsync([.. adds]), some[^1].Line, some.Length).ConfigureAwait(false);
+            }
             return;
         }
         int written = 0;

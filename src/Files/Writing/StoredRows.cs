@@ -85,7 +85,8 @@ internal sealed partial class StoredRows(ImportOptions options)
             if (CellText.IsNothing(cell)) return 0;
             if ((DateSpelling.Read(cell, dayFirst: true) ?? DateSpelling.Read(cell, dayFirst: false)) is { } date)
                 return HashCode.Combine(date[..4], HashCode.Combine(date[5], date[6]) + HashCode.Combine(date[8], date[9]), date[10..]);
-            value = ValuesOf(hasUnits ? Amount.In(cell)?.Number ?? cell : cell).FirstOrDefault() ?? Unquoted(cell);
+            string bare = hasUnits ? Amount.In(cell)?.Number ?? cell : cell;
+            value = ValuesOf(bare).FirstOrDefault() ?? Unquoted(cell);
         }
         if (value is not Literal.Number number) return value.GetHashCode();
         return HashCode.Combine(Math.Abs(number.Value).ToString("E14", CultureInfo.InvariantCulture)[..16]);
