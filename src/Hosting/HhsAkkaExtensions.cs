@@ -7,10 +7,13 @@ public static class HhsAkkaExtensions
 {
     /// <summary>Runs the node of <c>services.AddHhs(...)</c> in this actor system, as its actor <c>/user/hhs</c>, and not in one of its own.</summary>
     /// <remarks>What is injected stays the same. The node logs as the system does, and ends with it.</remarks>
-    public static AkkaConfigurationBuilder WithHhs(this AkkaConfigurationBuilder akka) => akka.AddSetup(new NodeIsHere()).AddHocon(EndedByHost, HoconAddMode.Append)
+    public static AkkaConfigurationBuilder WithHhs(this AkkaConfigurationBuilder akka) => akka
+        .AddSetup(new NodeIsHere())
+        .AddHocon(EndedByHost, HoconAddMode.Append)
         .WithActors(async (_, _, services) =>
         {
-            var node = services.GetService<HostedNode>() ?? throw new InvalidOperationException("WithHhs() needs services.AddHhs(...), which says how the node runs and what is injected");
+            var node = services.GetService<HostedNode>()
+                ?? throw new InvalidOperationException("WithHhs() needs services.AddHhs(...), which says how the node runs and what is injected");
             await node.NodeAsync(CancellationToken.None).ConfigureAwait(false);
         });
 

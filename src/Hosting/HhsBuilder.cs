@@ -75,8 +75,13 @@ public sealed class HhsBuilder
         string name, Func<INamedObjects, TCollection> make, Func<TCollection, CancellationToken, Task> open, bool isPrivate = false) where TCollection : class
     {
         if (LocalNames.WhyNot(name) is { } why) throw new ArgumentException(why, nameof(name));
-        if (Services.FirstOrDefault(service => IsCollection(service) && Accents.AreSame((string)service.ServiceKey!, name) && service.ServiceType != typeof(TCollection)) is { ServiceType: var other })
-            throw new ArgumentException($"'{name}' is a {Describe(other)} already, and cannot be a {Describe(typeof(TCollection))}, too: give one of them another name", nameof(name));
+        var namesakes = Services.Where(service => IsCollection(service) && Accents.AreSame((string)service.ServiceKey!, name));
+        if (namesakes.FirstOrDefault(service => service.ServiceType != typeof(TCollection)) is { ServiceType: var other })
+        {
+            throw new ArgumentException(
+                $"'{name}' is a {Describe(other)} already, and cannot be a {Describe(typeof(TCollection))}, too: give one of them another name",
+                nameof(name));
+        }
         var others = Services.Where(service => !service.IsKeyedService).Select(service => service.ImplementationInstance).OfType<CollectionReaders>();
         if (others.Any(other => Accents.AreSame(other.Name, name) && other.IsPrivate != isPrivate))
             throw new ArgumentException($"'{name}' cannot be private here and open there: give one of them another name", nameof(name));
@@ -88,10 +93,14 @@ public sealed class HhsBuilder
     }
 
     private static bool IsCollection(ServiceDescriptor service) =>
-        service is { IsKeyedService: true, ServiceKey: string, ServiceType: { IsGenericType: true } type } && Array.IndexOf(Collections, type.GetGenericTypeDefinition()) >= 0;
+        service is { IsKeyedService: true, ServiceKey: string, ServiceType: { IsGenericType: true } type }
+            && Array.IndexOf(Collections, type.GetGenericTypeDefinition()) >= 0;
 
-    private static string Describe(Type collection) =>
-        $"{collection.Name["IReplicated".Length..collection.Name.IndexOf('`', StringComparison.Ordinal)].ToLowerInvariant()} of {collection.GenericTypeArguments[0].Name}";
+    private static string Describe(Type collection)
+    {
+        string kind = collection.Name["IReplicated".Length..collection.Name.IndexOf('`', StringComparison.Ordinal)];
+        return $"{kind.ToLowerInvariant()} of {collection.GenericTypeArguments[0].Name}";
+    }
 
     private static readonly Type[] Collections = [typeof(IReplicatedMap<>), typeof(IReplicatedList<>), typeof(IReplicatedLog<>)];
 }

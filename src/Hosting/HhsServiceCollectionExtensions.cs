@@ -18,12 +18,15 @@ public static class HhsServiceCollectionExtensions
     /// <summary>Adds a node that starts and ends with the host, and can be injected as <see cref="HhsNode"/>.</summary>
     /// <param name="services">The host's services.</param>
     /// <param name="configuration">The section with the keys of reference.conf, or the whole configuration, of which the section <c>Hhs</c> is taken.</param>
-    /// <remarks>A host with a key that is not known, or with a value that makes no sense, does not start: an <see cref="OptionsValidationException"/> names the key.</remarks>
+    /// <remarks>
+    /// A host with a key that is not known, or with a value that makes no sense, does not start: an <see cref="OptionsValidationException"/> names the key.
+    /// </remarks>
     public static HhsBuilder AddHhs(this IServiceCollection services, IConfiguration configuration)
     {
         var section = configuration as IConfigurationSection ?? configuration.GetSection("Hhs");
         services.AddOptions<HhsOptions>().Validate(options => options.Settings.Singletons.IsShared || !section.GetSection("cluster").Exists(),
-            "hhs.cluster alone puts no node into a cluster: add options.Settings = ClusterNode.Join(options.Settings), and WithHhs() in an actor system that ClusterNode.Configure has configured");
+            "hhs.cluster alone puts no node into a cluster: add options.Settings = ClusterNode.Join(options.Settings), "
+            + "and WithHhs() in an actor system that ClusterNode.Configure has configured");
         return services.AddHhs(options =>
         {
             try
@@ -61,6 +64,11 @@ public static class HhsServiceCollectionExtensions
     /// <param name="failureStatus">What is told when the node is not ready; null for <see cref="HealthStatus.Unhealthy"/>.</param>
     /// <param name="tags">Tells checks apart, such as those for <c>/ready</c>.</param>
     /// <param name="timeout">How long the node may take to answer.</param>
-    public static IHealthChecksBuilder AddHhs(this IHealthChecksBuilder checks, string name = "hhs", HealthStatus? failureStatus = null, IEnumerable<string>? tags = null, TimeSpan? timeout = null) =>
+    public static IHealthChecksBuilder AddHhs(
+        this IHealthChecksBuilder checks,
+        string name = "hhs",
+        HealthStatus? failureStatus = null,
+        IEnumerable<string>? tags = null,
+        TimeSpan? timeout = null) =>
         checks.Add(new(name, provider => new NodeHealthCheck(provider.GetRequiredService<HostedNode>()), failureStatus, tags, timeout));
 }

@@ -31,10 +31,12 @@ internal static class HostConfiguration
     // The host's configuration has text alone: what a text is meant as, the reference says.
     private static IHoconElement? ElementOf(IConfigurationSection section, HoconValue? reference, string path)
     {
-        if (reference is null || reference.IsObject()) return section.Value is { Length: > 0 } text ? new HoconLiteral { Value = text } : ObjectOf(section, reference, path);
+        if (reference is null || reference.IsObject())
+            return section.Value is { Length: > 0 } text ? new HoconLiteral { Value = text } : ObjectOf(section, reference, path);
         if (!reference.IsString()) return ArrayOf(section);
         if (section.GetChildren().Any()) throw new ConfigurationException($"{path} is one value, and neither a section nor an array");
-        return section.Value is null ? null : new HoconLiteral { Value = section.Value is "True" or "False" ? section.Value.ToLowerInvariant() : section.Value };   // JSON's true and false
+        if (section.Value is not { } value) return null;
+        return new HoconLiteral { Value = value is "True" or "False" ? value.ToLowerInvariant() : value };   // JSON's true and false
     }
 
     // One value needs no number behind its key. An empty array is an empty text.

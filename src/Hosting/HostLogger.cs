@@ -34,7 +34,8 @@ internal sealed class HostLogger : HandlerActor
 
     private static Microsoft.Extensions.Logging.LogLevel LevelOf(LogEvent e) => e.LogLevel() switch
     {
-        LogLevel.InfoLevel when e.LogClass.FullName!.StartsWith("Akka.", StringComparison.Ordinal) => Microsoft.Extensions.Logging.LogLevel.Debug,   // how it starts and ends
+        // Akka says there how it starts and ends.
+        LogLevel.InfoLevel when e.LogClass.FullName!.StartsWith("Akka.", StringComparison.Ordinal) => Microsoft.Extensions.Logging.LogLevel.Debug,
         LogLevel.DebugLevel => Microsoft.Extensions.Logging.LogLevel.Debug,
         LogLevel.InfoLevel => Microsoft.Extensions.Logging.LogLevel.Information,
         LogLevel.WarningLevel => Microsoft.Extensions.Logging.LogLevel.Warning,

@@ -11,7 +11,8 @@ using Microsoft.Extensions.Options;
 namespace Hhs.Hosting;
 
 /// <summary>The host's node. It starts before the host's other services, or with the first that needs it, and ends after them.</summary>
-internal sealed partial class HostedNode(IServiceProvider services, IOptions<HhsOptions> options, ILoggerFactory loggers) : IHostedLifecycleService, IAsyncDisposable, IDisposable
+internal sealed partial class HostedNode(IServiceProvider services, IOptions<HhsOptions> options, ILoggerFactory loggers)
+    : IHostedLifecycleService, IAsyncDisposable, IDisposable
 {
     private readonly ILogger _log = loggers.CreateLogger<HostedNode>();
     private readonly Lock _lock = new();
@@ -75,8 +76,12 @@ internal sealed partial class HostedNode(IServiceProvider services, IOptions<Hhs
     }
 
     // The host's actor system, if WithHhs was called for it. Akka.Hosting calls that no sooner than it makes the system.
-    private ActorSystem? HostsSystem() =>
-        services.GetService<AkkaConfigurationBuilder>() is not null && services.GetRequiredService<ActorSystem>() is { } system && system.Settings.Setup.Get<NodeIsHere>().HasValue ? system : null;
+    private ActorSystem? HostsSystem()
+    {
+        if (services.GetService<AkkaConfigurationBuilder>() is null) return null;
+        var system = services.GetRequiredService<ActorSystem>();
+        return system.Settings.Setup.Get<NodeIsHere>().HasValue ? system : null;
+    }
 
     private async Task EndAsync()
     {

@@ -6,5 +6,7 @@ namespace Hhs.Hosting;
 internal sealed class NodeHealthCheck(HostedNode host) : IHealthCheck
 {
     public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default) =>
-        await host.WhyNotReadyAsync(cancellationToken).ConfigureAwait(false) is { } why ? new(context.Registration.FailureStatus, why) : HealthCheckResult.Healthy();
+        await host.WhyNotReadyAsync(cancellationToken).ConfigureAwait(false) is { } why
+            ? new(context.Registration.FailureStatus, why)
+            : HealthCheckResult.Healthy();
 }

@@ -12,7 +12,8 @@ internal sealed class RefusalHandler : IExceptionHandler
     {
         if (exception is not HhsException refused) return false;
         bool mayPass = refused.Why.Code is RejectCode.Declined or RejectCode.NotStored or RejectCode.TimedOut;
-        await Results.Problem(refused.Message, statusCode: mayPass ? StatusCodes.Status503ServiceUnavailable : StatusCodes.Status400BadRequest).ExecuteAsync(httpContext).ConfigureAwait(false);
+        int status = mayPass ? StatusCodes.Status503ServiceUnavailable : StatusCodes.Status400BadRequest;
+        await Results.Problem(refused.Message, statusCode: status).ExecuteAsync(httpContext).ConfigureAwait(false);
         return true;
     }
 }

@@ -121,7 +121,9 @@ internal static partial class Page
     }
 
     private static Literal.Map Read(string json) =>
-        LiteralReader.TryRead(Encoding.UTF8.GetBytes(json), int.MaxValue, out var literal, out var why) ? (Literal.Map)literal : throw new HhsException(new(RejectCode.Malformed, why.Detail));
+        LiteralReader.TryRead(Encoding.UTF8.GetBytes(json), int.MaxValue, out var literal, out var why)
+            ? (Literal.Map)literal
+            : throw new HhsException(new(RejectCode.Malformed, why.Detail));
 
     private static string Write(Literal literal) => Encoding.UTF8.GetString(JsonText.Write(literal));
 

@@ -25,7 +25,8 @@ internal sealed class Call(LoopPeer peer, Literal.Map arguments)
         return handle;
     }
 
-    /// <summary>The name of a type in pages; its id if it has none; nothing for a private object that is not read here, as only members know its type.</summary>
+    /// <summary>The name of a type in pages, or its id if it has none.</summary>
+    /// <remarks>Nothing for a private object that is not read here, as only members know its type.</remarks>
     public string NameOf(string typeId) => typeId == SealedType.Id ? "" : peer.Types.Describe(typeId)?.Name ?? typeId;
 
     /// <summary>An object, for who goes on with it.</summary>
@@ -67,13 +68,15 @@ internal sealed class Call(LoopPeer peer, Literal.Map arguments)
 
     public bool Flag(string name) => arguments[name] is Literal.Boolean { Value: true };
 
-    public int Number(string name) => Value(name) is Literal.Number { Value: var number } && number == (int)number ? (int)number : throw Wrong(name, "is to be a whole number");
+    public int Number(string name) =>
+        Value(name) is Literal.Number { Value: var number } && number == (int)number ? (int)number : throw Wrong(name, "is to be a whole number");
 
     public int Number(string name, int otherwise) => Has(name) ? Number(name) : otherwise;
 
     public IReadOnlyList<Literal> List(string name) => Value(name) is Literal.Array list ? [.. list.Items] : throw Wrong(name, "is to be an array");
 
-    public IReadOnlyList<string> Texts(string name) => [.. List(name).Select(item => item is Literal.String text ? text.Value : throw Wrong(name, "is to be an array of texts"))];
+    public IReadOnlyList<string> Texts(string name) =>
+        [.. List(name).Select(item => item is Literal.String text ? text.Value : throw Wrong(name, "is to be an array of texts"))];
 
     public Literal.Map Map(string name) => Value(name) as Literal.Map ?? throw Wrong(name, "is to be an object");
 
@@ -83,9 +86,12 @@ internal sealed class Call(LoopPeer peer, Literal.Map arguments)
 
     public IReadOnlyList<KeyId> Keys(string name) => [.. Texts(name).Select(text => KeyOf(name, text))];
 
-    public static ContentHash Parse(string text) => ContentHash.TryParse(text, out var id) ? id : throw new HhsException(new(RejectCode.InvalidOperation, $"'{Reject.Excerpt(text)}' is no id: 44 characters of Base64"));
+    public static ContentHash Parse(string text) => ContentHash.TryParse(text, out var id)
+        ? id
+        : throw new HhsException(new(RejectCode.InvalidOperation, $"'{Reject.Excerpt(text)}' is no id: 44 characters of Base64"));
 
-    private static KeyId KeyOf(string name, string text) => KeyId.TryParse(text, out var key) ? key : throw Wrong(name, "is no key id: 44 characters of Base64");
+    private static KeyId KeyOf(string name, string text) =>
+        KeyId.TryParse(text, out var key) ? key : throw Wrong(name, "is no key id: 44 characters of Base64");
 
     public static HhsException Wrong(string name, string why) => new(new(RejectCode.InvalidOperation, $"'{name}' {why}"));
 }

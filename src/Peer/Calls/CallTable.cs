@@ -37,7 +37,9 @@ internal static class CallTable
 /// <summary>One call of a page, by name.</summary>
 /// <param name="Name">As the page sends it.</param>
 /// <param name="DoAsync">Does it, and answers what the page is told.</param>
-/// <param name="IsIdempotent">Whether it changes nothing, or the same as before: then it is asked again when the tab that had the store has gone without an answer.</param>
+/// <param name="IsIdempotent">
+/// Whether it changes nothing, or the same as before. Such a call is asked again when the tab that had the store has gone without an answer.
+/// </param>
 internal sealed record PageCall(string Name, Func<Call, Task<Literal>> DoAsync, bool IsIdempotent)
 {
     public static PageCall Idempotent(string name, Func<Call, Task<Literal>> doAsync) => new(name, doAsync, true);

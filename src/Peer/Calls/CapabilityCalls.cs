@@ -20,7 +20,10 @@ internal static class CapabilityCalls
             var contents = await call.AskAsync<CapabilityContents>(new CapabilityMessages.Contents()).ConfigureAwait(false);
             var capabilities = contents.Capabilities.Select(one => (Literal)Literal.Map.Of(
                 ("name", one.CapName), ("managedBy", Told.Texts(one.ManagedBy)), ("holders", Told.Texts(one.Holders))));
-            return Literal.Map.Of(("creators", Told.Texts(contents.Creators)), ("identities", Told.Texts(contents.Identities)), ("capabilities", Told.List(capabilities)));
+            return Literal.Map.Of(
+                ("creators", Told.Texts(contents.Creators)),
+                ("identities", Told.Texts(contents.Identities)),
+                ("capabilities", Told.List(capabilities)));
         }),
     ];
 

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
@@ -17,7 +18,7 @@ namespace Hhs.Peer.Calls;
 internal static class Changes
 {
     /// <summary>Changes from now on; first comes what has changed since the version that <c>since</c> names, or with <c>all</c> what is here.</summary>
-    public static async IAsyncEnumerable<Literal> Of(LoopPeer peer, Literal.Map arguments, [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancel)
+    public static async IAsyncEnumerable<Literal> Of(LoopPeer peer, Literal.Map arguments, [EnumeratorCancellation] CancellationToken cancel)
     {
         var call = new Call(peer, arguments);
         var handle = await call.ObjectAsync().ConfigureAwait(false);
@@ -28,7 +29,8 @@ internal static class Changes
             yield break;
         }
         // An object that cannot be read yet is one change from nothing, as soon as it can.
-        var since = call.Flag("all") ? Position.Empty : call.Version("since") ?? (handle.TypeId == SealedType.Id ? Position.Empty : null);
+        var since = call.Flag("all") ? Position.Empty : call.Version("since");
+        if (handle.TypeId == SealedType.Id) since ??= Position.Empty;
         await peer.Names.Entrance.WhenHereAsync(handle, cancel).ConfigureAwait(false);
         IObjectDelta delta = (call.TextOrNothing("as") ?? call.NameOf(handle.TypeId)) switch
         {
@@ -47,13 +49,21 @@ internal static class Changes
     {
         IReadOnlyList<StoredItem> items => Told.List(items.Select(MapCalls.Entry)),
         SetChange set => Literal.Map.Of(("added", Told.List(set.Added)), ("removed", Told.List(set.Removed))),
-        TextDelta text => Literal.Map.Of(("version", Told.Version(text.Version!)), ("splices", Told.List(text.Splices.Select(s => (Literal)Literal.Map.Of(("index", s.Index), ("removed", s.Removed), ("inserted", s.Inserted)))))),
-        SequenceDelta list => Literal.Map.Of(("version", Told.Version(list.Version!)), ("splices", Told.List(list.Splices.Select(s => (Literal)Literal.Map.Of(("index", s.Index), ("removed", s.Removed), ("inserted", Told.List(s.Inserted))))))),
-        LogDelta log => Literal.Map.Of(("added", Told.List(log.Added.Select(r => (Literal)Literal.Map.Of(("index", r.Index), ("value", r.Record.Value))))), ("removed", log.Removed.Count)),
+        TextDelta text => Literal.Map.Of(
+            ("version", Told.Version(text.Version!)),
+            ("splices", Told.List(text.Splices.Select(s => Splice(s.Index, s.Removed, s.Inserted))))),
+        SequenceDelta list => Literal.Map.Of(
+            ("version", Told.Version(list.Version!)),
+            ("splices", Told.List(list.Splices.Select(s => Splice(s.Index, s.Removed, Told.List(s.Inserted)))))),
+        LogDelta log => Literal.Map.Of(
+            ("added", Told.List(log.Added.Select(r => (Literal)Literal.Map.Of(("index", r.Index), ("value", r.Record.Value))))),
+            ("removed", log.Removed.Count)),
         RecordDelta record => Literal.Map.Of(("fields", Told.Texts(record.Fields)), ("children", Told.List(record.Children.Keys.Select(Told.Of)))),
         SpaceDelta space => Literal.Map.Of(("members", Told.List(space.Members.Select(Told.Of))), ("fates", space.Fates.Count)),
         _ => Literal.Map.Empty,   // no delta for this type: the page reads the whole value again
     };
+
+    private static Literal Splice(int index, int removed, Literal inserted) => Literal.Map.Of(("index", index), ("removed", removed), ("inserted", inserted));
 
     // The change from nothing is told of an empty map, too: a page that waits for its items has them then.
     private sealed record ItemChanges : IObjectDelta

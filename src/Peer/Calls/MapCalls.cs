@@ -35,7 +35,9 @@ internal static class MapCalls
     ];
 
     /// <summary>An item with its key; without <c>item</c> where it is gone.</summary>
-    public static Literal Entry(StoredItem item) => item.Itself is null ? Literal.Map.Of(("key", item.Key), ("removed", true)) : Literal.Map.Of(("key", item.Key), ("item", ItemOf(item)));
+    public static Literal Entry(StoredItem item) => item.Itself is null
+        ? Literal.Map.Of(("key", item.Key), ("removed", true))
+        : Literal.Map.Of(("key", item.Key), ("item", ItemOf(item)));
 
     private static Literal ItemOf(StoredItem item) => item.Itself is Literal.Boolean { Value: true } ? item.Properties : item.Itself!;
 
@@ -43,14 +45,16 @@ internal static class MapCalls
     {
         if (StoredItem.WhyNoKey(key) is { } why) throw Call.Wrong("key", why);
         var item = call.Value("item");
-        if (item is Literal.Map map && map.Entries.ToArray().FirstOrDefault(property => property.Key.Length == 0 || property.Key.Contains('/', StringComparison.Ordinal)).Key is { } bad)
+        static bool IsNoName(string name) => name.Length == 0 || name.Contains('/', StringComparison.Ordinal);
+        if (item is Literal.Map map && map.Entries.ToArray().FirstOrDefault(property => IsNoName(property.Key)).Key is { } bad)
             throw Call.Wrong("item", $"has a property '{Reject.Excerpt(bad)}': a name is not empty, and has no '/'");
         if (item is Literal.Map its && its.Entries.ToArray().FirstOrDefault(property => property.Value.Equals(ItemJson.Absent)).Key is { } gone)
             throw Call.Wrong("item", $"has in '{Reject.Excerpt(gone)}' an object with nothing but 'absent' in it, which stands for what is not there");
         return item is Literal.Map properties ? new(key, true, properties) : new(key, item, Literal.Map.Empty);
     }
 
-    private static Task<IReadOnlyList<StoredItem>> GetAsync(Call call, string? key) => call.AskAsync<IReadOnlyList<StoredItem>>(new MapMessages.Get(key is null ? null : [key]));
+    private static Task<IReadOnlyList<StoredItem>> GetAsync(Call call, string? key) =>
+        call.AskAsync<IReadOnlyList<StoredItem>>(new MapMessages.Get(key is null ? null : [key]));
 
     private static async Task<Literal> WriteAsync(Call call, StoredItem item, bool isWhole)
     {

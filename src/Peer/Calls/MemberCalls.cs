@@ -21,7 +21,8 @@ internal static class MemberCalls
         Idempotent("members.add", async call =>
         {
             var (obj, card) = (await call.ObjectAsync().ConfigureAwait(false), call.Text("card"));
-            var adding = KeyId.TryParse(card, out var key) ? obj.AddKnownMemberAsync(key, call.Has("right") ? Right(call) : null)
+            var adding = KeyId.TryParse(card, out var key)
+                ? obj.AddKnownMemberAsync(key, call.Has("right") ? Right(call) : null)
                 : obj.AddMemberAsync(card, Right(call));
             return await Told.EntryAsync(adding).ConfigureAwait(false);
         }),

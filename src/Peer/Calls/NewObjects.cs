@@ -15,7 +15,8 @@ internal static class NewObjects
     {
         string name = call.Text("type");
         var types = call.Peer.Types.Descriptions;
-        var type = types.FirstOrDefault(one => one.IsCalled(name)) ?? throw Call.Wrong("type", $"is to be one of {string.Join(", ", types.Select(one => one.Name))}");
+        var type = types.FirstOrDefault(one => one.IsCalled(name))
+            ?? throw Call.Wrong("type", $"is to be one of {string.Join(", ", types.Select(one => one.Name))}");
         // A capability object begins with capabilities.
         string initial = call.Has("capabilities") && type.ShortName != type.Name ? "capabilities" : "initial";
         var begins = call.Has(initial) ? Initial(call, initial, type.Begins) : null;
@@ -44,7 +45,8 @@ internal static class NewObjects
     {
         if (!call.Has("governedBy")) return null;
         var requires = new Dictionary<string, string>(StringComparer.Ordinal);
-        foreach (var (key, value) in call.Map("requires").Entries) requires.Add(key, value is Literal.String text ? text.Value : throw Call.Wrong("requires", "is to have texts"));
+        foreach (var (key, value) in call.Map("requires").Entries)
+            requires.Add(key, value is Literal.String text ? text.Value : throw Call.Wrong("requires", "is to have texts"));
         return new(call.Id("governedBy").ToString(), requires, [], RefAdvanceCreators: true);
     }
 }

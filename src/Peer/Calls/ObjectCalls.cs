@@ -21,14 +21,36 @@ internal static class ObjectCalls
         Idempotent("object.value", call => call.ValueAsync()),
         Once("object.do", call => call.DoAsync(call.Text("what"), call.List("with"))),
         Idempotent("object.log", LogAsync),
-        Idempotent("object.conflicts", async call => Told.List((await (await call.ObjectAsync().ConfigureAwait(false)).ConflictsAsync(call.At).ConfigureAwait(false)).Select(Told.Conflict))),
+        Idempotent("object.conflicts", ConflictsAsync),
         Once("object.resolve", ResolveAsync),
-        Once("object.advance", async call => await Told.EntryAsync((await call.ObjectAsync().ConfigureAwait(false)).AdvanceReferenceAsync()).ConfigureAwait(false)),
-        Once("object.drop", async call => await Told.DoneAsync(call.Has("path") ? throw Call.Wrong("path", "is of a nested object: remove it from what holds it") : call.Peer.DropAsync(call.Id("id"))).ConfigureAwait(false)),
+        Once("object.advance", AdvanceAsync),
+        Once("object.drop", DropAsync),
         Idempotent("object.original", OriginalAsync),
         // to: key ids; without it, everyone.
-        Once("object.offer", async call => await Told.DoneAsync(call.Peer.OfferAsync(call.Id("id"), call.Has("to") ? call.Keys("to") : null)).ConfigureAwait(false)),
+        Once("object.offer", OfferAsync),
     ];
+
+    private static async Task<Literal> ConflictsAsync(Call call)
+    {
+        var handle = await call.ObjectAsync().ConfigureAwait(false);
+        var conflicts = await handle.ConflictsAsync(call.At).ConfigureAwait(false);
+        return Told.List(conflicts.Select(Told.Conflict));
+    }
+
+    private static async Task<Literal> AdvanceAsync(Call call)
+    {
+        var handle = await call.ObjectAsync().ConfigureAwait(false);
+        return await Told.EntryAsync(handle.AdvanceReferenceAsync()).ConfigureAwait(false);
+    }
+
+    private static async Task<Literal> DropAsync(Call call)
+    {
+        if (call.Has("path")) throw Call.Wrong("path", "is of a nested object: remove it from what holds it");
+        return await Told.DoneAsync(call.Peer.DropAsync(call.Id("id"))).ConfigureAwait(false);
+    }
+
+    private static async Task<Literal> OfferAsync(Call call) =>
+        await Told.DoneAsync(call.Peer.OfferAsync(call.Id("id"), call.Has("to") ? call.Keys("to") : null)).ConfigureAwait(false);
 
     private static async Task<ObjectHandle> WhenHereAsync(Call call)
     {
@@ -58,22 +80,29 @@ internal static class ObjectCalls
     private static async Task<Literal> LogAsync(Call call)
     {
         var handle = await call.ObjectAsync().ConfigureAwait(false);
-        var page = await call.Peer.AskAsync<ObjectProtocol.Log>(handle.Root, new ObjectProtocol.GetLog(call.Number("from", 0), call.Number("most", PageMax))).ConfigureAwait(false);
+        var question = new ObjectProtocol.GetLog(call.Number("from", 0), call.Number("most", PageMax));
+        var page = await call.Peer.AskAsync<ObjectProtocol.Log>(handle.Root, question).ConfigureAwait(false);
         var counts = await new ObjectHandle(call.Peer, handle.Root).CountingAsync([.. page.Entries.Select(entry => entry.Hash)]).ConfigureAwait(false);
         var own = await call.Peer.WrittenHereAsync(page.Entries.Select(entry => entry.Hash)).ConfigureAwait(false);
-        return Literal.Map.Of(("total", page.Total), ("entries", Told.List(page.Entries.Zip(counts, (entry, isCounted) => Entry(entry, isCounted, own.Contains(entry.Hash))))));
+        var entries = page.Entries.Zip(counts, (entry, isCounted) => Entry(entry, isCounted, own.Contains(entry.Hash)));
+        return Literal.Map.Of(("total", page.Total), ("entries", Told.List(entries)));
     }
 
     private static Literal Entry(Entry entry, bool counts, bool isOwn) => Literal.Map.Of(
-        ("id", Told.Of(entry.Hash)), ("after", Told.Version(entry.Header.PrevEntryHashes)), ("author", Told.OrNothing((entry.Payload as Literal.Map)?.Text(SignedPayload.Author))),
-        ("isOwn", isOwn), ("counts", counts), ("payload", entry.Payload));
+        ("id", Told.Of(entry.Hash)),
+        ("after", Told.Version(entry.Header.PrevEntryHashes)),
+        ("author", Told.OrNothing((entry.Payload as Literal.Map)?.Text(SignedPayload.Author))),
+        ("isOwn", isOwn),
+        ("counts", counts),
+        ("payload", entry.Payload));
 
     private static async Task<Literal> ResolveAsync(Call call)
     {
         var handle = await call.ObjectAsync().ConfigureAwait(false);
         // As it was shown: what has changed since is another conflict, and somebody has to look again.
         string[] shown = [.. call.Texts("entries")];
-        var conflict = (await handle.ConflictsAsync(null, default).ConfigureAwait(false)).FirstOrDefault(c => c.Subject == call.Text("subject") && c.Candidates.Select(one => one.Entry.ToString()).SequenceEqual(shown))
+        var conflicts = await handle.ConflictsAsync(null, default).ConfigureAwait(false);
+        var conflict = conflicts.FirstOrDefault(c => c.Subject == call.Text("subject") && c.Candidates.Select(one => one.Entry.ToString()).SequenceEqual(shown))
             ?? throw Call.Wrong("subject", "has no such conflict any more: look again");
         return await Told.EntryAsync(handle.ResolveAsync(conflict, call.Number("choice"))).ConfigureAwait(false);
     }

@@ -13,13 +13,15 @@ internal static class PeerCalls
 {
     public static readonly IReadOnlyList<PageCall> All =
     [
-        Idempotent("peer.id", call => Task.FromResult<Literal>(Literal.Map.Of(("keyId", call.Peer.Identity.KeyId.ToString()), ("publicKey", call.Peer.Identity.PublicKey.ToBase64())))),
+        Idempotent("peer.id", call => Task.FromResult<Literal>(Literal.Map.Of(
+            ("keyId", call.Peer.Identity.KeyId.ToString()),
+            ("publicKey", call.Peer.Identity.PublicKey.ToBase64())))),
         Idempotent("peer.objects", call => Task.FromResult(Objects(call))),
         Once("peer.create", CreateAsync),
         // The object with a name, made where there is none; or that of an invitation.
         Idempotent("peer.named", call => call.TextOrNothing("invitation") is { Length: > 0 } invitation ? OpenInvitedAsync(call, invitation) : OpenAsync(call)),
         Idempotent("peer.open", async call => call.Tell(await call.Peer.FollowAsync(call.Id("id")).ConfigureAwait(false))),
-        Once("peer.join", async call => call.Tell(await call.Peer.Names.JoinAsync(call.Text("invitation"), call.TextOrNothing("name"), call.TextOrNothing("part")).ConfigureAwait(false), call.TextOrNothing("name"))),
+        Once("peer.join", JoinAsync),
         Idempotent("peer.invite", async call => await call.Peer.Names.InviteAsync(await call.ObjectAsync().ConfigureAwait(false)).ConfigureAwait(false)),
         Idempotent("peer.peers", call => Task.FromResult(Told.List(call.Peer.Peers.Select(Peer)))),
         Idempotent("peer.doors", async call => Told.List((await call.Peer.DoorsAsync().ConfigureAwait(false)).Select(Door))),
@@ -35,6 +37,14 @@ internal static class PeerCalls
         string? name = call.TextOrNothing("name");
         var made = await call.Peer.Names.CreateAsync(NewObjects.Create(call), name, NewObjects.Original(call), call.Flag("private")).ConfigureAwait(false);
         return call.Tell(made, name);
+    }
+
+    private static async Task<Literal> JoinAsync(Call call)
+    {
+        string invitation = call.Text("invitation");
+        string? name = call.TextOrNothing("name");
+        var joined = await call.Peer.Names.JoinAsync(invitation, name, call.TextOrNothing("part")).ConfigureAwait(false);
+        return call.Tell(joined, name);
     }
 
     private static async Task<Literal> OpenAsync(Call call)
@@ -66,7 +76,8 @@ internal static class PeerCalls
             ("id", Told.Of(stored.ObjectId)), ("entries", stored.EntryCount), ("name", Told.OrNothing(names[stored.ObjectId].FirstOrDefault())))));
     }
 
-    private static Literal Peer(PeerState peer) => Literal.Map.Of(("address", peer.Address), ("isConnected", peer.IsConnected), ("trouble", Told.OrNothing(peer.Trouble)));
+    private static Literal Peer(PeerState peer) =>
+        Literal.Map.Of(("address", peer.Address), ("isConnected", peer.IsConnected), ("trouble", Told.OrNothing(peer.Trouble)));
 
     private static Literal Door(DoorState door) => Literal.Map.Of(
         ("relay", door.Relay.ToString()), ("address", door.Address.ToString()), ("isOpen", door.IsOpen), ("trouble", Told.OrNothing(door.Trouble)));

@@ -18,7 +18,11 @@ internal static class ShownVersions
     public static async Task<Literal> WriteAsync(Call call, Func<ObjectHandle, Task<ContentHash>> write)
     {
         var handle = await call.ObjectAsync().ConfigureAwait(false);
-        if (call.At is not { } shown) return await write(handle).ConfigureAwait(false) is var entry && entry == default ? Told.Version(Position.Empty) : Told.Version([entry]);
+        if (call.At is not { } shown)
+        {
+            var made = await write(handle).ConfigureAwait(false);
+            return made == default ? Told.Version(Position.Empty) : Told.Version([made]);
+        }
         string by = call.Text("by");
         var written = call.Peer.WrittenByPages;
         handle = handle.At(written.TryGetValue(by, out var own) ? Position.Of([.. shown, .. own]) : shown);

@@ -25,22 +25,34 @@ internal static class TypeCalls
         Idempotent("register.value", call => call.ValueAsync()),
         Once("counter.add", call => call.DoAsync("add", call.Number("amount", 1))),
         Idempotent("counter.value", call => call.ValueAsync()),
-        Once("record.set", call => call.ApplyAsync(new RecordMessages.Set([.. call.Map("fields").Entries.ToArray().Select(field => (field.Key, field.Value))]))),
+        Once("record.set", call =>
+            call.ApplyAsync(new RecordMessages.Set([.. call.Map("fields").Entries.ToArray().Select(field => (field.Key, field.Value))]))),
         Once("record.remove", call => call.ApplyAsync(new RecordMessages.Remove([.. call.Texts("fields")]))),
         Idempotent("record.all", async call => Told.List((await call.AskAsync<IReadOnlyList<RecordField>>(new RecordMessages.GetFields()).ConfigureAwait(false))
             .Select(field => (Literal)Literal.Map.Of(
                 ("name", field.Name), ("value", Told.OrNothing(field.Value)), ("child", Told.OrNothing(field.Child)), ("isDisputed", field.IsDisputed))))),
         Once("text.insert", call => ShownVersions.WriteAsync(call, text => new TextHandle(text).InsertAsync(call.Number("index"), call.Text("text")))),
-        Once("text.delete", call => ShownVersions.WriteAsync(call, text => DoneAsync(new TextHandle(text).DeleteAsync(call.Number("index"), call.Number("count", 1))))),
+        Once("text.delete", call =>
+            ShownVersions.WriteAsync(call, text => DoneAsync(new TextHandle(text).DeleteAsync(call.Number("index"), call.Number("count", 1))))),
         Idempotent("text.all", call => ShowAsync(call, async (text, at) => await new TextHandle(text).TextAsync(at).ConfigureAwait(false))),
         Once("list.insert", call => ShownVersions.WriteAsync(call, list => new SequenceHandle(list).InsertAsync(call.Number("index"), call.List("items")))),
-        Once("list.delete", call => ShownVersions.WriteAsync(call, list => DoneAsync(new SequenceHandle(list).DeleteAsync(call.Number("index"), call.Number("count", 1))))),
+        Once("list.delete", call =>
+            ShownVersions.WriteAsync(call, list => DoneAsync(new SequenceHandle(list).DeleteAsync(call.Number("index"), call.Number("count", 1))))),
         Once("list.move", call => ShownVersions.WriteAsync(call, list => new SequenceHandle(list).MoveAsync(call.Number("from"), call.Number("before")))),
         Idempotent("list.all", call => ShowAsync(call, async (list, at) => Told.List(await new SequenceHandle(list).ItemsAsync(at).ConfigureAwait(false)))),
         Once("log.append", call => call.DoAsync("append", call.Value("value"))),
-        Idempotent("log.all", async call => Told.List((await new LogHandle(await call.ObjectAsync().ConfigureAwait(false)).RecordsAsync(call.Number("skip", 0), call.Number("take", int.MaxValue), call.At).ConfigureAwait(false))
-            .Select(record => (Literal)Literal.Map.Of(("entry", Told.Of(record.Entry)), ("author", Told.OrNothing(record.Author)), ("value", record.Value))))),
+        Idempotent("log.all", RecordsAsync),
     ];
+
+    private static async Task<Literal> RecordsAsync(Call call)
+    {
+        var log = new LogHandle(await call.ObjectAsync().ConfigureAwait(false));
+        var records = await log.RecordsAsync(call.Number("skip", 0), call.Number("take", int.MaxValue), call.At).ConfigureAwait(false);
+        return Told.List(records.Select(record => (Literal)Literal.Map.Of(
+            ("entry", Told.Of(record.Entry)),
+            ("author", Told.OrNothing(record.Author)),
+            ("value", record.Value))));
+    }
 
     // Several operations: a page is not told their names.
     private static async Task<ContentHash> DoneAsync(Task deleted)

@@ -98,7 +98,8 @@ internal sealed class FileJournal : IKeepsPhrase
     public IEnumerable<IndexedEntry> ReadIndex(ContentHash objectId) => _memory.ReadIndex(objectId);
 
     /// <inheritdoc/>
-    public bool TryReadPayload(ContentHash objectId, ContentHash entry, out ReadOnlyMemory<byte> payload) => _memory.TryReadPayload(objectId, entry, out payload);
+    public bool TryReadPayload(ContentHash objectId, ContentHash entry, out ReadOnlyMemory<byte> payload) =>
+        _memory.TryReadPayload(objectId, entry, out payload);
 
     /// <inheritdoc/>
     public long BytesOf(ContentHash objectId) => _memory.BytesOf(objectId);

@@ -31,7 +31,8 @@ internal sealed class FileRecord
         // The mark is there twice, and once more where a record follows: one copy may be damaged.
         ReadOnlySpan<byte> one = all.Slice(MarkBytes, MarkBytes), other = all.Slice(2 * MarkBytes, MarkBytes);
         bool isOther = !one.SequenceEqual(other) && all[FileHeadBytes..].StartsWith(other);
-        return all.StartsWith(Name) || one.SequenceEqual(other) ? new(isOther ? other.ToArray() : one.ToArray()) : null;
+        if (!all.StartsWith(Name) && !one.SequenceEqual(other)) return null;
+        return new(isOther ? other.ToArray() : one.ToArray());
     }
 
     /// <summary>The first bytes of the file.</summary>
