@@ -1,7 +1,7 @@
 using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
-using Hhs.Peer.Objects;
 using Hhs.Protocols.Invitation;
 
 namespace Hhs.Peer;
@@ -32,7 +32,7 @@ internal sealed partial class LoopPeer : IPersonHost
 
     Task IPersonHost.TakeAsync(ContentHash id, IReadOnlyList<Entry> entries) => InOneGoAsync(() =>
     {
-        (_objects.Follow(id) as LoopObject)?.Take(entries);
+        _objects.Follow(id).Say(new ObjectProtocol.Take(entries), new TaskCompletionSource<object>());   // the asker looks at what has come
         // Whoever asks next is answered from what is stored.
         return _objects.Commit() is { } why ? throw new HhsException(why) : Task.FromResult(true);
     });

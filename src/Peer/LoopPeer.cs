@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using System.Threading.Channels;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
@@ -165,11 +164,9 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
         if (isPrivate && PrivateObjects.WhyNot(createPayload, Types) is { } why) throw new HhsException(why);
         if (isPrivate) createPayload = new OwnPerson(Journal, Identity).Seal(createPayload);
         var create = Types.CreateEntry(createPayload, Types.RulesOf(createPayload, rules, _objects.Has));
-        await InOneGoAsync(() => SayAsync<ObjectProtocol.Applied>(create.Hash, answer =>
-        {
-            if (_objects.Follow(create.Hash) is LoopObject made) made.Create(create, answer, rules);
-            else answer.TrySetResult(new ObjectProtocol.Applied(create.Hash));   // a part of it is here
-        }, AnswerWithin, default)).ConfigureAwait(false);
+        var message = new ObjectProtocol.CreateWith(create) { Rules = rules };
+        void Say(TaskCompletionSource<object> answer) => _objects.Follow(create.Hash).Say(message, answer);
+        await InOneGoAsync(() => SayAsync<ObjectProtocol.Applied>(create.Hash, Say, AnswerWithin, default)).ConfigureAwait(false);
         if (isPrivate) Keeper.Look();
         return new(this, create.Hash) { TypeId = typeId };
     }
@@ -178,7 +175,7 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
     public async Task<ObjectHandle> FollowAsync(ContentHash id)
     {
         object status = null!;
-        await Loop.DoAsync(() => status = _objects.Follow(id).Status).ConfigureAwait(false);
+        await Loop.DoAsync(() => status = _objects.Follow(id).Machine.Status).ConfigureAwait(false);
         return new(this, id) { Followed = "", TypeId = (status as ObjectProtocol.Status)?.TypeId ?? "" };
     }
 
@@ -263,20 +260,20 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
     /// <inheritdoc/>
     public async IAsyncEnumerable<object> ChangesAsync(ContentHash id, IObjectDelta delta, IObjectQuery? first, [EnumeratorCancellation] CancellationToken cancel)
     {
-        var changes = Channel.CreateUnbounded<object>();
+        var reader = new ChangeReader(first);
         await Loop.DoAsync(() =>
         {
             _objects.Commit();   // what was written before is no change any more
-            if (_objects.Find(id) is { } found) found.Subscribe(delta, first, changes.Writer);
-            else changes.Writer.TryComplete(new ObjectNotHereException(id));
+            if (_objects.Find(id) is { } found) found.Say(new ObjectProtocol.Subscribe(delta), reader);
+            else reader.Changes.Writer.TryComplete(new ObjectNotHereException(id));
         }).ConfigureAwait(false);
         try
         {
-            await foreach (object change in changes.Reader.ReadAllAsync(cancel).ConfigureAwait(false)) yield return change;
+            await foreach (object change in reader.Changes.Reader.ReadAllAsync(cancel).ConfigureAwait(false)) yield return change;
         }
         finally
         {
-            Loop.Post(() => _objects.Find(id)?.Unsubscribe(changes.Writer));
+            Loop.Post(() => _objects.Find(id)?.Machine.Forget(reader));
         }
     }
 
@@ -333,7 +330,7 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
     private async Task<T> SayAsync<T>(ContentHash id, Action<TaskCompletionSource<object>> say, TimeSpan within, CancellationToken cancel)
     {
         cancel.ThrowIfCancellationRequested();
-        var answer = new TaskCompletionSource<object>(_call.Value);
+        var answer = new TaskCompletionSource<object>(_call.Value ?? new CallWrites(outer: null));
         say(answer);
         try
         {

@@ -137,7 +137,7 @@ public sealed class ActorThreadTests
     private static readonly HashSet<string?> OnOwnThread =
     [
         "Become", "Enter", "Receive", "ReceiveAny", "ReceiveAsync", "ReceiveNews", "ObjectStrategy", "OneForOneStrategy", "nameof",
-        "EntryIntake.target", "RulesOf", "_budget.Next", "_intake.Add", "_local.Judge", "_local.Write", "_part.Open",
+        "EntryIntake.target", "RulesOf", "_budget.Next", "_intake.Add", "_part.Open", "ObjectMachine", "PartMachine",
         .. typeof(Enumerable).GetMethods().Select(method => method.Name), "ConvertAll", "Exists", "FindAll", "RemoveAll", "RemoveWhere",
     ];
 

@@ -9,7 +9,6 @@ using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Protocols;
-using Hhs.Protocols.Parts;
 using Hhs.Protocols.Sync;
 
 namespace Hhs.Actors.Gossip;
@@ -72,9 +71,6 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
         public static readonly Stays Instance = new();
     }
 
-    /// <summary>From the object: say this to a peer that holds a part of it.</summary>
-    internal sealed record TellPart(PeerId Peer, PartMessage Message, TimeSpan Took);
-
     /// <summary>A peer that had asked the object something is gone.</summary>
     internal sealed record PartLeft(PeerId Peer);
 
@@ -84,7 +80,7 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
     }
 
     /// <summary>No peer had the object.</summary>
-    internal sealed record FetchFailed(string Why);
+    internal sealed record FetchFailed(Reject Why);
 
     /// <summary>How far has the object come? Answered by a <see cref="SyncProgress"/>.</summary>
     /// <param name="Keys">The key ids of the peers that count; null for all.</param>
@@ -99,7 +95,7 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
     {
         base.PostRestart(reason);
         Context.Parent.Tell(Stays.Instance);   // it may have asked
-        if (_replica.Count == 0) Context.Parent.Tell(new FetchFailed("the fetch failed on this node, whose log says why"));
+        if (_replica.Count == 0) Context.Parent.Tell(new FetchFailed(new(RejectCode.TimedOut, "the fetch failed on this node, whose log says why")));
     }
 
     protected override void PostStop()
@@ -145,7 +141,7 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
         _peers.Clear();
         _sync = new(_replica.Id);   // peers join anew when the topic is opened again
         _setup.Mesh.Tell(new MeshProtocol.CloseTopic(_replica.Id, Self));
-        Context.Parent.Tell(new FetchFailed(why.Detail));
+        Context.Parent.Tell(new FetchFailed(why));
     }
 
     private void StartSyncing()
@@ -162,7 +158,7 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
         Receive<Leave>(OnLeave);
         Receive<ObjectProtocol.Judged>(OnJudged);
         Receive<GetProgress>(get => Sender.Tell(_machine!.ProgressAt(Now, get.Keys)));
-        Receive<TellPart>(tell => Advance(new SyncInput.PartTold(tell.Peer, tell.Message, Now) { Took = tell.Took }));
+        Receive<ObjectEffect.TellPart>(tell => Advance(new SyncInput.PartTold(tell.Peer, tell.Message, Now) { Took = tell.Took }));
         Receive<Retry>(_ => Advance(new SyncInput.RetryDeferred(Now)));
         Receive<Fetch>(_ => { });   // has been found meanwhile
         Receive<ObjectProtocol.Applied>(_ => { });

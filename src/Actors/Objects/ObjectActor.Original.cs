@@ -21,7 +21,7 @@ public sealed partial class ObjectActor
     {
         Receive<ObjectProtocol.ShareWith>(share =>
         {
-            if (_local.WhyNotShared(share.Original) is { } why)
+            if (_machine.Local.WhyNotShared(share.Original) is { } why)
             {
                 Sender.Tell(new ObjectProtocol.Refused(why));
                 return;
@@ -33,12 +33,13 @@ public sealed partial class ObjectActor
         Receive<ReadAgain>(_ =>
         {
             (_isToReadAgain, _stopped) = (true, new(RejectCode.Declined, "the object is shared with another version of the original from now on"));
+            _machine.Close();
             ReadAgainIfStored();
         });
     }
 
     private void ReadAgainIfStored()
     {
-        if (_isToReadAgain && _storing is null && !_local.HasUnstored) throw new ReadAgainException();
+        if (_isToReadAgain && IsAllStored) throw new ReadAgainException();
     }
 }

@@ -57,8 +57,8 @@ public sealed partial class ObjectActor
         if (_observed.Ids.FirstOrDefault(id => !_observed.TryGet(id, out _)) is var missing && missing == default) return;
         // Peers have as long to show it as any object that is opened. Whoever may have gone by the next look is told now.
         bool isGivenUp = Stopwatch.GetElapsedTime(_soughtSince) >= _services.Settings.FetchTimeout;
-        _waiting.Refuse(
-            Refusal(RejectCode.Declined, $"object {missing}, by which this one is judged, is not here yet: connect to a peer that has it, and ask again"),
+        _machine.RefuseWaiting(
+            new(RejectCode.Declined, $"object {missing}, by which this one is judged, is not here yet: connect to a peer that has it, and ask again"),
             question => isGivenUp || (question is ObjectProtocol.Awaited awaited && awaited.Left < FollowAgainAfter * 2));
     }
 
@@ -69,10 +69,7 @@ public sealed partial class ObjectActor
             _following[grew.Id] = Context.Watch(Sender);   // at another node it can end without a word
             FollowLater();
         }
-        if (!_observed.Grew(grew)) return;
-        _gossip.Tell(GossipActor.Retry.Instance);
-        AskAgain();
-        _subscribers.Tell(_local);
+        if (_observed.Grew(grew)) _machine.ReferencesGrew();
     }
 
     private void OnObservedEnded(IActorRef ended)

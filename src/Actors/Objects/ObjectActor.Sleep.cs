@@ -31,12 +31,13 @@ public sealed partial class ObjectActor
     {
         Receive<EndUnknown>(_ =>
         {
-            if (Replica.Log.Count > 0 || _waiting.Count > 0 || !_intake.IsEmpty) StayAwake();
+            if (Replica.Log.Count > 0 || _machine.HasWaiting || !_intake.IsEmpty) StayAwake();
             else Context.Stop(Self);
         });
         Receive<Release>(_ =>
         {
-            if (IsToTend) TendNow();   // the next node lets the object sleep
+            _machine.TendIfDue();   // the next node lets the object sleep
+            _machine.Close();
             (_releasing, _stopped) = (true, new(RejectCode.Declined, "the object moves to another node"));
             StopIfReleased();
         });
@@ -54,14 +55,12 @@ public sealed partial class ObjectActor
         });
     }
 
-    // Who is told of changes, here or as the holder of a part, who waits for an answer, and what is not stored yet. A follower is another object's actor.
-    private bool IsNeeded =>
-        _subscribers.Count + _followers.Count + _waiting.Count > 0 || !_intake.IsEmpty || _intake.IsPaused || _local.HasUnstored
-        || _storing is not null || _readOnly is not null || Durable.Count == 0 || _parts?.Followers > 0 || IsToTend;
+    // A follower is another object's actor.
+    private bool IsNeeded => _machine.IsNeeded || _followers.Count > 0 || !_intake.IsEmpty || _intake.IsPaused;
 
     private void StopIfReleased()
     {
-        if (_releasing && (_readOnly is not null || (_storing is null && !_local.HasUnstored))) Context.Stop(Self);
+        if (_releasing && (_readOnly is not null || IsAllStored)) Context.Stop(Self);
     }
 
     private void StayAwake() => Context.Parent.Tell(new ObjectsProtocol.StaysAwake(_id));

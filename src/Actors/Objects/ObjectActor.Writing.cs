@@ -1,24 +1,15 @@
 using Akka.Actor;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Telemetry;
 using Hhs.Model;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-using Hhs.Model.Types;
-using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Entries on their way into the store: what is written here or offered by peers is judged, stored, and then acknowledged.</summary>
+/// <summary>Entries on their way into the store: the queue before the machine judges them, and the journal after it.</summary>
 /// <remarks>One batch at a time is with the journal; what is admitted meanwhile makes the next.</remarks>
 public sealed partial class ObjectActor
 {
     private readonly EntryIntake _intake;
-    private readonly List<(IActorRef To, ContentHash Entry)> _acks = [];
-    private readonly List<(ContentHash Entry, DateTime Since)> _traced = [];   // admitted and not durable
     private IReadOnlyList<JournalEntry>? _storing;
-    private IReadOnlyList<ContentHash> _contradicting = [];   // the seals that do, as far as the registry knows
-    private bool _isRefused;   // by a store that is well: then nothing of it is there
 
     private sealed record JudgeNext
     {
@@ -48,20 +39,18 @@ public sealed partial class ObjectActor
 
     private void ReceiveWriting()
     {
-        Receive<ObjectProtocol.Apply>(apply => OnApply([apply.Command]));
-        Receive<ObjectProtocol.ApplyAll>(all => OnApply(all.Commands));
-        Receive<ObjectProtocol.CreateWith>(OnCreate);
         Receive<ObjectProtocol.Offered>(offered =>
         {
             var from = Sender;
-            if (offered.Entries.Count == 1 && IsAlone && !_intake.IsPaused) OnOffered(offered, from, atOnce: true);
-            else _intake.Add(offered.Entries, () => OnOffered(offered, from));
+            var admit = offered.IsTraced ? _machine.Admit : null;
+            if (offered.Entries.Count == 1 && IsAlone && !_intake.IsPaused) _machine.Judge(offered.Entries, from, admit);
+            else _intake.Add(offered.Entries, () => _machine.Judge(offered.Entries, from, admit));
         });
         Receive<ObjectProtocol.Take>(take =>
         {
             var (from, asked) = (Sender, _received!);
             _intake.Resume();   // what comes from here tries whether there is room again
-            _intake.Add(take.Entries, () => OnTake(take, from, asked), () => from.Tell(new ObjectProtocol.Refused(_stopped)));
+            _intake.Add(take.Entries, () => _machine.Say(asked, from), () => from.Tell(new ObjectProtocol.Refused(_stopped)));
         });
         Receive<JudgeNext>(_ => _intake.Next());
         Receive<JournalProtocol.Appended>(stored => { if (stored.Tag == _storing) OnStored(); });   // else an earlier incarnation's
@@ -70,90 +59,18 @@ public sealed partial class ObjectActor
         Receive<RoomAgain>(_ => _intake.Resume());
     }
 
-    private void OnCreate(ObjectProtocol.CreateWith create)
-    {
-        if (_readOnly is not null && Replica.Log.Count == 0)
-        {
-            Sender.Tell(ReadOnly());
-            return;
-        }
-        if (create.Rules is { } rules) Replica.Chosen = rules;
-        if (Replica.Log.Count == 0 && _local.Judge([create.Create], AdmitTraced).Refused is [var (_, why)])
-        {
-            Sender.Tell(new ObjectProtocol.Refused(why));
-            OnFetchFailed(new(why.Detail));
-            return;
-        }
-        Acknowledge(Sender, _id);
-        StoreNext();
-    }
-
-    private void OnApply(IReadOnlyList<IObjectCommand> commands)
-    {
-        if (_readOnly is not null && Replica.Object is not null)
-        {
-            Sender.Tell(ReadOnly());
-            return;
-        }
-        var (_, last, refused) = _local.Write(commands, _services.Identity, AdmitTraced);
-        if (refused is not null) Sender.Tell(refused);
-        else Acknowledge(Sender, last);
-        StoreNext(atOnce: IsAlone);
-    }
-
-    private void OnOffered(ObjectProtocol.Offered offered, IActorRef from, bool atOnce = false)
-    {
-        if (_readOnly is not null || _releasing || _isToReadAgain) return;   // no verdict: gossip holds what it has, and asks for no more than its bound
-        var judged = _local.Judge(offered.Entries, offered.IsTraced ? AdmitTraced : null);
-        if (!judged.IsEmpty) from.Tell(judged);
-        StoreNext(atOnce);
-    }
-
-    private void OnTake(ObjectProtocol.Take take, IActorRef from, object asked)
-    {
-        if (_readOnly is not null)
-        {
-            from.Tell(ReadOnly());
-            return;
-        }
-        if (Replica.Log.Count == 0) Replica.TakeRules(take.Rules);
-        var (last, end) = _local.Take(take.Entries);
-        if (last is { } taken) Acknowledge(from, taken);
-        else if (end is Judgement.Waiting(var on) && on.All(one => one.Object is not null)) _waiting.Add(asked, from, Refusal(RejectCode.Declined, "another object is not here by which it is judged"));
-        else
-        {
-            var why = end is Judgement.Refused(var refusal) ? refusal : ObjectProtocol.Take.Early;
-            from.Tell(new ObjectProtocol.Refused(why));
-            if (Replica.Log.Count == 0) OnFetchFailed(new(why.Detail));
-        }
-        StoreNext();
-    }
-
-    private Judgement AdmitTraced(Entry entry)
-    {
-        var since = EntrySpans.Begin();
-        var verdict = Replica.Admit(entry);
-        EntrySpans.Judged(_id, entry.Hash, since, verdict);
-        if (since != default && verdict is Judgement.Admitted) _traced.Add((entry.Hash, DateTime.UtcNow));
-        return verdict;
-    }
-
-    private void Acknowledge(IActorRef to, ContentHash entry)
-    {
-        if (Durable.Contains(entry)) to.Tell(new ObjectProtocol.Applied(entry));
-        else _acks.Add((to, entry));
-    }
-
     // Whether nothing waits here that could be stored together with the present message's, or would wait for that.
     private bool IsAlone => ((ActorCell)Context).NumberOfMessages == 0 && _intake.IsEmpty;
 
-    private void StoreNext(bool atOnce = false)
+    private bool IsAllStored => _storing is null && !_machine.Local.HasUnstored;
+
+    private void StoreNext(bool mayBeAtOnce)
     {
-        if (!_local.HasUnstored) return;
         ObserveReferences();
         if (_storing is not null) return;
-        _storing = _local.TakeUnstored();
-        atOnce &= _storing.Count == 1 && _services.Relay.IsNobody();   // a relay is told by the journal's actor how much it hosts
+        _storing = _machine.Local.TakeUnstored();
+        bool isLone = mayBeAtOnce && _storing.Count == 1 && IsAlone;
+        bool atOnce = isLone && _services.Relay.IsNobody();   // a relay is told by the journal's actor how much it hosts
         if (atOnce && _services.Journal is IAppendsAlone store && store.TryAppendAlone(new(_id, _storing, _epoch))) OnStored();
         else Append();
     }
@@ -165,38 +82,9 @@ public sealed partial class ObjectActor
         _intake.Resume();
         var entries = _storing!;
         _storing = null;
-        var stored = _local.Stored(entries);
-        var traced = _traced.FindAll(one => Durable.Contains(one.Entry));
-        // Peers have the longest way.
-        _gossip.Tell(new ObjectProtocol.Judged(stored, [], []) { Traced = traced.ConvertAll(one => one.Entry) });
-        GrewForParts();
-        TellGrown();
-        TellContradiction();
-        StoreNext();
-        // Followers first: whoever is told of a grant and then uses it finds that the object it is used on has heard of it.
-        foreach (var follower in _followers) follower.Tell(new ObjectProtocol.Grew(_id, Durable.Count, entries));
-        _acks.RemoveAll(ack =>
-        {
-            if (!Durable.Contains(ack.Entry)) return false;
-            ack.To.Tell(new ObjectProtocol.Applied(ack.Entry));
-            return true;
-        });
-        EntrySpans.Stored(_id, traced);
-        _traced.RemoveAll(one => Durable.Contains(one.Entry));
-        if (Durable.Count == entries.Count) AskAgain();   // it is here
-        _subscribers.Tell(_local);
-        TendLater();
+        _machine.Stored(entries);
         StopIfReleased();
         ReadAgainIfStored();
-    }
-
-    private IReadOnlyList<ContentHash> ContradictingSeals => (Replica.Object as ReplicatedSpace)?.ContradictingSeals(Durable.Version) ?? [];
-
-    private void TellContradiction()
-    {
-        var seals = ContradictingSeals;
-        if (seals.Count > 0 && !seals.SequenceEqual(_contradicting)) Context.Parent.Tell(new ObjectsProtocol.Contradicted(_id, ((ReplicatedSpace)Replica.Object!).Create.SealAuthority!, seals));
-        _contradicting = seals;
     }
 
     private void OnNotStored(JournalProtocol.AppendFailed failed)
@@ -208,9 +96,10 @@ public sealed partial class ObjectActor
             Timers.StartSingleTimer(nameof(StoreAgain), StoreAgain.Instance, StoreAgainAfter);
             return;
         }
-        _stopped = new(failed.Fault is JournalFault.MissingPredecessor or JournalFault.Fenced ? RejectCode.Declined : RejectCode.NotStored, $"the journal refused: {failed.Reason}");
-        _isRefused = failed.Fault is not (JournalFault.Corrupt or JournalFault.InputOutput);
-        EntrySpans.Stored(_id, _traced, new(RejectCode.NotStored, failed.Reason));
+        bool isOfThisObject = failed.Fault is JournalFault.MissingPredecessor or JournalFault.Fenced;
+        _stopped = new(isOfThisObject ? RejectCode.Declined : RejectCode.NotStored, $"the journal refused: {failed.Reason}");
+        _machine.IsBatchRefused = failed.Fault is not (JournalFault.Corrupt or JournalFault.InputOutput);   // a broken store may have some of it
+        _traced.NotStored(failed.Reason);
         throw new NotStoredException(failed);
     }
 

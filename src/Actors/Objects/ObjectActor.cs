@@ -12,13 +12,10 @@ using Hhs.Model.Types;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>One replicated object: admits entries, has them stored, answers views, publishes deltas.</summary>
+/// <summary>One replicated object in a node: reads it from the store, and carries out what its <see cref="ObjectMachine"/> decides.</summary>
 /// <remarks>
-/// An entry is judged and appended to the log in memory at once, so that the next can be judged on top of it; it counts
-/// (is acknowledged, shown, gossiped) when the journal has it. One batch at a time is with the
-/// journal; what is admitted meanwhile makes the next. If the journal refuses, the log in memory is ahead of the truth: the
-/// actor dies, and its successor starts from what is stored, to be read only if the journal takes no more writes. Where the
-/// journal may take them again, what is written here tries it, and what peers offer waits for that.
+/// If the journal refuses a batch, the log in memory is ahead of the truth: the actor dies, and its successor starts from what is stored.
+/// That one is read-only if the journal takes no more writes. Where it may take them again, local writes try it, and offers of peers wait for that.
 /// </remarks>
 public sealed partial class ObjectActor : HandlerActor, IWithTimers, IWithUnboundedStash
 {
@@ -32,12 +29,13 @@ public sealed partial class ObjectActor : HandlerActor, IWithTimers, IWithUnboun
     private object? _received;
     private Reject _stopped = new(RejectCode.Declined, "the object was stopped");
     private readonly ObservedObjects _observed;
-    private LocalObject _local = null!;
+    private ObjectMachine _machine = null!;   // these two from when it is read
+    private TracedEntries _traced = null!;
     private IActorRef _gossip = ActorRefs.Nobody;
 
-    private Replica Replica => _local.Replica;
+    private Replica Replica => _machine.Local.Replica;
 
-    private DurableReplica Durable => _local.Durable;
+    private DurableReplica Durable => _machine.Local.Durable;
 
     /// <summary>Props of the object with an id.</summary>
     public static Props Props(ContentHash id, ObjectServices services) => Akka.Actor.Props.Create(() => new ObjectActor(id, services));
@@ -50,7 +48,6 @@ public sealed partial class ObjectActor : HandlerActor, IWithTimers, IWithUnboun
         _observed = new(services);
         var self = Self;
         _intake = new EntryIntake(target: () => Replica.Object, () => self.Tell(JudgeNext.Instance), EntryIntake.OnAllCoresAsync, VerifiedTogetherMin);
-        _subscribers = new(_observed, (subscriber, what) => subscriber.Tell(what as ObjectProtocol.Refused ?? (object)new ObjectProtocol.Changed(id, what)));
         Become(_note.Enter(Opening));
     }
 
@@ -58,17 +55,15 @@ public sealed partial class ObjectActor : HandlerActor, IWithTimers, IWithUnboun
     {
         ReceiveWriting();
         ReceiveReferences();
-        ReceiveAnswers();
-        ReceiveParts();
         ReceiveOriginal();
         ReceiveSleep();
-        ReceiveUpkeep();
         Receive<Terminated>(gone =>
         {
-            _subscribers.Remove(gone.ActorRef);
+            _machine.Forget(gone.ActorRef);
             _followers.Remove(gone.ActorRef);
             OnObservedEnded(gone.ActorRef);
         });
+        ReceiveInputs();
     }
 
     /// <inheritdoc/>
@@ -125,14 +120,17 @@ public sealed partial class ObjectActor : HandlerActor, IWithTimers, IWithUnboun
 
     private void OnOpened(Opened opened)
     {
-        (_epoch, _local) = (opened.Epoch, new(opened.Replica, _payloads) { Reader = _services.Identity, CallFailed = LogsCalls(Context.GetLogger(), _id) });
-        Durable.AdvanceTo(Replica.Log.Count);
+        _epoch = opened.Epoch;
+        var local = new LocalObject(opened.Replica, _payloads) { Reader = _services.Identity, CallFailed = LogsCalls(Context.GetLogger(), _id) };
+        local.Durable.AdvanceTo(opened.Replica.Log.Count);
+        _traced = new(local);
+        _machine = new ObjectMachine(local, _services.SetupWith(_observed), CarryOut) { ReadOnly = _readOnly, Admit = _traced.Admit };
         _contradicting = ContradictingSeals;   // whoever stored them has told it
         Become(_note.Enter(Open));
-        _gossip = Context.ActorOf(GossipActor.Props(Durable, new(_services.Mesh, _services.Sleepers, _services.Random, _services.Sync, _services.WaitingRoom, _services.Settings.FetchTimeout)), "gossip");
+        _gossip = Context.ActorOf(GossipActor.Props(Durable, _services.ForGossip), "gossip");
         if (_observed.Ids.Count > 0) BeginToFollow();
         Stash.UnstashAll();
-        LookForOwedSoon();
+        if (_machine.MayOweUpkeep) Self.Tell(LookForOwed.Instance);
     }
 
     // A journal that has failed refuses every write until the node is restarted: trying again would only cost us the reads. One that is full may have room again.
@@ -178,18 +176,16 @@ public sealed partial class ObjectActor : HandlerActor, IWithTimers, IWithUnboun
     protected override void PostStop()
     {
         KeepIndex();
-        CountFollowers(0);
-        foreach (var (to, _) in _acks) to.Tell(Refusal(_stopped.Code, $"{(_isRefused ? "not stored" : "not known to be stored")}: {_stopped.Detail}"));
-        _waiting.Refuse(new(_stopped));
+        CountPartFollowers(0);
+        _machine?.End(_stopped, forSubscribers: new(RejectCode.Declined, $"{_stopped.Detail}: subscribe again"));
         _intake.End();
         foreach (var follower in _followers) follower.Tell(ObjectProtocol.FollowLost.Instance);
-        _subscribers.End(Refusal(RejectCode.Declined, $"{_stopped.Detail}: subscribe again"));
     }
 
     // Of a shared store the object may be another node's by now.
     private void KeepIndex()
     {
-        if (_local is null || _services.IsShared || _readOnly is not null || Durable.Count < Replica.Log.Count) return;
+        if (_machine is null || _services.IsShared || _readOnly is not null || Durable.Count < Replica.Log.Count) return;
         try
         {
             StoredReplica.KeepIndex(_services.Journal, Replica);
@@ -206,8 +202,6 @@ public sealed partial class ObjectActor : HandlerActor, IWithTimers, IWithUnboun
 
     /// <summary>Logs the exception of a call, with the stack trace that its caller does not get.</summary>
     internal static Action<Exception> LogsCalls(ILoggingAdapter log, ContentHash id) => failure => log.Error(failure, "A call to object {0} failed", id);
-
-    private ObjectProtocol.Refused ReadOnly() => Refusal(RejectCode.NotStored, $"the journal takes no more writes: {_readOnly}");
 
     private static ObjectProtocol.Refused Refusal(RejectCode code, string detail) => new(new(code, detail));
 

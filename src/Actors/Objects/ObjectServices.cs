@@ -1,4 +1,6 @@
+using System.Diagnostics;
 using Akka.Actor;
+using Hhs.Actors.Gossip;
 using Hhs.Actors.Journal;
 using Hhs.Model;
 using Hhs.Model.Identity;
@@ -40,11 +42,18 @@ public sealed record ObjectServices(
     /// <summary>The channel of sleeping objects; the registry sets it.</summary>
     internal IActorRef Sleepers { get; init; } = ActorRefs.Nobody;
 
-    /// <summary>Has the sender, who waits for what another object lacks, refused soon where no peer can bring it. Something written here may still be on its way.</summary>
-    internal void EndWaitOffline(IActorContext context, MissingDependencyException missing)
+    internal GossipSetup ForGossip => new(Mesh, Sleepers, Random, Sync, WaitingRoom, Settings.FetchTimeout);
+
+    /// <summary>Surroundings of one object's machine, with a clock that starts now.</summary>
+    internal ReplicaSetup SetupWith(IForeignObjects observed)
     {
-        if (IsOffline) context.System.Scheduler.ScheduleTellOnce(OfflineWait, context.Sender, WaitingQuestions<IActorRef>.Never(missing), context.Self);
+        long started = Stopwatch.GetTimestamp();
+        return new(observed, Identity, Random, () => Stopwatch.GetElapsedTime(started)) { IsAlone = IsOffline };
     }
+
+    /// <summary>Refuses an asker after a moment: something that was written here may still be on its way, and answer it first.</summary>
+    internal static void RefuseSoon(IActorContext context, IActorRef asker, ObjectProtocol.Refused refusal) =>
+        context.System.Scheduler.ScheduleTellOnce(OfflineWait, asker, refusal, context.Self);
 
     private static readonly TimeSpan OfflineWait = TimeSpan.FromSeconds(2);
 }

@@ -1,5 +1,3 @@
-using Hhs.Model;
-
 namespace Hhs.Actors.Objects;
 
 /// <summary>Reasons why a part does not come, for whoever waits for it.</summary>
@@ -19,11 +17,9 @@ internal sealed partial class PartActor
 
     private Trouble WhyNot =>
         _part.Create is null ? new(false, "no connected peer has the object")
-        : _machine.Doubted is { Count: > 0 } doubted ? new(true, $"{string.Join(" and ", doubted.Take(DoubtedShown))} can show it, and is not believed here: name whom you believe (--trust {doubted[0]}), or take the whole object", IsDoubted: true)
-        : _machine.Peers == 0 ? new(true, "no connected peer can show parts of objects: earlier versions and the original cannot. Take the whole object")
+        : _machine.Sync.Doubted is { Count: > 0 } doubted ? new(true, $"{string.Join(" and ", doubted.Take(DoubtedShown))} can show it, and is not believed here: name whom you believe (--trust {doubted[0]}), or take the whole object", IsDoubted: true)
+        : _machine.Sync.Peers == 0 ? new(true, "no connected peer can show parts of objects: earlier versions and the original cannot. Take the whole object")
         : new(true, "no connected peer has shown what the object holds yet");
-
-    private static ObjectProtocol.Refused Late(Trouble trouble) => new(new(RejectCode.TimedOut, trouble.Why));
 
     private const int DoubtedShown = 3;
 }

@@ -18,7 +18,7 @@ namespace Hhs.Actors.Objects;
 internal sealed partial class PartActor
 {
     private IActorRef? _whole;
-    private bool _isProven, _isCaught, _isHandingOver;
+    private bool _isProven, _isCaught;
 
     private sealed record LookAtWhole
     {
@@ -78,7 +78,7 @@ internal sealed partial class PartActor
         _isProven = root == _part.Base!.Root;
         if (!_isProven && !_isCaught) TellOfLie(root);
         // All that it lacks is what was written here since. What is still to be written waits for the whole object.
-        _isHandingOver = true;
+        _machine.AreWritesHeld = true;
         TakeOverAsync(_whole!, [.. _part.OwnUncovered], _isProven).PipeTo(Self, failure: cause => new NotTakenOver(cause.Message));
     }
 
@@ -101,15 +101,15 @@ internal sealed partial class PartActor
 
     private void OnNotTakenOver(NotTakenOver failed)
     {
-        _isHandingOver = false;
+        _machine.AreWritesHeld = false;
         _log.Warning("Object {0}: what was written before its log was here is not taken yet: {1}", _id, failed.Why);
         LookLater();
-        AnswerWaiting();
+        AskAgain();
     }
 
     private void OnTakenOver(TakenOver taken)
     {
-        _isHandingOver = false;
+        _machine.AreWritesHeld = false;
         // On a state that was a lie somebody may have written what cannot stand on the truth: it is kept beside the object, and said.
         if (taken.Refused.Count > 0)
         {
@@ -117,10 +117,11 @@ internal sealed partial class PartActor
             _log.Warning("Object {0}: {1} changes that were written on the false state do not stand on the true one: {2}. "
                 + "'hhs log OBJECT --set-aside' lists them", _id, taken.Refused.Count, taken.Why.Detail);
         }
-        foreach (var (subscriber, delta, _) in _subscribers.Take()) _whole!.Tell(new ObjectProtocol.Subscribe(delta) { From = _isProven ? _part.Frontier : Position.Empty }, subscriber);
+        var known = _isProven ? _part.Frontier : Position.Empty;
+        foreach (var (subscriber, subscribe) in _machine.TakeSubscribers()) _whole!.Tell(subscribe with { From = known }, (IActorRef)subscriber);
         Context.Parent.Tell(new ObjectsProtocol.IsWhole(_id));
         Become(_note.Enter(Whole));
-        AnswerWaiting();
+        AskAgain();
     }
 
     private void TellOfLie(ContentHash root)

@@ -12,6 +12,9 @@ internal sealed class CallWrites(CallWrites? outer)
     /// <summary>Why the store refused an entry of the call; null as long as it has refused none.</summary>
     public Reject? NotStored { get; set; }
 
+    /// <summary>Those of an asker that is a call; null for any other.</summary>
+    public static CallWrites? Of(object? asker) => (asker as TaskCompletionSource<object>)?.Task.AsyncState as CallWrites;
+
     public void Wrote()
     {
         HasWritten = true;

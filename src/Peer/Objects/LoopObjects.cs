@@ -42,6 +42,14 @@ internal sealed class LoopObjects(IJournal journal, SecretKey identity, TypeRegi
 
     public TypeRegistry Types => types;
 
+    /// <summary>Surroundings of their machines.</summary>
+    public ReplicaSetup Setup => field ??= new(this, identity, Random, () => loop.Now)
+    {
+        IsAlone = AreAlone,
+        HasLeft = asker => asker is TaskCompletionSource<object> { Task.IsCompleted: true },
+        HoldsAnswerBack = asker => CallWrites.Of(asker) is not null,
+    };
+
     public IReadOnlyCollection<LoopReplica> Open => _open.Values;
 
     /// <summary>The latest entries that were written here since the start.</summary>
@@ -51,6 +59,9 @@ internal sealed class LoopObjects(IJournal journal, SecretKey identity, TypeRegi
     public event Action<Reject>? Refused;
 
     public void Note(string what) => note(what);
+
+    /// <summary>Notes the exception of a call, with the stack trace that its caller does not get.</summary>
+    public void CallFailed(Exception failure) => note($"a call failed: {failure}");
 
     /// <summary>The object, which somebody here wants for itself, and not only to judge another one by it.</summary>
     public LoopReplica Follow(ContentHash id)
@@ -88,11 +99,10 @@ internal sealed class LoopObjects(IJournal journal, SecretKey identity, TypeRegi
     }
 
     /// <summary>Shares an object with a version of the TypeScript original, where its log does not tell; null, or why not.</summary>
-    public ObjectProtocol.Refused? ShareWith(LoopReplica one, string original)
+    public ObjectProtocol.Refused? ShareWith(LoopObject one, string original)
     {
-        if (one is not LoopObject { Local: var local }) return new(new Reject(RejectCode.Declined, "only a part of the object is here: take the whole object"));
         if (Commit() is { } failed) return new(failed);
-        if (local.WhyNotShared(original) is { } why) return new(why);
+        if (one.Local.WhyNotShared(original) is { } why) return new(why);
         if (TryStore(() => StoredReplica.KeepOriginal(journal, one.Id, original)) is { } full) return new(full);
         ReadAgain(one, new(RejectCode.Declined, "the object is shared with another version of the original from now on"));
         return null;
@@ -171,11 +181,11 @@ internal sealed class LoopObjects(IJournal journal, SecretKey identity, TypeRegi
     /// <summary>Entries were written here, and admitted.</summary>
     /// <param name="into">The object.</param>
     /// <param name="entries">The entries.</param>
-    /// <param name="answer">Of the call that wrote them, with its <see cref="CallWrites"/> as the state; null where no call did.</param>
-    public void Wrote(LoopReplica into, IReadOnlyList<ContentHash> entries, TaskCompletionSource<object>? answer = null)
+    /// <param name="by">The asker; null for upkeep.</param>
+    public void Wrote(LoopReplica into, IReadOnlyList<ContentHash> entries, object? by)
     {
         foreach (var entry in entries) Written.Add(entry);
-        if (entries.Count == 0 || answer?.Task.AsyncState is not CallWrites call) return;
+        if (CallWrites.Of(by) is not { } call) return;
         call.Wrote();
         if (into is LoopObject) _writers.Add(call);   // a part has stored them by now
     }
@@ -219,7 +229,7 @@ internal sealed class LoopObjects(IJournal journal, SecretKey identity, TypeRegi
             foreach (var grown in stored) Observe(grown);
             var observers = new HashSet<LoopReplica>();
             foreach (var grown in stored) if (_observers.TryGetValue(grown.Id, out var its)) observers.UnionWith(its);
-            foreach (var one in observers) one.Retry();
+            foreach (var one in observers) one.Machine.ReferencesGrew();
             foreach (var one in waiting) one.SetResult(null);
         }
         return null;
@@ -238,9 +248,11 @@ internal sealed class LoopObjects(IJournal journal, SecretKey identity, TypeRegi
     {
         _open.Remove(lost.Id);
         foreach (var id in lost.Observed) _observers[id].Remove(lost);
-        var listening = (lost as LoopObject)?.TakeSubscribers() ?? [];
+        var listening = lost is LoopObject ? lost.Machine.TakeSubscribers() : [];
         lost.End(why);
-        if (lost.IsSought || listening.Count > 0) (Get(lost.Id) as LoopObject)?.GoOnTelling(listening);
+        if (!lost.IsSought && listening.Count == 0) return;
+        var again = Get(lost.Id);
+        foreach (var (subscriber, subscribe) in listening) again.Say(subscribe, subscriber);   // nobody was told of what is not stored
     }
 
     // What nobody has shown is looked for no longer when the last object is gone that is judged by it.

@@ -1,8 +1,6 @@
 using System.Diagnostics;
-using System.Threading.Channels;
-using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Settings;
+using Hhs.Actors.Spaces;
 using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Types;
@@ -11,19 +9,29 @@ using Hhs.Protocols.Sync;
 
 namespace Hhs.Peer.Objects;
 
-/// <summary>Replica of one object in a tab, all of it or a part: answers the page, tells it of changes, and runs the sync machine on the event loop.</summary>
-internal abstract class LoopReplica(ContentHash id, LoopObjects objects)
+/// <summary>Replica of one object on the event loop, all of it or a part: carries out the effects that both have.</summary>
+/// <remarks>An asker is a call's <see cref="TaskCompletionSource{TResult}"/>, or a <see cref="ChangeReader"/>.</remarks>
+internal abstract class LoopReplica
 {
-    private readonly Dictionary<SyncTimer, IDisposable> _timers = [];
-    private readonly WaitingQuestions<TaskCompletionSource<object>> _waiting = new((asker, answer) => asker.TrySetResult(answer), asker => asker.Task.IsCompleted);
-    private readonly ObjectSync _sync = new(id);
+    private readonly Dictionary<PeerId, ISyncLink> _peers = [];
+    private readonly LoopTimers<SyncTimer> _timers;
+    private bool _isOver;
 
-    public ContentHash Id => id;
+    protected LoopReplica(ContentHash id, LoopObjects objects)
+    {
+        (Id, Topic, Objects) = (id, id.ToString(), objects);
+        _timers = new(Loop, timer => Advance(new SyncInput.TimerFired(timer, Loop.Now)));
+    }
 
-    public string Topic { get; } = id.ToString();
+    public ContentHash Id { get; }
+
+    public string Topic { get; }
+
+    /// <summary>Makes its decisions.</summary>
+    public abstract ReplicaMachine Machine { get; }
 
     /// <summary>The object with its log; null before there is something to show of a part.</summary>
-    public abstract LocalObject? Local { get; }
+    public virtual LocalObject? Local => Machine.Local;
 
     /// <summary>The object under its type's rules; null until something of it is here.</summary>
     public ReplicatedObject? Object => Local?.Replica.Object;
@@ -34,71 +42,27 @@ internal abstract class LoopReplica(ContentHash id, LoopObjects objects)
     /// <summary>Those of <see cref="References"/> that are kept beside it.</summary>
     public HashSet<ContentHash> Observed { get; } = [];
 
-    /// <summary>See <see cref="LocalObject.Status"/>.</summary>
-    public abstract object Status { get; }
-
     public bool IsHere => Local?.Durable.Count > 0;
 
     /// <summary>Whether peers are asked for it. Nobody has what was made here and is not stored yet.</summary>
     public virtual bool IsSought => !IsHere;
 
     /// <summary>Something of <see cref="ObjectProtocol"/> is said to the object.</summary>
-    public virtual void Say(object message, TaskCompletionSource<object> answer)
+    public virtual void Say(object message, object asker)
     {
-        switch (message)
-        {
-            case ObjectProtocol.GetProgress: answer.TrySetResult(Progress); break;
-            case ObjectProtocol.GetStatus: answer.TrySetResult(Status); break;
-            case ObjectProtocol.Open when IsHere: answer.TrySetResult(Status); break;
-            case ObjectProtocol.Open:
-            case not null when Local is null: _waiting.Add(message, answer, ObjectProtocol.NotHere(id)); break;
-            case ObjectProtocol.ShareWith(var original):
-                answer.TrySetResult((object?)Objects.ShareWith(this, original) ?? new ObjectProtocol.Applied(id));
-                break;
-            case ObjectProtocol.Apply apply: OnApply([apply.Command], answer); break;
-            case ObjectProtocol.ApplyAll all: OnApply(all.Commands, answer); break;
-            case ObjectProtocol.Ask ask:
-                if (_waiting.Answer(Local!, ask, ask, answer) is { } missing && Objects.AreAlone) answer.TrySetResult(WaitingQuestions<TaskCompletionSource<object>>.Never(missing));
-                break;
-            case ObjectProtocol.GetLog get: answer.TrySetResult(Local!.Log(get)); break;
-            default: throw new UnreachableException(message?.GetType().Name);   // a new message must be understood here
-        }
-    }
-
-    /// <summary>Tells a reader of each change from now on; with a question, its answer comes first.</summary>
-    public virtual void Subscribe(IObjectDelta delta, IObjectQuery? first, ChannelWriter<object> changes)
-    {
-        Subscribers.Add(changes, delta, Local!);
-        if (first is null) return;
-        try
-        {
-            object answer = Local!.Answer(new(first));
-            Tell(changes, (answer as ObjectProtocol.Answered)?.Value ?? answer);
-        }
-        catch (MissingDependencyException missing)
-        {
-            Tell(changes, new ObjectProtocol.Refused(new(RejectCode.Declined, missing.Message)));
-        }
-    }
-
-    public virtual void Unsubscribe(ChannelWriter<object> changes) => Subscribers.Remove(changes);
-
-    /// <summary>Another object has grown, by which this one may be judged.</summary>
-    public virtual void Retry()
-    {
-        AskAgain();
-        if (Local is { } local) Subscribers.Tell(local);
+        if (message is ObjectProtocol.GetProgress) Answer(asker, AskProgress());
+        else if (!Machine.Say(message, asker)) throw new UnreachableException(message.GetType().Name);   // a new message must be understood there
     }
 
     public void Joined(ISyncLink link)
     {
-        Peers[link.Peer] = link;
+        _peers[link.Peer] = link;
         Advance(link.JoinedAt(Loop.Now));
     }
 
     public virtual void Left(PeerId peer)
     {
-        Peers.Remove(peer);
+        _peers.Remove(peer);
         Advance(new SyncInput.PeerLeft(peer, Loop.Now));
     }
 
@@ -107,85 +71,80 @@ internal abstract class LoopReplica(ContentHash id, LoopObjects objects)
     /// <summary>Nothing more comes of the object: it is read again from the journal, or the peer has stopped.</summary>
     public virtual void End(Reject why)
     {
-        IsOver = true;
-        foreach (var timer in _timers.Values) timer.Dispose();
-        _timers.Clear();
-        _waiting.Refuse(new(why));
-        Subscribers.End(new(why));
+        _isOver = true;
+        _timers.CancelAll();
+        Machine.End(why, forSubscribers: why);
     }
 
-    protected LoopObjects Objects => objects;
+    protected LoopObjects Objects { get; }
 
-    protected EventLoop Loop => objects.Loop;
+    protected EventLoop Loop => Objects.Loop;
 
-    protected Dictionary<PeerId, ISyncLink> Peers { get; } = [];
+    protected abstract SyncProgress AskProgress();
 
-    protected Subscribers<ChannelWriter<object>> Subscribers { get; } = new(objects, Tell);
-
-    protected bool IsOver { get; private set; }
-
-    protected abstract SyncProgress Progress { get; }
-
-    /// <summary>Writes, and has it stored.</summary>
-    protected abstract LocalObject.Written Write(IReadOnlyList<IObjectCommand> commands);
-
-    protected void AskAgain()
-    {
-        foreach (var (message, answer) in _waiting.Take()) Say(message, answer);
-    }
-
-    /// <summary>Looks for the object among peers, as long as the tab is open.</summary>
-    protected void Seek()
-    {
-        if (!Objects.AreAlone) Carry(_sync.Seek(within: null, Loop.Now));
-    }
-
-    /// <summary>It is found: a sync machine takes over.</summary>
-    protected void Sync(Func<SyncInput, IReadOnlyList<SyncEffect>> machine) => Carry(_sync.Start(machine, Loop.Now));
-
-    /// <summary>A peer has shown it, and it is nothing that can be read here.</summary>
-    // Later: who has waited goes on at once, and would do so in the middle of a commit.
-    protected void CannotCome(Reject why) => Loop.Post(() => _waiting.Refuse(new(why)));
+    /// <summary>Gives an input to the sync, and carries out what comes of it.</summary>
+    protected abstract void Step(SyncInput input);
 
     protected void Advance(SyncInput input)
     {
-        if (!IsOver) Carry(_sync.Advance(input));
+        if (!_isOver) Step(input);
+    }
+
+    protected virtual void CarryOut(ObjectEffect effect)
+    {
+        switch (effect)
+        {
+            case ObjectEffect.Answer(var to, var message): Answer(to, message); break;
+            case ObjectEffect.AskAgain: AskAgain(); break;
+            case ObjectEffect.GiveUp: break;   // the object stays open
+            case ObjectEffect.RefuseSoon(var to, var refusal): Answer(to, refusal); break;   // on one thread nothing is on its way
+            case ObjectEffect.Tell(ChangeReader to, var change): to.Changes.Writer.TryWrite(change); break;
+            case ObjectEffect.Warn(var what): Objects.Note($"object {Id.Short}: {what}"); break;
+            case ObjectEffect.Wrote(var entries, var by): Objects.Wrote(this, entries, by); break;
+            default: throw new UnreachableException(effect.GetType().Name);   // a new effect must be carried out
+        }
     }
 
     protected virtual void CarryOut(SyncEffect effect)
     {
         switch (effect)
         {
-            case SyncEffect.ArmTimer(var timer, var after):
-                if (_timers.Remove(timer, out var before)) before.Dispose();
-                _timers[timer] = Loop.After(after, () => { if (_timers.Remove(timer)) Advance(new SyncInput.TimerFired(timer, Loop.Now)); });
-                break;
-            case SyncEffect.CancelTimer(var timer): if (_timers.Remove(timer, out var armed)) armed.Dispose(); break;
-            case SyncEffect.GaveUp(var why): CannotCome(why); break;
-            case SyncEffect.Issue(var what): objects.Note($"object {id.Short}: {what}"); break;
-            case SyncEffect.Misbehaved(var peer, var why, var charge): if (Peers.TryGetValue(peer, out var bad)) bad.Charge(why, charge); break;
-            case SyncEffect.Send(var peer, var message):
-                if (Peers.TryGetValue(peer, out var to)) to.Send(Topic, message, () => Advance(new SyncInput.Drained(peer, message.Length, Loop.Now)));
-                break;
+            case SyncEffect.ArmTimer(var timer, var after): _timers.Arm(timer, after); break;
+            case SyncEffect.CancelTimer(var timer): _timers.Cancel(timer); break;
+            case SyncEffect.Issue(var what): Objects.Note($"object {Id.Short}: {what}"); break;
+            case SyncEffect.Misbehaved(var peer, var why, var charge): _peers.GetValueOrDefault(peer)?.Charge(why, charge); break;
+            case SyncEffect.Send(var peer, var message): Send(peer, message); break;
             default: throw new UnreachableException(effect.GetType().Name);   // a new effect must be carried out
         }
     }
 
-    private void OnApply(IReadOnlyList<IObjectCommand> commands, TaskCompletionSource<object> answer)
+    protected void Answer(object to, object message)
     {
-        var (admitted, last, refused) = Write(commands);
-        Objects.Wrote(this, admitted, answer);
-        answer.TrySetResult((object?)refused ?? new ObjectProtocol.Applied(last));
+        switch (to, message)
+        {
+            case (TaskCompletionSource<object> call, _): call.TrySetResult(message); break;
+            case (ChangeReader reader, ObjectProtocol.Subscribed): AskFirst(reader); break;
+            case (ChangeReader reader, ObjectProtocol.Answered(var value)): reader.Changes.Writer.TryWrite(value); break;
+            case (ChangeReader reader, ObjectProtocol.Refused refused): reader.Changes.Writer.TryComplete(Refusals.ExceptionOf(refused, Id)); break;
+            default: throw new UnreachableException($"{message.GetType().Name} for {to.GetType().Name}");
+        }
     }
 
-    private void Carry(IReadOnlyList<SyncEffect> effects)
+    protected void AskAgain()
     {
-        foreach (var effect in effects) CarryOut(effect);
+        foreach (var (question, asker) in Machine.TakeWaiting())
+        {
+            if (asker is ChangeReader reader && question is ObjectProtocol.Ask) AskFirst(reader);
+            else Say(question, asker);
+        }
     }
 
-    private static void Tell(ChannelWriter<object> changes, object what)
+    // Entries that are not stored yet stay out of the answer: they are told as a change later.
+    private void AskFirst(ChangeReader reader)
     {
-        if (what is ObjectProtocol.Refused(var why)) changes.TryComplete(new HhsException(why));
-        else changes.TryWrite(what);
+        if (reader.First is { } first) Say(new ObjectProtocol.Ask(first, Local!.HasUnstored ? Local.Durable.Frontier : null), reader);
     }
+
+    private void Send(PeerId peer, ReadOnlyMemory<byte> message) =>
+        _peers.GetValueOrDefault(peer)?.Send(Topic, message, () => Advance(new SyncInput.Drained(peer, message.Length, Loop.Now)));
 }

@@ -15,7 +15,7 @@ internal static class Budgets
     {
         foreach (var open in peer.Tab.Replicas.Open)
         {
-            if (open is not LoopObject { Machine: { } machine }) continue;
+            if (open is not LoopObject { Sync: { } machine }) continue;
             if (machine.PendingPayloadBytes > HonestPeer.Bounds.PendingPayloadBytesMax) return new("budget", $"{peer.Name} holds {machine.PendingPayloadBytes} bytes that it has not admitted");
             if (machine.WantedNames > WantedNamesMax) return new("budget", $"{peer.Name} holds {machine.WantedNames} names of entries that nobody has shown");
         }

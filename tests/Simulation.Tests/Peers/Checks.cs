@@ -30,12 +30,13 @@ internal static class Checks
     /// <summary>All have the same entries and states, whoever judges them anew agrees, and nobody has anything left to do.</summary>
     public static Violation? AtRest(PeerWorld world, Team team)
     {
+        if (world.All.Select(peer => peer.Subscribers.Wrong).FirstOrDefault(wrong => wrong is not null) is { } untold) return untold;
         if (PartCheck.Of(world) is { } different) return different;
         foreach (var phone in world.Phones) phone.Peer.Die();   // nobody rests whose claims are waited for
         // A relay, which cannot judge, goes on offering what hostile peers have left there: that waits for ten minutes.
         // So does what is in other objects that somebody was invited to.
         ContentHash[] all = [.. team.All, .. team.Shared.Where(id => world.Honest.Any(peer => peer.Find(id)?.Replica.Object is not null))];
-        world.Until(660, () => world.Honest.All(peer => HasRoom(peer) && all.All(id => ((LoopObject)peer.Tab.Replicas.Get(id)).Machine?.IsIdle == true)));
+        world.Until(660, () => world.Honest.All(peer => HasRoom(peer) && all.All(id => ((LoopObject)peer.Tab.Replicas.Get(id)).Sync?.IsIdle == true)));
         var judged = new ForeignObjects();
         foreach (var id in all)
         {
@@ -45,8 +46,8 @@ internal static class Checks
                 return new("entries", $"{other.Peer.Name} has {other.Replica.Log.Count} entries of {(first.Object ?? other.Replica.Object)?.TypeId}, {copies[0].Peer.Name} {first.Log.Count}");
             if (copies.Select(copy => RootOf(copy.Replica)).Append(StateOf(first, first.Log.FrontierVersion, null).Head.Root).Distinct().Count() > 1) return new("roots", $"the states of {first.Object!.TypeId} differ");
             if ((VersionsCheck.Of([.. copies.Select(copy => copy.Replica)]) ?? JudgedAnew(first, judged) ?? ReadableCheck.Of(first) ?? Forged(first, world)) is { } why) return why;
-            if (Array.Find(copies, copy => !copy.Object.Machine!.IsIdle) is { Peer: not null } busy)
-                return new("idle", $"{busy.Peer.Name} has not come to rest: {busy.Object.Machine!.PendingEntries} entries wait");
+            if (Array.Find(copies, copy => !copy.Object.Sync!.IsIdle) is { Peer: not null } busy)
+                return new("idle", $"{busy.Peer.Name} has not come to rest: {busy.Object.Sync!.PendingEntries} entries wait");
         }
         if (world.Honest.FirstOrDefault(peer => !HasRoom(peer)) is { } full) return new("idle", $"{full.Name} still has no room for entries that wait");
         if ((SpaceCheck.Of(world, team.Open) ?? (team.Diary is { } diary ? DiaryCheck.Of(world, diary) : null)) is { } unlike) return unlike;

@@ -34,6 +34,7 @@ internal sealed class HonestPeer : IListener
         (_world, Name, _seed, _types) = (world, name, seed, types);
         Disk = new(new Random(seed));
         Time = new(world.World);
+        Subscribers = new(name);
     }
 
     public string Name { get; }
@@ -45,6 +46,9 @@ internal sealed class HonestPeer : IListener
     public LoopPeer Tab { get; private set; } = null!;
 
     public bool IsUp { get; private set; }
+
+    /// <summary>Of every other peer the objects have subscribers, since an object with one is opened again at once after a full disk.</summary>
+    public SubscriberCheck Subscribers { get; }
 
     /// <summary>Whether its process stands still: what comes meanwhile it finds all at once.</summary>
     public bool IsSuspended { get; set; }
@@ -75,6 +79,7 @@ internal sealed class HonestPeer : IListener
         Tab.Noted += OnNoted;
         if (_life == 1) KeyBytes = Disk.Length;
         MostOpen = 0;
+        Subscribers.Clear();
         IsUp = true;
     }
 
@@ -117,6 +122,7 @@ internal sealed class HonestPeer : IListener
         if (second != _second) (_second, AllocatedOfLate, WorkedOfLate) = (second, 0, TimeSpan.Zero);
         AllocatedOfLate += AllocatedAtOnce;
         WorkedOfLate += work.Elapsed;
+        if (IsUp && _seed % 4 < 2) Subscribers.Look(Tab.Replicas);
         return did;
     }
 
@@ -154,7 +160,8 @@ internal sealed class HonestPeer : IListener
     public ContentHash Create(Literal.Map create, RuleSet? rules = null)
     {
         var entry = TypeRegistry.BuiltIn.CreateEntry(create, rules);
-        Tab.Loop.Post(() => ((LoopObject)Tab.Replicas.Get(entry.Hash)).Create(entry, new(), rules));
+        Tab.Loop.Post(() => Tab.Replicas.Get(entry.Hash).Say(new ObjectProtocol.CreateWith(entry) { Rules = rules }, new TaskCompletionSource<object>()));
+        Subscribers.Follow(entry.Hash);
         _world.Pump();
         return entry.Hash;
     }
@@ -168,6 +175,7 @@ internal sealed class HonestPeer : IListener
         {
             if (rules is not null && !Tab.Replicas.Has(id)) StoredReplica.KeepOriginal(Tab.Journal, id, rules.Name);
             Tab.Replicas.Follow(id);
+            Subscribers.Follow(id);
         }
         catch (JournalException)
         {
@@ -200,10 +208,13 @@ internal sealed class HonestPeer : IListener
         if (!IsUp) return;
         Tab.Loop.Post(() =>
         {
-            var answer = new TaskCompletionSource<object>();
-            Tab.Replicas.Get(id).Say(new ObjectProtocol.Apply(command), answer);
-            if (!answer.Task.IsCompletedSuccessfully || answer.Task.Result is not ObjectProtocol.Applied(var entry)) return;
+            var (open, answer) = (Tab.Replicas.Get(id), new TaskCompletionSource<object>());
+            int? before = open.Local?.Replica.Log.Count;
+            open.Say(new ObjectProtocol.Apply(command), answer);
+            if (EntryOf(answer.Task, open.Local?.Replica.Log, before) is not { } entry) return;
             _world.Wrote?.Invoke(this, id, entry);
+            // A caller of a node takes the object's word, and a call of a page that of the commit. Both have to be true.
+            _ = AcknowledgeAsync(answer.Task, id);
             _ = AcknowledgeAsync(Tab.Replicas.StoredAsync(), id, entry);
         });
         _world.Pump();
@@ -211,6 +222,18 @@ internal sealed class HonestPeer : IListener
 
     /// <summary>What it has of an object; null if nothing.</summary>
     public LocalObject? Find(ContentHash id) => Tab.Replicas.Open.FirstOrDefault(open => open.Id == id)?.Local;
+
+    // The answer comes with the commit, and the world has to know of the entry before.
+    private static ContentHash? EntryOf(Task<object> answer, DagLog? log, int? countBefore)
+    {
+        if (answer.IsCompletedSuccessfully) return (answer.Result as ObjectProtocol.Applied)?.Entry;
+        return log?.Count > countBefore ? log!.HashOf(log.Count - 1) : null;
+    }
+
+    private async Task AcknowledgeAsync(Task<object> answer, ContentHash id)
+    {
+        if (await answer.ConfigureAwait(false) is ObjectProtocol.Applied(var entry)) Acknowledged.Add((id, entry));
+    }
 
     private async Task AcknowledgeAsync(Task<Reject?> stored, ContentHash id, ContentHash entry)
     {
@@ -224,6 +247,7 @@ internal sealed class HonestPeer : IListener
     {
         _world.World.Trace($"{Name}: {what.Split('\n')[0]}");   // a stack is not always the same
         if (what.Contains(nameof(CrashException), StringComparison.Ordinal)) Die();
-        else if (what.StartsWith("a step failed", StringComparison.Ordinal)) throw new InvalidOperationException($"{Name}: {what}");
+        else if (what.StartsWith("a step failed", StringComparison.Ordinal) || what.StartsWith("a call failed", StringComparison.Ordinal))
+            throw new InvalidOperationException($"{Name}: {what}");
     }
 }

@@ -1,0 +1,28 @@
+using Hhs.Model.Types.Sealed;
+
+namespace Hhs.Actors.Objects;
+
+/// <summary>Warnings about guests of a private object that a manager has to add or remove. Each is given once, and only to a manager.</summary>
+internal sealed class GuestWarnings(LocalObject local, Action<ObjectEffect> carryOut)
+{
+    private string _extra = "", _late = "";
+
+    /// <summary>Warns of what has changed since the last look.</summary>
+    public void Look()
+    {
+        var (obj, at) = (local.Members!.Sealed, local.Replica.Log.FrontierVersion);
+        if (obj.JudgeFrom(at).Of(local.Members.Own.Id, at) < Right.Manage) return;
+        var roster = new Roster(obj, at);
+        Warn(ref _extra, roster.Extras, "an invitation has let in more people than it was for");
+        Warn(ref _late, roster.Late.Select(join => join.Card.Person.KeyId.ToString()), "guests came while their invitation was closed, and are out");
+    }
+
+    private void Warn(ref string warned, IEnumerable<string> persons, string what)
+    {
+        string some = string.Join(' ', persons.Distinct().Order(StringComparer.Ordinal).Take(PersonsMax));
+        if (some.Length > 0 && some != warned) carryOut(new ObjectEffect.Warn($"{what}. Add or remove each of: {some}"));
+        warned = some;
+    }
+
+    private const int PersonsMax = 16;
+}

@@ -1,0 +1,163 @@
+using Hhs.Actors.Objects;
+using Hhs.Model;
+using Hhs.Model.Dag;
+using Hhs.Protocols.Parts;
+using Hhs.Protocols.Sync;
+
+namespace Hhs.Actors.Parts;
+
+/// <summary>Decisions of a part, in a node and in a page: finds the object, takes a state, follows it, and answers meanwhile.</summary>
+/// <remarks>
+/// A part and its sync run on one thread, so both are in here. It stores by itself and at once. Questions wait until there is a state.
+/// </remarks>
+internal sealed class PartMachine : ReplicaMachine
+{
+    private readonly LocalPart _part;
+    private readonly ObjectSync _sync;
+    private readonly Action<SyncEffect> _carryOutSync;
+
+    /// <param name="part">The part, opened.</param>
+    /// <param name="settings">Bounds and paces of sync.</param>
+    /// <param name="setup">Its surroundings.</param>
+    /// <param name="carryOut">Carries out each effect.</param>
+    /// <param name="carryOutSync">Carries out timers, messages, charges and issues of the sync.</param>
+    public PartMachine(LocalPart part, SyncSettings settings, ReplicaSetup setup, Action<ObjectEffect> carryOut, Action<SyncEffect> carryOutSync)
+        : base(setup, carryOut)
+    {
+        (_part, _sync, _carryOutSync) = (part, new(part.Id), carryOutSync);
+        Sync = new(part, setup.Random, settings);
+    }
+
+    /// <summary>Its sync machine, to be read only.</summary>
+    public PartSync Sync { get; }
+
+    public override LocalObject? Local => _part.Object;
+
+    public override object Status
+    {
+        get
+        {
+            if (Local is null) return ObjectProtocol.NotHere(_part.Id);
+            return new ObjectProtocol.Status(_part.Id, Local.Replica.Object!.TypeId, _part.Entries, _part.Frontier) { Part = _part.Status };
+        }
+    }
+
+    /// <summary>Whether writes wait, since the whole object is taking over what was written here.</summary>
+    public bool AreWritesHeld { get; set; }
+
+    /// <summary>Goes on from the stored state, or looks for the object as long as the machine runs.</summary>
+    public void Start()
+    {
+        if (Local is not null)
+        {
+            _part.Found(_part.Create!);
+            Carry(_sync.Start(Sync.Advance, Setup.Now()));
+        }
+        else if (!Setup.IsAlone) Carry(_sync.Seek(within: null, Setup.Now()));
+    }
+
+    /// <summary>Takes what peers do, and the timers of the sync.</summary>
+    public void Advance(SyncInput input) => Carry(_sync.Advance(input));
+
+    /// <summary>How far the part has come. The asker waits for that, so peers are asked sooner whether they have our writes.</summary>
+    public SyncProgress AskProgress()
+    {
+        if (_part.OwnUncovered.Count > 0) Advance(new SyncInput.Awaited(Setup.Now()));
+        return _part.ProgressOf(Sync.Progress);
+    }
+
+    protected override bool Handle(Request request)
+    {
+        object asker = request.Asker;
+        switch (request.Question)
+        {
+            case ObjectProtocol.CreateWith: Answer(asker, new ObjectProtocol.Applied(_part.Id)); break;
+            case ObjectProtocol.GetStatus: return base.Handle(request);
+            case ObjectProtocol.Take: Decline(asker, "a part of the object is here: drop it before you bring in the whole"); break;
+            case var _ when Local is null: return TryWait(request);
+            case ObjectProtocol.GetLog: Decline(asker, "only a part of the object is here, and not its log: take the whole object"); break;
+            case ObjectProtocol.Open { IsAsWanted: true } when _part.IsLacking:
+                TryWait(request);
+                Do(ObjectEffect.Seek.Instance);
+                break;
+            case ObjectProtocol.Open: Answer(asker, Status); break;
+            case ObjectProtocol.ShareWith: Decline(asker, "only a part of the object is here: take the whole object"); break;
+            default: return base.Handle(request) || TryWait(request);   // the whole object may come to answer it
+        }
+        return true;
+    }
+
+    protected override void Write(IReadOnlyList<IObjectCommand> commands, Request request)
+    {
+        if (AreWritesHeld && TryWait(request)) return;
+        var (admitted, last, refused) = _part.Write(commands);
+        if (admitted.Count > 0)
+        {
+            Do(new ObjectEffect.Wrote(admitted, request.Asker));
+            TellSync(new(admitted, [], []));
+        }
+        Answer(request.Asker, (object?)refused ?? new ObjectProtocol.Applied(last));
+        if (admitted.Count > 0) TellSubscribers();
+    }
+
+    private bool TryWait(Request request)
+    {
+        if (!ObjectProtocol.IsQuestion(request.Question)) return false;
+        Wait(request, ObjectProtocol.NotHere(_part.Id));
+        return true;
+    }
+
+    private void Decline(object asker, string why) => Refuse(asker, new(RejectCode.Declined, why));
+
+    private void Carry(IReadOnlyList<SyncEffect> effects)
+    {
+        foreach (var effect in effects)
+        {
+            switch (effect)
+            {
+                case SyncEffect.BaseMoved moved: OnBaseMoved(moved); break;
+                case SyncEffect.Found(var create): OnFound(create); break;
+                case SyncEffect.GaveUp(var why): CannotCome(why); break;
+                case SyncEffect.Offer(_, var entries):
+                    TellSync(_part.Judge(entries));
+                    TellSubscribers();
+                    break;
+                default: _carryOutSync(effect); break;
+            }
+        }
+    }
+
+    private void TellSync(ObjectProtocol.Judged judged)
+    {
+        foreach (var input in judged.Inputs(Setup.Now())) Advance(input);
+    }
+
+    private void OnFound(Entry create)
+    {
+        if (_part.Found(create) is { } why) CannotCome(why);
+        else Carry(_sync.Start(Sync.Advance, Setup.Now()));
+    }
+
+    private void CannotCome(Reject why)
+    {
+        Do(new ObjectEffect.Warn(why.Detail));
+        RefuseWaiting(why);
+        Do(new ObjectEffect.GiveUp(why));
+    }
+
+    private void OnBaseMoved(SyncEffect.BaseMoved claimed)
+    {
+        var moved = _part.Move(claimed, DateTimeOffset.UtcNow, Setup.Now());
+        if (moved is SyncInput.EntryRefused refused)
+            Do(new ObjectEffect.Warn($"{claimed.Claim.Author.KeyId} claims a state that is none of the object: {refused.Why.Detail}"));
+        if (moved is not SyncInput.EntriesAdmitted)
+        {
+            Advance(moved);
+            return;
+        }
+        Do(ObjectEffect.Stands.Instance);
+        TellSubscribers();
+        Advance(moved);
+        AskAgain();
+    }
+}

@@ -1,0 +1,249 @@
+using Hhs.Actors.Journal;
+using Hhs.Actors.Objects;
+using Hhs.Actors.Private;
+using Hhs.Actors.Settings;
+using Hhs.Model;
+using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
+using Hhs.Model.Types;
+using Hhs.Model.Types.Counter;
+using Hhs.Protocols.Parts;
+
+namespace Hhs.Actors.Tests.Objects;
+
+/// <summary>The effects of a whole object and their order, without actors or an event loop.</summary>
+public sealed class ObjectMachineTests
+{
+    private readonly MemoryJournal _journal = new();
+    private readonly SecretKey _identity = SecretKey.Generate(SystemRandom.Instance);
+    private readonly EffectLog _effects = new();
+    private readonly Entry _create = TypeRegistry.BuiltIn.CreateEntry(CounterPayloads.Create("counter", 0), null);
+
+    [Fact]
+    public void A_stored_batch_goes_to_peers_then_the_next_to_the_journal_then_followers_writers_and_subscribers_hear()
+    {
+        var machine = Here();
+        machine.Say(new ObjectProtocol.Subscribe(new ObjectMessages.Something()), "reader");
+        _effects.Take();
+
+        machine.Say(Increment, "ann");
+        var first = machine.Local.TakeUnstored();
+        machine.Say(Increment, "bob");
+        Assert.Equal(["Wrote", "Store", "Wrote", "Store"], _effects.Take());
+
+        Store(machine, first);
+        Assert.Equal([first[0].Entry], _effects.Single<ObjectEffect.Gossip>().Judged.Admitted);
+        Assert.Equal(["Gossip", "Store", "Grew", "Applied to ann", "Tell reader"], _effects.Take());
+
+        Store(machine);
+        Assert.Equal(["Gossip", "Grew", "Applied to bob", "Tell reader"], _effects.Take());
+    }
+
+    [Fact]
+    public void A_writer_is_answered_before_any_subscriber_has_its_delta_computed()
+    {
+        var machine = Here();
+        var delta = new Watched(_effects);
+        machine.Say(new ObjectProtocol.Subscribe(delta), "reader");
+        machine.Say(Increment, "ann");
+        Store(machine);
+        Assert.Contains("Applied to ann", delta.DoneBefore);
+    }
+
+    [Fact]
+    public void Only_an_asker_that_holds_its_answer_back_is_answered_before_the_journal_has_the_entry()
+    {
+        var machine = Here(Setup with { HoldsAnswerBack = asker => asker is "call" });
+        machine.Say(Increment, "call");
+        machine.Say(Increment, "ann");
+        Assert.Equal(["Wrote", "Applied to call", "Store", "Wrote", "Store"], _effects.Take());
+        Store(machine);
+        Assert.Equal(["Gossip", "Grew", "Applied to ann"], _effects.Take());
+    }
+
+    [Fact]
+    public void An_empty_list_of_commands_is_answered_at_once()
+    {
+        Here().Say(new ObjectProtocol.ApplyAll([]), "ann");
+        Assert.Equal(["Applied to ann"], _effects.Take());
+    }
+
+    [Fact]
+    public void A_refusal_of_an_offer_goes_back_at_once_and_an_admission_when_it_is_durable()
+    {
+        var machine = Here();
+        var (good, bad) = (Entry.Make(CounterPayloads.Add(1), [_create.Hash]), Entry.Make("nonsense", [_create.Hash]));
+        machine.Judge([good, bad], "channel");
+        var (verdicts, to) = _effects.Single<ObjectEffect.Gossip>();
+        Assert.Equal(("channel", bad.Hash, 0), (to, Assert.Single(verdicts.Refused).Entry, verdicts.Admitted.Count));
+        Assert.Equal(["Gossip", "Store"], _effects.Take());
+
+        Store(machine);
+        Assert.Equal([good.Hash], _effects.Single<ObjectEffect.Gossip>().Judged.Admitted);
+    }
+
+    [Fact]
+    public void An_object_that_is_not_here_is_sought_and_its_askers_and_subscribers_hear_when_it_is_durable()
+    {
+        var machine = Machine(_create.Hash, Setup);
+        machine.Say(ObjectProtocol.Open.Instance, "ann");
+        machine.Say(new ObjectProtocol.Subscribe(new ObjectMessages.Something()), "reader");
+        machine.Create(new(_create), asker: null);
+        machine.CannotCome(new(RejectCode.TimedOut, "too late to matter"));
+        Assert.Equal(["Seek", "Subscribed to reader", "Store"], _effects.Take());
+
+        Store(machine);
+        Assert.Equal(["Gossip", "Grew", "AskAgain", "Tell reader"], _effects.Take());
+        Assert.Equal((ObjectProtocol.Open.Instance, "ann"), Assert.Single(machine.TakeWaiting()));
+    }
+
+    [Fact]
+    public void A_create_entry_that_is_refused_ends_the_wait_with_its_own_reason()
+    {
+        var invalid = Entry.Make(CounterPayloads.Create("counter", 0).With("nonsense", true), Position.Empty);
+        var machine = Machine(invalid.Hash, Setup);
+        machine.Say(ObjectProtocol.Open.Instance, "ann");
+        machine.Create(new(invalid), asker: null);
+        Assert.Equal(RejectCode.InvalidOperation, Assert.Single(_effects.Refusals).Code);
+        Assert.Equal(["Seek", "GiveUp", "Refused to ann"], _effects.Take());
+    }
+
+    [Fact]
+    public void An_import_that_fails_gives_the_object_up_only_if_nobody_else_waits_for_it()
+    {
+        var machine = Machine(_create.Hash, Setup);
+        var early = new ObjectProtocol.Take([Entry.Make(CounterPayloads.Add(1), [_create.Hash])]);
+        machine.Say(early, "import");
+        Assert.Equal(["Refused to import", "GiveUp"], _effects.Take());
+
+        machine.Say(ObjectProtocol.Open.Instance, "ann");
+        machine.Say(early, "import");
+        Assert.Equal(["Seek", "Refused to import"], _effects.Take());
+    }
+
+    [Fact]
+    public void Subscribers_hear_of_another_object_before_waiting_questions_are_asked_again()
+    {
+        var machine = Here();
+        machine.Say(new ObjectProtocol.Subscribe(new Watched(_effects)), "reader");
+        machine.Say(new ObjectProtocol.Ask(new NeedsAnother()), "ann");
+        Assert.Equal(["Subscribed to reader"], _effects.Take());
+        machine.ReferencesGrew();
+        Assert.Equal(["RetryDeferred", "Tell reader", "AskAgain"], _effects.Take());
+    }
+
+    [Fact]
+    public void Without_peers_a_question_that_needs_another_object_is_refused_soon()
+    {
+        Here(Setup with { IsAlone = true }).Say(new ObjectProtocol.Ask(new NeedsAnother()), "ann");
+        Assert.Equal(["RefuseSoon"], _effects.Take());
+    }
+
+    [Theory]
+    [InlineData(true, "not stored: full")]
+    [InlineData(false, "not known to be stored: full")]
+    public void At_the_end_writers_askers_and_subscribers_are_refused_and_offers_get_no_verdict(bool isBatchRefused, string toWriter)
+    {
+        var machine = Here();
+        machine.Say(new ObjectProtocol.Subscribe(new ObjectMessages.Something()), "reader");
+        machine.Say(new ObjectProtocol.Ask(new NeedsAnother()), "bob");
+        machine.Say(Increment, "ann");
+        _effects.Take();
+
+        machine.IsBatchRefused = isBatchRefused;
+        machine.End(new(RejectCode.NotStored, "full"), new(RejectCode.Declined, "again"));
+        machine.Judge([Entry.Make("nonsense", [_create.Hash])], "channel");
+        Assert.Equal([toWriter, "full", "again"], _effects.Refusals.Select(why => why.Detail));
+        Assert.Equal(["Refused to ann", "Refused to bob", "Refused to reader"], _effects.Take());
+    }
+
+    [Fact]
+    public void A_read_only_object_refuses_writes_and_answers_questions()
+    {
+        Here();
+        var machine = Machine(_create.Hash, Setup, readOnly: "the disk is broken");
+        machine.Say(Increment, "ann");
+        machine.Say(new ObjectProtocol.Ask(new ObjectMessages.GetTypeId()), "bob");
+        Assert.Equal(RejectCode.NotStored, Assert.Single(_effects.Refusals).Code);
+        Assert.Equal(["Refused to ann", "Answered to bob"], _effects.Take());
+    }
+
+    [Fact]
+    public void An_object_is_needed_while_something_is_not_stored_or_somebody_listens()
+    {
+        var machine = Here();
+        Assert.False(machine.IsNeeded);
+        machine.Say(Increment, "ann");
+        var batch = machine.Local.TakeUnstored();
+        Assert.True(machine.IsNeeded);
+        Store(machine, batch);
+        Assert.False(machine.IsNeeded);
+
+        machine.Say(new ObjectProtocol.Subscribe(new ObjectMessages.Something()), "reader");
+        Assert.True(machine.IsNeeded);
+        machine.Forget("reader");
+        machine.PartAsked(new("phone"), new PartMessage.Follow());
+        Assert.True(machine.IsNeeded);
+        machine.PeerLeft(new("phone"));
+        Assert.False(machine.IsNeeded);
+    }
+
+    [Fact]
+    public void Upkeep_of_a_private_object_is_armed_last_and_once_until_it_is_done()
+    {
+        var create = TypeRegistry.BuiltIn.CreateEntry(new OwnPerson(_journal, _identity).Seal(CounterPayloads.Create("private", 0)), null);
+        var machine = Machine(create.Hash, Setup);
+        machine.Create(new(create), "ann");
+        Store(machine);
+        Assert.Equal(["Wrote", "Store", "Gossip", "Grew", "Applied to ann", "ArmTimer"], _effects.Take());
+        Assert.True(machine.IsNeeded);
+
+        machine.Say(Increment, "ann");
+        Store(machine);
+        Assert.DoesNotContain("ArmTimer", _effects.Take());
+        machine.TimerFired(ObjectTimer.Upkeep);
+        Assert.False(machine.IsNeeded);
+    }
+
+    private ReplicaSetup Setup => new(NoForeignObjects.Instance, _identity, SystemRandom.Instance, () => TimeSpan.Zero);
+
+    private ObjectMachine Here(ReplicaSetup? setup = null)
+    {
+        var machine = Machine(_create.Hash, setup ?? Setup);
+        machine.Create(new(_create), asker: null);
+        Store(machine);
+        _effects.Take();
+        return machine;
+    }
+
+    private ObjectMachine Machine(ContentHash id, ReplicaSetup setup, string? readOnly = null)
+    {
+        var payloads = new PayloadStore(id, _journal, 1 << 20);
+        var replica = StoredReplica.Read(id, _journal, payloads, TypeRegistry.BuiltIn, setup.Foreign, setup.Random);
+        var local = new LocalObject(replica, payloads) { Reader = _identity };
+        local.Durable.AdvanceTo(replica.Log.Count);
+        return new(local, setup, _effects.Add) { ReadOnly = readOnly };
+    }
+
+    private void Store(ObjectMachine machine, IReadOnlyList<JournalEntry>? batch = null)
+    {
+        batch ??= machine.Local.TakeUnstored();
+        _journal.Append([new(machine.Local.Replica.Id, batch)]);
+        machine.Stored(batch);
+    }
+
+    private sealed class Watched(EffectLog effects) : IObjectDelta
+    {
+        public string[] DoneBefore { get; private set; } = [];
+
+        public object? Between(ReplicatedObject target, DagVersion before, DagVersion after) => DoneBefore = effects.Names;
+    }
+
+    private sealed class NeedsAnother : IObjectQuery
+    {
+        public object Answer(ReplicatedObject target, DagVersion at) => throw new MissingDependencyException(new(ContentHash.Of([1]), null));
+    }
+
+    private static readonly ObjectProtocol.Apply Increment = new(new CounterMessages.Increment(1));
+}

@@ -1,0 +1,128 @@
+using Hhs.Actors.Journal;
+using Hhs.Actors.Objects;
+using Hhs.Actors.Parts;
+using Hhs.Actors.Settings;
+using Hhs.Actors.Tests.Objects;
+using Hhs.Model;
+using Hhs.Model.Dag;
+using Hhs.Model.Identity;
+using Hhs.Model.Types;
+using Hhs.Model.Types.Log;
+using Hhs.Protocols;
+using Hhs.Protocols.Sync;
+
+namespace Hhs.Actors.Tests.Parts;
+
+/// <summary>The effects of a part and their order, without actors or an event loop. Its one peer is a whole object's machine.</summary>
+public sealed class PartMachineTests
+{
+    private readonly Entry _create = TypeRegistry.BuiltIn.CreateEntry(LogPayloads.Create("log"), null);
+    private readonly ReplicaSetup _setup = new(NoForeignObjects.Instance, SecretKey.Generate(SystemRandom.Instance), SystemRandom.Instance, () => Now);
+    private readonly EffectLog _effects = new();
+    private readonly Queue<Action> _underWay = [];
+    private readonly ObjectMachine _whole;
+    private readonly TopicSync _topic;
+
+    public PartMachineTests()
+    {
+        var payloads = new PayloadStore(_create.Hash, new MemoryJournal(), 1 << 20);
+        var local = new LocalObject(StoredReplica.Read(_create.Hash, payloads.Journal, payloads, TypeRegistry.BuiltIn), payloads);
+        local.Judge([_create]);
+        local.Stored(local.TakeUnstored());
+        (_whole, _topic) = (new(local, _setup, CarryOutOfWhole), new(local.Durable, SystemRandom.Instance, SyncSettings.Default));
+    }
+
+    [Fact]
+    public void Questions_wait_for_a_state_and_are_asked_again_once_the_part_stands_on_it()
+    {
+        Begin("all");
+        Part.Say(ObjectProtocol.Open.Instance, "ann");
+        Part.Say(Append, "bob");
+        Part.Say(ObjectProtocol.GetStatus.Instance, "cy");
+        Assert.Equal([ObjectProtocol.NotHere(_create.Hash).Why], _effects.Refusals);
+        Assert.Equal(["Refused to cy"], _effects.Take());
+
+        Connect();
+        Assert.Equal(["Stands", "AskAgain"], _effects.Take().Where(name => name != "Send"));
+        Assert.Equal(["ann", "bob"], Part.TakeWaiting().Select(waiting => waiting.Asker));
+    }
+
+    [Fact]
+    public void A_write_goes_to_peers_then_its_writer_and_the_subscribers_hear()
+    {
+        Begin("all");
+        Connect();
+        Part.Say(new ObjectProtocol.Subscribe(new ObjectMessages.Something()), "reader");
+        _effects.Take();
+        Part.Say(Append, "ann");
+        Assert.Equal(["Wrote", "Send", "Applied to ann", "Tell reader"], _effects.Take().Distinct());
+    }
+
+    [Fact]
+    public void A_write_waits_while_the_whole_object_takes_over()
+    {
+        Begin("all");
+        Connect();
+        _effects.Take();
+        Part.AreWritesHeld = true;
+        Part.Say(Append, "ann");
+        Assert.Empty(_effects.Take());
+        Assert.Equal((Append, "ann"), Assert.Single(Part.TakeWaiting()));
+    }
+
+    [Fact]
+    public void A_part_that_the_type_does_not_have_is_given_up_and_its_askers_hear_why()
+    {
+        Begin("field name");
+        Part.Say(ObjectProtocol.Open.Instance, "ann");
+        Connect();
+        Assert.Equal(RejectCode.InvalidOperation, Assert.Single(_effects.Refusals).Code);
+        Assert.Equal(["Warn", "Refused to ann", "GiveUp"], _effects.Take().Where(name => name != "Send"));
+    }
+
+    private PartMachine Part { get; set; } = null!;
+
+    private void Begin(string selection)
+    {
+        Assert.True(PartSelection.TryParse(selection, out var wanted, out _));
+        var (foreign, identity, random, _) = _setup;
+        var part = new LocalPart(_create.Hash, new([wanted], []), new MemoryJournal(), TypeRegistry.BuiltIn, foreign, identity, random);
+        Part = new(part, SyncSettings.Default, _setup, _effects.Add, CarryOutOfPart);
+        Part.Start();
+    }
+
+    private void Connect()
+    {
+        var joined = new SyncInput.PeerJoined(Peer, PeerKind.Native, Now) { TakesEntries = true, TakesParts = true, KeyId = _setup.Identity.KeyId };
+        ToTopic(joined);
+        Part.Advance(joined);
+        while (_underWay.TryDequeue(out var next)) next();
+    }
+
+    private void CarryOutOfPart(SyncEffect effect)
+    {
+        if (effect is not SyncEffect.Send(_, var message)) return;
+        _effects.Add(effect);
+        _underWay.Enqueue(() => Part.Advance(new SyncInput.Drained(Peer, message.Length, Now)));
+        ToTopic(new SyncInput.MessageArrived(Peer, message, Now));
+    }
+
+    private void CarryOutOfWhole(ObjectEffect effect)
+    {
+        if (effect is ObjectEffect.TellPart(var peer, var message, _)) ToTopic(new SyncInput.PartTold(peer, message, Now));
+        if (effect is ObjectEffect.ArmTimer(var timer, _)) _underWay.Enqueue(() => _whole.TimerFired(timer));
+    }
+
+    private void ToTopic(SyncInput input) => _underWay.Enqueue(() =>
+    {
+        foreach (var effect in _topic.Advance(input))
+        {
+            if (effect is SyncEffect.Send(_, var message)) Part.Advance(new SyncInput.MessageArrived(Peer, message, Now));
+            if (effect is SyncEffect.PartAsked(var from, var asked)) _whole.PartAsked(from, asked);
+        }
+    });
+
+    private static readonly TimeSpan Now = TimeSpan.FromSeconds(10);
+    private static readonly PeerId Peer = new("the other");
+    private static readonly ObjectProtocol.Apply Append = new(new LogMessages.Append("record"));
+}
