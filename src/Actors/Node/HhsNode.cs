@@ -43,6 +43,7 @@ public sealed partial class HhsNode : IAsyncDisposable
     {
         (_link, _ready, _settings, _borrowed) = (link, ready, settings, named is not null);
         _named = named ?? new(_ => Task.FromResult(this));
+        link.Objects = ready.Objects;
         link.Facade ??= this;
     }
 

@@ -320,8 +320,12 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
     private void Running()
     {
         Receive<NodeProtocol.AddTracker>(add => AddTracker(add.Address));
-        Receive<NodeProtocol.GetReady>(_ => Sender.Tell(
-            new NodeProtocol.Ready(_identity.KeyId, _identity.PublicKey, [.. _listening], _journal!) { Identity = _identity, Doors = [.. _doors] }));
+        Receive<NodeProtocol.GetReady>(_ => Sender.Tell(new NodeProtocol.Ready(_identity.KeyId, _identity.PublicKey, [.. _listening], _journal!)
+        {
+            Identity = _identity,
+            Objects = _objects,
+            Doors = [.. _doors],
+        }));
         Receive<NodeProtocol.GetSeed>(get =>
         {
             var signature = _identity.Sign(Encoding.UTF8.GetBytes($"hhs-actors/name {get.Name}"));
@@ -484,6 +488,9 @@ public static class NodeProtocol
     {
         /// <summary>Its key, for handles in the same process.</summary>
         internal SecretKey Identity { get; init; } = null!;
+
+        /// <summary>The registry of its objects, for handles in the same process.</summary>
+        internal IActorRef Objects { get; init; } = ActorRefs.Nobody;
 
         /// <summary>The addresses at which relays pass callers on to it.</summary>
         internal IReadOnlyList<PeerAddress> Doors { get; init; } = [];
