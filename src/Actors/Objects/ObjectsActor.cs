@@ -26,7 +26,6 @@ public sealed partial class ObjectsActor : HandlerActor, IWithTimers
     private readonly HashSet<ContentHash> _asleep = [];
     private readonly HashSet<ContentHash> _failed = [];   // until the next who asks: that starts them again, from what is stored
     private readonly PendingDrops _drops = new();
-    private readonly Queue<SleepersProtocol.Wake> _wakes = new();
     private readonly HashSet<ContentHash> _contradicted = [];
     private readonly long _started = Stopwatch.GetTimestamp();
     private ObjectServices _services;
@@ -47,30 +46,15 @@ public sealed partial class ObjectsActor : HandlerActor, IWithTimers
         Receive<JournalProtocol.DropFailed>(failed => OnDropEnded(failed.ObjectId, new ObjectsProtocol.DropFailed(failed.ObjectId, failed.Reason)));
         Receive<ObjectsProtocol.ToObject>(OnToObject);
         Receive<ObjectsProtocol.GetObjects>(_ => List(_services.Journal));
-        Receive<SleepersProtocol.Wake>(OnWake);
-        Receive<ObjectsProtocol.GaveUp>(gaveUp => OnGaveUp(gaveUp.Id));
-        Receive<ObjectsProtocol.StaysAwake>(stays => OnStaysAwake(stays.Id));
-        Receive<ObjectsProtocol.FellAsleep>(fell => { if (_active.Find(fell.Summary.ObjectId) is { } o) o.Slept = fell.Summary; });
         Receive<ObjectsProtocol.Contradicted>(OnContradicted);
         Receive<Gone>(gone => OnGone(gone.Id));
+        ReceiveSleep();
         ReceiveParts();
         ReceiveSharing();
         Receive<DeadLetter>(OnDeadLetter);
-        Receive<Tick>(_ => OnTick());
-        Receive<RoomTick>(_ => OnRoomTick());
     }
 
     private sealed record Gone(ContentHash Id);
-
-    private sealed record Tick
-    {
-        public static readonly Tick Instance = new();
-    }
-
-    private sealed record RoomTick
-    {
-        public static readonly RoomTick Instance = new();
-    }
 
     /// <inheritdoc/>
     public ITimerScheduler Timers { get; set; } = null!;
@@ -88,7 +72,7 @@ public sealed partial class ObjectsActor : HandlerActor, IWithTimers
         _services.Sleepers.Tell(new SleepersProtocol.Asleep(stored));
         _services.Mesh.Tell(new MeshProtocol.OpenTopics([.. PrivateObjects.HomeAndSmallestFirst(stored, _services.Journal)], _services.Sleepers));
         BeginParts();
-        Timers.StartPeriodicTimer(nameof(Tick), Tick.Instance, new TimeSpan(Math.Clamp((_services.Settings.PassivateAfter / 4).Ticks, TickEveryMin.Ticks, TickEvery.Ticks)));
+        BeginToTick();
     }
 
     /// <inheritdoc/>
@@ -242,76 +226,12 @@ public sealed partial class ObjectsActor : HandlerActor, IWithTimers
         return _active.Add(id, actor, Now);
     }
 
-    private void OnWake(SleepersProtocol.Wake wake)
-    {
-        if (!_asleep.Contains(wake.Id)) return;
-        if (_active.Count < MostFor(wake.Cause)) Activate(wake.Id);
-        else _wakes.Enqueue(wake);
-        MakeRoom();
-    }
-
-    // A part is kept for those who ask: or nodes that all wait for one another's answers would wait until they give up.
-    private int MostFor(WakeCause cause) =>
-        cause == WakeCause.Asked ? _services.Settings.ActiveMax : Math.Max(1, _services.Settings.ActiveMax - (_services.Settings.ActiveMax / 4));
-
     // Once for each space while the node runs. Strangers can make any number of such spaces: beyond the bound the log has enough of them.
     private void OnContradicted(ObjectsProtocol.Contradicted space)
     {
         if (_contradicted.Count >= ContradictedMax || !_contradicted.Add(space.Id)) return;
         SpaceMetrics.Contradicted();
         _log.Warning("Space {0}: {1}", space.Id, SpaceText.Contradiction(space.SealAuthority, space.Seals));
-    }
-
-    private void ServeWakes()
-    {
-        for (int i = _wakes.Count; i > 0 && _active.Count < _services.Settings.ActiveMax; i--) OnWake(_wakes.Dequeue());
-    }
-
-    private void OnTick()
-    {
-        var now = Now;
-        foreach (var idle in _active.Unused(now - _services.Settings.PassivateAfter, PassivateAtOnce)) AskToSleep(idle, _services.Settings.PassivateAfter);
-        LetGoOfUnused();
-    }
-
-    private void OnRoomTick()
-    {
-        MakeRoom();
-        ServeWakes();
-    }
-
-    // Whoever was only just used, or needs to stay awake, may sleep a little later: it is tried again as long as there are too many.
-    private void MakeRoom()
-    {
-        int most = _wakes.Count > 0 ? MostFor(WakeCause.Announced) : _services.Settings.ActiveMax;
-        int tooMany = _active.Count + _wakes.Count - most;
-        if (tooMany <= 0) return;
-        if (!Timers.IsTimerActive(nameof(RoomTick))) Timers.StartSingleTimer(nameof(RoomTick), RoomTick.Instance, JustUsed);
-        int excess = tooMany - _active.FallingAsleep;
-        if (excess > 0) foreach (var idle in _active.Unused(Now - JustUsed, excess)) AskToSleep(idle, JustUsed);
-    }
-
-    // What was passed on is of use there a little later: whose time is up here is not to stay, and count as just used, for that.
-    private void AskToSleep(ActiveObject o, TimeSpan idleFor)
-    {
-        _active.BeginToSleep(o);
-        o.Actor.Tell(new ObjectActor.Passivate(idleFor - (idleFor / 4 < PassedOnWithin ? idleFor / 4 : PassedOnWithin)));
-    }
-
-    // Whoever asks for it from now on is for a successor, which asks peers anew.
-    private void OnGaveUp(ContentHash id)
-    {
-        if (_active.Find(id) is not { Waiting: null } o) return;   // it is being asked to sleep, and stays awake
-        _active.BeginToSleep(o);
-        o.GaveUp = true;
-        o.Actor.Tell(ObjectActor.EndUnknown.Instance);
-    }
-
-    private void OnStaysAwake(ContentHash id)
-    {
-        if (_active.Find(id) is not { Waiting: { } waiting } o) return;
-        _active.StayAwake(o, Now);
-        foreach (var (message, sender) in waiting) o.Actor.Tell(message, sender);
     }
 
     private void OnGone(ContentHash id)
@@ -360,9 +280,4 @@ public sealed partial class ObjectsActor : HandlerActor, IWithTimers
     internal static string ActorName(ContentHash id) => id.ToString().Replace('/', '_').Replace('+', '-');
 
     private const int ContradictedMax = 256;
-    private const int PassivateAtOnce = 256;
-    private static readonly TimeSpan PassedOnWithin = TimeSpan.FromMilliseconds(250);
-    private static readonly TimeSpan JustUsed = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan TickEvery = TimeSpan.FromSeconds(15);
-    private static readonly TimeSpan TickEveryMin = TimeSpan.FromMilliseconds(10);   // or they would pile up on a slow machine
 }
