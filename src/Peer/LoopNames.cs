@@ -138,7 +138,10 @@ internal sealed class LoopNames(LoopPeer peer)
     /// <summary>The peers of <see cref="Keep"/>.</summary>
     public void DialKept()
     {
-        foreach (var (key, _) in peer.Journal.Settings(StoreKeys.Peer)) if (PeerAddress.TryParse(key[StoreKeys.Peer.Length..], out var address, out _)) peer.AddPeer(address);
+        foreach (var (key, _) in peer.Journal.Settings(StoreKeys.Peer))
+        {
+            if (PeerAddress.TryParse(key[StoreKeys.Peer.Length..], out var address, out _)) peer.AddPeer(address);
+        }
     }
 
     private static string WhyNobody(IReadOnlyList<DoorState> doors) =>

@@ -18,7 +18,8 @@ using Hhs.Peer.Sessions;
 
 namespace Hhs.Peer;
 
-/// <summary>A whole peer on one thread: keeps replicas in a journal, judges every entry itself, and syncs with other peers. For a browser's tab, and for a command that nobody else hears of.</summary>
+/// <summary>A whole peer on one thread: keeps replicas in a journal, judges every entry itself, and syncs with other peers.</summary>
+/// <remarks>For a browser's tab, and for a command that nobody else hears of.</remarks>
 internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
 {
     private readonly LoopObjects _objects;
@@ -105,7 +106,8 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
     /// <summary>How the peers stand that it stays connected to.</summary>
     public IReadOnlyList<PeerState> Peers => _connections.States;
 
-    /// <summary>Connected peers that take part in an object. Those that are being dialled are waited for, and a relay that hears of it only now has a moment to fetch it.</summary>
+    /// <summary>Connected peers that take part in an object.</summary>
+    /// <remarks>Peers that are being dialled are waited for. A relay that hears of the object only now has a moment to fetch it.</remarks>
     public async Task<IReadOnlyList<PeerAddress>> WhoHasAsync(ContentHash id)
     {
         IReadOnlyList<PeerAddress> found = [];
@@ -113,8 +115,9 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
         for (var until = Loop.Now + RelayWithin; ; await Task.Delay(RelayWithin / 50).ConfigureAwait(false))
         {
             await Loop.DoAsync(() => (found, isDialling) = (_connections.WhoHas(id), _connections.IsDialling)).ConfigureAwait(false);
-            if (found.Count > 0 || (!isDialling && (Loop.Now > until || !Peers.Any(peer => peer.IsConnected)))) return found;
+            if (found.Count > 0) return found;
             if (isDialling) until = Loop.Now + RelayWithin;
+            else if (Loop.Now > until || !Peers.Any(peer => peer.IsConnected)) return found;
         }
     }
 
@@ -248,8 +251,11 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
     }, AnswerWithin, cancel));
 
     /// <inheritdoc/>
-    public Task<ObjectProtocol.Status> WhenHereAsync(ContentHash id, CancellationToken cancel) =>
-        InOneGoAsync(() => SayAsync<ObjectProtocol.Status>(id, answer => _objects.Follow(id).Say(ObjectProtocol.Open.Instance, answer), Timeout.InfiniteTimeSpan, cancel));
+    public Task<ObjectProtocol.Status> WhenHereAsync(ContentHash id, CancellationToken cancel)
+    {
+        void Say(TaskCompletionSource<object> answer) => _objects.Follow(id).Say(ObjectProtocol.Open.Instance, answer);
+        return InOneGoAsync(() => SayAsync<ObjectProtocol.Status>(id, Say, Timeout.InfiniteTimeSpan, cancel));
+    }
 
     /// <inheritdoc/>
     public Task<string> InviteAsync(ContentHash id, SecretKey? link, CancellationToken cancel) => Names.InviteAsync(new(this, id), link);
@@ -258,7 +264,11 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
     public IOwnNotes Notes => Owed.Notes;
 
     /// <inheritdoc/>
-    public async IAsyncEnumerable<object> ChangesAsync(ContentHash id, IObjectDelta delta, IObjectQuery? first, [EnumeratorCancellation] CancellationToken cancel)
+    public async IAsyncEnumerable<object> ChangesAsync(
+        ContentHash id,
+        IObjectDelta delta,
+        IObjectQuery? first,
+        [EnumeratorCancellation] CancellationToken cancel)
     {
         var reader = new ChangeReader(first);
         await Loop.DoAsync(() =>

@@ -58,7 +58,8 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
         public static readonly Retry Instance = new();
     }
 
-    /// <summary>Leave the topic to <see cref="SleepersActor"/> if nothing is under way, and nothing has been for so long. The object is told <see cref="Left"/> or <see cref="Stays"/>.</summary>
+    /// <summary>Leave the topic to <see cref="SleepersActor"/> if nothing is under way, and nothing has been for so long.</summary>
+    /// <remarks>The object is told <see cref="Left"/> or <see cref="Stays"/>.</remarks>
     internal sealed record Leave(TimeSpan IdleFor);
 
     internal sealed record Left

@@ -6,7 +6,10 @@ using Hhs.Model.Hashing;
 namespace Hhs.Actors.Objects;
 
 /// <summary>Has objects opened that no peer could show yet, again and again until they are here, for as long as the node runs.</summary>
-/// <remarks>The registry gives each try up after <c>hhs.objects.fetch-timeout</c>, and keeps nothing of it. In a cluster each try goes to where the object belongs by then.</remarks>
+/// <remarks>
+/// The registry gives each try up after <c>hhs.objects.fetch-timeout</c>, and keeps nothing of it.
+/// In a cluster each try goes to the node that the object belongs to by then.
+/// </remarks>
 internal sealed class AwaitedActor : HandlerActor, IWithTimers
 {
     private readonly HashSet<ContentHash> _awaited = [];
@@ -20,7 +23,8 @@ internal sealed class AwaitedActor : HandlerActor, IWithTimers
         {
             if (!_awaited.Contains(wish.Id) && _awaited.Count >= settings.AwaitedMax)
             {
-                Sender.Tell(new ObjectProtocol.Refused(new(RejectCode.OverLimit, $"{_awaited.Count} objects are followed already that no peer has shown: Unfollow one of them, or raise hhs.objects.awaited-max")));
+                string problem = $"{_awaited.Count} objects are followed already that no peer has shown";
+                Sender.Tell(new ObjectProtocol.Refused(new(RejectCode.OverLimit, $"{problem}: Unfollow one of them, or raise hhs.objects.awaited-max")));
                 return;
             }
             if (_awaited.Add(wish.Id)) Try(wish.Id);
@@ -39,7 +43,8 @@ internal sealed class AwaitedActor : HandlerActor, IWithTimers
             .PipeTo(Self, success: answer => new Tried(id, answer is ObjectProtocol.Status), failure: _ => new Tried(id, false));
     }
 
-    /// <summary>Have the object here as soon as a peer shows it. Answered by <see cref="Status.Success"/> at once, or by <see cref="ObjectProtocol.Refused"/>.</summary>
+    /// <summary>Have the object here as soon as a peer shows it.</summary>
+    /// <remarks>Answered by <see cref="Status.Success"/> at once, or by <see cref="ObjectProtocol.Refused"/>.</remarks>
     internal sealed record Await(ContentHash Id);
 
     /// <summary>Nobody waits for the object any more.</summary>

@@ -54,8 +54,9 @@ public sealed partial class ObjectActor
     private void OnFollowAgain()
     {
         FollowObserved();
-        if (_observed.Ids.FirstOrDefault(id => !_observed.TryGet(id, out _)) is var missing && missing == default) return;
-        // Peers have as long to show it as any object that is opened. Whoever may have gone by the next look is told now.
+        var missing = _observed.Ids.FirstOrDefault(id => !_observed.TryGet(id, out _));
+        if (missing == default) return;
+        // Peers have as long to show it as any object that is opened. An asker that may be gone by the next look is told now.
         bool isGivenUp = Stopwatch.GetElapsedTime(_soughtSince) >= _services.Settings.FetchTimeout;
         _machine.RefuseWaiting(
             new(RejectCode.Declined, $"object {missing}, by which this one is judged, is not here yet: connect to a peer that has it, and ask again"),

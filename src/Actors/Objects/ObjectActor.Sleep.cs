@@ -12,10 +12,12 @@ public sealed partial class ObjectActor
     private long _lastUsed = Stopwatch.GetTimestamp();
     private bool _toldGrown, _releasing;
 
-    /// <summary>Go to sleep if you have been idle for so long. Answered by <see cref="ObjectsProtocol.FellAsleep"/> and the end of the actor, or by <see cref="ObjectsProtocol.StaysAwake"/>.</summary>
+    /// <summary>Go to sleep if you have been idle for so long.</summary>
+    /// <remarks>Answered by <see cref="ObjectsProtocol.FellAsleep"/> and the end of the actor, or by <see cref="ObjectsProtocol.StaysAwake"/>.</remarks>
     internal sealed record Passivate(TimeSpan IdleFor);
 
-    /// <summary>End, if nothing is known of you and nobody has asked again or brought entries. Answered by the end of the actor, or by <see cref="ObjectsProtocol.StaysAwake"/>.</summary>
+    /// <summary>End, if nothing is known of you and nobody has asked again or brought entries.</summary>
+    /// <remarks>Answered by the end of the actor, or by <see cref="ObjectsProtocol.StaysAwake"/>.</remarks>
     internal sealed record EndUnknown
     {
         public static readonly EndUnknown Instance = new();

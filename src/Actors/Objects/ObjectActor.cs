@@ -133,7 +133,8 @@ public sealed partial class ObjectActor : HandlerActor, IWithTimers, IWithUnboun
         if (_machine.MayOweUpkeep) Self.Tell(LookForOwed.Instance);
     }
 
-    // A journal that has failed refuses every write until the node is restarted: trying again would only cost us the reads. One that is full may have room again.
+    // A journal that has failed refuses every write until the node is restarted: trying again would only cost us the reads.
+    // One that is full may have room again.
     /// <inheritdoc/>
     protected override void PostRestart(Exception reason)
     {
@@ -185,7 +186,8 @@ public sealed partial class ObjectActor : HandlerActor, IWithTimers, IWithUnboun
     // Of a shared store the object may be another node's by now.
     private void KeepIndex()
     {
-        if (_machine is null || _services.IsShared || _readOnly is not null || Durable.Count < Replica.Log.Count) return;
+        if (_machine is null || _services.IsShared) return;
+        if (_readOnly is not null || Durable.Count < Replica.Log.Count) return;
         try
         {
             StoredReplica.KeepIndex(_services.Journal, Replica);

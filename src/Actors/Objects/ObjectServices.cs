@@ -19,7 +19,14 @@ namespace Hhs.Actors.Objects;
 /// <param name="Sync">Bounds of the sync protocol.</param>
 /// <param name="Settings">Bounds of objects.</param>
 public sealed record ObjectServices(
-    IJournal Journal, IActorRef JournalActor, IActorRef Mesh, SecretKey Identity, TypeRegistry Types, IRandomSource Random, SyncSettings Sync, ObjectSettings Settings)
+    IJournal Journal,
+    IActorRef JournalActor,
+    IActorRef Mesh,
+    SecretKey Identity,
+    TypeRegistry Types,
+    IRandomSource Random,
+    SyncSettings Sync,
+    ObjectSettings Settings)
 {
     /// <summary>Who is asked before an object that a hosted one observes is fetched; nobody on a node that is no relay.</summary>
     public IActorRef Relay { get; init; } = ActorRefs.Nobody;
@@ -30,7 +37,7 @@ public sealed record ObjectServices(
     /// <summary>The peers that the settings name, with their keys: they are believed about what objects hold of which only a part is here.</summary>
     internal IReadOnlyList<KeyId> NamedPeers { get; init; } = [];
 
-    /// <summary>Whether other nodes have objects of the same store: then those alone are here that were acquired, see <see cref="ObjectsProtocol.Acquire"/>.</summary>
+    /// <summary>Whether other nodes have objects of the same store. Then an object is here only after <see cref="ObjectsProtocol.Acquire"/>.</summary>
     internal bool IsShared { get; init; }
 
     /// <summary>How long a shared object that another writer has taken from this node is left to that one, whoever asks for it here.</summary>

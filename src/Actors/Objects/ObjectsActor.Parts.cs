@@ -20,7 +20,11 @@ public sealed partial class ObjectsActor
             if (_parts.ContainsKey(drop.Id)) OnDrop(drop.Id);
             else Sender.Tell(new ObjectProtocol.Refused(new(RejectCode.InvalidOperation, $"there is no part of object {drop.Id} here")));
         });
-        Receive<ObjectsProtocol.GetParts>(_ => Sender.Tell(new ObjectsProtocol.Parts([.. _parts.OrderBy(part => part.Key).Select(part => (part.Key, part.Value))])));
+        Receive<ObjectsProtocol.GetParts>(_ =>
+        {
+            var held = _parts.OrderBy(part => part.Key).Select(part => (part.Key, part.Value));
+            Sender.Tell(new ObjectsProtocol.Parts([.. held]));
+        });
     }
 
     // Of a shared store the objects are placed on one node or another, and whoever places them knows whole ones only.
@@ -82,7 +86,8 @@ public sealed partial class ObjectsActor
         new StoredPart(_services.Journal, id).Drop();
     }
 
-    private static bool IsSame(PartTerms one, PartTerms other) => one.Text == other.Text && one.ThenWhole == other.ThenWhole && one.Trusted.ToHashSet().SetEquals(other.Trusted);
+    private static bool IsSame(PartTerms one, PartTerms other) =>
+        one.Text == other.Text && one.ThenWhole == other.ThenWhole && one.Trusted.ToHashSet().SetEquals(other.Trusted);
 
     private const int PartsMax = 1024;
 }

@@ -49,9 +49,15 @@ public sealed partial class ObjectsActor
             _log.Warning("Object {0} cannot be acquired yet: {1}", failed.Id, failed.Cause.Message);
             Timers.StartSingleTimer(failed.Id, new Look(failed.Id), LookAgainAfter);
         });
-        Receive<SleepersProtocol.NobodyTakesPart>(alone => { if (_acquired.TryGetValue(alone.Id, out var o) && IsUnused(alone.Id, o)) o.Entity.Tell(new ObjectsProtocol.Unused(alone.Id)); });
+        Receive<SleepersProtocol.NobodyTakesPart>(alone =>
+        {
+            if (_acquired.TryGetValue(alone.Id, out var o) && IsUnused(alone.Id, o)) o.Entity.Tell(new ObjectsProtocol.Unused(alone.Id));
+        });
         Receive<ObjectsProtocol.Release>(release => OnRelease(release.Id));
-        Receive<JournalProtocol.Drained>(drained => { if (_releasing.Remove(drained.ObjectId, out var asker)) asker.Tell(new ObjectsProtocol.Released(drained.ObjectId)); });
+        Receive<JournalProtocol.Drained>(drained =>
+        {
+            if (_releasing.Remove(drained.ObjectId, out var asker)) asker.Tell(new ObjectsProtocol.Released(drained.ObjectId));
+        });
     }
 
     // A store that is away is waited for, elsewhere.
@@ -110,7 +116,11 @@ public sealed partial class ObjectsActor
         }
     }
 
-    private bool IsUnused(ContentHash id, Acquired o) => _active.Find(id) is null && o.NotAwakeSince is { } since && Now - since >= _services.Settings.PassivateAfter;
+    private bool IsUnused(ContentHash id, Acquired o)
+    {
+        if (_active.Find(id) is not null || o.NotAwakeSince is not { } since) return false;
+        return Now - since >= _services.Settings.PassivateAfter;
+    }
 
     // What the object had sent to the journal before it stopped is stored before another node reads it.
     private void Drain(ContentHash id) => _services.JournalActor.Tell(new JournalProtocol.Drain(id));

@@ -65,7 +65,8 @@ public sealed partial class ObjectsActor : HandlerActor, IWithTimers
     protected override void PreStart()
     {
         Context.System.EventStream.Subscribe(Self, typeof(DeadLetter));
-        _services = _services with { Sleepers = Context.ActorOf(SleepersActor.Props(new(_services.Journal, _services.Settings, _services.Sync, _services.IsShared)), "sleepers") };
+        var sleepers = SleepersActor.Props(new(_services.Journal, _services.Settings, _services.Sync, _services.IsShared));
+        _services = _services with { Sleepers = Context.ActorOf(sleepers, "sleepers") };
         // One of which nothing usable is left is opened like one that was never here. Of a shared store, one at a time is acquired.
         ObjectSummary[] stored = _services.IsShared ? [] : [.. _services.Journal.Objects.Where(o => o.EntryCount > 0)];
         _asleep.UnionWith(stored.Select(o => o.ObjectId));
@@ -116,7 +117,13 @@ public sealed partial class ObjectsActor : HandlerActor, IWithTimers
     // That there is no room is no failure of the object, however often it is met.
     private sealed class ObjectStrategy(Func<Exception, Directive> decide) : OneForOneStrategy(3, TimeSpan.FromMinutes(1), decide)
     {
-        public override void ProcessFailure(IActorContext context, bool restart, IActorRef child, Exception cause, ChildRestartStats stats, IReadOnlyCollection<ChildRestartStats> children)
+        public override void ProcessFailure(
+            IActorContext context,
+            bool restart,
+            IActorRef child,
+            Exception cause,
+            ChildRestartStats stats,
+            IReadOnlyCollection<ChildRestartStats> children)
         {
             bool isFailure = cause is not (ObjectActor.NotStoredException { MayPass: true } or ObjectActor.ReadAgainException);
             if (restart && !isFailure) RestartChild(child, cause, suspendFirst: false);
@@ -221,7 +228,8 @@ public sealed partial class ObjectsActor : HandlerActor, IWithTimers
     {
         if (_asleep.Remove(id)) _services.Sleepers.Tell(new SleepersProtocol.Woken(id));
         _failed.Remove(id);
-        var actor = Context.ActorOf(_parts.TryGetValue(id, out var terms) ? PartActor.Props(id, terms, _services) : ObjectActor.Props(id, _services), ActorName(id));
+        var props = _parts.TryGetValue(id, out var terms) ? PartActor.Props(id, terms, _services) : ObjectActor.Props(id, _services);
+        var actor = Context.ActorOf(props, ActorName(id));
         Context.WatchWith(actor, new Gone(id));
         return _active.Add(id, actor, Now);
     }
@@ -250,7 +258,9 @@ public sealed partial class ObjectsActor : HandlerActor, IWithTimers
             Forget(id);
             bool moves = _releasing.ContainsKey(id);
             if (moves) Drain(id);
-            bool hasFailed = !moves && !dropped && !gone.GaveUp && (!_services.IsShared || _acquired.ContainsKey(id));
+            bool wasToEnd = moves || dropped || gone.GaveUp;
+            bool isOurs = !_services.IsShared || _acquired.ContainsKey(id);
+            bool hasFailed = !wasToEnd && isOurs;
             if (hasFailed) _failed.Add(id);
             foreach (var (message, sender) in gone.Waiting ?? [])
             {
@@ -265,9 +275,18 @@ public sealed partial class ObjectsActor : HandlerActor, IWithTimers
     // an object that fell asleep, before it heard of that, is for the sleepers.
     private void OnDeadLetter(DeadLetter letter)
     {
-        if (ObjectProtocol.IsQuestion(letter.Message) && Self.Path.Equals(letter.Recipient.Path.Parent)) letter.Sender.Tell(HasStopped(letter.Recipient.Path.Name));
-        if (letter.Message is MeshProtocol.PeerLeft { Next: { } next } left && next.Equals(_services.Sleepers)) next.Tell(new SleepersProtocol.HandedOver(left.Topic, left.Peer, []));
-        if (letter.Message is MeshProtocol.TopicMessage message && IsFromUs(letter.Recipient) && IsAsleep(ContentHash.Parse(message.Topic))) _services.Sleepers.Tell(message, letter.Sender);
+        switch (letter.Message)
+        {
+            case var question when ObjectProtocol.IsQuestion(question) && Self.Path.Equals(letter.Recipient.Path.Parent):
+                letter.Sender.Tell(HasStopped(letter.Recipient.Path.Name));
+                break;
+            case MeshProtocol.PeerLeft { Next: { } next } left when next.Equals(_services.Sleepers):
+                next.Tell(new SleepersProtocol.HandedOver(left.Topic, left.Peer, []));
+                break;
+            case MeshProtocol.TopicMessage message when IsFromUs(letter.Recipient) && IsAsleep(ContentHash.Parse(message.Topic)):
+                _services.Sleepers.Tell(message, letter.Sender);
+                break;
+        }
     }
 
     private bool IsFromUs(IActorRef recipient) => Self.Path.Equals(recipient.Path.Parent.Parent);

@@ -9,7 +9,8 @@ namespace Hhs.Actors.Objects;
 /// <summary>Messages to and from the registry of objects.</summary>
 public static class ObjectsProtocol
 {
-    /// <summary>Make an object of this create payload. Answered by <see cref="ObjectProtocol.Applied"/> with the object's id, or <see cref="ObjectProtocol.Refused"/>.</summary>
+    /// <summary>Make an object of this create payload.</summary>
+    /// <remarks>Answered by <see cref="ObjectProtocol.Applied"/> with the object's id, or <see cref="ObjectProtocol.Refused"/>.</remarks>
     public sealed record Create(Model.Json.Literal.Map Payload)
     {
         /// <summary>Rule set that the object is to follow, if it is of one of the original's types; null for the one that is assumed here.</summary>
@@ -23,7 +24,8 @@ public static class ObjectsProtocol
             ? this with { Payload = new OwnPerson(services.Journal, services.Identity).Seal(Payload), IsPrivate = false } : this;
     }
 
-    /// <summary>Have the object here: from the store, or fetched from peers. Answered by <see cref="ObjectProtocol.Status"/> or <see cref="ObjectProtocol.Refused"/>.</summary>
+    /// <summary>Have the object here: from the store, or fetched from peers.</summary>
+    /// <remarks>Answered by <see cref="ObjectProtocol.Status"/> or <see cref="ObjectProtocol.Refused"/>.</remarks>
     public sealed record Open(ContentHash Id);
 
     /// <summary>Have a part of the object here, and keep it up. Answered as <see cref="Open"/> is.</summary>
@@ -58,7 +60,8 @@ public static class ObjectsProtocol
     /// <summary>The object is still in the store.</summary>
     internal sealed record DropFailed(ContentHash Id, string Why);
 
-    /// <summary>The object is this node's from now on. Said to a registry that shares its store with others. Answered by <see cref="Acquired"/>, and later perhaps by <see cref="Lost"/>.</summary>
+    /// <summary>The object is this node's from now on. Said to a registry that shares its store with others.</summary>
+    /// <remarks>Answered by <see cref="Acquired"/>, and later perhaps by <see cref="Lost"/>.</remarks>
     internal sealed record Acquire(ContentHash Id);
 
     /// <summary>The registry takes what is for the object.</summary>

@@ -15,11 +15,20 @@ internal sealed partial class PartActor
     /// <param name="IsDoubted">Whether somebody can show it who is not believed.</param>
     internal sealed record Trouble(bool IsFound, string Why, bool IsDoubted = false);
 
-    private Trouble WhyNot =>
-        _part.Create is null ? new(false, "no connected peer has the object")
-        : _machine.Sync.Doubted is { Count: > 0 } doubted ? new(true, $"{string.Join(" and ", doubted.Take(DoubtedShown))} can show it, and is not believed here: name whom you believe (--trust {doubted[0]}), or take the whole object", IsDoubted: true)
-        : _machine.Sync.Peers == 0 ? new(true, "no connected peer can show parts of objects: earlier versions and the original cannot. Take the whole object")
-        : new(true, "no connected peer has shown what the object holds yet");
+    private Trouble WhyNot
+    {
+        get
+        {
+            if (_part.Create is null) return new(false, "no connected peer has the object");
+            if (_machine.Sync.Doubted is { Count: > 0 } doubted)
+            {
+                string problem = $"{string.Join(" and ", doubted.Take(DoubtedShown))} can show it, and is not believed here";
+                return new(true, $"{problem}: name whom you believe (--trust {doubted[0]}), or take the whole object", IsDoubted: true);
+            }
+            if (_machine.Sync.Peers > 0) return new(true, "no connected peer has shown what the object holds yet");
+            return new(true, "no connected peer can show parts of objects: earlier versions and the original cannot. Take the whole object");
+        }
+    }
 
     private const int DoubtedShown = 3;
 }

@@ -63,7 +63,8 @@ internal sealed partial class PartActor
     private static async Task<Looked> LookAsync(IActorRef whole, Position tips)
     {
         var status = await whole.Ask(ObjectProtocol.GetStatus.Instance, AnswerWithin).ConfigureAwait(false) as ObjectProtocol.Status;
-        if (await whole.Ask(ObjectProtocol.GetProgress.Instance, AnswerWithin).ConfigureAwait(false) is not SyncProgress { IsSynced: true } progress) return new(status, default, null);
+        object said = await whole.Ask(ObjectProtocol.GetProgress.Instance, AnswerWithin).ConfigureAwait(false);
+        if (said is not SyncProgress { IsSynced: true } progress) return new(status, default, null);
         object root = await whole.Ask(new ObjectProtocol.Ask(new StateMessages.GetRoot(), tips), AnswerWithin).ConfigureAwait(false);
         return new(status, progress, root is ObjectProtocol.Answered(ContentHash found) ? found : null);
     }
@@ -129,7 +130,10 @@ internal sealed partial class PartActor
         var claim = _part.Claim!;
         FalseClaims.Add(_services.Journal, claim);
         _isCaught = true;
-        _log.Error("Object {0}: {1} has signed a false state ({2}; by the log it is {3}). What was shown before is wrong. Its claims are believed no more; 'hhs claim --check' shows the proof", _id, claim.Author.KeyId, claim.Head.Root, root);
+        _log.Error(
+            "Object {0}: {1} has signed a false state ({2}; by the log it is {3}). What was shown before is wrong. "
+                + "Its claims are believed no more; 'hhs claim --check' shows the proof",
+            _id, claim.Author.KeyId, claim.Head.Root, root);
     }
 
     private void Whole()

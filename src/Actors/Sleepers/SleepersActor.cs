@@ -59,7 +59,10 @@ internal sealed class SleepersActor : HandlerActor, IWithTimers
             _budget.Grew(grew.Id);
             WakeNext();
         });
-        Receive<SleepersProtocol.WhoTakesPart>(who => { if (!_participants.Any(who.Id, _peers.ContainsKey)) Sender.Tell(new SleepersProtocol.NobodyTakesPart(who.Id)); });
+        Receive<SleepersProtocol.WhoTakesPart>(who =>
+        {
+            if (!_participants.Any(who.Id, _peers.ContainsKey)) Sender.Tell(new SleepersProtocol.NobodyTakesPart(who.Id));
+        });
         Receive<SleepersProtocol.HandedOver>(handed => ProcessAll(handed.Topic, handed.Peer, _handOver.Handed(handed, Now)));
         Receive<MeshProtocol.PeerJoined>(OnJoined);
         Receive<MeshProtocol.PeerLeft>(OnLeft);
@@ -102,7 +105,8 @@ internal sealed class SleepersActor : HandlerActor, IWithTimers
             // A large object is told of in stages, which only the sync machine can do.
             _asleep[o.ObjectId] = new(o.Frontier, o.EntryCount > _setup.Sync.NativeStageEntries);
             _agreeing.Forget(o.ObjectId);
-            if (_budget.Ended(o.ObjectId) is { } vain) Charge(vain, new(RejectCode.InvalidOperation, $"announced entries of {o.ObjectId.Short} and never supplied them"), VainWakeUp);
+            if (_budget.Ended(o.ObjectId) is { } vain)
+                Charge(vain, new(RejectCode.InvalidOperation, $"announced entries of {o.ObjectId.Short} and never supplied them"), VainWakeUp);
             // Said while the object went to sleep: as if it were said now.
             foreach (var peer in _held.PeersOf(o.ObjectId).ToArray()) ProcessAll(o.ObjectId.ToString(), peer, _held.Take(o.ObjectId, peer));
         }
@@ -174,7 +178,9 @@ internal sealed class SleepersActor : HandlerActor, IWithTimers
         {
             case SyncMessage.NewFrontier(var dag, var frontier) when dag == id && frontier.Equals(sleeper.Frontier): _agreeing.Agrees(id, peer); break;
             case SyncMessage.NewFrontier(var dag, var frontier): if (dag == id) OnDiffering(id, peer, sleeper, frontier, bytes, isFrontier); break;
-            case SyncMessage.HeaderRequest or SyncMessage.InitRequest or SyncMessage.PayloadRequest: HoldAndWake(id, peer, WakeCause.Asked, bytes, isFrontier); break;
+            case SyncMessage.HeaderRequest or SyncMessage.InitRequest or SyncMessage.PayloadRequest:
+                HoldAndWake(id, peer, WakeCause.Asked, bytes, isFrontier);
+                break;
             default: break;   // nothing was asked of the peer, so it has nothing to answer or to cancel
         }
     }
@@ -200,8 +206,10 @@ internal sealed class SleepersActor : HandlerActor, IWithTimers
 
     private void OnDiffering(ContentHash id, PeerId peer, Sleeper sleeper, Position theirs, ReadOnlyMemory<byte> bytes, bool isFrontier)
     {
-        // Who is behind asks once it knows: no reason to wake. An original may have missed it, and needs to be paced.
-        bool behind = sleeper is { IsLarge: false, Frontier: not null } && _peers.TryGetValue(peer, out var known) && known.Kind == PeerKind.Native && IsKnown(id, theirs);
+        // A peer that is behind asks once it knows: no reason to wake. An original may have missed it, and needs to be paced.
+        bool isNative = _peers.TryGetValue(peer, out var known) && known.Kind == PeerKind.Native;
+        bool canBeTold = isNative && sleeper is { IsLarge: false, Frontier: not null };
+        bool behind = canBeTold && IsKnown(id, theirs);
         if (!behind) HoldAndWake(id, peer, WakeCause.Announced, bytes, isFrontier);
         else if (!_told.TryGetValue((id, peer), out var at) || Now - at >= _setup.Sync.RetellEvery) Tell(id, peer, _peers[peer].Session, sleeper.Frontier!);
     }

@@ -21,14 +21,19 @@ internal sealed class LoopAudiences(IJournal journal)
     };
 
     /// <summary>Offers an object to these peers, and to those by whose invitation it was joined; null: to everyone.</summary>
-    public void Set(ContentHash id, IReadOnlyCollection<KeyId>? to) =>
-        journal.PutSetting(StoreKeys.Audience + id, to is null ? null : (ReadOnlyMemory<byte>?)new Audience.Keys([.. to.Concat(InvitersTo(id)).Distinct()]).Write());
+    public void Set(ContentHash id, IReadOnlyCollection<KeyId>? to)
+    {
+        if (to is null) journal.PutSetting(StoreKeys.Audience + id, null);
+        else journal.PutSetting(StoreKeys.Audience + id, WithInviters(id, to).Write());
+    }
 
     /// <summary>An object was joined by an invitation that named these peers.</summary>
-    public void KeepInviters(ContentHash id, IEnumerable<KeyId> peers) => journal.PutSetting(StoreKeys.JoinedBy + id, new Audience.Keys([.. peers.Concat(InvitersTo(id)).Distinct()]).Write());
+    public void KeepInviters(ContentHash id, IEnumerable<KeyId> peers) => journal.PutSetting(StoreKeys.JoinedBy + id, WithInviters(id, peers).Write());
 
     /// <summary>Forgets who invited to an object.</summary>
     public void ForgetInviters(ContentHash id) => journal.PutSetting(StoreKeys.JoinedBy + id, null);
+
+    private Audience.Keys WithInviters(ContentHash id, IEnumerable<KeyId> peers) => new([.. peers.Concat(InvitersTo(id)).Distinct()]);
 
     private IEnumerable<KeyId> InvitersTo(ContentHash id) =>
         journal.TryGetSetting(StoreKeys.JoinedBy + id, out var text) && Audience.Read(text.Span) is Audience.Keys(var keys) ? keys : [];

@@ -11,7 +11,15 @@ using Hhs.Protocols.Sync;
 namespace Hhs.Peer.Objects;
 
 /// <summary>The objects of a tab: opens them when they are first asked for, and stores what all of them have admitted as one commit.</summary>
-internal sealed class LoopObjects(IJournal journal, SecretKey identity, TypeRegistry types, EventLoop loop, PeerEnvironment environment, VerifySignatures? verify, Action<LoopReplica> offer, Action<string> note) : IForeignObjects
+internal sealed class LoopObjects(
+    IJournal journal,
+    SecretKey identity,
+    TypeRegistry types,
+    EventLoop loop,
+    PeerEnvironment environment,
+    VerifySignatures? verify,
+    Action<LoopReplica> offer,
+    Action<string> note) : IForeignObjects
 {
     private readonly Dictionary<ContentHash, LoopReplica> _open = [];
     private readonly Dictionary<ContentHash, HashSet<LoopReplica>> _observers = [];   // by the object that they are judged by
@@ -91,7 +99,8 @@ internal sealed class LoopObjects(IJournal journal, SecretKey identity, TypeRegi
     public Reject? Take(ContentHash id, PartTerms terms)
     {
         bool isPart = _open.TryGetValue(id, out var open) && open is LoopPart;
-        if (!isPart && (open is not null || journal.Contains(id, id))) return new(RejectCode.InvalidOperation, "the whole object is here, or is being looked for");
+        bool isWhole = !isPart && (open is not null || journal.Contains(id, id));
+        if (isWhole) return new(RejectCode.InvalidOperation, "the whole object is here, or is being looked for");
         if (TryStore(() => new StoredPart(journal, id).Terms = terms) is { } full) return full;
         if (isPart) ReadAgain(open!, new(RejectCode.Declined, "another part is taken"));
         Get(id);
@@ -112,7 +121,8 @@ internal sealed class LoopObjects(IJournal journal, SecretKey identity, TypeRegi
     public Reject? Drop(ContentHash id)
     {
         Commit();   // what others have written may refer to it
-        if (Dependents.FirstOf(id, journal) is { } other) return new(RejectCode.InvalidOperation, $"object {id} says who may do what with object {other}, which is here: delete that one first");
+        if (Dependents.FirstOf(id, journal) is { } other)
+            return new(RejectCode.InvalidOperation, $"object {id} says who may do what with object {other}, which is here: delete that one first");
         if (_open.Remove(id, out var open))
         {
             open.End(new(RejectCode.Declined, "the object was deleted"));

@@ -27,7 +27,8 @@ public static class CapabilityMessages
     /// <summary>Takes a capability away from everybody, and from existence.</summary>
     public sealed record DeleteCap(string CapName) : Command
     {
-        internal override Literal.Map Payload(ReplicatedCapabilities caps, DagVersion at) => CapabilityPayloads.DeleteCap(CapName, OriginsIfOurs(caps, at, CapName));
+        internal override Literal.Map Payload(ReplicatedCapabilities caps, DagVersion at) =>
+            CapabilityPayloads.DeleteCap(CapName, OriginsIfOurs(caps, at, CapName));
     }
 
     /// <summary>Gives a capability to an identity.</summary>
@@ -76,9 +77,14 @@ public static class CapabilityMessages
                 return null;
             }
             var version = caps.Scope.Log.Frontier;
-            why = version.Count <= Limits.PrevEntryHashesMax ? default
-                : new(RejectCode.OverLimit, $"{version.Count} entries were written side by side in the capability object, and at most {Limits.PrevEntryHashesMax} can be named: write there first, each write joins {Limits.PrevEntryHashesMax}");
-            if (why.Detail is not null) return null;
+            if (version.Count > Limits.PrevEntryHashesMax)
+            {
+                string problem = $"{version.Count} entries were written side by side in the capability object";
+                string remedy = $"write there first, each write joins {Limits.PrevEntryHashesMax}";
+                why = new(RejectCode.OverLimit, $"{problem}, and at most {Limits.PrevEntryHashesMax} can be named: {remedy}");
+                return null;
+            }
+            why = default;
             var payload = CapabilityPayloads.RefAdvance(reference, version);
             return ObjectTypes.Sign(target, payload, at, author);
         }
@@ -110,10 +116,13 @@ public static class CapabilityMessages
     public abstract record Command : IObjectCommand
     {
         /// <inheritdoc/>
-        public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why) =>
-            AsCapabilities(target, out why) is not { } caps ? null
-            : target is ReplicatedSpace space ? space.Sign(SpacePayloads.Op(SpacePayloads.Capabilities, Payload(caps, at)), at, author)
-            : caps.Sign(Payload(caps, at), at, author);
+        public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why)
+        {
+            if (AsCapabilities(target, out why) is not { } caps) return null;
+            var payload = Payload(caps, at);
+            if (target is ReplicatedSpace space) return space.Sign(SpacePayloads.Op(SpacePayloads.Capabilities, payload), at, author);
+            return caps.Sign(payload, at, author);
+        }
 
         internal abstract Literal.Map Payload(ReplicatedCapabilities caps, DagVersion at);
     }

@@ -64,7 +64,8 @@ internal sealed class EntryIntake(Func<ReplicatedObject?> target, Action post, V
         _isPosted = false;
         if (IsPaused) return;
         // First the next are given to the other threads, then this one is busy with judging.
-        if (_waiting.Count > 0 && (_verifying.Count == 0 || (_verifying.Count < VerifyingMax && _waiting.Count >= WorthAhead))) Verify();
+        bool isWorthAhead = _verifying.Count < VerifyingMax && _waiting.Count >= WorthAhead;
+        if (_waiting.Count > 0 && (_verifying.Count == 0 || isWorthAhead)) Verify();
         if (!_verifying.TryPeek(out var next) || next.Good is not { } good) return;
         var proven = good.Count > 0 ? target()!.Scope.Proven : null;
         proven?.Set(good);

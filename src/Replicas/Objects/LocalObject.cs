@@ -15,13 +15,13 @@ namespace Hhs.Actors.Objects;
 
 /// <summary>One object as a node has it, whatever runs the node: judges what is written and offered, and answers from what is durable.</summary>
 /// <remarks>
-/// It stores and sends nothing: whoever runs it puts into the journal what <see cref="TakeUnstored"/> gives, one batch after the other, and says so
-/// to <see cref="Stored"/>.
+/// It stores and sends nothing: its owner gives <see cref="TakeUnstored"/> to the journal, one batch after the other, and then calls
+/// <see cref="Stored"/>. In a running peer that is an <see cref="ObjectMachine"/>.
 /// </remarks>
 /// <param name="replica">Its log and type.</param>
 /// <param name="payloads">Its payloads.</param>
 /// <param name="tipsMax">How many predecessors an entry that is written here has at most.</param>
-internal sealed class LocalObject(Replica replica, PayloadStore payloads, int tipsMax = Limits.PrevEntryHashesMax)
+internal sealed partial class LocalObject(Replica replica, PayloadStore payloads, int tipsMax = Limits.PrevEntryHashesMax)
 {
     private readonly TipChooser _tips = new(replica, tipsMax);
     private int _own = -1;   // the last entry that was written here
@@ -53,14 +53,20 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
 
     /// <summary>What there is to see at a version; null if it is for others alone.</summary>
     /// <remarks>A device that was removed goes on showing the last version in which it was a member, in the place of all later ones.</remarks>
-    public (ReplicatedObject Object, DagVersion At)? ShownAt(DagVersion version) => replica.Object is not SealedObject ? (replica.Object!, version)
-        : Members?.At(Standing.Last is { } last && replica.Log.Includes(version, last) ? last : version);
+    public (ReplicatedObject Object, DagVersion At)? ShownAt(DagVersion version)
+    {
+        if (replica.Object is not SealedObject) return (replica.Object!, version);
+        if (Members is not { } members) return null;
+        if (Standing.Last is { } last && replica.Log.Includes(version, last)) return members.At(last);
+        return members.At(version);
+    }
 
     private AccessWatch.Standing Standing => Members?.StandingAt(Answered) ?? AccessWatch.Standing.Stranger;
 
     private DagVersion Answered => AnswersAhead ? replica.Log.FrontierVersion : Durable.Version;
 
-    /// <summary>Writes operations, each on top of the one before, until one is refused; on all that is known, or at the version that <see cref="ObjectMessages.At"/> names.</summary>
+    /// <summary>Writes operations, each on top of the one before, until one is refused.</summary>
+    /// <remarks>They stand on all that is known, or on the version that <see cref="ObjectMessages.At"/> names.</remarks>
     /// <param name="commands">The operations.</param>
     /// <param name="author">Who signs them.</param>
     /// <param name="admit">What is called in the place of <see cref="Replica.Admit"/>, by who watches it.</param>
@@ -106,7 +112,8 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
             if (replica.Object!.Scope.Held?.WhyNotWritten(replica.Object, (Literal.Map)payload) is { } missing) return new(admitted, last, new(missing));
             if (on.Tips.Length > tipsMax)
             {
-                if (_tips.Choose((Literal.Map)payload, on, command is ObjectMessages.At ? on.Tips[^1] : _own, author, Append, out why) is not { } chosen) return new(admitted, last, new(why));
+                int own = command is ObjectMessages.At ? on.Tips[^1] : _own;
+                if (_tips.Choose((Literal.Map)payload, on, own, author, Append, out why) is not { } chosen) return new(admitted, last, new(why));
                 (payload, on) = (replica.Object.SignedAt((Literal.Map)payload, chosen, author), chosen);
             }
             if (Append(payload, on, out why) < 0) return new(admitted, last, new(why) { More = command.Explain(replica.Object, on, author) });
@@ -268,7 +275,7 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
                 var change = since.Delta.Between(shown, before, at);
                 return new ObjectProtocol.Answered(new ObjectMessages.Changed(change, replica.Log.PositionOf(version)));
             }
-            // Who listens hears of all of it once he is let in.
+            // A subscriber hears of all of it once this device is let in.
             return ask.Query is ObjectMessages.Since { Version: var told }
                 ? new ObjectProtocol.Answered(new ObjectMessages.Changed(null, told)) : new ObjectProtocol.Refused(NotForUs);
         }
@@ -287,15 +294,25 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
     }
 
     /// <summary>How it stands: <see cref="ObjectProtocol.Status"/>, or <see cref="ObjectProtocol.Refused"/> where nothing is here.</summary>
-    public object Status => Durable.Count == 0 ? ObjectProtocol.NotHere(replica.Id)
-        : new ObjectProtocol.Status(
-            replica.Id, (ShownAt(Durable.Version)?.Object ?? replica.Object!).TypeId, Count, AnswersAhead ? replica.Log.Frontier : Durable.Frontier)
+    public object Status
+    {
+        get
         {
-            IsPrivate = replica.Object is SealedObject, Access = Standing.Access,
-            EndedBy = Standing.End?.By, EndCause = Standing.End?.Cause ?? default, OnlyHere = Standing.End?.OnlyHere ?? 0,
-            WaitingForKey = Members?.WaitingForKeyAt(Standing) ?? 0,
-            Moves = Members?.Moves is [_, ..] moves ? moves.Select(move => new ObjectMove(move.To, KeyId.Parse(move.Author))).ToArray() : [],
-        };
+            if (Durable.Count == 0) return ObjectProtocol.NotHere(replica.Id);
+            var shown = ShownAt(Durable.Version)?.Object ?? replica.Object!;
+            var standing = Standing;
+            return new ObjectProtocol.Status(replica.Id, shown.TypeId, Count, AnswersAhead ? replica.Log.Frontier : Durable.Frontier)
+            {
+                IsPrivate = replica.Object is SealedObject,
+                Access = standing.Access,
+                EndedBy = standing.End?.By,
+                EndCause = standing.End?.Cause ?? default,
+                OnlyHere = standing.End?.OnlyHere ?? 0,
+                WaitingForKey = Members?.WaitingForKeyAt(standing) ?? 0,
+                Moves = Members?.Moves is [_, ..] moves ? moves.Select(move => new ObjectMove(move.To, KeyId.Parse(move.Author))).ToArray() : [],
+            };
+        }
+    }
 
     /// <summary>Durable entries with their payloads.</summary>
     public ObjectProtocol.Log Log(ObjectProtocol.GetLog get)
@@ -312,40 +329,12 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
 
     /// <summary>Why nobody here can write it or ask about what it says; null where they can.</summary>
     /// <remarks>docs/types/opaque.md: what is of an unknown type is kept, served, counted, listed; what it says is for those who know the type.</remarks>
-    public ObjectProtocol.Refused? WhyNotUsable() =>
-        replica.Object is null ? ObjectProtocol.NotHere(replica.Id)
-        : replica.Object is OpaqueObject ? Refusal(RejectCode.Unsupported, $"the type '{Reject.Excerpt(replica.Object.TypeId)}' of object {replica.Id} is not known here: it is kept and relayed unread")
-        : null;
-
-    /// <summary>Why the object cannot be shared with a version of the TypeScript original: its log shows another. Null where it can.</summary>
-    public Reject? WhyNotShared(string original)
+    public ObjectProtocol.Refused? WhyNotUsable()
     {
-        if (!OriginalVersion.TryFind(original, out var rules, out string unknown)) return new(RejectCode.InvalidOperation, unknown);
-        if (replica.Object is null) return ObjectProtocol.NotHere(replica.Id).Why;
-        if (replica.Rules == RuleSet.Ours)
-            return new(RejectCode.InvalidOperation, $"originals do not read objects of the type {Reject.Excerpt(replica.Object.TypeId)}");
-        if (replica.Rules == rules) return null;
-        string now = $"object {replica.Id} is shared with the original at {replica.Rules.Name}";
-        if (replica.AreRulesFound)
-            return new(RejectCode.InvalidOperation, $"{now}, as its log here shows: make a new one for {rules.Name}, and write the contents again. "
-                + $"If others have it for {rules.Name}, delete it here, and join it again for that one");
-        return IsTakenBy(rules) ? null : new(RejectCode.InvalidOperation, $"{now}, and has texts or lists that {rules.Name} reads otherwise: delete it here, and join it again for that one");
-    }
-
-    // What is stored beside an entry depends on the rules, too.
-    private bool IsTakenBy(RuleSet rules)
-    {
-        var other = Replica.Empty(replica.Id, payloads, replica.Object!.Scope.Types, replica.Object.Scope.Foreign);
-        other.Chosen = rules;
-        for (int i = 0; i < replica.Log.Count; i++)
-        {
-            if (!Entry.TryMake(replica.Log.HeaderOf(i), payloads.PayloadOf(replica.Log.HashOf(i)), rules.Spelling, out var entry, out _)) return false;
-            if (other.Admit(entry) is not Judgement.Admitted(_, var tags)) return false;
-            if (!tags.Where(IsOfType).SequenceEqual(replica.Log.TagsOf(i).Where(IsOfType))) return false;
-        }
-        return true;
-
-        static bool IsOfType(Tag tag) => tag.Key != Replica.RulesKey;
+        if (replica.Object is null) return ObjectProtocol.NotHere(replica.Id);
+        if (replica.Object is not OpaqueObject) return null;
+        string type = Reject.Excerpt(replica.Object.TypeId);
+        return Refusal(RejectCode.Unsupported, $"the type '{type}' of object {replica.Id} is not known here: it is kept and relayed unread");
     }
 
     private int Count => AnswersAhead ? replica.Log.Count : Durable.Count;
@@ -354,7 +343,8 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
     private Reject? WhyNoVersion(Position past, out DagVersion version)
     {
         if (replica.Log.TryVersion(past, out version!) && (version.Tips.Length == 0 || version.Tips[^1] < Count)) return null;
-        return new(RejectCode.InvalidOperation, $"object {replica.Id} has no such version here: it lacks entry {past.FirstOrDefault(entry => !Durable.Contains(entry), past[0])}");
+        var lacked = past.FirstOrDefault(entry => !Durable.Contains(entry), past[0]);
+        return new(RejectCode.InvalidOperation, $"object {replica.Id} has no such version here: it lacks entry {lacked}");
     }
 
     // Whoever writes several operations has seen those before.
@@ -390,7 +380,7 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
             var all = replica.Log.FrontierVersion;
             if (payload is not Literal.Map operation || ReferenceEquals(on, all) || replica.Log.Includes(on, all)) return payload;
             // Otherwise it would be void at once, or make void what its author has not seen.
-            if (replica.Object!.DecidesAboutOthers(operation)) why = new(RejectCode.InvalidOperation, "what decides about the writes of others is written on all that is known, and not at an earlier version");
+            if (replica.Object!.DecidesAboutOthers(operation)) why = NotOnAll;
             else if (replica.Object.WhyNotAllowed(operation, all) is { } lost) why = lost;
             else return payload;
             return null;
@@ -408,6 +398,9 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
     public static readonly Reject NotForUs = new(RejectCode.Declined, "the object is private, and this device is no member of it, or has not got its key yet");
 
     private static readonly Reject NoWriter = new(RejectCode.InvalidOperation, "the author may not write");
+
+    private static readonly Reject NotOnAll =
+        new(RejectCode.InvalidOperation, "what decides about the writes of others is written on all that is known, and not at an earlier version");
 
     private const int CachedTogetherMax = 256;   // of more that are stored together each would only drive out the one before
     private const int RoundsAtOnce = 8;   // others have their turn between them

@@ -24,7 +24,7 @@ public static class ObjectMessages
 
     /// <summary>An operation of somebody who saw the object at a version: it is made, judged and signed there, and merges with what came meanwhile.</summary>
     /// <remarks>
-    /// The author needs the right to it at that version, and still. What decides about the writes of others, such as a revocation, is refused at an earlier version.
+    /// The author needs the right to it at that version, and now. An operation that decides about others' writes, such as a revocation, is refused there.
     /// It goes around the whole operation: on a nested object, around the one on the root.
     /// </remarks>
     /// <param name="Version">Durable entries, as answers and changes name them.</param>
@@ -42,7 +42,8 @@ public static class ObjectMessages
         public object? Explain(ReplicatedObject target, DagVersion at, SecretKey author) => Command.Explain(target, at, author);
     }
 
-    /// <summary>An operation with a nonce of its writer's choice, who finds it again by that. The original's sets have no room for one: there it is as without.</summary>
+    /// <summary>An operation with a nonce that its writer has chosen, to find it again.</summary>
+    /// <remarks>The original's sets have no room for a nonce, so there it is left out.</remarks>
     internal sealed record Marked(string Nonce, IObjectCommand Command) : IObjectCommand
     {
         /// <inheritdoc/>
@@ -93,7 +94,8 @@ public static class ObjectMessages
             target.Delta(before, after) is { IsEmpty: false } delta ? delta with { Version = Told(target, after) } : null;
 
         // In a cluster a message has no room for tens of thousands of names.
-        internal static Position? Told(ReplicatedObject target, DagVersion version) => version.Tips.Length > Limits.PrevEntryHashesMax ? null : target.Scope.Log.PositionOf(version);
+        internal static Position? Told(ReplicatedObject target, DagVersion version) =>
+            version.Tips.Length > Limits.PrevEntryHashesMax ? null : target.Scope.Log.PositionOf(version);
     }
 
     /// <summary>News that something changed, for who looks by himself.</summary>
@@ -176,13 +178,19 @@ public static class ObjectMessages
     }
 
     /// <summary>Which entries count in the view of what is known here; answers a list of <see cref="bool"/> in the order asked.</summary>
-    /// <remarks>An entry that does not count was allowed when it was made, and its author has lost the right concurrently; in a space, also one that another one has won against.</remarks>
+    /// <remarks>
+    /// An entry does not count if its author has lost the right concurrently. In a space it also does not count if another entry has won against it.
+    /// </remarks>
     public sealed record Counting(IReadOnlyList<ContentHash> Entries) : IObjectQuery
     {
         /// <inheritdoc/>
         public object Answer(ReplicatedObject target, DagVersion at)
         {
-            if (target is ReplicatedSpace space && space.Settle(at) is var settled) return (IReadOnlyList<bool>)[.. Entries.Select(hash => settled.VerdictOf(hash)?.IsLive != false)];
+            if (target is ReplicatedSpace space)
+            {
+                var settled = space.Settle(at);
+                return (IReadOnlyList<bool>)[.. Entries.Select(hash => settled.VerdictOf(hash)?.IsLive != false)];
+            }
             Func<int, bool>? counts = target switch
             {
                 SealedObject closed => closed.JudgeFrom(at).Counts,
@@ -241,6 +249,9 @@ internal static class ObjectTypes
         _ => payload,
     };
 
-    public static Reject Mismatch<T>(ReplicatedObject target) => new(RejectCode.InvalidOperation,
-        $"object {target.Id} is a {Reject.Excerpt(target.TypeId)}, not a {typeof(T).Name.Replace("Replicated", "", StringComparison.Ordinal).ToLowerInvariant()}");
+    public static Reject Mismatch<T>(ReplicatedObject target)
+    {
+        string expected = typeof(T).Name.Replace("Replicated", "", StringComparison.Ordinal).ToLowerInvariant();
+        return new(RejectCode.InvalidOperation, $"object {target.Id} is a {Reject.Excerpt(target.TypeId)}, not a {expected}");
+    }
 }

@@ -148,7 +148,8 @@ public static class ObjectProtocol
     /// <param name="Until">That time, as <see cref="Stopwatch.GetTimestamp"/> of this process counts.</param>
     internal sealed record Awaited(object Question, long Until)
     {
-        public static Awaited For(object question, TimeSpan patience) => new(question, Stopwatch.GetTimestamp() + (long)(patience.TotalSeconds * Stopwatch.Frequency));
+        public static Awaited For(object question, TimeSpan patience) =>
+            new(question, Stopwatch.GetTimestamp() + (long)(patience.TotalSeconds * Stopwatch.Frequency));
 
         public TimeSpan Left => Stopwatch.GetElapsedTime(Stopwatch.GetTimestamp(), Until);
 
@@ -189,13 +190,14 @@ public static class ObjectProtocol
         public bool IsTraced { get; init; }
     }
 
-    /// <summary>Write several, each on top of the one before. Answered as one is: by <see cref="Applied"/> with the last entry, or by <see cref="Refused"/>, and those before the refused one are written.</summary>
+    /// <summary>Write several, each on top of the one before. Answered by <see cref="Applied"/> with the last entry, or by <see cref="Refused"/>.</summary>
+    /// <remarks>The commands before a refused one are written.</remarks>
     internal sealed record ApplyAll(IReadOnlyList<IObjectCommand> Commands);
 
-    /// <summary>
-    /// Entries from a file, in topological order, the create entry first where nothing of the object is here; judged as those of a peer. Answered once they are
-    /// stored by <see cref="Applied"/> with the last one that is, which is not the last of all where one is refused, or by <see cref="Refused"/> where the first is.
-    /// </summary>
+    /// <summary>Entries from a file, in topological order, judged as those of a peer. The create entry is first if nothing of the object is here.</summary>
+    /// <remarks>
+    /// Judging ends at the first refusal. Answered by <see cref="Applied"/> with the last entry that is stored, or by <see cref="Refused"/> if none is.
+    /// </remarks>
     /// <param name="Entries">The entries.</param>
     /// <param name="Rules">What is known of the rule set of an object that is not here yet, as <see cref="Replica.KnownRules"/>; null for nothing.</param>
     internal sealed record Take(IReadOnlyList<Entry> Entries, string? Rules = null)
@@ -205,7 +207,10 @@ public static class ObjectProtocol
     }
 
     /// <summary>Verdicts on offered entries, and what else became durable.</summary>
-    internal sealed record Judged(IReadOnlyList<ContentHash> Admitted, IReadOnlyList<(ContentHash Entry, Reject Why)> Refused, IReadOnlyList<ContentHash> Deferred)
+    internal sealed record Judged(
+        IReadOnlyList<ContentHash> Admitted,
+        IReadOnlyList<(ContentHash Entry, Reject Why)> Refused,
+        IReadOnlyList<ContentHash> Deferred)
     {
         /// <summary>Those of the admitted ones that have spans.</summary>
         public IReadOnlyList<ContentHash> Traced { get; init; } = [];

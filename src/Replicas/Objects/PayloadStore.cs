@@ -77,16 +77,22 @@ internal sealed class PayloadStore(ContentHash objectId, IJournal journal, int c
         }
     }
 
-    private bool TryReadStored(ContentHash entry, out ReadOnlyMemory<byte> json) =>
-        Log is { } log && log.TryIndex(entry, out int number) ? journal.TryReadPayload(objectId, entry, number, out json) : journal.TryReadPayload(objectId, entry, out json);
+    private bool TryReadStored(ContentHash entry, out ReadOnlyMemory<byte> json)
+    {
+        if (Log is { } log && log.TryIndex(entry, out int number)) return journal.TryReadPayload(objectId, entry, number, out json);
+        return journal.TryReadPayload(objectId, entry, out json);
+    }
 
     /// <inheritdoc/>
     public Literal.Map PayloadOf(ContentHash entry) => LiteralReader.TryRead(TextOf(entry).Span, out var literal, out var why)
         ? (Literal.Map)literal : throw new UnreachableException($"entry {entry.Short} of object {objectId.Short}: {why}");
 
     /// <inheritdoc/>
-    public ReadOnlyMemory<byte> TextOf(ContentHash entry) =>
-        TryRead(entry, out var json) ? json : throw new UnreachableException($"entry {entry.Short} of object {objectId.Short} is in the index and not in the journal");
+    public ReadOnlyMemory<byte> TextOf(ContentHash entry)
+    {
+        if (TryRead(entry, out var json)) return json;
+        throw new UnreachableException($"entry {entry.Short} of object {objectId.Short} is in the index and not in the journal");
+    }
 
     private void Cache(ContentHash entry, ReadOnlyMemory<byte> json)
     {

@@ -17,9 +17,12 @@ public static class SetMessages
     public sealed record Add(Literal Element, bool Barrier = false) : IObjectCommand
     {
         /// <inheritdoc/>
-        public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why) => AsSet(target, out why) is { } set
-            ? ObjectTypes.Sign(target, SetPayloads.Add(Element, set.Create.SupportBarrierAdd ? Barrier : Barrier ? true : null), at, author)
-            : null;
+        public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why)
+        {
+            if (AsSet(target, out why) is not { } set) return null;
+            bool isSaid = Barrier || set.Create.SupportBarrierAdd;   // a set without barriers has no such field, and refuses one that is asked for
+            return ObjectTypes.Sign(target, SetPayloads.Add(Element, isSaid ? Barrier : null), at, author);
+        }
     }
 
     /// <summary>Removes an element (or a nested object) by its hash, as a barrier where asked for.</summary>
@@ -85,10 +88,13 @@ public static class SetMessages
     public sealed record AskNested(ContentHash Child, IObjectQuery Query) : IObjectQuery
     {
         /// <inheritdoc/>
-        public object Answer(ReplicatedObject target, DagVersion at) => AsSet(target, out var why) is not { } set ? why
-            : set.Scope.Held is { } held ? throw held.Missing("what a nested object has")
-            : set.TryGetChild(Child, out var child) ? Query.Answer(child, at)
-            : new Reject(RejectCode.Declined, $"the set has no nested object {Child}");
+        public object Answer(ReplicatedObject target, DagVersion at)
+        {
+            if (AsSet(target, out var why) is not { } set) return why;
+            if (set.Scope.Held is { } held) throw held.Missing("what a nested object has");
+            if (set.TryGetChild(Child, out var child)) return Query.Answer(child, at);
+            return new Reject(RejectCode.Declined, $"the set has no nested object {Child}");
+        }
     }
 
     /// <summary>Which elements came and went; tells <see cref="SetChange"/>.</summary>
@@ -101,7 +107,10 @@ public static class SetMessages
             var delta = SetDelta.Between(set, before, after);
             if (delta.Added.Count + delta.Removed.Count == 0) return null;
             SetView was = set.View(before), now = set.View(after);
-            return new SetChange([.. delta.Added.Select(e => now.ElementOf(e)!)], [.. delta.Removed.Select(e => was.ElementOf(e)!)]) { Version = ObjectMessages.Changes.Told(target, after) };
+            return new SetChange([.. delta.Added.Select(e => now.ElementOf(e)!)], [.. delta.Removed.Select(e => was.ElementOf(e)!)])
+            {
+                Version = ObjectMessages.Changes.Told(target, after),
+            };
         }
     }
 

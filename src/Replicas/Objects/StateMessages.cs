@@ -12,11 +12,14 @@ internal static class StateMessages
     public sealed record GetHead : IObjectQuery
     {
         /// <inheritdoc/>
-        public object Answer(ReplicatedObject target, DagVersion at) =>
-            target.Scope.Held is not null ? new Reject(RejectCode.Declined, "only a part of the object is here, or its state before its log: only who has the log can tell what it comes to")
-            : target.Scope.Outside is not null ? new Reject(RejectCode.Unsupported, "nothing is claimed about a private object: a small state can be guessed by its hash")
-            : !target.TellsState ? new Reject(RejectCode.Unsupported, $"objects of the type '{Reject.Excerpt(target.TypeId)}' do not tell what they hold, so nothing can be claimed about them")
-            : ObjectState.Of(target, at).Head;
+        public object Answer(ReplicatedObject target, DagVersion at)
+        {
+            if (target.Scope.Held is not null) return WithoutLog;
+            if (target.Scope.Outside is not null) return OfPrivate;
+            if (target.TellsState) return ObjectState.Of(target, at).Head;
+            string type = Reject.Excerpt(target.TypeId);
+            return new Reject(RejectCode.Unsupported, $"objects of the type '{type}' do not tell what they hold, so nothing can be claimed about them");
+        }
     }
 
     /// <summary>The root of the state at a version; answers a <see cref="Model.Hashing.ContentHash"/>.</summary>
@@ -25,4 +28,10 @@ internal static class StateMessages
         /// <inheritdoc/>
         public object Answer(ReplicatedObject target, DagVersion at) => ObjectState.Of(target, at).Head.Root;
     }
+
+    private static readonly Reject WithoutLog =
+        new(RejectCode.Declined, "only a part of the object is here, or its state before its log: only who has the log can tell what it comes to");
+
+    private static readonly Reject OfPrivate =
+        new(RejectCode.Unsupported, "nothing is claimed about a private object: a small state can be guessed by its hash");
 }

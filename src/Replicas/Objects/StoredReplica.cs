@@ -14,7 +14,13 @@ internal static class StoredReplica
 {
     /// <summary>Reads an object back.</summary>
     /// <exception cref="InvalidDataException">The index keys of an entry are damaged.</exception>
-    public static Replica Read(ContentHash id, IJournal journal, PayloadStore payloads, TypeRegistry types, IForeignObjects? foreign = null, IRandomSource? random = null)
+    public static Replica Read(
+        ContentHash id,
+        IJournal journal,
+        PayloadStore payloads,
+        TypeRegistry types,
+        IForeignObjects? foreign = null,
+        IRandomSource? random = null)
     {
         var stored = journal.ReadLog(id);
         var log = new DagLog(stored.Start, (entry, prev) => Header.PayloadHashOf(payloads.PayloadOf(entry), prev, entry));

@@ -28,7 +28,9 @@ internal sealed class Subscribers<T>(IForeignObjects foreign, Action<T, object> 
     public void Add(T subscriber, IObjectDelta delta, LocalObject local, Position? since = null)
     {
         var shown = local.Replica.Object is null ? null : local.ShownAt(local.Durable.Version);
-        var told = since is null ? shown?.At : (shown?.Object.Scope.Log ?? local.Replica.Log).TryVersion(since, out var known) ? known : null;
+        var told = shown?.At;
+        var log = shown?.Object.Scope.Log ?? local.Replica.Log;
+        if (since is not null) told = log.TryVersion(since, out var known) ? known : null;
         _all[subscriber] = new(delta, shown?.Object, told ?? DagVersion.Empty);
     }
 

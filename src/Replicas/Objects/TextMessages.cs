@@ -20,7 +20,8 @@ public static class TextMessages
         internal override object AnswerFor(ReplicatedText target, DagVersion at) => TextPayloads.Insert(target.View(at), Index, Text);
     }
 
-    /// <summary>The operations that delete a part, by the lasting names of its units: one, or several where many inserts made them; answers a list of payloads.</summary>
+    /// <summary>The operations that delete a part, by the lasting names of its units; answers a list of payloads.</summary>
+    /// <remarks>There are several where many inserts made those units.</remarks>
     public sealed record PlanDelete(int Index, int Count) : ObjectQuery<ReplicatedText>
     {
         internal override object AnswerFor(ReplicatedText target, DagVersion at) => TextPayloads.Delete(target.View(at), Index, Count);

@@ -9,8 +9,9 @@ namespace Hhs.Actors.Objects;
 
 /// <summary>Predecessors of an entry that is written on a version with more tips than readers take.</summary>
 /// <remarks>
-/// What is left out counts as unseen, and later writes join it. So an operation names what it overrides and what it is judged by, then others at random: writers
-/// join different ones. What decides about the writes of others stands on all tips, which entries that say nothing join before.
+/// A tip that is left out counts as unseen, and later writes join it. So an operation names what it overrides and what it is judged by.
+/// The other tips are drawn at random, so that writers join different ones.
+/// An operation that decides about others' writes stands on all tips: empty entries join them first.
 /// </remarks>
 /// <param name="replica">The object.</param>
 /// <param name="tipsMax">How many tips an entry names at most; two at least.</param>
@@ -37,8 +38,7 @@ internal sealed class TipChooser(Replica replica, int tipsMax)
             if (joined < 0 && !standsOnAll) return chosen;
             if (joined < 0)
             {
-                why = new(RejectCode.OverLimit, $"{on.Tips.Length} entries were written side by side, and such an operation has to stand on all of them, of which {tipsMax} fit. "
-                    + (why.Detail is null ? "Who wrote it may write nothing that joins them before" : $"What would join them before is refused: {why.Detail}"));
+                why = NotJoined(on.Tips.Length, why);
                 return null;
             }
             on = new([.. on.Tips.ToArray().Except(chosen.Tips.ToArray()), joined], log.Joined(on.Clock, joined));
@@ -48,6 +48,15 @@ internal sealed class TipChooser(Replica replica, int tipsMax)
 
     /// <summary>Writes an entry; answers its number, or -1 and the reason.</summary>
     public delegate int Write(Literal payload, DagVersion on, out Reject why);
+
+    private Reject NotJoined(int tips, Reject refusal)
+    {
+        string problem = $"{tips} entries were written side by side, and such an operation has to stand on all of them, of which {tipsMax} fit";
+        string cause = refusal.Detail is null
+            ? "Who wrote it may write nothing that joins them before"
+            : $"What would join them before is refused: {refusal.Detail}";
+        return new(RejectCode.OverLimit, $"{problem}. {cause}");
+    }
 
     // One above each entry that is in the version.
     private List<int> TipsAbove(DagVersion on, IEnumerable<int> entries)

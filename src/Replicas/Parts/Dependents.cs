@@ -15,9 +15,13 @@ internal static class Dependents
             cancel.ThrowIfCancellationRequested();
             if (IsJudgedBy(other, id, journal)) return other;
         }
-        // Of a part there is no log; its create entry names what the object is judged by.
-        return StoredPart.All(journal).Where(part => part != id && new StoredPart(journal, part).Head?.Create.Payload.ToString()!.Contains(id.ToString(), StringComparison.Ordinal) == true)
-            .Select(part => (ContentHash?)part).FirstOrDefault();
+        foreach (var part in StoredPart.All(journal).Where(part => part != id))
+        {
+            // Of a part there is no log; its create entry names what the object is judged by.
+            string? create = new StoredPart(journal, part).Head?.Create.Payload.ToString();
+            if (create?.Contains(id.ToString(), StringComparison.Ordinal) == true) return part;
+        }
+        return null;
     }
 
     private static bool IsJudgedBy(ContentHash other, ContentHash id, IJournal journal)

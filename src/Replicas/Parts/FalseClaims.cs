@@ -9,7 +9,8 @@ namespace Hhs.Actors.Parts;
 internal static class FalseClaims
 {
     /// <summary>Notes that the log here shows a claim to be false.</summary>
-    public static void Add(IJournal journal, StateClaim claim) => journal.PutSetting(StoreKeys.FalseClaim + claim.Author.KeyId, JsonText.Write(claim.ToLiteral()));
+    public static void Add(IJournal journal, StateClaim claim) =>
+        journal.PutSetting(StoreKeys.FalseClaim + claim.Author.KeyId, JsonText.Write(claim.ToLiteral()));
 
     /// <summary>Whether a key was caught.</summary>
     public static bool Has(IJournal journal, KeyId key) => journal.TryGetSetting(StoreKeys.FalseClaim + key, out _);

@@ -61,9 +61,15 @@ internal sealed class LocalPart(
     public bool Contains(ContentHash entry) => Base?.Tips.Contains(entry) == true
         || (Object?.Replica.Log.TryIndex(entry, out int number) == true && number >= _baseCount);
 
-    // Whoever owns the node is believed, and those whom they have named.
-    public bool Believes(StateClaim claim) => claim.Head.Object == id && claim.Head.TypeId == ((Literal.Map?)Create?.Payload)?.Text("type")
-        && (claim.Author.KeyId == identity.KeyId || terms.Trusted.Contains(claim.Author.KeyId)) && !FalseClaims.Has(journal, claim.Author.KeyId);
+    // The node's own key is believed, and the keys that its owner has named.
+    public bool Believes(StateClaim claim)
+    {
+        bool isOfThisObject = claim.Head.Object == id && claim.Head.TypeId == ((Literal.Map?)Create?.Payload)?.Text("type");
+        if (!isOfThisObject) return false;
+        var author = claim.Author.KeyId;
+        bool isTrusted = author == identity.KeyId || terms.Trusted.Contains(author);
+        return isTrusted && !FalseClaims.Has(journal, author);
+    }
 
     /// <summary>Takes up what is stored.</summary>
     /// <param name="observe">Has the capability objects ready, by which the entries since are judged again.</param>

@@ -36,21 +36,10 @@ public sealed record PartSelection
         string said = text.Trim();
         string[] words = said.Split(' ', 2, StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
         string rest = words.Length == 2 ? words[1] : "";
-        selection = All;
-        why = "";
-        switch (words.Length == 0 ? "" : words[0].ToLowerInvariant())
-        {
-            case "all" when rest.Length == 0: return true;
-            case "first" when TryCount(rest, out int count): selection = new(said, Kind.First, "", "", count); return true;
-            case "last" when TryCount(rest, out int count): selection = new(said, Kind.Last, "", "", count); return true;
-            case "field" or "item" when rest.Length > 0: selection = new(said, Kind.Names, rest, words[0].ToLowerInvariant() == "item" ? rest + "/" : rest, -1); return true;
-            case "fields" or "items" when rest.Split("..") is [var from, var upTo] && (from.Length > 0 || upTo.Length > 0): selection = new(said, Kind.Names, from, upTo, 0); return true;
-            case "element" when rest.Length > 0: selection = new(said, Kind.Element, rest, "", 0); return true;
-            case "hashes" when rest.Split("..") is [var from, var upTo] && IsHex(from) && IsHex(upTo): selection = new(said, Kind.Hashes, from, upTo, 0); return true;
-            default:
-                why = $"'{Reject.Excerpt(said)}' is no part: expected 'all', 'last 100', 'first 100', 'fields a..f', 'field NAME', 'items a..f', 'item KEY', 'element VALUE' or 'hashes 00..7f'";
-                return false;
-        }
+        var read = Read(said, words.Length == 0 ? "" : words[0].ToLowerInvariant(), rest);
+        selection = read ?? All;
+        why = read is null ? $"'{Reject.Excerpt(said)}' is no part: expected {Examples}" : "";
+        return read is not null;
     }
 
     /// <summary>The range to ask for of an object of a type; false and the reason where that type has no such part.</summary>
@@ -68,7 +57,7 @@ public sealed record PartSelection
                 byte[] from = Encoding.UTF8.GetBytes(Count < 0 ? UpTo : From), upTo = Encoding.UTF8.GetBytes(UpTo);
                 // A name that was said whole is that one; of an item all fields; and 'a..f' has all that begins with f.
                 bool isOne = Count < 0 && UpTo == From;
-                range = new StateRange.Keys(from, isOne ? upTo : upTo.Length == 0 ? [0xff] : [.. upTo, 0xff]);
+                range = new StateRange.Keys(from, isOne ? upTo : [.. upTo, 0xff]);
                 return true;
             case Kind.Element when collection is StateNames.Elements:
                 byte[] key = CanonicalJson.Hash(From).ToBytes();
@@ -82,7 +71,8 @@ public sealed record PartSelection
                 why = collection switch
                 {
                     StateNames.Records => "of a log the last records can be taken: 'last 100', or 'all'",
-                    StateNames.Fields => "of a record or map 'fields a..f', 'field NAME', 'items a..f', 'item KEY', 'first 100', 'last 100', or 'all' can be taken",
+                    StateNames.Fields =>
+                        "of a record or map 'fields a..f', 'field NAME', 'items a..f', 'item KEY', 'first 100', 'last 100', or 'all' can be taken",
                     StateNames.Elements => "of a set 'element VALUE', 'hashes 00..7f', or 'all' can be taken",
                     _ => $"of a {Reject.Excerpt(typeId)} 'all' can be taken",
                 };
@@ -97,7 +87,23 @@ public sealed record PartSelection
     /// <inheritdoc/>
     public override string ToString() => Text;
 
+    private static PartSelection? Read(string said, string word, string rest) => word switch
+    {
+        "all" when rest.Length == 0 => All,
+        "first" when TryCount(rest, out int count) => new(said, Kind.First, "", "", count),
+        "last" when TryCount(rest, out int count) => new(said, Kind.Last, "", "", count),
+        "field" when rest.Length > 0 => new(said, Kind.Names, rest, rest, -1),
+        "item" when rest.Length > 0 => new(said, Kind.Names, rest, rest + "/", -1),
+        "fields" or "items" when rest != ".." && rest.Split("..") is [var from, var upTo] => new(said, Kind.Names, from, upTo, 0),
+        "element" when rest.Length > 0 => new(said, Kind.Element, rest, "", 0),
+        "hashes" when rest.Split("..") is [var from, var upTo] && IsHex(from) && IsHex(upTo) => new(said, Kind.Hashes, from, upTo, 0),
+        _ => null,
+    };
+
     private static bool IsHex(string text) => text.Length % 2 == 0 && text.Length <= 2 * ContentHash.SizeBytes && text.All(char.IsAsciiHexDigit);
 
     private static bool TryCount(string text, out int count) => int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out count) && count > 0;
+
+    private const string Examples =
+        "'all', 'last 100', 'first 100', 'fields a..f', 'field NAME', 'items a..f', 'item KEY', 'element VALUE' or 'hashes 00..7f'";
 }

@@ -51,20 +51,21 @@ internal sealed class StoredPart(IJournal journal, ContentHash id)
     private int _next;
 
     /// <summary>The objects of which there are parts here.</summary>
-    public static IReadOnlyList<ContentHash> All(IJournal journal) =>
-        [.. journal.Settings(StoreKeys.Part).Select(setting => ContentHash.TryParse(setting.Key.AsSpan(StoreKeys.Part.Length), out var part) ? part : default).Where(part => part != default)];
+    public static IReadOnlyList<ContentHash> All(IJournal journal)
+    {
+        var all = new List<ContentHash>();
+        foreach (var (name, _) in journal.Settings(StoreKeys.Part))
+        {
+            if (ContentHash.TryParse(name.AsSpan(StoreKeys.Part.Length), out var part)) all.Add(part);
+        }
+        return all;
+    }
 
     /// <summary>What was wanted; null if nothing is here.</summary>
     public PartTerms? Terms
     {
-        get
-        {
-            if (!journal.TryGetSetting(StoreKeys.Part + id, out var text) || !LiteralReader.TryRead(text.Span, out var literal, out _) || literal is not Literal.Array { Items: [Literal.Array parts, Literal.Array keys, Literal.Boolean thenWhole] }) return null;
-            return new([.. parts.Items.ToArray().Select(part => PartSelection.TryParse(((Literal.String)part).Value, out var selection, out _) ? selection : PartSelection.All)],
-                [.. keys.Items.ToArray().Select(key => KeyId.TryParse(((Literal.String)key).Value, out var read) ? read : default).Where(key => key != default)]) { ThenWhole = thenWhole.Value };
-        }
-        set => journal.PutSetting(StoreKeys.Part + id, value is null ? null : JsonText.Write(new Literal.Array(
-            new Literal.Array([.. value.Selections.Select(part => (Literal)part.Text)]), new Literal.Array([.. value.Trusted.Select(key => (Literal)key.ToString())]), value.ThenWhole)));
+        get => journal.TryGetSetting(StoreKeys.Part + id, out var text) ? ReadTerms(text.Span) : null;
+        set => journal.PutSetting(StoreKeys.Part + id, value is null ? null : JsonText.Write(ToLiteral(value)));
     }
 
     /// <summary>Reads base and entries; null if there is no base yet, or what is there is damaged.</summary>
@@ -84,7 +85,8 @@ internal sealed class StoredPart(IJournal journal, ContentHash id)
     }
 
     /// <summary>The base without what it has of the state; null as <see cref="Read"/>.</summary>
-    public PartBase? Head => journal.TryGetSetting(StoreKeys.PartBase + id, out var packed) && TryUnpack(packed, out var found, isHeadOnly: true) ? found : null;
+    public PartBase? Head =>
+        journal.TryGetSetting(StoreKeys.PartBase + id, out var packed) && TryUnpack(packed, out var found, isHeadOnly: true) ? found : null;
 
     /// <summary>Keeps an entry that stands on the base.</summary>
     public void Add(Entry entry, bool isOwn)
@@ -113,6 +115,22 @@ internal sealed class StoredPart(IJournal journal, ContentHash id)
     {
         foreach (var (name, _) in journal.Settings(prefix)) journal.PutSetting(name, null);
     }
+
+    private static PartTerms? ReadTerms(ReadOnlySpan<byte> text)
+    {
+        if (!LiteralReader.TryRead(text, out var literal, out _)) return null;
+        if (literal is not Literal.Array { Items: [Literal.Array parts, Literal.Array keys, Literal.Boolean thenWhole] }) return null;
+        var selections = TextsOf(parts).Select(part => PartSelection.TryParse(part, out var selection, out _) ? selection : PartSelection.All);
+        var trusted = TextsOf(keys).Select(key => KeyId.TryParse(key, out var read) ? read : default).Where(key => key != default);
+        return new([.. selections], [.. trusted]) { ThenWhole = thenWhole.Value };
+
+        static IEnumerable<string> TextsOf(Literal.Array list) => list.Items.ToArray().Select(item => ((Literal.String)item).Value);
+    }
+
+    private static Literal.Array ToLiteral(PartTerms terms) => new(
+        new Literal.Array([.. terms.Selections.Select(part => (Literal)part.Text)]),
+        new Literal.Array([.. terms.Trusted.Select(key => (Literal)key.ToString())]),
+        terms.ThenWhole);
 
     private static byte[] Pack(PartBase part)
     {
@@ -148,13 +166,18 @@ internal sealed class StoredPart(IJournal journal, ContentHash id)
         if (!Varint.TryTake(ref head, out int length) || !Deflate.TryExpand(packed[^head.Length..], length, out byte[] bytes)) return false;
         ReadOnlyMemory<byte> rest = bytes;
         if (!TryTake(ref rest, out var create) || !LiteralReader.TryRead(create.Span, out var payload, out _)) return false;
-        if (!TryTake(ref rest, out var text) || !LiteralReader.TryRead(text.Span, out var claimed, out _) || !StateClaim.TryRead(claimed, out var claim, out _)) return false;
-        if (!TryTake(ref rest, out var at) || !long.TryParse(at.Span, CultureInfo.InvariantCulture, out long seconds) || seconds is < 0 or > SecondsMax || !TryTake(ref rest, out var holds) || !RangeProof.TryTakeCount(ref rest, out int count)) return false;
+        if (!TryTake(ref rest, out var text) || !LiteralReader.TryRead(text.Span, out var claimed, out _)) return false;
+        if (!StateClaim.TryRead(claimed, out var claim, out _)) return false;
+        if (!TryTake(ref rest, out var at) || !long.TryParse(at.Span, CultureInfo.InvariantCulture, out long seconds)) return false;
+        if (seconds is < 0 or > SecondsMax) return false;
+        if (!TryTake(ref rest, out var holds) || !RangeProof.TryTakeCount(ref rest, out int count)) return false;
         var ranges = new List<HeldRange>();
         for (; count > 0 && !isHeadOnly; count--)
         {
             if (!TryTake(ref rest, out var name) || !StateRange.TryTake(ref rest, out var wanted)) return false;
-            if (!RangeProof.TryTakeCount(ref rest, out int before) || !RangeProof.TryTakeCount(ref rest, out int size) || !RangeProof.TryTakeCount(ref rest, out int items)) return false;
+            if (!RangeProof.TryTakeCount(ref rest, out int before)) return false;
+            if (!RangeProof.TryTakeCount(ref rest, out int size)) return false;
+            if (!RangeProof.TryTakeCount(ref rest, out int items)) return false;
             var held = new List<StateItem>();
             for (; items > 0; items--)
             {

@@ -1,0 +1,43 @@
+using Hhs.Model;
+using Hhs.Model.Dag;
+using Hhs.Model.Types;
+
+namespace Hhs.Actors.Objects;
+
+/// <summary>Versions of the TypeScript original that an object can still be shared with.</summary>
+internal sealed partial class LocalObject
+{
+    /// <summary>Why the object cannot be shared with a version of the TypeScript original: its log shows another. Null where it can.</summary>
+    public Reject? WhyNotShared(string original)
+    {
+        if (!OriginalVersion.TryFind(original, out var rules, out string unknown)) return new(RejectCode.InvalidOperation, unknown);
+        if (replica.Object is null) return ObjectProtocol.NotHere(replica.Id).Why;
+        if (replica.Rules == RuleSet.Ours)
+            return new(RejectCode.InvalidOperation, $"originals do not read objects of the type {Reject.Excerpt(replica.Object.TypeId)}");
+        if (replica.Rules == rules) return null;
+        string now = $"object {replica.Id} is shared with the original at {replica.Rules.Name}";
+        if (replica.AreRulesFound)
+            return new(RejectCode.InvalidOperation, $"{now}, as its log here shows: make a new one for {rules.Name}, and write the contents again. "
+                + $"If others have it for {rules.Name}, delete it here, and join it again for that one");
+        if (IsTakenBy(rules)) return null;
+        return new(
+            RejectCode.InvalidOperation,
+            $"{now}, and has texts or lists that {rules.Name} reads otherwise: delete it here, and join it again for that one");
+    }
+
+    // What is stored beside an entry depends on the rules, too.
+    private bool IsTakenBy(RuleSet rules)
+    {
+        var other = Replica.Empty(replica.Id, payloads, replica.Object!.Scope.Types, replica.Object.Scope.Foreign);
+        other.Chosen = rules;
+        for (int i = 0; i < replica.Log.Count; i++)
+        {
+            if (!Entry.TryMake(replica.Log.HeaderOf(i), payloads.PayloadOf(replica.Log.HashOf(i)), rules.Spelling, out var entry, out _)) return false;
+            if (other.Admit(entry) is not Judgement.Admitted(_, var tags)) return false;
+            if (!tags.Where(IsOfType).SequenceEqual(replica.Log.TagsOf(i).Where(IsOfType))) return false;
+        }
+        return true;
+
+        static bool IsOfType(Tag tag) => tag.Key != Replica.RulesKey;
+    }
+}
