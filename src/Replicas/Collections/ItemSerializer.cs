@@ -29,9 +29,14 @@ internal sealed class ItemSerializer<T> where T : notnull
         {
             // In the parentheses of a record an attribute is the parameter's.
             foreach (var at in (ReadOnlySpan<ICustomAttributeProvider?>)[property.AttributeProvider, property.AssociatedParameter?.AttributeProvider])
-                if (at?.GetCustomAttributes(typeof(FormerNamesAttribute), true) is [FormerNamesAttribute former, ..]) _formerNames[property.Name] = former.Names;
+            {
+                if (at?.GetCustomAttributes(typeof(FormerNamesAttribute), true) is not [FormerNamesAttribute former, ..]) continue;
+                _formerNames[property.Name] = former.Names;
+            }
             if (!_type.Options.PropertyNameCaseInsensitive) _formerNames.TryAdd(property.Name, []);
-            if (property is { Set: null, AssociatedParameter: null, IsExtensionData: false } && _type.Options.GetTypeInfo(property.PropertyType).Kind is JsonTypeInfoKind.None or JsonTypeInfoKind.Object) _derived.Add(property.Name);
+            bool isReadOnly = property is { Set: null, AssociatedParameter: null, IsExtensionData: false };
+            if (isReadOnly && _type.Options.GetTypeInfo(property.PropertyType).Kind is JsonTypeInfoKind.None or JsonTypeInfoKind.Object)
+                _derived.Add(property.Name);
         }
     }
 
@@ -44,7 +49,9 @@ internal sealed class ItemSerializer<T> where T : notnull
     /// <summary>The type of a property, without that it may be null; null where a converter decides what its JSON is, or there is no such property.</summary>
     public Type? TypeOf(string property)
     {
-        var type = _type.Kind == JsonTypeInfoKind.Dictionary ? _type.ElementType : _type.Properties.FirstOrDefault(p => p.Name == property && p.CustomConverter is null)?.PropertyType;
+        var type = _type.Kind == JsonTypeInfoKind.Dictionary
+            ? _type.ElementType
+            : _type.Properties.FirstOrDefault(p => p.Name == property && p.CustomConverter is null)?.PropertyType;
         return type is null ? null : Nullable.GetUnderlyingType(type) ?? type;
     }
 
@@ -95,7 +102,10 @@ internal sealed class ItemSerializer<T> where T : notnull
         }
         // What the type's options leave out, such as a null, is not what was there before.
         foreach (var property in _type.Properties)
-            if (!map.Has(property.Name) && property is { Get: not null, IsExtensionData: false } && !_derived.Contains(property.Name)) properties.Add(new(property.Name, ItemJson.Absent));
+        {
+            bool isStored = property is { Get: not null, IsExtensionData: false } && !_derived.Contains(property.Name);
+            if (isStored && !map.Has(property.Name)) properties.Add(new(property.Name, ItemJson.Absent));
+        }
         return new(key, true, Literal.Map.FromPairs([.. properties]));
     }
 
@@ -109,7 +119,9 @@ internal sealed class ItemSerializer<T> where T : notnull
     {
         string what = $"item '{item.Key}'";
         bool hasProperties = item.Itself is Literal.Boolean { Value: true } && _type.Kind != JsonTypeInfoKind.Enumerable && typeof(T) != typeof(bool);
-        return !hasProperties ? Read(what, item.Itself!) : _formerNames.Count > 0 && Renamed(item.Properties) is { } renamed ? Read(what, JsonText.Write(renamed)) : Read(what, item.Text);
+        if (!hasProperties) return Read(what, item.Itself!);
+        if (_formerNames.Count > 0 && Renamed(item.Properties) is { } renamed) return Read(what, JsonText.Write(renamed));
+        return Read(what, item.Text);
     }
 
     /// <summary>The same for who goes on with the others.</summary>
@@ -124,8 +136,10 @@ internal sealed class ItemSerializer<T> where T : notnull
     /// <exception cref="ArgumentException">The expression names no property of the type.</exception>
     public (IReadOnlyList<string> Names, Func<TValue, Literal> Write) Property<TValue>(Expression<Func<T, TValue>> property)
     {
-        if (Given.NotNull(property).Body is not MemberExpression { Member: var member, Expression: ParameterExpression }
-            || _type.Properties.FirstOrDefault(p => p.AttributeProvider is MemberInfo own && own.Name == member.Name && !_derived.Contains(p.Name)) is not { } found)
+        var found = Given.NotNull(property).Body is MemberExpression { Member: var member, Expression: ParameterExpression }
+            ? _type.Properties.FirstOrDefault(p => p.AttributeProvider is MemberInfo own && own.Name == member.Name && !_derived.Contains(p.Name))
+            : null;
+        if (found is null)
             throw new ArgumentException("name a property that is stored: todo => todo.Done. For other conditions look through all items", nameof(property));
         var options = _type.Options;
         if (found.CustomConverter is { } its)
@@ -133,7 +147,10 @@ internal sealed class ItemSerializer<T> where T : notnull
             options = new(options);
             options.Converters.Insert(0, its);
         }
-        return ([found.Name, .. _formerNames.GetValueOrDefault(found.Name, [])], value => ItemJson.Read(JsonSerializer.SerializeToElement(value, options.GetTypeInfo(typeof(TValue))), $"{typeof(T).Name}.{found.Name}"));
+        return ([found.Name, .. _formerNames.GetValueOrDefault(found.Name, [])], ToLiteral);
+
+        Literal ToLiteral(TValue value) =>
+            ItemJson.Read(JsonSerializer.SerializeToElement(value, options.GetTypeInfo(typeof(TValue))), $"{typeof(T).Name}.{found.Name}");
     }
 
     /// <summary>The pattern of a property's value, see <see cref="ValuePatterns"/>; null where the property has a converter of its own.</summary>
@@ -143,8 +160,9 @@ internal sealed class ItemSerializer<T> where T : notnull
     {
         string path = $"{typeof(T).Name}.{name}";
         if (name.Length == 0 || name.Contains('/', StringComparison.Ordinal)) throw ItemJson.Refused(path, "its name is empty or has a '/'");
-        if (StoredItem.Field(key, name).Length > Model.Types.Record.RecordPayloads.NameUnitsMax)
-            throw ItemJson.Refused($"{path} of '{key}'", $"key and name have more than {Model.Types.Record.RecordPayloads.NameUnitsMax - 1} characters together");
+        const int UnitsMax = Model.Types.Record.RecordPayloads.NameUnitsMax;
+        if (StoredItem.Field(key, name).Length > UnitsMax)
+            throw ItemJson.Refused($"{path} of '{key}'", $"key and name have more than {UnitsMax - 1} characters together");
         if (!value.Equals(again[name])) throw ItemJson.Refused(path, Differs);
         if (!PayloadValue.IsSmall(value)) throw ItemJson.Refused(path, TooLong);
     }
@@ -161,26 +179,43 @@ internal sealed class ItemSerializer<T> where T : notnull
         catch (Exception failure) when (failure is not OutOfMemoryException)
         {
             string where = failure is JsonException { Path: ['$', '.', .. var path] } ? path : "";
-            throw new HhsException(new(Model.RejectCode.Malformed, $"{what} cannot be read as {typeof(T).Name}: {(where.Length > 0 ? $"{where}: " : "")}{WhyNot(where, stored) ?? failure.Message.Split(" Path: ")[0]}"));
+            string place = where.Length > 0 ? $"{where}: " : "";
+            string why = WhyNot(where, stored) ?? failure.Message.Split(" Path: ")[0];
+            throw new HhsException(new(Model.RejectCode.Malformed, $"{what} cannot be read as {typeof(T).Name}: {place}{why}"));
         }
     }
 
     // .NET names the type of the item, and not the value.
-    private string? WhyNot(string property, ReadOnlySpan<byte> stored) =>
-        TypeOf(property) is { } type && JsonNode.Parse(ItemJson.Write(stored)) is JsonObject item && item.TryGetPropertyValue(property, out var value) ? $"'{Model.Reject.Excerpt(value?.ToString() ?? "null")}' is no {type.Name}" : null;
+    private string? WhyNot(string property, ReadOnlySpan<byte> stored)
+    {
+        if (TypeOf(property) is not { } type) return null;
+        if (JsonNode.Parse(ItemJson.Write(stored)) is not JsonObject item) return null;
+        if (!item.TryGetPropertyValue(property, out var value)) return null;
+        return $"'{Model.Reject.Excerpt(value?.ToString() ?? "null")}' is no {type.Name}";
+    }
 
     // With the present names beside the former ones; null where there is nothing to rename.
     private Literal.Map? Renamed(Literal.Map properties)
     {
         var renamed = properties;
         foreach (var (name, former) in _formerNames)
-            if (Stored(properties, name) is var now && now != name && (now ?? former.Select(old => Stored(properties, old)).FirstOrDefault(old => old is not null)) is { } old) renamed = renamed.With(name, properties[old]!);
+        {
+            string? stored = Stored(properties, name);
+            if (stored == name) continue;
+            stored ??= former.Select(old => Stored(properties, old)).FirstOrDefault(old => old is not null);
+            if (stored is not null) renamed = renamed.With(name, properties[stored]!);
+        }
         return renamed == properties ? null : renamed;
     }
 
     // How a name is spelled there; what is another property's own name is not this one's.
-    private string? Stored(Literal.Map properties, string name) => properties.Has(name) ? name
-        : properties.Entries.ToArray().Select(property => property.Key).LastOrDefault(other => other.Equals(name, StringComparison.OrdinalIgnoreCase) && _type.Properties.All(property => property.Name != other));
+    private string? Stored(Literal.Map properties, string name)
+    {
+        if (properties.Has(name)) return name;
+        return properties.Entries.ToArray()
+            .Select(property => property.Key)
+            .LastOrDefault(other => other.Equals(name, StringComparison.OrdinalIgnoreCase) && _type.Properties.All(property => property.Name != other));
+    }
 
     private static bool Try(Func<T> read, [NotNullWhen(true)] out T? value, out string why)
     {
