@@ -18,10 +18,10 @@ public sealed class RecordState : MemberState
 
     /// <summary>The same with their candidates.</summary>
     internal IEnumerable<KeyValuePair<string, IReadOnlyList<ConflictCandidate>>> Held() =>
-        _fields.Select(field => KeyValuePair.Create(field.Key, field.Value.Candidates)).Where(field => field.Value is [.., { Value: not null }]);
+        _fields.Select(field => KeyValuePair.Create(field.Key, field.Value.Candidates)).Where(field => Conflict.ShownAmong(field.Value)?.Value is not null);
 
     /// <summary>The literal that a field holds; null if it holds none.</summary>
-    public Literal? Value(string field) => Candidates(field) is { Count: > 0 } candidates ? candidates[^1].Value : null;
+    public Literal? Value(string field) => Conflict.ShownAmong(Candidates(field))?.Value;
 
     /// <summary>The writes and removals of a field that no other supersedes, in ascending order of their ids; the last one wins.</summary>
     public IReadOnlyList<ConflictCandidate> Candidates(string field) => _fields.GetValueOrDefault(field, CandidateList.Empty).Candidates;

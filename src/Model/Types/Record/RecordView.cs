@@ -37,7 +37,7 @@ public sealed class RecordView
         return _record.Scope.Log.Cover(_at, TagFilter.Of(tag), _counts);
     }
 
-    private ConflictCandidate? Winner(string field) => Entries(field) is { Count: > 0 } entries ? _record.CandidateOf(entries[^1], field) : null;
+    private ConflictCandidate? Winner(string field) => Entries(field) is { Count: > 0 } entries ? _record.CandidateOf(entries[Conflict.Shown], field) : null;
 }
 
 /// <summary>Difference of a record between two versions.</summary>
