@@ -84,7 +84,7 @@ internal static class TablesCommand
                 }
                 catch (HhsException away) when (files.Forget(path, name))
                 {
-                    return $"{name} is kept current no more. Its table could not be removed: {away.Message}";
+                    return $"{name} is no longer updated. Its table could not be removed: {away.Message}";
                 }
             });
         });
