@@ -70,7 +70,7 @@ internal sealed class CommandCall
     {
         var root = new RootCommand();
         var help = root.Options.OfType<HelpOption>().Single();
-        help.Action = new Help.OptionAction((HelpAction)help.Action!);
+        help.Action = new HelpScreens.OptionAction((HelpAction)help.Action!);
         root.Options.OfType<VersionOption>().Single().Action = new BuildVersion();
         return WithCommands(root, CommandTable.All.Values);
     }

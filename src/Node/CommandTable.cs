@@ -79,7 +79,7 @@ internal static class CommandTable
         ["demo"] = new(DemoCommand.Make, StoreUse.Own, HelpGroup.Demos),
         ["playground"] = new(PlaygroundCommand.Make, StoreUse.Own, HelpGroup.Demos),
 
-        ["help"] = new(Help.Make, StoreUse.Own, HelpGroup.None),
+        ["help"] = new(HelpScreens.Make, StoreUse.Own, HelpGroup.None),
         [DemoNodeCommand.Name] = new(() => DemoNodeCommand.Make(Program.Served), StoreUse.Own, HelpGroup.None),
         [DemoNodeCommand.OrderName] = new(DemoNodeCommand.Order, StoreUse.Served, HelpGroup.None),
     };

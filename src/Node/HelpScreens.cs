@@ -7,7 +7,7 @@ using Hhs.Node.Output;
 namespace Hhs.Node;
 
 /// <summary><c>hhs --help</c> and <c>hhs help</c>: a first screen of 40 lines, the commands of a group, or the options of a command.</summary>
-internal static class Help
+internal static class HelpScreens
 {
     public static Command Make()
     {
