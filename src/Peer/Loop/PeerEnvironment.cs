@@ -16,8 +16,8 @@ internal sealed record PeerEnvironment(TimeProvider Time, IRandomSource Random, 
     /// <summary>Bounds and paces of sync.</summary>
     public SyncSettings Sync { get; init; } = SyncSettings.Default;
 
-    /// <summary>Bounds and paces of dialling.</summary>
-    public DialSettings Dialling { get; init; } = new MeshSettings().Dialling.ForPage();
+    /// <summary>Bounds and paces of dialling; by default those of a node.</summary>
+    public DialSettings Dialling { get; init; } = new MeshSettings().Dialling;
 
     /// <summary>Whether no other peer will ever come, so that nothing is made ready for them.</summary>
     public bool IsAlone { get; init; }
@@ -29,5 +29,5 @@ internal sealed record PeerEnvironment(TimeProvider Time, IRandomSource Random, 
     public SecretKey? Identity { get; init; }
 
     /// <summary>That of a page.</summary>
-    public static readonly PeerEnvironment OfSystem = new(TimeProvider.System, SystemRandom.Instance);
+    public static readonly PeerEnvironment OfSystem = new(TimeProvider.System, SystemRandom.Instance) { Dialling = new MeshSettings().Dialling.ForPage() };
 }

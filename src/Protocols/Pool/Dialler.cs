@@ -18,8 +18,7 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
     private readonly Dictionary<PeerId, Link> _links = [];
     private readonly HashSet<KeyId> _lostByMove = [];
     private readonly Queue<DialEffect> _effects = new();
-    private TimeSpan _timerAt = TimeSpan.MaxValue;
-    private TimeSpan? _wokenAt;
+    private TimeSpan? _timerAt, _wokenAt;
     private Reject? _offline;
 
     /// <summary>One session: the address dialled for it, and the targets that it serves.</summary>
@@ -163,14 +162,14 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
 
     public void TimerFired(TimeSpan now)
     {
-        _timerAt = TimeSpan.MaxValue;
+        _timerAt = null;
         Serve(_kept.Where(target => target.DueAt <= now), now);
     }
 
     /// <summary>The network has changed, or the device has slept: sessions have to show that they live, and pauses begin anew.</summary>
     public void Woken(TimeSpan now)
     {
-        (_wokenAt, _timerAt) = (now, TimeSpan.MaxValue);   // the timer may have slept, too
+        (_wokenAt, _timerAt) = (now, null);   // the timer may have slept, too
         foreach (var session in _links.Keys) Add(new DialEffect.Probe(session));
         // Between two networks a machine is often in none, for seconds or for days.
         foreach (var key in _lostByMove) Add(new DialEffect.Reachable(key));
@@ -257,7 +256,7 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
         while (_queue.TryTake(now, out var target)) Add(new DialEffect.Dial(target.Where));
         var next = _queue.NextAt(now) ?? TimeSpan.MaxValue;
         foreach (var target in _kept) if (target.DueAt < next) next = target.DueAt.Value;
-        if (next >= _timerAt) return;
+        if (next >= (_timerAt ?? TimeSpan.MaxValue)) return;
         _timerAt = next;
         Add(new DialEffect.ArmTimer(next > now ? next - now : TimeSpan.Zero));
     }

@@ -9,6 +9,9 @@ internal static class Deeds
     /// <summary>Peers that come later, and stay.</summary>
     public static readonly string[] Guests = ["relay", "twin"];
 
+    /// <summary>Honest peers also dial those that dial them, so that dials cross from then on.</summary>
+    public const string DialBack = "dial-back";
+
     public static void Do(Step step, PeerWorld world, Team team)
     {
         var random = new Random(step.Seed);
@@ -20,6 +23,7 @@ internal static class Deeds
             case "decide": team.Decide(random); break;
             case "break": if (world.Wires.Count > 0) world.Wires[random.Next(world.Wires.Count)].Break(); break;
             case "crash": peer.Die(); break;
+            case DialBack: foreach (var (caller, called, _) in world.Dials.Kept()) called.Dial(caller); break;
             case "diary": team.Diary!.Act(random); break;
             case "race": team.Race(random); break;
             case "phone": world.AddPhone(step.Seed, team); break;

@@ -76,14 +76,16 @@ internal sealed class HostileRun
         if (team.Diary?.LastWords(random) is { } unheard) return unheard;
         _world.Pass(LastSeconds);
         long[] before = [.. _world.Honest.Select(peer => peer.Traffic)];
+        var quietSince = _world.World.Now;
         _world.Pass(QuietSeconds);
+        var restless = _world.Dials.AtRest(quietSince);
         // What hostile peers have left at a relay, which cannot judge, it goes on telling of.
         var busy = _world.Honest.Take(before.Length).Select((peer, i) => (peer.Name, Bytes: peer.Traffic - before[i], Most: QuietBytesMax * _world.ConnectionsOf(peer) * (_world.HasRelay ? 20 : 1)))
             .FirstOrDefault(peer => peer.Bytes > peer.Most);
         // Where nobody is in the way, news passes from peer to peer at once.
         _world.Honest[^1].Write(team.Open, new Team.Anything(random));
         if (!_world.Until(DelaySeconds, () => Checks.HasArrived(_world)) && Checks.Missing(_world) is { Checker: "progress" } late) return late with { Checker = "delay" };
-        return _world.Unfair ?? Checks.AtRest(_world, team)
+        return _world.Unfair ?? restless ?? Checks.AtRest(_world, team)
             ?? (busy.Name is null ? OfFamily(team) : new("idle", $"{busy.Name} still talks, {busy.Bytes} bytes a minute and not {busy.Most}, though all agree"));
     }
 

@@ -14,7 +14,9 @@ internal sealed class PeerWorld
     private readonly List<HonestPeer> _honest = [], _all = [];
     private bool _isPumping;
 
-    public PeerWorld(int seed) => World = new(seed) { AfterEach = Pump };
+    public PeerWorld(int seed) => (World, Dials) = (new(seed) { AfterEach = Pump }, new(this));
+
+    public DialCheck Dials { get; }
 
     public World World { get; }
 
@@ -122,8 +124,12 @@ internal sealed class PeerWorld
     public void Listen(string name, IListener listener) => _listeners[name] = listener;
 
     /// <summary>Connects to a peer by its name, which is its host.</summary>
-    public Task<IFrames> ConnectAsync(string from, Uri address) =>
-        Connect(from, address) is { } frames ? Task.FromResult<IFrames>(frames) : Task.FromException<IFrames>(new IOException("nobody is there"));
+    public Task<IFrames> ConnectAsync(string from, Uri address)
+    {
+        var frames = Connect(from, address);
+        Dials.Note(from, address.Host, isInVain: frames is null);
+        return frames is null ? Task.FromException<IFrames>(new IOException("nobody is there")) : Task.FromResult<IFrames>(frames);
+    }
 
     /// <summary>The same for who need not wait; null if nobody is there.</summary>
     public Wire.End? Connect(string from, Uri address)
@@ -144,7 +150,7 @@ internal sealed class PeerWorld
     private void LookAt(HonestPeer peer)
     {
         if (Unfair is not null) return;
-        Unfair = Budgets.Overrun(this, peer);
+        Unfair = Budgets.Overrun(this, peer) ?? Dials.Haste;
         if (Impostors.Count > 0 && peer.Tab.Peers.FirstOrDefault(one => one.IsConnected && !peer.Tab.Sessions.Any(session => session.Remote is { } there && one.Address.StartsWith(there.KeyId.ToString(), StringComparison.Ordinal))) is { } taken)
             Unfair = new("impostor", $"{peer.Name} takes another one for {taken.Address}");
         foreach (var session in peer.Tab.Sessions)

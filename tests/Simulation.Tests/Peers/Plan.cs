@@ -66,6 +66,7 @@ internal sealed record Plan(int Seed, int Honest, string Guarded, string Open, I
             if (random.Next(4) == 0) Add("guests", 1);
             foreach (string role in OfFamily.Where(_ => random.Next(6) == 0)) Add(role, 1);
         }
+        if (random.Next(3) == 0) Add(Deeds.DialBack, 1);
         return new(seed, honest, guarded, open, [.. steps.OrderBy(step => step.At)]);
 
         void Add(string what, int times)
