@@ -68,8 +68,8 @@ public sealed class ConnectionPool(KeyId self, NodeInstance instance, int perKey
     /// <summary>Judges a new connection, and takes it in if it is kept.</summary>
     public PoolVerdict Admit(PooledConnection made)
     {
-        if (_blocked.Contains(made.KeyId)) return new PoolVerdict.Refused(new(RejectCode.Declined, "the peer is blocked here"));
-        if (IsSelf(made.KeyId, made.Instance)) return new PoolVerdict.Refused(new(RejectCode.Declined, "this is the node itself"));
+        if (_blocked.Contains(made.KeyId)) return new PoolVerdict.Refused(BlockedHere);
+        if (IsSelf(made.KeyId, made.Instance)) return new PoolVerdict.Refused(Itself);
         var others = Of(made.KeyId);
         // One that we dialled comes first. Else a second dial of ours would replace one that came in, and nobody would close either.
         if (others.Where(other => IsSame(other, made)).OrderBy(other => other.Dialled is null).FirstOrDefault() is { } same)
@@ -129,6 +129,10 @@ public sealed class ConnectionPool(KeyId self, NodeInstance instance, int perKey
         int byKey = key.Hash.CompareTo(otherKey.Hash);
         return byKey != 0 ? byKey : node.CompareTo(otherNode);
     }
+
+    internal static readonly Reject BlockedHere = new(RejectCode.Declined, "the peer is blocked here");
+
+    internal static readonly Reject Itself = new(RejectCode.Declined, "this is the node itself");
 
     /// <summary>Two connections made within this time are taken for dials that crossed.</summary>
     public static readonly TimeSpan SimultaneousWithin = TimeSpan.FromSeconds(10);

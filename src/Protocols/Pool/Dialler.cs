@@ -185,7 +185,7 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
 
     public void Block(KeyId key)
     {
-        foreach (var connection in _pool.Block(key)) Close(connection.Peer, BlockedHere);
+        foreach (var connection in _pool.Block(key)) Close(connection.Peer, ConnectionPool.BlockedHere);
     }
 
     public void Unblock(KeyId key, TimeSpan now)
@@ -233,11 +233,16 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
         foreach (var target in targets.Where(target => IsOnline && !target.IsUnderWay))
         {
             bool isSpared = settings.SparesFailedAddresses && target.Failures > 0 && target.Topics.Count == 0;
-            if (now < target.RestsUntil) target.DueAt = target.RestsUntil;
+            if (now < target.RestsUntil)
+            {
+                // A node without topics has told nobody the first time.
+                if (target.IsOwn) Report(target, ConnectionPool.Itself, ConnectionPool.Itself.Detail, isRefusedHere: true);
+                target.DueAt = target.RestsUntil;
+            }
             else if (isSpared && IsConnected(target)) target.DueAt = now + settings.RedialMax;
             else if (Blocked.Contains(target.Where.KeyId))
             {
-                Report(target, BlockedHere, BlockedHere.Detail, isRefusedHere: true);
+                Report(target, ConnectionPool.BlockedHere, ConnectionPool.BlockedHere.Detail, isRefusedHere: true);
                 Pause(target, target.Failures + 1, now);
             }
             else
@@ -359,7 +364,6 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
     private const int BriefFailuresMax = 3;   // four times the first pause
     private const int DeclinedMax = 100_000;   // then the round begins anew
     private const int LostMax = 1024;   // further keys wait out discovery's pauses
-    private static readonly Reject BlockedHere = Declined("the peer is blocked here");
     private static readonly TimeSpan LastingFor = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan MoveLasts = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan NextTopicAfter = TimeSpan.FromMilliseconds(50);

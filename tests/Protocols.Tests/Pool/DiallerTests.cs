@@ -105,7 +105,9 @@ public class DiallerTests
         var session = bench.Connect(At(0), 0);
         bench.Dialler.Ended(session, new(Assert.IsType<DialEffect.Close>(Assert.Single(bench.Take())).Why, null), bench.Now);
         bench.Dialler.Woken(bench.Now);
+        bench.Take();
         bench.Dialler.TopicsOpened(areFirst: true, bench.Now);
+        Assert.Equal("this is the node itself", Assert.IsType<DialEffect.Trouble>(Assert.Single(bench.Take())).Detail);
         Assert.Equal(60, bench.UntilDial());
     }
 
