@@ -80,7 +80,7 @@ internal static class CommandTable
         ["playground"] = new(PlaygroundCommand.Make, StoreUse.Own, HelpGroup.Demos),
 
         ["help"] = new(HelpScreens.Make, StoreUse.Own, HelpGroup.None),
-        [DemoNodeCommand.Name] = new(() => DemoNodeCommand.Make(Program.Served), StoreUse.Own, HelpGroup.None),
-        [DemoNodeCommand.OrderName] = new(DemoNodeCommand.Order, StoreUse.Served, HelpGroup.None),
+        [DemoNodeCommand.Name] = new(() => DemoNodeCommand.Make(Program.ExecuteAsync), StoreUse.Own, HelpGroup.None),
+        [DemoOrders.Name] = new(DemoOrders.Make, StoreUse.Served, HelpGroup.None),
     };
 }

@@ -2,52 +2,59 @@ using Hhs.Node.Demo.Nodes;
 
 namespace Hhs.Network.Tests;
 
-/// <summary>The real executable as a node on a host of its own, told what to do as those of <c>hhs demo</c> are.</summary>
+/// <summary>The real executable as a node on a host of its own. It takes commands as the nodes of <c>hhs demo</c> do.</summary>
 internal sealed class NetworkNode : IAsyncDisposable
 {
-    private readonly DemoProcess _process;
+    private readonly DemoNode _node;
 
-    private NetworkNode(DemoProcess process) => _process = process;
+    private NetworkNode(DemoNode node) => _node = node;
 
-    public string Address => _process.Address;
+    public string Address => _node.Address;
 
     public static async Task<NetworkNode> StartAsync(NetworkHost host, string listen)
     {
         string folder = Directory.CreateTempSubdirectory("hhs-net-").FullName;
         string config = Path.Combine(folder, "node.conf");
         await File.WriteAllTextAsync(config, Impatient);
-        // 'ip netns exec' becomes the node: its process is the node's.
-        var process = new DemoProcess(host.Name, folder, ["--config", config, "--listen", listen, "--verbose"], ["ip", "netns", "exec", host.Name, Path.Combine(AppContext.BaseDirectory, "hhs")]);
-        await process.StartAsync(Cancel);
-        return new(process);
+        var node = new DemoNode(host.Name, folder, $"serve --listen {listen} --verbose", Cancel)
+        {
+            Launcher = ["ip", "netns", "exec", host.Name, Path.Combine(AppContext.BaseDirectory, "hhs")],   // 'ip' becomes the node's process
+            ConfigFile = config,
+            Watched = "shared",
+        };
+        await node.StartAsync();
+        return new(node);
     }
 
     /// <summary>Opens the set that all nodes share.</summary>
-    public Task OpenAsync() => _process.AskAsync<DemoEvent.Opened>(new DemoOrder.Open("network"), Cancel);
+    public Task OpenAsync() => _node.DoAsync("create set shared --seed network");
 
     /// <summary>Writes so many entries, and waits until they are stored.</summary>
-    public Task WriteAsync(int entries, int seed) => _process.AskAsync<DemoEvent.Written>(new DemoOrder.Write(entries, AtOnce: 64, Pool: entries, seed), Cancel);
+    public Task WriteAsync(int entries, int seed)
+    {
+        var random = new Random(seed);
+        return _node.WriteAsync("add shared --stdin", string.Join('\n', Enumerable.Range(0, entries).Select(_ => $"item {random.Next(entries)}")));
+    }
 
-    public Task ConnectAsync(params string[] addresses) => _process.SendAsync(new DemoOrder.Connect(addresses));
+    /// <summary>Has it stay connected to a peer; answers when it has begun to dial.</summary>
+    public async Task ConnectAsync(string address)
+    {
+        var opened = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var joining = _node.RunAsync($"join shared --peer {address}", heard: _ => opened.TrySetResult());
+        if (await Task.WhenAny(opened.Task, joining) == joining) (await joining).Required();
+    }
 
     /// <summary>Waits until it has so many entries, and answers the hash of its frontier.</summary>
     public async Task<string> UntilEntriesAsync(int entries)
     {
-        var reached = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
-        _process.Heard = what => { if (what is DemoEvent.State state) Look(state); };
-        Look(_process.State);
-        return await reached.Task.WaitAsync(Cancel);
-
-        void Look(DemoEvent.State state)
-        {
-            if (state.Entries >= entries) reached.TrySetResult(state.Frontier);
-        }
+        await DemoTeam.HoldsAsync(() => Task.FromResult(_node.State.Entries >= entries), Cancel, withinSeconds: int.MaxValue, pauseMs: 20);
+        return _node.State.Frontier;
     }
 
     public async ValueTask DisposeAsync()
     {
-        await _process.DisposeAsync();
-        Directory.Delete(_process.DataDirectory, recursive: true);
+        await _node.DisposeAsync();
+        Directory.Delete(_node.Folder, recursive: true);
     }
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

@@ -1,75 +1,165 @@
-using System.Globalization;
-using System.Text.Json.Nodes;
-using Hhs.Node.Commands;
+using System.Diagnostics;
+using System.Text.Json;
 using Hhs.Node.Demo.Nodes;
-using Hhs.Node.Output;
+using static Hhs.Node.Demo.Nodes.DemoScreen;
 
 namespace Hhs.Node.Demo;
 
-/// <summary><c>hhs demo --scenario archive</c>: a part of a large archive beside the whole of it.</summary>
-internal static class ArchiveDemo
+/// <summary><c>hhs demo --scenario archive</c>: a phone syncs a part of a large archive and edits it offline. Another node takes a full copy.</summary>
+internal sealed class ArchiveDemo(DemoStage stage, int count)
 {
-    public static async Task<int> RunAsync(CommandContext context, IReadOnlyList<string> childOptions, int cards, bool keep, CancellationToken cancel)
+    private readonly DemoNode _archive = stage.Add("archive"), _phone = stage.Add("phone"), _copy = stage.Add("copy");
+    private readonly ArchiveCards _cards = new(count);
+    private readonly List<Taken> _taken = [];
+    private string _invitation = "";
+
+    /// <summary>One join. A partial copy holds cards, and relies on a snapshot that <paramref name="SignedBy"/> signed. A full copy holds entries.</summary>
+    private sealed record Taken(string What, DemoNode By, int Held, TimeSpan Took, long Bytes, string? SignedBy);
+
+    private DemoNode[] All => [_archive, _phone, _copy];
+
+    public async Task<int> RunAsync()
     {
-        await using var stage = new DemoStage(context.Report, keep);
-        var nodes = stage.Nodes(Names, childOptions, areLong: true);
-        var run = new ArchiveRun(nodes[0], nodes[1], nodes[2], cards, stage.Say);
         try
         {
-            var verdict = await run.RunAsync(cancel);
-            Show(context.Report, verdict, stage.Clock.Elapsed, stage.Kept);
-            return verdict.Good ? ExitCode.Ok : ExitCode.Failed;
+            return await PlayAsync();
         }
-        catch when (run.Taken.Count > 0 && !context.Report.Json)
+        catch when (_taken.Count > 0)
         {
-            ShowTaken(context.Report, run.Taken);
+            ShowTaken();   // these figures took minutes, so Ctrl-C does not lose them
             throw;
         }
     }
 
-    private static void Show(Report report, ArchiveVerdict verdict, TimeSpan took, string? kept)
+    private async Task<int> PlayAsync()
     {
-        if (report.Json)
+        stage.Say($"Three nodes start. The archive writes {Number(count)} cards, each as an entry of its own. No command does that.");
+        foreach (var node in All) node.IsLong = true;
+        _archive.Watched = _copy.Watched = ArchiveCards.Name;
+        await All.EachAsync(node => node.StartAsync());
+        var clock = Stopwatch.StartNew();
+        await ShowUntilAsync(_archive.LookAsync($"{DemoOrders.Name} fill {count}"));
+        var writing = clock.Elapsed;
+        _invitation = (await _archive.DoAsync("share archive")).Last.Text("invitation");
+
+        stage.Say("The phone looks one card up. The archive makes its first snapshot for that.");
+        await JoinAsync("one card, as the first", _phone, $"item {_cards.OfYear[0]}");
+        stage.Say($"The phone takes the cards of {Year}.");
+        string? signedBy = (await JoinAsync($"the cards of {Year}", _phone, $"items {Year}..{Year}")).SignedBy;
+
+        stage.Say($"The phone goes offline, changes {_cards.OfPhone.Length} cards and adds one.");
+        await _phone.BlockAsync([_archive]);
+        foreach (string key in _cards.OfPhone) await _phone.DoAsync($"set archive {key} place 'on the desk'");
+        await _phone.DoAsync($"set archive {ArchiveCards.AddedBy("phone")} title 'found in the attic'");
+        string written = (await ReadAsync(_phone)).Text("ofPhone");
+
+        stage.Say($"The archive adds one and changes {_cards.OfArchive.Length}, of which the phone has changed half.");
+        await _archive.DoAsync($"set archive {ArchiveCards.AddedBy("archive")} title 'found in the cellar'");
+        foreach (var (i, key) in _cards.OfArchive.Index())
+            await _archive.DoAsync(i % 2 == 0 ? $"set archive {key} place 'in the reading room'" : $"set archive {key} title 'renamed by the archive'");
+
+        stage.Say("Meanwhile another node takes a full copy, and checks every entry.");
+        await JoinAsync("the whole", _copy, part: null);
+
+        stage.Say("The phone is online again.");
+        clock.Restart();
+        await _phone.UnblockAllAsync();
+        JsonElement[] read = [];
+        await DemoTeam.HoldsAsync(async () => AreAlike(read = await Task.WhenAll(All.Select(ReadAsync))), stage.Cancel, withinSeconds: 90, pauseMs: 50);
+        return End(writing, clock.Elapsed, read, isKept: read[0].Text("ofPhone") == written, signedBy);
+    }
+
+    private async Task<Taken> JoinAsync(string what, DemoNode node, string? part)
+    {
+        string options = part is null ? "" : $" --part '{part}'";
+        long before = await _archive.BytesSentAsync() + await node.BytesSentAsync();
+        var clock = Stopwatch.StartNew();
+        var opened = TimeSpan.Zero;
+        CommandReply joined;
+        int attempts = 0;
+        do   // on a busy machine, the first snapshot of a large archive takes longer than a running node waits
         {
-            report.Write(() => Json(verdict, took, kept), () => "");
-            return;
+            joined = await ShowUntilAsync(node.TryAsync($"join {_invitation} --name archive{options} --until-synced --timeout 3600", heard: Hear));
         }
-        ShowTaken(report, verdict.Taken);
-        Console.Out.WriteLine($"Writing took the archive {DemoScreen.Seconds(verdict.Writing)}; all showed the same {DemoScreen.Seconds(verdict.Meeting)} after the phone came back.");
-        Console.Out.WriteLine($"The phone has no log. That its part is true and complete rests on the word of the archive's node, {verdict.Word.Is}, which signed what the archive holds; the part was checked against that. The copy has checked every entry, and needs nobody's word.");
-        Console.Out.WriteLine($"Verdict: {verdict.Text}.");
-        if (kept is not null) Console.Out.WriteLine($"The stores are in {kept}");
-    }
+        while (!joined.IsOk && ++attempts < AttemptsMax);
+        int entries = joined.Required().Last.Number("entries");
+        var synced = clock.Elapsed;
+        long bytes = await _archive.BytesSentAsync() + await node.BytesSentAsync() - before;
 
-    private static void ShowTaken(Report report, IReadOnlyList<ArchiveTaken> taken)
-    {
-        Console.Out.WriteLine();
-        report.Table(["taken", "by", "time", "sent, both ways", "holds", "store"],
-            [.. taken.Select(t => (string[])[t.What, t.By.Name, DemoScreen.Seconds(t.Took), Bytes(t.Bytes), $"{t.Held.ToString("N0", CultureInfo.InvariantCulture)} {(t.ClaimedBy is null ? "entries" : t.Held == 1 ? "card" : "cards")}", Bytes(StoreOf(t.By))])]);
-    }
-
-    private static JsonObject Json(ArchiveVerdict verdict, TimeSpan took, string? kept) => new()
-    {
-        ["good"] = verdict.Good,
-        ["verdict"] = verdict.Text,
-        ["seconds"] = Seconds(took),
-        ["writingSeconds"] = Seconds(verdict.Writing),
-        ["meetingSeconds"] = Seconds(verdict.Meeting),
-        ["claimedBy"] = verdict.Word.Is,
-        ["taken"] = JsonLine.Array(verdict.Taken, t => new JsonObject
+        // A part can be used as soon as it is opened. Only a part is small enough to be shown.
+        var taken = new Taken(what, node, entries, synced, bytes, SignedBy: null);
+        if (part is not null)
         {
-            ["what"] = t.What, ["by"] = t.By.Name, ["seconds"] = Seconds(t.Took), ["bytes"] = t.Bytes, ["held"] = t.Held, ["isWhole"] = t.ClaimedBy is null, ["storeBytes"] = StoreOf(t.By),
-        }),
-        ["cards"] = JsonLine.Array(verdict.Read.Zip(Names), r => new JsonObject { ["node"] = r.Second, ["found"] = r.First.Found, ["hash"] = r.First.Hash }),
-        ["kept"] = kept,
+            var shown = (await node.DoAsync("show archive")).Last;
+            taken = taken with { Held = shown.Items("items").Length, Took = opened, SignedBy = shown.GetProperty("part").Text("claimedBy") };
+        }
+        _taken.Add(taken);
+        return taken;
+
+        void Hear(JsonElement line)
+        {
+            if (line.TryGetProperty("event", out var name) && name.ValueEquals("opened")) opened = clock.Elapsed;
+        }
+    }
+
+    private async Task<CommandReply> ShowUntilAsync(Task<CommandReply> done)
+    {
+        DemoNode[] full = [_archive, _copy];
+        await stage.Screen.ShowUntilAsync(done, ["node", "entries"], () => full.Select(node => (string[])[node.Name, Number(node.State.Entries)]), 5);
+        return await done;
+    }
+
+    private async Task<JsonElement> ReadAsync(DemoNode node) => (await node.LookAsync($"{DemoOrders.Name} cards {count}")).Last;
+
+    private bool AreAlike(JsonElement[] read) => read.All(one => one.Number("found") == Expected && one.Text("hash") == read[0].Text("hash"));
+
+    private int Expected => _cards.OfYear.Length + 2;
+
+    private int End(TimeSpan writing, TimeSpan meeting, JsonElement[] read, bool isKept, string? signedBy)
+    {
+        ShowTaken();
+        string? fault = null;
+        if (!AreAlike(read)) fault = "the nodes DIFFER";
+        else if (!isKept) fault = "what was written offline is MISSING";
+        else if (signedBy != _archive.KeyId) fault = "the part relies on the WRONG key";
+        var figures = new
+        {
+            writingSeconds = DemoStage.Round(writing),
+            meetingSeconds = DemoStage.Round(meeting),
+            claimedBy = signedBy,
+            taken = _taken.Select(one => new
+            {
+                one.What, by = one.By.Name, seconds = DemoStage.Round(one.Took), one.Bytes, one.Held,
+                isWhole = one.SignedBy is null, storeBytes = SizeOf(one.By),
+            }),
+            cards = All.Zip(read, (node, one) => new { node = node.Name, found = one.Number("found"), hash = one.Text("hash") }),
+        };
+        return stage.End(
+            fault is null,
+            fault ?? $"all show the same {Number(Expected)} cards, with what was written offline",
+            figures,
+            $"The archive wrote its cards in {Seconds(writing)}. All showed the same {Seconds(meeting)} after the phone came back.",
+            $"The phone has no history to check. It relies on a snapshot signed by the archive's key, {signedBy}.",
+            "The full copy has checked every entry itself.");
+    }
+
+    private void ShowTaken()
+    {
+        stage.Table(["taken", "by", "time", "sent, both ways", "holds", "store"], _taken.Select(Row));
+
+        static string[] Row(Taken one) =>
+            [one.What, one.By.Name, Seconds(one.Took), Bytes(one.Bytes), $"{Number(one.Held)} {UnitOf(one)}", Bytes(SizeOf(one.By))];
+    }
+
+    private static string UnitOf(Taken taken) => taken switch
+    {
+        { SignedBy: null } => "entries",
+        { Held: 1 } => "card",
+        _ => "cards",
     };
 
-    private static long StoreOf(DemoProcess node) =>
-        new DirectoryInfo(node.DataDirectory).EnumerateFiles("*", SearchOption.AllDirectories).Sum(file => file.Length);
+    private static long SizeOf(DemoNode node) => new DirectoryInfo(node.Folder).EnumerateFiles("*", SearchOption.AllDirectories).Sum(file => file.Length);
 
-    private static double Seconds(TimeSpan time) => Math.Round(time.TotalSeconds, 3);
-
-    private static string Bytes(long bytes) => (bytes / 1048576.0).ToString(bytes < 10 << 20 ? "0.00" : "N0", CultureInfo.InvariantCulture) + " MiB";
-
-    private static readonly string[] Names = ["archive", "phone", "copy"];
+    private const int Year = ArchiveCards.Year;
+    private const int AttemptsMax = 4;
 }

@@ -2,38 +2,47 @@ using System.CommandLine;
 using Hhs.Actors.Transport;
 using Hhs.Node.Commands;
 using Hhs.Node.Demo.Clusters;
+using Hhs.Node.Demo.Nodes;
 using Hhs.Node.Output;
 
 namespace Hhs.Node.Demo;
 
-/// <summary><c>hhs demo</c>: the main job, end to end, on this machine.</summary>
+/// <summary><c>hhs demo</c>: scenarios of real processes on this machine, played by the commands that people type.</summary>
 internal static class DemoCommand
 {
     public static Command Make()
     {
-        var entries = new Option<int?>("--entries") { Description = "Entries that each node writes while apart, 2000 if it is left out, or of the archive, 1000000", HelpName = "N", CustomParser = Numbers.Optional("--entries", "2000", 10, EntriesMax) };
-        var count = new Option<int?>("--nodes") { Description = "Nodes, each a process with a store of its own; 3 if it is left out, in the swarm 25", HelpName = "K", CustomParser = Numbers.Optional("--nodes", "3", 2, NodesMax) };
-        var objects = new Option<int?>("--objects") { Description = "Objects of the swarm, 200 if it is left out, or of the cluster, 1000", HelpName = "M", CustomParser = Numbers.Optional("--objects", "200", 1, ObjectsMax) };
-        var seats = new Option<int>("--seats") { Description = "Seats of the box offices", DefaultValueFactory = _ => 100, HelpName = "N", CustomParser = Numbers.Parser("--seats", "100", 6, SeatsMax) };
-        var seed = new Option<int?>("--seed") { Description = "Decides what the box offices choose, and the ids of the cluster's objects; any if it is left out", HelpName = "N", CustomParser = Numbers.Optional("--seed", "7", 0, int.MaxValue) };
-        var keep = new Option<bool>("--keep") { Description = "Leave the stores in place, and say where they are" };
-        var scenario = new Option<string>("--scenario")
-        {
-            Description = "sync: nodes write one set while apart, meet, one is killed and restarted. permissions: an editor writes while its right is being "
-                + "revoked. diary: who can read a private diary when one of four devices is lost. swarm: 25 nodes with 200 objects find each other by a tracker, "
-                + "crash, and are parted. box-office: three offices sell the same seats while apart, meet, and each lost sale is told who won. cluster: three "
-                + "nodes over one PostgreSQL are one peer to others, while one is killed and one leaves. archive: a phone takes 1 % of a million cards, and "
-                + "edits them offline",
-            DefaultValueFactory = _ => "sync", HelpName = "NAME",
-        };
+        var scenario = new Option<string>("--scenario") { Description = Scenarios, DefaultValueFactory = _ => "sync", HelpName = "NAME" };
         scenario.AcceptOnlyFromAmong("sync", "permissions", "diary", "swarm", "box-office", "cluster", "archive");
-        var command = new Command("demo", "Nodes write apart and meet, as processes of their own; all must end alike") { scenario, entries, count, objects, seats, seed, keep };
+        var entries = Number("--entries", "N", "Entries that each node writes offline (2000), or cards of the archive (1000000)", "2000", 10, 1_000_000);
+        var nodes = Number("--nodes", "K", "Nodes, each a process with its own store (3, in the swarm 25)", "3", 2, 64);
+        var objects = Number("--objects", "M", "Objects of the swarm (200) or the cluster (1000)", "200", 1, 10_000);
+        var seats = Number("--seats", "N", "Seats of the box offices (100)", "100", 6, 1000);
+        var seed = Number("--seed", "N", "Decides what the box offices choose, and the ids of the cluster's objects. Default: random", "7", 0, int.MaxValue);
+        var keep = new Option<bool>("--keep") { Description = "Leave the stores in place, and say where they are" };
+        var command = new Command("demo", "Watch nodes edit offline and sync, with the commands that they run")
+        {
+            scenario, entries, nodes, objects, seats, seed, keep,
+        };
         command.SetAction(async (parsed, cancel) =>
         {
             OpenFiles.Require(OpenFiles.ForNodes);
+            string? config = parsed.GetValue(GlobalOptions.Config) is { } file ? Path.GetFullPath(file) : null;
+            await using var stage = new DemoStage(new CommandContext(parsed).Report, config, parsed.GetValue(keep), cancel);
+            stage.Say("Each name before a $ is a node with its own folder. Its commands run with --data FOLDER --json.");
+            int chosenSeed = parsed.GetValue(seed) ?? Random.Shared.Next(1, 100_000);
             try
             {
-                return await RunAsync(parsed, cancel);
+                return await (parsed.GetValue(scenario) switch
+                {
+                    "archive" => new ArchiveDemo(stage, parsed.GetValue(entries) ?? 1_000_000).RunAsync(),
+                    "box-office" => new BoxOfficeDemo(stage, parsed.GetValue(seats) ?? 100, chosenSeed).RunAsync(),
+                    "cluster" => ClusterDemo.RunAsync(stage, parsed.GetValue(objects) ?? 1000, chosenSeed),
+                    "diary" => new DiaryDemo(stage).RunAsync(),
+                    "permissions" => new PermissionsDemo(stage).RunAsync(),
+                    "swarm" => SwarmDemo.RunAsync(stage, parsed.GetValue(nodes) ?? 25, parsed.GetValue(objects) ?? 200),
+                    _ => new SyncDemo(stage, parsed.GetValue(nodes) ?? 3, parsed.GetValue(entries) ?? 2000).RunAsync(),
+                });
             }
             catch (CommandException) when (cancel.IsCancellationRequested)
             {
@@ -41,26 +50,18 @@ internal static class DemoCommand
             }
         });
         return command;
-
-        Task<int> RunAsync(ParseResult parsed, CancellationToken cancel) => parsed.GetValue(scenario) switch
-        {
-            "archive" => ArchiveDemo.RunAsync(new(parsed), ChildOptions(parsed), parsed.GetValue(entries) ?? 1_000_000, parsed.GetValue(keep), cancel),
-            "box-office" => BoxOfficeDemo.RunAsync(new(parsed), ChildOptions(parsed), parsed.GetValue(seats), parsed.GetValue(seed), parsed.GetValue(keep), cancel),
-            "cluster" => ClusterDemo.RunAsync(new(parsed), ConfigFile(parsed), parsed.GetValue(objects) ?? 1000, parsed.GetValue(seed), parsed.GetValue(keep), cancel),
-            "diary" => DiaryDemo.RunAsync(new(parsed), ChildOptions(parsed), parsed.GetValue(keep), cancel),
-            "permissions" => PermissionsDemo.RunAsync(new(parsed), ChildOptions(parsed), parsed.GetValue(keep), cancel),
-            "swarm" => SwarmDemo.RunAsync(new(parsed), ChildOptions(parsed), parsed.GetValue(count), parsed.GetValue(objects) ?? 200, parsed.GetValue(keep), cancel),
-            _ => SyncDemo.RunAsync(new(parsed), ChildOptions(parsed), parsed.GetValue(entries) ?? 2000, parsed.GetValue(count) ?? 3, parsed.GetValue(keep), cancel),
-        };
     }
 
-    private static IReadOnlyList<string> ChildOptions(ParseResult parsed) =>
-        ConfigFile(parsed) is { } file ? ["--config", file] : [];
+    private static Option<int?> Number(string name, string helpName, string description, string example, int least, int most) =>
+        new(name) { Description = description, HelpName = helpName, CustomParser = Numbers.Optional(name, example, least, most) };
 
-    private static string? ConfigFile(ParseResult parsed) => parsed.GetValue(GlobalOptions.Config) is { } file ? Path.GetFullPath(file) : null;
-
-    private const int EntriesMax = 1_000_000;
-    private const int NodesMax = 64;
-    private const int ObjectsMax = 10_000;
-    private const int SeatsMax = 1000;
+    private const string Scenarios = """
+        sync: nodes edit one set offline and meet; one is killed and restarted.
+        permissions: an editor writes while the permission is being revoked.
+        diary: an end-to-end encrypted diary on four devices, of which one is lost.
+        swarm: 25 nodes with 200 objects find each other by a tracker, crash, and are split.
+        box-office: three offices sell the same seats offline; each seat gets one owner.
+        cluster: three nodes on one PostgreSQL act as one peer; one is killed, one leaves.
+        archive: a phone syncs 1 % of a million cards, and edits them offline.
+        """;
 }

@@ -1,65 +1,148 @@
-using System.Text.Json.Nodes;
-using Hhs.Node.Commands;
+using System.Text;
 using Hhs.Node.Demo.Nodes;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Demo;
 
-/// <summary><c>hhs demo --scenario diary</c>: shows who can read a private diary, also after a device was lost.</summary>
-internal static class DiaryDemo
+/// <summary><c>hhs demo --scenario diary</c>: Ann and Bob share an end-to-end encrypted diary on four devices, and one is lost.</summary>
+internal sealed class DiaryDemo(DemoStage stage)
 {
-    public static async Task<int> RunAsync(CommandContext context, IReadOnlyList<string> childOptions, bool keep, CancellationToken cancel)
+    private readonly DemoNode _laptop = stage.Add("Ann's laptop"), _phone = stage.Add("Ann's phone");
+    private readonly DemoNode _bobs = stage.Add("Bob's laptop"), _tablet = stage.Add("Bob's tablet");
+    private readonly DemoNode _relay = stage.Add("relay", "relay --listen ws://127.0.0.1:0");
+    private readonly List<DiaryPage> _written = [];
+    private string _list = "", _diary = "";
+
+    private DemoNode[] All => [_laptop, _phone, _bobs, _tablet, _relay];
+
+    public async Task<int> RunAsync()
     {
-        await using var stage = new DemoStage(context.Report, keep);
-        NodeProcess[] nodes = [.. stage.Nodes(Devices, childOptions), .. stage.Nodes(["relay"], [.. childOptions, "--relay"])];
-        var verdict = await new DiaryRun(nodes, stage.Say, pages => ShowReaders(context.Report, [.. nodes.Select(n => n.Name)], pages)).RunAsync(cancel);
-        Show(context.Report, verdict, stage.Clock.Elapsed, stage.Kept);
-        return verdict.Good ? ExitCode.Ok : ExitCode.Failed;
+        stage.Say("Ann's laptop and phone start, Bob's laptop and tablet, and a sync server that stores what they share.");
+        await All.EachAsync(node => node.StartAsync());
+
+        stage.Say("Ann creates an open shopping list, and an end-to-end encrypted diary.");
+        _list = (await _laptop.DoAsync("create text shopping")).Last.Text("id");
+        _diary = (await _laptop.DoAsync("create text diary --private")).Last.Text("id");
+        await WriteAsync(_laptop, _list, "buy marmalade");
+        await WriteAsync(_laptop, _diary, "1 zebras in the garden");
+        foreach (var device in All.Except([_relay])) await JoinAsync(device, _list);
+        await JoinAsync(_laptop, _diary);
+
+        stage.Say("Ann invites Bob. The phone and the tablet get the diary by the recovery phrases of their owners. Bob writes.");
+        await JoinAsync(_bobs, (await _laptop.DoAsync($"share diary --write --peer {_relay.Address}")).Last.Text("invitation"));
+        string phrase = (await _laptop.DoAsync("id --words")).Last.Text("words");
+        await AddDeviceAsync(_phone, phrase);
+        await AddDeviceAsync(_tablet, (await _bobs.DoAsync("id --words")).Last.Text("words"));
+        await All.AgreeAsync(_diary);
+        await WriteAsync(_bobs, _diary, "2 penguins in the fridge");
+        await All.AgreeAsync(_diary);
+        ShowReaders(await ReadAsync(), lost: null);
+
+        stage.Say("Bob goes offline and writes on both devices. Meanwhile Ann loses the phone, revokes it, and writes on.");
+        DemoNode[] ofBob = [_bobs, _tablet];
+        await ofBob.EachAsync(device => device.BlockAsync([_relay]));
+        await WriteAsync(_bobs, _diary, "3 a walrus in the bathtub");
+        await WriteAsync(_tablet, _diary, "4 camels in the attic");
+        await _laptop.DoAsync($"device remove {_phone.KeyId}", input: phrase);
+        await WriteAsync(_laptop, _diary, "5 giraffes in the chimney", isAfterLoss: true);
+
+        stage.Say("All meet again, the lost phone too. Bob's devices receive the revocation, and Bob writes once more.");
+        await ofBob.EachAsync(device => device.UnblockAllAsync());
+        await All.AgreeAsync(_diary);
+        await WriteAsync(_tablet, _diary, "6 pigeons on the piano", isAfterLoss: true);
+        await All.AgreeAsync(_diary);
+        string? refused = (await _phone.TryAsync($"insert {_diary} -1 'written by a thief'")).Refusal;
+        return End(new([.. All.Select(node => node.Name)], await ReadAsync(), _phone.Name, _relay.Name, refused));
     }
 
-    private static void Show(Report report, DiaryVerdict verdict, TimeSpan took, string? kept)
+    private Task<CommandReply> JoinAsync(DemoNode node, string target) => node.DoAsync($"join {target} --peer {_relay.Address} --until-synced");
+
+    // The list of a user's private objects reaches the sync server a moment after the objects.
+    private Task AddDeviceAsync(DemoNode node, string phrase)
     {
-        if (report.Json)
+        return DemoTeam.UntilAsync(HasDiaryAsync, () => $"{node.Name} did not get the diary", stage.Cancel, pauseMs: 100);
+
+        async Task<bool> HasDiaryAsync()
         {
-            report.Write(() => Json(verdict, took, kept), () => "");
-            return;
+            var added = await node.TryAsync($"device add --peer {_relay.Address}", input: phrase);
+            bool isListed = added.Lines.Any(line => line.GetRawText().Contains(_diary, StringComparison.Ordinal));
+            return isListed && (await node.RunAsync($"show {_diary}")).IsOk;
         }
-        ShowReaders(report, verdict.Names, verdict.Pages, verdict.Lost);
-        if (verdict.Good) foreach (string line in Explanation) Console.Out.WriteLine(line);
-        Console.Out.WriteLine(verdict.Refusal is { } why ? $"A write on the lost phone is refused: {why}." : "A write on the lost phone was NOT refused.");
-        Console.Out.WriteLine($"Verdict: {verdict.Text}.");
-        if (kept is not null) Console.Out.WriteLine($"The stores are in {kept}");
     }
 
-    private static void ShowReaders(Report report, IReadOnlyList<string> names, IReadOnlyList<DiaryPage> pages, string? lost = null)
+    private async Task WriteAsync(DemoNode node, string id, string text, bool isAfterLoss = false)
     {
-        if (report.Json) return;
-        Console.Out.WriteLine();
-        report.Table(["who can read", "", .. names.Select(name => name == lost ? "lost phone" : name)], [.. pages.Select(page => (string[])
-            [page.Text, page.IsOpen ? "open" : "private", .. names.Select(name => page.Readers.Contains(name) ? "reads" : "-")])]);
-        Console.Out.WriteLine();
+        await node.DoAsync($"insert {id} -1 '{text}. '");
+        _written.Add(new(text, IsOpen: id == _list, isAfterLoss, []));
     }
 
-    private static JsonObject Json(DiaryVerdict verdict, TimeSpan took, string? kept) => new()
+    // Each node is asked, and the sync server's store is searched. The open list shows that the search finds what is there.
+    private async Task<IReadOnlyList<DiaryPage>> ReadAsync()
     {
-        ["good"] = verdict.Good,
-        ["verdict"] = verdict.Text,
-        ["refused"] = verdict.Refusal,
-        ["seconds"] = Math.Round(took.TotalSeconds, 3),
-        ["pages"] = JsonLine.Array(verdict.Pages, page => new JsonObject
+        var texts = new Dictionary<DemoNode, string>();
+        foreach (var node in All) texts[node] = await PrintedAsync(node, $"show {_diary}") + await PrintedAsync(node, $"show {_list}");
+        // A revoked device shows the last version that it could write. Its log has all that its keys open, as a thief would see it.
+        texts[_phone] += await PrintedAsync(_phone, $"log {_diary}");
+        foreach (string file in Directory.GetFiles(_relay.Folder, "store.db*").Where(file => !file.EndsWith(".lock", StringComparison.Ordinal)))
         {
-            ["text"] = page.Text, ["private"] = !page.IsOpen, ["readers"] = JsonLine.Array(page.Readers, name => name),
-        }),
-        ["kept"] = kept,
+            using var store = new StreamReader(new FileStream(file, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete), Encoding.Latin1);
+            texts[_relay] += await store.ReadToEndAsync(stage.Cancel);
+        }
+        return [.. _written.Select(page => page with { Readers = [.. All.Where(node => page.IsIn(texts[node])).Select(node => node.Name)] })];
+    }
+
+    private static async Task<string> PrintedAsync(DemoNode node, string command) => string.Concat((await node.DoAsync(command)).Lines);
+
+    private void ShowReaders(IReadOnlyList<DiaryPage> pages, DemoNode? lost)
+    {
+        stage.Table(["readers of", "", .. All.Select(node => node == lost ? "lost phone" : node.Name)], pages.Select(Row));
+
+        string[] Row(DiaryPage page) =>
+            [page.Text, page.IsOpen ? "open" : "encrypted", .. All.Select(node => page.Readers.Contains(node.Name) ? "reads" : "-")];
+    }
+
+    private int End(DiaryVerdict verdict)
+    {
+        ShowReaders(verdict.Pages, lost: _phone);
+        var pages = verdict.Pages.Select(page => new { page.Text, Private = !page.IsOpen, page.Readers });
+        string write = verdict.Refusal is { } why ? $"A write on the lost phone is refused: {why}." : "A write on the lost phone was NOT refused.";
+        return stage.End(verdict.Good, verdict.Text, new { refused = verdict.Refusal, pages }, verdict.Good ? [Explanation, write] : [write]);
+    }
+
+    private const string Explanation = """
+        1, 2   were there before the phone was lost. A device keeps what it has read.
+        3, 4   were written by devices that had not received the revocation. The phone can read those.
+        5, 6   were written after the revocation had arrived: the phone gets the entries, but no key.
+        The sync server stores all of it. Its store has the words of the open list, and none of the diary.
+        """;
+}
+
+/// <summary>A sentence that was written, and its readers.</summary>
+/// <param name="Text">The sentence.</param>
+/// <param name="IsOpen">Whether it is in the open list, and not in the diary.</param>
+/// <param name="IsAfterLoss">Whether its author had received the revocation.</param>
+/// <param name="Readers">Names of the nodes that show it, or store it unencrypted.</param>
+internal sealed record DiaryPage(string Text, bool IsOpen, bool IsAfterLoss, IReadOnlyList<string> Readers)
+{
+    /// <summary>Whether a text has any of its words; short ones can be anywhere by chance.</summary>
+    public bool IsIn(string text) => Text.Split(' ').Any(word => word.Length > 5 && text.Contains(word, StringComparison.Ordinal));
+}
+
+/// <summary>Outcome of the diary demo. <paramref name="Refusal"/> says why the lost device cannot write, and is null if it can.</summary>
+internal sealed record DiaryVerdict(IReadOnlyList<string> Names, IReadOnlyList<DiaryPage> Pages, string Lost, string Relay, string? Refusal)
+{
+    /// <summary>Whether it is as docs/types/private.md promises.</summary>
+    public bool Good => Refusal is not null && Pages.All(page => page.Readers.SequenceEqual(Names.Where(name => MayRead(name, page))));
+
+    public string Text => (Good, Refusal) switch
+    {
+        (true, _) => "the diary is read by its members alone",
+        (_, null) => "the lost device can STILL WRITE",
+        _ => "a node reads MORE or LESS than it should",
     };
 
-    private static readonly string[] Devices = ["Ann's laptop", "Ann's phone", "Bob's laptop", "Bob's tablet"];
-
-    private static readonly string[] Explanation =
-    [
-        "1, 2   were there before the phone was lost. What a device has read it keeps.",
-        "3, 4   were written by devices that had not heard of the loss. Until they do, whoever has the phone reads on.",
-        "5, 6   were written by devices that had: the phone gets the entries, and no key.",
-        "The relay stores all of it. Of the open list it has the words, of the diary none.",
-    ];
+    private bool MayRead(string name, DiaryPage page)
+    {
+        if (page.IsOpen) return true;
+        return name == Lost ? !page.IsAfterLoss : name != Relay;
+    }
 }

@@ -1,61 +1,96 @@
-using System.Text.Json.Nodes;
-using Hhs.Node.Commands;
+using System.Text.Json;
 using Hhs.Node.Demo.Nodes;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Demo;
 
-/// <summary><c>hhs demo --scenario permissions</c>: shows and explains which writes count when a right is revoked concurrently.</summary>
-internal static class PermissionsDemo
+/// <summary><c>hhs demo --scenario permissions</c>: an editor writes offline while the permission is being revoked. Shows which writes count.</summary>
+internal sealed class PermissionsDemo(DemoStage stage)
 {
-    public static async Task<int> RunAsync(CommandContext context, IReadOnlyList<string> childOptions, bool keep, CancellationToken cancel)
+    private readonly DemoNode _owner = stage.Add("owner"), _editor = stage.Add("editor"), _reader = stage.Add("reader");
+
+    /// <summary>The log as one node has it.</summary>
+    private sealed record NodeLog(string Name, string FrontierHash, Appended[] Records);
+
+    private sealed record Appended(string Text, string Author, bool Counts);
+
+    public async Task<int> RunAsync()
     {
-        await using var stage = new DemoStage(context.Report, keep);
-        var nodes = stage.Nodes(Names, childOptions);
-        var verdict = await new PermissionsRun(nodes[0], nodes[1], nodes[2], stage.Say).RunAsync(cancel);
-        Show(context.Report, verdict, stage.Clock.Elapsed, stage.Kept);
-        return verdict.Good ? ExitCode.Ok : ExitCode.Failed;
+        DemoNode[] all = [_owner, _editor, _reader];
+        stage.Say("Three nodes start: an owner, an editor and a reader.");
+        await all.EachAsync(node => node.StartAsync());
+
+        stage.Say("The owner grants the permission 'write' to the editor, and creates a log that requires it. The others join.");
+        await _owner.DoAsync("create caps team --cap write");
+        await _owner.DoAsync($"enroll team {_editor.PublicKey}");
+        await _owner.DoAsync($"grant team {_editor.KeyId} write");
+        string id = (await _owner.DoAsync("create log diary --caps team --require append=write")).Last.Text("id");
+        await _owner.DoAsync("advance diary");
+        await all.Skip(1).EachAsync(node => node.DoAsync($"join {id} --name diary --peer {_owner.Address} --until-synced"));
+        await all.AgreeAsync("diary");
+
+        stage.Say("The editor appends two records, which reach everybody.");
+        await _editor.DoAsync("add diary '1 by the editor, before'");
+        await _editor.DoAsync("add diary '2 by the editor, before'");
+        await all.AgreeAsync("diary");
+
+        stage.Say("The editor's node restarts without a peer, and appends two more offline.");
+        await _editor.KillAsync();
+        await _editor.StartAsync();
+        await _editor.DoAsync("add diary '3 by the editor, offline'");
+        await _editor.DoAsync("add diary '4 by the editor, offline'");
+
+        stage.Say("Meanwhile the owner revokes 'write', applies that to the log, and appends a record.");
+        await _owner.DoAsync($"revoke team {_editor.KeyId} write");
+        await _owner.DoAsync("advance diary");
+        await _owner.DoAsync("add diary '5 by the owner, after the revocation'");
+
+        stage.Say("They meet and sync. The editor tries to append once more.");
+        await _editor.DoAsync($"join diary --peer {_owner.Address} --peer {_reader.Address} --until-synced");
+        var shown = await all.AgreeAsync("diary");
+        const string Late = "6 by the editor, knowing of the revocation";
+        string? refused = (await _editor.TryAsync($"add diary '{Late}'")).Refusal?.Replace($"not added: {Late}: ", "", StringComparison.Ordinal);
+        return End(await Task.WhenAll(all.Zip(shown, ReadAsync)), refused);
     }
 
-    private static void Show(Report report, PermissionsVerdict verdict, TimeSpan took, string? kept)
+    // The order of arrival differs from node to node, so the records are sorted.
+    private static async Task<NodeLog> ReadAsync(DemoNode node, JsonElement shown)
     {
-        if (report.Json)
-        {
-            report.Write(() => Json(verdict, took, kept), () => "");
-            return;
-        }
-        Console.Out.WriteLine();
-        report.Table(["record", .. verdict.Names.Select(n => $"for the {n}")],
-            [.. verdict.Reviews[0].Records.Select((r, i) => (string[])[r.Text, .. verdict.Reviews.Select(review => i < review.Records.Count ? review.Records[i].Counts ? "counts" : "void" : "-")])]);
-        Console.Out.WriteLine();
-        foreach (string line in Explanation) Console.Out.WriteLine(line);
-        Console.Out.WriteLine(verdict.LateRefusal is { } why ? $"6      is refused where it is written: {why}." : "6      was NOT refused.");
-        Console.Out.WriteLine($"Verdict: {verdict.Text}.");
-        if (kept is not null) Console.Out.WriteLine($"The stores are in {kept}");
+        var records = (await node.DoAsync("log diary")).Lines
+            .Where(entry => entry.GetProperty("payload").TryGetProperty("action", out var action) && action.ValueEquals("append"))
+            .Select(entry => new Appended(entry.GetProperty("payload").Text("value"), entry.Text("author"), entry.GetProperty("counts").GetBoolean()));
+        return new(node.Name, shown.FrontierHash(), [.. records.OrderBy(record => record.Text, StringComparer.Ordinal)]);
     }
 
-    private static JsonObject Json(PermissionsVerdict verdict, TimeSpan took, string? kept) => new()
+    private int End(NodeLog[] nodes, string? refused)
     {
-        ["good"] = verdict.Good,
-        ["verdict"] = verdict.Text,
-        ["refused"] = verdict.LateRefusal,
-        ["seconds"] = Math.Round(took.TotalSeconds, 3),
-        ["nodes"] = JsonLine.Array(verdict.Names.Zip(verdict.Reviews), n => new JsonObject
+        var records = nodes[0].Records;
+        stage.Table(
+            ["record", .. nodes.Select(node => $"for the {node.Name}")],
+            records.Select((record, i) => (string[])[record.Text, .. nodes.Select(node => Cell(node.Records.ElementAtOrDefault(i)))]));
+
+        bool areAlike = nodes.All(node => node.Records.SequenceEqual(records));
+        bool isAsRuled = refused is not null && records.Select(record => record.Counts).SequenceEqual([true, true, false, false, true]);
+        string verdict = (areAlike, isAsRuled) switch
         {
-            ["name"] = n.First,
-            ["frontierHash"] = n.Second.Frontier,
-            ["records"] = JsonLine.Array(n.Second.Records, r => new JsonObject { ["text"] = r.Text, ["author"] = r.Author, ["counts"] = r.Counts }),
-        }),
-        ["kept"] = kept,
+            (true, true) => "all nodes agree on what counts",
+            (true, false) => "all nodes agree, but NOT on what the rules say",
+            _ => "the nodes DIFFER",
+        };
+        string last = refused is null ? "6      was NOT refused." : $"6      is refused where it is written: {refused}.";
+        return stage.End(areAlike && isAsRuled, verdict, new { refused, nodes }, Explanation, last);
+    }
+
+    private static string Cell(Appended? record) => record switch
+    {
+        null => "-",
+        { Counts: true } => "counts",
+        _ => "ignored",
     };
 
-    private static readonly string[] Names = ["owner", "editor", "reader"];
-
-    private static readonly string[] Explanation =
-    [
-        "1, 2   count: the revocation builds on them, so they were written before it for all to see.",
-        "3, 4   are void: they and the revocation do not know of each other. Whether they were written earlier nobody can prove, and if they",
-        "       counted, a revoked editor could go on writing for ever on top of the past. They stay in the log; 'hhs log' marks them.",
-        "5      counts: an owner holds every capability.",
-    ];
+    private const string Explanation = """
+        1, 2   count: the revocation is based on them, so every node knows that they came first.
+        3, 4   are ignored: they are concurrent with the revocation, and nobody can prove that they came first.
+               If they counted, a revoked editor could write into the past for ever. 'hhs log' marks them as VOID.
+        5      counts: an owner holds every permission.
+        """;
 }

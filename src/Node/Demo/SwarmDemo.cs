@@ -1,70 +1,231 @@
-using System.Globalization;
-using System.Text.Json.Nodes;
-using Hhs.Node.Commands;
+using System.Collections.Concurrent;
+using System.Diagnostics;
 using Hhs.Node.Demo.Nodes;
-using Hhs.Node.Output;
+using static Hhs.Node.Demo.Nodes.DemoScreen;
 
 namespace Hhs.Node.Demo;
 
-/// <summary><c>hhs demo --scenario swarm</c>: many nodes, many objects, one tracker, crashes and a partition.</summary>
-internal static class SwarmDemo
+/// <summary><c>hhs demo --scenario swarm</c>: nodes that know only a tracker share objects, while some come late, crash, and are split.</summary>
+internal sealed class SwarmDemo(DemoStage stage, DemoNode[] nodes, int objectCount)
 {
-    public static async Task<int> RunAsync(CommandContext context, IReadOnlyList<string> childOptions, int? count, int objects, bool keep, CancellationToken cancel)
+    private readonly Random _random = new(1);
+    private readonly List<Shared> _objects = [];
+    private readonly List<Arrival> _arrivals = [];
+    private int _missing;
+    private bool _areAlike = true;
+
+    /// <summary>An object, the nodes that have it, and the entries that they have acknowledged.</summary>
+    private sealed record Shared(string Name, string Id, List<DemoNode> Hosts, ConcurrentBag<string> Written);
+
+    /// <summary>The way of one change to one node, from the acknowledgement of the write on.</summary>
+    private sealed record Arrival(bool IsWide, int Hops, TimeSpan Took);
+
+    private sealed record Spread(string Of, double HopsMean, int HopsMax, double P50Ms, double P99Ms);
+
+    private int LateCount => Math.Min(3, nodes.Length / 4);
+
+    private int KillCount => Math.Max(1, nodes.Length / 5);
+
+    private DemoNode[] Early => nodes[..^LateCount];
+
+    public static async Task<int> RunAsync(DemoStage stage, int nodeCount, int objectCount)
     {
-        await using var stage = new DemoStage(context.Report, keep);
-        string folder = stage.FolderOf("tracker");
-        var tracker = stage.Add(new NodeProcess("the tracker", folder, ["tracker", "--listen", "ws://127.0.0.1:0", "--data", folder, "--json", .. childOptions]));
-        await tracker.StartAsync(cancel);
-        var nodes = stage.Nodes(Enumerable.Range(1, count ?? 25).Select(i => $"node {i}"), [.. childOptions, "--tracker", tracker.Address]);
-        var run = new SwarmRun(nodes, objects, RandomSeed, stage.Say);
-        var verdict = await run.RunAsync(cancel);
-        Show(context.Report, run, verdict, stage.Clock.Elapsed, stage.Kept);
-        return verdict.Good ? ExitCode.Ok : ExitCode.Failed;
+        stage.Say("A tracker starts.");
+        var tracker = stage.Add("tracker", "tracker --listen ws://127.0.0.1:0");
+        await tracker.StartAsync();
+        DemoNode[] nodes = [.. Enumerable.Range(1, nodeCount).Select(number => stage.Add($"node {number}", $"{DemoNode.Serve} --tracker {tracker.Address}"))];
+        stage.Metered = nodes;
+        return await new SwarmDemo(stage, nodes, objectCount).RunAsync();
     }
 
-    private static void Show(Report report, SwarmRun run, SwarmVerdict verdict, TimeSpan took, string? kept)
+    private async Task<int> RunAsync()
     {
-        var spreads = verdict.Spread.GroupBy(s => s.Hosts > WideHosts).OrderBy(g => g.Key).Select(g => (Name: g.Key ? "hosted by all" : "hosted by a few", Of: g.ToList())).ToList();
-        if (report.Json)
+        await stage.PhaseAsync("start", $"{Early.Length} nodes start.", () => StartAsync(Early));
+        await stage.PhaseAsync("make and find", $"They create {objectCount} objects, and find those of others by the tracker.", CreateAsync);
+        await stage.PhaseAsync("join late", $"The others come later ({LateCount} of {nodes.Length}), and join some objects.", JoinLateAsync);
+        await stage.PhaseAsync("write and crash", $"Every node writes. Some are killed and started again ({KillCount} of {nodes.Length}).", CrashAsync);
+        await stage.PhaseAsync("write, parted", "The nodes are split into two halves that block each other. Both halves write.", SplitAsync);
+        await stage.PhaseAsync("heal", "The halves meet again.", async () =>
         {
-            report.Write(() => Json(run, verdict, spreads, took, kept), () => "");
-            return;
+            await nodes.EachAsync(node => node.UnblockAllAsync());
+            await UntilSyncedAsync(nodes);
+        });
+        await stage.PhaseAsync("one change at a time", $"{Probes} changes are followed from node to node.", ProbeAsync);
+        await stage.PhaseAsync("check", "Every log is compared with the writes that were acknowledged.", CheckAsync);
+        return End(await nodes.ConnectionsAsync() / 2);
+    }
+
+    // More processes at once would only wait for the processors.
+    private static Task StartAsync(IEnumerable<DemoNode> some) => some.InTurnsAsync(2 * Environment.ProcessorCount, node => node.StartAsync());
+
+    // All nodes have the first object.
+    private async Task CreateAsync()
+    {
+        for (int i = 0; i < objectCount; i++)
+        {
+            var creator = Early[i % Early.Length];
+            string id = (await creator.DoAsync($"create set object-{i}")).Last.Text("id");
+            var others = Early.Except([creator]).OrderBy(_ => _random.Next()).Take(i == 0 ? nodes.Length : HostsOfOne - 1);
+            _objects.Add(new($"object-{i}", id, [creator, .. others], []));
         }
-        Console.Out.WriteLine();
-        report.Table(["phase", "time", "sent by all nodes"], [.. run.Phases.Over.Select(p => (string[])[p.Name, DemoScreen.Seconds(p.Took), Bytes(p.Bytes)]), ["whole", DemoScreen.Seconds(took), Bytes(run.Phases.Over.Sum(p => p.Bytes))]]);
-        report.Table(["a change of an object", "hops, mean", "hops, most", "time, half", "time, 99 of 100"],
-            [.. spreads.Select(s => (string[])[s.Name, Number(s.Of.Average(x => x.Hops)), Number(s.Of.Max(x => x.Hops)), Milliseconds(s.Of, 0.5), Milliseconds(s.Of, 0.99)])]);
-        Console.Out.WriteLine($"{run.Kills} processes were killed with SIGKILL and started again; the nodes were parted into halves once. {verdict.Sessions} connections at the end.");
-        Console.Out.WriteLine($"Verdict: {verdict.Text}.");
-        if (kept is not null) Console.Out.WriteLine($"The stores are in {kept}");
+        await Early.EachAsync(JoinAsync);
     }
 
-    private static JsonObject Json(SwarmRun run, SwarmVerdict verdict, IReadOnlyList<(string Name, List<SwarmSpread> Of)> spreads, TimeSpan took, string? kept) => new()
+    private async Task JoinLateAsync()
     {
-        ["good"] = verdict.Good,
-        ["verdict"] = verdict.Text,
-        ["acknowledged"] = verdict.Acknowledged,
-        ["missing"] = verdict.Missing,
-        ["replicas"] = verdict.Replicas,
-        ["killed"] = run.Kills,
-        ["seconds"] = Math.Round(took.TotalSeconds, 3),
-        ["phases"] = JsonLine.Array(run.Phases.Over, p => new JsonObject { ["name"] = p.Name, ["seconds"] = Math.Round(p.Took.TotalSeconds, 3), ["bytes"] = p.Bytes }),
-        ["spread"] = JsonLine.Array(spreads, s => new JsonObject
+        var late = nodes[^LateCount..];
+        await StartAsync(late);
+        foreach (var node in late)
         {
-            ["of"] = s.Name, ["hopsMean"] = Math.Round(s.Of.Average(x => x.Hops), 2), ["hopsMax"] = s.Of.Max(x => x.Hops),
-            ["p50Ms"] = Math.Round(At(s.Of, 0.5).TotalMilliseconds, 1), ["p99Ms"] = Math.Round(At(s.Of, 0.99).TotalMilliseconds, 1),
-        }),
-        ["kept"] = kept,
-    };
+            foreach (var shared in _objects.Where((_, i) => i == 0 || _random.Next(nodes.Length) < HostsOfOne / 2)) shared.Hosts.Add(node);
+        }
+        await late.EachAsync(JoinAsync);
+    }
 
-    private static TimeSpan At(List<SwarmSpread> of, double part) => of.Select(s => s.Took).Order().ElementAt((int)((of.Count - 1) * part));
+    private Task JoinAsync(DemoNode node) => ObjectsAt(node).Where(shared => shared.Hosts[0] != node)
+        .InTurnsAsync(JoinsAtOnce, shared => node.DoAsync($"join {shared.Id} --name {shared.Name} --until-synced --timeout {PhaseSecondsMax}"));
 
-    private static string Milliseconds(List<SwarmSpread> of, double part) => $"{Number(At(of, part).TotalMilliseconds)} ms";
+    private async Task CrashAsync()
+    {
+        DemoNode[] victims = [.. nodes.OrderBy(_ => _random.Next()).Take(KillCount)];
+        var writing = nodes.Except(victims).EachAsync(node => WriteAsync(node, "in the crowd"));
+        foreach (var victim in victims)
+        {
+            await victim.BytesSentAsync();
+            await WriteAsync(victim, "before the crash");
+            await victim.KillAsync();
+        }
+        await writing;
+        await StartAsync(victims);
+        await UntilSyncedAsync(nodes);
+    }
 
-    private static string Number(double number) => number.ToString("0.#", CultureInfo.InvariantCulture);
+    private async Task SplitAsync()
+    {
+        DemoNode[] even = [.. nodes.Where((_, i) => i % 2 == 0)], odd = [.. nodes.Except(even)];
+        await nodes.EachAsync(node => node.BlockAsync(even.Contains(node) ? odd : even));
+        await nodes.EachAsync(node => WriteAsync(node, "while split"));
+        await UntilSyncedAsync(even, cutOff: odd);
+        await UntilSyncedAsync(odd, cutOff: even);
+        if (await BehindAsync(nodes, []) is []) throw DemoTeam.Failed("the halves were not split: all nodes have all writes");
+    }
 
-    private static string Bytes(long bytes) => $"{Number(bytes / 1048576.0)} MiB";
+    private async Task ProbeAsync()
+    {
+        var heard = new ConcurrentDictionary<(string Entry, DemoNode At), (string From, long Time)>();
+        // All listen before the first change: it can be everywhere within milliseconds.
+        await nodes.EachAsync(async node =>
+        {
+            var listening = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            var tracing = node.RunAsync($"{DemoOrders.Name} trace", heard: line =>
+            {
+                foreach (string entry in line.Texts("entries")) heard.TryAdd((entry, node), (line.Text("from"), Stopwatch.GetTimestamp()));
+                listening.TrySetResult();
+            });
+            if (await Task.WhenAny(listening.Task, tracing) == tracing) (await tracing).Required();
+        });
+        for (int i = 0; i < Probes; i++)
+        {
+            var shared = _objects[i % 2 == 0 ? 0 : _random.Next(objectCount)];
+            var writer = shared.Hosts[_random.Next(shared.Hosts.Count)];
+            long written = 0;
+            var added = await writer.TryAsync($"add {shared.Name} 'probe {i}'", heard: _ => written = Stopwatch.GetTimestamp());
+            string entry = added.Required().Last.Text("entry");
+            shared.Written.Add(entry);
 
+            var others = shared.Hosts.Except([writer]);
+            var waiting = others.Where(node => !heard.ContainsKey((entry, node))).Select(node => node.Name);
+            await DemoTeam.UntilAsync(() => Task.FromResult(!waiting.Any()), () => $"a change did not reach {waiting.FirstOrDefault()}", stage.Cancel);
+            foreach (var other in others)
+            {
+                int hops = 0;
+                for (var at = other; at != writer && hops <= nodes.Length; hops++) at = nodes.Single(node => node.KeyId == heard[(entry, at)].From);
+                _arrivals.Add(new(shared.Hosts.Count > WideHosts, hops, Stopwatch.GetElapsedTime(written, Math.Max(written, heard[(entry, other)].Time))));
+            }
+        }
+    }
+
+    private async Task CheckAsync()
+    {
+        await UntilSyncedAsync(nodes);
+        foreach (var shared in _objects)
+        {
+            var replies = await Task.WhenAll(shared.Hosts.Select(host => host.DoAsync($"log {shared.Name}")));
+            var logs = replies.Select(reply => reply.Lines.Select(line => line.Text("entry")).ToHashSet()).ToList();
+            _missing += logs.Sum(log => shared.Written.Count(entry => !log.Contains(entry)));
+            _areAlike &= logs.All(log => log.SetEquals(logs[0]));
+        }
+    }
+
+    private Task WriteAsync(DemoNode node, string mark) => ObjectsAt(node).InTurnsAsync(WritesAtOnce, async shared =>
+    {
+        var added = await node.DoAsync($"add {shared.Name} '{node.Name} {mark} 1' '{node.Name} {mark} 2'");
+        foreach (var line in added.Lines) shared.Written.Add(line.Text("entry"));
+    });
+
+    private Task UntilSyncedAsync(DemoNode[] among, DemoNode[]? cutOff = null)
+    {
+        List<string> behind = [];
+        return DemoTeam.UntilAsync(
+            async () => (behind = await BehindAsync(among, cutOff ?? [])) is [],
+            () => $"{behind.Count} copies did not catch up (one is {behind[0]})",
+            stage.Cancel,
+            PhaseSecondsMax,
+            pauseMs: 500);
+    }
+
+    // The copies that lack entries. Each must have the first entry and all writes, except the last two of each host that is cut off.
+    private async Task<List<string>> BehindAsync(DemoNode[] among, DemoNode[] cutOff)
+    {
+        var counts = await Task.WhenAll(among.Select(node => node.EntryCountsAsync()));
+        var behind = new List<string>();
+        foreach (var (node, entries) in among.Zip(counts))
+        {
+            foreach (var shared in ObjectsAt(node))
+            {
+                int has = entries.GetValueOrDefault(shared.Id), expected = 1 + shared.Written.Count - (2 * shared.Hosts.Count(cutOff.Contains));
+                if (has < expected) behind.Add($"{shared.Name} at {node.Name}, with {has} of {expected} entries");
+            }
+        }
+        return behind;
+    }
+
+    private IEnumerable<Shared> ObjectsAt(DemoNode node) => _objects.Where(shared => shared.Hosts.Contains(node));
+
+    private int End(int connections)
+    {
+        Spread[] spread = [.. _arrivals.GroupBy(arrival => arrival.IsWide).OrderBy(group => group.Key).Select(SpreadOf)];
+        stage.ShowPhases();
+        stage.Table(
+            ["a change of an object", "hops, mean", "hops, most", "time, half", "time, 99 of 100"],
+            spread.Select(one => (string[])[one.Of, Number(one.HopsMean), Number(one.HopsMax), $"{Number(one.P50Ms)} ms", $"{Number(one.P99Ms)} ms"]));
+
+        int acknowledged = _objects.Sum(shared => shared.Written.Count), replicas = _objects.Sum(shared => shared.Hosts.Count);
+        string verdict = (_areAlike, _missing) switch
+        {
+            (true, 0) => $"all {replicas} replicas agree with those of the same object; all {acknowledged} acknowledged writes are in every log",
+            (true, _) => $"{_missing} acknowledged writes are missing",
+            _ => $"replicas DIFFER; {_missing} acknowledged writes are missing",
+        };
+        var figures = new { acknowledged, missing = _missing, replicas, killed = KillCount, stage.Phases, spread };
+        return stage.End(_areAlike && _missing == 0, verdict, figures, $"The nodes have {connections} connections at the end.");
+    }
+
+    private static Spread SpreadOf(IGrouping<bool, Arrival> arrivals)
+    {
+        double[] times = [.. arrivals.Select(arrival => Math.Round(arrival.Took.TotalMilliseconds, 1)).Order()];
+        return new(
+            arrivals.Key ? "hosted by all" : "hosted by a few",
+            Math.Round(arrivals.Average(arrival => arrival.Hops), 2),
+            arrivals.Max(arrival => arrival.Hops),
+            times[(times.Length - 1) / 2],
+            times[(times.Length - 1) * 99 / 100]);
+    }
+
+    private const int HostsOfOne = 6;
     private const int WideHosts = 16;
-    private const int RandomSeed = 1;
+    private const int JoinsAtOnce = 64;
+    private const int WritesAtOnce = 16;
+    private const int Probes = 24;
+    private const int PhaseSecondsMax = 60;
 }

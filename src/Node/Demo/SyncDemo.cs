@@ -1,61 +1,128 @@
-using System.Globalization;
-using System.Text.Json.Nodes;
-using Hhs.Node.Commands;
+using System.Diagnostics;
 using Hhs.Node.Demo.Nodes;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Demo;
 
-/// <summary><c>hhs demo</c>: nodes write one set while apart, meet, one is killed and restarted; all must end alike.</summary>
-internal static class SyncDemo
+/// <summary><c>hhs demo</c>: nodes edit one set offline and meet. One is killed while it syncs. All must end with the same data.</summary>
+internal sealed class SyncDemo(DemoStage stage, int count, int entries)
 {
-    public static async Task<int> RunAsync(CommandContext context, IReadOnlyList<string> childOptions, int entries, int count, bool keep, CancellationToken cancel)
+    private readonly DemoNode[] _nodes = [.. Enumerable.Range(1, count).Select(number => stage.Add($"node {number}"))];
+    private readonly List<NodeSum> _sums = [];
+    private int _entriesAtKill;
+
+    /// <summary>A node at the end. <paramref name="Missing"/> counts the acknowledged writes of all nodes that its log lacks.</summary>
+    private sealed record NodeSum(string Name, int Entries, int Elements, string FrontierHash, string ContentsHash, int Missing);
+
+    // It dials the first node, and the later ones dial it.
+    private DemoNode Victim => _nodes[1];
+
+    public async Task<int> RunAsync()
     {
-        await using var stage = new DemoStage(context.Report, keep);
-        var nodes = stage.Nodes(Enumerable.Range(1, count).Select(i => $"node {i}"), childOptions);
-        var run = new SyncRun(nodes, entries);
-        var running = run.RunAsync(cancel);
-        var screen = new DemoScreen(
-            context.Report, run.Phases, ["node", "doing", "entries", "acknowledged", "peers", "frontier"],
-            () => [.. nodes.Select(n => (string[])[n.Name, n.Doing, Text(n.State.Entries), Text(n.AcknowledgedCount), Text(n.State.Sessions), n.State.Frontier is { Length: > 8 } hash ? hash[..8] : ""])],
-            _ => $"{run.Phases.Now,-24}{string.Join("  ", nodes.Select(n => $"{n.Name}: {n.State.Entries} entries ({n.Doing})"))}", TimeSpan.FromSeconds(1));
-        await screen.ShowUntilAsync(running);
-        var verdict = await running;
-        Show(context.Report, run, verdict, stage.Clock.Elapsed, stage.Kept);
-        return verdict.Good ? ExitCode.Ok : ExitCode.Failed;
+        await stage.Screen.ShowUntilAsync(PlayAsync(), ["node", "entries", "written", "peers"], () => _nodes.Select(Progress), lineEverySeconds: 2);
+        stage.Table(
+            ["node", "entries", "elements", "hash of the heads", "hash of the contents", "missing"],
+            _sums.Select(sum => (string[])[sum.Name, $"{sum.Entries}", $"{sum.Elements}", sum.FrontierHash, sum.ContentsHash, $"{sum.Missing}"]));
+        stage.ShowPhases();
+
+        int acknowledged = Acknowledged().Count, missing = _sums.Sum(sum => sum.Missing);
+        bool areAlike = _sums.DistinctBy(sum => sum with { Name = "" }).Count() == 1;
+        string verdict = (areAlike, missing) switch
+        {
+            (true, 0) => $"all nodes agree; all {acknowledged} acknowledged writes are in every log",
+            (true, _) => $"{missing} acknowledged writes are MISSING",
+            _ => $"the nodes DIFFER; {missing} acknowledged writes are missing",
+        };
+        var figures = new { acknowledged, missing, killed = new { node = Victim.Name, entries = _entriesAtKill }, stage.Phases, nodes = _sums };
+        return stage.End(areAlike && missing == 0, verdict, figures, $"{Victim.Name} was killed at {_entriesAtKill} entries, and restarted on its store.");
     }
 
-    private static void Show(Report report, SyncRun run, SyncVerdict verdict, TimeSpan took, string? kept)
+    private async Task PlayAsync()
     {
-        if (report.Json)
+        await stage.PhaseAsync("start", $"{count} nodes start. Each creates the same set: one seed gives one object.", () => _nodes.EachAsync(StartAsync));
+        await stage.PhaseAsync("write", $"Each makes {entries} changes offline. They add and remove the same elements.", () => _nodes.EachAsync(EditAsync));
+        await stage.PhaseAsync("sync until the kill", $"They connect. {Victim.Name} writes on while it syncs, and is killed in the middle.", MeetAndKillAsync);
+        await stage.PhaseAsync("restart", $"{Victim.Name} starts again on its store.", () => Victim.StartAsync(_nodes.Except([Victim]).AsPeers()));
+        await stage.PhaseAsync("sync until all agree", "They sync until all have the same heads.", AgreeAsync);
+        await stage.PhaseAsync("check", "The sets are compared, and the log is searched for every write that was acknowledged.", CheckAsync);
+    }
+
+    private static async Task StartAsync(DemoNode node)
+    {
+        node.Watched = "items";
+        await node.StartAsync();
+        await node.DoAsync("create set items --seed demo --accept-redundant-delete");
+    }
+
+    private Task EditAsync(DemoNode node)
+    {
+        var random = new Random(Array.IndexOf(_nodes, node));
+        int adds = entries * 6 / 10;
+        return Task.WhenAll(node.WriteAsync("add items --stdin", Lines(adds)), node.WriteAsync("remove items --stdin", Lines(entries - adds)));
+
+        string Lines(int lines) => string.Join('\n', Enumerable.Range(0, lines).Select(_ => Element(random)));
+    }
+
+    private async Task MeetAndKillAsync()
+    {
+        for (int i = 1; i < count; i++) _nodes[i].Begin($"join items {_nodes.Take(i).AsPeers()}");
+        var writing = WriteUntilKilledAsync();
+        int aThird = entries * (count - 1) / 3;
+        await UntilAsync(() => Received(Victim) > aThird);
+        await Victim.KillAsync();
+        await writing;
+        _entriesAtKill = Victim.State.Entries;
+    }
+
+    private async Task WriteUntilKilledAsync()
+    {
+        var random = new Random(count);
+        while (Victim.IsRunning)
         {
-            report.Write(() => Json(run, verdict, took, kept), () => "");
-            return;
+            string verb = random.Next(10) < 6 ? "add" : "remove";
+            var reply = await Victim.TryWriteAsync($"{verb} items {Element(random)} {Element(random)}");
+            if (Victim.IsRunning) reply.Required();
+            await Task.Delay(20, stage.Cancel);   // leaves the processor to the sync
         }
-        report.Table(
-            ["node", "entries", "elements", "frontier hash", "contents hash", "missing"],
-            [.. verdict.Nodes.Select(n => (string[])[n.Name, Text(n.Entries), Text(n.Elements), n.Frontier, n.Contents, Text(n.Missing)])]);
-        report.Table(["phase", "time"], [.. run.Phases.Over.Append(("whole", took, 0)).Select(p => (string[])[p.Item1, DemoScreen.Seconds(p.Item2)])]);
-        Console.Out.WriteLine($"{run.Victim.Name} was killed with SIGKILL at {run.VictimEntries} entries, while it synced and wrote, and restarted on its store.");
-        Console.Out.WriteLine($"Verdict: {verdict.Text}.");
-        if (kept is not null) Console.Out.WriteLine($"The stores are in {kept}");
     }
 
-    private static JsonObject Json(SyncRun run, SyncVerdict verdict, TimeSpan took, string? kept) => new()
+    private Task AgreeAsync()
     {
-        ["good"] = verdict.Good,
-        ["verdict"] = verdict.Text,
-        ["acknowledged"] = verdict.Acknowledged,
-        ["missing"] = verdict.Missing,
-        ["seconds"] = Math.Round(took.TotalSeconds, 3),
-        ["killed"] = new JsonObject { ["node"] = run.Victim.Name, ["entries"] = run.VictimEntries },
-        ["phases"] = JsonLine.Array(run.Phases.Over, p => new JsonObject { ["name"] = p.Name, ["seconds"] = Math.Round(p.Took.TotalSeconds, 3) }),
-        ["nodes"] = JsonLine.Array(verdict.Nodes, n => new JsonObject
-        {
-            ["name"] = n.Name, ["entries"] = n.Entries, ["elements"] = n.Elements, ["frontierHash"] = n.Frontier, ["contentsHash"] = n.Contents, ["missing"] = n.Missing,
-        }),
-        ["kept"] = kept,
-    };
+        int known = Acknowledged().Count + 1;   // and the entry that made the set
+        return UntilAsync(() => _nodes.All(node => node.State.Entries >= known && node.State.Frontier == _nodes[0].State.Frontier));
+    }
 
-    private static string Text(int number) => number.ToString(CultureInfo.InvariantCulture);
+    private async Task CheckAsync()
+    {
+        var shown = await Task.WhenAll(_nodes.Select(async node => (await node.DoAsync("show items")).Last));
+        // Each entry names its predecessors by their hashes, so the same heads mean the same log. The one that was killed is read.
+        var missing = Acknowledged();
+        (await Victim.TryAsync("log items", heard: line => missing.Remove(line.Text("entry")))).Required();
+        foreach (var (node, one) in _nodes.Zip(shown))
+            _sums.Add(new(node.Name, one.Number("entries"), one.Items("elements").Length, one.FrontierHash(), one.Text("contentsHash"), missing.Count));
+    }
+
+    // A large sync takes any time, so only a standstill ends the wait.
+    private async Task UntilAsync(Func<bool> holds)
+    {
+        var quiet = Stopwatch.StartNew();
+        for (int most = int.MinValue; !holds(); await Task.Delay(10, stage.Cancel))
+        {
+            int received = _nodes.Sum(Received);
+            if (received > most) quiet.Restart();
+            most = Math.Max(most, received);
+            if (quiet.Elapsed.TotalSeconds < QuietSecondsMax) continue;
+            throw DemoTeam.Failed($"nothing arrived for {QuietSecondsMax} s; entries: {string.Join(", ", _nodes.Select(node => node.State.Entries))}");
+        }
+    }
+
+    private HashSet<string> Acknowledged() => [.. _nodes.SelectMany(node => node.Acknowledged)];
+
+    // Few enough that several nodes add and remove each element concurrently.
+    private string Element(Random random) => $"item-{random.Next(entries / 4)}";
+
+    private static int Received(DemoNode node) => node.State.Entries - node.AcknowledgedCount;
+
+    private static string[] Progress(DemoNode node) => [node.Name, $"{node.State.Entries}", $"{node.AcknowledgedCount}", $"{node.State.Peers}"];
+
+    private const int QuietSecondsMax = 45;
 }

@@ -1,7 +1,5 @@
-using Hhs.Model.Json;
-using Hhs.Model.Types.Space;
+using System.Text.Json;
 using Hhs.Node.Demo;
-using Hhs.Node.Demo.Nodes;
 
 namespace Hhs.Node.Tests.Demo;
 
@@ -27,15 +25,13 @@ public sealed class BoxOfficeTests
         Assert.Equal(losses.Count, offices.Sum(o => Number(o, "retried") + Number(o, "moved") + Number(o, "givenUp")));
         Assert.Equal(18 - offices.Sum(o => Number(o, "givenUp")), offices.Sum(o => Number(o, "atLast")));
 
-        static int Number(System.Text.Json.JsonElement office, string name) => office.GetProperty(name).GetInt32();
+        static int Number(JsonElement office, string name) => office.GetProperty(name).GetInt32();
     }
-
-    private static readonly BoxOfficeSpace Space = new("id", "SEATS", "STOCK", Programmes: 1);
 
     [Fact]
     public void The_ledger_of_a_good_account_finds_nothing()
     {
-        var ledger = Ledger("0", [("1", "ann"), ("2", "bob")], Sale("ann", "1", true), Sale("bob", "2", false), Sale("cyd", "2", false, fate: "Void"));
+        var ledger = Ledger("0", [("1", "ann"), ("2", "bob")], Sale("ann", "1", true), Sale("bob", "2", false), Sale("cyd", "2", false, fate: "void"));
         Assert.Empty(ledger.Problems);
         Assert.Equal([false, false, true], ledger.Sales.Select(s => s.IsLost));
         Assert.Equal([true, false, false], ledger.Sales.Select(s => s.TakesProgramme));
@@ -57,17 +53,15 @@ public sealed class BoxOfficeTests
         Assert.Contains("0 seats are held, and 1 were sold", Ledger("1", [], Sale("ann", "1", false)).Problems);
     }
 
-    private static AccountedEntry Sale(string owner, string seat, bool withProgramme, string fate = "Live")
+    private static SpaceEntry Sale(string owner, string seat, bool withProgramme, string fate = "live")
     {
-        var ops = (Literal.Array)((Literal.Map)Node.Commands.Values.Parse(Space.Sale(seat, owner, withProgramme), asJson: true))["ops"]!;
-        return new($"entry of {owner}", "transact", owner, fate, "", null, false, null,
-            [.. ops.Items.ToArray().Select(op => (string[])[((Literal.Map)op).Text("member")!, ((Literal.Map)op)["payload"]!.ToString()])], [], 0, []);
+        string[] programme = withProgramme ? ["stock add -1"] : [];
+        return new($"entry of {owner}", "transact", owner, fate, false, null, null, null, [$"seats set {seat}={owner}", .. programme], [], 0, []);
     }
 
-    private static BoxOfficeLedger Ledger(string stock, (string Seat, string Owner)[] held, params AccountedEntry[] entries) => new(
-        new([], entries, new Dictionary<string, IReadOnlyList<HeldValue>>
-        {
-            [Space.Seats] = [.. held.Select(h => new HeldValue(h.Seat, [h.Owner]))],
-            [Space.Stock] = [new("", [stock])],
-        }), Space);
+    private static BoxOfficeLedger Ledger(string stock, (string Seat, string Owner)[] held, params SpaceEntry[] entries)
+    {
+        object[] members = [new { name = "seats", value = held.ToDictionary() }, new { name = "stock", value = stock }];
+        return new(new(entries, JsonSerializer.SerializeToElement(new { members, conflicts = 0 })), programmes: 1);
+    }
 }

@@ -83,10 +83,25 @@ public sealed class DemoTests
         if (OperatingSystem.IsWindows()) return;
         using var temp = new DataFolder();
         await using var demo = HhsProcess.StartWith(("TMPDIR", temp.Path), "demo", "--entries", "100000");
-        await demo.LineWithAsync("writing apart");
+        await demo.LineWithAsync("node 1$ hhs create set items");
+        await demo.LineWithAsync("node 1$ hhs add items --stdin");
         Assert.NotEmpty(Directory.GetDirectories(temp.Path, "hhs-demo-*"));
+        if (OperatingSystem.IsLinux()) Assert.Equal(3, ProcessesNaming(temp.Path));
         demo.Signal("INT");
         Assert.Equal(130, await demo.EndAsync());
         Assert.Empty(Directory.GetDirectories(temp.Path, "hhs-demo-*"));
+        if (OperatingSystem.IsLinux()) Assert.Equal(0, ProcessesNaming(temp.Path));
     }
+
+    private static int ProcessesNaming(string folder) => Directory.GetDirectories("/proc").Count(process =>
+    {
+        try
+        {
+            return File.ReadAllText(Path.Combine(process, "cmdline")).Contains(folder, StringComparison.Ordinal);
+        }
+        catch (Exception none) when (none is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    });
 }

@@ -1,56 +1,63 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
-using System.Globalization;
-using System.Text.Json.Nodes;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Settings;
-using Hhs.Node.Commands;
 using Hhs.Node.Demo.Nodes;
 using Hhs.Node.Output;
 
 namespace Hhs.Node.Demo.Clusters;
 
-/// <summary><c>hhs demo --scenario cluster</c>: three nodes over one database are one peer to others, while one dies and one leaves.</summary>
-internal static class ClusterDemo
+/// <summary><c>hhs demo --scenario cluster</c>: three nodes on one database act as one peer. Under load, one is killed and one leaves.</summary>
+internal sealed partial class ClusterDemo
 {
-    public static async Task<int> RunAsync(CommandContext context, string? configFile, int objects, int? seed, bool keep, CancellationToken cancel)
+    private readonly DemoStage _stage;
+    private readonly IJournal _database;
+    private readonly DemoNode[] _nodes, _peers;
+    private readonly Dictionary<DemoNode, NodePlace> _places;
+    private readonly ClusterLoad _load;
+    private readonly string[] _ids;
+    private readonly int _seed;
+    private ClusterPicture? _picture;
+
+    private ClusterDemo(DemoStage stage, IJournal database, string connectionString, int objects, int seed)
+    {
+        (_stage, _database, _ids, _seed) = (stage, database, new string[objects], seed);
+        _nodes = [stage.Add("node 1", "serve"), stage.Add("node 2", "serve"), stage.Add("node 3", "serve")];
+        var places = NodePlace.Choose(stage.Folder, _nodes.Length);
+        _places = _nodes.Zip(places).ToDictionary();
+        foreach (var (node, place) in _places) node.ConfigFile = place.WriteConfig(places, connectionString, stage.ConfigFile);
+        var key = IdentityFile.LoadOrCreate(Path.Combine(stage.Folder, "identity.json")).PublicKey.KeyId;
+        // Each peer knows two of the nodes.
+        _peers = [stage.Add("peer 1", $"{DemoNode.Serve} {Peer(0)} {Peer(1)}"), stage.Add("peer 2", $"{DemoNode.Serve} {Peer(1)} {Peer(2)}")];
+        _load = new(_nodes);
+
+        string Peer(int node) => $"--peer {key}@ws://127.0.0.1:{places[node].PeerPort}";
+    }
+
+    public static async Task<int> RunAsync(DemoStage stage, int objects, int seed)
     {
         if (PostgresServer.Missing is { } missing) throw CommandException.NotFound($"the nodes of a cluster share a PostgreSQL database, and {missing}");
-        string folder = Directory.CreateTempSubdirectory("hhs-demo-").FullName;
-        ServeProcess[] nodes = [];
-        DemoProcess[] peers = [];
-        PostgresServer? server = null;
+        stage.Say($"A throw-away PostgreSQL server starts. In this demo {NodePlace.TimesInWords}.");
+        using var server = await Task.Run(StartServer);
+        var settings = new JournalSettings { Provider = JournalProvider.PostgreSql, PostgreSql = new() { ConnectionString = server.ConnectionString } };
+        using var database = JournalStore.Open(settings, directory: null);
+        var demo = new ClusterDemo(stage, database, server.ConnectionString, objects, seed);
         try
         {
-            var clock = Stopwatch.StartNew();
-            server = await StartServerAsync();
-            var settings = new JournalSettings { Provider = JournalProvider.PostgreSql, PostgreSql = new() { ConnectionString = server.ConnectionString } };
-            using var journal = JournalStore.Open(settings, directory: null);
-            IdentityFile.LoadOrCreate(Path.Combine(folder, "identity.json"));
-            var places = NodePlace.Choose(folder, NodesCount);
-            nodes = [.. places.Select((place, i) => new ServeProcess($"node {i + 1}", place, place.WriteConfig(places, server.ConnectionString, configFile)))];
-            IReadOnlyList<string> childOptions = configFile is null ? [] : ["--config", configFile];
-            peers = [.. Enumerable.Range(1, PeersCount).Select(i => new DemoProcess($"peer {i}", Path.Combine(folder, $"peer-{i}"), childOptions))];
-            if (!context.Report.Json) Console.Out.WriteLine($"Times of the cluster are a demo's: {NodePlace.TimesInWords}.");
-            var run = new ClusterRun(nodes, peers, journal, objects, seed ?? Random.Shared.Next(1, 100_000));
-            var running = run.RunAsync(cancel);
-            await ScreenOf(context.Report, run, nodes, peers).ShowUntilAsync(running);
-            var verdict = await running;
-            Show(context.Report, run, nodes, verdict, clock.Elapsed, keep ? folder : null);
-            return verdict.Good ? ExitCode.Ok : ExitCode.Failed;
+            await stage.Screen.ShowUntilAsync(demo.PlayAsync(), ["node", "objects"], demo.Progress, lineEverySeconds: 3);
+            return demo.End();
         }
         finally
         {
-            await Task.WhenAll([.. nodes.Select(n => n.DisposeAsync().AsTask()), .. peers.Select(p => p.DisposeAsync().AsTask())]);
-            server?.Dispose();
-            if (!keep) Directory.Delete(folder, recursive: true);
+            await stage.KillAllAsync();   // before their database ends
         }
     }
 
-    private static async Task<PostgresServer> StartServerAsync()
+    private static PostgresServer StartServer()
     {
         try
         {
-            return await Task.Run(PostgresServer.Start);
+            return PostgresServer.Start();
         }
         catch (InvalidOperationException failure)
         {
@@ -58,74 +65,164 @@ internal static class ClusterDemo
         }
     }
 
-    private static DemoScreen ScreenOf(Report report, ClusterRun run, IReadOnlyList<ServeProcess> nodes, IReadOnlyList<DemoProcess> peers)
+    private async Task PlayAsync()
     {
-        return new(report, run.Phases, ["process", "doing", "objects", "acknowledged writes"],
-            () =>
-            [
-                .. nodes.Select(n => (string[])[n.Name, n.Doing, ObjectsAt(n), ""]), ["any node", "", "", Text(run.Load.AcknowledgedCount)],
-                .. peers.Select(p => (string[])[p.Name, p.Doing, "", Text(p.AcknowledgedCount)]),
-            ],
-            isFirst => isFirst ? run.Phases.Now
-                : $"  {string.Join("  ", nodes.Select(n => $"{n.Name}: {ObjectsAt(n)} objects ({n.Doing})"))}  written: {Text(peers.Sum(p => p.AcknowledgedCount))} at peers, {Text(run.Load.AcknowledgedCount)} at nodes",
-            TimeSpan.FromSeconds(3));
-
-        string ObjectsAt(ServeProcess node) => Text(node.IsRunning ? run.Picture?.Nodes.GetValueOrDefault(node.Node)?.Objects : null);
+        // The first node is the oldest, and decides where objects are.
+        var (victim, leaver) = (_nodes[0], _nodes[1]);
+        await _stage.PhaseAsync("start", "Three nodes start as a cluster. Then two plain peers start, with stores of their own.", StartAsync);
+        await _stage.PhaseAsync("make and sync", $"The cluster creates {_ids.Length} objects, and the peers join them.", CreateAsync);
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(_stage.Cancel);
+        var load = Task.CompletedTask;
+        await _stage.PhaseAsync("write", "Peers and nodes write, from now on.", async () =>
+        {
+            load = Task.WhenAll(_load.RunAsync(_ids, _peers, end.Token), RepeatAsync(LookAsync, pauseMs: 1000, end.Token));
+            await Task.Delay(Undisturbed, _stage.Cancel);
+            await PlacedAsync("at first", _nodes.Length);
+        });
+        await _stage.PhaseAsync("kill", $"{victim.Name} is killed.", () => KillAsync(victim));
+        await _stage.PhaseAsync("back", $"{victim.Name} starts again.", () => ReturnAsync(victim));
+        await _stage.PhaseAsync("drain", $"{leaver.Name} is asked to leave, and hands its objects over.", () => DrainAsync(leaver));
+        await _stage.PhaseAsync("back", $"{leaver.Name} starts again.", () => ReturnAsync(leaver));
+        await _stage.PhaseAsync("agree", "The writing ends, and all sync.", async () =>
+        {
+            await end.CancelAsync();
+            await load;
+            await DemoTeam.HoldsAsync(AreSyncedAsync, _stage.Cancel, PhaseSecondsMax, LookEveryMs);   // the check says what is wrong
+        });
+        await _stage.PhaseAsync("check", "Every log is read from the database, and compared with the peers.", CheckAsync);
     }
 
-    private static void Show(Report report, ClusterRun run, IReadOnlyList<ServeProcess> nodes, ClusterVerdict verdict, TimeSpan took, string? kept)
+    private async Task StartAsync()
     {
-        if (report.Json)
+        await _nodes.EachAsync(node => node.StartAsync());
+        await UntilAsync(now => now.Up == _nodes.Length, "the nodes were not all up");
+        await _peers.EachAsync(peer => peer.StartAsync());
+    }
+
+    private async Task CreateAsync()
+    {
+        await Enumerable.Range(0, _ids.Length).InTurnsAsync(CommandsAtOnce, async i =>
+            _ids[i] = (await _nodes[i % _nodes.Length].DoAsync($"create set object-{i} --seed 'cluster demo {_seed} {i}'")).Last.Text("id"));
+        await _peers.EachAsync(peer => _ids.InTurnsAsync(CommandsAtOnce, id => peer.DoAsync($"join {id} --until-synced --timeout {PhaseSecondsMax}")));
+    }
+
+    private async Task KillAsync(DemoNode victim)
+    {
+        string[] had = await HadAsync(victim);
+        var clock = Stopwatch.StartNew();
+        await victim.KillAsync();
+        _moves.Add(new("kill", victim.Name, await _load.TimeMovesAsync(had, _ => true, clock)));
+        await PlacedAsync($"after {victim.Name} was killed", _nodes.Length - 1);
+    }
+
+    private async Task DrainAsync(DemoNode leaver)
+    {
+        string[] had = await HadAsync(leaver);
+        var elsewhere = new ConcurrentDictionary<string, bool>();
+        var clock = Stopwatch.StartNew();
+        var leaving = LeaveAsync();
+        using var moved = CancellationTokenSource.CreateLinkedTokenSource(_stage.Cancel);
+        var looking = RepeatAsync(LookElsewhereAsync, LookEveryMs, moved.Token);
+        var took = await _load.TimeMovesAsync(had, elsewhere.ContainsKey, clock);
+        await moved.CancelAsync();
+        await looking;
+        _moves.Add(new("drain", leaver.Name, took, await leaving));
+        await PlacedAsync($"after {leaver.Name} had left", _nodes.Length - 1);
+
+        async Task<NodeExit> LeaveAsync()
         {
-            report.Write(() => Json(run, nodes, verdict, took, kept), () => "");
-            return;
+            var (code, errors) = await leaver.TerminateAsync();
+            return new(code, errors, clock.Elapsed);
         }
-        Console.Out.WriteLine();
-        report.Table(["objects at", .. nodes.Select(n => n.Name)], [.. run.Placements.Select(p => (string[])[p.When, .. nodes.Select(n => Text(p.Picture.Nodes.GetValueOrDefault(n.Node)?.Objects))])]);
-        report.Table(["objects take writes elsewhere after", "objects", "first", "half of them", "all"],
-            [.. run.Moves.Select(m => (string[])[$"{m.What} of {m.Node}", Text(m.Took.Count), DemoScreen.Seconds(m.Took[0]), DemoScreen.Seconds(m.Median), DemoScreen.Seconds(m.Took[^1])])]);
-        report.Table(["has its part again", "time"], [.. run.Returns.Select(r => (string[])[r.Node, DemoScreen.Seconds(r.Took)])]);
-        report.Table(["phase", "time"], [.. run.Phases.Over.Append(("whole", took, 0)).Select(p => (string[])[p.Item1, DemoScreen.Seconds(p.Item2)])]);
-        Console.Out.WriteLine($"{run.Load.Unanswered} writes through nodes got no answer in time while objects moved: whether they count was not known, and they were tried again.");
-        Console.Out.WriteLine($"Verdict: {verdict.Text}.");
-        if (kept is not null) Console.Out.WriteLine($"The peers' stores and the nodes' configurations are in {kept}");
+
+        async Task LookElsewhereAsync()
+        {
+            foreach (var node in _nodes.Except([leaver]))
+            {
+                foreach (string id in ObjectsIn(await node.RunAsync("cluster objects", patience: LookMax))) elsewhere[id] = true;
+            }
+        }
     }
 
-    private static JsonObject Json(ClusterRun run, IReadOnlyList<ServeProcess> nodes, ClusterVerdict verdict, TimeSpan took, string? kept) => new()
+    private async Task ReturnAsync(DemoNode node)
     {
-        ["good"] = verdict.Good,
-        ["verdict"] = verdict.Text,
-        ["seed"] = run.Seed,
-        ["objects"] = verdict.Logs.Logs.Count,
-        ["acknowledgedByPeers"] = verdict.OfPeers,
-        ["acknowledgedByCluster"] = verdict.OfCluster,
-        ["unanswered"] = run.Load.Unanswered,
-        ["lostOfPeers"] = verdict.Logs.LostOfPeers,
-        ["lostOfCluster"] = verdict.Logs.LostOfCluster,
-        ["writtenByCluster"] = verdict.Logs.Written,
-        ["forks"] = verdict.Logs.Forks,
-        ["differing"] = verdict.Differing,
-        ["damaged"] = verdict.Logs.Damaged,
-        ["seconds"] = Round(took),
-        ["times"] = NodePlace.TimesInWords,
-        ["phases"] = JsonLine.Array(run.Phases.Over, p => new JsonObject { ["name"] = p.Name, ["seconds"] = Round(p.Took) }),
-        ["placements"] = JsonLine.Array(run.Placements, p => new JsonObject
+        var clock = Stopwatch.StartNew();
+        // As its own first seed it would found a second cluster, if the others are slow to answer.
+        var seeds = _nodes.Except([node]).Select(other => $"\"{_places[other].Node}\"");
+        await File.AppendAllTextAsync(node.ConfigFile!, $"\nhhs.cluster.seeds = [{string.Join(", ", seeds)}]\n");
+        await node.StartAsync();
+        await PlacedAsync($"{node.Name} is back", _nodes.Length, isBalanced: true);
+        _returns.Add((node.Name, clock.Elapsed));
+    }
+
+    // With all writes of the peers in the database, a peer that has as many entries has the same ones.
+    private async Task<bool> AreSyncedAsync()
+    {
+        var stored = _database.Objects.ToDictionary(one => one.ObjectId.ToString(), one => one.EntryCount);
+        var counts = await Task.WhenAll(_peers.Select(peer => peer.EntryCountsAsync()));
+        bool areAsLong = counts.All(ofPeer => _ids.All(id => ofPeer.GetValueOrDefault(id) == stored.GetValueOrDefault(id)));
+        return areAsLong && ReadLogs().LostOfPeers == 0;
+    }
+
+    private async Task CheckAsync()
+    {
+        _logs = ReadLogs();
+        foreach (var (id, log) in _logs.Logs)
         {
-            ["when"] = p.When,
-            ["nodes"] = JsonLine.Array(nodes, n => p.Picture.Nodes.GetValueOrDefault(n.Node) is { } at ? new JsonObject { ["name"] = n.Name, ["shards"] = at.Shards, ["objects"] = at.Objects } : new JsonObject { ["name"] = n.Name }),
-        }),
-        ["moves"] = JsonLine.Array(run.Moves, m => new JsonObject
+            var shown = await Task.WhenAll(_peers.Select(async peer => (await peer.DoAsync($"show {id}")).Last));
+            if (shown.Any(one => one.Number("entries") != log.Entries || !log.Heads.SetEquals(one.Texts("frontier")))) _differing++;
+        }
+    }
+
+    private ClusterLogs ReadLogs() => new(_database, _ids, [.. _peers.SelectMany(peer => peer.Acknowledged)], _load.Acknowledged);
+
+    private static async Task<string[]> HadAsync(DemoNode node) => ObjectsIn(await node.TryAsync("cluster objects", patience: LookMax)) is [_, ..] had
+        ? had
+        : throw DemoTeam.Failed($"{node.Name} has no objects, or does not say which");
+
+    private static string[] ObjectsIn(CommandReply reply) => reply.IsOk ? reply.Last.Texts("objects") : [];
+
+    // Waits until so many nodes have all objects between them, and notes how many each has.
+    private async Task PlacedAsync(string when, int nodes, bool isBalanced = false)
+    {
+        _placements.Add((when, await UntilAsync(IsPlaced, $"{nodes} nodes did not share {_ids.Length} objects evenly")));
+
+        bool IsPlaced(ClusterPicture now)
         {
-            ["what"] = m.What, ["node"] = m.Node, ["objects"] = m.Took.Count, ["firstSeconds"] = Round(m.Took[0]), ["medianSeconds"] = Round(m.Median), ["allSeconds"] = Round(m.Took[^1]), ["exitCode"] = m.Exit?.Code, ["endedAfterSeconds"] = m.Exit is { } exit ? Round(exit.Took) : null,
-        }),
-        ["returns"] = JsonLine.Array(run.Returns, r => new JsonObject { ["node"] = r.Node, ["seconds"] = Round(r.Took) }),
-        ["kept"] = kept,
-    };
+            bool areAllUp = now.Up == nodes && now.Nodes.Count == nodes;
+            return areAllUp && now.Objects == _ids.Length && (now.IsBalanced || !isBalanced);
+        }
+    }
 
-    private static double Round(TimeSpan time) => Math.Round(time.TotalSeconds, 3);
+    private async Task<ClusterPicture> UntilAsync(Func<ClusterPicture, bool> holds, string otherwise)
+    {
+        ClusterPicture? now = null;
+        await DemoTeam.UntilAsync(HoldsAsync, () => otherwise, _stage.Cancel, PhaseSecondsMax, LookEveryMs);
+        _stage.Screen.Typed(_nodes[^1].Name, "hhs cluster status");
+        return now!;
 
-    private static string Text(int? number) => number is { } known ? known.ToString(CultureInfo.InvariantCulture) : "-";
+        async Task<bool> HoldsAsync() => (now = await LookAsync()) is not null && holds(now);
+    }
 
-    private const int NodesCount = 3;
-    private const int PeersCount = 2;
+    // The last node is asked, since it never stops. Null if it does not answer in time.
+    private async Task<ClusterPicture?> LookAsync()
+    {
+        var status = await _nodes[^1].RunAsync("cluster status", patience: LookMax);
+        return status.IsOk ? _picture = ClusterPicture.Of(status.Last) : null;
+    }
+
+    private static async Task RepeatAsync(Func<Task> act, int pauseMs, CancellationToken end)
+    {
+        while (!end.IsCancellationRequested)
+        {
+            await act();
+            await Task.Delay(pauseMs, CancellationToken.None);
+        }
+    }
+
+    private const int CommandsAtOnce = 48;
+    private const int LookEveryMs = 250;
+    private const int PhaseSecondsMax = 90;
+    private static readonly TimeSpan LookMax = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan Undisturbed = TimeSpan.FromSeconds(2);
 }

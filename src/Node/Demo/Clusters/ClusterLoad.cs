@@ -1,70 +1,86 @@
 using System.Collections.Concurrent;
-using System.Text.Json;
-using Hhs.Node.Output;
+using System.Diagnostics;
+using Hhs.Node.Demo.Nodes;
 
 namespace Hhs.Node.Demo.Clusters;
 
-/// <summary>Writers at the nodes of the cluster: each adds elements to one object after the other, through whichever node is there, as a person with <c>hhs add</c> would.</summary>
-internal sealed class ClusterLoad(IReadOnlyList<ServeProcess> nodes)
+/// <summary>The writers of the cluster demo: <c>hhs add</c> at the peers, and at whichever node of the cluster runs.</summary>
+internal sealed class ClusterLoad(DemoNode[] nodes)
 {
     private readonly ConcurrentDictionary<string, bool> _acknowledged = [];
     private int _count, _unanswered;
 
-    /// <summary>Entries that a node acknowledged.</summary>
+    /// <summary>Entries that a node of the cluster acknowledged.</summary>
     public ICollection<string> Acknowledged => _acknowledged.Keys;
 
-    public int AcknowledgedCount => _acknowledged.Count;
-
-    /// <summary>Writes of which no answer came in time, or that were refused: whether they count is not known.</summary>
+    /// <summary>Writes at nodes that failed, or got no answer in time. They may count or not.</summary>
     public int Unanswered => _unanswered;
 
-    /// <summary>Writes to an object through any node that runs; false if that was not acknowledged in time.</summary>
-    public async Task<bool> WriteAsync(string id, TimeSpan patience, CancellationToken cancel)
+    /// <summary>Writes to one object after the other until it is told to end. Each peer begins at another object.</summary>
+    public Task RunAsync(string[] ids, DemoNode[] peers, CancellationToken end)
+    {
+        return Task.WhenAll(peers.Select(AtPeerAsync).Append(RepeatAsync(i => WriteAsync(ids[i % ids.Length], TimeSpan.FromSeconds(2)), end)));
+
+        Task AtPeerAsync(DemoNode peer, int index)
+        {
+            int first = index * ids.Length / peers.Length;
+            return RepeatAsync(i => peer.WriteAsync($"add {ids[(first + i) % ids.Length]} 'by {peer.Name} {i}'"), end);
+        }
+    }
+
+    /// <summary>Writes to objects until another node has acknowledged each; answers how long that took for each, ascending.</summary>
+    /// <param name="ids">The objects of a node that goes.</param>
+    /// <param name="isElsewhere">Whether an object has certainly left that node.</param>
+    /// <param name="signalled">Runs since the node got its signal.</param>
+    public async Task<TimeSpan[]> TimeMovesAsync(string[] ids, Func<string, bool> isElsewhere, Stopwatch signalled)
+    {
+        var waiting = new ConcurrentQueue<string>(ids);
+        var took = new ConcurrentBag<TimeSpan>();
+        await Task.WhenAll(Enumerable.Range(0, MovesAtOnce).Select(async _ =>
+        {
+            while (waiting.TryDequeue(out string? id))
+            {
+                bool hadLeft = isElsewhere(id);
+                if (await WriteAsync(id, TimeSpan.FromSeconds(1)) && hadLeft)
+                {
+                    took.Add(signalled.Elapsed);
+                    continue;
+                }
+                if (signalled.Elapsed.TotalSeconds > MoveSecondsMax)
+                    throw DemoTeam.Failed($"{waiting.Count + 1} objects take no write {MoveSecondsMax} s after their node was gone; one is {id}");
+                waiting.Enqueue(id);
+                await Task.Delay(50, nodes[0].Cancel);
+            }
+        }));
+        return [.. took.Order()];
+    }
+
+    // False if the write was not acknowledged in time.
+    private async Task<bool> WriteAsync(string id, TimeSpan patience)
     {
         int number = Interlocked.Increment(ref _count);
-        ServeProcess[] running = [.. nodes.Where(n => n.IsRunning)];
-        if (running.Length > 0)
-        {
-            var (code, output, _) = await running[number % running.Length].RunWithinAsync(patience, ["add", id, $"by the cluster {number}"], cancel);
-            if (code == ExitCode.Ok)
-            {
-                _acknowledged[JsonDocument.Parse(output).RootElement.GetProperty("entry").GetString()!] = true;
-                return true;
-            }
-        }
-        Interlocked.Increment(ref _unanswered);
-        return false;
+        var running = Array.FindAll(nodes, node => node.IsRunning);
+        var added = await running[number % running.Length].TryAsync($"add {id} 'by the cluster {number}'", patience: patience);
+        if (added.IsOk) _acknowledged[added.Last.Text("entry")] = true;
+        else Interlocked.Increment(ref _unanswered);
+        return added.IsOk;
     }
 
-    /// <summary>Writes so much, round and round, until cancelled.</summary>
-    public async Task RunAsync(IReadOnlyList<string> ids, int perSecond, CancellationToken end)
+    // Keeps its pace while some writes wait for an object that moves. A write that throws stays in the list, and fails the demo at the end.
+    private static async Task RepeatAsync(Func<int, Task> write, CancellationToken end)
     {
-        using var atOnce = new SemaphoreSlim(AtOnce);
-        using var often = new PeriodicTimer(TimeSpan.FromSeconds(1.0 / perSecond));
-        var underWay = new ConcurrentDictionary<Task, bool>();
-        try
+        using var often = new PeriodicTimer(TimeSpan.FromSeconds(1.0 / WritesPerSecond));
+        var underWay = new List<Task>();
+        for (int i = 0; !end.IsCancellationRequested; await often.WaitForNextTickAsync(CancellationToken.None))
         {
-            for (int i = 0; await often.WaitForNextTickAsync(end); i++)
-            {
-                await atOnce.WaitAsync(end);
-                var write = OneAsync(ids[i % ids.Count]);
-                underWay[write] = true;
-                _ = write.ContinueWith(done => underWay.TryRemove(done, out _), TaskScheduler.Default);
-            }
+            underWay.RemoveAll(task => task.IsCompletedSuccessfully);
+            if (underWay.Count < WritesAtOnce) underWay.Add(write(i++));
         }
-        catch (OperationCanceledException)
-        {
-            // That is how it ends.
-        }
-        await Task.WhenAll(underWay.Keys);
-
-        async Task OneAsync(string id)
-        {
-            try { await WriteAsync(id, Patience, CancellationToken.None); }
-            finally { atOnce.Release(); }
-        }
+        await Task.WhenAll(underWay);
     }
 
-    private const int AtOnce = 64;
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    private const int WritesPerSecond = 20;   // of each peer, and of the nodes together
+    private const int WritesAtOnce = 64;
+    private const int MovesAtOnce = 96;
+    private const int MoveSecondsMax = 90;
 }

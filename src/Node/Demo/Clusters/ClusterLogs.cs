@@ -1,47 +1,55 @@
 using Hhs.Actors.Journal;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
-using Hhs.Model.Json;
-using Hhs.Node.Demo.Nodes;
 
 namespace Hhs.Node.Demo.Clusters;
 
-/// <summary>Judges the cluster's logs, as they are in its database.</summary>
-internal static class ClusterLogs
+/// <summary>The cluster's logs, read from its database: the check does not rely on the nodes that it judges.</summary>
+internal sealed class ClusterLogs
 {
     /// <summary>Reads every log.</summary>
-    /// <param name="journal">The database.</param>
+    /// <param name="database">The database.</param>
     /// <param name="ids">The objects.</param>
-    /// <param name="ofPeers">Every entry that a peer wrote. All others, but the first of each log, were written by nodes of the cluster, acknowledged or not.</param>
+    /// <param name="ofPeers">Every entry that a peer wrote. Nodes of the cluster wrote all others, acknowledged or not.</param>
     /// <param name="ofCluster">Every entry that a node of the cluster acknowledged.</param>
-    public static ClusterLogsVerdict Check(IJournal journal, IReadOnlyList<string> ids, ICollection<string> ofPeers, ICollection<string> ofCluster)
+    public ClusterLogs(IJournal database, IEnumerable<string> ids, IEnumerable<string> ofPeers, IEnumerable<string> ofCluster)
     {
-        var peers = ofPeers.Select(e => ContentHash.Parse(e)).ToHashSet();
+        var peers = ofPeers.Select(entry => ContentHash.Parse(entry)).ToHashSet();
         var all = new HashSet<ContentHash>();
-        var logs = new Dictionary<string, SurveyedObject>(StringComparer.Ordinal);
-        int forks = 0, written = 0;
         foreach (string id in ids)
         {
-            Header[] log = [.. journal.ReadIndex(ContentHash.Parse(id)).Select(e => e.Header)];
-            var (line, byCluster) = Line(log, peers);
-            forks += line;
-            written += byCluster;
-            all.UnionWith(log.Select(e => e.Hash));
-            var frontier = Position.Of([.. log.Select(e => e.Hash).Except(log.SelectMany(e => e.PrevEntryHashes))]);
-            logs[id] = new(id, log.Length, FrontierHash(frontier));
+            Header[] log = [.. database.ReadIndex(ContentHash.Parse(id)).Select(entry => entry.Header)];
+            var (forks, written) = Line(log, peers);
+            Forks += forks;
+            Written += written;
+            all.UnionWith(log.Select(entry => entry.Hash));
+            var heads = log.Select(entry => entry.Hash).Except(log.SelectMany(entry => entry.PrevEntryHashes));
+            Logs[id] = (log.Length, [.. heads.Select(head => head.ToString())]);
         }
-        return new(logs, peers.Count(e => !all.Contains(e)), ofCluster.Count(e => !all.Contains(ContentHash.Parse(e))), forks, written, journal.Quarantine.Count);
+        LostOfPeers = peers.Count(entry => !all.Contains(entry));
+        LostOfCluster = ofCluster.Count(entry => !all.Contains(ContentHash.Parse(entry)));
+        Damaged = database.Quarantine.Count;
     }
 
-    /// <summary>How the objects stand, as each commit says it; one whose frontier is too wide for that is left out.</summary>
-    public static IReadOnlyDictionary<string, string> Frontiers(IJournal journal) =>
-        journal.Objects.Where(o => o.Frontier is not null).ToDictionary(o => o.ObjectId.ToString(), o => FrontierHash(o.Frontier!), StringComparer.Ordinal);
+    public Dictionary<string, (int Entries, HashSet<string> Heads)> Logs { get; } = [];
 
-    /// <summary>Whether the cluster's own entries form one line: each builds, directly or not, on all that the cluster wrote before it.</summary>
+    public int LostOfPeers { get; }
+
+    public int LostOfCluster { get; }
+
+    /// <summary>Entries of the cluster that are not based on all that it wrote before.</summary>
+    public int Forks { get; }
+
+    /// <summary>Entries that the cluster wrote, acknowledged or not.</summary>
+    public int Written { get; }
+
+    /// <summary>Records in quarantine.</summary>
+    public int Damaged { get; }
+
+    /// <summary>Checks that the cluster's own entries form one line: each is based on all that the cluster wrote before it.</summary>
     /// <remarks>
-    /// A node that took an object up writes upon all that nodes before it wrote and acknowledged. Two that both believed to have it
-    /// would write past each other: entries neither of which is in the history of the other. In arrival order, which is a
-    /// topological order, it is enough that each has its predecessor of the cluster in its history: the rest follows by induction.
+    /// Two nodes that both had the object active would write concurrent entries. The order of arrival is a topological order.
+    /// So it is enough that each entry has the cluster's previous one in its history: the rest follows by induction.
     /// </remarks>
     /// <returns>The number of entries at which the line forks, and how many the cluster wrote.</returns>
     internal static (int Forks, int Written) Line(IReadOnlyList<Header> log, IReadOnlySet<ContentHash> peers)
@@ -58,15 +66,4 @@ internal static class ClusterLogs
         }
         return (forks, written);
     }
-
-    private static string FrontierHash(Position frontier) => CanonicalJson.Hash(frontier.ToLiteral()).ToString();
 }
-
-/// <summary>Result of reading the logs.</summary>
-/// <param name="Logs">Of each object: its entries, and the hash over its frontier.</param>
-/// <param name="LostOfPeers">Entries that a peer has, and the cluster has not.</param>
-/// <param name="LostOfCluster">Entries that a node of the cluster acknowledged, and that are not in its logs.</param>
-/// <param name="Forks">Entries of the cluster that do not build on what it wrote before.</param>
-/// <param name="Written">Entries that the cluster wrote, acknowledged or not.</param>
-/// <param name="Damaged">Records in quarantine.</param>
-internal sealed record ClusterLogsVerdict(IReadOnlyDictionary<string, SurveyedObject> Logs, int LostOfPeers, int LostOfCluster, int Forks, int Written, int Damaged);

@@ -20,6 +20,9 @@ internal sealed record NodePlace(string Folder, int ClusterPort, int PeerPort)
         return [.. Enumerable.Range(0, count).Select(i => new NodePlace(Path.Combine(folder, $"node-{i + 1}"), ports[2 * i], ports[(2 * i) + 1]))];
     }
 
+    /// <summary>Its address in the cluster, as <c>hhs cluster status</c> shows it.</summary>
+    public string Node => $"127.0.0.1:{ClusterPort}";
+
     /// <summary>The node's configuration.</summary>
     public string ConfigFile => Path.Combine(Folder, "hhs.conf");
 
@@ -39,8 +42,8 @@ internal sealed record NodePlace(string Folder, int ClusterPort, int PeerPort)
               journal.provider = postgresql
               journal.postgresql.connection-string = "{{connectionString}}"
               cluster {
-                listen = "127.0.0.1:{{ClusterPort}}"
-                seeds = [{{string.Join(", ", all.Select(node => $"\"127.0.0.1:{node.ClusterPort}\""))}}]
+                listen = "{{Node}}"
+                seeds = [{{string.Join(", ", all.Select(node => $"\"{node.Node}\""))}}]
               }
             }
             {{Times}}
@@ -49,7 +52,8 @@ internal sealed record NodePlace(string Folder, int ClusterPort, int PeerPort)
     }
 
     /// <summary>How the times differ from those that operators get, in words.</summary>
-    public const string TimesInWords = "a silent node counts as dead after about 6 s (as shipped: about 13 s), and parts are dealt out anew every second (as shipped: every 10 s)";
+    public const string TimesInWords =
+        "a silent node counts as dead after about 6 s (as shipped: about 13 s), and objects are rebalanced every second (as shipped: every 10 s)";
 
     private const string Times =
         """

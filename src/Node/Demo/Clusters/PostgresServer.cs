@@ -7,6 +7,7 @@ using Npgsql;
 namespace Hhs.Node.Demo.Clusters;
 
 /// <summary>A throw-away PostgreSQL server on 127.0.0.1, run by an unprivileged user out of a temporary folder. It flushes like a real one.</summary>
+/// <remarks>It is part of <c>hhs</c> because <c>hhs demo --scenario cluster</c> needs a database. Tests and benchmarks use it, too.</remarks>
 internal sealed class PostgresServer : IDisposable
 {
     private readonly string _folder;
@@ -61,7 +62,8 @@ internal sealed class PostgresServer : IDisposable
         for (int attempt = 0; attempt < 5; attempt++)
         {
             if (Port == 0 || attempt > 0) Port = FreePort();
-            _server = Launch("postgres", "-D", Data, "-h", "127.0.0.1", "-p", Port.ToString(CultureInfo.InvariantCulture), "-k", "", "-c", "max_connections=60", "-c", "shared_buffers=32MB", "-c", "jit=off");
+            string[] settings = ["-c", "max_connections=60", "-c", "shared_buffers=32MB", "-c", "jit=off"];
+            _server = Launch("postgres", ["-D", Data, "-h", "127.0.0.1", "-p", $"{Port}", "-k", "", .. settings]);
             if (Answers()) return;
             Kill();
         }
@@ -146,7 +148,8 @@ internal sealed class PostgresServer : IDisposable
     {
         string[] unprivileged = _user is null ? [] : ["setpriv", $"--reuid={_user}", $"--regid={_user}", "--clear-groups"];
         string[] words = [.. unprivileged, Path.Combine(_programs, program), .. arguments];
-        return Process.Start(new ProcessStartInfo("/bin/sh", ["-c", "log=$1; shift; cd /; exec \"$@\" >>\"$log\" 2>&1 </dev/null", "sh", Path.Combine(_folder, "log"), .. words]))!;
+        const string Script = "log=$1; shift; cd /; exec \"$@\" >>\"$log\" 2>&1 </dev/null";
+        return Process.Start("/bin/sh", ["-c", Script, "sh", Path.Combine(_folder, "log"), .. words]);
     }
 
     private static int FreePort()
@@ -166,7 +169,8 @@ internal sealed class PostgresServer : IDisposable
         if (programs is null) return "no PostgreSQL server is installed (Debian: apt-get install postgresql-15)";
         if (Environment.UserName != "root") return null;
         if (!File.Exists("/usr/bin/setpriv")) return "a PostgreSQL server does not run as root, and setpriv (util-linux) is missing";
-        return File.ReadLines("/etc/passwd").Any(line => line.StartsWith("postgres:", StringComparison.Ordinal)) ? null : "a PostgreSQL server does not run as root, and there is no user postgres";
+        bool hasUser = File.ReadLines("/etc/passwd").Any(line => line.StartsWith("postgres:", StringComparison.Ordinal));
+        return hasUser ? null : "a PostgreSQL server does not run as root, and there is no user postgres";
     }
 
     public void Dispose()

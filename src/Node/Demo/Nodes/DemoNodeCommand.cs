@@ -1,61 +1,50 @@
 using System.CommandLine;
-using System.Text.Json;
-using System.Text.Json.Nodes;
-using Hhs.Actors.Tracker;
-using Hhs.Node.Commands;
-using Hhs.Node.Control;
+using System.Diagnostics.Metrics;
+using Hhs.Actors.Telemetry;
 using Hhs.Node.Output;
 
 namespace Hhs.Node.Demo.Nodes;
 
-/// <summary>A node of <c>hhs demo</c>, and the orders that it takes beside other commands. Hidden: the demo runs both.</summary>
+/// <summary><c>hhs demo-node -- serve ...</c>, hidden: runs a command such as <c>serve</c> or <c>tracker</c> for a demo.</summary>
+/// <remarks>It adds two things. The process ends with its standard input, so a killed demo leaves none behind. And it counts the bytes sent.</remarks>
 internal static class DemoNodeCommand
 {
-    private static DemoMember? _member;
+    private static long _bytesSent;
 
-    /// <summary>Runs a node until its standard input ends: it is its parent's, and not the terminal's.</summary>
-    public static Command Make(StoreCommands commands)
-    {
-        var listen = new Option<string>("--listen") { Description = "Address to accept connections on", DefaultValueFactory = _ => "ws://127.0.0.1:0" };
-        var tracker = Trackers.Option();
-        var relay = new Option<bool>("--relay") { Description = "Host what others ask for" };
-        var command = new Command(Name, "One node of 'hhs demo'") { listen, tracker, relay };
-        command.Hidden = true;
-        command.SetAction((parsed, _) => RunAsync(new(parsed), commands, Peers.Listen(parsed.GetValue(listen)!), [.. Trackers.Parse(parsed.GetValue(tracker)!)], parsed.GetValue(relay)));
-        return command;
-    }
+    /// <summary>Whether this process is a node of a demo.</summary>
+    public static bool IsRunning { get; private set; }
 
-    /// <summary>Gives the running node an order.</summary>
-    public static Command Order()
+    public static long BytesSent => Interlocked.Read(ref _bytesSent);
+
+    /// <summary>Makes the command.</summary>
+    /// <param name="execute">Runs a command line of <c>hhs</c>.</param>
+    public static Command Make(Func<string[], CancellationToken, Task<int>> execute)
     {
-        var order = new Argument<string>("JSON");
-        var command = new Command(OrderName, "Have a node of 'hhs demo' do something") { order };
+        var words = new Argument<string[]>("COMMAND") { Arity = ArgumentArity.OneOrMore };
+        var command = new Command(Name, "Run a node for 'hhs demo'") { words };
         command.Hidden = true;
         command.SetAction(async (parsed, cancel) =>
         {
-            if (CommandIo.Current is not { } io || _member is not { } member) throw CommandException.NotFound("no node of a demo runs here");
-            var answer = await member.CarryOutAsync(JsonSerializer.Deserialize<DemoOrder>(parsed.GetValue(order)!, JsonLine.Options)!, Tell, cancel);
-            if (answer is not null) Tell(answer);
-            return ExitCode.Ok;
-
-            void Tell(DemoEvent what) => io.Out.Write(JsonSerializer.Serialize(what, JsonLine.Options));
+            IsRunning = true;
+            new Thread(ExitWithInput) { IsBackground = true }.Start();
+            using var meter = new MeterListener { InstrumentPublished = ListenToBytes };
+            meter.SetMeasurementEventCallback<long>((_, bytes, _, _) => Interlocked.Add(ref _bytesSent, bytes));
+            meter.Start();
+            return await execute(parsed.GetValue(words)!, cancel);
         });
         return command;
     }
 
-    private static async Task<int> RunAsync(CommandContext context, StoreCommands commands, Uri listen, IReadOnlyList<TrackerAddress> trackers, bool isRelay)
+    private static void ExitWithInput()
     {
-        var settings = context.Settings with { Listen = [listen], Peers = [], Trackers = trackers };
-        if (isRelay) settings = settings with { Relay = settings.Relay with { Enabled = true } };
-        await using var node = await context.StartAsync(settings);
-        using var member = _member = new(node);
-        var input = Console.In;
-        await using var control = ControlServer.Start(node, settings, commands);
-        context.Report.Write(() => new JsonObject { ["event"] = "listening", ["addresses"] = new JsonArray(node.Address().ToString()), ["publicKey"] = node.PublicKey.ToBase64() }, () => $"listening  {node.Address()}");
-        await Task.Run(input.ReadToEnd);
-        return ExitCode.Ok;
+        Console.OpenStandardInput().CopyTo(Stream.Null);
+        Environment.Exit(ExitCode.Interrupted);
+    }
+
+    private static void ListenToBytes(Instrument instrument, MeterListener listener)
+    {
+        if (instrument is { Meter.Name: HhsMeter.Name, Name: "hhs.transport.bytes_sent" }) listener.EnableMeasurementEvents(instrument);
     }
 
     public const string Name = "demo-node";
-    public const string OrderName = "demo-order";
 }

@@ -1,50 +1,81 @@
 using System.Diagnostics;
 using System.Globalization;
+using System.Text.RegularExpressions;
 using Hhs.Node.Output;
 using Spectre.Console;
 
 namespace Hhs.Node.Demo.Nodes;
 
-/// <summary>Shows a demo while it runs: a live table in a terminal, now and then a line elsewhere.</summary>
-/// <param name="report">The output.</param>
-/// <param name="phases">What is going on.</param>
-/// <param name="columns">Of the table.</param>
-/// <param name="rows">The table as it is now.</param>
-/// <param name="line">The line; told whether it is the first of a phase.</param>
-/// <param name="every">How often there is one within a phase.</param>
-internal sealed class DemoScreen(Report report, DemoPhases phases, IReadOnlyList<string> columns, Func<IReadOnlyList<string[]>> rows, Func<bool, string> line, TimeSpan every)
+/// <summary>Output of a demo while it runs: its steps, the commands of each, and progress. Silent with <c>--json</c>.</summary>
+internal sealed partial class DemoScreen(Report report)
 {
-    private readonly Stopwatch _clock = Stopwatch.StartNew();
+    private readonly Dictionary<string, int> _typedInStep = [];
 
-    public async Task ShowUntilAsync(Task done)
+    public Stopwatch Clock { get; } = Stopwatch.StartNew();
+
+    /// <summary>Begins a step, or tells what came of one.</summary>
+    public void Say(string sentence)
     {
-        if (report.Json) await done;
-        else if (report.Terminal) await AnsiConsole.Live(Table()).StartAsync(live => RefreshAsync(done, () => live.UpdateTarget(Table())));
-        else await PrintAsync(done);
+        lock (_typedInStep) _typedInStep.Clear();
+        Write($"{Seconds(Clock.Elapsed),8}  {sentence}");
     }
 
-    private async Task PrintAsync(Task done)
+    /// <summary>Shows a command as it is run, with long ids and keys cut short. A step can have thousands: it shows the first few of each kind.</summary>
+    public void Typed(string node, string line)
     {
-        string said = "";
-        var last = TimeSpan.Zero;
-        await RefreshAsync(done, () =>
+        if (report.Json) return;
+        string kind = string.Join(' ', line.Split(' ').Take(2));
+        lock (_typedInStep)
         {
-            if (phases.Now == said && _clock.Elapsed - last < every) return;
-            Console.Out.WriteLine($"{Seconds(_clock.Elapsed),7}  {line(phases.Now != said)}");
-            (said, last) = (phases.Now, _clock.Elapsed);
-        });
+            int count = _typedInStep[kind] = _typedInStep.GetValueOrDefault(kind) + 1;
+            if (count <= OfOneKindMax) Write($"{Indent}{node}$ {LongId().Replace(line, "$1...")}");
+            if (count == OfOneKindMax + 1) Write($"{Indent}(more of '{kind}' in this step, not shown)");
+        }
     }
 
-    private static async Task RefreshAsync(Task done, Action refresh)
+    /// <summary>Shows progress until a task ends: a live table in a terminal, a line now and then elsewhere.</summary>
+    public async Task ShowUntilAsync(Task done, string[] columns, Func<IEnumerable<string[]>> rows, int lineEverySeconds)
     {
-        while (await Task.WhenAny(done, Task.Delay(Often)) != done) refresh();
-        refresh();
+        string last = "";
+        if (report.Terminal) await AnsiConsole.Live(Table()).AutoClear(true).StartAsync(live => RepeatAsync(100, () => live.UpdateTarget(Table())));
+        else if (!report.Json) await RepeatAsync(1000 * lineEverySeconds, WriteIfNew);
         await done;
+
+        Table Table() => Report.Framed(columns, [.. rows()]).Caption(Seconds(Clock.Elapsed));
+
+        void WriteIfNew()
+        {
+            string line = string.Join("; ", rows().Select(InWords));
+            if (line != last) Write(Indent + line);
+            last = line;
+        }
+
+        string InWords(string[] row) => $"{row[0]}: {string.Join(", ", columns.Zip(row, (column, cell) => $"{column} {cell}").Skip(1))}";
+
+        async Task RepeatAsync(int everyMs, Action show)
+        {
+            while (await Task.WhenAny(done, Task.Delay(everyMs)) != done) show();
+        }
     }
 
-    private Table Table() => Report.Framed(columns, rows()).Caption(Markup.Escape($"{phases.Now}, {Seconds(_clock.Elapsed)}"));
+    public static string Seconds(TimeSpan time) => Seconds(time.TotalSeconds);
 
-    public static string Seconds(TimeSpan time) => time.TotalSeconds.ToString("0.00", CultureInfo.InvariantCulture) + " s";
+    public static string Seconds(double seconds) => seconds.ToString("0.00 s", CultureInfo.InvariantCulture);
 
-    private static readonly TimeSpan Often = TimeSpan.FromMilliseconds(100);
+    public static string Number(double number) => number.ToString("#,0.#", CultureInfo.InvariantCulture);
+
+    public static string Bytes(long bytes) => bytes < 1 << 20 ? $"{Number(bytes / 1024.0)} KiB" : $"{Number(bytes / 1048576.0)} MiB";
+
+    // Only AnsiConsole can write above a live table.
+    private void Write(string line)
+    {
+        if (report.Terminal) AnsiConsole.WriteLine(line);
+        else if (!report.Json) Console.Out.WriteLine(line);
+    }
+
+    [GeneratedRegex("([A-Za-z0-9+/_-]{8})[A-Za-z0-9+/_=-]{32,}")]
+    private static partial Regex LongId();
+
+    private const string Indent = "            ";
+    private const int OfOneKindMax = 5;
 }

@@ -1,43 +1,116 @@
 using System.Diagnostics;
+using System.Text.Json;
+using System.Text.Json.Serialization;
 using Hhs.Node.Output;
 
 namespace Hhs.Node.Demo.Nodes;
 
-/// <summary>Folder, clock, voice and processes of a demo. At its end the processes are killed, and the folder is deleted unless it is to be kept.</summary>
-internal sealed class DemoStage(Report report, bool keep) : IAsyncDisposable
+/// <summary>Folder, nodes, phases and result of a demo. At its end the nodes are killed and the folder is deleted, except with <c>--keep</c>.</summary>
+/// <param name="report">The output.</param>
+/// <param name="configFile">The full path of the user's configuration; null if there is none.</param>
+/// <param name="keep">Whether the folder stays.</param>
+/// <param name="cancel">Ctrl-C.</param>
+internal sealed class DemoStage(Report report, string? configFile, bool keep, CancellationToken cancel) : IAsyncDisposable
 {
-    private readonly List<NodeProcess> _processes = [];
+    private readonly List<DemoNode> _nodes = [];
+    private readonly List<DemoPhase> _phases = [];
 
     public string Folder { get; } = Directory.CreateTempSubdirectory("hhs-demo-").FullName;
 
-    public Stopwatch Clock { get; } = Stopwatch.StartNew();
+    public Report Report => report;
 
-    /// <summary>Where the stores stay; null if they do not.</summary>
-    public string? Kept => keep ? Folder : null;
+    public DemoScreen Screen { get; } = new(report);
 
-    /// <summary>Tells a person what is going on.</summary>
-    public void Say(string line)
+    public string? ConfigFile => configFile;
+
+    public CancellationToken Cancel => cancel;
+
+    /// <summary>The nodes whose bytes count for each phase; null if bytes are not counted.</summary>
+    public IReadOnlyList<DemoNode>? Metered { get; set; }
+
+    /// <summary>The phases that are over.</summary>
+    public IReadOnlyList<DemoPhase> Phases => _phases;
+
+    /// <summary>Adds a node, which is not started yet.</summary>
+    public DemoNode Add(string name, string start = DemoNode.Serve)
     {
-        if (!report.Json) Console.Out.WriteLine($"{DemoScreen.Seconds(Clock.Elapsed),7}  {line}");
+        string folder = Path.Combine(Folder, name.Replace("'", "", StringComparison.Ordinal).Replace(' ', '-'));
+        _nodes.Add(new(name, folder, start, cancel) { Screen = Screen, ConfigFile = configFile is null ? null : WriteConfig() });
+        return _nodes[^1];
     }
 
-    /// <summary>Nodes with these names, to be started.</summary>
-    public DemoProcess[] Nodes(IEnumerable<string> names, IReadOnlyList<string> options, bool areLong = false) =>
-        [.. names.Select(name => Add(new DemoProcess(name, FolderOf(name), options) { IsLong = areLong }))];
+    public void Say(string sentence) => Screen.Say(sentence);
 
-    /// <summary>The data folder of a process.</summary>
-    public string FolderOf(string name) => Path.Combine(Folder, name.Replace("'", "", StringComparison.Ordinal).Replace(' ', '-'));
-
-    /// <summary>A process that ends with the demo.</summary>
-    public T Add<T>(T process) where T : NodeProcess
+    /// <summary>Runs a step whose time is part of the result.</summary>
+    public async Task PhaseAsync(string name, string sentence, Func<Task> run)
     {
-        _processes.Add(process);
-        return process;
+        Say(sentence);
+        var clock = Stopwatch.StartNew();
+        await run();
+        long? sent = Metered is null ? null : (await Task.WhenAll(Metered.Select(node => node.BytesSentAsync()))).Sum();
+        _phases.Add(new(name, Round(clock.Elapsed), sent - _phases.Sum(phase => phase.Bytes)));
     }
+
+    /// <summary>Prints a table, and an empty line above it.</summary>
+    public void Table(string[] columns, IEnumerable<string[]> rows)
+    {
+        if (report.Json) return;
+        Console.Out.WriteLine();
+        report.Table(columns, [.. rows]);
+    }
+
+    /// <summary>Prints the table of the phases.</summary>
+    public void ShowPhases()
+    {
+        var all = _phases.Append(new("whole", Screen.Clock.Elapsed.TotalSeconds, _phases.Sum(phase => phase.Bytes)));
+        if (Metered is null) Table(["phase", "time"], all.Select(phase => (string[])[phase.Name, DemoScreen.Seconds(phase.Seconds)]));
+        else Table(["phase", "time", "sent by all nodes"], all.Select(p => (string[])[p.Name, DemoScreen.Seconds(p.Seconds), DemoScreen.Bytes(p.Bytes ?? 0)]));
+    }
+
+    /// <summary>Prints the result; answers the exit code.</summary>
+    /// <param name="isGood">Whether all checks have passed.</param>
+    /// <param name="verdict">The same in words.</param>
+    /// <param name="figures">Its properties are the scenario's own fields in JSON.</param>
+    /// <param name="remarks">Lines for people, above the verdict.</param>
+    public int End(bool isGood, string verdict, object figures, params IEnumerable<string> remarks)
+    {
+        string[] kept = keep ? [$"The nodes' folders are in {Folder}"] : [];
+        report.Write(
+            () =>
+            {
+                var json = JsonSerializer.SerializeToNode(figures, JsonLine.Options)!.AsObject();
+                json.Insert(0, "good", isGood);
+                json.Insert(1, "verdict", verdict);
+                json["seconds"] = Round(Screen.Clock.Elapsed);
+                json["kept"] = keep ? Folder : null;
+                return json;
+            },
+            () => string.Join(Environment.NewLine, ["", .. remarks, $"Verdict: {verdict}.", .. kept]));
+        return isGood ? ExitCode.Ok : ExitCode.Failed;
+    }
+
+    /// <summary>A time as JSON has it.</summary>
+    public static double Round(TimeSpan time) => Math.Round(time.TotalSeconds, 3);
+
+    public Task KillAllAsync() => _nodes.EachAsync(node => node.DisposeAsync().AsTask());
 
     public async ValueTask DisposeAsync()
     {
-        await Task.WhenAll(_processes.Select(process => process.DisposeAsync().AsTask()));
-        if (!keep) Directory.Delete(Folder, recursive: true);
+        await KillAllAsync();
+        if (!keep || _nodes.Count == 0) Directory.Delete(Folder, recursive: true);
+    }
+
+    // The user's configuration may name real peers or a real cluster, and a demo must not reach those.
+    private string WriteConfig()
+    {
+        string file = Path.Combine(Folder, "demo.conf");
+        File.WriteAllText(file, $$"""
+            include {{JsonSerializer.Serialize(configFile, JsonLine.Options)}}
+            hhs { peers = [], trackers = [], via = [], cluster { listen = "", seeds = [] } }
+            """);
+        return file;
     }
 }
+
+/// <summary>A phase of a demo, with its time and the bytes that all nodes sent in it.</summary>
+internal sealed record DemoPhase(string Name, double Seconds, [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] long? Bytes);

@@ -1,0 +1,86 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+using Hhs.Actors.Collections;
+using Hhs.Actors.Node;
+using Hhs.Model.Json;
+
+namespace Hhs.Node.Demo.Nodes;
+
+/// <summary>The cards of the archive demo, and the two orders that write and compare them in bulk.</summary>
+/// <param name="count">Cards in the archive.</param>
+internal sealed class ArchiveCards(int count)
+{
+    private sealed record Card(string Title, string Place);
+
+    /// <summary>The keys of the year that the phone takes.</summary>
+    public string[] OfYear { get; } = [.. Enumerable.Range(0, count).Where(card => card % Years == Year - FirstYear).Select(KeyOf)];
+
+    /// <summary>The cards that the phone changes.</summary>
+    public string[] OfPhone => [.. OfYear.Take(EditedMax)];
+
+    /// <summary>The cards that the archive changes: half of them are the phone's.</summary>
+    public string[] OfArchive => [.. OfYear.Skip(OfPhone.Length / 2).Take(EditedMax)];
+
+    public static string AddedBy(string node) => $"{Year}-by-the-{node}";
+
+    /// <summary>Writes each card as an entry of its own, for a long history. <c>hhs import</c> puts many rows into one entry.</summary>
+    public static async Task FillAsync(HhsNode node, int count, CancellationToken cancel)
+    {
+        var cards = (ReplicatedMap<Card>)await node.MapAsync<Card>(Name, cancel: cancel);
+        var record = (await cards.RecordAsync(cancel)).Object;
+        var underWay = new Queue<Task>();   // while the disk has one batch, the next is checked
+        foreach (int[] batch in Enumerable.Range(0, count).Chunk(BatchCards))
+        {
+            if (underWay.Count == BatchesUnderWayMax) await underWay.Dequeue().WaitAsync(cancel);
+            underWay.Enqueue(record.ApplyAllAsync([.. batch.Select(card => new MapMessages.Put([cards.Format.Write(KeyOf(card), CardOf(card))]))]));
+        }
+        await Task.WhenAll(underWay);
+    }
+
+    /// <summary>Hashes the cards of the year, and those that only the phone wrote. <c>hhs show</c> and <c>hhs query</c> would read the whole million.</summary>
+    public static async Task<JsonObject> ReadAsync(ObjectHandle archive, int count)
+    {
+        var cards = new ArchiveCards(count);
+        var items = await archive.AskAsync<IReadOnlyList<StoredItem>>(new MapMessages.Get([.. cards.OfYear, AddedBy("phone"), AddedBy("archive")]));
+        HashSet<string> ofPhone = [.. cards.OfPhone.Except(cards.OfArchive), AddedBy("phone")];
+        return new() { ["found"] = items.Count, ["hash"] = Hash(items), ["ofPhone"] = Hash(items.Where(item => ofPhone.Contains(item.Key))) };
+    }
+
+    private static string Hash(IEnumerable<StoredItem> items) =>
+        CanonicalJson.Hash(Literal.Map.FromPairs([.. items.Select(item => KeyValuePair.Create(item.Key, (Literal)item.Properties))])).ToString();
+
+    // The year and the number in that year. The years take turns.
+    private static string KeyOf(int card) => string.Create(CultureInfo.InvariantCulture, $"{FirstYear + (card % Years)}-{card / Years:d6}");
+
+    private static Card CardOf(int card)
+    {
+        uint chance = unchecked((uint)card * 2654435761u) >> 8;   // as varied as people's words, and the same each time
+        return new($"{Pick(Hows)} {Pick(Whats)} {Pick(Wheres)}, no. {chance % 100_000}", $"box {card % 977}, {Pick(Whats)}");
+
+        string Pick(string[] words)
+        {
+            string word = words[chance % words.Length];
+            chance = unchecked((chance * 1103515245u) + 12345u) >> 1;
+            return word;
+        }
+    }
+
+    public const string Name = "archive";
+    public const int Year = 1905;
+    private const int FirstYear = 1900;
+    private const int Years = 100;
+    private const int EditedMax = 20;
+    private const int BatchCards = 4096;
+    private const int BatchesUnderWayMax = 3;
+
+    private static readonly string[] Hows = "blurred,coloured,damaged,early,faded,framed,large,printed,signed,small,torn,unsigned".Split(',');
+
+    private static readonly string[] Whats =
+        "bridge,families,fishing boats,harbour,market,mill,orchard,portrait,procession,railway station,school,street,wedding,workshop".Split(',');
+
+    private static readonly string[] Wheres =
+    [
+        "after the flood", "at night", "before the fire", "by the river", "from the air", "from the east",
+        "from the tower", "in the rain", "in the snow", "in the old town", "on a holiday", "with a crowd",
+    ];
+}

@@ -1,0 +1,102 @@
+using System.CommandLine;
+using System.Globalization;
+using System.Text.Json.Nodes;
+using Akka.Actor;
+using Hhs.Actors.Gossip;
+using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
+using Hhs.Model.Dag;
+using Hhs.Model.Settling;
+using Hhs.Model.Types;
+using Hhs.Model.Types.Space;
+using Hhs.Node.Commands;
+using Hhs.Node.Commands.Spaces;
+using Hhs.Node.Output;
+
+namespace Hhs.Node.Demo.Nodes;
+
+/// <summary><c>hhs demo-order WORD ...</c>, hidden: the few things that demos need and that no command does. Each says why.</summary>
+internal static class DemoOrders
+{
+    public static Command Make()
+    {
+        var words = new Argument<string[]>("WORD");
+        var command = new Command(Name, "Have a node of 'hhs demo' do what no other command does") { words };
+        command.Hidden = true;
+        command.SetAction(async (parsed, cancel) =>
+        {
+            if (CommandIo.Current is not { } io || !DemoNodeCommand.IsRunning) throw CommandException.NotFound("no node of a demo runs here");
+            switch (parsed.GetValue(words))
+            {
+                case ["watch", var name]: await WatchAsync(io, name, cancel); break;
+                case ["trace"]: await TraceAsync(io, cancel); break;
+                case ["bytes"]: Tell(io, new() { ["sent"] = DemoNodeCommand.BytesSent }); break;   // 'hhs top' shows rates, and no sum
+                case ["settled", var name]: await TellSettledAsync(io, await OpenAsync(io.Node, name)); break;
+                case ["fill", var count]: await ArchiveCards.FillAsync(io.Node, Number(count), cancel); break;
+                case ["cards", var count]: Tell(io, await ArchiveCards.ReadAsync(await OpenAsync(io.Node, ArchiveCards.Name), Number(count))); break;
+                default: throw CommandException.BadInput("a node of a demo has no such order");
+            }
+            return ExitCode.Ok;
+        });
+        return command;
+    }
+
+    // Tells each new state of an object. The status line of 'hhs serve' comes too seldom to kill a node in the middle of a sync.
+    private static async Task WatchAsync(CommandIo io, string name, CancellationToken cancel)
+    {
+        while (new ObjectNames(io.Node.Journal).Find(name) is null) await Task.Delay(IdlePauseMs, cancel);
+        var watched = await OpenAsync(io.Node, name);
+        (int Entries, int Peers) told = default;
+        while (true)
+        {
+            var status = await watched.StatusAsync(cancel);
+            var now = (status.Entries, Peers: (await io.Node.PeersAsync(cancel)).Count);
+            if (now != told)
+                Tell(io, new() { ["entries"] = now.Entries, ["peers"] = now.Peers, ["frontier"] = JsonLine.Array(status.Frontier, head => head.ToString()) });
+            await Task.Delay(now == told ? IdlePauseMs : BusyPauseMs, cancel);
+            told = now;
+        }
+    }
+
+    // Tells which peer supplies which entry: a log does not keep that. The first line says that it listens.
+    private static async Task TraceAsync(CommandIo io, CancellationToken cancel)
+    {
+        var listener = io.Node.System.ActorOf(Props.Create(() => new Arrivals(io)));
+        io.AtEnd(() => io.Node.System.Stop(listener));
+        io.Node.System.EventStream.Subscribe(listener, typeof(GossipProtocol.Arrived));
+        Tell(io, new() { ["entries"] = new JsonArray() });
+        await Task.Delay(Timeout.InfiniteTimeSpan, cancel);
+    }
+
+    // Tells what 'hhs explain' does, for all entries in their total order. 'hhs log' has only the order of arrival.
+    private static async Task TellSettledAsync(CommandIo io, ObjectHandle handle)
+    {
+        var text = new ExplanationText(await (await SpaceCommand.OpenAsync(handle)).MembersAsync());
+        Tell(io, new() { ["entries"] = JsonLine.Array(await handle.AskAsync<List<Explanation>>(new Settled()), text.Json) });
+    }
+
+    private static Task<ObjectHandle> OpenAsync(HhsNode node, string name) => node.OpenAsync(new ObjectNames(node.Journal).Resolve(name));
+
+    private static int Number(string text) => int.Parse(text, CultureInfo.InvariantCulture);
+
+    private static void Tell(CommandIo io, JsonObject line) => io.Out.WriteLine(JsonLine.Of(line));
+
+    private sealed class Arrivals : ReceiveActor
+    {
+        public Arrivals(CommandIo io) => Receive<GossipProtocol.Arrived>(arrived =>
+            Tell(io, new() { ["from"] = arrived.From.ToString(), ["entries"] = JsonLine.Array(arrived.Entries, entry => entry.Hash.ToString()) }));
+    }
+
+    private sealed record Settled : IObjectQuery
+    {
+        public object Answer(ReplicatedObject target, DagVersion at)
+        {
+            var settled = ((ReplicatedSpace)target).Settle(at);
+            return settled.Order.Select(entry => settled.Explain(entry)!).ToList();
+        }
+    }
+
+    public const string Name = "demo-order";
+    private const int BusyPauseMs = 20;
+    private const int IdlePauseMs = 100;
+}
