@@ -75,7 +75,12 @@ internal sealed class HonestPeer : IListener
     {
         var random = new SeededRandom(_seed + ++_life);
         if (_life > 1) _written.UnionWith(Tab.Replicas.Written);
-        Tab = new(new FileJournal(Disk.Open()), address => _world.ConnectAsync(Name, address), _seed % 2 == 0 ? Verify : null, _types, environment: new(Time, random, IsStepped: true) { Sync = _seed % 3 == 0 ? Bounds with { PendingPayloadBytesMax = 64 << 10 } : Bounds });
+        var environment = new PeerEnvironment(Time, random, IsStepped: true)
+        {
+            Sync = _seed % 3 == 0 ? Bounds with { PendingPayloadBytesMax = 64 << 10 } : Bounds,
+        };
+        if (_seed % 5 < 2) environment = environment with { Dialling = environment.Dialling.ForPage() };
+        Tab = new(new FileJournal(Disk.Open()), address => _world.ConnectAsync(Name, address), _seed % 2 == 0 ? Verify : null, _types, environment);
         Tab.Noted += OnNoted;
         if (_life == 1) KeyBytes = Disk.Length;
         MostOpen = 0;
