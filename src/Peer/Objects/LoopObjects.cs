@@ -194,7 +194,7 @@ internal sealed class LoopObjects(
     /// <param name="by">The asker; null for upkeep.</param>
     public void Wrote(LoopReplica into, IReadOnlyList<ContentHash> entries, object? by)
     {
-        foreach (var entry in entries) Written.Add(entry);
+        for (int i = 0; i < entries.Count; i++) Written.Add(entries[i]);
         if (CallWrites.Of(by) is not { } call) return;
         call.Wrote();
         if (into is LoopObject) _writers.Add(call);   // a part has stored them by now
@@ -237,9 +237,7 @@ internal sealed class LoopObjects(
             }
             for (int i = 0; i < stored.Length; i++) stored[i].Stored(batches[i].Entries);
             foreach (var grown in stored) Observe(grown);
-            var observers = new HashSet<LoopReplica>();
-            foreach (var grown in stored) if (_observers.TryGetValue(grown.Id, out var its)) observers.UnionWith(its);
-            foreach (var one in observers) one.Machine.ReferencesGrew();
+            TellObservers(stored);
             foreach (var one in waiting) one.SetResult(null);
         }
         return null;
@@ -251,6 +249,14 @@ internal sealed class LoopObjects(
         foreach (var one in _open.Values.ToArray()) one.End(why);
         _open.Clear();
         _toStore.Clear();
+    }
+
+    private void TellObservers(LoopObject[] grown)
+    {
+        if (_observers.Count == 0) return;
+        var observers = new HashSet<LoopReplica>();
+        foreach (var one in grown) if (_observers.TryGetValue(one.Id, out var its)) observers.UnionWith(its);
+        foreach (var observer in observers) observer.Machine.ReferencesGrew();
     }
 
     // What is in memory is ahead of the journal. What was only looked for still is.

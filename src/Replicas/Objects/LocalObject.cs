@@ -61,6 +61,8 @@ internal sealed partial class LocalObject(Replica replica, PayloadStore payloads
         return members.At(version);
     }
 
+    private Func<Entry, Judgement> Admit => field ??= replica.Admit;
+
     private AccessWatch.Standing Standing => Members?.StandingAt(Answered) ?? AccessWatch.Standing.Stranger;
 
     private DagVersion Answered => AnswersAhead ? replica.Log.FrontierVersion : Durable.Version;
@@ -75,7 +77,7 @@ internal sealed partial class LocalObject(Replica replica, PayloadStore payloads
         var admitted = new List<ContentHash>(commands.Count);
         try
         {
-            return WriteEach(commands, author, admit ?? replica.Admit, admitted);
+            return WriteEach(commands, author, admit ?? Admit, admitted);
         }
         catch (Exception failure) when (IsOfCall(failure))
         {
@@ -190,7 +192,7 @@ internal sealed partial class LocalObject(Replica replica, PayloadStore payloads
     {
         List<ContentHash> known = [], deferred = [];
         List<(ContentHash, Reject)> refused = [];
-        admit ??= replica.Admit;
+        admit ??= Admit;
         foreach (var entry in offered)
         {
             switch (admit(entry))
@@ -248,9 +250,14 @@ internal sealed partial class LocalObject(Replica replica, PayloadStore payloads
     /// <summary>The journal has what was taken.</summary>
     public IReadOnlyList<ContentHash> Stored(IReadOnlyList<JournalEntry> entries)
     {
-        foreach (var entry in entries) payloads.Stored(entry.Entry, isWanted: entries.Count <= CachedTogetherMax);
-        Durable.AdvanceTo(Durable.Count + entries.Count);
-        return entries.Select(entry => entry.Entry).ToArray();   // of the right size at once
+        var names = new ContentHash[entries.Count];
+        for (int i = 0; i < names.Length; i++)
+        {
+            names[i] = entries[i].Entry;
+            payloads.Stored(names[i], isWanted: names.Length <= CachedTogetherMax);
+        }
+        Durable.AdvanceTo(Durable.Count + names.Length);
+        return names;
     }
 
     /// <summary>Answers a question about what is durable: with <see cref="ObjectProtocol.Answered"/> or <see cref="ObjectProtocol.Refused"/>.</summary>
