@@ -26,7 +26,8 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
     /// <param name="isNews">Whether there is anything in it that is neither here nor asked for.</param>
     public void Heard(SyncPeer peer, Position announced, bool isNews)
     {
-        var pause = HasMissedOurs(peer, announced) ? _settings.RetellEvery : _settings.PushBackEvery;
+        if (!announced.Equals(peer.Announced)) peer.Repeats = 0;
+        var pause = HasMissedOurs(peer, announced) ? _settings.RetellEvery : BeforeRepeat(peer, _settings.PushBackEvery);
         tree.Heard(peer, announced, isNews);
         if (peer.Announced is not null) peer.HeardAt = context.Now;   // the first is a greeting
         peer.Announced = announced;
@@ -185,7 +186,15 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
         if (peer.Rescue.Since > context.Now) return false;   // it has been told often enough, and made nothing of it
         if (peer.Kind == PeerKind.Original || !_settings.GossipTree) return !frontier.Equals(peer.Announced);
         // One of ours that told us first does not know yet that we have it, too. What it is told it does not lose.
-        return !frontier.Equals(peer.LastSent) || (!frontier.Equals(peer.Announced) && context.Now - peer.LastSentAt >= _settings.KeepAliveEvery);
+        if (!frontier.Equals(peer.LastSent)) return true;
+        return !frontier.Equals(peer.Announced) && context.Now - peer.LastSentAt >= BeforeRepeat(peer, _settings.KeepAliveEvery);
+    }
+
+    // A relay cannot judge, so it may hold hundreds of tips that no peer ever takes. Back-off lets them cost no more than a narrow frontier.
+    private static TimeSpan BeforeRepeat(SyncPeer peer, TimeSpan pause)
+    {
+        if (peer.Kind == PeerKind.Original || peer.LastSent is not { Count: > NarrowTipsMax } wide) return pause;
+        return Backoff.After(peer.Repeats, pause, pause * wide.Count / NarrowTipsMax);
     }
 
     /// <summary>A frontier wider than a message is told part by part, ever more slowly while nothing changes.</summary>
@@ -286,6 +295,7 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
         peer.ToldUnheard = peer.Announced is null;
         if (peer.Announced is { } told && told.All(context.Replica.Contains)) peer.IsOwedReceipt = false;
         peer.IsToldAgain = false;
+        peer.Repeats = target.Equals(peer.LastSent) ? peer.Repeats + 1 : 0;
         peer.LastSent = target;
         peer.LastSentAt = context.Now;
         peer.LastSentCount = context.Replica.Count;
@@ -297,6 +307,7 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
     private static readonly SyncTimer Part = new(SyncTimerKind.Part);
     private static readonly SyncTimer Receipt = new(SyncTimerKind.Receipt);
     private const int TakenUnsaid = 32;
+    private const int NarrowTipsMax = 64;
     private const int ShownAtParting = 4, ShownBytes = 16 << 10;
 
     /// <summary>A peer that gave us what it announced hears so after this time, in which more may come.</summary>

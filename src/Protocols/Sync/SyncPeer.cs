@@ -99,6 +99,9 @@ internal sealed class SyncPeer(PeerId id, PeerKind kind, bool takesEntries, Sync
 
     public TimeSpan LastSentAt { get; set; }
 
+    /// <summary>How often the peer was told the same again, while its own frontier stayed the same.</summary>
+    public int Repeats { get; set; }
+
     /// <summary>How many entries we had then.</summary>
     public int LastSentCount { get; set; }
 

@@ -219,6 +219,30 @@ public class GossipTests
         Assert.Empty(host.Sent(agreeing));
     }
 
+    // A relay cannot judge, so it may hold hundreds of tips that no peer ever takes.
+    [Theory]
+    [InlineData(60, 120, 241)]
+    [InlineData(640, 12, 30)]
+    public void A_wide_frontier_that_a_peer_does_not_take_is_repeated_ever_less_often(int tips, int least, int most)
+    {
+        var replica = MemoryReplica.Fresh();
+        var behind = replica.Frontier();
+        for (int i = 0; i < tips; i++) replica.Write($"{i}", behind.Frontier);
+        var host = new Host(replica);
+        var peer = host.Join("refuses");
+        for (int round = 0; round < 120; round++)
+        {
+            host.Hear(peer, behind);
+            host.Pass(SyncSettings.Default.KeepAliveEvery);
+        }
+        Assert.InRange(host.Sent(peer).Count, least, most);
+
+        // The peer moves on, and is answered as soon as ever.
+        host.Hear(peer, new SyncMessage.NewFrontier(replica.Id, Position.Of(replica.Frontier.First())));
+        host.Pass(SyncSettings.Default.KeepAliveEvery * 2);
+        Assert.NotEmpty(host.Sent(peer));
+    }
+
     [Fact]
     public void Tells_an_original_of_one_stage_at_a_time()
     {
