@@ -72,7 +72,8 @@ internal sealed class Subscribers<T>(IForeignObjects foreign, Action<T, object> 
 
         object? ChangeFor(Subscription its)
         {
-            if (its.Of is null || its.Of == now) return its.Delta.Between(now, its.Told, version);
+            // An object that has found its rule set is opened anew on the same log. Only a part gets another log.
+            if (its.Of is null || its.Of.Scope.Log == now.Scope.Log) return its.Delta.Between(now, its.Told, version);
             if (moved?.From != its.Told) moved = (its.Told, PartChange.Between(its.Of, its.Told, now));
             var (_, between) = moved.Value;
             return its.Delta.Between(between.Object, between.Before, between.After);
