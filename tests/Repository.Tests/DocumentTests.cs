@@ -42,7 +42,7 @@ public sealed partial class DocumentTests
             .Select(match => match.Groups["to"].Value)
             .Where(to => !to.Contains("://", StringComparison.Ordinal) && !Leads(Path.GetDirectoryName(Repository.At(file))!, to.StartsWith('#') ? Path.GetFileName(file) + to : to))
             .Select(to => $"{file}: {to}"));
-        Assert.Empty(broken);
+        NoneOf(broken);
     }
 
     [Fact]
@@ -52,7 +52,7 @@ public sealed partial class DocumentTests
             .Select(match => match.Value)
             .Where(page => !Leads(Repository.Root, page))
             .Select(page => $"{comment.File}: {page}"));
-        Assert.Empty(broken);
+        NoneOf(broken);
     }
 
     [Fact]
@@ -61,7 +61,7 @@ public sealed partial class DocumentTests
         var lost = Comments().SelectMany(comment => Source().Matches(comment.Text)
             .Where(source => !Citation().IsMatch(source.Value))
             .Select(source => $"{comment.File}: {source.Value}"));
-        Assert.Empty(lost);
+        NoneOf(lost);
     }
 
     [Fact]
@@ -96,7 +96,7 @@ public sealed partial class DocumentTests
             .Select(match => match.Groups["path"].Value)
             .Where(path => !Path.Exists(Repository.At(path)))
             .Select(path => $"{file}: {path}"));
-        Assert.Empty(gone);
+        NoneOf(gone);
     }
 
     [Fact]
@@ -109,7 +109,7 @@ public sealed partial class DocumentTests
             .Select(words => words.Trim(' ', ':', '(', ')', ',', ';'))
             .Where(words => words.Length > 9 && words != "Connection refused")];   // the system says that
         Assert.NotEmpty(messages);
-        Assert.DoesNotContain(messages, words => !code.Contains(words, StringComparison.Ordinal));
+        NoneOf(messages.Where(words => !code.Contains(words, StringComparison.Ordinal)));
     }
 
     [Fact]
@@ -119,7 +119,7 @@ public sealed partial class DocumentTests
             .Select(match => match.Groups["key"].Value)
             .Where(key => !HhsSettings.Reference.HasPath(key) && !HhsSettings.Reference.HasPath("hhs." + key))
             .Select(key => $"{file}: {key}"));
-        Assert.Empty(unknown);
+        NoneOf(unknown);
     }
 
     [Fact]
@@ -129,6 +129,13 @@ public sealed partial class DocumentTests
         var documented = Regex.Matches(Repository.Read("docs/operations/metrics.md"), @"(?m)^\| `(hhs\.[a-z._]+)` \|").Select(m => m.Groups[1].Value).Order(StringComparer.Ordinal);
         Assert.Equal(made, documented);
         Assert.Contains($"`{HhsMeter.Name}`", Repository.Read("docs/operations/metrics.md"), StringComparison.Ordinal);
+    }
+
+    // All that was found is shown, and not only the first few.
+    private static void NoneOf(IEnumerable<string> found)
+    {
+        string all = string.Join('\n', found);
+        Assert.True(all.Length == 0, all);
     }
 
     private static IEnumerable<string> Markdown() => Repository.Files.Where(f => f.EndsWith(".md", StringComparison.Ordinal));
