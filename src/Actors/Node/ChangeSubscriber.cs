@@ -20,7 +20,7 @@ internal sealed class ChangeSubscriber : HandlerActor, IWithTimers
         {
             Context.Watch(Sender);   // a node that dies tells nobody
             if (first is null) Timers.Cancel(nameof(Late));
-            else link.Objects.Tell(new ObjectsProtocol.ToObject(id, new ObjectProtocol.Ask(first)), Self);
+            else link.Node.Tell(new ObjectsProtocol.ToObject(id, new ObjectProtocol.Ask(first)), Self);
         });
         Receive<ObjectProtocol.Answered>(answered =>
         {

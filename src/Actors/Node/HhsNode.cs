@@ -43,7 +43,6 @@ public sealed partial class HhsNode : IAsyncDisposable
     {
         (_link, _ready, _settings, _borrowed) = (link, ready, settings, named is not null);
         _named = named ?? new(_ => Task.FromResult(this));
-        link.Objects = ready.Objects;
         link.Facade ??= this;
     }
 

@@ -320,12 +320,8 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
     private void Running()
     {
         Receive<NodeProtocol.AddTracker>(add => AddTracker(add.Address));
-        Receive<NodeProtocol.GetReady>(_ => Sender.Tell(new NodeProtocol.Ready(_identity.KeyId, _identity.PublicKey, [.. _listening], _journal!)
-        {
-            Identity = _identity,
-            Objects = _objects,
-            Doors = [.. _doors],
-        }));
+        Receive<NodeProtocol.GetReady>(_ => Sender.Tell(
+            new NodeProtocol.Ready(_identity.KeyId, _identity.PublicKey, [.. _listening], _journal!) { Identity = _identity, Doors = [.. _doors] }));
         Receive<NodeProtocol.GetSeed>(get =>
         {
             var signature = _identity.Sign(Encoding.UTF8.GetBytes($"hhs-actors/name {get.Name}"));
@@ -406,6 +402,7 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
         });
         Receive<ObjectsProtocol.DropPart>(_objects.Forward);
         Receive<ObjectsProtocol.GetParts>(_objects.Forward);
+        // Through this mailbox and not straight to the registry: a write must not overtake an earlier Block, Open or Drop.
         Receive<ObjectsProtocol.ToObject>(_objects.Forward);
         Receive<AwaitedActor.Await>(_awaited.Forward);
         Receive<AwaitedActor.Forget>(_awaited.Forward);
@@ -488,9 +485,6 @@ public static class NodeProtocol
     {
         /// <summary>Its key, for handles in the same process.</summary>
         internal SecretKey Identity { get; init; } = null!;
-
-        /// <summary>The registry of its objects, for handles in the same process.</summary>
-        internal IActorRef Objects { get; init; } = ActorRefs.Nobody;
 
         /// <summary>The addresses at which relays pass callers on to it.</summary>
         internal IReadOnlyList<PeerAddress> Doors { get; init; } = [];

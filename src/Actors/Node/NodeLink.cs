@@ -25,7 +25,7 @@ internal sealed class NodeLink : IObjectHost
 
     public NodeLink(ActorSystem system, IActorRef node, TimeSpan fetchTimeout)
     {
-        (System, Node, Objects, FetchTimeout) = (system, node, node, fetchTimeout);
+        (System, Node, FetchTimeout) = (system, node, fetchTimeout);
         // From another thread: Akka comes back to the one that asks, and an app's window may be waiting there for the end.
         _ended = Task.WhenAny(system.WhenTerminated, Task.Run(() => node.WatchAsync()));
         _ended.ContinueWith(_ => _stopped.Cancel(), TaskScheduler.Default);
@@ -34,9 +34,6 @@ internal sealed class NodeLink : IObjectHost
     public ActorSystem System { get; }
 
     public IActorRef Node { get; }
-
-    /// <summary>Takes what is said to one object: the registry once the node runs, so that no question waits in the node's mailbox.</summary>
-    public IActorRef Objects { get; set; }
 
     /// <summary>How long peers are asked for an object before the node answers that none has it.</summary>
     public TimeSpan FetchTimeout { get; }
@@ -141,8 +138,7 @@ internal sealed class NodeLink : IObjectHost
     // A write is sent only once, since it could be applied twice.
     private async Task<object> AnswerAsync(object asked, TimeSpan patience, CancellationToken cancel)
     {
-        var to = asked is ObjectsProtocol.ToObject ? Objects : Node;
-        var answer = to.Ask(asked, patience, cancel);
+        var answer = Node.Ask(asked, patience, cancel);
         if (IsAlone || !Reads(asked)) return await answer.ConfigureAwait(false);
         for (var pause = AskAgainAfter; pause < patience; pause = 2 * AskAgainAfter)
         {
@@ -153,7 +149,7 @@ internal sealed class NodeLink : IObjectHost
             catch (TimeoutException)
             {
                 patience -= pause;
-                answer = EarlierAsync(answer, to.Ask(asked, patience, cancel));
+                answer = EarlierAsync(answer, Node.Ask(asked, patience, cancel));
             }
         }
         return await answer.ConfigureAwait(false);
@@ -210,7 +206,7 @@ internal sealed class NodeLink : IObjectHost
         using var end = _changesEnded.Token.Register(() => changes.Writer.TryComplete());
         var subscriber = System.ActorOf(Props.Create(() => new ChangeSubscriber(this, id, first, changes.Writer)));
         // Sent from here: if the subscriber sent it when it starts, the reader's next write could overtake it and never be reported.
-        Objects.Tell(new ObjectsProtocol.ToObject(id, new ObjectProtocol.Subscribe(delta)), subscriber);
+        Node.Tell(new ObjectsProtocol.ToObject(id, new ObjectProtocol.Subscribe(delta)), subscriber);
         try
         {
             await foreach (object change in changes.Reader.ReadAllAsync(cancel).ConfigureAwait(false)) yield return change;
