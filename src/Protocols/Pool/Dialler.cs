@@ -110,6 +110,7 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
     public void Failed(Destination where, string why, TimeSpan now)
     {
         var target = EndDial(where);
+        target.IsDeclined = false;   // it is away now, and no new topic changes that
         Report(target, null, why, isRefusedHere: false);
         Pause(target, target.Failures + 1, now);
         Proceed(now);

@@ -87,6 +87,18 @@ public class DiallerTests
     }
 
     [Fact]
+    public void An_original_that_has_declined_and_is_then_away_is_not_dialled_for_each_new_topic()
+    {
+        var bench = new DiallerBench().Keeping(Ann);
+        bench.Dialler.Ended(bench.Connect(Ann, null), Declined(null), bench.Now);
+        bench.UntilDial();
+        bench.Dialler.Failed(Ann, "nobody is there", bench.Now);
+        bench.Take();
+        bench.Dialler.TopicsOpened(areFirst: false, bench.Now);
+        Assert.Empty(bench.Take());
+    }
+
+    [Fact]
     public void Only_the_first_topics_end_the_pause_of_a_peer_that_is_away()
     {
         var bench = new DiallerBench().Keeping(Ann);
