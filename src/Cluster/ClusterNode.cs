@@ -13,7 +13,7 @@ namespace Hhs.Cluster;
 /// <remarks>
 /// They have one identity and one store (<see cref="HhsSettings.Identity"/>; PostgreSQL, or <see cref="HhsSettings.Store"/>); each object is at one node at
 /// a time, and peers and the host app use any node for all objects. With <see cref="HhsSettings.Relay"/>, which is the same at all of them, they are one relay:
-/// what it hosts, for whom and how long is decided at one node. Source: docs/decisions/060-objects-over-nodes.md.
+/// what it hosts, for whom and how long is decided at one node. Source: docs/decisions.md.
 /// </remarks>
 public static class ClusterNode
 {

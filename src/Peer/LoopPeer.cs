@@ -182,7 +182,7 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
         return new(this, id) { Followed = "", TypeId = (status as ObjectProtocol.Status)?.TypeId ?? "" };
     }
 
-    /// <summary>Takes a part of an object and keeps it up, as a node does: see docs/parts.md.</summary>
+    /// <summary>Takes a part of an object and keeps it up, as a node does: see docs/partial-sync.md.</summary>
     /// <exception cref="HhsException">The whole object is here.</exception>
     public async Task<ObjectHandle> TakePartAsync(ContentHash id, PartTerms terms)
     {

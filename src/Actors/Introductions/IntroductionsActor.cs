@@ -17,7 +17,7 @@ using Hhs.Protocols.Introductions;
 namespace Hhs.Actors.Introductions;
 
 /// <summary>Introduces members of the same objects to one another, and dials those who were introduced here.</summary>
-/// <remarks>The <see cref="Introducer"/> decides. Source: docs/protocol/introductions.md.</remarks>
+/// <remarks>The <see cref="Introducer"/> decides. Source: docs/protocol/peer-exchange.md.</remarks>
 internal sealed class IntroductionsActor : HandlerActor, IWithTimers
 {
     private readonly IntroductionsSetup _setup;

@@ -16,7 +16,7 @@ using Hhs.Protocols.Neighbours;
 namespace Hhs.Actors.Neighbours;
 
 /// <summary>A source of discovery: the local network. Announces this node there, and names those who are heard and take part in an object.</summary>
-/// <remarks>They call it at a listener of its own, which answers nobody else. Source: docs/protocol/neighbours.md.</remarks>
+/// <remarks>They call it at a listener of its own, which answers nobody else. Source: docs/protocol/local-discovery.md.</remarks>
 internal sealed class NeighboursActor : HandlerActor, IWithTimers
 {
     private readonly NeighboursSetup _setup;

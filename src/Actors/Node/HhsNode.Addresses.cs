@@ -6,7 +6,7 @@ using Hhs.Actors.Transport;
 
 namespace Hhs.Actors.Node;
 
-// How others find this node. Source: docs/operations/addresses.md.
+// How others find this node. Source: docs/operations/connections.md.
 public sealed partial class HhsNode
 {
     /// <summary>The addresses at which peers can dial this node's listeners.</summary>

@@ -6,7 +6,7 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Node;
 
-// Objects that others share, and links into private ones. Source: docs/types/private.md.
+// Objects that others share, and links into private ones. Source: docs/protocol/private.md.
 public sealed partial class HhsNode
 {
     private OwedWork? _owed;

@@ -3,7 +3,7 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Node;
 
-// Names of people, and the late texts of removed members. Source: docs/members.md.
+// Names of people, and the late texts of removed members. Source: docs/sharing.md.
 public sealed partial class HhsNode
 {
     /// <summary>Gives a person a name, which all your devices see and nobody else: <see cref="ObjectMember.Name"/> has it in each private object.</summary>

@@ -7,7 +7,7 @@ using Hhs.Model.States;
 
 namespace Hhs.Actors.Node;
 
-// Objects of which only a part is here. Source: docs/parts.md.
+// Objects of which only a part is here. Source: docs/partial-sync.md.
 public sealed partial class HhsNode
 {
     /// <summary>Takes a part of an object from a peer that has all of it, and keeps it up: usable as soon as it is here, offline, too.</summary>

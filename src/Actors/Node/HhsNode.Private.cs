@@ -14,7 +14,7 @@ using Hhs.Model.Types.Text;
 
 namespace Hhs.Actors.Node;
 
-// Private objects, and the person to whom this device belongs. Nobody else can make the same object, so there is no seed. Source: docs/types/private.md.
+// Private objects, and the person to whom this device belongs. Nobody else can make the same object, so there is no seed. Source: docs/protocol/private.md.
 public sealed partial class HhsNode
 {
     /// <summary>Creates an object of any type from its create payload that only its members read: whom this device belongs to, and whom he lets in.</summary>

@@ -269,7 +269,7 @@ public sealed partial class HhsNode
 
     /// <summary>Creates a new capability object, with this node's identity as its creator.</summary>
     /// <param name="capabilities">Capability name to the names of those that manage it, or <c>creator</c>.</param>
-    /// <param name="forOriginals">Makes the original's type, to be shared with its peers (docs/types/capabilities.md#two-types); otherwise ours.</param>
+    /// <param name="forOriginals">Makes the original's type, to be shared with its peers (docs/permissions.md#two-types); otherwise ours.</param>
     /// <param name="cancel">Ends the wait.</param>
     public Task<CapabilitiesHandle> CreateCapabilitiesAsync(
         IReadOnlyDictionary<string, string[]> capabilities,
@@ -280,7 +280,7 @@ public sealed partial class HhsNode
     /// <summary>Creates a capability object, with this node's identity as its creator, or opens the one that these arguments make.</summary>
     /// <param name="seed">Tells objects with equal capabilities apart.</param>
     /// <param name="capabilities">Capability name to the names of those that manage it, or <c>creator</c>.</param>
-    /// <param name="forOriginals">Makes the original's type, to be shared with its peers (docs/types/capabilities.md#two-types); otherwise ours.</param>
+    /// <param name="forOriginals">Makes the original's type, to be shared with its peers (docs/permissions.md#two-types); otherwise ours.</param>
     /// <param name="cancel">Ends the wait.</param>
     public async Task<CapabilitiesHandle> CreateCapabilitiesAsync(
         string seed,

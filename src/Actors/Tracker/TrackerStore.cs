@@ -11,7 +11,7 @@ namespace Hhs.Actors.Tracker;
 /// <remarks>
 /// One file, written whole under another name and moved: after a crash there is the former snapshot or the new one. What is
 /// lost with the time since the last snapshot is announced again by its owners before long. A line that cannot be read is left out.
-/// See docs/decisions/020-tracker-snapshot.md. Not safe for use by two threads at once.
+/// See docs/decisions.md. Not safe for use by two threads at once.
 /// </remarks>
 internal sealed class TrackerStore : IDisposable
 {

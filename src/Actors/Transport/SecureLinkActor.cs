@@ -8,7 +8,7 @@ using Hhs.Protocols.Session;
 namespace Hhs.Actors.Transport;
 
 /// <summary>One connection to a tracker or to a relay's doors, either end: whole messages over a <see cref="SecureLink"/>, without any mux.</summary>
-/// <remarks>Phases: Handshaking, Secured, Closing. Source: docs/protocol/trackers.md, docs/protocol/doors.md.</remarks>
+/// <remarks>Phases: Handshaking, Secured, Closing. Source: docs/protocol/trackers.md, docs/protocol/relayed-connections.md.</remarks>
 internal abstract class SecureLinkActor : HandlerActor, IWithTimers
 {
     private readonly ActorNote _note;

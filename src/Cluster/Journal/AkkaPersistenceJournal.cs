@@ -17,7 +17,7 @@ namespace Hhs.Cluster.Journal;
 /// Akka's journals in general promise that for one stream only, so no other plugin is accepted.
 /// What differs from the other stores: listing objects asks for each that this process does not hold, and the first append to an object, or the first
 /// question whether it has an entry, reads its index; an object that was acquired and never written leaves an event behind.
-/// Source: docs/decisions/051-akka-persistence-journal.md.
+/// Source: docs/decisions.md.
 /// </remarks>
 internal sealed partial class AkkaPersistenceJournal : IServerStore
 {

@@ -60,7 +60,7 @@ internal static class ClusterConfiguration
         return true;
     }
 
-    // Akka's own way to TLS has no check that suffices: docs/decisions/061-tls-between-nodes.md.
+    // Akka's own way to TLS has no check that suffices: docs/decisions.md.
     private static void RefuseOtherTls(Config all)
     {
         if (all.GetBoolean("akka.remote.dot-netty.tcp.enable-ssl", false))

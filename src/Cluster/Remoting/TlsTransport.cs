@@ -14,7 +14,7 @@ namespace Hhs.Cluster.Remoting;
 /// <remarks>
 /// Same section of settings (<c>akka.remote.dot-netty.tcp</c>), same frames, scheme <c>akka.ssl.tcp</c>.
 /// Akka's own fetches what a stranger's certificate names before anybody is asked, shuts the node down when a node that it calls shows a bad certificate,
-/// and offers TLS 1.0. Source: docs/decisions/061-tls-between-nodes.md.
+/// and offers TLS 1.0. Source: docs/decisions.md.
 /// </remarks>
 internal sealed class TlsTransport : Transport
 {

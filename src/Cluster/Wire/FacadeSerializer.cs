@@ -9,7 +9,7 @@ namespace Hhs.Cluster.Wire;
 
 /// <summary>Commands, questions and answers of the facade, as Hyperion writes them, of a closed list of types.</summary>
 /// <remarks>
-/// Akka's own Hyperion serializer has no filter that both writes and protects (docs/decisions/060-objects-over-nodes.md). What came from peers
+/// Akka's own Hyperion serializer has no filter that both writes and protects (docs/decisions.md). What came from peers
 /// once, payloads, travels as JSON and is read as strictly as from a peer.
 /// In the place of what cannot be written or read is an <see cref="ObjectProtocol.Refused"/> that says why: somebody waits for an answer.
 /// </remarks>

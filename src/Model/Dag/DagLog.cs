@@ -13,7 +13,7 @@ namespace Hhs.Model.Dag;
 /// A caller appends only what it has checked; payloads are kept elsewhere. One thread appends and asks; other threads may
 /// meanwhile use <see cref="Contains"/>, <see cref="TryIndex"/>, <see cref="HashOf"/>, <see cref="PayloadHashOf"/> and <see cref="HeaderOf"/>,
 /// about entries whose numbers that thread has published to them.
-/// Source: docs/protocol/entries.md, docs/decisions/010-dag-chains-and-clocks.md.
+/// Source: docs/protocol/entries.md, docs/decisions.md.
 /// </remarks>
 public sealed partial class DagLog
 {

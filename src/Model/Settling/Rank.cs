@@ -5,7 +5,7 @@ namespace Hhs.Model.Settling;
 
 /// <summary>Rank of an entry among those that could be next in the settled order: the lowest goes first.</summary>
 /// <remarks>
-/// A function of the entry's own history, so nothing that arrives later changes it: see docs/decisions/040-rank-from-the-own-history.md.
+/// A function of the entry's own history, so nothing that arrives later changes it: see docs/decisions.md.
 /// </remarks>
 /// <param name="Seniority">How early the author got a say: 0 for creators, <see cref="NoSeniority"/> for who has none.</param>
 /// <param name="High">The first 16 bytes of the hash that decides between equals.</param>

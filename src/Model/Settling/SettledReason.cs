@@ -26,7 +26,7 @@ public abstract record SettledReason
 
     /// <summary>A condition fails.</summary>
     /// <param name="Index">Its number among the conditions, from 0.</param>
-    /// <param name="Seen">What was seen, as docs/types/conditions.md says.</param>
+    /// <param name="Seen">What was seen, as docs/protocol/types.md says.</param>
     public sealed record ConditionFails(int Index, Literal Seen) : SettledReason;
 
     /// <summary>It would be live, and was given up.</summary>

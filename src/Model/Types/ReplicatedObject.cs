@@ -131,7 +131,7 @@ public abstract class ReplicatedObject(ObjectScope scope)
     internal virtual bool TellsState => GetType().Assembly == typeof(ReplicatedObject).Assembly;
 
     /// <summary>Reads a condition on this object that is written on top of a version; null and the reason if it is not one.</summary>
-    /// <remarks>A function of the condition and of the history of <paramref name="at"/>. Source: docs/types/conditions.md.</remarks>
+    /// <remarks>A function of the condition and of the history of <paramref name="at"/>. Source: docs/protocol/types.md.</remarks>
     public Condition? ReadCondition(Literal condition, DagVersion at, out Reject why)
     {
         why = ConditionReader<Condition>.WhyTooLong(condition) ?? default;

@@ -26,7 +26,7 @@ public sealed partial class TypeRegistry
     internal TypeRegistry Assuming(RuleSet rules) => new([.. _types.Values]) { RelaysUnknown = RelaysUnknown, OriginalRules = rules };
 
     /// <summary>Whether objects of unknown types are kept and relayed unread (default), rather than refused.</summary>
-    /// <remarks>Source: docs/types/opaque.md.</remarks>
+    /// <remarks>Source: docs/protocol/types.md.</remarks>
     public bool RelaysUnknown { get; init; } = true;
 
     /// <summary>Rule set that is assumed of objects of the original's types whose log has not told theirs yet.</summary>

@@ -46,7 +46,7 @@ internal static class SpaceCalls
         return await Told.EntryAsync(write(space)).ConfigureAwait(false);
     }
 
-    // require: [member, condition, argument] (docs/types/conditions.md); do: [member, what, ...].
+    // require: [member, condition, argument] (docs/protocol/types.md); do: [member, what, ...].
     private static async Task<Literal> TransactAsync(Call call)
     {
         var space = await SpaceAsync(call).ConfigureAwait(false);

@@ -13,7 +13,7 @@ using Hhs.Protocols.Swarm;
 namespace Hhs.Peer.Sessions;
 
 /// <summary>Introduces members of the same objects to one another, and calls those who were introduced here, as a node does.</summary>
-/// <remarks>The <see cref="Introducer"/> decides. Source: docs/protocol/introductions.md.</remarks>
+/// <remarks>The <see cref="Introducer"/> decides. Source: docs/protocol/peer-exchange.md.</remarks>
 internal sealed class Introductions
 {
     private readonly LoopObjects _objects;

@@ -8,7 +8,7 @@ namespace Hhs.Protocols.Doors;
 /// <summary>Address at a relay that leads through to a node: <c>wss://relay.example/to/DOOR</c>.</summary>
 /// <remarks>
 /// Its name follows from the node's key, which the relay has seen proved, and a secret that the node keeps. So nobody else can stand there, the relay
-/// remembers nothing, and the address stays the same. Source: docs/protocol/doors.md.
+/// remembers nothing, and the address stays the same. Source: docs/protocol/relayed-connections.md.
 /// </remarks>
 internal static class Door
 {

@@ -16,7 +16,7 @@ internal readonly record struct AcquaintanceDial(ContentHash Object, SwarmCandid
 /// <remarks>
 /// Each peer is told, for each object that it shares with this node, of a few others who took part in it: where there is news, and seldom.
 /// Who they are follows from the keys and from chance: in a crowd everybody knows some, and nobody is known to all. A teller who lies has this node dial
-/// around: a few times a minute, and never where <see cref="ToldAddress"/> forbids it. Source: docs/protocol/introductions.md.
+/// around: a few times a minute, and never where <see cref="ToldAddress"/> forbids it. Source: docs/protocol/peer-exchange.md.
 /// </remarks>
 /// <param name="self">This node's key id.</param>
 /// <param name="peersWanted">With so many peers of an object, no further member is dialled for it.</param>

@@ -10,7 +10,7 @@ namespace Hhs.Protocols.Introductions;
 /// <summary>Introduction: who it is, where he may be dialled, and the objects in which he takes part.</summary>
 /// <remarks>
 /// Shape: key id (32), number of addresses (1), each with its length (1), number of objects (1), their ids (32 each). What comes behind is passed over.
-/// Source: docs/protocol/introductions.md.
+/// Source: docs/protocol/peer-exchange.md.
 /// </remarks>
 internal sealed class Introduction
 {

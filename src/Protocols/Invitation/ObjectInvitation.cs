@@ -15,7 +15,7 @@ namespace Hhs.Protocols.Invitation;
 /// <param name="Trackers">Who knows where such peers are.</param>
 public sealed record ObjectInvitation(ContentHash Object, string TypeName, IReadOnlyList<InvitedPeer> Peers, IReadOnlyList<InvitedTracker> Trackers)
 {
-    /// <summary>Key of a link that lets its holder into a private object; null where there is none. Source: docs/types/private.md.</summary>
+    /// <summary>Key of a link that lets its holder into a private object; null where there is none. Source: docs/protocol/private.md.</summary>
     public SecretKey? Link { get; init; }
 }
 

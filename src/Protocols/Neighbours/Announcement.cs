@@ -10,7 +10,7 @@ namespace Hhs.Protocols.Neighbours;
 /// <summary>Announcement of a node to all who are on its network. Only those who know its key id recognize it.</summary>
 /// <remarks>
 /// Shape, 32 bytes: <c>hhs1</c>, nonce (8), TCP port (2, big-endian), 1 for a question (1), 0 (1), proof (16).
-/// Source: docs/protocol/neighbours.md.
+/// Source: docs/protocol/local-discovery.md.
 /// </remarks>
 internal sealed class Announcement
 {

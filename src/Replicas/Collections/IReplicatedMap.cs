@@ -80,7 +80,7 @@ public interface IReplicatedMap<T> where T : notnull
     /// <summary>Takes a part of somebody else's map, such as <c>items a..f</c> or <c>item KEY</c>, and keeps it up; done when it is here.</summary>
     /// <remarks>
     /// The inviter is believed about what the map holds. Questions about all items answer those that are here; one about another item is refused.
-    /// Source: docs/parts.md.
+    /// Source: docs/partial-sync.md.
     /// </remarks>
     /// <exception cref="HhsException">As for <see cref="JoinAsync"/>; or there is no such part, or nobody showed it in time.</exception>
     Task JoinPartAsync(string invitation, string part, CancellationToken cancel = default) => throw new NotSupportedException("this map takes no parts");

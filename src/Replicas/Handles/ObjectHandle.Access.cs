@@ -4,7 +4,7 @@ using Hhs.Model.Dag;
 
 namespace Hhs.Actors.Node;
 
-// What this device may do in a private object. Source: docs/types/private.md.
+// What this device may do in a private object. Source: docs/protocol/private.md.
 public sealed partial class ObjectHandle
 {
     // Whether answers leave out what is only here.

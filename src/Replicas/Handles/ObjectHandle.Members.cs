@@ -8,7 +8,7 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Node;
 
-// Who reads and writes a private object; of a nested one, who does so with its root. Source: docs/types/private.md.
+// Who reads and writes a private object; of a nested one, who does so with its root. Source: docs/protocol/private.md.
 public sealed partial class ObjectHandle
 {
     private bool? _isPrivate;   // whether it was seen to be; null where it need not be

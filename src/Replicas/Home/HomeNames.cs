@@ -6,7 +6,7 @@ using Hhs.Model.Json;
 namespace Hhs.Actors.Node;
 
 /// <summary>Names that you give to people and to your devices. They are in home, so only your devices see them.</summary>
-/// <remarks>Source: docs/types/private.md#home.</remarks>
+/// <remarks>Source: docs/protocol/private.md#home.</remarks>
 /// <param name="home">Home, as it was read.</param>
 internal sealed class HomeNames(HomeRecord home)
 {

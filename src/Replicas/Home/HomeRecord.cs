@@ -6,7 +6,7 @@ using Hhs.Model.Json;
 namespace Hhs.Actors.Node;
 
 /// <summary>Contents of a person's home at one moment: its fields, and the devices that its log names.</summary>
-/// <remarks>A field's name is two words: a kind and a key, or an object and a device. Source: docs/types/private.md#home.</remarks>
+/// <remarks>A field's name is two words: a kind and a key, or an object and a device. Source: docs/protocol/private.md#home.</remarks>
 /// <param name="Fields">All fields, in the order of their names.</param>
 /// <param name="Devices">The person's devices.</param>
 internal sealed record HomeRecord(IReadOnlyList<HomeField> Fields, HomeDevices Devices)

@@ -6,7 +6,7 @@ using Hhs.Model.Identity;
 namespace Hhs.Actors.Node;
 
 /// <summary>Ends of your links: closes those whose time is over, and names the guests of those that are closed.</summary>
-/// <remarks>Source: docs/members.md#invitations.</remarks>
+/// <remarks>Source: docs/sharing.md#invitations.</remarks>
 /// <param name="journal">The store.</param>
 /// <param name="objects">Whatever runs the objects.</param>
 /// <param name="notes">The notes about links.</param>

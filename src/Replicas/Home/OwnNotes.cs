@@ -10,7 +10,7 @@ using Hhs.Model.Types.Sealed;
 namespace Hhs.Actors.Node;
 
 /// <summary>Notes of this device about members and links: your names for people, the ends of your links, and removed devices.</summary>
-/// <remarks>Source: docs/members.md#names.</remarks>
+/// <remarks>Source: docs/sharing.md#names.</remarks>
 /// <param name="host">Whatever runs the objects.</param>
 /// <param name="home">The person's home there.</param>
 /// <param name="clock">The time by which links end.</param>

@@ -15,7 +15,7 @@ namespace Hhs.Actors.Node;
 /// <summary>Home of the person to whom a device belongs: a private map of his private objects, to which his 24 words alone lead.</summary>
 /// <remarks>
 /// Each device writes a field for each object that it has, and no other's: so nothing is lost that two say apart. Which devices are his, home's own log says,
-/// and each of them brings that into the objects that it has. Source: docs/types/private.md#home.
+/// and each of them brings that into the objects that it has. Source: docs/protocol/private.md#home.
 /// </remarks>
 /// <param name="host">Whatever runs the objects.</param>
 internal sealed class PersonHome(IPersonHost host)

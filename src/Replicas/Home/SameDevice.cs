@@ -5,7 +5,7 @@ using Hhs.Model.Types.Sealed;
 namespace Hhs.Actors.Node;
 
 /// <summary>Proof in home that a member key and a node's key are on one device, so that a removal by either removes both.</summary>
-/// <remarks>Both keys sign it: otherwise a stolen device could take others along when it is removed. Source: docs/types/private.md#home.</remarks>
+/// <remarks>Both keys sign it: otherwise a stolen device could take others along when it is removed. Source: docs/protocol/private.md#home.</remarks>
 internal static class SameDevice
 {
     /// <summary>The field that says so.</summary>

@@ -3,7 +3,7 @@ namespace Hhs.Actors.Journal;
 /// <summary>Says which of an object's writers somebody is: the store takes entries of the latest only.</summary>
 /// <remarks>
 /// Epochs of a store only ever rise, over all objects, and none is given twice: one of an object that was dropped fits
-/// no later one. Source: docs/decisions/050-postgresql-journal-and-fencing.md.
+/// no later one. Source: docs/decisions.md.
 /// </remarks>
 /// <param name="Number">Above zero where the store gave it.</param>
 public readonly record struct Epoch(long Number) : IComparable<Epoch>

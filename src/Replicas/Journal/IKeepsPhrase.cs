@@ -1,6 +1,6 @@
 namespace Hhs.Actors.Journal;
 
-/// <summary>A store that outlives its process, and so has to take care of a recovery phrase. Source: docs/types/private.md.</summary>
+/// <summary>A store that outlives its process, and so has to take care of a recovery phrase. Source: docs/protocol/private.md.</summary>
 internal interface IKeepsPhrase : IJournal
 {
     /// <summary>The file with the second half of the phrase; null where the store has no folder to keep one in.</summary>

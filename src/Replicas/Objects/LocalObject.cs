@@ -335,7 +335,7 @@ internal sealed partial class LocalObject(Replica replica, PayloadStore payloads
     }
 
     /// <summary>Why nobody here can write it or ask about what it says; null where they can.</summary>
-    /// <remarks>docs/types/opaque.md: what is of an unknown type is kept, served, counted, listed; what it says is for those who know the type.</remarks>
+    /// <remarks>docs/protocol/types.md: what is of an unknown type is kept, served, counted, listed; what it says is for those who know the type.</remarks>
     public ObjectProtocol.Refused? WhyNotUsable()
     {
         if (replica.Object is null) return ObjectProtocol.NotHere(replica.Id);

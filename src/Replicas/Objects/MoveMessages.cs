@@ -7,7 +7,7 @@ using Hhs.Model.Json;
 namespace Hhs.Actors.Objects;
 
 /// <summary>Commands and questions about the note that a private object goes on as another one.</summary>
-/// <remarks>Source: docs/types/private.md#reading.</remarks>
+/// <remarks>Source: docs/protocol/private.md#reading.</remarks>
 internal static class MoveMessages
 {
     /// <summary>Writes the note; nothing where it stands already.</summary>

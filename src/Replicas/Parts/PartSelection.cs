@@ -9,7 +9,7 @@ using Hhs.Model.Types;
 namespace Hhs.Actors.Parts;
 
 /// <summary>Selection of a part of an object, as people say it: <c>last 100</c>, <c>fields a..f</c>.</summary>
-/// <remarks>What it means depends on the type, which is known once the object has been found. Source: docs/parts.md.</remarks>
+/// <remarks>What it means depends on the type, which is known once the object has been found. Source: docs/partial-sync.md.</remarks>
 public sealed record PartSelection
 {
     private PartSelection(string text, Kind what, string from, string upTo, int count) => (Text, What, From, UpTo, Count) = (text, what, from, upTo, count);

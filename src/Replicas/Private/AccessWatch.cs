@@ -9,7 +9,7 @@ namespace Hhs.Actors.Private;
 /// <summary>Access of a device to a private object, as its log grows. After a removal also the last version in which the device was a member.</summary>
 /// <remarks>
 /// The log has its entries in the order in which they came. The last version is all that came before the entry that ended the access: just what the
-/// device showed then. So nothing vanishes from its screen, and nothing is stored for it. Source: docs/types/private.md#rights.
+/// device showed then. So nothing vanishes from its screen, and nothing is stored for it. Source: docs/protocol/private.md#rights.
 /// </remarks>
 /// <param name="obj">The object.</param>
 internal sealed class AccessWatch(SealedObject obj)

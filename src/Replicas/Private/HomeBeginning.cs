@@ -9,7 +9,7 @@ namespace Hhs.Actors.Private;
 
 /// <summary>First entries of a person's home: its create entry, which is the same on each device of his, and those that let this one in.</summary>
 /// <remarks>
-/// His words sign them. They are kept until there is something to write there: by then the words can be on paper alone. Source: docs/types/private.md#home.
+/// His words sign them. They are kept until there is something to write there: by then the words can be on paper alone. Source: docs/protocol/private.md#home.
 /// </remarks>
 internal static class HomeBeginning
 {

@@ -12,7 +12,7 @@ namespace Hhs.Actors.Private;
 /// <summary>Member keys of a device: the keys by which it reads and writes private objects. The first is the node's own key.</summary>
 /// <remarks>
 /// In an object a key belongs to one person, and stays out once it was removed. So a device gets another key with a new recovery phrase, and when it was
-/// lost and found. Source: docs/types/private.md#member-keys.
+/// lost and found. Source: docs/protocol/private.md#member-keys.
 /// </remarks>
 /// <param name="journal">The store of the device; null where only the node's own key counts.</param>
 /// <param name="identity">The node's own key.</param>

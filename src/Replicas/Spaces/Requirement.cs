@@ -7,7 +7,7 @@ using Hhs.Model.Types.Space;
 namespace Hhs.Actors.Spaces;
 
 /// <summary>Condition that must hold in a space for a transaction to be done.</summary>
-/// <param name="Literal">The condition as the space's entries have it (docs/types/conditions.md).</param>
+/// <param name="Literal">The condition as the space's entries have it (docs/protocol/types.md).</param>
 public sealed record Requirement(Literal Literal)
 {
     /// <summary>The parts in which equal values can have several spellings, as <see cref="EqualValues.Note"/> writes them; null for none.</summary>

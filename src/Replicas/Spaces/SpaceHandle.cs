@@ -13,7 +13,7 @@ namespace Hhs.Actors.Node;
 /// <summary>A space: several objects that are changed together, by transactions that are rolled back where they conflict.</summary>
 /// <remarks>
 /// Everything is signed by the node's identity. Errors: <see cref="TransactionRefusedException"/> says which condition does not hold or which
-/// capability is missing; <see cref="HhsException"/> for everything else that is refused. Source: docs/types/space.md.
+/// capability is missing; <see cref="HhsException"/> for everything else that is refused. Source: docs/transactions.md.
 /// </remarks>
 public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
 {

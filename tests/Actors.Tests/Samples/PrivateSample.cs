@@ -4,7 +4,7 @@ using Hhs.Actors.Settings;
 
 namespace Hhs.Actors.Tests.Samples;
 
-/// <summary>The sample of docs/types/private.md.</summary>
+/// <summary>The sample of docs/protocol/private.md.</summary>
 public sealed class PrivateSample
 {
     [Fact(Timeout = Hang.Test)]

@@ -7,7 +7,7 @@ namespace Hhs.Model.Types.Conditions;
 /// <summary>Something that must hold of an object, read and found well formed: whoever has one need not check it again.</summary>
 /// <remarks>
 /// Shape: read from canonical JSON by <see cref="ReplicatedObject.ReadCondition(Literal, DagVersion, out Reject)"/>; a type makes its own with the
-/// constructor. Holds no state, so it can be asked at any two versions, as often as one likes. Source: docs/types/conditions.md.
+/// constructor. Holds no state, so it can be asked at any two versions, as often as one likes. Source: docs/protocol/types.md.
 /// </remarks>
 public sealed class Condition
 {

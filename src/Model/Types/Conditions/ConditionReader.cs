@@ -6,7 +6,7 @@ namespace Hhs.Model.Types.Conditions;
 /// <summary>Parser of conditions that a peer wrote: composition and limits, which everything that has conditions shares. Never throws.</summary>
 /// <remarks>
 /// Shape: <c>{"allOf": [condition, ...]}</c>, <c>{"anyOf": [condition, ...]}</c>, or a map that is read by whoever is asked: an object reads
-/// <c>{kind: argument}</c>, a space besides a member. Source: docs/types/conditions.md.
+/// <c>{kind: argument}</c>, a space besides a member. Source: docs/protocol/types.md.
 /// </remarks>
 /// <typeparam name="TCondition">What is made of a condition.</typeparam>
 internal sealed class ConditionReader<TCondition> where TCondition : class

@@ -3,7 +3,7 @@ using Hhs.Model.Json;
 namespace Hhs.Model.Types.Conditions;
 
 /// <summary>Values as explanations show them: bounded, whatever the object holds.</summary>
-/// <remarks>Source: docs/types/conditions.md#what-was-seen.</remarks>
+/// <remarks>Source: docs/protocol/types.md.</remarks>
 internal static class SeenValue
 {
     /// <summary>A value, or where its canonical text is too long, its hash and length.</summary>

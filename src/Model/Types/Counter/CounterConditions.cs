@@ -6,7 +6,7 @@ using Hhs.Model.Types.Members;
 namespace Hhs.Model.Types.Counter;
 
 /// <summary>Conditions on a total.</summary>
-/// <remarks>Source: docs/types/counter.md#conditions.</remarks>
+/// <remarks>Source: docs/protocol/types.md.</remarks>
 internal static class CounterConditions
 {
     /// <summary>The condition of a kind; null if there is none, or the argument is not one for it.</summary>

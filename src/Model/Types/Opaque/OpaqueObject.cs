@@ -5,7 +5,7 @@ using Hhs.Model.Json;
 namespace Hhs.Model.Types.Opaque;
 
 /// <summary>One object whose type is not known here. Hashes and predecessors of its entries are checked; nothing is read in them.</summary>
-/// <remarks>Source: docs/types/opaque.md.</remarks>
+/// <remarks>Source: docs/protocol/types.md.</remarks>
 public sealed class OpaqueObject : ReplicatedObject
 {
     internal OpaqueObject(ObjectScope scope, string typeId)

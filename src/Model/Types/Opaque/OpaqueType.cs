@@ -3,7 +3,7 @@ using Hhs.Model.Json;
 namespace Hhs.Model.Types.Opaque;
 
 /// <summary>A type that is not known here: its objects are kept and relayed, and not interpreted.</summary>
-/// <remarks>Source: docs/types/opaque.md.</remarks>
+/// <remarks>Source: docs/protocol/types.md.</remarks>
 internal sealed class OpaqueType(string typeId) : IReplicatedType
 {
     /// <inheritdoc/>

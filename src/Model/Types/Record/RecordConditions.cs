@@ -5,7 +5,7 @@ using CandidatesOf = System.Func<string, System.Collections.Generic.IReadOnlyLis
 namespace Hhs.Model.Types.Record;
 
 /// <summary>Conditions on the fields of a record. Each asks all candidates of a field: whichever of them is settled on, the condition has held.</summary>
-/// <remarks>Source: docs/types/record.md#conditions.</remarks>
+/// <remarks>Source: docs/protocol/types.md.</remarks>
 internal static class RecordConditions
 {
     /// <summary>The condition of a kind on a record that is looked at by asking for the candidates of a field; null if there is none.</summary>

@@ -3,7 +3,7 @@ using Hhs.Model.Json;
 namespace Hhs.Model.Types.Record;
 
 /// <summary>Schema of a record. Judged field by field, so valid operations never make an invalid record together.</summary>
-/// <remarks>Source: docs/types/record.md#payloads.</remarks>
+/// <remarks>Source: docs/protocol/types.md.</remarks>
 public sealed class RecordSchema
 {
     private readonly Dictionary<string, FieldRule> _fields = new(StringComparer.Ordinal);

@@ -6,7 +6,7 @@ namespace Hhs.Model.Types.Sealed;
 /// <summary>Chains of short boxes: each opens only with the epoch before, back to a long box that rests on nothing.</summary>
 /// <remarks>
 /// One false box breaks the chain for good. A device then asks for the key, but a recovery phrase on paper cannot.
-/// So a chain counts only while the authors of all its boxes still read. Source: docs/types/private.md#whose-key.
+/// So a chain counts only while the authors of all its boxes still read. Source: docs/protocol/private.md#whose-key.
 /// </remarks>
 /// <param name="obj">The object.</param>
 /// <param name="keys">The keys that are here.</param>

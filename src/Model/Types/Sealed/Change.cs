@@ -6,7 +6,7 @@ using Hhs.Model.Json;
 namespace Hhs.Model.Types.Sealed;
 
 /// <summary>Change of who may do what in a private object.</summary>
-/// <remarks>Source: docs/types/private.md#payloads.</remarks>
+/// <remarks>Source: docs/protocol/private.md#payloads.</remarks>
 internal abstract record Change
 {
     private Change() { }   // closed: these are all there are

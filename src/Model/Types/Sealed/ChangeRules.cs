@@ -4,7 +4,7 @@ using Hhs.Model.Hashing;
 namespace Hhs.Model.Types.Sealed;
 
 /// <summary>Rules of who may write what into a private object on top of a version.</summary>
-/// <remarks>By the history alone: what stands in the same entry does not count yet. Source: docs/types/private.md#payloads.</remarks>
+/// <remarks>By the history alone: what stands in the same entry does not count yet. Source: docs/protocol/private.md#payloads.</remarks>
 internal sealed class ChangeRules(SealedObject obj, DagVersion at)
 {
     private readonly RightsJudge _judge = obj.JudgeFrom(at);

@@ -8,7 +8,7 @@ namespace Hhs.Model.Types.Sealed;
 /// <remarks>
 /// An entry keeps its name there. What says nothing to anybody is not in it. What cannot be opened yet waits, with all that builds on it, so nobody sees
 /// a wrong state. Entries that take rights away stand there, too, on one another: so a version shows what was known of rights.
-/// Source: docs/types/private.md#reading.
+/// Source: docs/protocol/private.md#reading.
 /// </remarks>
 internal sealed class Contents : IPayloadSource, IOutsideJudge
 {

@@ -4,7 +4,7 @@ using System.Text;
 namespace Hhs.Model.Types.Sealed;
 
 /// <summary>Derivation of all keys of private objects, each for one purpose.</summary>
-/// <remarks>Source: docs/types/private.md#keys.</remarks>
+/// <remarks>Source: docs/protocol/private.md#keys.</remarks>
 internal static class Derivation
 {
     /// <summary>Length of every key.</summary>

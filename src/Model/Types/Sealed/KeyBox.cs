@@ -6,7 +6,7 @@ using Hhs.Model.Identity;
 namespace Hhs.Model.Types.Sealed;
 
 /// <summary>Boxes in which readers are given an epoch's seed.</summary>
-/// <remarks>Source: docs/types/private.md#boxes.</remarks>
+/// <remarks>Source: docs/protocol/private.md#boxes.</remarks>
 internal static class KeyBox
 {
     /// <summary>A box that rests on nothing.</summary>

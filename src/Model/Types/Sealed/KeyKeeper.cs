@@ -6,7 +6,7 @@ namespace Hhs.Model.Types.Sealed;
 /// <summary>Choice of the epoch that a member writes under, so that those who read have its key and nobody else.</summary>
 /// <remarks>
 /// This is what honest writers do, and not what the log demands: nobody can see into a box that is for another, so a rule would bind only them, and give others
-/// something to break. Source: docs/types/private.md#whose-key.
+/// something to break. Source: docs/protocol/private.md#whose-key.
 /// </remarks>
 internal sealed class KeyKeeper(SealedObject obj, Keyring keys, MemberSecret own)
 {

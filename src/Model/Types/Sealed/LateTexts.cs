@@ -6,7 +6,7 @@ namespace Hhs.Model.Types.Sealed;
 /// <summary>Changes that bring back the texts written beside a removal, and leave all rights as they are.</summary>
 /// <remarks>
 /// The removal is undone and said again, now after those texts. Both are in one entry, so no version lets the removed member read, and nobody hands out a key.
-/// Everything else that the removal has made void is ruled out in the same step. Source: docs/members.md#late-texts.
+/// Everything else that the removal has made void is ruled out in the same step. Source: docs/sharing.md#late-texts.
 /// </remarks>
 /// <param name="obj">The object.</param>
 /// <param name="at">The version that the changes stand on.</param>

@@ -8,7 +8,7 @@ using Hhs.Model.Json;
 namespace Hhs.Model.Types.Sealed;
 
 /// <summary>Content of an entry before it is sealed, and after it is opened.</summary>
-/// <remarks>Lengths fall into classes, so that they tell little. Source: docs/types/private.md#keys.</remarks>
+/// <remarks>Lengths fall into classes, so that they tell little. Source: docs/protocol/private.md#keys.</remarks>
 internal static class Plaintext
 {
     /// <summary>Seals a text.</summary>

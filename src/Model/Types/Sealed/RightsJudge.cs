@@ -5,7 +5,7 @@ namespace Hhs.Model.Types.Sealed;
 /// <summary>Judge of who may do what in a private object, from one version.</summary>
 /// <remarks>
 /// Rights go one way: who manages is decided by owners alone, who reads and writes by those who manage. So no two people can void one another, and an
-/// answer rests on two others at most. Source: docs/types/private.md#rights.
+/// answer rests on two others at most. Source: docs/protocol/private.md#rights.
 /// </remarks>
 internal sealed class RightsJudge(SealedObject obj, DagVersion from)
 {
@@ -108,7 +108,7 @@ internal sealed class RightsJudge(SealedObject obj, DagVersion from)
 
     private string? DeviceOfCard(string key, DagVersion at) => obj.Within(at, SealedTags.Device, key).Count > 0 ? DeviceOf(key, at)?.Person : null;
 
-    // docs/types/private.md#rights: the steps.
+    // docs/protocol/private.md#rights: the steps.
     private bool Has(string person, Right right, DagVersion at)
     {
         var said = Filter(SealedTags.RightOf(right), person);

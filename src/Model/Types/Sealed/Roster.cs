@@ -3,7 +3,7 @@ using Hhs.Model.Dag;
 namespace Hhs.Model.Types.Sealed;
 
 /// <summary>People, devices and links of a private object at one version: the meaning of a key, and the guests that a manager has to look at.</summary>
-/// <remarks>No verdict on an entry depends on it. Source: docs/members.md#invitations.</remarks>
+/// <remarks>No verdict on an entry depends on it. Source: docs/sharing.md#invitations.</remarks>
 /// <param name="obj">The object.</param>
 /// <param name="at">The version.</param>
 internal sealed class Roster(SealedObject obj, DagVersion at)

@@ -8,7 +8,7 @@ using Hhs.Model.Types.Opaque;
 namespace Hhs.Model.Types.Sealed;
 
 /// <summary>One private object as everybody sees it: who may do what, and ciphertext.</summary>
-/// <remarks>Entries are judged by who wrote them. Whether those who read have the keys is seen to by who writes. Source: docs/types/private.md.</remarks>
+/// <remarks>Entries are judged by who wrote them. Whether those who read have the keys is seen to by who writes. Source: docs/protocol/private.md.</remarks>
 internal sealed class SealedObject : ReplicatedObject
 {
     private readonly Literal.Map _create;

@@ -3,7 +3,7 @@ using Hhs.Model.Json;
 namespace Hhs.Model.Types.Sealed;
 
 /// <summary>Private objects, <c>hhs-actors/sealed_v1</c>: everybody can store and pass them on, and only members read them.</summary>
-/// <remarks>Source: docs/types/private.md.</remarks>
+/// <remarks>Source: docs/protocol/private.md.</remarks>
 internal sealed class SealedType : IReplicatedType
 {
     /// <summary>The type id.</summary>

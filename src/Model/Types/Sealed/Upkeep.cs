@@ -6,7 +6,7 @@ namespace Hhs.Model.Types.Sealed;
 
 /// <summary>Upkeep of a private object by its members' nodes: keys for those who lack one, and the end of links that are spent.</summary>
 /// <remarks>
-/// Nothing is a reason any more once it is in the log: so it ends, however many nodes do the same. Source: docs/types/private.md#who-lacks-a-key.
+/// Nothing is a reason any more once it is in the log: so it ends, however many nodes do the same. Source: docs/protocol/private.md#who-lacks-a-key.
 /// </remarks>
 /// <param name="obj">The object.</param>
 /// <param name="contents">What it says here.</param>

@@ -5,7 +5,7 @@ using Hhs.Model.Json;
 namespace Hhs.Model.Types.Sequence;
 
 /// <summary>Operation of a list or text, read from its payload. Names are not resolved yet.</summary>
-/// <remarks>Source: docs/types/sequence.md#payloads.</remarks>
+/// <remarks>Source: docs/protocol/types.md.</remarks>
 internal abstract record RunOperation
 {
     private RunOperation() { }   // closed: the three below are all there are

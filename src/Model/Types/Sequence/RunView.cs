@@ -5,7 +5,7 @@ namespace Hhs.Model.Types.Sequence;
 /// <summary>View of a list or text at a version, as judged from a later one.</summary>
 /// <remarks>
 /// At the frontier it reads the live order; elsewhere a flat copy, made by one walk over the spans. A view outlives its
-/// frontier: when the log has grown, it makes itself a copy. Source: docs/types/sequence.md#view-and-cost.
+/// frontier: when the log has grown, it makes itself a copy. Source: docs/protocol/types.md.
 /// </remarks>
 public abstract class RunView
 {

@@ -4,7 +4,7 @@ using Hhs.Model.Json;
 
 namespace Hhs.Model.Tests.States.Oracle;
 
-/// <summary>Sequences and texts: docs/types/sequence.md#the-order, walked by recursion.</summary>
+/// <summary>Sequences and texts: docs/protocol/types.md, walked by recursion.</summary>
 internal static class OracleRuns
 {
     private sealed record Place(ContentHash Insert, int Offset);

@@ -5,7 +5,7 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Model.Tests.Types.Sealed;
 
-/// <summary>docs/types/private.md read literally: who may do what in a private object. Each question walks the whole log again, and uses none of the product's judges.</summary>
+/// <summary>docs/protocol/private.md read literally: who may do what in a private object. Each question walks the whole log again, and uses none of the product's judges.</summary>
 /// <remarks>Signatures and forms are taken for good: there are vectors and tables for those.</remarks>
 internal sealed class PrivateOracle
 {

@@ -6,7 +6,7 @@ using Hhs.Model.Types.Text;
 
 namespace Hhs.Model.Tests.Types.Sealed;
 
-/// <summary>The example of docs/types/private.md, byte for byte: what was written so is read for ever.</summary>
+/// <summary>The example of docs/protocol/private.md, byte for byte: what was written so is read for ever.</summary>
 public sealed class PrivateVectorTests
 {
     [Fact]

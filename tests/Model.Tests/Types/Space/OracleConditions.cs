@@ -4,7 +4,7 @@ using Hhs.Model.Json;
 
 namespace Hhs.Model.Tests.Types.Space;
 
-/// <summary>Conditions on members: whether they hold, and what can falsify them. docs/types/conditions.md and the types' pages.</summary>
+/// <summary>Conditions on members: whether they hold, and what can falsify them. docs/protocol/types.md and the types' pages.</summary>
 internal static class OracleConditions
 {
     /// <summary>The parts of a condition that are no composition, each with its member, its kind and its argument.</summary>
