@@ -19,10 +19,10 @@ public sealed class FacadeSample
     {
         await using var ann = await HhsNode.StartAsync(new HhsSettings { DataDirectory = "ann", Listen = [new Uri("ws://127.0.0.1:0")] });
         var list = await ann.CreateSetAsync();
-        await list.AddAsync("bread");                                // done when it is on the disk
+        await list.AddAsync("bread");                                // returns when it is on disk
 
         await using var bob = await HhsNode.StartAsync(new HhsSettings { Peers = [ann.Address()] });
-        var copy = await bob.FollowSetAsync(list.Id);                // the id is all that he has to know
+        var copy = await bob.FollowSetAsync(list.Id);                // Bob needs only the id
         await foreach (var change in copy.ChangesAsync())
         {
             Console.WriteLine($"bob sees {change.Added[0]}");
