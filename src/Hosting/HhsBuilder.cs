@@ -84,7 +84,7 @@ public sealed class HhsBuilder
         }
         var others = Services.Where(service => !service.IsKeyedService).Select(service => service.ImplementationInstance).OfType<CollectionReaders>();
         if (others.Any(other => Accents.AreSame(other.Name, name) && other.IsPrivate != isPrivate))
-            throw new ArgumentException($"'{name}' cannot be private here and open there: give one of them another name", nameof(name));
+            throw new ArgumentException($"'{name}' cannot be both private and not private: give one of them another name", nameof(name));
         Services.AddSingleton(new CollectionReaders(name, isPrivate));
         Services.AddKeyedSingleton(name, (services, _) => make(services.GetRequiredService<INamedObjects>()));
         Services.AddSingleton(services => services.GetRequiredKeyedService<TCollection>(name));

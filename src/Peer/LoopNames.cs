@@ -145,9 +145,9 @@ internal sealed class LoopNames(LoopPeer peer)
     }
 
     private static string WhyNobody(IReadOnlyList<DoorState> doors) =>
-        $"nobody could find it by an invitation: no connected peer has it, and {(doors.Count == 0
-            ? "this page stands by at no relay. Name one that hosts, by open({ peers }), or one that passes callers on, by open({ via })"
-            : $"nobody can call this page: {string.Join("; ", doors.Select(door => door.Trouble))}. Invite again when hhs.doors() shows one that is open")}";
+        $"an invitation would not work: no connected peer has the object, and {(doors.Count == 0
+            ? "this page uses no relay. Name a sync server with open({ peers }), or a relay with open({ via })"
+            : $"peers cannot reach this page: {string.Join("; ", doors.Select(door => door.Trouble))}. Invite again when hhs.doors() shows one that is open")}";
 
     // A page has WebSockets and nothing else.
     private static bool CanDial(PeerAddress address) => address.Endpoint.Scheme is "ws" or "wss";

@@ -52,12 +52,12 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
             Loop.Post(_objects.OpenOwed);
         }
         _objects.Refused += why => _connections.Rest(why);
-        Keeper = new(new(this), failure => Noted?.Invoke($"home is not complete, which is tried again: {failure.Message}"));
+        Keeper = new(new(this), failure => Noted?.Invoke($"the list of your private objects is not complete, and is tried again: {failure.Message}"));
         Owed = new(this, this, new(this, Keeper.Home, environment.Time) { IsInOrder = true }, environment.Time);
         if (environment is { IsAlone: false, IsStepped: false })
         {
             Keeper.Begin();
-            Owed.Begin(failure => Noted?.Invoke($"upkeep has failed, and is tried again: {failure.Message}"));
+            Owed.Begin(failure => Noted?.Invoke($"maintenance has failed, and is tried again: {failure.Message}"));
         }
         _isStepped = environment.IsStepped;
     }

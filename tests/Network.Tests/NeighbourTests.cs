@@ -35,7 +35,7 @@ public sealed class NeighbourTests
 
             // Who does not know what she has announced is not let in.
             string[] uninvited = ["join", keyId, "--peer", $"{keyId}@ws://{ann}:24843", "--timeout", "1"];
-            if (ann is not null) Assert.Contains("nobody is called there", await robert.FailAsync(uninvited));
+            if (ann is not null) Assert.Contains("the peer behind this relay is offline", await robert.FailAsync(uninvited));
 
             his = (await robert.DoAsync("id")).GetProperty("keyId").GetString()!;
             var frames = network.Recorded.ToList();

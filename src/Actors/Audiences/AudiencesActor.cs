@@ -58,7 +58,7 @@ internal sealed class AudiencesActor : HandlerActor
         {
             yield return new MeshProtocol.SetPolicy(id, audience is Audience.Keys(var keys) ? new([.. keys]) : TopicPolicy.Nobody);
             if (audience is Audience.Keys { KeyIds.Count: 0 })
-                log.Warning("Object {0} is offered to nobody: its stored audience is empty, or cannot be read", id);
+                log.Warning("Object {0} is shared with no peer: its stored allow list is empty or unreadable", id);
         }
     }
 

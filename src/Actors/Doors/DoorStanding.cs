@@ -12,10 +12,10 @@ internal sealed record DoorStanding(PeerAddress Relay, string? Trouble, Reject? 
     /// <summary>What to tell a person who runs the node.</summary>
     public override string ToString()
     {
-        if (Trouble is null) return $"others can call this node at the relay {Relay.Endpoint.OriginalString} again";
+        if (Trouble is null) return $"peers can reach this node through the relay {Relay.Endpoint.OriginalString} again";
         string advice = Why?.Code == RejectCode.UnexpectedRemote
             ? "Take the address that 'hhs relay' shows there now"
             : "It is tried again. If that does not help, compare the address with what 'hhs relay' shows there";
-        return $"nobody can call this node at the relay {Relay.Endpoint.OriginalString}: {Trouble.TrimEnd('.')}. {advice}";
+        return $"peers cannot reach this node through the relay {Relay.Endpoint.OriginalString}: {Trouble.TrimEnd('.')}. {advice}";
     }
 }

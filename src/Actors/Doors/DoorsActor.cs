@@ -78,7 +78,7 @@ internal sealed class DoorsActor : HandlerActor, IWithTimers
 
     protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(failure =>
     {
-        Context.GetLogger().Error(failure, "The connection of a node that stands by failed");
+        Context.GetLogger().Error(failure, "The connection to a node behind this relay failed");
         return Directive.Stop;
     });
 

@@ -66,7 +66,7 @@ internal sealed class StandbyActor : SecureLinkActor
         _network.Dispose();
         _ended.Cancel();
         string why = _trouble ?? Ending?.Detail ?? ClosedBecause;
-        if (_isStanding) _log.Info("No callers come by {0} for now: {1}", _setup.Relay, why);
+        if (_isStanding) _log.Info("Peers cannot reach this node through {0} for now: {1}", _setup.Relay, why);
         else Context.System.EventStream.Publish(new DoorStanding(_setup.Relay, why, Ending));
         base.PostStop();
     }

@@ -114,7 +114,7 @@ internal sealed class IntroductionsActor : HandlerActor, IWithTimers
         }
         catch (JournalException failure)
         {
-            _log.Warning("Who was met last is not kept: {0}", failure.Message);
+            _log.Warning("The list of recent peers could not be saved: {0}", failure.Message);
         }
     }
 

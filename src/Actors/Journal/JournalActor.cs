@@ -143,7 +143,7 @@ public sealed class JournalActor : HandlerActor
         catch (JournalException e)
         {
             // Nothing is lost by it, and whoever writes or reads next learns what is wrong. The object has its next turn when it has grown.
-            Context.GetLogger().Debug("An object was not folded. {0}", e.Message);
+            Context.GetLogger().Debug("An object was not compacted. {0}", e.Message);
             return true;
         }
     }

@@ -96,7 +96,7 @@ internal static class JournalFaults
     {
         JournalFault.Corrupt => "Stop the node, keep a copy of the file, "
             + "and copy the intact records into a new one with 'hhs verify --salvage FOLDER'; peers supply the rest again.",
-        JournalFault.DamagedRecord => "The record and what builds on it are in quarantine; reopen the object, and peers supply them again.",
+        JournalFault.DamagedRecord => "The record and those based on it are in quarantine; reopen the object, and peers supply them again.",
         JournalFault.ForeignSchema => "It belongs to another program and was left alone: give this node another data directory.",
         JournalFault.Full => "Free some space there.",
         JournalFault.InputOutput => "If it was taken away, put it back; else check it, and the system's log. Nothing is stored until then.",

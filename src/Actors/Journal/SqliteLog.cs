@@ -63,7 +63,7 @@ internal static class SqliteLog
     }
 
     internal const string SetAsideMessage =
-        "A log lay beside the store that was not its own, as after a backup was put back by hand: it is now {0}, and can be deleted";
+        "The write-ahead log belonged to another store, as after a restore by hand: it was renamed to {0}, and can be deleted";
 
     private const int HeaderBytes = 32;
     private const int WriteVersionAt = 18;

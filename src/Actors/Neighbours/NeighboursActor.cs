@@ -51,7 +51,7 @@ internal sealed class NeighboursActor : HandlerActor, IWithTimers
         Receive<MeshProtocol.Introduced>(_ => { });
         Receive<AnswerCallers>(_ => OnAnswerCallers());
         Receive<Answering>(_ => { });
-        Receive<NotAnswering>(failed => _log.Warning("Nobody on the local network can call this node: {0}", failed.Why));
+        Receive<NotAnswering>(failed => _log.Warning("Peers on the local network cannot connect to this node: {0}", failed.Why));
         Receive<NetworkChanged>(_ => LookAtNetworks());
         Receive<SayTick>(_ => Say());
         Receive<HearTick>(tick => Hear(tick.Socket));
@@ -153,7 +153,7 @@ internal sealed class NeighboursActor : HandlerActor, IWithTimers
                 Name(topic);
             }
         });
-        Receive<Status.Failure>(unread => _log.Warning("Peers on the local network are not recognized, for the store was not read: {0}", unread.Cause.Message));
+        Receive<Status.Failure>(unread => _log.Warning("Local discovery recognizes no peers, since the store could not be read: {0}", unread.Cause.Message));
         Receive<Kept>(_ =>
         {
             _isKeeping = false;
@@ -221,7 +221,7 @@ internal sealed class NeighboursActor : HandlerActor, IWithTimers
         catch (SocketException failure)
         {
             socket.Dispose();
-            if (port == 0) _log.Warning("Nobody on the local network can call this node: {0}", failure.Message);
+            if (port == 0) _log.Warning("Peers on the local network cannot connect to this node: {0}", failure.Message);
             return null;
         }
     }
@@ -252,7 +252,7 @@ internal sealed class NeighboursActor : HandlerActor, IWithTimers
         catch (SocketException failure)
         {
             // Many systems have no IPv6.
-            if (family == AddressFamily.InterNetwork) _log.Warning("Nobody is heard on the local network: UDP port {0}: {1}", LanSocket.Port, failure.Message);
+            if (family == AddressFamily.InterNetwork) _log.Warning("Local discovery is not working: UDP port {0}: {1}", LanSocket.Port, failure.Message);
         }
     }
 
@@ -268,7 +268,7 @@ internal sealed class NeighboursActor : HandlerActor, IWithTimers
         string host = heard.From.AddressFamily == AddressFamily.InterNetwork ? $"{heard.From}" : $"[{heard.From}]";
         if (_neighbourhood.Hear(host, said, Now) is { } key)
         {
-            _log.Info("{0} is near, at {1}", key.Short, host);
+            _log.Info("{0} was found on this network, at {1}", key.Short, host);
             _setup.Mesh.Tell(new MeshProtocol.ProbePeer(key));   // he may have left the place where he is connected
             foreach (var topic in _carried.Where(topic => _neighbourhood.TakesPart(key, topic))) Name(topic);
         }

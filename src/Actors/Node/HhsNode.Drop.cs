@@ -29,7 +29,7 @@ public sealed partial class HhsNode
         bool isPrivate = PrivateObjects.Is(Journal, id);
         if (await Task.Run(() => NeededBy(id, cancel), cancel).ConfigureAwait(false) is { } other)
         {
-            string why = $"object {id} says who may do what with object {other}, which is here: delete that one first";
+            string why = $"object {id} holds the permissions of object {other}, which is here: delete that one first";
             throw new HhsException(new(RejectCode.InvalidOperation, why));
         }
         await Naming.WaitAsync(cancel).ConfigureAwait(false);

@@ -52,7 +52,7 @@ public sealed partial class HhsNode
 
     private void BeginOwedWork() => Owed.Begin(failure =>
     {
-        if (failure is HhsException or JournalException or ObjectDisposedException) System.Log.Info("Upkeep is put off: {0}", failure.Message);
+        if (failure is HhsException or JournalException or ObjectDisposedException) System.Log.Info("Maintenance is postponed: {0}", failure.Message);
         else System.Log.Error(failure, "Upkeep has failed");
     }, _link.WhenStopped);
 }

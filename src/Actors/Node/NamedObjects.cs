@@ -75,7 +75,7 @@ internal sealed class NamedObjects(Func<CancellationToken, Task<HhsNode>> node) 
         if (!at.HasNamedAddress && status.Part is null)
             addresses = [.. addresses, .. await at.Holders.FindAsync(id, !isFoundOtherwise, cancel).ConfigureAwait(false)];
         if (addresses.Length == 0 && !isFoundOtherwise)
-            throw Refusal("nobody could find it by an invitation, since no peer of this node has it: "
+            throw Refusal("an invitation would not work, since no peer of this node has the object: "
                 + "have the node listen (hhs.listen), or give it a relay (hhs.peers) or a tracker (hhs.trackers)");
         return ObjectInvitations.TryWrite(id, status.TypeId, at.KeyId.Hash, addresses, trackers, out byte[] bytes, out string why, link, at.IsOnLan)
             ? InvitationUri.Write(bytes) : throw Refusal(why);

@@ -376,7 +376,7 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
         Receive<NotRead>(failed =>
         {
             _isReadingBlocked = false;
-            _log.Warning("Who is blocked could not be read: {0}", failed.Cause.Message);   // it is read again later
+            _log.Warning("The list of blocked peers could not be read: {0}", failed.Cause.Message);   // it is read again later
         });
         Receive<MeshProtocol.GetPeers>(_mesh.Forward);
         Receive<DiscoveryProtocol.AddSource>(_discovery.Forward);

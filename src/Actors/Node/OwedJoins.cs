@@ -20,7 +20,7 @@ internal static class OwedJoins
         }
         catch (Exception failure) when (failure is HhsException or JournalException or ObjectDisposedException)
         {
-            if (!stopped.IsCancellationRequested) node.System.Log.Warning("A join goes on only when its name is opened: {0}", failure.Message);
+            if (!stopped.IsCancellationRequested) node.System.Log.Warning("A join resumes only when you open its name: {0}", failure.Message);
         }
         finally
         {

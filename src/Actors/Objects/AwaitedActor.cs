@@ -23,7 +23,7 @@ internal sealed class AwaitedActor : HandlerActor, IWithTimers
         {
             if (!_awaited.Contains(wish.Id) && _awaited.Count >= settings.AwaitedMax)
             {
-                string problem = $"{_awaited.Count} objects are followed already that no peer has shown";
+                string problem = $"{_awaited.Count} followed objects are still waiting for a peer that has them";
                 Sender.Tell(new ObjectProtocol.Refused(new(RejectCode.OverLimit, $"{problem}: Unfollow one of them, or raise hhs.objects.awaited-max")));
                 return;
             }

@@ -32,7 +32,7 @@ public sealed partial class ObjectActor
         });
         Receive<ReadAgain>(_ =>
         {
-            (_isToReadAgain, _stopped) = (true, new(RejectCode.Declined, "the object is shared with another version of the original from now on"));
+            (_isToReadAgain, _stopped) = (true, new(RejectCode.Declined, "the object is shared with another TypeScript version from now on"));
             _machine.Close();
             ReadAgainIfStored();
         });

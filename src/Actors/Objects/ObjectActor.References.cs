@@ -59,7 +59,7 @@ public sealed partial class ObjectActor
         // Peers have as long to show it as any object that is opened. An asker that may be gone by the next look is told now.
         bool isGivenUp = Stopwatch.GetElapsedTime(_soughtSince) >= _services.Settings.FetchTimeout;
         _machine.RefuseWaiting(
-            new(RejectCode.Declined, $"object {missing}, by which this one is judged, is not here yet: connect to a peer that has it, and ask again"),
+            new(RejectCode.Declined, $"object {missing}, which this one depends on, is not here yet: connect to a peer that has it, and ask again"),
             question => isGivenUp || (question is ObjectProtocol.Awaited awaited && awaited.Left < FollowAgainAfter * 2));
     }
 

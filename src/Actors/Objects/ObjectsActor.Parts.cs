@@ -18,7 +18,7 @@ public sealed partial class ObjectsActor
         Receive<ObjectsProtocol.DropPart>(drop =>
         {
             if (_parts.ContainsKey(drop.Id)) OnDrop(drop.Id);
-            else Sender.Tell(new ObjectProtocol.Refused(new(RejectCode.InvalidOperation, $"there is no part of object {drop.Id} here")));
+            else Sender.Tell(new ObjectProtocol.Refused(new(RejectCode.InvalidOperation, $"there is no partial copy of object {drop.Id} here")));
         });
         Receive<ObjectsProtocol.GetParts>(_ =>
         {
@@ -46,13 +46,13 @@ public sealed partial class ObjectsActor
         if (_drops.TryHold(take.Id, take, Sender)) return;
         if (_services.IsShared || (!_parts.ContainsKey(take.Id) && IsHere(take.Id)))
         {
-            string why = _services.IsShared ? "the nodes of a cluster hold whole objects" : "the whole object is here, or is being looked for";
-            Sender.Tell(new ObjectProtocol.Refused(new(RejectCode.InvalidOperation, $"no part is taken of object {take.Id}: {why}")));
+            string why = _services.IsShared ? "the nodes of a cluster hold only full copies" : "a full copy is here, or is being fetched";
+            Sender.Tell(new ObjectProtocol.Refused(new(RejectCode.InvalidOperation, $"cannot make a partial copy of object {take.Id}: {why}")));
             return;
         }
         if (_parts.Count >= PartsMax)
         {
-            Sender.Tell(new ObjectProtocol.Refused(new(RejectCode.OverLimit, $"parts of {PartsMax} objects are here: drop one of them")));
+            Sender.Tell(new ObjectProtocol.Refused(new(RejectCode.OverLimit, $"partial copies of {PartsMax} objects are here: drop one of them")));
             return;
         }
         bool isHere = _parts.TryGetValue(take.Id, out var had);

@@ -22,11 +22,11 @@ internal sealed partial class PartActor
             if (_part.Create is null) return new(false, "no connected peer has the object");
             if (_machine.Sync.Doubted is { Count: > 0 } doubted)
             {
-                string problem = $"{string.Join(" and ", doubted.Take(DoubtedShown))} can show it, and is not believed here";
-                return new(true, $"{problem}: name whom you believe (--trust {doubted[0]}), or take the whole object", IsDoubted: true);
+                string problem = $"{string.Join(" and ", doubted.Take(DoubtedShown))} can send a snapshot, but is not trusted here";
+                return new(true, $"{problem}: name a key that you trust (--trust {doubted[0]}), or get a full copy", IsDoubted: true);
             }
-            if (_machine.Sync.Peers > 0) return new(true, "no connected peer has shown what the object holds yet");
-            return new(true, "no connected peer can show parts of objects: earlier versions and the original cannot. Take the whole object");
+            if (_machine.Sync.Peers > 0) return new(true, "no connected peer has sent a signed snapshot of the object yet");
+            return new(true, "no connected peer supports partial sync: earlier releases and the TypeScript version do not. Get a full copy");
         }
     }
 

@@ -103,7 +103,7 @@ internal sealed partial class PartActor
     private void OnNotTakenOver(NotTakenOver failed)
     {
         _machine.AreWritesHeld = false;
-        _log.Warning("Object {0}: what was written before its log was here is not taken yet: {1}", _id, failed.Why);
+        _log.Warning("Object {0}: changes made before its history arrived are not applied yet: {1}", _id, failed.Why);
         LookLater();
         AskAgain();
     }
@@ -115,7 +115,7 @@ internal sealed partial class PartActor
         if (taken.Refused.Count > 0)
         {
             new SetAsideChanges(_services.Journal, _id).Keep(taken.Refused.Select(entry => entry.Payload));
-            _log.Warning("Object {0}: {1} changes that were written on the false state do not stand on the true one: {2}. "
+            _log.Warning("Object {0}: {1} changes based on the false snapshot are not valid in the true state: {2}. "
                 + "'hhs log OBJECT --set-aside' lists them", _id, taken.Refused.Count, taken.Why.Detail);
         }
         var known = _isProven ? _part.Frontier : Position.Empty;
@@ -132,7 +132,7 @@ internal sealed partial class PartActor
         _isCaught = true;
         _log.Error(
             "Object {0}: {1} has signed a false state ({2}; by the log it is {3}). What was shown before is wrong. "
-                + "Its claims are believed no more; 'hhs claim --check' shows the proof",
+                + "Its snapshots are no longer trusted; 'hhs claim --check' shows the proof",
             _id, claim.Author.KeyId, claim.Head.Root, root);
     }
 

@@ -51,7 +51,7 @@ internal sealed partial class RelayActor
         if (bound != RelayStop.ObjectBytes && Sweep()) return;
         var why = new Reject(RejectCode.OverLimit, $"{bytes} bytes of object {id} are stored: beyond {Setting(bound)}");
         RelayMetrics.Stopped(bound.ToString());
-        _log.Warning("Object {0} is carried no more: {1}", id, why);
+        _log.Warning("Object {0} is no longer synced: {1}", id, why);
         Change(id, TopicMode.Dormant);
         Context.System.EventStream.Publish(new RelayProtocol.Stopped(id, why));
 

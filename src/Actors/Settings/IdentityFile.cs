@@ -119,7 +119,7 @@ public static class IdentityFile
             // Somebody else's file, or a disk that knows no rights.
         }
         if ((File.GetUnixFileMode(path) & Others) != 0)
-            tell?.Invoke($"{path} can be read by others than its owner, and that cannot be changed there: whoever reads it can be this node");
+            tell?.Invoke($"{path} is readable by other users, and its permissions cannot be changed there: they can act as this node");
     }
 
     // Whether a file here can be its owner's alone.

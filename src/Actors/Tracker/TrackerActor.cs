@@ -165,7 +165,7 @@ public sealed class TrackerActor : HandlerActor, IWithTimers, IWithUnboundedStas
         if (damaged > 0)
         {
             _log.Warning(
-                "{0} lines of {1} in {2} could not be read, and were left out: who is missing announces again", damaged, TrackerStore.Name, directory);
+                "{0} lines of {1} in {2} could not be read, and were left out: those peers announce again", damaged, TrackerStore.Name, directory);
         }
         _log.Info("{0} announcements are still good from before", restored);
         Count();

@@ -17,7 +17,7 @@ internal static class DialFailure
                 case SocketException { SocketErrorCode: SocketError.HostNotFound or SocketError.TryAgain or SocketError.NoData }:
                     return "no machine of that name is found: check the name, and whether this machine is online";
                 case AuthenticationException { InnerException: null } when cause.Message.Contains("frame", StringComparison.Ordinal):
-                    return "who listens there speaks no TLS: the address may begin with ws:// in the place of wss://";
+                    return "the server speaks no TLS: try ws:// instead of wss://";
             }
         }
         return failure.InnerException?.Message ?? failure.Message;

@@ -27,7 +27,7 @@ internal static class PlainUpgrade
             string[] answer = await ReadHeadAsync(stream, cancel).ConfigureAwait(false);
             int status = answer[0].Split(' ') is [_, var code, ..] && int.TryParse(code, out int number) ? number : 0;
             if (status == 101 && answer.Any(line => Accepts(line, key))) return stream;
-            throw new WebSocketException(WebSocketTransport.WordsOf((HttpStatusCode)status) ?? $"who listens there opens no WebSocket (HTTP status {status})");
+            throw new WebSocketException(WebSocketTransport.WordsOf((HttpStatusCode)status) ?? $"the server opens no WebSocket (HTTP status {status})");
         }
         catch
         {
@@ -60,7 +60,7 @@ internal static class PlainUpgrade
         while (!head.AsSpan(0, length).EndsWith("\r\n\r\n"u8))
         {
             if (length == head.Length || await stream.ReadAsync(head.AsMemory(length, 1), cancel).ConfigureAwait(false) == 0)
-                throw new WebSocketException("who listens there speaks no HTTP: the address may begin with wss:// in the place of ws://");
+                throw new WebSocketException("the server speaks no HTTP: try wss:// instead of ws://");
             length++;
         }
         return Encoding.Latin1.GetString(head, 0, length).Split("\r\n");

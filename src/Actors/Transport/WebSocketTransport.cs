@@ -145,8 +145,8 @@ public sealed class WebSocketTransport(ConnectionLimits limits, TlsSettings? tls
     // A relay's doors answer so.
     internal static string? WordsOf(HttpStatusCode status) => status switch
     {
-        HttpStatusCode.NotFound => "nobody is called there now: the node that it leads to has to run, and be connected to that relay",
-        HttpStatusCode.TooManyRequests or HttpStatusCode.ServiceUnavailable => "too many call there: it is tried again",
+        HttpStatusCode.NotFound => "the peer behind this relay is offline: it has to run, and be connected to the relay",
+        HttpStatusCode.TooManyRequests or HttpStatusCode.ServiceUnavailable => "the relay has too many requests to connect: it is tried again",
         _ => null,
     };
 

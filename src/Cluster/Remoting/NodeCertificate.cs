@@ -126,7 +126,7 @@ internal sealed class NodeCertificate
         chain.ChainPolicy.VerificationTime = _clock.GetUtcNow().UtcDateTime;
         bool good = chain.Build(own);
         if (Refusal(own, chain.ChainStatus, good ? SslPolicyErrors.None : SslPolicyErrors.RemoteCertificateChainErrors) is { } why)
-            throw new ConfigurationException($"{ClusterTlsSettings.Section}: no node would let this one in ({_tls.Certificate}, by {_tls.Ca}): {why}");
+            throw new ConfigurationException($"{ClusterTlsSettings.Section}: no node would accept this one ({_tls.Certificate}, by {_tls.Ca}): {why}");
     }
 
     private X509Certificate2 OwnCertificate()

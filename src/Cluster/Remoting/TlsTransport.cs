@@ -44,7 +44,7 @@ internal sealed class TlsTransport : Transport
         _certificate = new(tls, warn: what => _log.Warning("{0}", what));
         var left = _certificate.NotAfter - DateTimeOffset.UtcNow;
         if (left < RenewBefore)
-            _log.Warning("The certificate of {0} expires in {1} hours: no node will let this one in then", ClusterTlsSettings.Section, (int)left.TotalHours);
+            _log.Warning("The certificate of {0} expires in {1} hours: other nodes will then refuse it", ClusterTlsSettings.Section, (int)left.TotalHours);
     }
 
     public override bool IsResponsibleFor(Address remote) => true;

@@ -51,7 +51,7 @@ internal sealed class ArchiveExport(IJournal journal, Stream to, IProgress<long>
             {
                 throw new JournalException(
                     JournalFault.MissingPredecessor,
-                    $"object {id}, by which another one is judged, is not here: connect to a peer that has it first");
+                    $"object {id}, which another one depends on, is not here: connect to a peer that has it first");
             }
             foreach (var reference in StoredReplica.References(id, journal).Order()) Visit(reference);
             all.Add(id);

@@ -57,7 +57,7 @@ internal sealed class ArchiveImport(HhsNode node, IJournal journal, Stream from,
     private async Task<Exception?> ReadAsync(ArchiveLines lines)
     {
         var head = await lines.NextAsync(cancel).ConfigureAwait(false) as Literal.Map;
-        if (head?[ArchiveExport.Head] is not Literal.Number { Value: var version }) throw lines.Damaged("no archive of hhs begins so");
+        if (head?[ArchiveExport.Head] is not Literal.Number { Value: var version }) throw lines.Damaged("this is not the start of an hhs archive");
         if (version > ArchiveExport.Version) throw new InvalidDataException("the archive is of a later release: install that");
         while (true)
         {
@@ -78,14 +78,14 @@ internal sealed class ArchiveImport(HhsNode node, IJournal journal, Stream from,
             }
             else if (line[ArchiveExport.End] is Literal.Number { Value: var count })
                 return count == _entries ? null : lines.Damaged($"the archive had {count} entries, and {_entries} are left");
-            else throw lines.Damaged("it says nothing that is known");
+            else throw lines.Damaged("it is of an unknown kind");
         }
     }
 
     private async Task TakeAsync(ArchiveLines lines, string name, Literal? header, Literal payload)
     {
         if (!Header.TryRead(header, out var read, out var why) || !Entry.TryMake(read, payload, out var entry, out why)) throw lines.Damaged(why.Detail);
-        if (entry.Hash.ToString() != name) throw lines.Damaged($"entry {Reject.Excerpt(name)} is not what its name stands for");
+        if (entry.Hash.ToString() != name) throw lines.Damaged($"entry {Reject.Excerpt(name)} does not match its hash");
         var o = _objects[^1];
         _objects[^1] = o with { Entries = o.Entries + 1 };
         if (++_entries % 1000 == 0) progress?.Report(_entries);

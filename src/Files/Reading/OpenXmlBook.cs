@@ -188,7 +188,7 @@ internal sealed partial class OpenXmlBook : IWorkbook
     private static bool Step(XmlReader xml)
     {
         if (!xml.Read()) return false;
-        if (xml.Depth > DepthMax) throw new InvalidDataException("its elements stand too deep in one another");
+        if (xml.Depth > DepthMax) throw new InvalidDataException("its elements are nested too deeply");
         return true;
     }
 

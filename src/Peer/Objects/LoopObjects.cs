@@ -100,7 +100,7 @@ internal sealed class LoopObjects(
     {
         bool isPart = _open.TryGetValue(id, out var open) && open is LoopPart;
         bool isWhole = !isPart && (open is not null || journal.Contains(id, id));
-        if (isWhole) return new(RejectCode.InvalidOperation, "the whole object is here, or is being looked for");
+        if (isWhole) return new(RejectCode.InvalidOperation, "a full copy is here, or is being fetched");
         if (TryStore(() => new StoredPart(journal, id).Terms = terms) is { } full) return full;
         if (isPart) ReadAgain(open!, new(RejectCode.Declined, "another part is taken"));
         Get(id);
@@ -113,7 +113,7 @@ internal sealed class LoopObjects(
         if (Commit() is { } failed) return new(failed);
         if (one.Local.WhyNotShared(original) is { } why) return new(why);
         if (TryStore(() => StoredReplica.KeepOriginal(journal, one.Id, original)) is { } full) return new(full);
-        ReadAgain(one, new(RejectCode.Declined, "the object is shared with another version of the original from now on"));
+        ReadAgain(one, new(RejectCode.Declined, "the object is shared with another TypeScript version from now on"));
         return null;
     }
 
@@ -122,7 +122,7 @@ internal sealed class LoopObjects(
     {
         Commit();   // what others have written may refer to it
         if (Dependents.FirstOf(id, journal) is { } other)
-            return new(RejectCode.InvalidOperation, $"object {id} says who may do what with object {other}, which is here: delete that one first");
+            return new(RejectCode.InvalidOperation, $"object {id} holds the permissions of object {other}, which is here: delete that one first");
         if (_open.Remove(id, out var open))
         {
             open.End(new(RejectCode.Declined, "the object was deleted"));

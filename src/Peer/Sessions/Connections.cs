@@ -183,7 +183,7 @@ internal sealed class Connections
     private void OnFailed(Destination where, string why)
     {
         // A browser does not tell what the relay has answered.
-        if (Door.IsDoor(where.Endpoint)) why = "whoever is called there has no page open, or no node running, or the relay does not answer";
+        if (Door.IsDoor(where.Endpoint)) why = "the peer behind this relay is offline, or the relay does not answer";
         _dialler.Do((dialler, now) => dialler.Failed(where, $"{where.Endpoint} cannot be reached: {why}", now));
         if (Kept.Any(target => target.Where == where)) Changed();
     }

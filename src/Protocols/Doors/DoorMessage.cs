@@ -38,7 +38,7 @@ internal abstract record DoorMessage
         }
         if (bytes[0] == StandingKind && rest.Length > 0)   // frames between peers begin so
         {
-            why = new(RejectCode.Declined, "this node passes no callers on, as 'hhs relay' and 'hhs relay --blind' do");
+            why = new(RejectCode.Declined, "this node relays no connections: only 'hhs relay' and 'hhs relay --blind' do");
             return false;
         }
         message = bytes[0] switch

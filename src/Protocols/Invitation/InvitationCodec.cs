@@ -98,7 +98,7 @@ public static class InvitationCodec
             var read = reader.Read(hasLink: bytes[0] == VersionWithLink);
             // What we would write otherwise has another spelling: that is left to nobody.
             if (read is not null && TryWrite(read, out byte[] again, out _) && again.AsSpan().SequenceEqual(bytes)) invitation = read;
-            else why = new(RejectCode.Malformed, "the invitation holds what no invitation of its version holds");
+            else why = new(RejectCode.Malformed, "the invitation has contents that are not valid in its version");
         }
         return invitation is not null;
     }

@@ -29,7 +29,7 @@ public static class InvitationUri
         else if (text.Length > Prefix.Length + CharsMax)
             why = new(RejectCode.OverLimit, $"an invitation has at most {Prefix.Length + CharsMax} characters");
         else if (Strange(text.AsSpan(Prefix.Length)) is >= 0 and var at)
-            why = new(RejectCode.Malformed, $"character {Prefix.Length + at + 1} of the invitation is none that can stand there");
+            why = new(RejectCode.Malformed, $"character {Prefix.Length + at + 1} of the invitation is not valid");
         else if ((text.Length - Prefix.Length) % 4 != 0)
             why = new(RejectCode.Malformed, "the invitation is mistyped or incomplete: characters are missing, or too many");
         else bytes = Base64Url.DecodeFromChars(text.AsSpan(Prefix.Length));

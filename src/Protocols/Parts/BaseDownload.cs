@@ -256,7 +256,7 @@ internal sealed class BaseDownload(PartContext context, int moveAfter)
         }
         question.Peer.Failures = 0;
         if (_downloads.Sum(each => each.Bytes) <= PartBytesMax) return;
-        var tooLarge = new Reject(RejectCode.OverLimit, $"the part has more than {PartBytesMax >> 20} MiB: take a smaller one, or the whole object");
+        var tooLarge = new Reject(RejectCode.OverLimit, $"the part has more than {PartBytesMax >> 20} MiB: choose a smaller one, or get a full copy");
         context.Do(new SyncEffect.Issue(tooLarge));
         _unfit.Add(_root);
         GiveUp();

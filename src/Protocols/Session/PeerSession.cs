@@ -110,7 +110,7 @@ internal sealed class PeerSession : SecureLink
         if (Remote!.Kind == PeerKind.Native) Open(null);
         else if (!_hasDialled) Negotiate(new ResponderNegotiation());
         else if (open.First is { } first) Negotiate(new InitiatorNegotiation(first, PeerKind.Original));
-        else Fail(RejectCode.Declined, "the peer, a TypeScript original, has none of the objects that are here or looked for");
+        else Fail(RejectCode.Declined, "the peer runs the TypeScript version, and has none of the objects that are here or looked for");
     }
 
     /// <summary>Topics were opened or closed here, or are open to others than before.</summary>

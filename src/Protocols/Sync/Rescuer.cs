@@ -113,7 +113,7 @@ internal sealed class Rescuer(SyncContext context, Gossip gossip, Server server)
     // One of d3c0937 asks again at once for what it has refused, several times a second.
     private void LeaveInPeace(SyncPeer peer, Rescue rescue)
     {
-        if (rescue.Rests == 0) context.Tell(peer, "it takes nothing of what it is given: it may follow another version of the original");
+        if (rescue.Rests == 0) context.Tell(peer, "it accepts none of the entries sent to it: it may follow another TypeScript version");
         rescue.Answers = 0;
         rescue.Step = RescueStep.Resting;
         rescue.Since = rescue.Due = context.Now + Backoff.After(rescue.Rests++, Rest, RestMax);

@@ -59,7 +59,7 @@ internal sealed class NamedObject(string name, string typeId, Func<string, Liter
         bool isOther = (await OpenAsync(cancel).ConfigureAwait(false)).Id != id;
         if (isOther && await CountAsync(count, cancel).ConfigureAwait(false) is > 0 and var own)
         {
-            string why = $"'{name}' has {own} items of its own, which would be out of sight: join under another name, or remove them first";
+            string why = $"'{name}' has {own} items of its own, which joining would hide: join under another name, or remove them first";
             throw new HhsException(new(RejectCode.InvalidOperation, why));
         }
         await objects.JoinAsync(name, invitation, part, cancel).ConfigureAwait(false);

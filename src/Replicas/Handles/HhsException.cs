@@ -23,7 +23,7 @@ public class HhsException : Exception
 /// The first entry of a followed object comes as soon as a peer that has it is connected: <see cref="ObjectHandle.WhenHereAsync"/> waits for that.
 /// </remarks>
 public sealed class ObjectNotHereException(ContentHash id)
-    : HhsException(new(RejectCode.Declined, $"object {id} is not here yet: it comes when a peer that has it is connected"))
+    : HhsException(new(RejectCode.Declined, $"object {id} is not here yet: it arrives when a peer that has it is connected"))
 {
     /// <summary>The object's id.</summary>
     public ContentHash Id { get; } = id;

@@ -179,15 +179,15 @@ public sealed partial class ObjectHandle
     private static void CheckTerms(MemberRight right, int uses, TimeSpan? expires)
     {
         if (right is not (MemberRight.Read or MemberRight.Write))
-            throw new ArgumentOutOfRangeException(nameof(right), right, "a link lets people read or write");
-        if (uses is < 1 or > Change.UsesMax) throw new ArgumentOutOfRangeException(nameof(uses), uses, $"a link is for 1 to {Change.UsesMax} people");
-        if (expires <= TimeSpan.Zero) throw new ArgumentOutOfRangeException(nameof(expires), expires, "a link that is to end ends later than now");
+            throw new ArgumentOutOfRangeException(nameof(right), right, "an invitation gives access to read or to write");
+        if (uses is < 1 or > Change.UsesMax) throw new ArgumentOutOfRangeException(nameof(uses), uses, $"an invitation is for 1 to {Change.UsesMax} people");
+        if (expires <= TimeSpan.Zero) throw new ArgumentOutOfRangeException(nameof(expires), expires, "an invitation must expire in the future");
     }
 
     private static void CheckGiven(MemberRight right)
     {
         if (right is < MemberRight.Read or > MemberRight.Manage)
-            throw new ArgumentOutOfRangeException(nameof(right), right, "somebody can be let in to read, to write or to manage");
+            throw new ArgumentOutOfRangeException(nameof(right), right, "a user can be added as a reader, a writer or a manager");
     }
 
     /// <summary>Removes a person, with all devices: they keep what they have read, and get nothing new.</summary>
@@ -215,7 +215,7 @@ public sealed partial class ObjectHandle
     private static async Task<ContentHash> EntryAsync(Task<Decided> deciding) => (await deciding.ConfigureAwait(false)).Entry;
 
     private static HhsException NotSo(string what) =>
-        new(new(RejectCode.InvalidOperation, $"{what}, although this device has written the change: another change to the members stands against it"));
+        new(new(RejectCode.InvalidOperation, $"{what}, although this device has written the change: it conflicts with another change to the members"));
 
     /// <summary>The same object for who takes it for a private one, and is refused an open one: an id, a name or an invitation says nothing of that.</summary>
     internal ObjectHandle OnlyPrivate() => new(_host, Id) { Root = Root, Path = Path, TypeId = TypeId, Followed = Followed, _seen = _seen, _isPrivate = false };
@@ -225,7 +225,7 @@ public sealed partial class ObjectHandle
     {
         if (_isPrivate != false) return;
         if (!(await StatusAsync(cancel).ConfigureAwait(false)).IsPrivate)
-            throw new HhsException(new(RejectCode.InvalidOperation, $"object {Root} is not private, as was asked for: whoever knows its id can read it"));
+            throw new HhsException(new(RejectCode.InvalidOperation, $"object {Root} is not private, which you asked for: anybody with its id can read it"));
         _isPrivate = true;
     }
 

@@ -63,8 +63,8 @@ internal sealed class PendingLinks(IJournal journal, SecretKey identity)
     }
 
     private static string Explained(string refusal) => refusal.Contains("is not open any more", StringComparison.Ordinal)
-        ? "the invitation is used up or closed, so this device is no member: ask for a new one"
-        : $"the invitation does not let this device in: {refusal}";
+        ? "the invitation is used up or revoked, so this device is no member: ask for a new one"
+        : $"the invitation does not give this device access: {refusal}";
 
     private void Remove(string key)
     {

@@ -156,7 +156,7 @@ internal sealed class Undoing(IJournal journal, SecretKey device, ObjectHandle h
     }
 
     private static SealedObject SealedIn(LocalObject copy) =>
-        copy.Replica.Object as SealedObject ?? throw Refusal("the object is not here, or open: only private ones have members");
+        copy.Replica.Object as SealedObject ?? throw Refusal("the object is not here, or is not private: only private ones have members");
 
     // Cards always count, and so does a strike, but for what was written beside one that the words have brought. Source: docs/protocol/private.md#rights.
     private static bool CanUndo(Change change, string author) => change is Change.Gives or Change.Takes or Change.Opens or Change.Closes

@@ -74,7 +74,7 @@ internal sealed class DeviceRemoval(IPersonHost host, PersonHome home, SecretKey
         }
         if (own.Count > 0) return [.. own];
         if (!isKnown) throw Refusal("nothing on this device belongs to this recovery phrase, so nothing was removed");
-        throw Refusal(others ?? $"{given} is none of your devices that this one has heard of, so nothing was removed: 'hhs device' lists them");
+        throw Refusal(others ?? $"{given} is none of your devices known here, so nothing was removed: 'hhs device' lists them");
     }
 
     private string WhoseIs(KeyId key, ObjectMember member, ContentHash id, HomeRecord record)

@@ -55,7 +55,7 @@ internal sealed class ObjectMover(
             MovedTo = move.To,
             LeftOut = leftOut,
             LateChanges = await move.LateChangesAsync(old).ConfigureAwait(false),
-            Problem = isTold ? null : "This device is no owner's in the old object, so that has no note of the move. Tell its members yourself.",
+            Problem = isTold ? null : "The move is not noted in the old object, since this device does not belong to an owner. Tell its members yourself.",
         };
     }
 

@@ -48,7 +48,7 @@ internal sealed class OwnDevices(IPersonHost host, PersonHome home)
     public async IAsyncEnumerable<(HomeObject Object, Reject? WhyNot)> AddAsync(SecretKey words)
     {
         if (_own.Secret is { PublicKey: var before } && !before.Equals(words.PublicKey) && PrivateObjects.AreOwnedBy(before, host.Journal))
-            throw new HhsException(new(RejectCode.InvalidOperation, "this device has private objects of a person whose 24 words nobody has written down, "
+            throw new HhsException(new(RejectCode.InvalidOperation, "this device has private objects whose recovery phrase has not been written down, "
                 + "and they would be lost: do that first, as with 'hhs id --words'"));
         var record = await BelongToAsync(words, host.Patience).ConfigureAwait(false);
         var fetch = new HomeFetch(host, home) { Fetching = Fetching };

@@ -79,7 +79,7 @@ public static class CapabilityMessages
             var version = caps.Scope.Log.Frontier;
             if (version.Count > Limits.PrevEntryHashesMax)
             {
-                string problem = $"{version.Count} entries were written side by side in the capability object";
+                string problem = $"{version.Count} entries were written concurrently in the capability object";
                 string remedy = $"write there first, each write joins {Limits.PrevEntryHashesMax}";
                 why = new(RejectCode.OverLimit, $"{problem}, and at most {Limits.PrevEntryHashesMax} can be named: {remedy}");
                 return null;

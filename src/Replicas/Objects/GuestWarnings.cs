@@ -13,8 +13,8 @@ internal sealed class GuestWarnings(LocalObject local, Action<ObjectEffect> carr
         var (obj, at) = (local.Members!.Sealed, local.Replica.Log.FrontierVersion);
         if (obj.JudgeFrom(at).Of(local.Members.Own.Id, at) < Right.Manage) return;
         var roster = new Roster(obj, at);
-        Warn(ref _extra, roster.Extras, "an invitation has let in more people than it was for");
-        Warn(ref _late, roster.Late.Select(join => join.Card.Person.KeyId.ToString()), "guests came while their invitation was closed, and are out");
+        Warn(ref _extra, roster.Extras, "an invitation was used by more people than it was for");
+        Warn(ref _late, roster.Late.Select(join => join.Card.Person.KeyId.ToString()), "guests joined by a revoked invitation, and have no access");
     }
 
     private void Warn(ref string warned, IEnumerable<string> persons, string what)

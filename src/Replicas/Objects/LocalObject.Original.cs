@@ -13,7 +13,7 @@ internal sealed partial class LocalObject
         if (!OriginalVersion.TryFind(original, out var rules, out string unknown)) return new(RejectCode.InvalidOperation, unknown);
         if (replica.Object is null) return ObjectProtocol.NotHere(replica.Id).Why;
         if (replica.Rules == RuleSet.Ours)
-            return new(RejectCode.InvalidOperation, $"originals do not read objects of the type {Reject.Excerpt(replica.Object.TypeId)}");
+            return new(RejectCode.InvalidOperation, $"the TypeScript version does not read objects of the type {Reject.Excerpt(replica.Object.TypeId)}");
         if (replica.Rules == rules) return null;
         string now = $"object {replica.Id} is shared with the original at {replica.Rules.Name}";
         if (replica.AreRulesFound)

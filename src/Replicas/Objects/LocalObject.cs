@@ -407,7 +407,7 @@ internal sealed partial class LocalObject(Replica replica, PayloadStore payloads
     private static readonly Reject NoWriter = new(RejectCode.InvalidOperation, "the author may not write");
 
     private static readonly Reject NotOnAll =
-        new(RejectCode.InvalidOperation, "what decides about the writes of others is written on all that is known, and not at an earlier version");
+        new(RejectCode.InvalidOperation, "a change that affects the writes of others must be based on all that is known, not on an earlier version");
 
     private const int CachedTogetherMax = 256;   // of more that are stored together each would only drive out the one before
     private const int RoundsAtOnce = 8;   // others have their turn between them

@@ -57,7 +57,7 @@ internal static class MemberMessages
         public IEnumerable<Literal.Map>? Entries(MemberSide members, Func<DagVersion> on, out Reject why)
         {
             string person = Card.Person.KeyId.ToString();
-            if (Right is < Right.Read or > Right.Manage) return Refuse("somebody can be let in to read, to write or to manage", out why);
+            if (Right is < Right.Read or > Right.Manage) return Refuse("a user can be added as a reader, a writer or a manager", out why);
             if (!new Roster(members.Sealed, on()).IsStruck(Card)) return Add(members, on, person, [Card], Right, out why);
             return Refuse($"nobody is added: the card is of the device {Card.Device.KeyId}, which {person} has removed. Ask for a new card", out why);
         }
@@ -143,7 +143,7 @@ internal static class MemberMessages
 
     /// <summary>Refusal of who asks an open object for its members.</summary>
     public static readonly Reject Open = new(RejectCode.InvalidOperation,
-        "the object is open, so it has no members: whoever knows its id can read it. 'hhs create ... --private' makes one that only members read");
+        "the object is open, so it has no members: anybody with its id can read it. 'hhs create ... --private' makes an encrypted one");
 
     /// <summary>The answer of a command that writes nothing, with its reason.</summary>
     public static IEnumerable<Literal.Map>? Refuse(string detail, out Reject why)

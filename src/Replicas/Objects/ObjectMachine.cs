@@ -205,7 +205,7 @@ internal sealed class ObjectMachine(LocalObject local, ReplicaSetup setup, Actio
         if (Replica.Log.Count == 0) Replica.TakeRules(take.Rules);
         var (last, end) = local.Take(take.Entries);
         if (last is { } taken) Acknowledge(request.Asker, taken);
-        else if (WaitsForOthers(end)) Wait(request, new(new(RejectCode.Declined, "another object is not here by which it is judged")));
+        else if (WaitsForOthers(end)) Wait(request, new(new(RejectCode.Declined, "an object that it depends on is not here")));
         else RefuseTake(request.Asker, end);
         StoreNext(ObjectEffect.Store.Later);
 

@@ -34,7 +34,7 @@ public static class ObjectMessages
         /// <inheritdoc/>
         public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why)
         {
-            why = new(RejectCode.InvalidOperation, "a version is said around a whole operation, not within one");
+            why = new(RejectCode.InvalidOperation, "a version applies to a whole operation, not to a part of one");
             return null;
         }
 
@@ -79,7 +79,7 @@ public static class ObjectMessages
             // Settling overrides every candidate: also one that whoever chose has not seen.
             if (now is null || !now.Candidates.Select(c => c.Entry).SequenceEqual(Conflict.Candidates.Select(c => c.Entry)))
             {
-                why = new(RejectCode.InvalidOperation, "the conflict is not as it was shown: look again");
+                why = new(RejectCode.InvalidOperation, "the conflict has changed since it was shown: look again");
                 return null;
             }
             return new Operation(((IConflictView)target).Resolve(now, Choice)).Build(target, at, author, out why);
@@ -117,7 +117,7 @@ public static class ObjectMessages
             var before = DagVersion.Empty;
             return Version.Count == 0 || target.Scope.Log.TryVersion(Version, out before)
                 ? new Changed(Delta.Between(target, before, at), target.Scope.Log.PositionOf(at))
-                : new Reject(RejectCode.Declined, $"object {target.Id} has no such version here: the store may be older than who asks. Read all of it again");
+                : new Reject(RejectCode.Declined, $"object {target.Id} has no such version here: the store may be older than the caller. Read all of it again");
         }
     }
 

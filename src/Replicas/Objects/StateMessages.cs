@@ -18,7 +18,7 @@ internal static class StateMessages
             if (target.Scope.Outside is not null) return OfPrivate;
             if (target.TellsState) return ObjectState.Of(target, at).Head;
             string type = Reject.Excerpt(target.TypeId);
-            return new Reject(RejectCode.Unsupported, $"objects of the type '{type}' do not tell what they hold, so nothing can be claimed about them");
+            return new Reject(RejectCode.Unsupported, $"objects of the type '{type}' do not support signed snapshots");
         }
     }
 
@@ -30,8 +30,8 @@ internal static class StateMessages
     }
 
     private static readonly Reject WithoutLog =
-        new(RejectCode.Declined, "only a part of the object is here, or its state before its log: only who has the log can tell what it comes to");
+        new(RejectCode.Declined, "only a partial copy or a snapshot is here: computing the current state needs the object's full history");
 
     private static readonly Reject OfPrivate =
-        new(RejectCode.Unsupported, "nothing is claimed about a private object: a small state can be guessed by its hash");
+        new(RejectCode.Unsupported, "a private object has no signed snapshots: a small state can be guessed by its hash");
 }

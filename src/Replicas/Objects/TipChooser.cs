@@ -51,10 +51,10 @@ internal sealed class TipChooser(Replica replica, int tipsMax)
 
     private Reject NotJoined(int tips, Reject refusal)
     {
-        string problem = $"{tips} entries were written side by side, and such an operation has to stand on all of them, of which {tipsMax} fit";
+        string problem = $"{tips} entries were written concurrently, and such an operation must be based on all of them, of which {tipsMax} fit";
         string cause = refusal.Detail is null
-            ? "Who wrote it may write nothing that joins them before"
-            : $"What would join them before is refused: {refusal.Detail}";
+            ? "Its author may not write an entry that merges them first"
+            : $"The entry that would merge them first is refused: {refusal.Detail}";
         return new(RejectCode.OverLimit, $"{problem}. {cause}");
     }
 

@@ -73,15 +73,15 @@ internal sealed class PartMachine : ReplicaMachine
         {
             case ObjectProtocol.CreateWith: Answer(asker, new ObjectProtocol.Applied(_part.Id)); break;
             case ObjectProtocol.GetStatus: return base.Handle(request);
-            case ObjectProtocol.Take: Decline(asker, "a part of the object is here: drop it before you bring in the whole"); break;
+            case ObjectProtocol.Take: Decline(asker, "a partial copy of the object is here: drop it before you import a full copy"); break;
             case var _ when Local is null: return TryWait(request);
-            case ObjectProtocol.GetLog: Decline(asker, "only a part of the object is here, and not its log: take the whole object"); break;
+            case ObjectProtocol.GetLog: Decline(asker, "only a part of the object is here, and not its log: get a full copy"); break;
             case ObjectProtocol.Open { IsAsWanted: true } when _part.IsLacking:
                 TryWait(request);
                 Do(ObjectEffect.Seek.Instance);
                 break;
             case ObjectProtocol.Open: Answer(asker, Status); break;
-            case ObjectProtocol.ShareWith: Decline(asker, "only a part of the object is here: take the whole object"); break;
+            case ObjectProtocol.ShareWith: Decline(asker, "only a part of the object is here: get a full copy"); break;
             default: return base.Handle(request) || TryWait(request);   // the whole object may come to answer it
         }
         return true;
@@ -149,7 +149,7 @@ internal sealed class PartMachine : ReplicaMachine
     {
         var moved = _part.Move(claimed, DateTimeOffset.UtcNow, Setup.Now());
         if (moved is SyncInput.EntryRefused refused)
-            Do(new ObjectEffect.Warn($"{claimed.Claim.Author.KeyId} claims a state that is none of the object: {refused.Why.Detail}"));
+            Do(new ObjectEffect.Warn($"{claimed.Claim.Author.KeyId} signed a snapshot that is not a state of the object: {refused.Why.Detail}"));
         if (moved is not SyncInput.EntriesAdmitted)
         {
             Advance(moved);

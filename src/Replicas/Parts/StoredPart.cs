@@ -26,7 +26,7 @@ internal sealed record PartTerms(IReadOnlyList<PartSelection> Selections, IReadO
     /// <summary>Why this cannot be taken of an object of a type; null if it can.</summary>
     internal string? WhyNotOf(string typeId)
     {
-        if (PartSelection.CollectionOf(typeId) is null) return $"of a {Reject.Excerpt(typeId)} no part can be taken: take the whole object";
+        if (PartSelection.CollectionOf(typeId) is null) return $"a {Reject.Excerpt(typeId)} does not support partial sync: get a full copy";
         foreach (var selection in Selections) if (!selection.TryWish(typeId, out _, out string why)) return why;
         return null;
     }

@@ -40,8 +40,8 @@ internal sealed record AccessEnd(AccessEnd.Causes Cause, KeyId By, int OnlyHere)
         {
             Causes.PersonRemoved => $"you were removed, by {by}",
             Causes.DeviceRemoved => "this device was removed, by your recovery phrase",
-            Causes.InvitationClosed => $"you were removed, by {by}: your invitation was closed while you used it",
-            _ => $"you were removed, by {by}: the change that let you in counts no more",
+            Causes.InvitationClosed => $"you were removed, by {by}: your invitation was revoked while you used it",
+            _ => $"you were removed, by {by}: the change that added you is now ignored",
         };
     }
 

@@ -117,8 +117,8 @@ internal sealed class MemoryTables : IAsyncDisposable
     public string WhyNot(SqliteException failure)
     {
         string words = WordsOf(failure);
-        if (words.StartsWith("too many attached", StringComparison.Ordinal)) return "a question is about the objects here, and not about other files";
-        if (failure.SqliteErrorCode == ReadOnly) return "a question only reads (SQLite: readonly database)";
+        if (words.StartsWith("too many attached", StringComparison.Ordinal)) return "a query is about the objects here, and not about other files";
+        if (failure.SqliteErrorCode == ReadOnly) return "a query only reads (SQLite: readonly database)";
         if (words.EndsWith("syntax error", StringComparison.Ordinal))
         {
             // SQL takes 'order' and 'my-list' for something else.

@@ -96,7 +96,7 @@ public sealed class DoorTests
 
         var transport = new WebSocketTransport(new());
         var refusals = await Task.WhenAll(Enumerable.Range(0, 300).Select(_ => Assert.ThrowsAsync<TransportException>(() => transport.DialAsync(door, cancel))));
-        Assert.True(refusals.Count(why => why.Message.Contains("too many call there", StringComparison.Ordinal)) >= 240);
+        Assert.True(refusals.Count(why => why.Message.Contains("too many requests to connect", StringComparison.Ordinal)) >= 240);
         await copy.AddAsync("milk");
         await Eventually.Holds(() => list.ContainsAsync("milk"), "Ann and Bob go on");
     }
@@ -107,7 +107,7 @@ public sealed class DoorTests
         await using var relay = await StartRelayAsync();
         var transport = new WebSocketTransport(new());
         var failure = await Assert.ThrowsAsync<TransportException>(() => transport.DialAsync(new($"{relay.Listening[0]}to/0123456789abcdefghijkl"), default));
-        Assert.Contains("nobody is called there now", failure.Message, StringComparison.Ordinal);
+        Assert.Contains("the peer behind this relay is offline", failure.Message, StringComparison.Ordinal);
     }
 
     private static readonly TimeSpan StuckAfter = TimeSpan.FromMilliseconds(500);

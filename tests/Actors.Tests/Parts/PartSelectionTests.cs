@@ -11,7 +11,7 @@ public sealed class PartSelectionTests
     {
         var whole = new PartTerms([PartSelection.All], []);
         foreach (string typeId in (string[])["counter", "growset", "log", "record", "register", "sequence", "set", "text"]) Assert.Null(whole.WhyNotOf($"hhs-actors/{typeId}_v1"));
-        foreach (string typeId in (string[])["hhs-actors/cap_v1", "hhs-actors/space_v1", ScoresType.Id]) Assert.Contains("take the whole object", whole.WhyNotOf(typeId), StringComparison.Ordinal);
+        foreach (string typeId in (string[])["hhs-actors/cap_v1", "hhs-actors/space_v1", ScoresType.Id]) Assert.Contains("get a full copy", whole.WhyNotOf(typeId), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -128,7 +128,7 @@ public sealed class EndedAccessTests
         guest.Write(new TextMessages.Insert(4, " Guest."));
         guest.Hear(_ann);
         _ann.Hear(guest);
-        Assert.Contains("closed while you used it", guest.WhyNot(new LinkMessages.ComeIn(seed, guest.Card))?.Detail, StringComparison.Ordinal);
+        Assert.Contains("revoked while you used it", guest.WhyNot(new LinkMessages.ComeIn(seed, guest.Card))?.Detail, StringComparison.Ordinal);
         var again = guest.Emptied(_create);
         again.Hear(_ann);   // the closing before the guest has ever come in
         Assert.All([guest, again], one => Assert.Equal(

@@ -132,7 +132,7 @@ public sealed class LinkTests
         var notes = await bob.PrivateMapAsync<string>("notes", cancel: Cancel);
         await notes.JoinAsync(closed, Cancel);
         await Eventually.Holds(() => new PendingLinks(bob.Journal, bob.Identity).Objects.Count == 0, "the link is refused");
-        Assert.Contains("used up or closed", (await Assert.ThrowsAsync<HhsException>(() => notes.CountAsync(Cancel))).Message, StringComparison.Ordinal);
+        Assert.Contains("used up or revoked", (await Assert.ThrowsAsync<HhsException>(() => notes.CountAsync(Cancel))).Message, StringComparison.Ordinal);
 
         await bob.JoinAsync(await shared.InviteAsync(MemberRight.Write, cancel: Cancel), Cancel);
         Assert.Equal(0, await notes.CountAsync(Cancel));

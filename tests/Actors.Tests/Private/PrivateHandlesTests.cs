@@ -162,7 +162,7 @@ public sealed class PrivateHandlesTests
         Assert.Equal([caps.Id], (await node.ObjectsAsync(Cancel)).Select(one => one.Id));
 
         var open = (await node.CreateTextAsync()).Object;
-        Assert.Contains("whoever knows its id can read it", (await Assert.ThrowsAsync<HhsException>(() => open.MembersAsync(Cancel))).Message, StringComparison.Ordinal);
+        Assert.Contains("anybody with its id can read it", (await Assert.ThrowsAsync<HhsException>(() => open.MembersAsync(Cancel))).Message, StringComparison.Ordinal);
         string card = await node.CardAsync(Cancel);
         await Assert.ThrowsAsync<HhsException>(() => open.AddMemberAsync(card, cancel: Cancel));
         await Assert.ThrowsAsync<HhsException>(() => open.AddMemberAsync("hhs-card:nothing", cancel: Cancel));

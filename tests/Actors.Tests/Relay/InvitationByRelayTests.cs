@@ -41,7 +41,7 @@ public sealed class InvitationByRelayTests
 
         var refused = await Assert.ThrowsAsync<HhsException>(() => set.Object.InviteAsync());
 
-        Assert.Contains("no peer of this node has it", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("no peer of this node has the object", refused.Message, StringComparison.Ordinal);
         await (await other.FollowSetAsync(set.Id)).WhenHereAsync();
         await Eventually.Holds(async () => (await set.Object.ProgressAsync()).Peers > 0, "the peer takes part");
         Assert.True(ObjectInvitations.TryRead(await set.Object.InviteAsync(), out var invitation, out _));

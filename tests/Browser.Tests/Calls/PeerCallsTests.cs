@@ -82,7 +82,7 @@ public sealed class PeerCallsTests
         var made = await CallTable.DoAsync(tab, "peer.create", Literal.Map.Of(("type", "set")));
         var about = Literal.Map.Of(("id", ((Literal.Map)made).Text("id")!));
         if (isRelay) Assert.StartsWith("hhs:", ((Literal.String)await CallTable.DoAsync(tab, "peer.invite", about)).Value, StringComparison.Ordinal);
-        else Assert.Contains("no connected peer has it", (await Assert.ThrowsAsync<HhsException>(() => CallTable.DoAsync(tab, "peer.invite", about))).Message, StringComparison.Ordinal);
+        else Assert.Contains("no connected peer has the object", (await Assert.ThrowsAsync<HhsException>(() => CallTable.DoAsync(tab, "peer.invite", about))).Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -52,7 +52,7 @@ public sealed class DoorsTests
         ann.SetOnline(false);
         Assert.False(Assert.Single(await ann.DoorsAsync()).IsOpen);
         Assert.Contains("this page is offline", (await Assert.ThrowsAsync<HhsException>(() => ann.Names.InviteAsync(list.Object))).Message, StringComparison.Ordinal);
-        await Eventually.Holds(() => bob.Peers is [{ Trouble: { } why }] && why.Contains("no page open", StringComparison.Ordinal), "Bob is told why he does not get through");
+        await Eventually.Holds(() => bob.Peers is [{ Trouble: { } why }] && why.Contains("behind this relay is offline", StringComparison.Ordinal), "Bob is told why he does not get through");
         await list.AddAsync("of Ann, offline");
         ann.SetOnline(true);
         await Eventually.Holds(() => copy.ContainsAsync("of Ann, offline"), "Bob has what Ann has written offline");
@@ -125,7 +125,7 @@ public sealed class DoorsTests
         tab.StandBy(node.Address());
         var door = Assert.Single(await tab.DoorsAsync());
         Assert.False(door.IsOpen);
-        Assert.Contains("passes no callers on", door.Trouble, StringComparison.Ordinal);
+        Assert.Contains("relays no connections", door.Trouble, StringComparison.Ordinal);
     }
 
     // As two pages do it.

@@ -86,7 +86,7 @@ public sealed class OriginalCommandTests
         var refused = await data.HhsAsync("original", "chosen", "newest");
         Assert.Equal(ExitCode.Refused, refused.Code);
         Assert.Contains("make a new one for 662b96b, and write the contents again", refused.Errors, StringComparison.Ordinal);
-        Assert.Contains("originals do not read objects of the type hhs-actors/set_v1", (await data.HhsAsync("original", "ours", "newest")).Errors, StringComparison.Ordinal);
+        Assert.Contains("the TypeScript version does not read objects of the type hhs-actors/set_v1", (await data.HhsAsync("original", "ours", "newest")).Errors, StringComparison.Ordinal);
     }
 
     [Fact(Timeout = Hang.Test)]

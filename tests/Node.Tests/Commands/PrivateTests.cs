@@ -73,7 +73,7 @@ public sealed class PrivateTests
         Assert.Equal([false, true], (await Done(ann, "members", "guests", "--json")).Json.Select(one => one.GetProperty("you").GetBoolean()).Order());
         var refused = await ann.HhsAsync("members", "open");
         Assert.Equal(1, refused.Code);
-        Assert.Contains("whoever knows its id can read it", refused.Errors, StringComparison.Ordinal);
+        Assert.Contains("anybody with its id can read it", refused.Errors, StringComparison.Ordinal);
         string list = (await Done(ann, "list")).Output;
         Assert.Contains("its users", list, StringComparison.Ordinal);
         Assert.Contains("anybody", list, StringComparison.Ordinal);

@@ -55,7 +55,7 @@ internal static class PostgresFaults
     private static string Advice(JournalFault fault) => fault switch
     {
         JournalFault.Corrupt => "Look at the server's log; restore a backup into another schema, and let peers supply the rest.",
-        JournalFault.DamagedRecord => "The record and what builds on it are in quarantine; reopen the object, and peers supply them again.",
+        JournalFault.DamagedRecord => "The record and those based on it are in quarantine; reopen the object, and peers supply them again.",
         JournalFault.Fenced => "Nothing was stored; the object is opened anew.",
         JournalFault.ForeignSchema => "It was left alone: give this node another hhs.journal.postgresql.schema.",
         JournalFault.Full => "Free some space on the server; then it takes writes again.",

@@ -223,7 +223,7 @@ public sealed class PartCommandTests
         string id = await data.CreateSetAsync("s");
         var joined = await data.HhsAsync("join", id, "--peer", $"{Somebody}@ws://127.0.0.1:1", "--part", "all");
         Assert.Equal(1, joined.Code);
-        Assert.Contains("the whole object is here", joined.Errors);
+        Assert.Contains("a full copy is here", joined.Errors);
         var dropped = await data.HhsAsync("drop", "s");
         Assert.Equal(1, dropped.Code);
         Assert.Contains("is a full copy: add --whole", dropped.Errors);
