@@ -1,5 +1,9 @@
 # A cluster of three nodes that are one peer, their database, and a tracker: HHS_DB_PASSWORD=... docker compose up --build
-# Peers use any of 127.0.0.1:4001, 4002 and 4003; docs/operations/README.md has the commands.
+# Peers use any of 127.0.0.1:4001, 4002 and 4003. See docs/operations/clusters.md, and try:
+#   docker compose exec one hhs create set shopping --data /data --element bread     # shows the set's id
+#   docker compose exec two hhs show SET_ID --data /data
+#   docker compose exec two hhs cluster status --data /data
+#   docker compose stop one                                                          # its objects are handed over first
 services:
   # Makes the identity that the nodes have between them.
   identity:
