@@ -130,7 +130,7 @@ internal sealed record DiaryPage(string Text, bool IsOpen, bool IsAfterLoss, IRe
 /// <summary>Outcome of the diary demo. <paramref name="Refusal"/> says why the lost device cannot write, and is null if it can.</summary>
 internal sealed record DiaryVerdict(IReadOnlyList<string> Names, IReadOnlyList<DiaryPage> Pages, string Lost, string Relay, string? Refusal)
 {
-    /// <summary>Whether it is as docs/protocol/private.md promises.</summary>
+    /// <summary>Whether it is as docs/encryption.md promises.</summary>
     public bool Good => Refusal is not null && Pages.All(page => page.Readers.SequenceEqual(Names.Where(name => MayRead(name, page))));
 
     public string Text => (Good, Refusal) switch

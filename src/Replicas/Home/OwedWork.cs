@@ -9,7 +9,7 @@ namespace Hhs.Actors.Node;
 /// <summary>Work that this device owes to its private objects, also to those that sleep: keys for members who asked, and closings of links.</summary>
 /// <remarks>
 /// An open object sees to that a few seconds after something has come, and a node can end before. So the store keeps, for each object, how many entries it had
-/// when nothing was owed, and all others are looked into. Source: docs/sharing.md#work-that-is-owed.
+/// when nothing was owed, and all others are looked into. Source: docs/protocol/private.md#who-lacks-a-key.
 /// </remarks>
 /// <param name="host">The device.</param>
 /// <param name="objects">Whatever runs the objects.</param>

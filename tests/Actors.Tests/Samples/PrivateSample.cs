@@ -4,7 +4,7 @@ using Hhs.Actors.Settings;
 
 namespace Hhs.Actors.Tests.Samples;
 
-/// <summary>The sample of docs/protocol/private.md.</summary>
+/// <summary>The sample of docs/encryption.md.</summary>
 public sealed class PrivateSample
 {
     [Fact(Timeout = Hang.Test)]
@@ -22,7 +22,7 @@ public sealed class PrivateSample
         string? words = await ann.WordsAsync();                      // to be shown once, and written down
 
         var copy = await bob.FollowTextAsync(diary.Id);
-        await foreach (var change in copy.ChangesAsync())            // begins when he is let in
+        await foreach (var change in copy.ChangesAsync())            // begins once Bob has access
         {
             Console.WriteLine($"bob reads {change.Splices[0].Inserted}");
             break;
