@@ -8,7 +8,7 @@ namespace Hhs.Sql;
 /// <summary>Value for an object, made from a cell that a program has written; or the reason why there is none.</summary>
 /// <remarks>
 /// Programs spell values in their own ways: EF Core writes a decimal as a text, and DB Browser writes everything so. Stored as written, such a value
-/// sorts wrong, or makes its item unreadable on all devices. Source: docs/sql.md, "Cells".
+/// sorts wrong, or makes its item unreadable on all devices. Source: docs/tables.md#cells.
 /// </remarks>
 /// <param name="Value">The value; <see cref="ItemJson.Absent"/> for NULL.</param>
 /// <param name="WhyNot">The reason for a refusal.</param>

@@ -59,14 +59,14 @@ public sealed class Poll(ObjectScope scope, Literal.Map create) : GuardedObject(
         var counts = Counts(from) ?? (_ => true);
         int[] closings = [.. log.EntriesBetween(DagVersion.Empty, from, Tagged("close")).Where(counts)];
 
-        // A vote counts if every closing has seen it. One made apart from a closing, before or after it, comes too late.
+        // A vote counts if every closing has seen it. A concurrent vote comes too late.
         var latest = new SortedDictionary<string, List<int>>(StringComparer.Ordinal);
         foreach (int vote in log.EntriesBetween(DagVersion.Empty, at, Tagged("vote")))
         {
             if (!counts(vote) || !closings.All(closing => log.Precedes(vote, closing))) continue;
             string voter = AuthorOf(vote)!;
             if (!latest.TryGetValue(voter, out var votes)) latest.Add(voter, votes = []);
-            votes.RemoveAll(earlier => log.Precedes(earlier, vote));   // who votes again has changed their mind
+            votes.RemoveAll(earlier => log.Precedes(earlier, vote));   // a later vote replaces an earlier one
             votes.Add(vote);
         }
 
