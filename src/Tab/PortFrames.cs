@@ -6,6 +6,10 @@ using Hhs.Peer.Sessions;
 namespace Hhs.Tab;
 
 /// <summary>A connection that the browser has made: a WebSocket, or a port to another peer in the same page.</summary>
+/// <remarks>
+/// A browser reads from a socket whether the tab keeps up or not. Beyond 64 MiB unread the connection ends; what has come is judged, and the next one goes
+/// on from there.
+/// </remarks>
 internal sealed partial class PortFrames : IFrames
 {
     private static readonly ConcurrentDictionary<int, PortFrames> All = new();

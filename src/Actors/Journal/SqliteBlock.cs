@@ -9,6 +9,8 @@ namespace Hhs.Actors.Journal;
 /// <summary>One row of the table of blocks: consecutive records of an object, packed together.</summary>
 /// <remarks>
 /// Each part has a checksum, which covers its object, place and size too. Payload hashes are not stored: they follow from the payloads.
+/// Names are stored although they follow from the payloads, or opening a million entries would hash a million payloads. Blocks of 1,024 would save at most
+/// a tenth, and one payload would cost the unpacking of a thousand. Blocks from the first entry on would have each write rewrite one (decision 052).
 /// </remarks>
 internal sealed class SqliteBlock
 {

@@ -18,6 +18,9 @@ namespace Hhs.Actors.Objects;
 /// <remarks>
 /// Every stored object is awake (an actor of its own), asleep (an entry of <see cref="SleepersActor"/>), or has failed. While
 /// one is asked to go to sleep, what is addressed to it waits here, and is delivered to it or to its successor.
+/// <para>Supervision: an exception in one caller's command, question or delta refuses that call alone. A broken invariant, or an exception while a type
+/// judges an entry, stops that object alone; the next who asks starts it from what is stored. After damage, or a batch that the journal refused, it starts
+/// over by itself, at most three times a minute. A full store does not count towards that.</para>
 /// </remarks>
 public sealed partial class ObjectsActor : HandlerActor, IWithTimers
 {

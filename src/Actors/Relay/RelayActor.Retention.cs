@@ -11,6 +11,10 @@ using Hhs.Protocols.Relay;
 namespace Hhs.Actors.Relay;
 
 /// <summary>Retention of hosted objects: who uses them, how they grow, and which are carried or hosted no more.</summary>
+/// <remarks>
+/// A person's home outlasts the retention while there is room: it is unused exactly when all devices are lost, and the recovery phrase leads nowhere else.
+/// What was under way when an object met a bound is still stored, at most sync.pending-payload-bytes-max.
+/// </remarks>
 internal sealed partial class RelayActor
 {
     private void OnUsers(RelayDeskProtocol.Users users)

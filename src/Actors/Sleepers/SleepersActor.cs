@@ -20,6 +20,12 @@ namespace Hhs.Actors.Sleepers;
 /// All it knows of an object is the summary that the journal keeps. Whatever it cannot answer from that wakes the object; what
 /// peers say until the object's own channel has taken over is handed to that, in order. What one peer can have woken without
 /// bringing anything is bounded by <see cref="WakeBudget"/>, and a peer that never brings what it announced is charged.
+/// <para>An equal frontier wakes nothing, nor does one whose entries are all stored: that peer is behind, and is told again. So the side that lacks
+/// something wakes first. If both woke on every difference, each could sit on places that wait for the other. An object is also woken for an original
+/// (which has to be paced), for a frontier wider than the summary's 64 hashes, and when it is larger than one stage.</para>
+/// <para>Keeping each object's channel would save only half the memory, and forwarding for ever would put one actor on the path of every message. The
+/// price: a frontier that narrows again is known only when the index is next read. A peer can keep an object awake until it is shunned, or by not reading.
+/// A missing capability object is looked for only while awake. An object that cannot be reopened is reported at its first use.</para>
 /// </remarks>
 internal sealed class SleepersActor : HandlerActor, IWithTimers
 {

@@ -17,6 +17,9 @@ namespace Hhs.Cluster.Journal;
 /// Akka's journals in general promise that for one stream only, so no other plugin is accepted.
 /// What differs from the other stores: listing objects asks for each that this process does not hold, and the first append to an object, or the first
 /// question whether it has an entry, reads its index; an object that was acquired and never written leaves an event behind.
+/// A persistent actor for each object could not commit two objects together. A commit stream would work with any plugin, for one more write a commit. The
+/// plugin may put several requests into one transaction, so a collision of ours can fail a write of the team's own actors, unless the store has a plugin
+/// section of its own.
 /// Source: docs/decisions.md.
 /// </remarks>
 internal sealed partial class AkkaPersistenceJournal : IServerStore

@@ -11,6 +11,13 @@ using Hhs.Cluster.Wire;
 namespace Hhs.Cluster.Placement;
 
 /// <summary>Registry of objects that are spread over a cluster, in the place of <see cref="ObjectsActor"/>: forwards to the object's node.</summary>
+/// <remarks>
+/// <see cref="ObjectMessageExtractor"/> hashes an id to a shard, and Akka's default strategy chooses the shard's node. The region is only for finding: it
+/// would keep a session's frames without bound while an object moves. Sessions cannot move to the object, since one connection carries all of a peer's
+/// objects.
+/// A node that was fenced leaves the object alone for hhs.cluster.left-after-fenced, even if it was the rightful one: else two nodes would take it from one
+/// another by turns. Modes of objects (SetMode) hold only at the node where they were set (decision 060).
+/// </remarks>
 internal sealed class ClusterObjectsActor : ReceiveActor
 {
     public static Props Props(ObjectServices services) => Akka.Actor.Props.Create(() => new ClusterObjectsActor(services));

@@ -5,6 +5,9 @@ using Hhs.Actors.Journal;
 namespace Hhs.Cluster.Placement;
 
 /// <summary>Store for <c>akka.cluster.sharding.remember-entities</c>: tables of its own in the nodes' database.</summary>
+/// <remarks>
+/// It is off by default: it slows starts, and wakes objects that nobody uses. Akka's durable ddata would need LMDB files at each node.
+/// </remarks>
 internal static class RememberedEntities
 {
     /// <summary>A configuration with the settings of that store below it; as it is where the nodes share no database.</summary>

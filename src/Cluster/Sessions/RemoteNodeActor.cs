@@ -10,6 +10,8 @@ namespace Hhs.Cluster.Sessions;
 /// <remarks>
 /// All that is said to a session passes through here, from its channel or by its <see cref="SessionProxyActor"/>, so that its order stays. Nothing waits:
 /// what a channel says at a time is bundled, and what it may have under way is its own affair, as with a session beside it.
+/// DistributedPubSub does not carry frontiers: it would gossip a registry entry for each object and node, loses messages without a sign, lets them overtake
+/// a session's others, and knows no windows (decision 064).
 /// </remarks>
 internal sealed class RemoteNodeActor : ReceiveActor
 {

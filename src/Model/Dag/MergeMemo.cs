@@ -8,6 +8,8 @@ namespace Hhs.Model.Dag;
 /// Without it, two branches with large and different histories would cost a new trie each time an entry joins them: a peer
 /// could buy kilobytes of our memory with each small entry. With it, an entry costs only what its own predecessors changed.
 /// A direct-mapped table, in which newer merges push out older ones.
+/// What is left: m and n entries with large histories that all differ, joined in all m*n ways, still cost a trie each. That takes thousands of valid
+/// entries.
 /// </remarks>
 internal sealed class MergeMemo
 {

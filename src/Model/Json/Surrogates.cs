@@ -1,6 +1,10 @@
 namespace Hhs.Model.Json;
 
 /// <summary>Ill-formed UTF-16: surrogates without their partner.</summary>
+/// <remarks>
+/// In a value they become U+FFFD, as the original hashes them, so one hash has one stored form. In a key they stay: the original tells keys apart by them,
+/// and a map that replaced them could lose an entry and hash to something else (decision 003).
+/// </remarks>
 internal static class Surrogates
 {
     /// <summary>The text with every lone surrogate replaced by U+FFFD; the same instance when there is none.</summary>

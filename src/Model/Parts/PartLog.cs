@@ -12,6 +12,8 @@ namespace Hhs.Model.Parts;
 /// <remarks>
 /// The entries stand in lanes, each on the one before: those that wrote one place are in different lanes, so that none replaces another. All
 /// are below the entry that stands for the base (<see cref="DagLog.EndBase"/>), and what comes later replaces them as it replaces what they stand for.
+/// So a part is an ordinary object, which the types judge and show by the code that they have. Views over states alone would need a second implementation
+/// of every type, and items stored as entries would have names that nobody else has.
 /// </remarks>
 internal static class PartLog
 {

@@ -6,6 +6,8 @@ namespace Hhs.Model.Settling;
 /// <summary>Rank of an entry among those that could be next in the settled order: the lowest goes first.</summary>
 /// <remarks>
 /// A function of the entry's own history, so nothing that arrives later changes it: see docs/decisions.md.
+/// By the place of the author's grant in the settled order, a rank would depend on the order that it makes, and one late entry could turn any part of it
+/// round. If an entry pulled its history before it, each late merge would reorder what was shown (decision 040).
 /// </remarks>
 /// <param name="Seniority">How early the author got a say: 0 for creators, <see cref="NoSeniority"/> for who has none.</param>
 /// <param name="High">The first 16 bytes of the hash that decides between equals.</param>

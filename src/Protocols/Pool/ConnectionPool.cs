@@ -36,6 +36,7 @@ public abstract record PoolVerdict
 /// of (key id, instance) dialled. A connection that comes long after the other is no accident: whoever dialled it had
 /// lost the other, so the newer is kept. Where one side dialled both, that side decides and the other waits for it.
 /// A direct connection replaces one through a door, and never the reverse.
+/// Age cannot decide between two that were dialled at once: the two ends see them in different orders.
 /// </remarks>
 /// <param name="self">Our own key id.</param>
 /// <param name="instance">Our own instance.</param>

@@ -8,6 +8,8 @@ namespace Hhs.Protocols.Relay;
 /// <remarks>
 /// An object counts for the key id that asked for it first, from that moment on: what is only being fetched takes a place too,
 /// so that a flood of invented ids is bounded like one of objects. No clock in here: times are arguments.
+/// The capability object that an object is judged by counts for the same key, or references would be a way around the quotas. Quotas are by key, and not by
+/// network as a tracker's are: a relay serves people whom it knows, and they move between networks (decision 030).
 /// </remarks>
 /// <param name="allowed">Key ids that may have objects hosted; null for all.</param>
 /// <param name="quotas">The bounds.</param>

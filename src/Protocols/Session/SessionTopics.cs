@@ -9,6 +9,7 @@ namespace Hhs.Protocols.Session;
 /// <remarks>
 /// A topic that is not here and one that is not open to the peer are treated alike in everything: whoever asks learns
 /// nothing. We name a topic only to a peer that is to be asked for it, or that has named it itself.
+/// Telling all topics under a salted hash would be cheaper than asking for each, but shows how many there are, and lets a peer test for those it can guess.
 /// Source: docs/protocol/topics.md, docs/protocol/original.md#connections-and-topics.
 /// </remarks>
 internal sealed class SessionTopics

@@ -7,6 +7,8 @@ namespace Hhs.Protocols.Tracker;
 /// A key costs nothing, an address in another network does. So the one who makes room is the newest of the network that has
 /// most, and only for a network that would still have less than that one. What follows: a network is cut only while none has
 /// more than it, so whoever is alone in its network is never pushed out, by however many keys.
+/// Somebody with as many networks as a topic has places can keep newcomers out, and still pushes nobody out. If the oldest or a random one gave way, a
+/// flood would win.
 /// </remarks>
 internal sealed class NetworkShares
 {

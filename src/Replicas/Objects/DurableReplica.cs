@@ -11,6 +11,11 @@ namespace Hhs.Actors.Objects;
 /// <remarks>
 /// The object's log runs ahead of the disk; this is its prefix that the journal has. The object advances it, its gossip
 /// channel reads it on another thread: the log allows that for entries below a published number, see <see cref="DagLog"/>.
+/// <para>Why the log runs ahead: waiting for each entry of a chain takes a flush each, a hundred a second on a disk that flushes in 10 ms. Appending after
+/// the write needs an overlay of the graph and of every view, which is the log written twice. Acknowledging first loses what people were told is
+/// safe.</para>
+/// <para>Why the channel reads it directly (decision 005): a walk by messages would fill the mailbox in which writes wait, and stop the sync machine in the
+/// middle of a step. Immutable collections would allocate on every append. One actor for both would put peers' requests before a user's write.</para>
 /// </remarks>
 internal sealed class DurableReplica(Replica replica, PayloadStore payloads) : ISyncReplica
 {

@@ -9,6 +9,8 @@ namespace Hhs.Actors.Journal.Postgres;
 /// Fence, rows, counts and COMMIT go to the server as one pipeline: one round trip, during which the rows of the objects are
 /// locked. Since the fence compares the arrival numbers, too, sending a commit again that has been stored already is refused, and
 /// harms nothing.
+/// Why epochs (decision 050): a paused process does not see a lease end, an advisory lock ends with the connection while the process goes on, and
+/// serializable transactions would order two writers and refuse neither. COPY would take four round trips under the locks.
 /// </remarks>
 internal sealed class PostgresCommit
 {

@@ -4,7 +4,11 @@ using Hhs.Model.States;
 namespace Hhs.Model.Types.Members;
 
 /// <summary>State of a space's member after its operations, in the order in which they are settled. Immutable.</summary>
-/// <remarks>Source: docs/protocol/spaces.md#verdicts.</remarks>
+/// <remarks>
+/// A transaction's operations act as if their author had seen all that is settled before, which is what its conditions were asked of. By the type's own
+/// merge, a ticket that one transaction moves from A to B would stay in A, too, if a concurrent one had taken it out and put it back (decision 041).
+/// Source: docs/protocol/spaces.md#verdicts.
+/// </remarks>
 public abstract class MemberState
 {
     /// <summary>Whether an operation is valid for somebody who sees this state and writes on top of it: format and state. Null if it is.</summary>

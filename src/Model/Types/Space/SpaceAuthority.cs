@@ -6,7 +6,11 @@ using Hhs.Model.Types.Capabilities;
 namespace Hhs.Model.Types.Space;
 
 /// <summary>The capability object of a space, open on the space's own log: so a use of a right has its place among what is said about rights.</summary>
-/// <remarks>Its operations are plain and never settled: who may do what never depends on the settled order.</remarks>
+/// <remarks>
+/// Its operations are plain and never settled: who may do what never depends on the settled order.
+/// A log of the capability operations alone would not do: a use has no place there, so a revoke would seem to come after every use, and void none
+/// (decision 042).
+/// </remarks>
 internal sealed class SpaceAuthority : IPayloadSource
 {
     private readonly Literal.Map _create;
