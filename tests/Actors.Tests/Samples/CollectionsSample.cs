@@ -54,7 +54,7 @@ public sealed class CollectionsSample
         var sales = await shop.AddLogAsync<Sale>("sales");
         await shop.TransactAsync(tx => tx.Put(products, "pen", new Product("Pen", 1.10m, Stock: 2)));
 
-        // All or nothing, where this holds.
+        // Commits only if the stock is still what was read.
         var pen = (await shop.ReadAsync()).ItemOf(products, "pen")!;
         await shop.TransactAsync(tx => tx.Require(products.Is("pen", p => p.Stock, pen.Stock))
             .Set(products, "pen", p => p.Stock, pen.Stock - 1).Append(sales, new Sale("pen", pen.Price)));

@@ -15,12 +15,12 @@ public sealed class SpaceSample
         var seats = await theatre.AddRecordAsync("seats");
         var stock = await theatre.AddCounterAsync("stock", initial: 300);
 
-        // All or nothing, where this holds. If it meets another buyer's and loses, it is undone everywhere, and reviewed.
+        // If a concurrent sale wins, this one is rolled back on every device, and listed for review.
         var sale = await theatre.TransactAsync(
             tx => tx.Require(seats.IsFree(12), stock.AtLeast(1)).Set(seats, 12, "ann").Decrement(stock, 1), OnConflict.Review);
-        await theatre.SealAsync();                                   // the creator's word: what is known here is final
+        await theatre.SealAsync();                                   // the creator makes all that is here final
 
-        await foreach (var fate in sale.FatesAsync())                // Pending, Voided, Revived, Final, as others are heard of
+        await foreach (var fate in sale.FatesAsync())                // Pending, Voided, Revived or Final, as changes arrive
         {
             Console.WriteLine($"the sale is {fate.GetType().Name}");
             if (fate is TransactionFate.Final) break;

@@ -81,8 +81,8 @@ public sealed class TypeSamples
         var items = await steps.ItemsAsync();                        // weigh, bake
         Assert.Equal(["weigh", "bake"], items);
 
-        await using var typing = steps.Typing();                     // or after another pause than 300 ms
-        _ = typing.InsertAsync(2, "cool");                           // complete when it is stored: nobody need wait
+        await using var typing = steps.Typing();                     // saves after a pause of 300 ms
+        _ = typing.InsertAsync(2, "cool");                           // done when it is stored; you need not wait
         _ = typing.InsertAsync(3, "eat");
         await typing.SaveAsync();
         Assert.Equal(["weigh", "bake", "cool", "eat"], await steps.ItemsAsync());
@@ -116,8 +116,8 @@ public sealed class TypeSamples
         await notes.InsertAsync(0, "Hello ");
         int index = await notes.IndexOfAsync(cursor);                // 11
         string text = await notes.TextAsync();
-        await using var typing = notes.Typing();                     // or after another pause than 300 ms
-        _ = typing.InsertAsync(11, "!");                             // complete when it is stored: an editor need not wait
+        await using var typing = notes.Typing();                     // saves after a pause of 300 ms
+        _ = typing.InsertAsync(11, "!");                             // done when it is stored; you need not wait
         _ = typing.InsertAsync(12, "?");
         _ = typing.DeleteAsync(12, 1);
         await typing.SaveAsync();

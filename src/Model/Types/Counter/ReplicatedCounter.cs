@@ -12,7 +12,7 @@ namespace Hhs.Model.Types.Counter;
 /// <summary>One replicated sum.</summary>
 /// <remarks>
 /// Running sums are kept for each chain of the log, so the sum at a version is one look-up a chain.
-/// Source: docs/types/counter.md.
+/// Source: docs/protocol/types.md.
 /// </remarks>
 public sealed class ReplicatedCounter : GuardedObject
 {

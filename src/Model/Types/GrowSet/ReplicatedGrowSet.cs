@@ -9,7 +9,7 @@ using Hhs.Model.Types.Members;
 namespace Hhs.Model.Types.GrowSet;
 
 /// <summary>One replicated set to which elements are only ever added.</summary>
-/// <remarks>Source: docs/types/set.md.</remarks>
+/// <remarks>Source: docs/protocol/types.md.</remarks>
 public sealed class ReplicatedGrowSet : GuardedObject
 {
     private readonly Literal[] _initial;

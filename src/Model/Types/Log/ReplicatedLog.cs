@@ -9,7 +9,7 @@ using Hhs.Model.Types.Members;
 namespace Hhs.Model.Types.Log;
 
 /// <summary>One replicated list at whose end everybody appends.</summary>
-/// <remarks>Source: docs/types/log.md.</remarks>
+/// <remarks>Source: docs/protocol/types.md.</remarks>
 public sealed class ReplicatedLog(ObjectScope scope, Literal.Map create) : GuardedObject(scope, create)
 {
     private readonly List<int> _ordered = [];   // all records, by generation and hash

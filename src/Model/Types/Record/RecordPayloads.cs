@@ -4,7 +4,7 @@ using Hhs.Model.Json;
 namespace Hhs.Model.Types.Record;
 
 /// <summary>Payloads of a record.</summary>
-/// <remarks>Source: docs/types/record.md.</remarks>
+/// <remarks>Source: docs/protocol/types.md.</remarks>
 public static class RecordPayloads
 {
     /// <summary>Longest name of a field, in UTF-16 units; names have at least one.</summary>

@@ -7,7 +7,7 @@ using Hhs.Model.Types.Members;
 namespace Hhs.Model.Types.Record;
 
 /// <summary>The record, <c>hhs-actors/record_v1</c>.</summary>
-/// <remarks>Source: docs/types/record.md.</remarks>
+/// <remarks>Source: docs/protocol/types.md.</remarks>
 public sealed class RecordType() : NativeType(RecordType.Id, ["set", "remove", "add", "keep", "update"],
     ("initial", false, Fields(RecordSchema.FieldsMax)),
     ("schema", false, RecordSchema.Check)), IFoldedType

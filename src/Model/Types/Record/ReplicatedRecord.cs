@@ -10,7 +10,7 @@ using Hhs.Model.Types.Authority;
 namespace Hhs.Model.Types.Record;
 
 /// <summary>One replicated record: named fields, each a register of its own, which may hold nested objects.</summary>
-/// <remarks>Source: docs/types/record.md.</remarks>
+/// <remarks>Source: docs/protocol/types.md.</remarks>
 public sealed class ReplicatedRecord : GuardedObject, IConflictView
 {
     private readonly Dictionary<ContentHash, ReplicatedObject> _children = [];

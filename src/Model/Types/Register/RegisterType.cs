@@ -6,7 +6,7 @@ using Hhs.Model.Types.Members;
 namespace Hhs.Model.Types.Register;
 
 /// <summary>The register, <c>hhs-actors/register_v1</c>.</summary>
-/// <remarks>Source: docs/types/register.md.</remarks>
+/// <remarks>Source: docs/protocol/types.md.</remarks>
 public sealed class RegisterType() : NativeType(RegisterType.Id, ["set", "clear"], ("initial", false, PayloadValue.Small)), IFoldedType
 {
     /// <summary>The type id.</summary>

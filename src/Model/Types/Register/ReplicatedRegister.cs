@@ -9,7 +9,7 @@ using Hhs.Model.Types.Conditions;
 namespace Hhs.Model.Types.Register;
 
 /// <summary>One replicated value: concurrent writes are all kept, one is shown.</summary>
-/// <remarks>Source: docs/types/register.md.</remarks>
+/// <remarks>Source: docs/protocol/types.md.</remarks>
 public sealed class ReplicatedRegister : GuardedObject, IConflictView
 {
     private readonly bool _hasInitial;

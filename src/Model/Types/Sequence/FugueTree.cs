@@ -12,7 +12,7 @@ namespace Hhs.Model.Types.Sequence;
 /// inserts: no version enters it, and every view shows a part of it. Only the edges of subtrees are ever walked, when
 /// siblings meet; the order itself lives in <see cref="Order"/>.
 /// Places are numbered in the order of arrival: a run's numbers are consecutive. Source: Weidner and Kleppmann, The Art of
-/// the Fugue (2023), section 4; docs/types/sequence.md.
+/// the Fugue (2023), section 4; docs/protocol/types.md.
 /// </remarks>
 internal sealed class FugueTree(DagLog log)
 {

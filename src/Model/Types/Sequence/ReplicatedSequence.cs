@@ -8,7 +8,7 @@ using Hhs.Model.Types.Members;
 namespace Hhs.Model.Types.Sequence;
 
 /// <summary>One replicated list of literals.</summary>
-/// <remarks>Source: docs/types/sequence.md.</remarks>
+/// <remarks>Source: docs/protocol/types.md.</remarks>
 public sealed class ReplicatedSequence(ObjectScope scope, Literal.Map create) : ReplicatedRuns(scope, create), IConflictView
 {
     private readonly List<Literal?> _items = [];   // by place; null at the spots of moves

@@ -3,7 +3,7 @@ using Hhs.Model.Json;
 namespace Hhs.Model.Types.Sequence;
 
 /// <summary>Payloads of a list.</summary>
-/// <remarks>Source: docs/types/sequence.md.</remarks>
+/// <remarks>Source: docs/protocol/types.md.</remarks>
 public static class SequencePayloads
 {
     /// <summary>Most items of one insert.</summary>

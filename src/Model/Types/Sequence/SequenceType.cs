@@ -4,7 +4,7 @@ using Hhs.Model.States;
 namespace Hhs.Model.Types.Sequence;
 
 /// <summary>The sequence, <c>hhs-actors/sequence_v1</c>.</summary>
-/// <remarks>Source: docs/types/sequence.md.</remarks>
+/// <remarks>Source: docs/protocol/types.md.</remarks>
 public sealed class SequenceType() : NativeType(SequenceType.Id, ["insert", "delete", "move"])
 {
     /// <summary>The type id.</summary>

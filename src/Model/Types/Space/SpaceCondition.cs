@@ -4,7 +4,7 @@ using Hhs.Model.Types.Conditions;
 namespace Hhs.Model.Types.Space;
 
 /// <summary>A condition on the members of a space.</summary>
-/// <remarks>Source: docs/transactions.md#conditions, docs/protocol/types.md.</remarks>
+/// <remarks>Source: docs/protocol/types.md#conditions.</remarks>
 internal abstract class SpaceCondition
 {
     /// <summary>Whether it holds, and what was seen.</summary>

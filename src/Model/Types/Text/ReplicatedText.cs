@@ -10,7 +10,7 @@ using Hhs.Model.Types.Sequence;
 namespace Hhs.Model.Types.Text;
 
 /// <summary>One replicated text. Elements are UTF-16 code units; a surrogate pair is never split.</summary>
-/// <remarks>Source: docs/types/text.md.</remarks>
+/// <remarks>Source: docs/protocol/types.md.</remarks>
 public sealed class ReplicatedText(ObjectScope scope, Literal.Map create) : ReplicatedRuns(scope, create)
 {
     private char[] _units = new char[16];   // by place

@@ -4,7 +4,7 @@ using Hhs.Model.Types.Sequence;
 namespace Hhs.Model.Types.Text;
 
 /// <summary>Payloads of a text.</summary>
-/// <remarks>Source: docs/types/text.md.</remarks>
+/// <remarks>Source: docs/protocol/types.md.</remarks>
 public static class TextPayloads
 {
     /// <summary>Most UTF-16 units of one insert.</summary>

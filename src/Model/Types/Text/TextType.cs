@@ -4,7 +4,7 @@ using Hhs.Model.States;
 namespace Hhs.Model.Types.Text;
 
 /// <summary>The text, <c>hhs-actors/text_v1</c>.</summary>
-/// <remarks>Source: docs/types/text.md.</remarks>
+/// <remarks>Source: docs/protocol/types.md.</remarks>
 public sealed class TextType() : NativeType(TextType.Id, ["insert", "delete"])
 {
     /// <summary>The type id.</summary>

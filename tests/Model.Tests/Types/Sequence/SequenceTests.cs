@@ -135,7 +135,7 @@ public sealed class SequenceTests : ReplicatedTypeContract
     }
 }
 
-/// <summary>docs/types/sequence.md read literally: the tree of what a version holds, walked in order by recursion.</summary>
+/// <summary>docs/protocol/types.md read literally: the tree of what a version holds, walked in order by recursion.</summary>
 internal static class NaiveSequence
 {
     public static List<Literal> Items(MemoryReplica replica, DagVersion at)
