@@ -6,7 +6,7 @@ using PuppeteerSharp;
 namespace Hhs.Browser.Tests.Chromium;
 
 /// <summary>Each sample of docs/browser.md, and the page of the README, letter for letter: with a long list, twice, with a link, and beside an own list.</summary>
-[Trait("Category", "Long"), Trait("Category", "Release")]
+[Trait("Category", "Long")]
 public sealed class SampleTests(ChromiumFixture chromium) : IClassFixture<ChromiumFixture>, IAsyncLifetime
 {
     private readonly ConcurrentDictionary<string, string> _pages = [];
@@ -37,6 +37,7 @@ public sealed class SampleTests(ChromiumFixture chromium) : IClassFixture<Chromi
     }
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Release")]
     public async Task The_page_of_the_readme_shows_a_long_list_in_the_same_order_at_each_visit()
     {
         var page = await PersonAsync();
@@ -54,6 +55,7 @@ public sealed class SampleTests(ChromiumFixture chromium) : IClassFixture<Chromi
     }
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Release")]
     public async Task The_page_for_two_shows_a_long_list_to_who_has_the_link_and_keeps_the_list_that_was_there()
     {
         string sample = Checkout.Samples("docs/browser.md", "html").Single();
@@ -82,11 +84,18 @@ public sealed class SampleTests(ChromiumFixture chromium) : IClassFixture<Chromi
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task Each_script_runs_with_a_long_list_at_each_visit_and_for_a_guest_who_has_a_list_already()
+    [Trait("Category", "Release")]
+    public Task Each_script_runs_with_a_long_list_at_each_visit_and_for_a_guest_who_has_a_list_already() => RunScriptsAsync(Items, visits: 2, keepsRuntime: false);
+
+    // ReadmeTests and DoorTests run the two whole pages with a short list.
+    [Fact(Timeout = Hang.Test)]
+    public Task Each_script_runs_with_a_short_list() => RunScriptsAsync(items: 3, visits: 1, keepsRuntime: true);
+
+    private async Task RunScriptsAsync(int items, int visits, bool keepsRuntime)
     {
         string[] samples = Checkout.Samples("docs/browser.md", "js");
         var (ann, bob) = (await PersonAsync(), await PersonAsync());
-        await FillAsync(ann, Store, Items);
+        await FillAsync(ann, Store, items);
         await FillAsync(bob, Store, 1);
         string card = await bob.EvaluateExpressionAsync<string>("filled.card()");
         string link = await ann.EvaluateFunctionAsync<string>(
@@ -96,18 +105,20 @@ public sealed class SampleTests(ChromiumFixture chromium) : IClassFixture<Chromi
             var copy = await host.MapAsync<Dictionary<string, string>>("todos");
             await copy.JoinAsync(link);
             await (await copy.RecordAsync()).WhenHereAsync();
-            await Actors.Tests.Eventually.Holds(async () => await copy.CountAsync() == Items, "the relay has the list");
+            await Actors.Tests.Eventually.Holds(async () => await copy.CountAsync() == items, "the relay has the list");
         }
+        // While the first tab stays open, a visit in a second one starts no runtime.
+        if (keepsRuntime) (ann, bob) = (await TabAsync(ann.BrowserContext), await TabAsync(bob.BrowserContext));
 
         foreach (string sample in samples)
         {
             bool isGuest = sample.Contains("invitation: link", StringComparison.Ordinal) || sample.Contains("join(link", StringComparison.Ordinal);
-            for (int visit = 1; visit <= 2; visit++)
+            for (int visit = 1; visit <= visits; visit++)
             {
                 var page = isGuest ? bob : ann;
                 await VisitAsync(page, PageOf(sample, link, card));
-                await UntilAsync(page, sample.Contains("show(", StringComparison.Ordinal) ? $"shown >= {Items}"
-                    : sample.Contains("rows.", StringComparison.Ordinal) ? $"window.rows?.size >= {Items}" : "window.isDone");
+                await UntilAsync(page, sample.Contains("show(", StringComparison.Ordinal) ? $"shown >= {items}"
+                    : sample.Contains("rows.", StringComparison.Ordinal) ? $"window.rows?.size >= {items}" : "window.isDone");
                 Assert.True(await page.EvaluateExpressionAsync<bool>($"reads <= {ReadsMax} && rounds <= {ReadsMax}"), sample);
             }
         }
@@ -130,9 +141,11 @@ public sealed class SampleTests(ChromiumFixture chromium) : IClassFixture<Chromi
         return $"<script type=module>{string.Join('\n', lines)}\n{sample}\nwindow.isDone = true;</script>";
     }
 
-    private async Task<IPage> PersonAsync()
+    private async Task<IPage> PersonAsync() => await TabAsync(await chromium.StartAsync());
+
+    private static async Task<IPage> TabAsync(IBrowserContext browser)
     {
-        var page = await ChromiumFixture.NewPageAsync(await chromium.StartAsync());
+        var page = await ChromiumFixture.NewPageAsync(browser);
         await page.EvaluateFunctionOnNewDocumentAsync("""
             () => {
               Object.assign(window, { reads: 0, rounds: 0, shown: 0 });

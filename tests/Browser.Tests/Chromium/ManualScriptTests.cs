@@ -1,0 +1,67 @@
+using System.Text.RegularExpressions;
+using Hhs.Actors.Node;
+
+namespace Hhs.Browser.Tests.Chromium;
+
+/// <summary>The <c>js</c> blocks of each page of the manual print what their comments say: <c>console.log(x);   // prints: text</c>.</summary>
+/// <remarks>
+/// The blocks of a page run in order as one function. They get an empty <c>hhs</c> that is reachable through a relay, and another user's
+/// <c>card</c>, <c>keyId</c> and <c>publicKey</c>. <see cref="SampleTests"/> runs the blocks of docs/browser.md.
+/// </remarks>
+[Trait("Category", "Long")]
+public sealed partial class ManualScriptTests(ChromiumFixture chromium) : IClassFixture<ChromiumFixture>
+{
+    [Fact(Timeout = Hang.Test)]
+    public async Task The_scripts_of_each_page_print_what_they_say()
+    {
+        var scripts = Pages().Select(page => (Page: page, Code: string.Concat(Checkout.Samples(page, "js")))).Where(one => one.Code.Length > 0).ToArray();
+        Assert.NotEmpty(scripts);
+        var tab = await chromium.OpenAsync(await chromium.StartAsync());
+        await using var relay = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")], Relay = new() { Blind = true } });
+        var wrong = new List<string>();
+        foreach (var (page, code) in scripts)
+        {
+            string[] expected = [.. Prints().Matches(code).Select(comment => comment.Groups["text"].Value)];
+            string[] printed = await tab.EvaluateFunctionAsync<string[]>(Run, code, ChangesThePeer().IsMatch(code), relay.Address().ToString());
+            if (!printed.SequenceEqual(expected)) wrong.Add($"{page} prints [{string.Join(" | ", printed)}], and says [{string.Join(" | ", expected)}]");
+        }
+        Assert.True(wrong.Count == 0, string.Join('\n', wrong));
+    }
+
+    private static IEnumerable<string> Pages() => Directory.EnumerateFiles(Checkout.At("docs"), "*.md", SearchOption.AllDirectories)
+        .Select(file => Path.GetRelativePath(Checkout.At(""), file).Replace('\\', '/'))
+        .Where(page => page is not ("docs/browser.md" or "docs/playground.md"))
+        .Order(StringComparer.Ordinal);
+
+    // A start of the runtime takes a second. So the next page gets the same peer, emptied, where a script has left nothing but objects.
+    private const string Run = """
+        async (code, changesThePeer, relay) => {
+          const other = window.other ??= await hhs.open({ keep: false });
+          const peer = window.peer ??= await hhs.open({ keep: false, via: [relay] }), printed = [];
+          const text = value => typeof value === 'bigint' ? `${value}n` : typeof value === 'object' ? JSON.stringify(value) : String(value);
+          const AsyncFunction = (async () => {}).constructor;
+          const log = (...values) => printed.push(values.map(text).join(' '));
+          const given = { hhs: peer, console: { log }, card: await other.card(), keyId: other.keyId, publicKey: other.publicKey };
+          try {
+            await new AsyncFunction(...Object.keys(given), `'use strict'; { ${code} }`)(...Object.values(given));
+          } catch (failure) {
+            printed.push(`throws ${failure}`);
+          }
+          // A permissions object cannot be dropped before the objects that it governs.
+          const objects = changesThePeer ? [] : await Promise.all((await peer.objects()).map(({ id }) => peer.open(id)));
+          for (const one of objects.sort((a, b) => (a.type === 'capabilities') - (b.type === 'capabilities'))) await one.drop();
+          if (changesThePeer || (await peer.objects()).length > 0) {
+            window.peer = null;
+            await peer.close();
+          }
+          return printed;
+        }
+        """;
+
+    [GeneratedRegex("// prints: (?<text>.*)")]
+    private static partial Regex Prints();
+
+    // Private objects and all other calls of hhs can leave keys, names or connections behind.
+    [GeneratedRegex(@"\bprivate\b|\bhhs\.(?!(map|set|growset|record|register|counter|list|text|log|capabilities|space)\()")]
+    private static partial Regex ChangesThePeer();
+}
