@@ -24,6 +24,7 @@ internal static class ExportCommand
             CustomParser = Paths.Parse,
         };
         var format = ImportCommand.Choice<FileFormat>("--format", "The format, if the file's name does not tell. Default: csv");
+        format.HelpName = format.HelpName!.Replace("|xlsx", "", StringComparison.Ordinal);   // workbooks are only read
         var separator = ImportCommand.SeparatorOption("Separator between cells");
         var mark = ImportCommand.Choice<DecimalMark>("--decimal", "Decimal mark of numbers. Some spreadsheets need a comma");
         var command = new PreparedCommand("export", "Export an object as CSV, TSV, JSON or text, or objects as an archive", Caller.Prepare)

@@ -89,7 +89,7 @@ internal static class InsertCommand
     {
         private int _stored;
 
-        public string Done => $"inserted {count} {what}";
+        public string Done => $"inserted {count} {(count == 1 ? what.TrimEnd('s') : what)}";
 
         public async Task<ContentHash> WriteAsync(Literal part, int length, IObjectCommand operation)
         {
