@@ -28,6 +28,13 @@ public sealed partial class DocumentTests
         }
     }
 
+    // Tests find blocks by their language and their mark, so a block without these would never run.
+    [Fact]
+    public void Every_block_names_its_language_and_every_block_of_CSharp_its_test() =>
+        NoneOf(Markdown().SelectMany(file => Block().Matches(Repository.Read(file))
+            .Where(block => !IsAccountedFor(block.Groups["language"].Value, block.Groups["test"]))
+            .Select(block => $"{file}: {block.Value}")));
+
     [Fact]
     public void The_type_of_the_tutorial_takes_fewer_than_150_lines()
     {
@@ -140,6 +147,8 @@ public sealed partial class DocumentTests
 
     private static IEnumerable<string> Markdown() => Repository.Files.Where(f => f.EndsWith(".md", StringComparison.Ordinal));
 
+    private static bool IsAccountedFor(string language, Group test) => test.Success ? File.Exists(Repository.At(test.Value)) : language is not ("" or "csharp");
+
     // Comments of code and configuration, each as one text, whatever its lines.
     private static IEnumerable<(string File, string Text)> Comments()
     {
@@ -187,6 +196,9 @@ public sealed partial class DocumentTests
 
     [GeneratedRegex(@"<!-- sample: (?<file>\S+) -->\n```csharp\n(?<code>.*?)```", RegexOptions.Singleline)]
     private static partial Regex Sample();
+
+    [GeneratedRegex(@"(<!-- (sample|run by): (?<test>\S+) -->\n)?^```(?<language>\w*)\n.*?^```", RegexOptions.Singleline | RegexOptions.Multiline)]
+    private static partial Regex Block();
 
     [GeneratedRegex(@"\]\((?<to>[^)\s]+)\)")]
     private static partial Regex Link();

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text.RegularExpressions;
 using System.Xml.Linq;
 
@@ -72,24 +71,12 @@ public sealed partial class TidyTests
     }
 
     [Fact]
-    public void Long_lines_and_summaries_without_a_noun_only_become_fewer()
-    {
-        string approved = Repository.At("tests/Repository.Tests/Approved/Tidy.txt");
-        var allowed = File.ReadLines(approved).Select(line => line.Split(' ', 2)).ToDictionary(line => line[1], line => int.Parse(line[0], CultureInfo.InvariantCulture));
-        var now = Repository.Sources("src").GroupBy(file => file.Split('/')[1]).OrderBy(project => project.Key, StringComparer.Ordinal).SelectMany(project =>
-        {
-            string[] lines = [.. project.SelectMany(file => File.ReadLines(Repository.At(file)))];
-            return new[]
-            {
-                (What: $"lines of {project.Key} over {ColumnsMax} columns", Count: lines.Count(line => line.Length > ColumnsMax)),
-                (What: $"summaries of {project.Key} without a noun", Count: lines.Count(line => QuestionWord().IsMatch(line))),
-            };
-        }).ToArray();
-        NoneOf(now.Where(each => each.Count > allowed.GetValueOrDefault(each.What)).Select(each => $"{each.Count} {each.What}, and {allowed.GetValueOrDefault(each.What)} before"),
-            "break the line; let a type's summary begin with the noun that people search for, not with What, Who or How");
-        // Approving keeps what has been gained; it never allows more.
-        if (Environment.GetEnvironmentVariable("HHS_APPROVE") == "1") File.WriteAllLines(approved, now.Select(each => $"{each.Count} {each.What}"));
-    }
+    public void No_line_of_the_sources_is_too_long() =>
+        NoneOf(SourceLines(line => line.Length > ColumnsMax), $"more than {ColumnsMax} columns: write one decision a line");
+
+    [Fact]
+    public void Every_summary_of_a_type_begins_with_a_noun() =>
+        NoneOf(SourceLines(QuestionWord().IsMatch), "begin with the noun that people search for, not with What, Who or How");
 
     [Fact]
     public void Rules_of_style_are_checked_wherever_one_fails_a_build()
@@ -195,6 +182,11 @@ public sealed partial class TidyTests
             if (i == 0 || !lines[i - 1].Contains("-->", StringComparison.Ordinal)) yield return lines[i].Trim();
         }
     }
+
+    private static IEnumerable<string> SourceLines(Func<string, bool> isWrong) => Repository.Sources("src").SelectMany(file => File.ReadLines(Repository.At(file))
+        .Select((text, index) => (text, index))
+        .Where(line => isWrong(line.text))
+        .Select(line => $"{file}:{line.index + 1}"));
 
     private static IEnumerable<string> Code() => Repository.Files.Where(f => f.EndsWith(".cs", StringComparison.Ordinal));
 

@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 
 namespace Hhs.Node.Control;
 
-/// <summary>What a command and a running node say to each other over the control socket: one JSON object a line.</summary>
+/// <summary>Message between a command and a running node on the control socket: one JSON object a line.</summary>
 /// <remarks>The caller runs a command and supplies its input; the node answers with its output and exit code. Whoever hangs up cancels.</remarks>
 [JsonPolymorphic(TypeDiscriminatorPropertyName = "say")]
 [JsonDerivedType(typeof(Begun), "begun")]

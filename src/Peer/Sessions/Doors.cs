@@ -18,7 +18,8 @@ namespace Hhs.Peer.Sessions;
 /// <param name="Trouble">Why they do not; null where nothing is wrong, or it is not known yet.</param>
 internal sealed record DoorState(PeerAddress Relay, PeerAddress Address, bool IsOpen, string? Trouble);
 
-/// <summary>Doors of a tab: nobody can dial a browser, so it stands by at relays, which pass callers on. Source: docs/protocol/relayed-connections.md.</summary>
+/// <summary>Doors of a tab: nobody can dial a browser, so it stands by at relays, which pass callers on.
+/// Source: docs/protocol/relayed-connections.md.</summary>
 internal sealed class Doors(EventLoop loop, SecretKey own, LoopObjects objects, Connections connections, Connect connect, Action changed)
 {
     private readonly Dictionary<Destination, (PeerAddress Address, ReadOnlyMemory<byte> Secret)> _places = [];

@@ -4,7 +4,10 @@ using Hhs.Model;
 namespace Hhs.Protocols.Doors;
 
 /// <summary>Message between a relay and a node that stands by there.</summary>
-/// <remarks>A byte that says which it is, then what is in it. One that is not known here is passed over. Source: docs/protocol/relayed-connections.md.</remarks>
+/// <remarks>
+/// A byte that says which it is, then what is in it. One that is not known here is passed over.
+/// Source: docs/protocol/relayed-connections.md.
+/// </remarks>
 internal abstract record DoorMessage
 {
     private DoorMessage() { }   // closed: a message is one of those below

@@ -4,7 +4,7 @@ using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Inspection;
 
-/// <summary>What a node did within a second.</summary>
+/// <summary>Sample of a node's activity within one second.</summary>
 /// <param name="SessionCount">Peers that are connected.</param>
 /// <param name="ObjectCount">Objects in the store.</param>
 /// <param name="Awake">Those that have an actor at present.</param>

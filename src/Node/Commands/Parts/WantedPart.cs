@@ -8,7 +8,7 @@ using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Parts;
 
-/// <summary>What <c>hhs join</c> is to take of an object, where that is not all of it.</summary>
+/// <summary>Range of an object that <c>hhs join</c> takes as a partial copy.</summary>
 /// <param name="asked">The part asked for; null where none is.</param>
 /// <param name="believed">Who is believed about it.</param>
 /// <param name="isAboutPart">Whether it makes no sense for a whole object.</param>
