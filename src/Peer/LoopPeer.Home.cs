@@ -6,7 +6,7 @@ using Hhs.Protocols.Invitation;
 
 namespace Hhs.Peer;
 
-// What the 24 words of a person lead to is kept complete while the page is open. Source: docs/protocol/private.md#home.
+// The home of a recovery phrase is kept complete while the page is open. Source: docs/protocol/private.md#home.
 internal sealed partial class LoopPeer : IPersonHost
 {
     /// <summary>Who sees to that.</summary>

@@ -8,7 +8,7 @@ using Hhs.Protocols.Invitation;
 
 namespace Hhs.Actors.Node;
 
-// What the 24 words of a person lead to is kept complete while the node runs. Source: docs/protocol/private.md#home.
+// The home of a recovery phrase is kept complete while the node runs. Source: docs/protocol/private.md#home.
 public sealed partial class HhsNode : IPersonHost
 {
     private HomeKeeper? _keeper;   // one for all who share the node

@@ -28,7 +28,7 @@ public sealed partial class HhsNode
 
     /// <summary>Creates a new set of values.</summary>
     /// <param name="authority">
-    /// Who may do what (<c>add</c>, <c>delete</c>), see <see cref="CapabilitiesHandle.Require"/>. With null, anybody who knows its id may do anything.
+    /// Access rules (<c>add</c>, <c>delete</c>), see <see cref="CapabilitiesHandle.Require"/>. With null, anybody who knows its id may do anything.
     /// </param>
     /// <param name="cancel">Ends the wait.</param>
     public Task<SetHandle> CreateSetAsync([Optional] AuthorityRules? authority, CancellationToken cancel) =>
@@ -70,7 +70,7 @@ public sealed partial class HhsNode
 
     /// <summary>Creates a new counter.</summary>
     /// <param name="initial">What it begins at.</param>
-    /// <param name="authority">Who may do what (<c>add</c>); null: anybody who knows its id, anything.</param>
+    /// <param name="authority">Access rules (<c>add</c>); null: anybody who knows its id, anything.</param>
     /// <param name="cancel">Ends the wait.</param>
     public Task<CounterHandle> CreateCounterAsync([Optional] long initial, [Optional] AuthorityRules? authority, CancellationToken cancel) =>
         CreateCounterAsync(NewSeed(), initial, authority, cancel);
@@ -78,7 +78,7 @@ public sealed partial class HhsNode
     /// <summary>Creates a counter, or opens the one that these arguments make.</summary>
     /// <param name="seed">Equal options and seeds make the same object on every node. For a new one, pass <see cref="NewSeed"/> or no seed.</param>
     /// <param name="initial">What it begins at.</param>
-    /// <param name="authority">Who may do what (<c>add</c>); null: anybody who knows its id, anything.</param>
+    /// <param name="authority">Access rules (<c>add</c>); null: anybody who knows its id, anything.</param>
     /// <param name="cancel">Ends the wait.</param>
     public async Task<CounterHandle> CreateCounterAsync(string seed, [Optional] long initial, [Optional] AuthorityRules? authority, CancellationToken cancel) =>
         new(await CreateAsync(CounterPayloads.Create(seed, initial), authority, cancel).ConfigureAwait(false));
@@ -95,7 +95,7 @@ public sealed partial class HhsNode
         new(await FollowAsync(id, CounterType.Id, cancel).ConfigureAwait(false));
 
     /// <summary>Creates a new register, without a value.</summary>
-    /// <param name="authority">Who may do what (<c>set</c>, <c>clear</c>); null: anybody who knows its id, anything.</param>
+    /// <param name="authority">Access rules (<c>set</c>, <c>clear</c>); null: anybody who knows its id, anything.</param>
     /// <param name="cancel">Ends the wait.</param>
     public Task<RegisterHandle> CreateRegisterAsync([Optional] AuthorityRules? authority, CancellationToken cancel) =>
         CreateRegisterAsync(NewSeed(), null, authority, cancel);
@@ -103,7 +103,7 @@ public sealed partial class HhsNode
     /// <summary>Creates a register, or opens the one that these arguments make.</summary>
     /// <param name="seed">Equal options and seeds make the same object on every node. For a new one, pass <see cref="NewSeed"/> or no seed.</param>
     /// <param name="initial">The value that it begins with; null for none.</param>
-    /// <param name="authority">Who may do what (<c>set</c>, <c>clear</c>); null: anybody who knows its id, anything.</param>
+    /// <param name="authority">Access rules (<c>set</c>, <c>clear</c>); null: anybody who knows its id, anything.</param>
     /// <param name="cancel">Ends the wait.</param>
     public async Task<RegisterHandle> CreateRegisterAsync(
         string seed,
@@ -128,7 +128,7 @@ public sealed partial class HhsNode
     /// <param name="schema">What its fields may hold; null for anything.</param>
     /// <param name="isOpen">Whether fields that the schema does not name are allowed.</param>
     /// <param name="authority">
-    /// Who may do what (<c>set</c>, <c>remove</c>, <c>add</c>, <c>keep</c>, <c>update</c>). With null, anybody who knows its id may do anything.
+    /// Access rules (<c>set</c>, <c>remove</c>, <c>add</c>, <c>keep</c>, <c>update</c>). With null, anybody who knows its id may do anything.
     /// </param>
     /// <param name="cancel">Ends the wait.</param>
     public Task<RecordHandle> CreateRecordAsync(
@@ -145,7 +145,7 @@ public sealed partial class HhsNode
     /// <param name="schema">What its fields may hold; null for anything.</param>
     /// <param name="isOpen">Whether fields that the schema does not name are allowed.</param>
     /// <param name="authority">
-    /// Who may do what (<c>set</c>, <c>remove</c>, <c>add</c>, <c>keep</c>, <c>update</c>). With null, anybody who knows its id may do anything.
+    /// Access rules (<c>set</c>, <c>remove</c>, <c>add</c>, <c>keep</c>, <c>update</c>). With null, anybody who knows its id may do anything.
     /// </param>
     /// <param name="cancel">Ends the wait.</param>
     public async Task<RecordHandle> CreateRecordAsync(
@@ -169,14 +169,14 @@ public sealed partial class HhsNode
         new(await FollowAsync(id, RecordType.Id, cancel).ConfigureAwait(false));
 
     /// <summary>Creates a new list.</summary>
-    /// <param name="authority">Who may do what (<c>insert</c>, <c>delete</c>, <c>move</c>); null: anybody who knows its id, anything.</param>
+    /// <param name="authority">Access rules (<c>insert</c>, <c>delete</c>, <c>move</c>); null: anybody who knows its id, anything.</param>
     /// <param name="cancel">Ends the wait.</param>
     public Task<SequenceHandle> CreateSequenceAsync([Optional] AuthorityRules? authority, CancellationToken cancel) =>
         CreateSequenceAsync(NewSeed(), authority, cancel);
 
     /// <summary>Creates a list, or opens the one that these arguments make.</summary>
     /// <param name="seed">Equal options and seeds make the same object on every node. For a new one, pass <see cref="NewSeed"/> or no seed.</param>
-    /// <param name="authority">Who may do what (<c>insert</c>, <c>delete</c>, <c>move</c>); null: anybody who knows its id, anything.</param>
+    /// <param name="authority">Access rules (<c>insert</c>, <c>delete</c>, <c>move</c>); null: anybody who knows its id, anything.</param>
     /// <param name="cancel">Ends the wait.</param>
     public async Task<SequenceHandle> CreateSequenceAsync(string seed, [Optional] AuthorityRules? authority, CancellationToken cancel) =>
         new(await CreateAsync(SequencePayloads.Create(seed), authority, cancel).ConfigureAwait(false));
@@ -193,13 +193,13 @@ public sealed partial class HhsNode
         new(await FollowAsync(id, SequenceType.Id, cancel).ConfigureAwait(false));
 
     /// <summary>Creates a new text.</summary>
-    /// <param name="authority">Who may do what (<c>insert</c>, <c>delete</c>); null: anybody who knows its id, anything.</param>
+    /// <param name="authority">Access rules (<c>insert</c>, <c>delete</c>); null: anybody who knows its id, anything.</param>
     /// <param name="cancel">Ends the wait.</param>
     public Task<TextHandle> CreateTextAsync([Optional] AuthorityRules? authority, CancellationToken cancel) => CreateTextAsync(NewSeed(), authority, cancel);
 
     /// <summary>Creates a text, or opens the one that these arguments make.</summary>
     /// <param name="seed">Equal options and seeds make the same object on every node. For a new one, pass <see cref="NewSeed"/> or no seed.</param>
-    /// <param name="authority">Who may do what (<c>insert</c>, <c>delete</c>); null: anybody who knows its id, anything.</param>
+    /// <param name="authority">Access rules (<c>insert</c>, <c>delete</c>); null: anybody who knows its id, anything.</param>
     /// <param name="cancel">Ends the wait.</param>
     public async Task<TextHandle> CreateTextAsync(string seed, [Optional] AuthorityRules? authority, CancellationToken cancel) =>
         new(await CreateAsync(TextPayloads.Create(seed), authority, cancel).ConfigureAwait(false));
@@ -216,13 +216,13 @@ public sealed partial class HhsNode
         new(await FollowAsync(id, TextType.Id, cancel).ConfigureAwait(false));
 
     /// <summary>Creates a new log.</summary>
-    /// <param name="authority">Who may do what (<c>append</c>); null: anybody who knows its id, anything.</param>
+    /// <param name="authority">Access rules (<c>append</c>); null: anybody who knows its id, anything.</param>
     /// <param name="cancel">Ends the wait.</param>
     public Task<LogHandle> CreateLogAsync([Optional] AuthorityRules? authority, CancellationToken cancel) => CreateLogAsync(NewSeed(), authority, cancel);
 
     /// <summary>Creates a log, or opens the one that these arguments make.</summary>
     /// <param name="seed">Equal options and seeds make the same object on every node. For a new one, pass <see cref="NewSeed"/> or no seed.</param>
-    /// <param name="authority">Who may do what (<c>append</c>); null: anybody who knows its id, anything.</param>
+    /// <param name="authority">Access rules (<c>append</c>); null: anybody who knows its id, anything.</param>
     /// <param name="cancel">Ends the wait.</param>
     public async Task<LogHandle> CreateLogAsync(string seed, [Optional] AuthorityRules? authority, CancellationToken cancel) =>
         new(await CreateAsync(LogPayloads.Create(seed), authority, cancel).ConfigureAwait(false));
@@ -239,7 +239,7 @@ public sealed partial class HhsNode
 
     /// <summary>Creates a new grow-only set.</summary>
     /// <param name="initial">The elements that it begins with; null for none.</param>
-    /// <param name="authority">Who may do what (<c>add</c>); null: anybody who knows its id, anything.</param>
+    /// <param name="authority">Access rules (<c>add</c>); null: anybody who knows its id, anything.</param>
     /// <param name="cancel">Ends the wait.</param>
     public Task<GrowSetHandle> CreateGrowSetAsync([Optional] IReadOnlyList<Literal>? initial, [Optional] AuthorityRules? authority, CancellationToken cancel) =>
         CreateGrowSetAsync(NewSeed(), initial, authority, cancel);
@@ -247,7 +247,7 @@ public sealed partial class HhsNode
     /// <summary>Creates a grow-only set, or opens the one that these arguments make.</summary>
     /// <param name="seed">Equal options and seeds make the same object on every node. For a new one, pass <see cref="NewSeed"/> or no seed.</param>
     /// <param name="initial">The elements that it begins with; null for none.</param>
-    /// <param name="authority">Who may do what (<c>add</c>); null: anybody who knows its id, anything.</param>
+    /// <param name="authority">Access rules (<c>add</c>); null: anybody who knows its id, anything.</param>
     /// <param name="cancel">Ends the wait.</param>
     public async Task<GrowSetHandle> CreateGrowSetAsync(
         string seed,

@@ -69,7 +69,7 @@ public sealed partial class ObjectsActor
         ServeWakes();
     }
 
-    // Whoever was only just used, or needs to stay awake, may sleep a little later: it is tried again as long as there are too many.
+    // An object that was just used, or is needed, may sleep a little later: it is tried again as long as there are too many.
     private void MakeRoom()
     {
         int most = _wakes.Count > 0 ? MostFor(WakeCause.Announced) : _services.Settings.ActiveMax;
@@ -80,14 +80,14 @@ public sealed partial class ObjectsActor
         if (excess > 0) foreach (var idle in _active.Unused(Now - JustUsed, excess)) AskToSleep(idle, JustUsed);
     }
 
-    // What was passed on is of use there a little later: whose time is up here is not to stay, and count as just used, for that.
+    // A forwarded message is used there a little later. An object whose time is up must not count as just used for that.
     private void AskToSleep(ActiveObject o, TimeSpan idleFor)
     {
         _active.BeginToSleep(o);
         o.Actor.Tell(new ObjectActor.Passivate(idleFor - (idleFor / 4 < PassedOnWithin ? idleFor / 4 : PassedOnWithin)));
     }
 
-    // Whoever asks for it from now on is for a successor, which asks peers anew.
+    // A question from now on is for a successor, which asks peers anew.
     private void OnGaveUp(ContentHash id)
     {
         if (_active.Find(id) is not { Waiting: null } o) return;   // it is being asked to sleep, and stays awake

@@ -13,7 +13,7 @@ namespace Hhs.Actors.Relay;
 /// <summary>Retention of hosted objects: who uses them, how they grow, and which are carried or hosted no more.</summary>
 /// <remarks>
 /// A person's home outlasts the retention while there is room: it is unused exactly when all devices are lost, and the recovery phrase leads nowhere else.
-/// What was under way when an object met a bound is still stored, at most sync.pending-payload-bytes-max.
+/// Entries under way when an object met a bound are still stored, at most sync.pending-payload-bytes-max.
 /// </remarks>
 internal sealed partial class RelayActor
 {

@@ -32,7 +32,7 @@ public static class TrackerProtocol
     /// <summary>On the event stream: a client's request to its tracker came to nothing.</summary>
     /// <param name="Tracker">The tracker.</param>
     /// <param name="Why">
-    /// What it did wrong, or what it refused; <see cref="RejectCode.UnexpectedRemote"/> if it proved another key. Null if it cannot be reached.
+    /// Its fault, or its refusal; <see cref="RejectCode.UnexpectedRemote"/> if it proved another key. Null if it cannot be reached.
     /// </param>
     /// <param name="Detail">One sentence for a person; may quote the tracker.</param>
     public sealed record TrackerFailed(TrackerAddress Tracker, Reject? Why, string Detail);
