@@ -52,6 +52,13 @@ public sealed class ChromiumFixture(SharedChromium chromium) : IAsyncLifetime
         return page;
     }
 
+    /// <summary>The same where React, CodeMirror and <c>hhs-actors</c> can be imported by their names.</summary>
+    public Task<IPage> OpenWithLibrariesAsync(IBrowserContext browser)
+    {
+        Assert.SkipWhen(Site.Libraries is null, Site.NoLibraries);
+        return OpenAsync(browser, "libraries.html");
+    }
+
     public async ValueTask DisposeAsync()
     {
         foreach (var browser in _started) await browser.DisposeAsync();

@@ -28,6 +28,9 @@ internal sealed class Site : IAsyncDisposable
         }
     }
 
+    /// <summary>Where <c>Libraries/install.mjs</c> puts React and CodeMirror; null if it has not run.</summary>
+    public static string? Libraries => File.Exists(Checkout.At("artifacts/libraries/modules/imports.json")) ? Checkout.At("artifacts/libraries/modules") : null;
+
     /// <summary>Address of the first page.</summary>
     public Uri Address => new(_app.Urls.First());
 
@@ -54,6 +57,7 @@ internal sealed class Site : IAsyncDisposable
             context.Response.ContentType = "text/javascript";
             await context.Response.WriteAsync(workerBegins + await File.ReadAllTextAsync(Path.Combine(Folder!, "worker.js")));
         }));
+        if (Libraries is { } libraries) ServeLibraries(app, libraries);
         app.UseDefaultFiles(new DefaultFilesOptions { FileProvider = files });
         app.UseStaticFiles(new StaticFileOptions { FileProvider = files, ContentTypeProvider = types, ServeUnknownFileTypes = true });
         await app.StartAsync();
@@ -61,4 +65,18 @@ internal sealed class Site : IAsyncDisposable
     }
 
     public async ValueTask DisposeAsync() => await _app.DisposeAsync();
+
+    // libraries.html is blank.html with an import map.
+    private static void ServeLibraries(WebApplication app, string folder)
+    {
+        app.UseStaticFiles(new StaticFileOptions { FileProvider = new PhysicalFileProvider(folder), RequestPath = "/libraries" });
+        app.Map("/libraries.html", page => page.Run(async context =>
+        {
+            string imports = await File.ReadAllTextAsync(Path.Combine(folder, "imports.json"));
+            context.Response.ContentType = "text/html; charset=utf-8";
+            await context.Response.WriteAsync($"""<!DOCTYPE html><script type="importmap">{imports}</script><script type="module" src="blank.js"></script>""");
+        }));
+    }
+
+    public const string NoLibraries = "the libraries from npm are not installed: node tests/Browser.Tests/Libraries/install.mjs";
 }
