@@ -227,11 +227,14 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
     /// Whatever it asks of objects is answered at once, from memory, unless it has to wait for others. So things are done in the order in which they are asked
     /// for, each sees what those before have written, and one commit is enough for many.
     /// </remarks>
-    public Task<T> InOneGoAsync<T>(Func<Task<T>> work)
+    public Task<T> InOneGoAsync<T>(Func<Task<T>> work) => InOneGoAsync(work, null);
+
+    /// <summary>The same for a page, whose writes have its own name and times: pages of one site share a peer.</summary>
+    public Task<T> InOneGoAsync<T>(Func<Task<T>> work, StampSettings? stamps)
     {
         if (Loop.IsHere) return work();   // a part of something that is done so
         var answer = new TaskCompletionSource<T>(Loop.IsSerial ? TaskCreationOptions.RunContinuationsAsynchronously : TaskCreationOptions.None);
-        var writes = new CallWrites(_call.Value);
+        var writes = new CallWrites(_call.Value) { Stamps = stamps };
         if (!Loop.Post(() => _ = DoInOneGoAsync(work, writes, answer))) answer.SetCanceled();
         return answer.Task;
     }

@@ -137,11 +137,13 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
         foreach (object policy in AudiencesActor.Beforehand(_journal, _log)) _mesh.Tell(policy);
         _audiences = Context.ActorOf(AudiencesActor.Props(_journal, _mesh), "audiences");
         _relay = StartRelay(PatientJournal.Of(_journal));
+        var (stamps, clock) = (_settings.Stamps, _settings.Clock);
         _objects = Context.ActorOf(_settings.Registry(new(
             _journal, _journalActor, _relay.IsNobody() ? _mesh : _relay, _identity, _settings.TypesWithRules, SystemRandom.Instance,
             _settings.Sync, _settings.Objects)
         {
             Relay = _relay, IsOffline = _settings.IsOffline, NamedPeers = [.. _settings.Peers.Select(peer => new KeyId(peer.KeyId))],
+            StampFor = _ => stamps.Now(clock),
         }), "objects");
         _awaited = Context.ActorOf(AwaitedActor.Props(_objects, _settings.Objects), "awaited");
         StartIntroductions(_journal);

@@ -43,6 +43,9 @@ public sealed record ObjectServices(
     /// <summary>How long a shared object that another writer has taken from this node is left to that one, whoever asks for it here.</summary>
     internal TimeSpan LeftAfterFenced { get; init; }
 
+    /// <summary>Time and name of what an asker writes now; null for neither.</summary>
+    internal Func<object, Stamp>? StampFor { get; init; }
+
     /// <summary>Room for entries that wait, which all objects share.</summary>
     internal WaitingRoom WaitingRoom { get; } = new(Sync.WaitingBytesOfAllMax);
 
@@ -55,7 +58,7 @@ public sealed record ObjectServices(
     internal ReplicaSetup SetupWith(IForeignObjects observed)
     {
         long started = Stopwatch.GetTimestamp();
-        return new(observed, Identity, Random, () => Stopwatch.GetElapsedTime(started)) { IsAlone = IsOffline };
+        return new(observed, Identity, Random, () => Stopwatch.GetElapsedTime(started)) { IsAlone = IsOffline, StampFor = StampFor };
     }
 
     /// <summary>Refuses an asker after a moment: something that was written here may still be on its way, and answer it first.</summary>

@@ -46,6 +46,15 @@ public sealed record HhsSettings
     /// <summary>Answers the passphrase of that file. Called only if it has one.</summary>
     public Func<string?>? IdentityPassphrase { get; init; }
 
+    /// <summary>The writer's name that others see in an object's history; null for none. It is cut at 47 UTF-16 units, and proves nothing.</summary>
+    public string? Name { get; init; }
+
+    /// <summary>Whether each write tells its time to everybody who can read the object.</summary>
+    public bool Times { get; init; } = true;
+
+    /// <summary>Both, as writes need them.</summary>
+    internal StampSettings Stamps => new(Name, Times);
+
     /// <summary>Addresses to accept connections on, such as <c>ws://127.0.0.1:4000</c>; port 0 takes a free one.</summary>
     public IReadOnlyList<Uri> Listen { get; init; } = [];
 
@@ -113,7 +122,7 @@ public sealed record HhsSettings
     /// <summary>Whether and how the node hosts what peers ask it for.</summary>
     public RelaySettings Relay { get; init; } = new();
 
-    /// <summary>The wall clock, by which a relay forgets.</summary>
+    /// <summary>The wall clock, by which writes are stamped and a relay forgets.</summary>
     public TimeProvider Clock { get; init; } = TimeProvider.System;
 
     /// <summary>Bounds and paces of a tracker, for a process that is one.</summary>
@@ -133,6 +142,8 @@ public sealed record HhsSettings
         {
             DataDirectory = read.Path("hhs.data-directory"),
             IdentityPath = read.Path("hhs.identity-file"),
+            Name = config.GetString("hhs.name") is { Length: > 0 } name ? name : null,
+            Times = read.Flag("hhs.times"),
             Listen = [.. config.GetStringList("hhs.listen").Select(read.Address)],
             Peers = [.. config.GetStringList("hhs.peers").Select(read.Peer)],
             Via = [.. config.GetStringList("hhs.via").Select(read.Relay)],

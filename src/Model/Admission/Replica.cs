@@ -28,7 +28,7 @@ public sealed partial class Replica
         HeldPart? held = null)
     {
         (Log, _types) = (log, types);
-        _scope = new(id, log, payloads, types, foreign ?? NoForeignObjects.Instance) { Nonces = nonces, Held = held };
+        _scope = new(id, log, payloads, types, foreign ?? NoForeignObjects.Instance) { Nonces = nonces is null ? null : new(nonces), Held = held };
     }
 
     /// <summary>The admitted entries.</summary>

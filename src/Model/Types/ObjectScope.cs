@@ -87,7 +87,7 @@ public sealed class ObjectScope
     internal Func<int, string?>? Authors { get; init; }
 
     /// <summary>What makes nonces; null where nothing is written, or where whoever writes brings them.</summary>
-    internal IRandomSource? Nonces { get; init; }
+    internal Stamper? Nonces { get; init; }
 
     /// <summary>A root's scope in which some entries are void: what is opened on it shows what the others come to.</summary>
     /// <remarks>
@@ -199,18 +199,17 @@ public sealed class ObjectScope
     /// <summary>The same as JSON text.</summary>
     internal ReadOnlyMemory<byte> TextOf(int entry) => Parent is null ? _payloads.TextOf(Log.HashOf(entry)) : JsonText.Write(PayloadOf(entry));
 
-    /// <summary>An operation as nobody else makes it: with a nonce, if it has none and this replica is there to write.</summary>
+    /// <summary>An operation as nobody else makes it: with a stamp, if it has no nonce and this replica is there to write.</summary>
     /// <remarks>
     /// Two equal operations on one version have one hash, so they would be one entry: two increments by 1 would count once, and whoever
     /// removes what one person has added would remove unseen what another one adds at the same time.
+    /// An entry needs one nonce, so of nested operations the outermost has it.
     /// </remarks>
-    internal Literal.Map Once(Literal.Map operation)
-    {
-        if (Nonces is null || operation.Has(GuardedObject.Nonce)) return operation;
-        Span<byte> nonce = stackalloc byte[NonceBytes];
-        Nonces.Fill(nonce);
-        return operation.With(GuardedObject.Nonce, Convert.ToBase64String(nonce));
-    }
+    internal Literal.Map Once(Literal.Map operation) =>
+        Nonces is null || IsInOurs || operation.Has(GuardedObject.Nonce) ? operation : operation.With(GuardedObject.Nonce, Nonces.Next());
+
+    /// <summary>The stamp of an entry, whichever object of the log it is for; null if it has none.</summary>
+    internal Stamp? StampOf(int entry) => Stamp.In(_payloads.PayloadOf(Log.HashOf(entry)));
 
     /// <summary>The tag key under which a child's key appears in its parent.</summary>
     public static string ChildPrefix(string childId) => $"inner-{childId}-";
@@ -218,7 +217,7 @@ public sealed class ObjectScope
     /// <summary>Tag key of the entries after which other operations may count than before, where <see cref="Outside"/> decides that.</summary>
     internal const string OutsideKey = "outside";
 
-    private const int NonceBytes = 12;
+    private bool IsInOurs => Container is not null || Parent is { IsInOurs: true };
 }
 
 /// <summary>Judge of the entries of an object whose rights are kept in another log.</summary>

@@ -22,11 +22,11 @@ internal sealed class StoredObjects : IAsyncDisposable
     /// <summary>Those of a store that nobody has open.</summary>
     /// <param name="journal">The store.</param>
     /// <param name="identity">Key of the store's node.</param>
-    /// <param name="settings">The types that it knows.</param>
+    /// <param name="settings">The types that it knows, and its stamps.</param>
     /// <param name="isSerial">See <see cref="PeerEnvironment.IsSerial"/>.</param>
     public StoredObjects(IJournal journal, SecretKey identity, HhsSettings settings, bool isSerial)
     {
-        var alone = PeerEnvironment.OfSystem with { Identity = identity, IsAlone = true, IsSerial = isSerial };
+        var alone = PeerEnvironment.OfSystem with { Identity = identity, IsAlone = true, IsSerial = isSerial, Stamps = settings.Stamps };
         _peer = new(journal, _ => throw new NotSupportedException("there is no network"), types: settings.TypesWithRules, environment: alone);
         (Journal, Identity) = (journal, identity);
     }

@@ -1,5 +1,6 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
 using Hhs.Model;
 using Hhs.Model.Json;
 
@@ -18,8 +19,11 @@ internal static class CallTable
     /// <summary>Does what is asked for, after all that was asked for before; the answer is <see cref="ItemJson.Null"/> where there is nothing to say.</summary>
     /// <exception cref="HhsException">It is refused, makes no sense, or there is no such call.</exception>
     public static Task<Literal> DoAsync(LoopPeer peer, string name, Literal.Map arguments) =>
-        ByName.TryGetValue(name, out var call) ? peer.InOneGoAsync(() => DoAsync(call, new(peer, arguments)))
+        ByName.TryGetValue(name, out var call) ? peer.InOneGoAsync(() => DoAsync(call, new(peer, arguments)), StampsOf(arguments))
             : throw new HhsException(new(RejectCode.Unsupported, $"there is no call '{Reject.Excerpt(name)}'"));
+
+    private static StampSettings? StampsOf(Literal.Map arguments) =>
+        arguments["stamps"] is Literal.Map stamps ? new(stamps.Text("name"), stamps["times"] is not Literal.Boolean { Value: false }) : null;
 
     private static async Task<Literal> DoAsync(PageCall asked, Call call)
     {

@@ -1,4 +1,5 @@
 using Hhs.Actors.Mesh;
+using Hhs.Actors.Objects;
 using Hhs.Actors.Settings;
 using Hhs.Model;
 using Hhs.Model.Identity;
@@ -27,6 +28,9 @@ internal sealed record PeerEnvironment(TimeProvider Time, IRandomSource Random, 
 
     /// <summary>Who signs what is written; null for a key that the journal keeps.</summary>
     public SecretKey? Identity { get; init; }
+
+    /// <summary>Name and times of what is written, unless a call brings its own.</summary>
+    public StampSettings Stamps { get; init; } = StampSettings.Default;
 
     /// <summary>That of a page.</summary>
     public static readonly PeerEnvironment OfSystem = new(TimeProvider.System, SystemRandom.Instance) { Dialling = new MeshSettings().Dialling.ForPage() };

@@ -1,3 +1,4 @@
+using Hhs.Actors.Objects;
 using Hhs.Model;
 
 namespace Hhs.Peer.Objects;
@@ -8,6 +9,9 @@ internal sealed class CallWrites(CallWrites? outer)
 {
     /// <summary>Whether the call has made an entry. Then it must not be done again.</summary>
     public bool HasWritten { get; private set; }
+
+    /// <summary>Name and times of the page that has called; null for the peer's.</summary>
+    public StampSettings? Stamps { get => field ?? outer?.Stamps; init; }
 
     /// <summary>Why the store refused an entry of the call; null as long as it has refused none.</summary>
     public Reject? NotStored { get; set; }

@@ -54,6 +54,7 @@ internal sealed class LoopObjects(
     public ReplicaSetup Setup => field ??= new(this, identity, Random, () => loop.Now)
     {
         IsAlone = AreAlone,
+        StampFor = asker => (CallWrites.Of(asker)?.Stamps ?? environment.Stamps).Now(environment.Time),
         HasLeft = asker => asker is TaskCompletionSource<object> { Task.IsCompleted: true },
         HoldsAnswerBack = asker => CallWrites.Of(asker) is not null,
     };

@@ -18,7 +18,7 @@ namespace Hhs.Actors.Collections;
 internal static class TableMessages
 {
     /// <summary>The entries since a version whose writers have named them; answers <see cref="Names"/>.</summary>
-    /// <remarks>A name is a nonce with a point in it. Random nonces are Base64, and have none.</remarks>
+    /// <remarks>A name is a nonce with a point in it. Random nonces have none, but a writer's name in a stamp can.</remarks>
     /// <param name="Version">The version; the empty one for all entries.</param>
     public sealed record NamedSince(Position Version) : IObjectQuery
     {
@@ -31,6 +31,7 @@ internal static class TableMessages
             foreach (int entry in log.EntriesBetween(before, log.FrontierVersion))
             {
                 if (target.Scope.PayloadOf(entry).Text(GuardedObject.Nonce) is not { } name || !name.Contains('.', StringComparison.Ordinal)) continue;
+                if (Stamp.Read(name) is not null) continue;
                 if (!log.Includes(at, entry)) return new Names(null, Version);
                 named.Add((name, log.HashOf(entry)));
             }

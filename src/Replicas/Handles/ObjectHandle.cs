@@ -60,7 +60,8 @@ public sealed partial class ObjectHandle
     /// <param name="command">What makes the operation.</param>
     /// <param name="cancel">Ends the wait: whether it is written then is not known. If it is cancelled before the call, nothing is written.</param>
     /// <exception cref="HhsException">The operation is refused, or could not be stored.</exception>
-    public Task<ContentHash> ApplyAsync(IObjectCommand command, CancellationToken cancel) => WriteAsync(new ObjectProtocol.Apply(Whole(command)), cancel);
+    public Task<ContentHash> ApplyAsync(IObjectCommand command, CancellationToken cancel) =>
+        EntryOfAsync(WriteAsync(new ObjectProtocol.Apply(Whole(command)), cancel));
 
     /// <summary>The same with a nonce of the caller's choice, which the entry in the root's log has.</summary>
     internal Task<ContentHash> ApplyAsync(IObjectCommand command, string nonce, CancellationToken cancel = default) =>
@@ -69,6 +70,10 @@ public sealed partial class ObjectHandle
     /// <summary>Writes several operations, each on top of the one before; done when all are durable. Those before one that is refused are written.</summary>
     internal Task ApplyAllAsync(IReadOnlyList<IObjectCommand> commands, CancellationToken cancel = default) =>
         WriteAsync(new ObjectProtocol.ApplyAll([.. commands.Select(Whole)]), cancel);
+
+    /// <summary>The same with a writer's wishes; answers the entries that were made.</summary>
+    internal async Task<IReadOnlyList<ContentHash>> ApplyAllAsync(IReadOnlyList<IObjectCommand> commands, Byline by, CancellationToken cancel = default) =>
+        (await WriteAsync(new ObjectProtocol.ApplyAll([.. commands.Select(Whole)]) { By = by }, cancel).ConfigureAwait(false)).Entries!;
 
     /// <summary>Asks about the durable state.</summary>
     /// <param name="query">The question.</param>
@@ -232,12 +237,14 @@ public sealed partial class ObjectHandle
         return _seen is null ? whole : new ObjectMessages.At(_seen.Version, whole);
     }
 
-    private async Task<ContentHash> WriteAsync(object message, CancellationToken cancel)
+    private async Task<ObjectProtocol.Applied> WriteAsync(object message, CancellationToken cancel)
     {
-        var entry = (await SendAsync<ObjectProtocol.Applied>(message, cancel).ConfigureAwait(false)).Entry;
-        _seen?.Add(entry);
-        return entry;
+        var applied = await SendAsync<ObjectProtocol.Applied>(message, cancel).ConfigureAwait(false);
+        _seen?.Add(applied.Entry);
+        return applied;
     }
+
+    private static async Task<ContentHash> EntryOfAsync(Task<ObjectProtocol.Applied> write) => (await write.ConfigureAwait(false)).Entry;
 
     /// <summary>Checks that an object is of the type that a handle takes it for: an id says nothing of it.</summary>
     /// <exception cref="HhsException">It is of another type.</exception>

@@ -8,6 +8,7 @@ using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Parts;
 using Hhs.Model.Types;
+using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Opaque;
 using Hhs.Model.Types.Sealed;
 
@@ -72,8 +73,10 @@ internal sealed partial class LocalObject(Replica replica, PayloadStore payloads
     /// <param name="commands">The operations.</param>
     /// <param name="author">Who signs them.</param>
     /// <param name="admit">What is called in the place of <see cref="Replica.Admit"/>, by who watches it.</param>
-    public Written Write(IReadOnlyList<IObjectCommand> commands, SecretKey author, Func<Entry, Judgement>? admit = null)
+    /// <param name="stamp">Their time and name.</param>
+    public Written Write(IReadOnlyList<IObjectCommand> commands, SecretKey author, Func<Entry, Judgement>? admit = null, Stamp stamp = default)
     {
+        replica.Object?.Scope.Nonces?.Current = stamp;
         var admitted = new List<ContentHash>(commands.Count);
         try
         {
@@ -141,7 +144,7 @@ internal sealed partial class LocalObject(Replica replica, PayloadStore payloads
             if (members.Moves is [var move, ..]) return MoveMessages.Refusal(move.To);
             if (!members.MayWrite) return NoWriter;   // on an earlier version it would be void at once
             if (Build(command, said, at, signer, out why) is not Literal.Map operation) return why;
-            if (JsonText.Write(operation).Length > MemberSide.OperationBytesMax)
+            if (JsonText.Write(operation.Without(GuardedObject.Nonce)).Length > MemberSide.OperationBytesMax)
                 return new(RejectCode.OverLimit, $"an operation in a private object has at most {MemberSide.OperationBytesMax:N0} bytes");
             if (said.Check(operation, at) is Verdict.Refused(var refused)) return refused;
             // New keys stand on all that is known: so whoever has them has heard of all removals before, and gives them to nobody who is gone.
@@ -413,5 +416,13 @@ internal sealed partial class LocalObject(Replica replica, PayloadStore payloads
     private const int RoundsAtOnce = 8;   // others have their turn between them
 
     /// <summary>Outcome of commands: the entries that they made, the last of them or the one that was here already, and why the next was refused.</summary>
-    public sealed record Written(IReadOnlyList<ContentHash> Admitted, ContentHash Last, ObjectProtocol.Refused? Refused);
+    public sealed record Written(IReadOnlyList<ContentHash> Admitted, ContentHash Last, ObjectProtocol.Refused? Refused)
+    {
+        /// <summary>The writer's answer: <see cref="ObjectProtocol.Applied"/> or <see cref="ObjectProtocol.Refused"/>.</summary>
+        public object AnswerTo(Byline? by)
+        {
+            var entries = by is null ? null : Admitted;
+            return Refused is null ? new ObjectProtocol.Applied(Last) { Entries = entries } : Refused with { Entries = entries };
+        }
+    }
 }

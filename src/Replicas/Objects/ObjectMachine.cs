@@ -19,7 +19,7 @@ namespace Hhs.Actors.Objects;
 /// <param name="carryOut">Carries out each effect.</param>
 internal sealed class ObjectMachine(LocalObject local, ReplicaSetup setup, Action<ObjectEffect> carryOut) : ReplicaMachine(setup, carryOut)
 {
-    private readonly List<(object To, ContentHash Entry)> _acks = [];
+    private readonly List<(object To, ObjectProtocol.Applied Applied)> _acks = [];
     private PartHolders? _partHolders;
     private GuestWarnings? _guests;
     private bool _isToTend, _isClosed;
@@ -60,7 +60,7 @@ internal sealed class ObjectMachine(LocalObject local, ReplicaSetup setup, Actio
     public void Create(ObjectProtocol.CreateWith create, object? asker)
     {
         if (Replica.Log.Count == 0 && !TryBegin(create, asker)) return;
-        if (asker is not null) Acknowledge(asker, Replica.Id);
+        if (asker is not null) Acknowledge(asker, new(Replica.Id));
         StoreNext(ObjectEffect.Store.Later);
     }
 
@@ -160,13 +160,14 @@ internal sealed class ObjectMachine(LocalObject local, ReplicaSetup setup, Actio
         return true;
     }
 
-    protected override void Write(IReadOnlyList<IObjectCommand> commands, Request request)
+    protected override void Write(IReadOnlyList<IObjectCommand> commands, Byline? by, Request request)
     {
         if (Replica.Object is not null && TryRefuseAsReadOnly(request.Asker)) return;
-        var (admitted, last, refused) = local.Write(commands, Setup.Identity, Admit);
-        if (admitted.Count > 0) Do(new ObjectEffect.Wrote(admitted, request.Asker));
-        if (refused is not null) Answer(request.Asker, refused);
-        else Acknowledge(request.Asker, last);
+        var written = local.Write(commands, Setup.Identity, Admit, StampOf(by, request.Asker));
+        if (written.Admitted.Count > 0) Do(new ObjectEffect.Wrote(written.Admitted, request.Asker));
+        object answer = written.AnswerTo(by);
+        if (answer is ObjectProtocol.Applied applied) Acknowledge(request.Asker, applied);
+        else Answer(request.Asker, answer);
         StoreNext(ObjectEffect.Store.AtOnce);
     }
 
@@ -204,7 +205,7 @@ internal sealed class ObjectMachine(LocalObject local, ReplicaSetup setup, Actio
         if (TryRefuseAsReadOnly(request.Asker)) return;
         if (Replica.Log.Count == 0) Replica.TakeRules(take.Rules);
         var (last, end) = local.Take(take.Entries);
-        if (last is { } taken) Acknowledge(request.Asker, taken);
+        if (last is { } taken) Acknowledge(request.Asker, new(taken));
         else if (WaitsForOthers(end)) Wait(request, new(new(RejectCode.Declined, "an object that it depends on is not here")));
         else RefuseTake(request.Asker, end);
         StoreNext(ObjectEffect.Store.Later);
@@ -227,12 +228,12 @@ internal sealed class ObjectMachine(LocalObject local, ReplicaSetup setup, Actio
         return true;
     }
 
-    private void Acknowledge(object to, ContentHash entry)
+    private void Acknowledge(object to, ObjectProtocol.Applied applied)
     {
-        bool isNoEntry = entry == default;   // of an empty list of commands
-        bool isDurable = Durable.Contains(entry);
-        if (isDurable || isNoEntry || Setup.HoldsAnswerBack?.Invoke(to) == true) Answer(to, new ObjectProtocol.Applied(entry));
-        else _acks.Add((to, entry));
+        bool isNoEntry = applied.Entry == default;   // of an empty list of commands
+        bool isDurable = Durable.Contains(applied.Entry);
+        if (isDurable || isNoEntry || Setup.HoldsAnswerBack?.Invoke(to) == true) Answer(to, applied);
+        else _acks.Add((to, applied));
     }
 
     private void AcknowledgeDurable()
@@ -240,8 +241,8 @@ internal sealed class ObjectMachine(LocalObject local, ReplicaSetup setup, Actio
         if (_acks.Count == 0) return;
         _acks.RemoveAll(ack =>
         {
-            if (!Durable.Contains(ack.Entry)) return false;
-            Answer(ack.To, new ObjectProtocol.Applied(ack.Entry));
+            if (!Durable.Contains(ack.Applied.Entry)) return false;
+            Answer(ack.To, ack.Applied);
             return true;
         });
     }

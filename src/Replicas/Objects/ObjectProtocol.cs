@@ -39,16 +39,27 @@ public interface IObjectDelta
 public static class ObjectProtocol
 {
     /// <summary>Write. Answered by <see cref="Applied"/> once it is durable, or by <see cref="Refused"/>.</summary>
-    public sealed record Apply(IObjectCommand Command);
+    public sealed record Apply(IObjectCommand Command)
+    {
+        /// <summary>The writer's wishes; null for none.</summary>
+        internal Byline? By { get; init; }
+    }
 
     /// <summary>The write is durable as this entry.</summary>
-    public sealed record Applied(ContentHash Entry);
+    public sealed record Applied(ContentHash Entry)
+    {
+        /// <summary>All entries that the write has made, in their order; null unless it had a <see cref="Byline"/>.</summary>
+        internal IReadOnlyList<ContentHash>? Entries { get; init; }
+    }
 
     /// <summary>Nothing was written, or nothing is known of the object.</summary>
     public sealed record Refused(Reject Why)
     {
         /// <summary>What the command has to say about it, see <see cref="IObjectCommand.Explain"/>.</summary>
         public object? More { get; init; }
+
+        /// <summary>The entries that a write with a <see cref="Byline"/> has made before it was refused. They may be on their way to the store.</summary>
+        internal IReadOnlyList<ContentHash>? Entries { get; init; }
     }
 
     /// <summary>Read, at the durable frontier or at a version of the past. Answered by <see cref="Answered"/> or <see cref="Refused"/>.</summary>
@@ -192,7 +203,11 @@ public static class ObjectProtocol
 
     /// <summary>Write several, each on top of the one before. Answered by <see cref="Applied"/> with the last entry, or by <see cref="Refused"/>.</summary>
     /// <remarks>The commands before a refused one are written.</remarks>
-    internal sealed record ApplyAll(IReadOnlyList<IObjectCommand> Commands);
+    internal sealed record ApplyAll(IReadOnlyList<IObjectCommand> Commands)
+    {
+        /// <inheritdoc cref="Apply.By"/>
+        public Byline? By { get; init; }
+    }
 
     /// <summary>Entries from a file, in topological order, judged as those of a peer. The create entry is first if nothing of the object is here.</summary>
     /// <remarks>

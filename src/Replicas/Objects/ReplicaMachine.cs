@@ -83,8 +83,8 @@ internal abstract class ReplicaMachine
         switch (request.Question)
         {
             case ObjectProtocol.GetStatus: Answer(request.Asker, Status); break;
-            case ObjectProtocol.Apply apply: Write([apply.Command], request); break;
-            case ObjectProtocol.ApplyAll all: Write(all.Commands, request); break;
+            case ObjectProtocol.Apply apply: Write([apply.Command], apply.By, request); break;
+            case ObjectProtocol.ApplyAll all: Write(all.Commands, all.By, request); break;
             case ObjectProtocol.Ask ask: OnAsk(ask, request); break;
             case ObjectProtocol.Subscribe subscribe: OnSubscribe(subscribe, request.Asker); break;
             default: return false;
@@ -93,7 +93,14 @@ internal abstract class ReplicaMachine
     }
 
     /// <summary>Writes, has it stored, and answers.</summary>
-    protected abstract void Write(IReadOnlyList<IObjectCommand> commands, Request request);
+    protected abstract void Write(IReadOnlyList<IObjectCommand> commands, Byline? by, Request request);
+
+    /// <summary>The stamp of what an asker writes now.</summary>
+    protected Stamp StampOf(Byline? by, object asker)
+    {
+        var own = Setup.StampFor?.Invoke(asker) ?? default;
+        return by is null ? own : new(own.Time, Stamp.IsMark(by.Mark) ? by.Mark : null, by.Name is null ? own.Name : Stamp.Clean(by.Name));
+    }
 
     protected void Answer(object to, object message) => Do(new ObjectEffect.Answer(to, message));
 

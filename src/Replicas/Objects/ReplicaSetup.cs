@@ -14,6 +14,9 @@ internal sealed record ReplicaSetup(IForeignObjects Foreign, SecretKey Identity,
     /// <summary>Whether no peer will ever be connected, so that nothing missing will come.</summary>
     public bool IsAlone { get; init; }
 
+    /// <summary>Time and name of what an asker writes now; null for neither.</summary>
+    public Func<object, Stamp>? StampFor { get; init; }
+
     /// <summary>Whether an asker waits no more; null where the time of the question says so alone.</summary>
     public Predicate<object>? HasLeft { get; init; }
 

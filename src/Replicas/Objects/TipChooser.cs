@@ -80,7 +80,7 @@ internal sealed class TipChooser(Replica replica, int tipsMax)
         int[] others = [.. on.Tips.ToArray().Except(needed)];
         if (count <= 0 || count >= others.Length) return count <= 0 ? [] : others;
         var random = new byte[count * sizeof(uint)];
-        replica.Object!.Scope.Nonces?.Fill(random);
+        replica.Object!.Scope.Nonces?.Random.Fill(random);
         for (int i = 0; i < count; i++)
         {
             int at = i + (int)(BitConverter.ToUInt32(random, i * sizeof(uint)) % (uint)(others.Length - i));

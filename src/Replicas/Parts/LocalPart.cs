@@ -141,10 +141,10 @@ internal sealed class LocalPart(
     }
 
     /// <summary>Writes operations, and keeps them.</summary>
-    public LocalObject.Written Write(IReadOnlyList<IObjectCommand> commands)
+    public LocalObject.Written Write(IReadOnlyList<IObjectCommand> commands, Stamp stamp = default)
     {
         LocalObject.Written written = null!;
-        if (!TryStore(() => written = Object!.Write(commands, identity, AdmitOwn), out var why)) return new([], default, new(why));
+        if (!TryStore(() => written = Object!.Write(commands, identity, AdmitOwn, stamp), out var why)) return new([], default, new(why));
         Object!.TakeUnstored();   // the settings have them
         Object.Durable.AdvanceTo(Object.Replica.Log.Count);
         return written;

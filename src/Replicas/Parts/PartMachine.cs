@@ -87,16 +87,17 @@ internal sealed class PartMachine : ReplicaMachine
         return true;
     }
 
-    protected override void Write(IReadOnlyList<IObjectCommand> commands, Request request)
+    protected override void Write(IReadOnlyList<IObjectCommand> commands, Byline? by, Request request)
     {
         if (AreWritesHeld && TryWait(request)) return;
-        var (admitted, last, refused) = _part.Write(commands);
+        var written = _part.Write(commands, StampOf(by, request.Asker));
+        var admitted = written.Admitted;
         if (admitted.Count > 0)
         {
             Do(new ObjectEffect.Wrote(admitted, request.Asker));
             TellSync(new(admitted, [], []));
         }
-        Answer(request.Asker, (object?)refused ?? new ObjectProtocol.Applied(last));
+        Answer(request.Asker, written.AnswerTo(by));
         if (admitted.Count > 0) TellSubscribers();
     }
 

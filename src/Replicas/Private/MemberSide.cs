@@ -153,7 +153,7 @@ internal sealed class MemberSide
     private byte[] Random()
     {
         var random = new byte[32];
-        (Sealed.Scope.Nonces ?? SystemRandom.Instance).Fill(random);
+        (Sealed.Scope.Nonces?.Random ?? SystemRandom.Instance).Fill(random);
         return random;
     }
 

@@ -6,9 +6,11 @@ import { defaultStore, SharedLink } from './tabs.js';
 export { HhsError };
 
 /** Opens the store of this site, and starts a peer, or joins the one that another tab has started. */
-export async function open({ store, peers = [], via = [], keep = true, runtime, onLoading } = {}) {
+export async function open({ store, peers = [], via = [], keep = true, runtime, onLoading, name, times = true } = {}) {
+  if (typeof (name ?? '') !== 'string' || typeof times !== 'boolean') throw new HhsError('InvalidOperation', "'name' is to be a text, and 'times' true or false");
   const from = folder(runtime), [why] = await Promise.all([whyNothingIsKept(keep), refresh(from)]);
   const link = why ? new OwnLink(from, why, onLoading) : new SharedLink(from, store ?? await defaultStore(from), onLoading);
+  if (name || !times) link.stamps = { name, times };
   const { notKept } = await link.ready;
   // After sleep, too: a connection may look open through which nothing comes any more.
   const dial = () => link.call('peer.dial').catch(() => {});

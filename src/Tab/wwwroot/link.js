@@ -24,6 +24,9 @@ export class Link {
   /** The keys of the store. Another store has others. */
   identity;
 
+  /** Name and times of what this page writes. Each call has them, since tabs share a peer. */
+  stamps;
+
   /** Aborted when the page has closed its store. */
   get ending() { return this.#ending.signal; }
 
@@ -33,7 +36,7 @@ export class Link {
 
   async call(call, args) {
     this.#checkOpen();
-    const its = { message: { n: ++this.#last, call, args: write(args) }, isOfObject: args?.id !== undefined };
+    const its = { message: { n: ++this.#last, call, args: write({ ...args, stamps: this.stamps }) }, isOfObject: args?.id !== undefined };
     its.answered = new Promise((done, failed) => { Object.assign(its, { done, failed }); });
     this.#calls.set(its.message.n, its);
     this.send(its.message);

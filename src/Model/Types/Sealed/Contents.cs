@@ -179,7 +179,11 @@ internal sealed class Contents : IPayloadSource, IOutsideJudge
         if (create.Text("type") is not { } typeId || RuleSet.IsOfOriginal(typeId) || !types.TryGet(typeId, out var type) || !type.CanBeNested
             || type.CheckCreate(create, types, null) is not null
             || Authority.AuthorityRules.Read(create) is not null) return null;
-        Object = type.Open(new ObjectScope(_sealed.Id, Log, this, types, NoForeignObjects.Instance) { Outside = this, Authors = AuthorOf }, create);
+        var scope = new ObjectScope(_sealed.Id, Log, this, types, NoForeignObjects.Instance)
+        {
+            Outside = this, Authors = AuthorOf, Nonces = _sealed.Scope.Nonces,
+        };
+        Object = type.Open(scope, create);
         return [.. Object.TagsOfCreate()];
     }
 
