@@ -42,6 +42,9 @@ public sealed class TypeDescription(string name, string title)
     /// <remarks>Source: docs/protocol/states.md.</remarks>
     internal string? Collection { get; init; }
 
+    /// <summary>The operations of a patch for an object; null for a type that has no undo.</summary>
+    internal Func<ReplicatedObject, Patch, IEnumerable<Literal.Map>>? Patch { get; init; }
+
     /// <summary>Whether a name is the type's.</summary>
     public bool IsCalled(string text) => text == Name || text == ShortName;
 

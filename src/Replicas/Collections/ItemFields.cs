@@ -1,5 +1,6 @@
 using Hhs.Model.Json;
 using Hhs.Model.Types;
+using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Collections;
 
@@ -14,7 +15,7 @@ internal readonly struct ItemFields(Func<string, IReadOnlyList<ConflictCandidate
     /// <summary>Whether it is as somebody has seen it, in the properties that are to be written.</summary>
     public bool Is(StoredItem seen, StoredItem written)
     {
-        if (_added is null || !Itself(_added).Equals(seen.Itself)) return false;
+        if (_added is null || !ItemLayout.Itself(_added).Equals(seen.Itself)) return false;
         written = Spelled(written);
         foreach (var (name, _) in written.Properties.Entries) if (!seen.Has(name, ValueOf(name))) return false;
         return true;
@@ -28,7 +29,7 @@ internal readonly struct ItemFields(Func<string, IReadOnlyList<ConflictCandidate
     public bool Write(StoredItem item, List<(string, Literal)> fields, int room = 1024)
     {
         int first = fields.Count;
-        bool isThere = _added is not null && Itself(_added).Equals(item.Itself);
+        bool isThere = _added is not null && ItemLayout.Itself(_added).Equals(item.Itself);
         if (isThere) item = Spelled(item);
         fields.Add((StoredItem.Field(key, ""), isThere ? _added! : item.Itself!));
         var added = new List<KeyValuePair<string, Literal>>();
@@ -55,8 +56,6 @@ internal readonly struct ItemFields(Func<string, IReadOnlyList<ConflictCandidate
         StoredItem.ChangedTo(candidatesOf(StoredItem.Field(key, name)))
         ?? (_added as Literal.Map)?[name]
         ?? ItemJson.Absent;
-
-    private static Literal Itself(Literal added) => added is Literal.Map ? Literal.Boolean.True : added;
 
     private static int SizeOf(Literal value) => value switch
     {

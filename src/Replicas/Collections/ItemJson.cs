@@ -4,6 +4,7 @@ using System.Text.Json;
 using Hhs.Actors.Node;
 using Hhs.Model;
 using Hhs.Model.Json;
+using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Collections;
 
@@ -53,7 +54,7 @@ internal static class ItemJson
     public static readonly Literal Null = Literal.Map.Of(("null", true));
 
     /// <summary>What stands in a property that an item had and has no more: an operation cannot write some fields and remove others.</summary>
-    public static readonly Literal Absent = Literal.Map.Of(("absent", true));
+    public static readonly Literal Absent = ItemLayout.Absent;
 
     private static Literal Number(string text)
     {

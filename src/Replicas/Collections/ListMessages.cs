@@ -142,5 +142,5 @@ internal static class ListMessages
     private static ReplicatedSequence? OrderOf(ReplicatedRecord record, DagVersion at) => record.View(at).Child(Order) as ReplicatedSequence;
 
     /// <summary>The field of the keys.</summary>
-    public const string Order = "order";
+    public const string Order = ItemLayout.Order;
 }

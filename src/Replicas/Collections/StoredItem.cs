@@ -59,17 +59,11 @@ internal sealed class StoredItem(string key, Literal? itself, Literal.Map proper
     /// <summary>The same item with other properties.</summary>
     public StoredItem With(Literal.Map other) => new(Key, Itself, other);
 
-    /// <summary>The name of a record's field; an empty property for that of the item itself.</summary>
-    public static string Field(string key, string property) => $"{key}/{property}";
+    /// <inheritdoc cref="ItemLayout.Field"/>
+    public static string Field(string key, string property) => ItemLayout.Field(key, property);
 
-    /// <summary>The key and the property that a field is of; a null key where it is of no item.</summary>
-    /// <remarks>One with half a character is of none: in the index it is another after a restart.</remarks>
-    public static (string? Key, string Property) Of(string field)
-    {
-        int slash = field.LastIndexOf('/');
-        if (slash <= 0 || Surrogates.FirstLone(field) >= 0) return (null, field);
-        return (field[..slash], field[(slash + 1)..]);
-    }
+    /// <inheritdoc cref="ItemLayout.Of"/>
+    public static (string? Key, string Property) Of(string field) => ItemLayout.Of(field);
 
     /// <summary>A key that nobody else has.</summary>
     public static string NewKey() => Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(KeyBytes));
@@ -84,13 +78,11 @@ internal sealed class StoredItem(string key, Literal? itself, Literal.Map proper
         return null;
     }
 
-    /// <summary>What the field of an item itself says; null where the item is not there.</summary>
-    /// <remarks>It is the last write that is not a removal. A change wins over a concurrent removal, so nothing that was written is lost.</remarks>
-    public static Literal? AddedAs(IReadOnlyList<ConflictCandidate> candidates) => candidates.LastOrDefault(c => c.Value is not null)?.Value;
+    /// <inheritdoc cref="ItemLayout.AddedAs"/>
+    public static Literal? AddedAs(IReadOnlyList<ConflictCandidate> candidates) => ItemLayout.AddedAs(candidates);
 
-    /// <summary>What the field of a property says; null where there is none, and the item has it as it was added.</summary>
-    public static Literal? ChangedTo(IReadOnlyList<ConflictCandidate> candidates) =>
-        Conflict.ShownAmong(candidates) is { } shown ? shown.Value ?? ItemJson.Absent : null;
+    /// <inheritdoc cref="ItemLayout.ChangedTo"/>
+    public static Literal? ChangedTo(IReadOnlyList<ConflictCandidate> candidates) => ItemLayout.ChangedTo(candidates);
 
     /// <summary>The same item, its properties spelled as in the item that is here: names that differ in case alone are one property.</summary>
     /// <remarks>

@@ -171,6 +171,8 @@ export class ReplicatedObject {
   entries({ from = 0, most = 1000 } = {}) { return this.ask('object.log', { from, most }); }
   conflicts(at) { return this.ask('object.conflicts', { at }); }
   resolve({ subject, candidates }, choice) { return this.ask('object.resolve', { subject, entries: candidates.map(c => c.entry), choice }); }
+  restore(version) { return this.ask('object.restore', { version }); }
+  revert(change) { return this.ask('object.revert', { version: change?.version, before: change?.before }); }
   advance() { return this.ask('object.advance'); }
   invite(options) { return options?.right || options?.for || options?.expires ? this.ask('members.invite', options) : this.ask('peer.invite'); }
   offer(to) { return this.ask('object.offer', { to }); }

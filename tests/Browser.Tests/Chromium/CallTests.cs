@@ -71,7 +71,9 @@ public sealed partial class CallTests(ChromiumFixture chromium) : IClassFixture<
             const own = [(await a.addDevice(words)).length, await a.words(), (await diary.members()).length];
             const record = await h.record('outer');
             const unwanted = await a.counter('unwanted');
-            await unwanted.do('add', 5);
+            const before = (await unwanted.status()).frontier, version = [await unwanted.do('add', 5)];
+            if ((await unwanted.revert({ version, before })).length !== 1 || String(await unwanted.all()) !== '0') throw 'not reverted';
+            await unwanted.restore(version);
             const five = String(await unwanted.all());
             await unwanted.drop();
             return [five, (await a.objects()).some(o => o.id === unwanted.id), (await it.status()).entries, (await it.entries({ from: 1 })).entries.map(e => [e.payload.action, e.counts]), conflict.candidates.map(c => c.value).sort(),

@@ -23,6 +23,7 @@ public sealed class CounterType()
         Operations = [new("add N", given => CounterPayloads.Add(TypeOperation.Whole(given[0])))],
         Conditions = ["atLeast N", "atMost N"],
         Collection = StateNames.Sums,
+        Patch = (counter, patch) => CounterPatch.Of((ReplicatedCounter)counter, patch),
     };
 
     /// <inheritdoc/>

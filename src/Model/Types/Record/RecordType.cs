@@ -30,6 +30,7 @@ public sealed class RecordType() : NativeType(RecordType.Id, ["set", "remove", "
         ],
         Conditions = ["is FIELD=VALUE", "present FIELD", "absent FIELD"],
         Collection = StateNames.Fields,
+        Patch = (record, patch) => RecordPatch.Of((ReplicatedRecord)record, patch),
     };
 
     /// <inheritdoc/>

@@ -175,6 +175,13 @@ public sealed class ReplicatedRecord : GuardedObject, IConflictView
 
     internal Tag FieldTag(string field) => Scope.Tag(FieldKey, field);
 
+    /// <summary>The fields that entries write, each once.</summary>
+    internal IEnumerable<string> FieldsOf(IEnumerable<int> entries) =>
+        entries.SelectMany(entry => Scope.TagsOf(entry, FieldKey)).Select(tag => tag.Value).Distinct(StringComparer.Ordinal);
+
+    internal IReadOnlyList<ConflictCandidate> CandidatesIn(Sight sight, string field) =>
+        ObjectScope.ReadEach(sight.Latest(FieldTag(field)), entry => CandidateOf(entry, field));
+
     internal ConflictCandidate CandidateOf(int entry, string field)
     {
         // Fields that stand together were mostly written together, and reading what was written costs the most.

@@ -21,6 +21,7 @@ public sealed class RegisterType() : NativeType(RegisterType.Id, ["set", "clear"
         Operations = [new("set VALUE", given => RegisterPayloads.Set(given[0])), new("clear", _ => RegisterPayloads.Clear)],
         Conditions = ["is VALUE", "present", "absent"],
         Collection = StateNames.Value,
+        Patch = (register, patch) => RegisterPatch.Of((ReplicatedRegister)register, patch),
     };
 
     /// <inheritdoc/>

@@ -62,7 +62,7 @@ public sealed class ReplicatedRegister : GuardedObject, IConflictView
     protected override Condition? ConditionOf(string kind, Literal argument, DagVersion at) =>
         RegisterConditions.Of(kind, argument)?.On((version, from) => View(version, from).Candidates) ?? base.ConditionOf(kind, argument, at);
 
-    private ConflictCandidate CandidateOf(int entry)
+    internal ConflictCandidate CandidateOf(int entry)
     {
         var payload = Scope.PayloadOf(entry);
         return new(Scope.Log.HashOf(entry), AuthorOf(entry), payload["value"] ?? payload["initial"]);

@@ -214,7 +214,7 @@ public abstract class ReplicatedRuns : GuardedObject
     // The first place, or the payload.
     private readonly record struct Made(bool IsMove, int Length, int First, Literal.Map? Payload);
 
-    private const string OperationKey = "op";
+    internal const string OperationKey = "op";
     private const string MovesKey = "moves";
     private const int SnapshotsKept = 4;
 }

@@ -11,7 +11,7 @@ namespace Hhs.Model.Types.Sequence;
 /// Brought up to date when a view is asked for; the facts (tree, deletes, moves) hold for every version, and only what is
 /// shown differs. Admission never needs it.
 /// </remarks>
-internal sealed class RunState
+internal sealed partial class RunState
 {
     private readonly ReplicatedRuns _runs;
     private readonly DagLog _log;

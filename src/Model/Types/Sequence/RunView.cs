@@ -72,7 +72,12 @@ public abstract class RunView
     {
         ArgumentOutOfRangeException.ThrowIfNegative(index);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(index, Count);
-        int left = index == 0 ? -1 : PlaceAt(index - 1);
+        return AnchorBehind(index == 0 ? -1 : PlaceAt(index - 1));
+    }
+
+    /// <summary>Where an insert has to hang that is to be right behind a place, shown or not; -1 for the start.</summary>
+    internal TreeAnchor AnchorBehind(int left)
+    {
         int next = NextKnown(left);
         // Fugue: the left neighbour takes a right child if it has none here; else the element that follows takes a left one.
         if (next >= 0 && HasRightChild(left)) return new(_state.IdOf(next), TreeSide.Left);
@@ -151,7 +156,7 @@ public abstract class RunView
     internal bool Knows(int place) =>
         Snapshot is null || _runs.Scope.Log.Includes(At, _state.Tree.EntryOfRun(_state.Tree.RunOf(place)));
 
-    private int NextKnown(int place)
+    internal int NextKnown(int place)
     {
         var tree = _state.Tree;
         do place = place < 0 ? tree.Order.First : tree.Order.Next(place);

@@ -26,6 +26,7 @@ public sealed class SequenceType() : NativeType(SequenceType.Id, ["insert", "del
         ],
         Conditions = ["length MIN..MAX", "elementAt INDEX=VALUE"],
         Collection = StateNames.Items,
+        Patch = (list, patch) => SequencePatch.Of((ReplicatedSequence)list, patch),
     };
 
     /// <inheritdoc/>

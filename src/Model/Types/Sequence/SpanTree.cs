@@ -162,6 +162,15 @@ internal sealed class SpanTree
         return next == 0 ? -1 : _nodes[next].First;
     }
 
+    /// <summary>The position before one in the order, shown or not; -1 at the start.</summary>
+    public int Previous(int position)
+    {
+        int span = _spanOf[position];
+        if (position > _nodes[span].First) return position - 1;
+        int previous = PreviousSpan(span);
+        return previous == 0 ? -1 : _nodes[previous].First + _nodes[previous].Length - 1;
+    }
+
     /// <summary>The spans in order.</summary>
     public IEnumerable<(int First, int Length, bool IsShown)> Spans()
     {
@@ -289,8 +298,7 @@ internal sealed class SpanTree
         }
         else
         {
-            int at = _nodes[span].Left;
-            while (_nodes[at].Right != 0) at = _nodes[at].Right;
+            int at = Rightmost(_nodes[span].Left);
             _nodes[at].Right = node;
             _nodes[node].Parent = at;
         }
@@ -301,6 +309,20 @@ internal sealed class SpanTree
     {
         while (_nodes[node].Left != 0) node = _nodes[node].Left;
         return node;
+    }
+
+    private int Rightmost(int node)
+    {
+        while (_nodes[node].Right != 0) node = _nodes[node].Right;
+        return node;
+    }
+
+    private int PreviousSpan(int node)
+    {
+        if (_nodes[node].Left != 0) return Rightmost(_nodes[node].Left);
+        int parent = _nodes[node].Parent;
+        while (parent != 0 && _nodes[parent].Left == node) (node, parent) = (parent, _nodes[parent].Parent);
+        return parent;
     }
 
     private int NextSpan(int node)

@@ -35,6 +35,7 @@ public sealed class NativeSetType() : NativeType(NativeSetType.Id, ["add", "dele
             ReplicatedSet.In(on) is { } set ? set.DeleteOf(set.HashOf(given[0])) : SetPayloads.Delete(CanonicalJson.Hash(given[0])))],
         Conditions = ["has VALUE", "lacks VALUE"],
         Collection = StateNames.Elements,
+        Patch = (set, patch) => SetPatch.Of(ReplicatedSet.In(set)!, patch),
     };
 
     /// <inheritdoc/>

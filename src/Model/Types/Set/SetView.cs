@@ -12,6 +12,9 @@ public sealed class SetView(ReplicatedSet set, DagVersion at, DagVersion from)
     private readonly Lazy<Func<int, bool>?> _counts = new(() => set.Scope.Counting(set.Authority, from), isThreadSafe: false);
     private int _beginning = -1;   // an entry with many tags and no delete: that of the initial elements, each of which asks about it
 
+    /// <summary>Which entries count, in the place of what the set's authority says; null for all.</summary>
+    internal Func<int, bool>? Counted { init => _counts = new(() => value, isThreadSafe: false); }
+
     /// <summary>Whether an entry counts in this view; always, in a set without an authority.</summary>
     /// <exception cref="MissingDependencyException">The capability object is not here, or lacks an entry.</exception>
     public bool Counts(int entry) => _counts.Value?.Invoke(entry) ?? true;

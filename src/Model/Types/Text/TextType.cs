@@ -24,6 +24,7 @@ public sealed class TextType() : NativeType(TextType.Id, ["insert", "delete"])
         ],
         Conditions = ["length MIN..MAX", "elementAt INDEX=VALUE"],
         Collection = StateNames.Runs,
+        Patch = (text, patch) => TextPatch.Of((ReplicatedText)text, patch),
     };
 
     /// <inheritdoc/>

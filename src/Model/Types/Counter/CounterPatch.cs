@@ -1,0 +1,25 @@
+using System.Globalization;
+using Hhs.Model.Json;
+
+namespace Hhs.Model.Types.Counter;
+
+/// <summary>Patch of a counter: the difference is added, whatever others have added since.</summary>
+internal static class CounterPatch
+{
+    public static IEnumerable<Literal.Map> Of(ReplicatedCounter counter, Patch patch)
+    {
+        var (_, to, _) = patch.Sights(counter.Scope, counter.Authority);
+        Int128 difference = 0;
+        foreach (int entry in patch.Changed(counter.Scope, counter.Authority, ReplicatedCounter.AmountKey))
+        {
+            Int128 amount = long.Parse(counter.Scope.TagsOf(entry, ReplicatedCounter.AmountKey).First().Value, CultureInfo.InvariantCulture);
+            difference += to.Has(entry) ? amount : -amount;
+        }
+        while (difference != 0)
+        {
+            long part = long.CreateSaturating(difference);
+            difference -= part;
+            yield return CounterPayloads.Add(part);
+        }
+    }
+}

@@ -1,0 +1,40 @@
+using Hhs.Model.Json;
+
+namespace Hhs.Model.Types.Record;
+
+/// <summary>Writes and removals of fields, packed into as few operations as have room for them.</summary>
+internal sealed class FieldWrites
+{
+    private readonly List<List<(string Field, Literal Value)>> _sets = [];
+    private readonly List<string> _removed = [];
+    private int _bytes;
+
+    /// <summary>Writes fields, by one operation if they fit into one.</summary>
+    public void Set(params IReadOnlyList<(string Field, Literal Value)> fields)
+    {
+        int[] sizes = [.. fields.Select(each => JsonText.Write(Literal.Map.Of(each)).Length)];
+        MakeRoom(fields.Count, sizes.Sum(size => (long)size));
+        foreach (var (each, size) in fields.Zip(sizes))
+        {
+            MakeRoom(1, size);
+            _sets[^1].Add(each);
+            _bytes += size;
+        }
+    }
+
+    public void Remove(string field) => _removed.Add(field);
+
+    public IEnumerable<Literal.Map> Operations() =>
+    [
+        .. _sets.Select(fields => RecordPayloads.Set([.. fields])),
+        .. _removed.Chunk(RecordPayloads.FieldsMax).Select(fields => RecordPayloads.Remove(fields)),
+    ];
+
+    private void MakeRoom(int fields, long bytes)
+    {
+        if (_sets is [.., []]) return;
+        if (_sets is [.., var last] && last.Count + fields <= RecordPayloads.FieldsMax && _bytes + bytes <= Patch.OperationBytesMax) return;
+        _sets.Add([]);
+        _bytes = 0;
+    }
+}

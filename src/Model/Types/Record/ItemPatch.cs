@@ -1,0 +1,104 @@
+using Hhs.Model.Dag;
+using Hhs.Model.Json;
+
+namespace Hhs.Model.Types.Record;
+
+/// <summary>Patch of the items of a map: one goes if it is as in <c>from</c>, and comes if it is not there. Its properties are patched one by one.</summary>
+/// <remarks>Patching fields would not do: a property without a field of its own is in that of the item. See <see cref="ItemLayout"/>.</remarks>
+internal sealed class ItemPatch
+{
+    private readonly ReplicatedRecord _record;
+    private readonly Sight _now;
+    private readonly ILookup<string?, string> _written;   // by key: the properties whose fields differ between the three versions
+    private readonly Dictionary<string, bool> _isThere = new(StringComparer.Ordinal);   // of the items that were patched
+
+    /// <summary>Plans the patch.</summary>
+    /// <param name="record">The map.</param>
+    /// <param name="patch">The patch.</param>
+    /// <param name="changed">The fields of items that differ between <c>from</c> and <c>to</c>, in the order of their arrival.</param>
+    /// <param name="writes">Takes what is to be written.</param>
+    public ItemPatch(ReplicatedRecord record, Patch patch, IReadOnlyList<string> changed, FieldWrites writes)
+    {
+        var sights = patch.Sights(record.Scope, record.Authority);
+        (_record, _now) = (record, sights.Now);
+        var later = changed.Count == 0 ? [] : record.FieldsOf(patch.Later(record.Scope, ReplicatedRecord.FieldKey));
+        _written = changed.Union(later, StringComparer.Ordinal).Select(ItemLayout.Of).Where(field => field.Property.Length > 0)
+            .ToLookup(field => field.Key, field => field.Property, StringComparer.Ordinal);
+        string[] keys = [.. changed.Select(field => ItemLayout.Of(field).Key!).Distinct(StringComparer.Ordinal)];
+        // One version after the other: items that were added together are in one payload, which is then read once.
+        Item?[] from = Read(sights.From), to = Read(sights.To), now = Read(sights.Now);
+        for (int i = 0; i < keys.Length; i++) _isThere[keys[i]] = Plan(from[i], to[i], now[i], writes);
+
+        Item?[] Read(Sight sight) => [.. keys.Select(key => ItemIn(sight, key))];
+    }
+
+    /// <summary>Whether a field is one of an item. In a plain record names can have slashes, too.</summary>
+    public static bool IsOfItem(ReplicatedRecord record, DagVersion at, string field)
+    {
+        if (ItemLayout.Of(field) is not ({ } key, var property)) return false;
+        string own = ItemLayout.Field(key, "");
+        return record.Scope.Log.Cover(at, TagFilter.Of(record.FieldTag(own)), entry => Fits(record.CandidateOf(entry, own).Value)).Count > 0;
+
+        bool Fits(Literal? added) => added is not null && (property.Length == 0 || ItemLayout.Itself(added).Equals(Literal.Boolean.True));
+    }
+
+    /// <summary>Whether an item is there after the patch.</summary>
+    public bool IsThere(string key) => _isThere.TryGetValue(key, out bool isThere) ? isThere : ItemIn(_now, key) is not null;
+
+    /// <summary>Whether the patch is about an item, and leaves it there.</summary>
+    public bool IsKept(string key) => _isThere.GetValueOrDefault(key);
+
+    private sealed record Item(Sight Sight, string Key, Literal Added)
+    {
+        public Literal Itself => ItemLayout.Itself(Added);
+    }
+
+    // Answers whether the item is there afterwards.
+    private bool Plan(Item? from, Item? to, Item? now, FieldWrites writes)
+    {
+        if (now is null)
+        {
+            if (from is not null || to is null) return false;
+            WriteWhole(to, writes);
+        }
+        else if (from is not null && to is not null && from.Itself.Equals(to.Itself))
+        {
+            if (now.Itself.Equals(from.Itself)) Write(now, Differing(from, to).Where(name => ValueOf(now, name).Equals(ValueOf(from, name))), to, writes);
+        }
+        else if (from is not null && now.Itself.Equals(from.Itself) && !Differing(from, now).Any())
+        {
+            if (to is not null) WriteWhole(to, writes);
+            else writes.Remove(ItemLayout.Field(now.Key, ""));
+            return to is not null;
+        }
+        return true;
+    }
+
+    // The fields of properties outlive an item, and may have been written since.
+    private void WriteWhole(Item item, FieldWrites writes) =>
+        writes.Set([.. PropertiesOf(item, Differing(item, item with { Sight = _now })), (ItemLayout.Field(item.Key, ""), item.Added)]);
+
+    // With the field of the item itself, as every change: a concurrent removal does not win.
+    private void Write(Item now, IEnumerable<string> names, Item to, FieldWrites writes)
+    {
+        if (PropertiesOf(to, names) is [_, ..] properties) writes.Set([.. properties, (ItemLayout.Field(now.Key, ""), now.Added)]);
+    }
+
+    private (string, Literal)[] PropertiesOf(Item item, IEnumerable<string> names) =>
+        [.. names.Select(name => (ItemLayout.Field(item.Key, name), ValueOf(item, name)))];
+
+    private IEnumerable<string> Differing(Item one, Item other)
+    {
+        var names = _written[one.Key];
+        if (!one.Added.Equals(other.Added)) names = names.Concat(NamesIn(one.Added)).Concat(NamesIn(other.Added)).Distinct(StringComparer.Ordinal);
+        return names.Where(name => !ValueOf(one, name).Equals(ValueOf(other, name)));
+
+        static IEnumerable<string> NamesIn(Literal added) => (added as Literal.Map)?.Entries.ToArray().Select(property => property.Key) ?? [];
+    }
+
+    private Literal ValueOf(Item item, string name) =>
+        ItemLayout.ChangedTo(_record.CandidatesIn(item.Sight, ItemLayout.Field(item.Key, name))) ?? (item.Added as Literal.Map)?[name] ?? ItemLayout.Absent;
+
+    private Item? ItemIn(Sight sight, string key) =>
+        ItemLayout.AddedAs(_record.CandidatesIn(sight, ItemLayout.Field(key, ""))) is { } added ? new(sight, key, added) : null;
+}

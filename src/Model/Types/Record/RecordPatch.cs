@@ -1,0 +1,95 @@
+using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
+using Hhs.Model.Json;
+using Hhs.Model.Types.Sequence;
+
+namespace Hhs.Model.Types.Record;
+
+/// <summary>Patch of a record: a field is written if it still shows what <c>from</c> does. Then the objects are patched that fields hold.</summary>
+/// <remarks>An object that goes keeps its contents, so it comes back with them.</remarks>
+internal sealed class RecordPatch
+{
+    private readonly ReplicatedRecord _record;
+    private readonly Patch _patch;
+    private readonly Sight _from, _to, _now;
+    private readonly FieldWrites _writes = new();
+    private readonly Dictionary<string, ContentHash?> _holds = new(StringComparer.Ordinal);   // of the fields that are written
+
+    private RecordPatch(ReplicatedRecord record, Patch patch)
+    {
+        (_record, _patch) = (record, patch);
+        (_from, _to, _now) = patch.Sights(record.Scope, record.Authority);
+    }
+
+    public static IEnumerable<Literal.Map> Of(ReplicatedRecord record, Patch patch) => new RecordPatch(record, patch).Operations();
+
+    private IEnumerable<Literal.Map> Operations()
+    {
+        var fields = _record.FieldsOf(Changed(ReplicatedRecord.FieldKey)).ToLookup(field => ItemPatch.IsOfItem(_record, _now.At, field));
+        var items = new ItemPatch(_record, _patch, [.. fields[true]], _writes);
+        foreach (string field in fields[false]) Plan(field);
+        var nested = Changed(ReplicatedRecord.ChildKey)
+            .GroupBy(entry => _record.Scope.TagsOf(entry, ReplicatedRecord.ChildKey).First().ValueAsHash!.Value)
+            .SelectMany(about => Within(about.Key, about, items))
+            .ToLookup(update => ((Literal.Map)update["updatePayload"]!).Text("action") == "delete");
+        var keeps = _holds.Where(each => each.Value is not null).Select(each => RecordPayloads.Keep(each.Key, each.Value!.Value));
+        // An item of a typed list is never without its place: a peer that has only some of these entries would show it at the end.
+        return [.. nested[false], .. keeps, .. _writes.Operations(), .. nested[true]];
+    }
+
+    private void Plan(string field)
+    {
+        ConflictCandidate? was = ShownIn(_from, field), wanted = ShownIn(_to, field);
+        if (AreSame(was, wanted) || !AreSame(was, ShownIn(_now, field))) return;
+        if (was?.Child is { } child && IsNeeded(child, was.Entry, isReplaced: wanted is { Child: not null } or { Value: not null })) return;
+        _holds[field] = wanted?.Child;
+        if (wanted?.Value is { } value) _writes.Set((field, value));
+        else if (wanted?.Child is null) _writes.Remove(field);
+    }
+
+    // Whether an object has to stay in its field: others have written into it, or it is the order of a typed list, which all its items share.
+    private bool IsNeeded(ContentHash id, ContentHash heldBy, bool isReplaced)
+    {
+        var (log, child) = (_record.Scope.Log, _record.Nested(id)!);
+        if (IsOrder(child) && !isReplaced) return true;
+        if (_patch.IsRestore) return false;
+        var filter = TagFilter.Of(_record.Scope.Tag(ReplicatedRecord.ChildKey, id));
+        log.TryIndex(heldBy, out int held);
+        if (log.EntriesBetween(log.VersionOf(held), _from.At, filter).Any(_to.Has)) return true;
+        return log.EntriesBetween(_from.At, _now.At, filter).Any(_now.Has) && Patch.Differs(child, _from.At, _now.At);
+    }
+
+    private IEnumerable<Literal.Map> Within(ContentHash id, IEnumerable<int> changed, ItemPatch items)
+    {
+        if (_record.Nested(id) is not { } child || !IsHeld(id)) return [];
+        var operations = IsOrder(child) && !_patch.IsRestore
+            ? SequencePatch.OfKeys((ReplicatedSequence)child, _patch, key => IsKey(key, items.IsKept), key => IsKey(key, items.IsThere))
+            : _patch.ForNested(child, changed);
+        return operations.Select(operation => RecordPayloads.Update(id, operation));
+
+        static bool IsKey(Literal key, Func<string, bool> which) => key is Literal.String text && which(text.Value);
+    }
+
+    // After the patch. Mostly it is in the field that it was made in: the others take a look at all entries.
+    private bool IsHeld(ContentHash id)
+    {
+        return Holds(AddOf(id).Text("field")!) || _record.Holdings.Of(id).Any(holding => Holds(holding.Field));
+
+        bool Holds(string field) => (_holds.TryGetValue(field, out var held) ? held : ShownIn(_now, field)?.Child) == id;
+    }
+
+    private bool IsOrder(ReplicatedObject child) => child is ReplicatedSequence
+        && AddOf(child.Id) is var add && add.Text("field") == ItemLayout.Order && ((Literal.Map)add["element"]!).Text("seed") == ItemLayout.Order;
+
+    private Literal.Map AddOf(ContentHash child)
+    {
+        _record.Scope.Log.TryIndex(child, out int entry);
+        return _record.Scope.PayloadOf(entry);
+    }
+
+    private IEnumerable<int> Changed(string key) => _patch.Changed(_record.Scope, _record.Authority, key);
+
+    private ConflictCandidate? ShownIn(Sight sight, string field) => Conflict.ShownAmong(_record.CandidatesIn(sight, field));
+
+    private static bool AreSame(ConflictCandidate? one, ConflictCandidate? other) => one?.Child == other?.Child && Equals(one?.Value, other?.Value);
+}

@@ -1,0 +1,21 @@
+using Hhs.Model.Json;
+
+namespace Hhs.Model.Types.Register;
+
+/// <summary>Patch of a register: it is written if it still shows what <c>from</c> does.</summary>
+internal static class RegisterPatch
+{
+    public static IEnumerable<Literal.Map> Of(ReplicatedRegister register, Patch patch)
+    {
+        var (from, to, now) = patch.Sights(register.Scope, register.Authority);
+        Literal? was = ValueIn(from), wanted = ValueIn(to);
+        if (Equals(was, wanted) || !Equals(was, ValueIn(now))) return [];
+        return [wanted is null ? RegisterPayloads.Clear : RegisterPayloads.Set(wanted)];
+
+        Literal? ValueIn(Sight sight)
+        {
+            var writes = sight.Latest(register.Scope.Tag(ReplicatedRegister.WriteTag.Key, ReplicatedRegister.WriteTag.Value));
+            return writes.Count == 0 ? null : register.CandidateOf(writes[Conflict.Shown]).Value;
+        }
+    }
+}

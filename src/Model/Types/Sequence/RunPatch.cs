@@ -1,0 +1,172 @@
+using Hhs.Model.Json;
+
+namespace Hhs.Model.Types.Sequence;
+
+/// <summary>Patch of a list or text: elements go if they are still there, come back behind their deleted selves, and move back if nobody moved them on.</summary>
+/// <remarks>An element is "still there", or "there already", also as a copy: see <see cref="RunCopies"/>.</remarks>
+internal abstract class RunPatch
+{
+    private readonly RunView _view;
+    private readonly RunState _state;
+    private readonly RunCopies _copies;
+    private readonly Patch _patch;
+    private readonly Sight _from, _to, _now;
+    private readonly HashSet<int> _heirs = [];
+    private readonly List<Arrival> _moves = [];
+
+    protected RunPatch(RunView now, Patch patch)
+    {
+        (_view, _state, _patch) = (now, now.State, patch);
+        (_from, _to, _now) = patch.Sights(now.Runs.Scope, now.Runs.Authority);
+        _copies = new(_state, _now, AreEqual);
+    }
+
+    /// <summary>An element that is wanted behind a place.</summary>
+    /// <param name="Element">The element.</param>
+    /// <param name="Place">The place.</param>
+    /// <param name="Heir">Itself or a copy, shown now at a place that it is to leave; -1 for none.</param>
+    protected readonly record struct Arrival(int Element, int Place, int Heir);
+
+    /// <summary>The elements to delete, each with its place.</summary>
+    protected Dictionary<int, int> Going { get; } = [];
+
+    /// <summary>The elements to insert again, in order.</summary>
+    protected List<Arrival> Coming { get; } = [];
+
+    /// <summary>Most of one insert, in the measure of <see cref="SizeOf"/>.</summary>
+    protected abstract int SizeMax { get; }
+
+    protected abstract int SizeOf(int element);
+
+    protected abstract bool AreEqual(int element, int other);
+
+    /// <summary>The elements as an insert holds them.</summary>
+    protected abstract Literal RunOf(IReadOnlyList<int> elements);
+
+    /// <summary>Decides what goes, comes and moves.</summary>
+    protected void Plan()
+    {
+        var runs = _view.Runs;
+        var changes = _patch.Changed(runs.Scope, runs.Authority, ReplicatedRuns.OperationKey).SelectMany(_state.ElementsOf).Distinct()
+            .Select(element => (Element: element, Was: _state.SpotIn(_from, element), Wanted: _state.SpotIn(_to, element)))
+            .Where(change => change.Was != change.Wanted).ToList();
+        var deletedSince = new List<int>();
+        foreach (var (element, _, _) in changes.Where(change => change.Wanted < 0))
+        {
+            if (ShownAs(element, _from) is var shown and >= 0) Going[shown] = _state.SpotIn(_now, shown);
+            else deletedSince.Add(element);
+        }
+        var unwanted = deletedSince.Select(_copies.OriginalOf).ToHashSet();
+        var arrivals = changes.Where(change => change.Wanted >= 0)
+            .Select(change => change.Was < 0 ? ComingBack(change.Element, change.Wanted, unwanted) : MovingBack(change.Element, change.Was, change.Wanted))
+            .OfType<Arrival>().OrderBy(arrival => RankOf(arrival.Place)).ToList();
+        if (_heirs.Count == 0) Coming.AddRange(arrivals);
+        else Inherit(arrivals);
+        if (!_patch.IsRestore) LeaveOutRetyped();
+    }
+
+    /// <summary>The operations of the plan: inserts, moves, then deletes.</summary>
+    protected IEnumerable<Literal.Map> Operations() =>
+    [
+        .. Inserts(),
+        .. _moves.Select(move => SequencePayloads.Move(_state.IdOf(move.Heir), _view.AnchorBehind(move.Place))),
+        .. SequencePayloads.Delete(Going.Keys.Select(_state.IdOf)),
+    ];
+
+    private Arrival? ComingBack(int element, int place, HashSet<int> unwanted)
+    {
+        int heir = _copies.RelativesOf(element).FirstOrDefault(relative => Going.ContainsKey(relative) && !_heirs.Contains(relative), -1);
+        if (heir >= 0) _heirs.Add(heir);
+        if (_patch.IsRestore) return new(element, place, heir);
+        if (heir < 0 && (ShownAs(element, _to) >= 0 || unwanted.Contains(_copies.OriginalOf(element)))) return null;
+        return new(element, _copies.LastPlaceOf(place), heir);
+    }
+
+    private Arrival? MovingBack(int element, int was, int wanted)
+    {
+        int shown = ShownAs(element, _from), place = shown < 0 ? -1 : _state.SpotIn(_now, shown);
+        if (shown < 0 || _copies.FirstPlaceOf(place) != _copies.FirstPlaceOf(was)) return null;
+        Going[shown] = place;
+        _heirs.Add(shown);
+        return new(element, wanted, shown);
+    }
+
+    // The element if it is shown now, else a copy that is; -1 for none. Where a version showed two copies, neither stands for the other.
+    private int ShownAs(int element, Sight sight)
+    {
+        if (IsFree(element)) return element;
+        foreach (int relative in _copies.RelativesOf(element))
+        {
+            if (!IsFree(relative)) continue;
+            int[] ancestry = [.. _copies.Ancestry(relative)];
+            if (ancestry.Contains(element) || ancestry.All(each => _state.SpotIn(sight, each) < 0)) return relative;
+        }
+        return -1;
+
+        bool IsFree(int each) => _state.SpotIn(_now, each) >= 0 && !Going.ContainsKey(each);
+    }
+
+    // An heir stays where it is if that gives the same order. This is decided for each gap between two elements that stay in any case.
+    private void Inherit(List<Arrival> arrivals)
+    {
+        int[] leaving = [.. Going.Values.Select(RankOf).Order()];
+        foreach (var gap in arrivals.GroupBy(arrival => GapOf(arrival.Place)).ToList())
+        {
+            int[] near = [.. gap.Select(arrival => arrival.Heir >= 0 && GapOf(Going[arrival.Heir]) == gap.Key ? Going[arrival.Heir] : -1)];
+            int[] ranks = [.. gap.Zip(near, (arrival, place) => RankOf(place >= 0 ? place : arrival.Place))];
+            bool isInOrder = ranks.SequenceEqual(ranks.Order());
+            foreach (var (arrival, place) in gap.Zip(near))
+            {
+                bool stays = isInOrder && place >= 0, moves = !stays && arrival.Heir >= 0 && _view.Runs.Moves;
+                if (moves) _moves.Add(arrival);
+                if (stays || moves) Going.Remove(arrival.Heir);
+                else Coming.Add(arrival);
+            }
+        }
+
+        int GapOf(int place)
+        {
+            int found = Array.BinarySearch(leaving, RankOf(place));
+            return _view.ShownBefore(place) - (found >= 0 ? found : ~found);
+        }
+    }
+
+    // Somebody has typed again by hand exactly what is to come back.
+    private void LeaveOutRetyped()
+    {
+        var retyped = Coming.GroupBy(arrival => _view.ShownBefore(arrival.Place)).Where(IsTypedBefore).SelectMany(gap => gap).ToHashSet();
+        Coming.RemoveAll(retyped.Contains);
+
+        bool IsTypedBefore(IGrouping<int, Arrival> gap)
+        {
+            int start = gap.Key - gap.Count();
+            if (start < 0 || (start > 0 && IsTyped(start - 1))) return false;
+            return gap.Index().All(each => IsTyped(start + each.Index) && AreEqual(ShownAt(start + each.Index), each.Item.Element));
+        }
+
+        bool IsTyped(int index) => !_from.Has(_state.EntryOf(ShownAt(index))) && _copies.SourceOf(ShownAt(index)) < 0;
+
+        int ShownAt(int index) => _state.ElementAt(_view.PlaceAt(index));
+    }
+
+    // A run ends at every other place, also a hidden one: that may come back, too, and has to be between the two then.
+    private IEnumerable<Literal.Map> Inserts()
+    {
+        var run = new List<int>();
+        int size = 0;
+        for (int i = 0; i < Coming.Count; i++)
+        {
+            run.Add(Coming[i].Element);
+            size += SizeOf(Coming[i].Element);
+            if (i + 1 < Coming.Count && GoesOn(Coming[i].Place, Coming[i + 1])) continue;
+            yield return SequencePayloads.Insert(_view.AnchorBehind(Coming[i].Place), _view.Runs.RunField, RunOf(run));
+            run.Clear();
+            size = 0;
+        }
+
+        bool GoesOn(int place, Arrival next) =>
+            !_view.Runs.PartsAt(next.Element) || (_view.NextKnown(place) == next.Place && size + SizeOf(next.Element) <= SizeMax);
+    }
+
+    private int RankOf(int place) => _state.Tree.Order.Before(place);
+}

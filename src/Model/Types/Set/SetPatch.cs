@@ -1,0 +1,36 @@
+using Hhs.Model.Hashing;
+using Hhs.Model.Json;
+
+namespace Hhs.Model.Types.Set;
+
+/// <summary>Patch of a set: an element goes if it is there, and comes if it is not.</summary>
+/// <remarks>A nested object cannot come back, since its id is that of the entry that added it. What is written in one can be undone while it is there.</remarks>
+internal static class SetPatch
+{
+    public static IEnumerable<Literal.Map> Of(ReplicatedSet set, Patch patch)
+    {
+        var sights = patch.Sights(set.Scope, set.Authority);
+        SetView was = ViewOf(sights.From), wanted = ViewOf(sights.To), shown = ViewOf(sights.Now);
+        foreach (var element in Changed(ReplicatedSet.ElementsKey).Select(about => about.Key))
+        {
+            bool comes = wanted.HasByHash(element);
+            if (comes == was.HasByHash(element) || comes == shown.HasByHash(element)) continue;
+            if (set.Create.ContentType is not null) patch.PassOver("a set of objects");
+            else if (comes) yield return SetPayloads.Add(wanted.ElementOf(element)!, set.Create.SupportBarrierAdd ? false : null);
+            else yield return set.DeleteOf(element);
+        }
+        foreach (var about in Changed(ReplicatedSet.ChildrenKey))
+        {
+            if (!shown.HasByHash(about.Key) || !set.TryGetChild(about.Key, out var child)) continue;
+            foreach (var operation in patch.ForNested(child, about)) yield return SetPayloads.Update(child.Id, operation);
+        }
+
+        SetView ViewOf(Sight sight) => new(set, sight.At, sight.JudgedFrom) { Counted = sight.Counts };
+
+        IEnumerable<IGrouping<ContentHash, int>> Changed(string key) =>
+            from entry in patch.Changed(set.Scope, set.Authority, key)
+            from tag in set.Scope.TagsOf(entry, key)
+            where tag.ValueAsHash is not null
+            group entry by tag.ValueAsHash!.Value;
+    }
+}

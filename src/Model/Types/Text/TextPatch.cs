@@ -1,0 +1,26 @@
+using Hhs.Model.Json;
+using Hhs.Model.Types.Sequence;
+
+namespace Hhs.Model.Types.Text;
+
+/// <summary>Patch of a text.</summary>
+internal sealed class TextPatch(ReplicatedText runs, Patch patch) : RunPatch(runs.View(patch.Now), patch)
+{
+    public static IEnumerable<Literal.Map> Of(ReplicatedText text, Patch patch)
+    {
+        var plan = new TextPatch(text, patch);
+        plan.Plan();
+        return plan.Operations();
+    }
+
+    // The second half of a character goes with the first.
+    protected override int SizeMax => TextPayloads.UnitsMax - 1;
+
+    protected override int SizeOf(int element) => 1;
+
+    protected override bool AreEqual(int element, int other) => UnitAt(element) == UnitAt(other);
+
+    protected override Literal RunOf(IReadOnlyList<int> elements) => new string([.. elements.Select(UnitAt)]);
+
+    private char UnitAt(int element) => runs.Units(element, 1)[0];
+}

@@ -1,0 +1,33 @@
+using Hhs.Actors.Objects;
+using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
+
+namespace Hhs.Actors.Node;
+
+// Taking writes back. Source: docs/undo.md.
+public sealed partial class ObjectHandle
+{
+    /// <summary>Makes the object show what it did at a version, with all that is nested in it. The history stays, and gets new entries.</summary>
+    /// <param name="version">A version of the past.</param>
+    /// <param name="cancel">Ends the wait: whether it is written then is not known.</param>
+    /// <returns>The entries that were written; none if it shows that already.</returns>
+    /// <exception cref="HhsException">The type has no undo, the version is not here, or a right is missing.</exception>
+    public Task<IReadOnlyList<ContentHash>> RestoreAsync(Position version, CancellationToken cancel = default) =>
+        PatchAsync(new PatchMessages.Restore(Given.NotNull(version)), cancel);
+
+    /// <summary>Takes back the entries that a version has and an earlier one has not; answers the entries that were written.</summary>
+    internal Task<IReadOnlyList<ContentHash>> RevertAsync(Position version, Position before, CancellationToken cancel = default) =>
+        PatchAsync(new PatchMessages.Revert(version, before), cancel);
+
+    /// <summary>Takes back entries of the root's log, whatever in it they are about.</summary>
+    internal async Task<Patched> UndoAsync(IReadOnlyList<ContentHash> entries, CancellationToken cancel = default)
+    {
+        var root = RootHandle;
+        var written = await root.PatchAsync(new PatchMessages.Undo([.. entries]), cancel).ConfigureAwait(false);
+        // It is written, so the call is not cancelled any more.
+        var lasting = root.AskAsync<IReadOnlyList<ContentHash>>(new PatchMessages.Lasting([.. entries]), null, CancellationToken.None);
+        return new(written, await lasting.ConfigureAwait(false));
+    }
+
+    private Task<IReadOnlyList<ContentHash>> PatchAsync(PatchMessages.Patching patch, CancellationToken cancel) => ApplyAllAsync([patch], new Byline(), cancel);
+}

@@ -1,0 +1,75 @@
+using Hhs.Model;
+using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
+using Hhs.Model.Json;
+using Hhs.Model.Types;
+using Hhs.Model.Types.Authority;
+using Hhs.Model.Types.Record;
+
+namespace Hhs.Actors.Objects;
+
+/// <summary>Commands that take writes back. Each comes to any number of operations, which <see cref="LocalObject"/> plans and writes in one turn.</summary>
+internal static class PatchMessages
+{
+    /// <summary>A command that comes to a <see cref="Patch"/>. It is sent alone.</summary>
+    public abstract record Patching : IObjectCommand
+    {
+        /// <inheritdoc/>
+        public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why)
+        {
+            why = new(RejectCode.InvalidOperation, "an undo is written alone, not as a part of something else");
+            return null;
+        }
+    }
+
+    /// <summary>Takes back entries, in whatever order they are given. Those that have no undo are passed over.</summary>
+    public sealed record Undo(IReadOnlyList<ContentHash> Entries) : Patching;
+
+    /// <summary>Takes back the entries that a version has and an earlier one has not.</summary>
+    public sealed record Revert(Position Version, Position Before) : Patching;
+
+    /// <summary>Makes the object show what a version does.</summary>
+    public sealed record Restore(Position Version) : Patching;
+
+    /// <summary>One operation of a patch. Each object on the way to a nested one signs as its own authority asks.</summary>
+    public sealed record Planned(Literal.Map Payload) : IObjectCommand
+    {
+        /// <summary>Its action and where it is done: operations that agree in this take the same rights.</summary>
+        public string Kind => Inner is { } inner ? Payload.Text("elementHash") + inner.Kind : Payload.Text("action") ?? "";
+
+        private Planned? Inner => Payload["updatePayload"] is Literal.Map inner ? new(inner) : null;
+
+        /// <inheritdoc/>
+        public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why)
+        {
+            why = default;
+            if (Inner is not { } inner) return ObjectTypes.Sign(target, Payload, at, author);
+            return new ObjectMessages.Update(ContentHash.Parse(Payload.Text("elementHash")), inner).Build(target, at, author, out why);
+        }
+    }
+
+    /// <summary>Those of some entries that have no undo; answers a list of <see cref="ContentHash"/>.</summary>
+    public sealed record Lasting(IReadOnlyList<ContentHash> Entries) : IObjectQuery
+    {
+        /// <inheritdoc/>
+        public object Answer(ReplicatedObject target, DagVersion at) =>
+            (IReadOnlyList<ContentHash>)[.. Entries.Where(hash => hash == target.Id || !target.Scope.Log.TryIndex(hash, out int entry) || !HasUndo(target, entry))];
+
+        // By its tags: payloads would have to be read and decrypted.
+        private static bool HasUndo(ReplicatedObject target, int entry)
+        {
+            var scope = target.Scope;
+            bool isAboutRights = scope.TagsOf(entry, ObjectAuthority.RefVersionKey).Any() || scope.TagsOf(entry, ObjectScope.OutsideKey).Any();
+            if (isAboutRights || target.Description?.Patch is null) return false;
+            if (scope.TagsOf(entry, ReplicatedRecord.ChildKey).Select(tag => tag.ValueAsHash).FirstOrDefault() is { } id && id != scope.Log.HashOf(entry))
+                return target.Nested(id) is { } child && HasUndo(child, entry);
+            return Model.Types.Set.ReplicatedSet.In(target)?.Create.ContentType is null;
+        }
+    }
+}
+
+/// <summary>Outcome of an undo.</summary>
+/// <param name="Written">The entries that it wrote, in order; none if it came to nothing. To undo these is to redo.</param>
+/// <param name="Lasting">Those of the entries given that have no undo.</param>
+internal sealed record Patched(IReadOnlyList<ContentHash> Written, IReadOnlyList<ContentHash> Lasting);

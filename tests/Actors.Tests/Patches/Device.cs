@@ -1,0 +1,100 @@
+using Hhs.Actors.Journal;
+using Hhs.Actors.Objects;
+using Hhs.Actors.Private;
+using Hhs.Actors.Settings;
+using Hhs.Model;
+using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
+using Hhs.Model.Json;
+using Hhs.Model.Types;
+
+namespace Hhs.Actors.Tests.Patches;
+
+/// <summary>One object on one device, without a node: it writes, takes another's entries when told to, and can be killed.</summary>
+internal sealed class Device
+{
+    private static readonly SecretKey Identity = SecretKey.Generate(SystemRandom.Instance);
+
+    private readonly MemoryJournal _journal = new();
+    private readonly List<Entry> _entries = [];
+    private readonly Entry _create;
+    private readonly IRandomSource _random;
+    private LocalObject _local = null!;
+
+    private Device(Entry create, IRandomSource random)
+    {
+        (_create, _random) = (create, random);
+        Restart();
+        _local.Take([create]);
+        Store();
+    }
+
+    public static Device Of(Literal.Map create, bool isPrivate = false, int seed = 0) =>
+        new(Entry.Make(isPrivate ? new OwnPerson(new MemoryJournal(), Identity).Seal(create) : create, Position.Empty), new Seeded(new(seed)));
+
+    public Position Version => _local.Replica.Log.Frontier;
+
+    public Device Another()
+    {
+        var other = new Device(_create, _random);
+        other.Pull(this);
+        return other;
+    }
+
+    public bool Has(Position version) => version.All(_local.Replica.Log.Contains);
+
+    public void Restart()
+    {
+        var payloads = new PayloadStore(_create.Hash, _journal, 1 << 20);
+        var replica = StoredReplica.Read(_create.Hash, _journal, payloads, TypeRegistry.BuiltIn, NoForeignObjects.Instance, _random);
+        _local = new(replica, payloads) { Reader = Identity };
+        _local.Durable.AdvanceTo(replica.Log.Count);
+    }
+
+    /// <summary>Takes what another has; answers whether there was anything.</summary>
+    public bool Pull(Device other)
+    {
+        other._entries.AddRange(other._local.Log(new(other._entries.Count, int.MaxValue)).Entries);
+        Entry[] lacked = [.. other._entries.Where(entry => !_local.Replica.Log.Contains(entry.Hash))];
+        Assert.True(_local.Judge(lacked).IsEmpty, "an entry is refused");
+        Store();
+        return lacked.Length > 0;
+    }
+
+    public static void Sync(params IReadOnlyList<Device> all)
+    {
+        foreach (var other in all) all[0].Pull(other);
+        foreach (var other in all) other.Pull(all[0]);
+    }
+
+    public IReadOnlyList<ContentHash> Write(params IReadOnlyList<IObjectCommand> commands)
+    {
+        var written = TryWrite(commands);
+        Assert.Null(written.Refused);
+        return written.Admitted;
+    }
+
+    public LocalObject.Written TryWrite(params IReadOnlyList<IObjectCommand> commands)
+    {
+        var written = _local.Write(commands, Identity);
+        Store();
+        return written;
+    }
+
+    public IReadOnlyList<ContentHash> Undo(IEnumerable<ContentHash> entries) => Write(new PatchMessages.Undo([.. entries]));
+
+    public T Ask<T>(IObjectQuery query) => (T)Assert.IsType<ObjectProtocol.Answered>(_local.Answer(new(query))).Value;
+
+    private void Store()
+    {
+        if (_local.TakeUnstored() is not [_, ..] batch) return;
+        _journal.Append([new(_create.Hash, batch)]);
+        _local.Stored(batch);
+    }
+
+    private sealed class Seeded(Random random) : IRandomSource
+    {
+        public void Fill(Span<byte> bytes) => random.NextBytes(bytes);
+    }
+}
