@@ -72,6 +72,7 @@ public sealed class EveryMessageTests : IAsyncLifetime
         Say<SpaceMember>(stock);
         Say<StoredItem>(new("key", true, Literal.Map.Of(("Text", "x"))));
         Say<SpaceOperation>(SpaceOperation.Of(stock.Id, CounterPayloads.Add(1)));
+        Say<TextSplice>(new(0, 1, "x"));
         Say<ValueTuple<string, Literal>>(("x", "y"));
         Say(new byte[SecretKey.SeedBytes]);
         Say(1L);

@@ -11,7 +11,7 @@ internal static class CallTable
 {
     private static readonly Dictionary<string, PageCall> ByName = ((IEnumerable<PageCall>)
         [.. PeerCalls.All, .. ObjectCalls.All, .. TypeCalls.All, .. MapCalls.All, .. CapabilityCalls.All, .. PatchCalls.All,
-            .. PersonCalls.All, .. MemberCalls.All, .. SpaceCalls.All]).ToDictionary(call => call.Name, StringComparer.Ordinal);
+            .. PersonCalls.All, .. MemberCalls.All, .. SpaceCalls.All, .. TextCalls.All]).ToDictionary(call => call.Name, StringComparer.Ordinal);
 
     /// <summary>All calls.</summary>
     public static IReadOnlyCollection<PageCall> All => ByName.Values;

@@ -8,18 +8,7 @@ namespace Hhs.Actors.Node;
 internal static class Parts
 {
     /// <summary>Parts of a text; none ends within a character.</summary>
-    public static IEnumerable<string> Of(string text)
-    {
-        int from = 0;
-        do
-        {
-            int length = Math.Min(text.Length - from, TextPayloads.UnitsMax);
-            if (from + length < text.Length && char.IsHighSurrogate(text[from + length - 1])) length--;
-            yield return text.Substring(from, length);
-            from += length;
-        }
-        while (from < text.Length);
-    }
+    public static IEnumerable<string> Of(string text) => TextPayloads.PartsOf(text);
 
     /// <summary>Parts of a list, of so many items at most, and together of no more bytes than a payload has room for.</summary>
     public static IEnumerable<Literal[]> Of(IReadOnlyList<Literal> items, int itemsMax)

@@ -1,6 +1,6 @@
 // Replicated data in a web page: kept by the browser, written offline, synced with peers that nobody has to trust. Types: hhs.d.ts.
 
-import { Feed, HhsError, OwnLink, watched } from './link.js';
+import { Feed, HhsError, newStamp, OwnLink, watched } from './link.js';
 import { defaultStore, SharedLink } from './tabs.js';
 
 export { HhsError };
@@ -349,10 +349,13 @@ class Positions extends ReplicatedObject {
     return value;
   }
 
+  /** Asks about a version, or else about what the page shows. */
+  askShown(call, args) { return this.ask(call, { ...args, ...(!args.at && this.#place()) }); }
+
   async write(call, args) {
     const name = this.#name;
     try {
-      const own = await this.ask(call, { ...args, ...(this.#shown && { at: [...this.#shown, ...this.#own], by: name }) });
+      const own = await this.ask(call, { ...args, ...this.#place() });
       if (name === this.#name) this.#own = own;
       return own[0];
     } catch (failure) {
@@ -360,6 +363,8 @@ class Positions extends ReplicatedObject {
       throw failure;
     }
   }
+
+  #place() { return this.#shown && { at: [...this.#shown, ...this.#own], by: this.#name }; }
 
   #show(version) {
     this.#shown = version;
@@ -375,6 +380,9 @@ class ReplicatedText extends Positions {
   insert(index, text) { return this.write('text.insert', { index, text }); }
   async delete(index, count = 1) { await this.write('text.delete', { index, count }); }
   all({ at } = {}) { return this.read('text.all', at); }
+  edit({ at, splices = [], length, stamp = newStamp() } = {}) { return this.ask('text.edit', { at, splices, length, stamp }); }
+  cursor(index, { at, stickToNext } = {}) { return this.askShown('text.cursor', { index, stickToNext, at }); }
+  async indexOf(cursor, { at } = {}) { return (await this.askShown('text.indexOf', { cursors: [cursor], at }))[0]; }
 }
 
 class ReplicatedList extends Positions {

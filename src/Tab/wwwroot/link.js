@@ -153,6 +153,9 @@ export class Link {
   }
 }
 
+/** The random part of the stamp of a call's entries. A peer that finds it in the log knows that the call is sent again. */
+export const newStamp = () => btoa(String.fromCharCode(...crypto.getRandomValues(new Uint8Array(6))));
+
 const closed = () => new HhsError('Closed', 'the page has closed this store: open it again');
 const cleared = () => new HhsError('Cleared', 'the browser has deleted the data of this site, and the page goes on with an empty store');
 const FateUnknown = 'the tab that kept the store was closed or suspended: it is not known whether this write counts. Read before you write again';

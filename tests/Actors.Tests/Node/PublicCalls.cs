@@ -18,6 +18,7 @@ using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.Sealed;
 using Hhs.Model.Types.Set;
 using Hhs.Model.Types.Space;
+using Hhs.Model.Types.Text;
 using Hhs.Protocols.Invitation;
 
 namespace Hhs.Actors.Tests.Node;
@@ -91,7 +92,7 @@ internal sealed class PublicCalls
         [
             "x", 1, 1L, some.Id, node.KeyId, node.PublicKey, node.System, ActorRefs.Nobody, Position.Of(some.Id), (Literal)"x", CounterPayloads.Create("x"),
             new FieldName("x"), ("x", "x"), ("x", (Literal)"x"), new Item(1), KeyValuePair.Create("x", new Item(1)),
-            conflict, new ItemConflict("x", "N", conflict), PartSelection.All, MemberRight.Write,
+            conflict, new ItemConflict("x", "N", conflict), PartSelection.All, MemberRight.Write, new TextSplice(0, 0, "x"),
             new SetMessages.Add("x"), new SetMessages.Contents(), new SetMessages.Changes(), new Audience.Keys([node.KeyId]),
             new SetOptions { Seed = "x" }, new SpaceOptions { Seed = "x", Creators = [node.PublicKey] }, new HhsSettings(),
             new Dictionary<string, string[]> { ["x"] = ["creator"] }, TypeRegistry.BuiltIn.Describe(SetType.Id)!.Operation("add")!,

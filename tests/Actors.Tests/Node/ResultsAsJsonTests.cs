@@ -77,7 +77,7 @@ public sealed class ResultsAsJsonTests
         new AuthorityRules(Id.ToString(), new Dictionary<string, string> { ["add"] = "write" }, ["write"], true),
         new CapabilityContents(["a"], ["b"], [new("vote", ["creator"], ["c"])]),
         new SetContents([(Id, Value)]), new SetChange([Value], ["gone"]), new LogRecord(Id, null, Value), new RecordField("name", [Candidate]),
-        new SequenceCursor(new ElementId(Id, 7), TreeSide.Right),
+        new SequenceCursor(new ElementId(Id, 7), TreeSide.Right), new TextEdit([Id], [Id], [new(1, 2, "new")]),
         new CapabilityDelta(["a"], ["b"], ["c"], ["d"], [("e", "f")], [("g", "h")], DagVersion.Empty),
         new CounterDelta(Large, new Dictionary<string, BigInteger> { ["a"] = -Large }, DagVersion.Empty),
         new GrowSetDelta([Id], [Id], DagVersion.Empty),

@@ -115,6 +115,14 @@ public sealed partial class CallTests(ChromiumFixture chromium) : IClassFixture<
         ("ReplicatedRecord", "const it = await h.record('record'); await it.set({ name: 'Ann', age: 7 }); await it.remove('age'); return (await it.all()).map(f => [f.name, f.value]);", """[["name","Ann"]]"""),
         ("ReplicatedText", "const it = await h.text('text'); await it.insert(0, 'hello'); await it.insert(5, '!'); await it.delete(0, 4); return [await it.all(), await it.insert(9, 'x').catch(e => e.message)];",
             """["o!","'index' is out of range: 9"]"""),
+        ("ReplicatedText, in an editor", """
+            const it = await h.text('edited'), { version } = await it.edit({ at: [] });
+            const { written } = await it.edit({ at: version, splices: [{ index: 0, removed: 0, inserted: 'world' }] });
+            await it.all();
+            it.insert(0, 'my ');
+            const cursor = await it.cursor(8), { splices } = await it.edit({ at: written });
+            return [splices, cursor.slice(1), await it.indexOf(cursor), await it.indexOf(cursor, { at: version })];
+            """, """[[{"index":0,"inserted":"my ","removed":0}],[4,"R"],8,null]"""),
         ("ReplicatedList", "const it = await h.list('list'); await it.insert(0, 'a', 'b', 'c'); await it.move(2, 0); await it.delete(1); return await it.all();", """["c","b"]"""),
         ("Positions", """
             const it = await a.text('positions'), list = await a.list('places');
@@ -173,7 +181,7 @@ public sealed partial class CallTests(ChromiumFixture chromium) : IClassFixture<
         string types = File.ReadAllText(Path.Combine(Site.Folder!, "hhs.d.ts"));
         var promised = Declaration().Matches(types).SelectMany(type => Method().Matches(type.Groups["body"].Value).Select(method => (Type: type.Groups["name"].Value, Name: method.Groups["name"].Value))).ToArray();
         Assert.True(promised.Length > 60, "the types were not read");
-        var missing = promised.Where(method => !Calls.Any(calls => calls.Type == method.Type && calls.Script.Contains($".{method.Name}(", StringComparison.Ordinal))
+        var missing = promised.Where(method => !Calls.Any(calls => calls.Type.Split(',')[0] == method.Type && calls.Script.Contains($".{method.Name}(", StringComparison.Ordinal))
             && !(method.Type == "Hhs" && Calls.Any(calls => Regex.IsMatch(calls.Script, $@"\b[hab]\.{method.Name}\(")))).ToArray();
         Assert.True(missing.Length == 0, $"not called: {string.Join(", ", missing)}");
     }

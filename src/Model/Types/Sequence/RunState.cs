@@ -125,7 +125,7 @@ internal sealed partial class RunState
         place = -1;
         if (!_log.TryIndex(id.Entry, out int entry) || !Tree.TryRun(entry, out int run)) return false;
         place = Tree.FirstOfRun(run) + id.Offset;
-        return id.Offset >= 0 && place < Tree.EndOfRun(run);
+        return id.Offset >= 0 && id.Offset < Tree.EndOfRun(run) - Tree.FirstOfRun(run);   // the sum may have overflowed
     }
 
     /// <summary>The places of which it may differ between two versions whether they are shown.</summary>

@@ -39,6 +39,20 @@ public static class TextPayloads
         return SequencePayloads.Delete(view, index, count);
     }
 
+    /// <summary>Parts of a text that each fit into one insert; none ends within a character.</summary>
+    internal static IEnumerable<string> PartsOf(string text)
+    {
+        int from = 0;
+        do
+        {
+            int length = Math.Min(text.Length - from, UnitsMax);
+            if (from + length < text.Length && char.IsHighSurrogate(text[from + length - 1])) length--;
+            yield return text.Substring(from, length);
+            from += length;
+        }
+        while (from < text.Length);
+    }
+
     private static void Whole(TextView view, int index)
     {
         if (index > 0 && index < view.Count && char.IsLowSurrogate(view[index]))

@@ -1,0 +1,260 @@
+using Hhs.Actors.Journal;
+using Hhs.Actors.Node;
+using Hhs.Model;
+using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
+using Hhs.Model.Json;
+using Hhs.Model.Types.Record;
+using Hhs.Model.Types.Text;
+using Hhs.Peer;
+using Hhs.Peer.Calls;
+
+namespace Hhs.Browser.Tests.Calls;
+
+/// <summary>The calls of editors: <c>edit</c> and cursors.</summary>
+public sealed class EditCallsTests : IAsyncLifetime
+{
+    private readonly MemoryJournal _store = new();
+    private LoopPeer _tab = null!;
+    private Literal _id = null!;
+    private Literal[] _path = [];
+    private int _stamps;
+
+    public static TheoryData<bool, bool> Kinds => new() { { false, false }, { false, true }, { true, false }, { true, true } };
+
+    public ValueTask InitializeAsync()
+    {
+        _tab = new(_store, _ => throw new IOException("nobody is there"));
+        return default;
+    }
+
+    public ValueTask DisposeAsync() => _tab.DisposeAsync();
+
+    [Theory(Timeout = Hang.Test)]
+    [MemberData(nameof(Kinds))]
+    public async Task Editors_write_what_they_show_and_are_led_to_all_that_is_known(bool isPrivate, bool isNested)
+    {
+        for (int seed = 0; seed < 3; seed++) await TypeAtRandomAsync(seed, isPrivate, isNested, rounds: 40);
+    }
+
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]
+    [MemberData(nameof(Kinds))]
+    public async Task Editors_agree_for_many_seeds(bool isPrivate, bool isNested)
+    {
+        for (int seed = 100; seed < 200; seed++) await TypeAtRandomAsync(seed, isPrivate, isNested, rounds: 80);
+    }
+
+    [Theory(Timeout = Hang.Test)]
+    [MemberData(nameof(Kinds))]
+    public async Task A_call_that_is_sent_again_to_a_peer_that_has_started_anew_writes_nothing(bool isPrivate, bool isNested)
+    {
+        var shown = await MakeAsync("one two three", isPrivate, isNested);
+        TextSplice[] typed = [new(0, 3, "1"), new(8, 5, "3")];
+        var first = await EditAsync(shown, typed, "AAAAAAAB");
+        await EditAsync(shown, [new(4, 0, "and ")]);
+        await _tab.DisposeAsync();
+        await InitializeAsync();
+
+        var again = await EditAsync(shown, typed, "AAAAAAAB");
+        Assert.Equal(first.Written, again.Written);
+        Assert.Equal([new(2, 0, "and ")], again.Splices);
+        Assert.Equal("1 and two 3", await TextAsync());
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Entries_that_copy_a_stamp_are_news_and_not_taken_for_what_was_typed()
+    {
+        var shown = await MakeAsync("");
+        var first = await EditAsync(shown, [new(0, 0, "mine")], "AAAAAAAB");
+        await EditAsync(first.Written, [new(4, 0, " copied")], "AAAAAAAB");
+        var again = await EditAsync(shown, [new(0, 0, "mine")], "AAAAAAAB");
+        Assert.Equal(first.Written, again.Written);
+        Assert.Equal([new(4, 0, " copied")], again.Splices);
+    }
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_paste_larger_than_an_operation_is_whole_and_written_once(bool isPrivate)
+    {
+        var shown = await MakeAsync("[old] [older]", isPrivate);
+        await EditAsync(shown, [new(0, 0, "> ")]);
+        string pasted = new string('a', TextPayloads.UnitsMax - 1) + "😀" + new string('b', TextPayloads.UnitsMax);
+        TextSplice[] typed = [new(1, 3, pasted), new(7, 5, pasted + "!")];
+        for (int attempt = 0; attempt < 2; attempt++)
+        {
+            var edit = await EditAsync(shown, typed, "AAAAAAAB");
+            Assert.Equal($"[{pasted}] [{pasted}!]", await TextAsync(edit.Written));
+            Assert.Equal([new(0, 0, "> ")], edit.Splices);
+        }
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task What_others_type_before_and_behind_a_replaced_word_stays_on_its_side()
+    {
+        for (int round = 0; round < 8; round++)   // inserts at one place are ordered by their hashes
+        {
+            var shown = await MakeAsync("a world");
+            await EditAsync(shown, [new(2, 0, "big "), new(7, 0, "!")]);
+            await EditAsync(shown, [new(2, 5, "house")]);
+            Assert.Equal("a big house!", await TextAsync());
+        }
+    }
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData(2, 0, "x", "between the halves")]
+    [InlineData(2, 2, "x", "between the halves")]
+    [InlineData(1, 1, "", "between the halves")]
+    [InlineData(5, 0, "x", "outside the text")]
+    [InlineData(3, int.MaxValue, "", "outside the text")]
+    [InlineData(3, -1, "", "outside the text")]
+    [InlineData(0, 0, "x", "before the end of the one before")]
+    public async Task One_splice_that_does_not_fit_refuses_the_whole_call(int index, int removed, string inserted, string why)
+    {
+        var shown = await MakeAsync("a😀b");
+        var refused = await Assert.ThrowsAsync<HhsException>(() => EditAsync(shown, [new(0, 1, "fine"), new(index, removed, inserted)]));
+        Assert.Contains(why, refused.Message, StringComparison.Ordinal);
+        Assert.Equal("a😀b", await TextAsync());
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_wrong_stamp_version_or_type_is_refused()
+    {
+        var shown = await MakeAsync("text");
+        await Assert.ThrowsAsync<HhsException>(() => EditAsync(shown, [new(0, 0, "x")], "short"));
+        await Assert.ThrowsAsync<HhsException>(() => EditAsync(Position.Empty, [new(0, 0, "x")]));
+        await Assert.ThrowsAsync<HhsException>(() => EditAsync([default], []));
+        await Assert.ThrowsAsync<HhsException>(() => DoAsync("text.edit", ("at", Told.Version(shown)), ("stamp", "AAAAAAAB"), ("splices", Told.List([1]))));
+        _id = ((Literal.Map)await CallTable.DoAsync(_tab, "peer.create", Literal.Map.Of(("type", "list"))))["id"]!;
+        await Assert.ThrowsAsync<HhsException>(() => EditAsync(Position.Empty, []));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task An_editor_whose_text_is_not_that_of_its_version_writes_nothing_and_gets_the_whole_text()
+    {
+        var shown = await MakeAsync("one two");
+        var refused = await Assert.ThrowsAsync<HhsException>(() => EditAsync(shown, [new(0, 3, "")], length: 3));
+        Assert.Equal(RejectCode.Declined, refused.Why.Code);
+        Assert.Equal([new(0, 3, "one two")], (await EditAsync(shown, [], length: 3)).Splices);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Letters_typed_before_a_member_was_removed_are_written_after_it()
+    {
+        await using var other = new LoopPeer(new MemoryJournal(), _ => throw new IOException("nobody is there"));
+        await MakeAsync("secret", isPrivate: true);
+        await DoAsync("members.add", ("card", await CallTable.DoAsync(other, "person.card", Literal.Map.Empty)));
+        var shown = (await EditAsync(Position.Empty, [])).Version;
+        await DoAsync("members.remove", ("key", Items(await DoAsync("members.all")).Cast<Literal.Map>().Single(one => one.Text("right") == "write")["person"]!));
+        await EditAsync((await EditAsync(shown, [])).Version, [new(0, 0, "top ")]);
+        for (int attempt = 0; attempt < 2; attempt++)
+        {
+            var edit = await EditAsync(shown, [new(0, 1, "S"), new(6, 0, "s")], "AAAAAAAB");
+            Assert.Equal("Secrets", await TextAsync(edit.Written));
+            Assert.Equal(await TextAsync(), Applied("Secrets", edit.Splices));
+            Assert.Equal(11, (await TextAsync()).Length);
+        }
+    }
+
+    [Theory(Timeout = Hang.Test)]
+    [MemberData(nameof(Kinds))]
+    public async Task A_cursor_stays_with_its_character_and_is_nowhere_before_that_has_come(bool isPrivate, bool isNested)
+    {
+        var before = await MakeAsync("one", isPrivate, isNested);
+        var shown = (await EditAsync(before, [new(3, 0, " two")])).Version;
+        Literal[] cursors = [await CursorAsync(0, false), await CursorAsync(7, true), await CursorAsync(4, false), await CursorAsync(4, true)];
+        Assert.Equal([Told.List(["R"]), Told.List(["L"])], cursors[..2]);
+
+        var typed = await EditAsync(shown, [new(0, 0, "> "), new(4, 0, "and ")]);
+        Assert.Equal(Told.List([0, 13, 6, 10]), await IndicesAsync(null, cursors));
+        Assert.Equal(Told.List([0, 3, Told.Nothing, Told.Nothing]), await IndicesAsync(before, cursors));
+        await EditAsync(typed.Version, [new(2, 11, "")]);
+        Assert.Equal(Told.List([0, 2, 2, 2]), await IndicesAsync(null, cursors));
+
+        Task<Literal> CursorAsync(int index, bool next) => DoAsync("text.cursor", ("at", Told.Version(shown)), ("index", index), ("stickToNext", next));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_malformed_cursor_is_nowhere_and_none_is_inside_a_character()
+    {
+        var entry = Told.Of((await MakeAsync("😀"))[0]);
+        Literal[] wrong =
+        [
+            5, "R", Told.List([]), Told.List(["X"]), Told.List([entry, "R"]), Told.List([entry, -1, "R"]), Told.List([entry, 2, "R"]),
+            Told.List([entry, int.MaxValue - 1, "R"]), Told.List([entry, 0.5, "L"]), Told.List([_id, 0, "L"]), Told.List([entry, 0, 0, "L"]),
+        ];
+        var later = Told.Of((await EditAsync([ContentHash.Parse(((Literal.String)entry).Value)], [new(2, 0, "!")])).Written[0]);
+        Assert.All(Items(await IndicesAsync(null, [.. wrong, Told.List([later, int.MaxValue - 1, "R"])])), index => Assert.Equal(Told.Nothing, index));
+        Assert.Equal(Told.List([0]), await IndicesAsync(null, [Told.List([entry, 0, "R"])]));
+    }
+
+    // Three editors, each at its own version. Some put others' changes off, as one does while an input method composes.
+    private async Task TypeAtRandomAsync(int seed, bool isPrivate, bool isNested, int rounds)
+    {
+        var random = new Random(seed);
+        var editors = Enumerable.Repeat((Version: await MakeAsync("", isPrivate, isNested), Text: ""), 3).ToArray();
+        for (int round = 0; round < rounds; round++)
+        {
+            int who = random.Next(editors.Length);
+            var (at, text) = editors[who];
+            var typed = RandomSplices(random, text);
+            string stamp = NewStamp(), shown = Applied(text, typed);
+            var edit = await EditAsync(at, typed, stamp, text.Length);
+            if (random.Next(4) == 0) Assert.Equal((seed, edit.Version), (seed, (await EditAsync(at, typed, stamp, text.Length)).Version));
+            Assert.Equal((seed, shown), (seed, await TextAsync(edit.Written)));
+            string all = Applied(shown, edit.Splices);
+            Assert.Equal((seed, all, all), (seed, await TextAsync(edit.Version), await TextAsync()));
+            editors[who] = random.Next(3) == 0 ? (edit.Written, shown) : (edit.Version, all);
+        }
+    }
+
+    private static List<TextSplice> RandomSplices(Random random, string text)
+    {
+        string[] letters = ["a", "b", "\n", "\r", "é", "😀", "😁"];
+        int[] cuts = [.. Enumerable.Range(0, text.Length + 1).Where(index => index == text.Length || !char.IsLowSurrogate(text[index]))];
+        var splices = new List<TextSplice>();
+        for (int count = random.Next(4), cut = 0; splices.Count < count;)
+        {
+            int from = random.Next(3) == 0 ? cut : random.Next(cut, cuts.Length);
+            cut = Math.Min(cuts.Length - 1, from + random.Next(4));
+            splices.Add(new(cuts[from], cuts[cut] - cuts[from], string.Concat(random.GetItems(letters, random.Next(5)))));
+        }
+        return splices;
+    }
+
+    private static string Applied(string text, IEnumerable<TextSplice> splices) =>
+        splices.Reverse().Aggregate(text, (before, splice) => before.Remove(splice.Index, splice.Removed).Insert(splice.Index, splice.Inserted));
+
+    private async Task<Position> MakeAsync(string text, bool isPrivate = false, bool isNested = false)
+    {
+        var create = isNested ? RecordPayloads.Create(NewStamp()) : TextPayloads.Create(NewStamp());
+        var made = await _tab.CreateAsync(create, isPrivate: isPrivate);
+        _id = Told.Of(made.Id);
+        _path = isNested ? [Told.Of((await new RecordHandle(made).AddNestedAsync("body", TextPayloads.Create("body"))).Id)] : [];
+        return (await EditAsync((await EditAsync(Position.Empty, [])).Version, [new(0, 0, text)])).Version;
+    }
+
+    private async Task<TextEdit> EditAsync(Position at, IEnumerable<TextSplice> typed, string? stamp = null, int? length = null)
+    {
+        var splices = typed.Select(one => (Literal)Literal.Map.Of(("index", one.Index), ("removed", one.Removed), ("inserted", one.Inserted)));
+        var answer = (Literal.Map)await DoAsync("text.edit",
+            ("at", Told.Version(at)), ("splices", Told.List(splices)), ("stamp", stamp ?? NewStamp()), ("length", length is { } given ? given : Told.Nothing));
+        var read = new Call(_tab, answer);
+        var told = read.List("splices").Select(splice => new Call(_tab, (Literal.Map)splice));
+        TextSplice[] changes = [.. told.Select(splice => new TextSplice(splice.Number("index"), splice.Number("removed"), splice.Text("inserted")))];
+        return new(read.Version("written")!, read.Version("version")!, changes);
+    }
+
+    private async Task<string> TextAsync(Position? at = null) => ((Literal.Map)await DoAsync("text.all", At(at))).Text("value")!;
+
+    private Task<Literal> IndicesAsync(Position? at, Literal[] cursors) => DoAsync("text.indexOf", At(at), ("cursors", Told.List(cursors)));
+
+    private static (string, Literal) At(Position? version) => ("at", version is null ? Told.Nothing : Told.Version(version));
+
+    private Task<Literal> DoAsync(string call, params (string, Literal)[] more) =>
+        CallTable.DoAsync(_tab, call, Literal.Map.Of([("id", _id), ("path", Told.List(_path)), .. more]));
+
+    private string NewStamp() => $"s{++_stamps:D7}";
+
+    private static Literal[] Items(Literal list) => ((Literal.Array)list).Items.ToArray();
+}
