@@ -301,6 +301,7 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
     /// <summary>Stops: what was acknowledged is stored, connections are closed.</summary>
     public async ValueTask DisposeAsync()
     {
+        _closed.Cancel();
         await Owed.EndAsync().ConfigureAwait(false);
         if (!_isStepped) await Keeper.EndAsync().ConfigureAwait(false);
         if (!_objects.AreAlone) SetOnline(false);

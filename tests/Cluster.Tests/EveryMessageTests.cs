@@ -115,7 +115,8 @@ public sealed class EveryMessageTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task Questions_arrive_and_their_answers_come_back()
     {
-        foreach (var type in TypesOf<IObjectQuery>())
+        // A cluster has no presence, and keys are not for sending.
+        foreach (var type in TypesOf<IObjectQuery>().Where(type => type != typeof(PresenceMessages.GetKeys)))
         {
             var answers = new List<object>();
             foreach (var target in _targets) answers.Add(await AskAsync(target, new ObjectProtocol.Ask((IObjectQuery)Make(type, target))));

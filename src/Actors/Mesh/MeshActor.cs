@@ -13,7 +13,7 @@ using Hhs.Protocols.Pool;
 namespace Hhs.Actors.Mesh;
 
 /// <summary>Listens, carries out what its <see cref="Dialler"/> decides, and knows which topics are carried and to whom each is open.</summary>
-public sealed class MeshActor : HandlerActor, IWithTimers
+public sealed partial class MeshActor : HandlerActor, IWithTimers
 {
     private readonly MeshSetup _setup;
     private readonly NodeInstance _instance;
@@ -57,6 +57,7 @@ public sealed class MeshActor : HandlerActor, IWithTimers
         Receive<DialTick>(_ => _dialler.TimerFired(Now));
         Receive<Dialled>(OnDialled);
         Receive<DialFailed>(OnDialFailed);
+        Receive<object>(TryPresence);
     }
 
     private void ReceiveTopics()
@@ -164,12 +165,13 @@ public sealed class MeshActor : HandlerActor, IWithTimers
         _listeners.Close(ListenersStop);
     }
 
-    // A session that dies of our own bug takes its connection with it, and nobody else's.
+    // A session that dies of our own bug takes its connection with it, and nobody else's. Presence goes on: nobody would tell it again what it knows.
     /// <inheritdoc/>
     protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(failure =>
     {
-        _log.Error(failure, "A session failed");
-        return Directive.Stop;
+        bool isPresence = Sender.Equals(_presence);
+        _log.Error(failure, isPresence ? "Presence failed" : "A session failed");
+        return isPresence ? Directive.Resume : Directive.Stop;
     });
 
     private TimeSpan Now => Stopwatch.GetElapsedTime(_started);
@@ -326,6 +328,8 @@ public sealed class MeshActor : HandlerActor, IWithTimers
             WantsAll = target is { IsKept: true },
             Declined = [.. target?.Declined ?? []],
             TakesIntroductions = _setup.TakesIntroductions,
+            TakesPresence = _setup.TakesPresence,
+            Rooms = _rooms,
             IsThroughDoor = isThroughDoor,
         };
         _sessions[id] = new(Context.ActorOf(PeerSessionActor.Props(setup), id.Text), isInbound: target is null);
@@ -366,4 +370,7 @@ public sealed record MeshSetup(HandshakeSettings Handshake, IRandomSource Random
 {
     /// <summary>Whether peers are told that this node takes introductions.</summary>
     internal bool TakesIntroductions { get; init; }
+
+    /// <summary>Whether peers are told that this node takes presence.</summary>
+    internal bool TakesPresence { get; init; }
 }

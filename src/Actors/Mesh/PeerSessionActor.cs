@@ -13,7 +13,7 @@ using Hhs.Protocols.Session;
 namespace Hhs.Actors.Mesh;
 
 /// <summary>One connection to one peer: carries out what its <see cref="PeerSession"/> decides.</summary>
-internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnboundedStash
+internal sealed partial class PeerSessionActor : HandlerActor, IWithTimers, IWithUnboundedStash
 {
     private readonly ActorNote _note = ActorNote.Begin(Context, "one connection to one peer");
     private readonly SessionSetup _setup;
@@ -35,7 +35,7 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
 
     public PeerSessionActor(SessionSetup setup)
     {
-        (_setup, _connection, _carried, _self) = (setup, setup.Connection, setup.Topics, new(Self.Path.Name));
+        (_setup, _connection, _carried, _rooms, _self) = (setup, setup.Connection, setup.Topics, setup.Rooms, new(Self.Path.Name));
         (_note.About, _note.Phase) = (_connection.Remote, nameof(SessionPhase.Handshaking));
         IHandshake handshake = setup.Dialled is { } address
             ? new InitiatorHandshake(setup.Handshake, setup.Random, new(address.KeyId))
@@ -43,6 +43,7 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
         _session = new(handshake, new(setup.Instance)
         {
             TakesEntries = true, TakesParts = true, TakesWide = true, TakesRfc8785 = true, TakesIntroductions = setup.TakesIntroductions,
+            TakesPresence = setup.TakesPresence,
         }, setup.Settings);
         if (setup.WantsAll) _session.Topics.WantAll();
         else _session.Topics.Want(setup.Wanted);
@@ -62,6 +63,7 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
         Receive<MeshProtocol.Introduce>(introduce => _session.Introduce(introduce.Whom));
         Receive<MeshProtocol.Charge>(OnCharge);
         Receive<MeshProtocol.CloseSession>(close => _session.Close(close.Why, close.IsFault));
+        Receive<object>(TryPresence);
     }
 
     public IStash Stash { get; set; } = null!;
@@ -88,6 +90,7 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
     {
         _connection.Close("the session ended");
         foreach (string topic in _joined.Keys.ToArray()) Leave(topic);
+        LeaveAllPresence();
         foreach (string topic in _session.Topics.Unanswered) _setup.Watcher.Tell(new MeshProtocol.TopicDeclined(topic, _session.Remote!.KeyId), Self);
         _session.Dispose();
         SyncMetrics.SessionClosed(_openSince is not null, _ending?.Code.ToString() ?? "Remote");
@@ -193,14 +196,19 @@ internal sealed class PeerSessionActor : HandlerActor, IWithTimers, IWithUnbound
             case SessionEffect.Entered(var phase): OnEntered(phase); break;
             case SessionEffect.Introduced(var whom): _setup.Watcher.Tell(new MeshProtocol.Introduced(_self, whom), Self); break;
             case SessionEffect.Issue(var what): _log.Info("Peer {0} ({1}): {2}", _session.Remote!.KeyId.Short, _connection.Remote, what); break;
-            case SessionEffect.Joined(var topic): Join(topic); break;
+            case SessionEffect.Joined(var topic):
+                Join(topic);
+                JoinPresence(topic);
+                break;
             case SessionEffect.Left(var topic):
                 if (_misfits.Remove(topic) && _misfits.Count == 0) _setup.Mesh.Tell(new MeshProtocol.PeerNoted(null));
                 Leave(topic);
+                LeavePresence(topic);
                 break;
             case SessionEffect.Measured(var roundTrip): _setup.Mesh.Tell(new MeshProtocol.RoundTripMeasured(roundTrip)); break;
             case SessionEffect.Message message: PassOn(message); break;
             case SessionEffect.NoRoom(var topic, var limit): OnNoRoom(ContentHash.Parse(topic), limit); break;
+            case SessionEffect.Presence heard: PassOn(heard); break;
             case SessionEffect.Send(var frame, var messageBytes, var from):
                 _unsent.Add(frame.Length, messageBytes, from as IActorRef);
                 _connection.Send(frame);

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Akka.Actor;
 using Hhs.Actors.Transport;
 using Hhs.Model;
@@ -34,6 +35,12 @@ internal sealed record SessionSetup(
 
     /// <summary>Whether this node takes introductions.</summary>
     public bool TakesIntroductions { get; init; }
+
+    /// <summary>Whether this node takes presence.</summary>
+    public bool TakesPresence { get; init; }
+
+    /// <summary>The topics that have presence at the moment; null before there was any.</summary>
+    public ImmutableHashSet<string>? Rooms { get; init; }
 
     /// <summary>Whether a relay passes on what is said.</summary>
     public bool IsThroughDoor { get; init; }

@@ -109,7 +109,7 @@ public sealed partial class HhsNode : IAsyncDisposable
     {
         if (!settings.IsOffline) ZeroMetrics.OfNode();
         var node = system.ActorOf(NodeActor.Props(settings with { GivenUp = cancel }), "hhs");
-        var link = new NodeLink(system, node, settings.Objects.FetchTimeout);
+        var link = new NodeLink(system, node, settings.Objects.FetchTimeout) { OwnName = settings.Name, IsShared = settings.Singletons.IsShared };
         try
         {
             object answer = await node.Ask(NodeProtocol.GetReady.Instance, cancel).ConfigureAwait(false);

@@ -21,6 +21,7 @@ using Hhs.Actors.Transport;
 using Hhs.Model.Identity;
 using Hhs.Model.States;
 using Hhs.Protocols.Handshake;
+using Hhs.Protocols.Presence;
 using Hhs.Protocols.Tracker;
 
 namespace Hhs.Actors.Node;
@@ -130,6 +131,7 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
             Handshake, SystemRandom.Instance, _transports, _settings.Mesh) 
         {
             TakesIntroductions = Introduces,
+            TakesPresence = !_settings.Singletons.IsShared,   // the nodes of a cluster do not tell one another who is present
         }), "mesh");
         _discovery = Context.ActorOf(DiscoveryActor.Props(_settings.Discovery, _identity.KeyId, _mesh, [.. _transports.Keys]), "discovery");
         TakeBlocked(BlockedIn(_journal));
@@ -408,6 +410,7 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
         Receive<ObjectsProtocol.ToObject>(_objects.Forward);
         Receive<AwaitedActor.Await>(_awaited.Forward);
         Receive<AwaitedActor.Forget>(_awaited.Forward);
+        Receive<PresenceRequest>(_mesh.Forward);
     }
 
     private void Fail(Exception cause)

@@ -15,7 +15,7 @@ using Hhs.Model.Identity;
 namespace Hhs.Actors.Node;
 
 /// <summary>Link from handles to their node: asks it, bounds every wait, and turns refusals into exceptions.</summary>
-internal sealed class NodeLink : IObjectHost
+internal sealed partial class NodeLink : IObjectHost
 {
     private readonly CancellationTokenSource _stopped = new();
     private readonly CancellationTokenSource _changesEnded = new();

@@ -28,6 +28,11 @@ internal static class Changes
             await foreach (var status in handle.AccessChangesAsync(cancel).ConfigureAwait(false)) yield return Access(status);
             yield break;
         }
+        if (call.TextOrNothing("as") == "presence")
+        {
+            await foreach (var news in PresenceCalls.ChangesAsync(call, handle, cancel).ConfigureAwait(false)) yield return news;
+            yield break;
+        }
         // An object that cannot be read yet is one change from nothing, as soon as it can.
         var since = call.Flag("all") ? Position.Empty : call.Version("since");
         if (handle.TypeId == SealedType.Id) since ??= Position.Empty;

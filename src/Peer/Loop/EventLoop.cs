@@ -27,6 +27,9 @@ internal sealed class EventLoop
     /// <summary>Time since the start.</summary>
     public TimeSpan Now => _environment.Time.GetElapsedTime(_started);
 
+    /// <summary>The wall clock.</summary>
+    public DateTimeOffset Date => _environment.Time.GetUtcNow();
+
     /// <summary>See <see cref="PeerEnvironment.IsSerial"/>.</summary>
     public bool IsSerial => _environment.IsSerial;
 

@@ -52,6 +52,9 @@ internal sealed class Connections
 
     public Introductions? Introductions { get; }
 
+    /// <summary>Null until presence is used, here or by a peer.</summary>
+    public LoopPresence? Presence { get; private set; }
+
     /// <summary>Whether there are connections: a switch for who wants to be left alone.</summary>
     public bool IsOnline => _dialler.Machine.IsOnline;
 
@@ -59,6 +62,8 @@ internal sealed class Connections
 
     /// <summary>How the peers stand that it stays connected to. Anybody may ask.</summary>
     public IReadOnlyList<PeerState> States { get; private set; } = [];
+
+    public LoopPresence UsePresence() => Presence ??= new(this);
 
     public LoopDialler NewDialler(Action<Destination> dial, Func<PeerId, ILink?> find) =>
         new(_loop, new(_objects.Identity.KeyId, Instance, _settings, _objects.Random), dial, find);

@@ -10,6 +10,7 @@ using Hhs.Protocols;
 using Hhs.Protocols.Handshake;
 using Hhs.Protocols.Introductions;
 using Hhs.Protocols.Pool;
+using Hhs.Protocols.Presence;
 using Hhs.Protocols.Relay;
 using Hhs.Protocols.Session;
 using Hhs.Protocols.Sync;
@@ -47,6 +48,7 @@ internal sealed class Session : ISyncLink, IOpenTopics, ILink
         _session = new(handshake, new(owner.Instance)
         {
             TakesEntries = true, TakesParts = true, TakesWide = true, TakesRfc8785 = true, TakesIntroductions = owner.Introductions is not null,
+            TakesPresence = true,
         }, new MeshSettings());
         if (way.Wanted is null) _session.Topics.WantAll();
         else _session.Topics.Want(way.Wanted);
@@ -63,6 +65,8 @@ internal sealed class Session : ISyncLink, IOpenTopics, ILink
 
     /// <summary>See <see cref="PeerSession.Charged"/>.</summary>
     public int Charged => _session.Charged;
+
+    public bool TakesPresence => _session.Abilities.TakesPresence;
 
     /// <summary>Whether the peer takes part in an object.</summary>
     public bool Has(string topic) => IsOpen && _joined.ContainsKey(topic);
@@ -104,6 +108,12 @@ internal sealed class Session : ISyncLink, IOpenTopics, ILink
     }
 
     public void Send(string topic, ReadOnlyMemory<byte> message, Action drained) => Do(() => _session.TrySend(topic, message.Span, drained));
+
+    /// <summary>Sends presence; <paramref name="drained"/> is called when it has left, or was not sent.</summary>
+    public void Send(IReadOnlyList<PresenceFrame> frames, Action drained) => Do(() =>
+    {
+        if (!_session.TrySend(frames, drained)) _loop.Post(drained);
+    });
 
     /// <summary>The network may have changed, or the device have slept: ends a connection that looks open, and through which nothing comes any more.</summary>
     public void Probe() => Do(() => _session.Probe(_loop.Now));
@@ -185,6 +195,7 @@ internal sealed class Session : ISyncLink, IOpenTopics, ILink
             case SessionEffect.Left(var topic): Leave(topic); break;
             case SessionEffect.Message(var topic, var payload, _): _joined[topic].Arrived(Peer, payload); break;
             case SessionEffect.NoRoom(var topic, var limit): OnNoRoom(topic, limit); break;
+            case SessionEffect.Presence(var heard, _): _owner.UsePresence().Heard(this, heard); break;
             case SessionEffect.Send(var frame, _, var drained): _ = _frames.SendAsync(_loop, frame, drained as Action, Close); break;
             case SessionEffect.Declined or SessionEffect.Dropped or SessionEffect.Entered or SessionEffect.Issue or SessionEffect.Measured: break;
             default: throw new UnreachableException(effect.GetType().Name);   // a new effect must be carried out here
@@ -197,6 +208,7 @@ internal sealed class Session : ISyncLink, IOpenTopics, ILink
         _wasOfUse = true;
         joined.Joined(this);
         _owner.Introductions?.Joined(this, topic);
+        _owner.Presence?.Joined(this, joined.Id);
     }
 
     private void Leave(string topic)
@@ -204,6 +216,7 @@ internal sealed class Session : ISyncLink, IOpenTopics, ILink
         if (!_joined.Remove(topic, out var left)) return;
         left.Left(Peer);
         _owner.Introductions?.Left(this, topic);
+        _owner.Presence?.Left(this, left.Id);
     }
 
     private void OnNoRoom(string topic, RelayLimit? limit)

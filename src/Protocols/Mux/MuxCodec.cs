@@ -12,7 +12,7 @@ namespace Hhs.Protocols.Mux;
 /// Topic data: <c>0x01 || u16 length || topic || payload</c>; control: <c>0x02 || 0x01 interest, 0x02 accept or 0x03 reject ||
 /// topic</c>; between our own nodes also <c>0x02 || 0x10 hello || 16 bytes || abilities</c>, <c>0x02 || 0x11 ping or 0x12 pong ||
 /// u64</c> and <c>0x02 || 0x13 || introduction</c>, where bytes beyond those are ignored, for what may be added. An older node says no abilities:
-/// a byte of bits. A relay also sends <c>0x02 || 0x14 no room || limit || topic</c>.
+/// a byte of bits. A relay also sends <c>0x02 || 0x14 no room || limit || topic</c>. <c>0x02 || 0x15</c> begins presence.
 /// Topics are read as browsers read UTF-8: a leading byte order mark goes, bad bytes become U+FFFD.
 /// Source: docs/protocol/topics.md.
 /// </remarks>
@@ -30,6 +30,7 @@ public static class MuxCodec
         {
             DataType => ReadData(frame),
             ControlType when bytes.Length > 1 && bytes[1] == IntroduceSub => new MuxFrame.Introduce(frame[2..]),
+            ControlType when bytes.Length > 1 && bytes[1] == PresenceSub => new MuxFrame.Presence(frame[2..]),
             ControlType => ReadControl(bytes[1..]),
             _ => UnknownType,
         };
@@ -52,6 +53,7 @@ public static class MuxCodec
             case MuxFrame.NoRoom(var topic, var limit): return [ControlType, NoRoomSub, (byte)limit, .. Encoding.UTF8.GetBytes(topic)];
             case MuxFrame.Ping(var number): return WriteNumber(PingSub, number);
             case MuxFrame.Pong(var number): return WriteNumber(PongSub, number);
+            case MuxFrame.Presence(var said): return [ControlType, PresenceSub, .. said.Span];
             case MuxFrame.Reject(var topic): return WriteControl(RejectSub, topic);
             case MuxFrame.TopicData(var topic, var payload):
                 var bytes = new byte[DataLength(topic, payload.Length)];
@@ -114,7 +116,7 @@ public static class MuxCodec
         {
             TakesEntries = (abilities & TakesEntries) != 0, TakesParts = (abilities & TakesParts) != 0,
             TakesWide = (abilities & TakesWide) != 0, TakesRfc8785 = (abilities & TakesRfc8785) != 0,
-            TakesIntroductions = (abilities & TakesIntroductions) != 0,
+            TakesIntroductions = (abilities & TakesIntroductions) != 0, TakesPresence = (abilities & TakesPresence) != 0,
         };
     }
 
@@ -123,7 +125,8 @@ public static class MuxCodec
         | (hello.TakesParts ? TakesParts : 0)
         | (hello.TakesWide ? TakesWide : 0)
         | (hello.TakesRfc8785 ? TakesRfc8785 : 0)
-        | (hello.TakesIntroductions ? TakesIntroductions : 0));
+        | (hello.TakesIntroductions ? TakesIntroductions : 0)
+        | (hello.TakesPresence ? TakesPresence : 0));
 
     private static byte[] WriteControl(byte sub, string topic)
     {
@@ -153,7 +156,8 @@ public static class MuxCodec
 
     private const byte DataType = 1, ControlType = 2;
     private const byte InterestSub = 1, AcceptSub = 2, RejectSub = 3, HelloSub = 0x10, PingSub = 0x11, PongSub = 0x12, IntroduceSub = 0x13, NoRoomSub = 0x14;
-    private const byte TakesEntries = 1, TakesParts = 2, TakesWide = 4, TakesRfc8785 = 8, TakesIntroductions = 16;
+    private const byte PresenceSub = 0x15;
+    private const byte TakesEntries = 1, TakesParts = 2, TakesWide = 4, TakesRfc8785 = 8, TakesIntroductions = 16, TakesPresence = 32;
 
     private static readonly MuxFrame.Dropped
         Empty = new("empty frame"), UnknownType = new("unknown frame type"),

@@ -36,6 +36,9 @@ public abstract record MuxFrame
 
         /// <summary>Whether the node reads introductions, and prefers a direct connection to one through a door.</summary>
         internal bool TakesIntroductions { get; init; }
+
+        /// <summary>Whether the node reads presence, and passes it on.</summary>
+        internal bool TakesPresence { get; init; }
     }
 
     /// <summary>The sender asks for a topic.</summary>
@@ -53,6 +56,10 @@ public abstract record MuxFrame
 
     /// <summary>Answers a <see cref="Ping"/>.</summary>
     public sealed record Pong(ulong Number) : MuxFrame;
+
+    /// <summary>Says who is present in an object.</summary>
+    /// <param name="Said">The object and its states; when read, a slice of what was given to the reader.</param>
+    internal sealed record Presence(ReadOnlyMemory<byte> Said) : MuxFrame;
 
     /// <summary>The sender declines the topic that was asked for.</summary>
     public sealed record Reject(string Topic) : MuxFrame;

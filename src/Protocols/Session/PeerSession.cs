@@ -6,6 +6,7 @@ using Hhs.Protocols.Handshake;
 using Hhs.Protocols.Introductions;
 using Hhs.Protocols.Mux;
 using Hhs.Protocols.Pool;
+using Hhs.Protocols.Presence;
 using Hhs.Protocols.Relay;
 
 namespace Hhs.Protocols.Session;
@@ -54,7 +55,7 @@ internal sealed class PeerSession : SecureLink
     public int Charged => _charges.Points;
 
     /// <summary>A frame has come, whose memory is used.</summary>
-    /// <returns>Whether it brought a <see cref="SessionEffect.Message"/>, and is in use until that is dealt with.</returns>
+    /// <returns>Whether it brought a <see cref="SessionEffect.Message"/> or presence, and is in use until that is dealt with.</returns>
     public bool FrameArrived(Memory<byte> frame, TimeSpan now)
     {
         _now = now;
@@ -72,6 +73,7 @@ internal sealed class PeerSession : SecureLink
             case SessionPhase.Open when opened is MuxFrame.TopicData(var topic, var payload) && Topics.TryJoin(topic):
                 Add(new SessionEffect.Message(topic, payload, frame.Length));
                 return true;
+            case SessionPhase.Open when opened is MuxFrame.Presence(var said): return OnPresence(said, frame.Length);
             case SessionPhase.Open: OnControl(opened); break;
             default: throw new InvalidOperationException($"no frame is taken in {_phase}");
         }
@@ -145,6 +147,22 @@ internal sealed class PeerSession : SecureLink
         return true;
     }
 
+    /// <summary>Sends presence of those objects in which the peer still takes part; false if there is none.</summary>
+    /// <param name="frames">The frames.</param>
+    /// <param name="from">Comes back in the last <see cref="SessionEffect.Send"/>.</param>
+    public bool TrySend(IReadOnlyList<PresenceFrame> frames, object from)
+    {
+        if (Phase != SessionPhase.Open || !Abilities.TakesPresence) return false;
+        PresenceFrame[] allowed = [.. frames.Where(frame => Topics.IsJoined(frame.Object.ToString()))];
+        for (int i = 0; i < allowed.Length; i++)
+        {
+            byte[] frame = MuxCodec.Write(new MuxFrame.Presence(allowed[i].Write()));
+            Array.Resize(ref frame, frame.Length + SecureChannel.Overhead);
+            SendInPlace(frame, from: i == allowed.Length - 1 ? from : null);
+        }
+        return allowed.Length > 0;
+    }
+
     /// <summary>Tells the peer of a member, if both sides take introductions.</summary>
     public void Introduce(Introduction whom)
     {
@@ -214,6 +232,7 @@ internal sealed class PeerSession : SecureLink
         Abilities = hello with
         {
             TakesEntries = hello.TakesEntries && _own.TakesEntries, TakesIntroductions = hello.TakesIntroductions && _own.TakesIntroductions,
+            TakesPresence = hello.TakesPresence && _own.TakesPresence,
         };
         Admit(hello.Instance);
     }
@@ -294,6 +313,20 @@ internal sealed class PeerSession : SecureLink
             case MuxFrame.TopicData(var unknown, _) when Remote!.Kind == PeerKind.Original && Topics.TryAskRelay(unknown, owesAnswer: false): break;
             case MuxFrame.TopicData: Add(new SessionEffect.Dropped("topic not joined")); break;
         }
+    }
+
+    // It joins no topic, as a message would: an object that is closed to the peer must look like one that is not here.
+    private bool OnPresence(ReadOnlyMemory<byte> said, int frameBytes)
+    {
+        if (!Abilities.TakesPresence) Add(new SessionEffect.Dropped("unknown control frame"));
+        else if (!PresenceFrame.TryRead(said, out var frame, out var why)) Charge(why, PresenceLimits.Charge, _now);
+        else if (!Topics.IsJoined(frame.Object.ToString())) Add(new SessionEffect.Dropped("topic not joined"));
+        else
+        {
+            Add(new SessionEffect.Presence(frame, frameBytes));
+            return true;
+        }
+        return false;
     }
 
     private void Check(bool isReading)

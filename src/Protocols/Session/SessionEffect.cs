@@ -1,6 +1,7 @@
 using Hhs.Model;
 using Hhs.Protocols.Introductions;
 using Hhs.Protocols.Pool;
+using Hhs.Protocols.Presence;
 using Hhs.Protocols.Relay;
 
 namespace Hhs.Protocols.Session;
@@ -59,6 +60,11 @@ internal abstract record SessionEffect
 
     /// <summary>The peer, a relay, has no room for the topic's object. Without a limit that is over: it has taken the object, or that is gone here.</summary>
     public sealed record NoRoom(string Topic, RelayLimit? Limit) : SessionEffect;
+
+    /// <summary>Presence of an object in which the peer takes part.</summary>
+    /// <param name="Frame">What it says, in the frame's memory.</param>
+    /// <param name="FrameBytes">Length of the frame that brought it.</param>
+    public sealed record Presence(PresenceFrame Frame, int FrameBytes) : SessionEffect;
 
     /// <summary>Send a frame.</summary>
     /// <param name="Frame">The frame, as it is.</param>

@@ -5,7 +5,7 @@ using Hhs.Model.Identity;
 namespace Hhs.Actors.Node;
 
 /// <summary>Host of the objects that handles speak to. Errors are <see cref="HhsException"/>.</summary>
-internal interface IObjectHost
+internal interface IObjectHost : IPresenceHost
 {
     /// <summary>The notes of this device about members and links.</summary>
     IOwnNotes Notes { get; }

@@ -18,6 +18,7 @@ internal sealed class MemberSide
     private readonly AccessWatch _access;
     private IReadOnlyList<MemberSecret> _keys;
     private Acting _acting;
+    private (DagVersion Rights, IReadOnlyList<(ContentHash Name, byte[] Key)> Epochs)? _presence;
     private (int Entries, DagVersion Rights) _chosen = (-1, DagVersion.Empty);
 
     /// <summary>That of a device with one key.</summary>
@@ -108,6 +109,17 @@ internal sealed class MemberSide
         }
     }
 
+    /// <summary>The epochs of presence, by all that is known: see <see cref="PresenceKeys"/>. None for a device that may not read.</summary>
+    public IReadOnlyList<(ContentHash Name, byte[] Key)> PresenceEpochs()
+    {
+        var (acting, known) = (Chosen(), Sealed.Scope.Log.FrontierVersion);
+        var judge = Sealed.JudgeFrom(known);
+        // It is asked after every keystroke, and only plain entries change the answer.
+        if (_presence is var (rights, epochs) && rights.Tips.SequenceEqual(judge.From.Tips)) return epochs;
+        _presence = (judge.From, judge.Of(acting.Key.Id, known) < Right.Read ? [] : acting.Keeper.SafeEpochsAt(known));
+        return _presence.Value.Epochs;
+    }
+
     /// <summary>The entries that a member's node writes by itself: mostly none.</summary>
     public IEnumerable<Literal.Map> Tend(Func<DagVersion> on) => Chosen().Upkeep.Entries(on, Random);
 
@@ -147,7 +159,7 @@ internal sealed class MemberSide
     {
         var keeper = new KeyKeeper(Sealed, _keyring, key);
         var writer = new SealedWriter(Sealed, _contents, keeper, key);
-        return new(key, writer, new(Sealed, _contents, _keyring, keeper, writer, key));
+        return new(key, keeper, writer, new(Sealed, _contents, _keyring, keeper, writer, key));
     }
 
     private byte[] Random()
@@ -160,5 +172,5 @@ internal sealed class MemberSide
     /// <summary>Longest operation: it fits into an entry together with what it builds on.</summary>
     public const int OperationBytesMax = 640 << 10;
 
-    private sealed record Acting(MemberSecret Key, SealedWriter Writer, Upkeep Upkeep);
+    private sealed record Acting(MemberSecret Key, KeyKeeper Keeper, SealedWriter Writer, Upkeep Upkeep);
 }

@@ -1,6 +1,7 @@
 // Replicated data in a web page: kept by the browser, written offline, synced with peers that nobody has to trust. Types: hhs.d.ts.
 
 import { Feed, HhsError, newStamp, OwnLink, watched } from './link.js';
+import { presenceOf } from './presence.js';
 import { defaultStore, SharedLink } from './tabs.js';
 
 export { HhsError };
@@ -166,6 +167,8 @@ export class ReplicatedObject {
 
   all({ at } = {}) { return this.askAll('object.value', { at }); }
   do(what, ...args) { return this.ask('object.do', { what, with: args }); }
+
+  get presence() { return presenceOf(this.#link, this.#about); }
 
   status() { return this.ask('object.status'); }
   entries({ from = 0, most = 1000 } = {}) { return this.ask('object.log', { from, most }); }

@@ -304,7 +304,7 @@ export class OwnLink extends Link {
 }
 
 // The data has no null: this stands for it, as in the maps of other programs.
-function write(value = {}) {
+export function write(value = {}) {
   try {
     return JSON.stringify(value, function (name, part) {
       const why = whyNot(this[name]);

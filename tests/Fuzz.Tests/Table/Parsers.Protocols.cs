@@ -4,6 +4,7 @@ using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.States;
+using Hhs.Model.Types.Sealed;
 using Hhs.Protocols;
 using Hhs.Protocols.Channel;
 using Hhs.Protocols.Doors;
@@ -13,6 +14,7 @@ using Hhs.Protocols.Invitation;
 using Hhs.Protocols.Mux;
 using Hhs.Protocols.Neighbours;
 using Hhs.Protocols.Parts;
+using Hhs.Protocols.Presence;
 using Hhs.Protocols.Tracker;
 using Hhs.Protocols.Wire;
 
@@ -51,6 +53,7 @@ internal static partial class Parsers
             Announcement.TryRead(bytes, out var said, out var why) ? Reading.Taken(() => said.Bytes.ToArray(), $"{said.Asks}") : Reading.Refused(why)),
         new("introduction", ["Introduction.TryRead"], () => Introductions().Select(said => said.Write()), bytes =>
             Introduction.TryRead(bytes, out var said, out var why) ? Reading.Taken(said.Write, $"{said.Addresses.Count} {said.Objects.Count}") : Reading.Refused(why)),
+        new("presence", ["PresenceFrame.TryRead"], () => [Presence([]), Presence("""{"name":"Ann","cursor":[["R"],["L"]]}"""u8.ToArray()), Presence(SealedPresence())], ReadPresence) { BytesPerByte = 400 },
         new("member", ["Acquaintance.TryRead"], Members, bytes =>
             Acquaintance.TryRead(bytes, out var member, out var why) ? Reading.Taken(member.Write, $"{member.Said.Count}") : Reading.Refused(why)),
         new("invitation", ["InvitationCodec.TryRead"], () => Invitations().Select(bytes => bytes[..^4]), bytes =>
@@ -67,6 +70,33 @@ internal static partial class Parsers
         new("endpoint", ["InvitedEndpoint.TryParse"], () => Texts("ws://127.0.0.1:4000", "wss://node.example/path?x=1", "tcp://[::1]:1"), bytes =>
             InvitedEndpoint.TryParse(Text(bytes), out var endpoint, out string why) ? Reading.Taken(() => Utf8(endpoint.ToString()), endpoint.Scheme) : Reading.Refused(why)) { BytesPerByte = 200 },
     ];
+
+    private static PresenceKeys PresenceKeys => new([(ContentHash.Of("epoch"u8), new byte[32])]);
+
+    private static byte[] SealedPresence() => PresenceKeys.Seal(default, PresenceFrame.NameOf(default, 1), "{}"u8, new FixedNonce())!;
+
+    private static byte[] Presence(byte[] value) => new PresenceFrame(default, [new(default, 1, 0, value), new(new(1, 2), 3, 35, "{}"u8.ToArray())]).Write();
+
+    // As far as a page that watches reads it, in an open object and in a private one.
+    private static Reading ReadPresence(byte[] bytes)
+    {
+        if (!PresenceFrame.TryRead(bytes, out var frame, out var why)) return Reading.Refused(why);
+        int shown = 0;
+        foreach (var heard in frame.States.Take(4))
+        {
+            var state = new KnownState(heard.Session);
+            state.Set(heard.When, heard.Value.ToArray(), TimeSpan.Zero);
+            shown += state.Shown(frame.Object, null, TimeSpan.Zero) is null ? 0 : 1;
+            state.ReadAgain();
+            shown += state.Shown(frame.Object, PresenceKeys, TimeSpan.Zero) is null ? 0 : 10;
+        }
+        return Reading.Taken(frame.Write, $"{frame.States.Count} {shown}");
+    }
+
+    private sealed class FixedNonce : IRandomSource
+    {
+        public void Fill(Span<byte> bytes) => bytes.Fill(7);
+    }
 
     private static DoorMessage[] DoorMessages() =>
         [new DoorMessage.Call("0123456789abcdefghijkl"), new DoorMessage.Refused("no place"), new DoorMessage.Stand(new byte[Door.SecretBytes]), new DoorMessage.Standing()];
@@ -127,7 +157,7 @@ internal static partial class Parsers
     private static readonly MuxFrame[] MuxFrames =
     [
         new MuxFrame.Accept("a"), new MuxFrame.Hello(default) { TakesParts = true }, new MuxFrame.Interest("\u00e9"), new MuxFrame.Introduce("c"u8.ToArray()), new MuxFrame.Ping(1), new MuxFrame.Pong(ulong.MaxValue), new MuxFrame.Reject(""), new MuxFrame.TopicData("b", "c"u8.ToArray()),
-        new MuxFrame.NoRoom("d", Hhs.Protocols.Relay.RelayLimit.Bytes),
+        new MuxFrame.NoRoom("d", Hhs.Protocols.Relay.RelayLimit.Bytes), new MuxFrame.Presence("e"u8.ToArray()),
     ];
 
     private static IEnumerable<byte[]> Invitations()

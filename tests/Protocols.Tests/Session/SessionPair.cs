@@ -18,7 +18,7 @@ internal sealed class SessionPair
     /// <param name="kind">Whether both are ours, or one is an original.</param>
     /// <param name="settings">Of both.</param>
     /// <param name="listenerAdmits">Whether the other end decides at once that the connection is kept.</param>
-    /// <param name="listenerIsNew">Whether the other end takes introductions, as the one that dials does.</param>
+    /// <param name="listenerIsNew">Whether the other end takes introductions and presence, as the one that dials does.</param>
     public SessionPair(IEnumerable<string> dialler, IEnumerable<string> listener, PeerKind kind = PeerKind.Native, MeshSettings? settings = null, bool listenerAdmits = true, bool listenerIsNew = false)
     {
         KeyAgreement[] agreements = [kind == PeerKind.Native ? KeyAgreement.Native : KeyAgreement.Original];
@@ -76,7 +76,7 @@ internal sealed class SessionEnd : IOpenTopics
 
     public SessionEnd(IHandshake handshake, int number, IEnumerable<string> topics, MeshSettings settings, bool admits, bool takesIntroductions = false)
     {
-        Session = new(handshake, new(new NodeInstance(0, (ulong)number)) { TakesEntries = number == 1, TakesParts = true, TakesWide = true, TakesIntroductions = number == 1 || takesIntroductions }, settings);
+        Session = new(handshake, new(new NodeInstance(0, (ulong)number)) { TakesEntries = number == 1, TakesParts = true, TakesWide = true, TakesIntroductions = number == 1 || takesIntroductions, TakesPresence = number == 1 || takesIntroductions }, settings);
         Topics = [.. topics];
         _admits = admits;
     }

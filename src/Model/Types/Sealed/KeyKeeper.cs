@@ -25,6 +25,16 @@ internal sealed class KeyKeeper(SealedObject obj, Keyring keys, MemberSecret own
         return (_last.Epoch, _last.Missing);
     }
 
+    /// <summary>The epoch to write under, then others that only readers know, each with its key. None where a new one has to be made.</summary>
+    public IReadOnlyList<(ContentHash Name, byte[] Key)> SafeEpochsAt(DagVersion at)
+    {
+        if (At(at).Epoch is not { } epoch) return [];
+        var others = keys.Loose.Where(other => other != epoch && IsSafe(keys.MakerOf(other)!.Value));
+        return [.. others.Prepend(epoch).Select(name => (name, Keyring.KeyOf(keys.SeedOf(name)!)))];
+
+        bool IsSafe(int maker) => KnowersOf(maker, at).IsSubsetOf(_last!.Readers.Append(ContentHash.Parse(own.Id))) && !IsSomebodyGoneSince(maker, at);
+    }
+
     /// <summary>Keys for readers who lack them, of a new epoch where there is none to use; null if nobody lacks any. Who finds no room gets his in the next
     /// entry.</summary>
     /// <param name="at">What the entry stands on.</param>

@@ -1,0 +1,74 @@
+using System.Diagnostics;
+using Akka.Actor;
+using Hhs.Actors.Telemetry;
+using Hhs.Model;
+using Hhs.Model.Hashing;
+using Hhs.Protocols.Presence;
+
+namespace Hhs.Actors.Mesh;
+
+/// <summary>Carries out what the node's <see cref="PresenceMachine"/> decides. The mesh starts it when presence is first used.</summary>
+/// <remarks>Its links are the session actors. It speaks to no object, so it wakes none.</remarks>
+internal sealed class PresenceActor : HandlerActor, IWithTimers
+{
+    private readonly PresenceMachine _machine;
+    private readonly long _started = Stopwatch.GetTimestamp();
+
+    public static Props Props(IRandomSource random) => Akka.Actor.Props.Create(() => new PresenceActor(random));
+
+    public PresenceActor(IRandomSource random)
+    {
+        ActorNote.Begin(Context, "knows who is present, and passes that on");
+        _machine = new(random, TimeProvider.System.GetUtcNow());
+        Receive<MeshProtocol.TopicDrained>(_ => _machine.Drained(Sender, Now));
+        Receive<Heard>(heard =>
+        {
+            heard.Taken();
+            _machine.Heard(Sender, heard.Frame, Now);
+        });
+        Receive<Tick>(_ => _machine.TimerFired(Now));
+        Receive<Joined>(joined => _machine.Joined(Sender, joined.Object, Now));
+        Receive<Left>(left => _machine.Left(Sender, left.Object, Now));
+        Receive<PresenceRequest>(request => _machine.Asked(request, Now));
+    }
+
+    /// <summary>Message of a session. It comes by way of the mesh, so that it finds the actor, or starts it.</summary>
+    public abstract record FromSession;
+
+    /// <summary>A frame has come. It counts against the connection's receive window until it is taken, which bounds this mailbox.</summary>
+    public sealed record Heard(PresenceFrame Frame, Action Taken) : FromSession;
+
+    public sealed record Joined(ContentHash Object) : FromSession;
+
+    public sealed record Left(ContentHash Object) : FromSession;
+
+    /// <summary>To the mesh: an object has presence from now on, or no more.</summary>
+    public sealed record RoomChanged(ContentHash Object, bool IsOpen);
+
+    private sealed record Tick;
+
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    protected override bool AroundReceive(Receive receive, object message)
+    {
+        bool handled = base.AroundReceive(receive, message);
+        while (_machine.TryTake(out var effect)) CarryOut(effect);
+        return handled;
+    }
+
+    private TimeSpan Now => Stopwatch.GetElapsedTime(_started);
+
+    private void CarryOut(PresenceEffect effect)
+    {
+        switch (effect)
+        {
+            case PresenceEffect.ArmTimer(var after): Timers.StartSingleTimer(nameof(Tick), new Tick(), after); break;
+            case PresenceEffect.Charge(IActorRef session, var why): session.Tell(new MeshProtocol.Charge(why, PresenceLimits.Charge)); break;
+            case PresenceEffect.Closed(var id): Context.Parent.Tell(new RoomChanged(id, IsOpen: false)); break;
+            case PresenceEffect.Opened(var id): Context.Parent.Tell(new RoomChanged(id, IsOpen: true)); break;
+            case PresenceEffect.Send { Link: IActorRef session } send: session.Tell(send); break;
+            case PresenceEffect.Show(var watcher, var people): watcher.Show(people); break;
+            default: throw new UnreachableException(effect.GetType().Name);   // a new effect must be carried out here
+        }
+    }
+}

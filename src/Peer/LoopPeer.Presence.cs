@@ -1,0 +1,25 @@
+using Hhs.Actors.Node;
+using Hhs.Model;
+using Hhs.Protocols.Presence;
+
+namespace Hhs.Peer;
+
+internal sealed partial class LoopPeer
+{
+    private readonly CancellationTokenSource _closed = new();
+
+    /// <summary>The presence of each page that listens to it, by the page's first session. On the event loop.</summary>
+    public Dictionary<string, ObjectPresence> PresenceOfPages => field ??= new(StringComparer.Ordinal);
+
+    // Each page says its own.
+    string? IPresenceHost.OwnName => null;
+
+    CancellationToken[] IPresenceHost.PresenceEnds => [_closed.Token];
+
+    void IPresenceHost.RequirePresence()
+    {
+        if (_closed.IsCancellationRequested) throw new HhsException(new(RejectCode.Declined, "the store was closed"));
+    }
+
+    void IPresenceHost.Tell(PresenceRequest request) => Loop.Post(() => _connections.UsePresence().Asked(request));
+}

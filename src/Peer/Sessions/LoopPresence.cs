@@ -1,0 +1,61 @@
+using System.Diagnostics;
+using Hhs.Model.Hashing;
+using Hhs.Protocols.Presence;
+
+namespace Hhs.Peer.Sessions;
+
+/// <summary>Carries out on the event loop what the peer's <see cref="PresenceMachine"/> decides. It is made when presence is first used.</summary>
+/// <remarks>Its links are the sessions.</remarks>
+internal sealed class LoopPresence(Connections connections)
+{
+    private readonly EventLoop _loop = connections.Loop;
+    private readonly PresenceMachine _machine = new(connections.Objects.Random, connections.Loop.Date - connections.Loop.Now);
+    private IDisposable? _timer;
+    private bool _isCarryingOut;
+
+    public void Asked(PresenceRequest request) => Do(() => _machine.Asked(request, _loop.Now));
+
+    public void Heard(Session session, PresenceFrame frame) => Do(() => _machine.Heard(session, frame, _loop.Now));
+
+    public void Joined(Session session, ContentHash id)
+    {
+        if (session.TakesPresence) Do(() => _machine.Joined(session, id, _loop.Now));
+    }
+
+    public void Left(Session session, ContentHash id) => Do(() => _machine.Left(session, id, _loop.Now));
+
+    // What sessions say while something is carried out has its turn after what is there already.
+    private void Do(Action input)
+    {
+        input();
+        if (_isCarryingOut) return;
+        _isCarryingOut = true;
+        try
+        {
+            while (_machine.TryTake(out var effect)) CarryOut(effect);
+        }
+        finally
+        {
+            _isCarryingOut = false;
+        }
+    }
+
+    private void CarryOut(PresenceEffect effect)
+    {
+        switch (effect)
+        {
+            case PresenceEffect.ArmTimer(var after):
+                _timer?.Dispose();
+                _timer = _loop.After(after, () => Do(() => _machine.TimerFired(_loop.Now)));
+                break;
+            case PresenceEffect.Charge(Session session, var why): session.Charge(why, PresenceLimits.Charge); break;
+            case PresenceEffect.Closed: break;
+            case PresenceEffect.Opened(var id):
+                foreach (var each in connections.Sessions.Where(session => session.Has(id.ToString())).ToArray()) Joined(each, id);
+                break;
+            case PresenceEffect.Send(Session session, var frames): session.Send(frames, () => Do(() => _machine.Drained(session, _loop.Now))); break;
+            case PresenceEffect.Show(var watcher, var people): watcher.Show(people); break;
+            default: throw new UnreachableException(effect.GetType().Name);   // a new effect must be carried out here
+        }
+    }
+}

@@ -1,0 +1,306 @@
+using System.Diagnostics.CodeAnalysis;
+using Hhs.Model;
+using Hhs.Model.Hashing;
+
+namespace Hhs.Protocols.Presence;
+
+/// <summary>Presence of a whole node: who is there in each object, what is passed on, and when.</summary>
+/// <remarks>
+/// Each session floods its latest state through the links of the object, and repeats it as a heartbeat. A state that is not renewed ages, and ends.
+/// When a link ends, the states that came by it are doubted: they get an age close to the end, and that is flooded, too. A session that is still there
+/// hears the doubt by another way, and speaks anew. So nobody needs to know routes, and nobody stays behind as a ghost.
+/// <para>
+/// No clock, socket or thread in here: each method takes an input and the time, and effects come out of <see cref="TryTake"/>.
+/// It knows only the objects in which somebody speaks or watches. Source: docs/protocol/presence.md.
+/// </para>
+/// </remarks>
+/// <param name="random">For sessions and nonces.</param>
+/// <param name="timeAtZero">The date at which the time that inputs come with was zero.</param>
+internal sealed partial class PresenceMachine(IRandomSource random, DateTimeOffset timeAtZero)
+{
+    private readonly Dictionary<ContentHash, Room> _rooms = [];
+    private readonly Dictionary<object, PresenceLink> _links = [];
+    private readonly PresenceLink _departed = new("departed");
+    private readonly PriorityQueue<PresenceLink, TimeSpan> _waiting = new();
+    private readonly Queue<PresenceEffect> _effects = new();
+    private TimeSpan _now, _sweepAt = Never, _armedFor = Never;
+
+    /// <summary>What the states count for that are not of this node's speakers.</summary>
+    public int Bytes { get; private set; }
+
+    /// <summary>The next thing to do; false when there is none.</summary>
+    public bool TryTake([MaybeNullWhen(false)] out PresenceEffect effect) => _effects.TryDequeue(out effect);
+
+    /// <summary>A link that takes presence takes part in an object. Harmless if it is said twice, or of an object that is not open.</summary>
+    public void Joined(object link, ContentHash id, TimeSpan now)
+    {
+        _now = now;
+        if (!_rooms.TryGetValue(id, out var room)) return;
+        SeatIn(room, link);
+        Finish(room);
+    }
+
+    /// <summary>A link takes part in an object no more, or has ended.</summary>
+    public void Left(object link, ContentHash id, TimeSpan now)
+    {
+        _now = now;
+        if (!_rooms.TryGetValue(id, out var room) || !room.Seats.Remove(link, out var seat)) return;
+        foreach (var state in room.States.Values)
+        {
+            if (state.From != seat) continue;
+            Release(state);
+            Hold(state, room.Departed);
+            if (!state.IsThere(now)) continue;
+            if (now - state.SaidAt < PresenceLimits.DoubtAge) state.SaidAt = now - PresenceLimits.DoubtAge;
+            // A page that loses its only link knows nothing about the others. It would make a whole crowd speak anew when it comes back.
+            if (room.Seats.Count == 0) room.Withhold(state);
+            else room.PassOn(state, null);
+        }
+        Vacate(seat);
+        Finish(room);
+    }
+
+    /// <summary>A frame has come by a link that takes part in its object. Nothing of its memory is kept.</summary>
+    public void Heard(object link, PresenceFrame frame, TimeSpan now)
+    {
+        _now = now;
+        if (_links.TryGetValue(link, out var known) && !known.TryHear(frame.States.Count, now))
+        {
+            if (known.TryCharge(now)) _effects.Enqueue(new PresenceEffect.Charge(link, new(RejectCode.OverLimit, "too many states of presence")));
+            return;
+        }
+        var room = Open(frame.Object);
+        var seat = SeatIn(room, link);
+        if (known is null) seat.Link.TryHear(frame.States.Count, now);
+        foreach (var state in frame.States) Hear(seat, state);
+        SweepSoon();
+        Finish(room);
+    }
+
+    /// <summary>The frames of a link's last turn have left.</summary>
+    public void Drained(object link, TimeSpan now)
+    {
+        _now = now;
+        if (!_links.TryGetValue(link, out var drained)) return;
+        drained.IsSending = false;
+        LineUp(drained);
+        Finish();
+    }
+
+    public void TimerFired(TimeSpan now)
+    {
+        (_now, _armedFor) = (now, Never);
+        if (_speakAt <= now) SpeakAllThatIsDue();
+        if (_sweepAt <= now) Sweep();
+        Finish();
+    }
+
+    private void Hear(Seat seat, PresenceState heard)
+    {
+        var (room, age) = (seat.Room, TimeSpan.FromSeconds(heard.Age));
+        if (age >= PresenceLimits.EndAge) return;
+        room.States.TryGetValue(heard.Session, out var known);
+        if (known is null || heard.When > known.When) Take(seat, heard, known);
+        else if (heard.When == known.When) HearCopy(seat, heard, known, age);
+    }
+
+    private void HearCopy(Seat seat, PresenceState heard, KnownState known, TimeSpan age)
+    {
+        var (room, knownAge) = (seat.Room, _now - known.SaidAt);
+        bool isDoubt = age >= knownAge + PresenceLimits.Heartbeat;
+        if (known.Speaker is { } speaker)
+        {
+            if (isDoubt) SpeakAfter(speaker, LeastPauseIn(room));
+        }
+        else if (known.InRoom.List is null) Take(seat, heard, known);   // withheld: nobody has heard our doubt
+        else if (isDoubt)
+        {
+            known.SaidAt = _now - age;
+            room.PassOn(known, seat);
+        }
+        // The teller has missed our doubt, and so may the session have. It would stay away until its next heartbeat.
+        else if (knownAge >= PresenceLimits.DoubtAge && age + PresenceLimits.Heartbeat <= PresenceLimits.DoubtAge)
+        {
+            known.SaidAt = _now - PresenceLimits.DoubtAge;
+            room.PassOn(known, null);
+        }
+    }
+
+    private void Take(Seat seat, PresenceState heard, KnownState? known)
+    {
+        var room = seat.Room;
+        if (known?.Speaker is { } speaker)
+        {
+            GiveUpSession(speaker);
+            known = null;
+        }
+        if (known is null && room.States.Count >= PresenceLimits.SessionsMax && !TryMakeRoomFor(seat)) return;
+        if (!TryFreeBytesFor(seat.Link, heard.Value.Length + PresenceLimits.StateCost, known)) return;
+        if (known is null) room.States.Add(heard.Session, known = new(heard.Session));
+        Release(known);
+        known.Set(heard.When, heard.Value.ToArray(), _now - TimeSpan.FromSeconds(heard.Age));
+        Hold(known, seat);
+        room.PassOn(known, seat);
+    }
+
+    // Room is only made for a link that has brought less. Otherwise full nodes in a circle would pass the same states round for ever.
+    private bool TryMakeRoomFor(Seat seat)
+    {
+        KnownState? victim = null;
+        foreach (var state in seat.Room.States.Values)
+        {
+            if (state.From is not { } from) continue;
+            if (!state.IsThere(_now) && (state.HasEnded(_now) || from != seat))
+            {
+                victim = state;
+                break;
+            }
+            if (from.Brought > (victim?.From!.Brought ?? seat.Brought + 1)) victim = state;
+        }
+        if (victim is not null) Forget(victim);
+        return victim is not null;
+    }
+
+    private bool TryFreeBytesFor(PresenceLink link, int cost, KnownState? replaced)
+    {
+        int more = cost - (replaced?.From is null ? 0 : replaced.Cost);
+        while (Bytes + more > PresenceLimits.BytesMax)
+        {
+            var most = _links.Values.Append(_departed).MaxBy(each => each.ShareBytes)!;
+            if (most.ShareBytes <= link.ShareBytes + cost || most.Share.FirstOrDefault(state => state != replaced) is not { } oldest) return false;
+            var room = oldest.From!.Room;
+            Forget(oldest);
+            Show(room);
+        }
+        return true;
+    }
+
+    private void Hold(KnownState state, Seat seat)
+    {
+        state.From = seat;
+        seat.Brought++;
+        seat.Link.Share.AddLast(state.InShare);
+        seat.Link.ShareBytes += state.Cost;
+        Bytes += state.Cost;
+    }
+
+    private void Release(KnownState state)
+    {
+        if (state.From is not { } seat) return;
+        state.From = null;
+        seat.Brought--;
+        seat.Link.Share.Remove(state.InShare);
+        seat.Link.ShareBytes -= state.Cost;
+        Bytes -= state.Cost;
+    }
+
+    private void Forget(KnownState state)
+    {
+        var room = state.From!.Room;
+        Release(state);
+        room.Withhold(state);
+        room.States.Remove(state.Session);
+    }
+
+    private Room Open(ContentHash id)
+    {
+        if (_rooms.TryGetValue(id, out var room)) return room;
+        _effects.Enqueue(new PresenceEffect.Opened(id));
+        return _rooms[id] = new(id, _departed, _now);
+    }
+
+    private Seat SeatIn(Room room, object name)
+    {
+        if (room.Seats.TryGetValue(name, out var seat)) return seat;
+        if (!_links.TryGetValue(name, out var link)) link = _links[name] = new(name);
+        seat = room.Seats[name] = new(room, link);
+        link.Seats++;
+        link.FallBehind(seat);
+        LineUp(link);
+        // The other end may remember our last state as ended.
+        foreach (var speaker in room.Speakers.Values) SpeakAfter(speaker, speaker.Pause);
+        return seat;
+    }
+
+    private void Vacate(Seat seat)
+    {
+        seat.HasLeft = true;
+        if (--seat.Link.Seats == 0) _links.Remove(seat.Link.Name);
+    }
+
+    private void SweepSoon()
+    {
+        if (_sweepAt == Never) _sweepAt = _now + SweepPause;
+    }
+
+    private void Sweep()
+    {
+        _sweepAt = Never;
+        foreach (var room in _rooms.Values.ToArray())
+        {
+            foreach (var state in room.States.Values.Where(IsForgotten).ToArray()) Forget(state);
+            Show(room);
+            if (room.IsUsedHere && room.States.Count == room.Speakers.Count) continue;
+            // Opening a room asks every connection, so a peer must not be able to do that again and again.
+            if (room.States.Count > 0 || _now - room.OpenedAt < PresenceLimits.Memory) SweepSoon();
+            else Close(room);
+        }
+
+        bool IsForgotten(KnownState state) => state.Speaker is null && _now - state.SaidAt >= PresenceLimits.EndAge + PresenceLimits.Memory;
+    }
+
+    private void Close(Room room)
+    {
+        foreach (var seat in room.Seats.Values) Vacate(seat);
+        _rooms.Remove(room.Id);
+        _effects.Enqueue(new PresenceEffect.Closed(room.Id));
+    }
+
+    private void Show(Room room)
+    {
+        if (room.Watchers.Count == 0 || !room.Look(_now)) return;
+        foreach (var watcher in room.Watchers) _effects.Enqueue(new PresenceEffect.Show(watcher, room.Shown));
+    }
+
+    private void Spread(Room room)
+    {
+        Show(room);
+        if (!room.HasNews) return;
+        room.HasNews = false;
+        foreach (var seat in room.Seats.Values)
+        {
+            seat.Link.FallBehind(seat);
+            LineUp(seat.Link);
+        }
+    }
+
+    private void LineUp(PresenceLink link)
+    {
+        if (link.IsSending || link.IsWaiting || !link.IsBehind) return;
+        link.IsWaiting = true;
+        _waiting.Enqueue(link, link.TurnAt);
+    }
+
+    // The end of every input.
+    private void Finish(Room? changed = null)
+    {
+        if (changed is not null) Spread(changed);
+        if (_speakAt <= _now) SpeakAllThatIsDue();
+        while (_waiting.TryPeek(out var link, out var turnAt) && turnAt <= _now)
+        {
+            _waiting.Dequeue();
+            link.IsWaiting = false;
+            if (link.TakeTurn(_now) is { Count: > 0 } frames) _effects.Enqueue(new PresenceEffect.Send(link.Name, frames));
+        }
+        var next = Earlier(Earlier(_sweepAt, _speakAt), _waiting.TryPeek(out _, out var first) ? first : Never);
+        if (next >= _armedFor) return;
+        _armedFor = next;
+        // Timers count whole milliseconds, and one that comes early is of no use.
+        _effects.Enqueue(new PresenceEffect.ArmTimer(TimeSpan.FromMilliseconds(Math.Max(1, Math.Ceiling((next - _now).TotalMilliseconds)))));
+    }
+
+    private static TimeSpan Earlier(TimeSpan one, TimeSpan other) => one < other ? one : other;
+
+    private static readonly TimeSpan Never = TimeSpan.MaxValue;
+    private static readonly TimeSpan SweepPause = TimeSpan.FromSeconds(1);
+}

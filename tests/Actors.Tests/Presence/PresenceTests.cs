@@ -1,0 +1,123 @@
+using Hhs.Actors.Audiences;
+using Hhs.Actors.Node;
+using Hhs.Actors.Settings;
+using Hhs.Model;
+using Hhs.Model.Json;
+
+namespace Hhs.Actors.Tests.Presence;
+
+/// <summary>Presence between real nodes.</summary>
+public sealed class PresenceTests
+{
+    private static readonly HhsSettings Patient = new() { Objects = new() { FetchTimeout = Hang.Wait }, Introduce = false };
+    private static readonly HhsSettings Listening = Patient with { Listen = [new("ws://127.0.0.1:0")] };
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_relay_passes_presence_on_while_the_object_sleeps_and_has_no_actor_for_it_before()
+    {
+        var hasty = Listening.Objects with { PassivateAfter = TimeSpan.FromMilliseconds(20) };
+        await using var relay = await HhsNode.StartAsync(Listening with { Relay = new() { Enabled = true }, Objects = hasty });
+        await using var ann = await HhsNode.StartAsync(Patient with { Peers = [relay.Address()], Name = "Ann" });
+        await using var bob = await HhsNode.StartAsync(Patient with { Peers = [relay.Address()] });
+        var anns = (await ann.CreateTextAsync()).Object;
+        await anns.InviteAsync(cancel: Cancel);
+        var bobs = await bob.FollowAsync(anns.Id, Cancel);
+        await bobs.WhenSyncedAsync(Cancel);
+        Assert.All((HhsNode[])[relay, ann, bob], node => Assert.Null(node.Actors("mesh/presence")));
+        await Eventually.Holds(() => !IsAwake(), "the object sleeps at the relay");
+
+        await anns.Presence.SetAsync(Literal.Map.Of(("status", "reading")), Cancel);
+        await bobs.Presence.SetAsync(Named("Bob"), Cancel);
+        var people = await SeesAsync(bobs, "Ann Bob");
+        Assert.Equal("""{"name":"Ann","status":"reading"}""", Assert.Single(people, one => !one.IsMe).Value.ToString());
+        await SeesAsync(anns, "Ann Bob");
+        await anns.Presence.RemoveAsync("status", Cancel);
+        await bobs.Presence.ChangesAsync(Cancel).FirstAsync(now => now.All(one => !one.Value.Has("status")), Cancel);
+        await anns.Presence.SetAsync(null, Cancel);
+        await SeesAsync(bobs, "Bob");
+        // Sync may wake it for a moment; a day's worth of presence would not.
+        await Eventually.Holds(() => !IsAwake(), "the object sleeps on");
+        Assert.NotNull(relay.Actors("mesh/presence"));
+
+        bool IsAwake() => relay.Actors("objects", 100)!.Children.Any(child => child.Name.StartsWith(anns.Id.ToString()[..3], StringComparison.Ordinal));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Only_members_read_presence_and_a_removed_one_reads_nothing_new()
+    {
+        await using var relay = await HhsNode.StartAsync(Listening with { Relay = new() { Enabled = true } });
+        var guest = Patient with { Peers = [relay.Address()] };
+        await using HhsNode ann = await HhsNode.StartAsync(guest), bob = await HhsNode.StartAsync(guest), eve = await HhsNode.StartAsync(guest);
+        var anns = (await ann.CreatePrivateTextAsync(Cancel)).Object;
+        await anns.Presence.SetAsync(Named("Ann"), Cancel);
+        var bobs = await bob.JoinAsync(await anns.InviteAsync(MemberRight.Read, cancel: Cancel), Cancel);
+        var (eves, relays) = (await eve.FollowAsync(anns.Id, Cancel), await relay.FollowAsync(anns.Id, Cancel));
+        await bobs.Presence.SetAsync(Named("Bob"), Cancel);
+        await eves.Presence.SetAsync(Named("Eve"), Cancel);
+        await SeesAsync(anns, "Ann Bob");
+        await SeesAsync(bobs, "Ann Bob");
+        Assert.Empty(await relays.Presence.ChangesAsync(Cancel).FirstAsync(Cancel));
+        Assert.True(Assert.Single(await eves.Presence.ChangesAsync(Cancel).FirstAsync(Cancel)).IsMe);
+
+        await anns.AddMemberAsync(await eve.CardAsync(Cancel), MemberRight.Read, Cancel);
+        await SeesAsync(eves, "Ann Bob Eve");
+        await SeesAsync(bobs, "Ann Bob Eve");
+
+        // Eve hears all presence from here on, and the news of her removal, too.
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(Cancel);
+        var overheard = eves.Presence.ChangesAsync(end.Token).AnyAsync(people => people.Any(one => one.Name == "Secret"), end.Token).AsTask();
+        await anns.RemoveMemberAsync(eve.KeyId, Cancel);
+        await anns.Presence.SetAsync(Named("Secret"), Cancel);
+        await SeesAsync(bobs, "Bob Secret");
+        await SeesAsync(eves, "Eve");
+        await end.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => overheard);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_peer_that_an_object_is_no_longer_offered_to_hears_no_more_of_it()
+    {
+        await using var ann = await HhsNode.StartAsync(Listening);
+        await using var bob = await HhsNode.StartAsync(Patient with { Peers = [ann.Address()] });
+        var (notes, other) = ((await ann.CreateTextAsync()).Object, (await ann.CreateSetAsync()).Object);
+        var (bobsNotes, bobsOther) = (await bob.FollowAsync(notes.Id, Cancel), await bob.FollowAsync(other.Id, Cancel));
+        await notes.Presence.SetAsync(Named("Ann"), Cancel);
+        await SeesAsync(bobsNotes, "Ann");
+
+        await ann.OfferToAsync(notes.Id, new Audience.Keys([ann.KeyId]), Cancel);
+        await Eventually.Holds(async () => (await bobsNotes.ProgressAsync(Cancel)).Peers == 0, "Bob takes part no more");
+        await (await ann.OpenAsync(notes.Id, Cancel)).Presence.SetAsync(Named("Secret"), Cancel);
+        await other.Presence.SetAsync(Named("Later"), Cancel);
+        await SeesAsync(bobsOther, "Later");
+        Assert.DoesNotContain(await bobsNotes.Presence.ChangesAsync(Cancel).FirstAsync(Cancel), one => one.Name == "Secret");
+
+        await ann.OfferToAsync(notes.Id, new Audience.Everyone(), Cancel);
+        await SeesAsync(bobsNotes, "Ann Secret");
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Unawaited_calls_count_in_their_order_a_refused_one_changes_nothing_and_watching_ends_with_the_node()
+    {
+        var node = await HhsNode.StartAsync(new() { IsOffline = true });
+        var diary = (await node.CreatePrivateTextAsync(Cancel)).Object;
+        await Task.WhenAll(Enumerable.Range(0, 50).Select(i => diary.Presence.SetAsync(i == 25 ? null : Literal.Map.Of(("name", $"{i}"), ($"f{i / 10}", i)), Cancel)));
+        var tooLong = await Assert.ThrowsAsync<HhsException>(() => diary.Presence.SetAsync(Named(new string('a', 1000)), Cancel));
+        Assert.Equal(RejectCode.OverLimit, tooLong.Why.Code);
+        await diary.Presence.SetAsync(Literal.Map.Empty, Cancel);
+
+        await using var people = diary.Presence.ChangesAsync(Cancel).GetAsyncEnumerator(Cancel);
+        Assert.True(await people.MoveNextAsync());
+        Assert.Equal("""{"f2":29,"f3":39,"f4":49,"name":"49"}""", Assert.Single(people.Current).Value.ToString());
+        var next = people.MoveNextAsync().AsTask();
+        await node.DisposeAsync();
+        await Assert.ThrowsAsync<ObjectDisposedException>(() => next);
+        await Assert.ThrowsAsync<ObjectDisposedException>(() => diary.Presence.SetAsync(Named("late"), Cancel));
+    }
+
+    private static Literal.Map Named(string name) => Literal.Map.Of(("name", name));
+
+    private static async Task<IReadOnlyList<PresentPerson>> SeesAsync(ObjectHandle handle, string names) =>
+        await handle.Presence.ChangesAsync(Cancel).FirstAsync(people => string.Join(' ', people.Select(one => one.Name).Order(StringComparer.Ordinal)) == names, Cancel);
+}
