@@ -33,11 +33,11 @@ public sealed partial class TextHandle
             && await Object.AskAsync<int>(new EditMessages.GetLength(), shown, cancel).ConfigureAwait(false) != expected)
         {
             if (typed.Count > 0) throw new HhsException(new(RejectCode.Declined, "the editor shows another text than its version has: open it again"));
-            var (all, now) = await SinceAsync(Position.Empty, false, cancel).ConfigureAwait(false);
+            var (all, now) = await SinceAsync(Position.Empty, wasFrontier: false, cancel).ConfigureAwait(false);
             return new(shown, now, [new(0, expected, string.Concat(all.Select(splice => splice.Inserted)))]);
         }
-        var written = typed.Count == 0 ? shown : await WriteAsync(shown, typed, mark, cancel).ConfigureAwait(false);
-        var (splices, version) = await SinceAsync(written, typed.Count == 0, cancel).ConfigureAwait(false);
+        var written = typed.Count == 0 ? shown : await WriteGrantedAsync(shown, typed, mark, cancel).ConfigureAwait(false);
+        var (splices, version) = await SinceAsync(written, wasFrontier: typed.Count == 0, cancel).ConfigureAwait(false);
         return new(written, version, splices);
     }
 
@@ -50,6 +50,21 @@ public sealed partial class TextHandle
     {
         var indices = await Object.AskAsync<IReadOnlyList<int>>(new EditMessages.Find(cursors), null, cancel).ConfigureAwait(false);
         return [.. indices.Select(index => index < 0 ? (int?)null : index)];
+    }
+
+    // A grant changes no letter, so an editor does not hear of it, and its version may lack it. A later one with the same text does as well.
+    private async Task<Position> WriteGrantedAsync(Position shown, IReadOnlyList<TextSplice> typed, string? mark, CancellationToken cancel)
+    {
+        try
+        {
+            return await WriteAsync(shown, typed, mark, cancel).ConfigureAwait(false);
+        }
+        catch (HhsException refused) when (refused.Why.Code == RejectCode.InvalidOperation && shown.Count > 0)
+        {
+            var (splices, now) = await SinceAsync(shown, wasFrontier: true, cancel).ConfigureAwait(false);
+            if (splices.Count > 0 || now.Equals(shown)) throw;
+            return await WriteAsync(now, typed, mark, cancel).ConfigureAwait(false);
+        }
     }
 
     private async Task<Position> WriteAsync(Position shown, IReadOnlyList<TextSplice> typed, string? mark, CancellationToken cancel)

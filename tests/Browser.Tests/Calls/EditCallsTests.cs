@@ -1,5 +1,6 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
+using Hhs.Actors.Tests;
 using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
@@ -24,7 +25,7 @@ public sealed class EditCallsTests : IAsyncLifetime
 
     public ValueTask InitializeAsync()
     {
-        _tab = new(_store, _ => throw new IOException("nobody is there"));
+        _tab = new(_store, WebSocketFrames.ConnectAsync);
         return default;
     }
 
@@ -136,6 +137,35 @@ public sealed class EditCallsTests : IAsyncLifetime
         var refused = await Assert.ThrowsAsync<HhsException>(() => EditAsync(shown, [new(0, 3, "")], length: 3));
         Assert.Equal(RejectCode.Declined, refused.Why.Code);
         Assert.Equal([new(0, 3, "one two")], (await EditAsync(shown, [], length: 3)).Splices);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task An_editor_that_was_opened_before_a_grant_writes_after_it()
+    {
+        await using var owner = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
+        var team = await owner.CreateCapabilitiesAsync(new Dictionary<string, string[]> { ["write"] = [] });
+        await team.AddIdentityAsync(_tab.Identity.PublicKey);
+        var notes = await owner.CreateTextAsync(team.Require(("insert", "write")));
+        await notes.Object.AdvanceReferenceAsync();
+        _tab.AddPeer(owner.Address());
+        _id = Told.Of(notes.Id);
+        await ComeUpAsync();
+        var shown = (await EditAsync(Position.Empty, [])).Version;
+        var refused = await Assert.ThrowsAsync<HhsException>(() => EditAsync(shown, [new(0, 0, "early")]));
+        Assert.Contains("does not have capability 'write'", refused.Message, StringComparison.Ordinal);
+
+        await team.GrantAsync(_tab.Identity.KeyId, "write");
+        await notes.Object.AdvanceReferenceAsync();
+        await ComeUpAsync();
+        for (int attempt = 0; attempt < 2; attempt++) Assert.Empty((await EditAsync(shown, [new(0, 0, "granted")], "AAAAAAAB")).Splices);
+        Assert.Equal("granted", await TextAsync());
+
+        async Task ComeUpAsync()
+        {
+            await DoAsync("object.whenHere");
+            var frontier = (await notes.Object.StatusAsync()).Frontier;
+            await Eventually.Holds(async () => frontier.Equals((await (await _tab.FollowAsync(notes.Id)).StatusAsync()).Frontier), "the page has all");
+        }
     }
 
     [Fact(Timeout = Hang.Test)]
