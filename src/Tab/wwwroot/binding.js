@@ -18,6 +18,7 @@ export class Binding {
   #onTrouble;
   #hasPresence;
   #presence = null;
+  #attending;
   #ending = new AbortController();
   #turn;                 // one round at a time, so the base text stands still while the peer is asked about it
   #isDue = false;        // a round is in line, and has not begun
@@ -28,7 +29,7 @@ export class Binding {
   #version = null;       // of the base text; null before the first answer
   #length = 0;
   #heard = null;         // the version of the latest news, until it is asked for
-  #mayWrite = true;
+  #access;               // to a private text; 'none' for an open one
   #isReadOnly = true;
   #typing = null;        // when the first and the last key came that are not taken yet
   #isMoved = true;
@@ -85,17 +86,17 @@ export class Binding {
     if (this.#isOver) return;
     if (!text.edit) throw new HhsError('InvalidOperation', `object ${text.id} is no text, or it is private and this device is no member`);
     [this.#text, this.#id] = [text, text.id];
-    const { version, splices } = await this.#edit([]);
+    const [{ access }, { version, splices }] = await Promise.all([text.status(), this.#edit([])]);
     if (this.#isOver) return;
     const all = splices[0]?.inserted ?? '';
-    [this.#version, this.#length] = [version, all.length];
+    [this.#version, this.#length, this.#access] = [version, all.length, access];
     this.#editor.begin(all);
-    this.#setReadOnly(version.length === 0);
+    this.#setReadOnly(!mayWrite(access) || version.length === 0);
     this.#listen().catch(failure => this.#inTurn(() => this.#sync().then(() => Promise.reject(failure))));   // what was typed may still be taken
     this.#atEnd(text.onAccess(({ access }) => this.#takeAccess(access)));
     this.#atEnd(() => clearTimeout(this.#timer));
     this.#writeWhenLeft();
-    if (this.#hasPresence && text.presence) this.#join(text.presence);
+    if (this.#hasPresence) this.#join(text.presence);
   }
 
   // News only says when to ask again: its splices are not in the base text.
@@ -114,9 +115,10 @@ export class Binding {
 
   // A write must stand on the grant. So the editor becomes writable after the next answer.
   #takeAccess(access) {
-    this.#mayWrite = !['read', 'ended'].includes(access);
-    if (!this.#mayWrite) this.#setReadOnly(true);
-    if (access !== 'none') this.#hear(Unknown);
+    if (access === this.#access) return;
+    this.#access = access;
+    if (!mayWrite(access)) this.#setReadOnly(true);
+    this.#hear(Unknown);
   }
 
   #writeWhenLeft() {
@@ -126,9 +128,8 @@ export class Binding {
   }
 
   #join(presence) {
-    this.#presence = presence;
-    presence.set({}).catch(() => {});
-    this.#atEnd(() => presence.set({ cursor: null }).catch(() => {}));
+    [this.#presence, this.#attending] = [presence, presence.attend()];
+    this.#atEnd(this.#attending.leave);
     this.#atEnd(presence.subscribe(() => {
       this.#areCursorsStale = true;
       this.#plan();
@@ -171,7 +172,7 @@ export class Binding {
   }
 
   async #sync() {
-    const typed = this.#editor.take(), selection = this.#takeSelection(), mayWrite = this.#mayWrite;
+    const typed = this.#editor.take(), selection = this.#takeSelection(), access = this.#access;
     this.#typing = this.#heard = null;
     const { written, version, splices } = await this.#edit(typed);
     [this.#version, this.#length] = [written, this.#length + growthOf(typed)];
@@ -179,7 +180,7 @@ export class Binding {
     const isShown = splices.length === 0 || this.#editor.show(splices);
     if (isShown) [this.#version, this.#length] = [version, this.#length + growthOf(splices)];
     else this.#heard = Unknown;
-    if (isShown && mayWrite === this.#mayWrite) this.#setReadOnly(!mayWrite || version.length === 0);
+    if (isShown && access === this.#access) this.#setReadOnly(!mayWrite(access) || version.length === 0);
     await Promise.all([this.#sendCursor(selection, written), this.#drawCursors()]);
   }
 
@@ -204,13 +205,13 @@ export class Binding {
     // What others type right before a selection stays outside it.
     const cursorAt = index => this.#text.cursor(index, { at, stickToNext: index < Math.max(anchor, head) });
     const cursor = await Promise.all([anchor, head].map(cursorAt)).catch(() => null);
-    if (!this.#isOver) this.#presence.set({ cursor }).catch(() => {});
+    if (!this.#isOver) this.#attending.point(cursor);
   }
 
   async #drawCursors() {
     this.#areCursorsStale = false;
     if (!this.#presence) return;
-    const others = this.#presence.people.filter(({ isMe, value: { cursor } }) => !isMe && Array.isArray(cursor) && cursor.length === 2);
+    const others = this.#presence.people.filter(({ isMe, value }) => !isMe && Array.isArray(value.cursor) && value.cursor.length === 2).slice(0, CursorsMax);
     // A cursor can come before its character. Until then the one before it is drawn, or it would flicker at each word.
     const choices = others.map(({ session, value }) => [value.cursor, this.#cursors.get(session) ?? value.cursor]);
     const indices = others.length === 0 ? [] : await this.#text.ask('text.indexOf', { cursors: choices.flat(2), at: this.#version }).catch(() => []);
@@ -247,6 +248,8 @@ export class Binding {
   }
 }
 
+const mayWrite = access => access !== 'read' && access !== 'ended';
+
 const growthOf = splices => splices.reduce((sum, { removed, inserted }) => sum + inserted.length - removed, 0);
 
 // A full disk may have room a moment later. An edit is repeated with its stamp, so it is written once.
@@ -273,4 +276,5 @@ const Unknown = ['unknown'];   // news without a version
 
 const RestMs = 300, UnwrittenMsMax = 3000;
 const WatchedMs = 350;   // long enough for a word to be one entry, short enough to see each other write
+const CursorsMax = 100;   // more are not drawn: each costs time at each key
 const AttemptsMax = 5, RetryMs = 500;

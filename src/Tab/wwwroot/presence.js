@@ -25,6 +25,8 @@ class Presence {
   #subscribers = new Set();
   #known = new Map();
   #people = Nobody;
+  #editors = 0;
+  #isSetByApp = false;
 
   constructor(link, about) {
     const session = Array.from(crypto.getRandomValues(new Uint8Array(16)), byte => byte.toString(16).padStart(2, '0')).join('');
@@ -35,7 +37,20 @@ class Presence {
 
   get hasOthers() { return this.#people.some(person => !person.isMe); }
 
-  async set(fields) {
+  set(fields) {
+    this.#isSetByApp = fields !== null;
+    return this.#say(fields);
+  }
+
+  /** Shows the page for an editor. The last editor that leaves takes the person away, if the app has set nothing. */
+  attend() {
+    const say = fields => this.#say(fields).catch(() => {});
+    this.#editors++;
+    say({});
+    return { point: cursor => say({ cursor }), leave: () => say(--this.#editors > 0 || this.#isSetByApp ? { cursor: null } : null) };
+  }
+
+  async #say(fields) {
     const value = fields === null ? null : merged(this.#value ?? this.#named(), fields);
     if (value === null && !this.#stop) return void (this.#value = null);
     [this.#value, this.#isUnsent] = [value, true];
