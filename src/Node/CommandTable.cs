@@ -24,6 +24,7 @@ internal static class CommandTable
         ["share"] = new(ShareCommand.Make, StoreUse.Served, HelpGroup.Basics),
         ["join"] = new(() => JoinCommand.Make(Program.Served), StoreUse.Served, HelpGroup.Basics) { EndsItself = true },
         ["list"] = new(ListCommand.Make, StoreUse.ServedOrCopy, HelpGroup.Basics),
+        ["history"] = new(HistoryCommand.Make, StoreUse.ServedOrCopy, HelpGroup.Basics),
         ["log"] = new(LogCommand.Make, StoreUse.ServedOrCopy, HelpGroup.Basics),
         ["peers"] = new(PeersCommand.Make, StoreUse.Served, HelpGroup.Basics),
         ["query"] = new(QueryCommand.Make, StoreUse.ServedOrCopy, HelpGroup.Basics),

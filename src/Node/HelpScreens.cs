@@ -148,7 +148,8 @@ internal static class HelpScreens
           hhs list --data bob                      List what is there. Use show and add with --data bob, too
 
         Look at your data:
-          hhs log shopping                         Show the history of changes
+          hhs history shopping                     Show who changed it, and when
+          hhs log shopping                         Show each entry
           hhs peers                                Show who is connected to 'hhs serve'
           hhs query "select * from shopping"       Run an SQL query
           hhs export shopping                      Print the items as CSV

@@ -10,7 +10,7 @@ namespace Hhs.Cluster.Placement;
 internal sealed record NodeCompatibility(string KeyId, string Store, int Shards, int Messages)
 {
     /// <summary>Rises with every change of the messages between nodes that an older node cannot read.</summary>
-    public const int MessagesVersion = 5;
+    public const int MessagesVersion = 6;
 
     /// <summary>What differs, for people; null for nothing.</summary>
     /// <param name="other">Another node's <see cref="ToString"/>.</param>

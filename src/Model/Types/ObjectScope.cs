@@ -176,6 +176,9 @@ public sealed class ObjectScope
         }
     }
 
+    /// <summary>Whether an entry has a tag of this object, or of one that is nested in it.</summary>
+    internal bool HasTagsOf(int entry) => Log.TagsOf(entry).Any(tag => tag.Key.StartsWith(_prefix, StringComparison.Ordinal));
+
     /// <summary>The payload that an entry holds for this object: create or operation.</summary>
     public Literal.Map PayloadOf(int entry)
     {

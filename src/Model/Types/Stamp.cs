@@ -9,7 +9,7 @@ namespace Hhs.Model.Types;
 
 /// <summary>Time and writer's name in the nonce of an operation. It has no say in how writes merge, and proves nothing.</summary>
 /// <remarks>
-/// Shape: 8 units of time (6 bytes in Base64, highest first), 8 of mark, <c>~</c>, the name. Any other nonce is no stamp.
+/// Shape: a <see cref="Prefix"/>, 8 units of time (6 bytes in Base64, highest first), 8 of mark, <c>~</c>, the name. Any other nonce is no stamp.
 /// Source: docs/protocol/stamps.md.
 /// </remarks>
 /// <param name="Time">Milliseconds since 1970; 0 where it is not told.</param>
@@ -17,14 +17,22 @@ namespace Hhs.Model.Types;
 /// <param name="Name">As <see cref="Clean"/> answers it; null for none.</param>
 internal readonly record struct Stamp(long Time, string? Mark, string? Name)
 {
+    /// <summary>A text by which the writer finds the entry again, without <c>~</c>; mostly null. The name is cut to leave room for it.</summary>
+    public string? Prefix { get; init; }
+
     /// <summary>The stamp of a nonce, which may be a stranger's; null if it has none.</summary>
     public static Stamp? Read(string? nonce)
     {
-        if (!Begins(nonce) || nonce!.Length > GuardedObject.NonceUnitsMax) return null;
+        if (nonce is not { Length: <= GuardedObject.NonceUnitsMax }) return null;
+        int end = nonce.IndexOf(Separator, StringComparison.Ordinal), start = end - HeadUnits;
+        if (start < 0 || nonce.AsSpan(start..end).ContainsAnyExcept(Digits)) return null;
         Span<byte> time = stackalloc byte[sizeof(long)];
         time.Clear();
-        Convert.TryFromBase64Chars(nonce.AsSpan(0, PartUnits), time[^PartBytes..], out _);
-        return new(BinaryPrimitives.ReadInt64BigEndian(time), nonce[PartUnits..HeadUnits], Clean(nonce[(HeadUnits + 1)..]));
+        Convert.TryFromBase64Chars(nonce.AsSpan(start, PartUnits), time[^PartBytes..], out _);
+        return new(BinaryPrimitives.ReadInt64BigEndian(time), nonce[(end - PartUnits)..end], Clean(nonce[(end + 1)..]))
+        {
+            Prefix = start > 0 ? nonce[..start] : null,
+        };
     }
 
     /// <summary>The stamp of an entry's payload: that of the outermost operation with a nonce.</summary>
@@ -51,7 +59,7 @@ internal readonly record struct Stamp(long Time, string? Mark, string? Name)
     {
         if (name is null) return null;
         bool isPlain = name.Length <= NameUnitsMax && !name.AsSpan().ContainsAnyExceptInRange(' ', '~');
-        string clean = (isPlain ? name : Cut(Visible(name).Trim())).Trim();
+        string clean = (isPlain ? name : Cut(Visible(name).Trim(), NameUnitsMax)).Trim();
         return clean.Length > 0 ? clean : null;
     }
 
@@ -62,11 +70,8 @@ internal readonly record struct Stamp(long Time, string? Mark, string? Name)
         BinaryPrimitives.WriteInt64BigEndian(time, Time is > 0 and <= TimeMax ? Time : 0);
         Span<char> digits = stackalloc char[PartUnits];
         Convert.TryToBase64Chars(time[^PartBytes..], digits, out _);
-        return string.Concat(digits, Mark, "~", Name);
+        return $"{Prefix}{digits}{Mark}{Separator}{(Prefix is null ? Name : Cut(Name ?? "", NameUnitsMax - Prefix.Length))}";
     }
-
-    private static bool Begins(string? nonce) =>
-        nonce is { Length: > HeadUnits } && nonce[HeadUnits] == Separator && !nonce.AsSpan(0, HeadUnits).ContainsAnyExcept(Digits);
 
     // Half a character becomes U+FFFD. The two joiners are parts of Persian words and of emoji.
     private static string Visible(string name)
@@ -82,10 +87,11 @@ internal readonly record struct Stamp(long Time, string? Mark, string? Name)
 
     private static bool IsInvisible(Rune rune) => Rune.GetUnicodeCategory(rune) is UnicodeCategory.Control or UnicodeCategory.Format;
 
-    private static string Cut(string name)
+    private static string Cut(string name, int unitsMax)
     {
+        if (name.Length <= unitsMax) return name;
         int end = 0;
-        while (end < name.Length && end + StringInfo.GetNextTextElementLength(name, end) is var next and <= NameUnitsMax) end = next;
+        while (end + StringInfo.GetNextTextElementLength(name, end) is var next && next <= unitsMax) end = next;
         return name[..end];
     }
 
@@ -95,7 +101,7 @@ internal readonly record struct Stamp(long Time, string? Mark, string? Name)
     /// <summary>Length of both.</summary>
     public const int HeadUnits = 2 * PartUnits;
 
-    /// <summary>Stands before the name. No earlier nonce has it there: they are Base64, or hexadecimal with points.</summary>
+    /// <summary>Stands before the name. No earlier nonce has it: they are Base64, or hexadecimal with points.</summary>
     public const char Separator = '~';
 
     /// <summary>Longest name, in UTF-16 units.</summary>

@@ -14,8 +14,8 @@ namespace Hhs.Node.Commands;
 
 /// <summary>Writes that can be repeated after an interruption: stored ones are found in the log by the import's name, and skipped.</summary>
 /// <remarks>
-/// The nonce of each operation says which import it is of, by whom and to which object, and what was written. So the input may have been mended
-/// meanwhile, and what was stored without being acknowledged is found, too.
+/// Before its stamp, each operation's nonce says which import it is of, by whom and to which object, and what was written. So the input may have
+/// been mended meanwhile, and what was stored without being acknowledged is found, too.
 /// </remarks>
 internal sealed class RepeatableWrites
 {
@@ -89,8 +89,11 @@ internal sealed class RepeatableWrites
         string content = Short(what);
         return _stored.TryGetValue(content, out var entries) && entries.TryDequeue(out var entry)
             ? Task.FromResult(entry)
-            : _handle.ApplyAsync(operation(what), string.Create(CultureInfo.InvariantCulture, $"{_mark}{content}{_made++}"));
+            : _handle.ApplyAsync(operation(what), new Byline(Mark: NextMark()) { Prefix = _mark + content });
     }
+
+    // A count takes less room in the store than random bytes do.
+    private string NextMark() => (_made++ % 100_000_000).ToString("D8", CultureInfo.InvariantCulture);
 
     private void Find(ContentHash entry, Literal? said)
     {

@@ -10,7 +10,7 @@ namespace Hhs.Peer.Calls;
 internal static class CallTable
 {
     private static readonly Dictionary<string, PageCall> ByName = ((IEnumerable<PageCall>)
-        [.. PeerCalls.All, .. PresenceCalls.All, .. ObjectCalls.All, .. TypeCalls.All, .. MapCalls.All, .. CapabilityCalls.All, .. PatchCalls.All,
+        [.. PeerCalls.All, .. PresenceCalls.All, .. ObjectCalls.All, .. TypeCalls.All, .. MapCalls.All, .. CapabilityCalls.All, .. HistoryCalls.All, .. PatchCalls.All,
             .. PersonCalls.All, .. MemberCalls.All, .. SpaceCalls.All, .. TextCalls.All]).ToDictionary(call => call.Name, StringComparer.Ordinal);
 
     /// <summary>All calls.</summary>

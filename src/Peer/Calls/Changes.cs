@@ -50,7 +50,8 @@ internal static class Changes
     private static Literal Access(ObjectProtocol.Status status) => Literal.Map.Of(
         ("access", ObjectCalls.AccessOf(status)), ("by", Told.OrNothing(status.EndedBy?.ToString())), ("onlyHere", status.OnlyHere));
 
-    private static Literal Tell(object change) => change switch
+    /// <summary>One change, as the page reads it.</summary>
+    public static Literal Tell(object change) => change switch
     {
         IReadOnlyList<StoredItem> items => Told.List(items.Select(MapCalls.Entry)),
         SetChange set => Literal.Map.Of(("added", Told.List(set.Added)), ("removed", Told.List(set.Removed))),

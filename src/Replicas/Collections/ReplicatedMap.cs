@@ -164,6 +164,13 @@ internal sealed class ReplicatedMap<T>(NamedObject record, ItemSerializer<T> for
     public Task JoinPartAsync(string invitation, string part, CancellationToken cancel = default) =>
         record.JoinAsync(invitation, new MapMessages.Count(), Given.NotNull(part), cancel);
 
+    public async Task<IReadOnlyDictionary<string, Authorship>> AuthorsAsync(CancellationToken cancel = default)
+    {
+        var handle = await record.OpenAsync(cancel).ConfigureAwait(false);
+        var asked = handle.AskOfHistoryAsync<IReadOnlyDictionary<string, Authorship>>(now => new HistoryMessages.MapAuthors(now), null, cancel);
+        return await asked.ConfigureAwait(false);
+    }
+
     public async Task<RecordHandle> RecordAsync(CancellationToken cancel = default) => new(await record.OpenAsync(cancel).ConfigureAwait(false));
 
 

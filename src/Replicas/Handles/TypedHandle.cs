@@ -23,6 +23,10 @@ public abstract class TypedHandle<TDelta> where TDelta : ObjectDelta
     /// <exception cref="HhsException">The object is of another type.</exception>
     public virtual Task WhenHereAsync(CancellationToken cancel = default) => Object.WhenHereAsync(cancel);
 
+    /// <inheritdoc cref="ObjectHandle.CompareAsync(Position, Position, CancellationToken)"/>
+    public async Task<TDelta> CompareAsync(Position from, Position to, CancellationToken cancel = default) =>
+        (TDelta)await Object.CompareAsync(from, to, cancel).ConfigureAwait(false);
+
     /// <summary>What changed, from now on until cancelled; of a followed object all that is here comes first.</summary>
     public IAsyncEnumerable<TDelta> ChangesAsync(CancellationToken cancel = default) => Object.ChangesAsync<TDelta>(new ObjectMessages.Changes(), cancel);
 

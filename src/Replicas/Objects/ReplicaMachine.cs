@@ -99,7 +99,8 @@ internal abstract class ReplicaMachine
     protected Stamp StampOf(Byline? by, object asker)
     {
         var own = Setup.StampFor?.Invoke(asker) ?? default;
-        return by is null ? own : new(own.Time, Stamp.IsMark(by.Mark) ? by.Mark : null, by.Name is null ? own.Name : Stamp.Clean(by.Name));
+        if (by is null) return own;
+        return new(own.Time, Stamp.IsMark(by.Mark) ? by.Mark : null, by.Name is null ? own.Name : Stamp.Clean(by.Name)) { Prefix = by.Prefix };
     }
 
     protected void Answer(object to, object message) => Do(new ObjectEffect.Answer(to, message));

@@ -172,6 +172,8 @@ export class ReplicatedObject {
 
   status() { return this.ask('object.status'); }
   entries({ from = 0, most = 1000 } = {}) { return this.ask('object.log', { from, most }); }
+  history({ at } = {}) { return this.ask('object.history', { at }); }
+  compare(from, to) { return this.ask('object.compare', { from, to, as: this.listensAs }); }
   conflicts(at) { return this.ask('object.conflicts', { at }); }
   resolve({ subject, candidates }, choice) { return this.ask('object.resolve', { subject, entries: candidates.map(c => c.entry), choice }); }
   restore(version) { return this.ask('object.restore', { version }); }
@@ -276,6 +278,8 @@ class ReplicatedMap extends ReplicatedObject {
   update(key, item, options) { return this.ask('map.update', { key, item, at: options?.at }); }
   remove(key) { return this.ask('map.remove', { key }); }
   get(key) { return this.ask('map.get', { key }); }
+  async authors({ at } = {}) { return new Map(await this.ask('map.authors', { at })); }
+  async compare(from, to) { return [...this.rounds({ items: await super.compare(from, to) })]; }
   async all({ at } = {}) { return new Map((await this.askAll('map.all', { at })).map(({ key, item }) => [key, item])); }
 
   /** All items, now and after each change. Only what has changed is read. */
@@ -383,6 +387,7 @@ class ReplicatedText extends Positions {
   insert(index, text) { return this.write('text.insert', { index, text }); }
   async delete(index, count = 1) { await this.write('text.delete', { index, count }); }
   all({ at } = {}) { return this.read('text.all', at); }
+  authors({ at } = {}) { return this.ask('text.authors', { at }); }
   edit({ at, splices = [], length, stamp = newStamp() } = {}) { return this.ask('text.edit', { at, splices, length, stamp }); }
   cursor(index, { at, stickToNext } = {}) { return this.askShown('text.cursor', { index, stickToNext, at }); }
   async indexOf(cursor, { at } = {}) { return (await this.askShown('text.indexOf', { cursors: [cursor], at }))[0]; }
@@ -393,6 +398,7 @@ class ReplicatedList extends Positions {
   async delete(index, count = 1) { await this.write('list.delete', { index, count }); }
   move(from, before) { return this.write('list.move', { from, before }); }
   all({ at } = {}) { return this.read('list.all', at); }
+  authors({ at } = {}) { return this.ask('list.authors', { at }); }
 }
 
 class ReplicatedLog extends ReplicatedObject {

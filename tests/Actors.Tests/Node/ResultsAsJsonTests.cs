@@ -90,6 +90,8 @@ public sealed class ResultsAsJsonTests
         Stock, new GrowSetMember(Id, "a"), new ListMember(Id, "a"), new LogMember(Id, "a"), new RecordMember(Id, "a"), new RegisterMember(Id, "a"), new SetMember(Id, "a"), new TextMember(Id, "a"),
         new SpaceMember(Id, "a", "another type"), new SharedOriginal("d3c0937", true), new ObjectMember(Key.KeyId, MemberRight.Write, [Key.KeyId]),
         new MemberUndo([Id], [new(Key.KeyId, MemberRight.Write, [Key.KeyId])], [], [Id], [Id]),
+        new HistoryChange([Id], [Id], DateTimeOffset.UnixEpoch, null, [new("Ann", Key.KeyId), new(null, null)], 2, Id),
+        new Authorship("Ann", Key.KeyId, DateTimeOffset.UnixEpoch), new TextAuthorship(3, null, null, null),
         new ObjectLink(Key.KeyId, MemberRight.Write, 3, 1, Key.KeyId), new OwnDevice(Key.KeyId, "phone", true, true), new ObjectMove(Id, Key.KeyId),
         new NewWordsOutcome(Id, "diary") { NewWordsOpen = true, OldWordsOpen = false, MovedTo = Id, LeftOut = [Key.KeyId], LateChanges = 1, Problem = "none" },
     ];
@@ -98,7 +100,7 @@ public sealed class ResultsAsJsonTests
     private static readonly Type[] OfTheSystem = [typeof(BigInteger), typeof((ContentHash, long)), typeof((ContentHash, ContentHash))];
 
     // What is used, and not looked at.
-    private static readonly Type[] NoData = [typeof(HhsNode), typeof(ActorSystem), typeof(Props), typeof(IJournal), typeof(ObjectHandle), typeof(CapabilitiesHandle), typeof(SetHandle), typeof(TextTyping), typeof(SequenceTyping)];
+    private static readonly Type[] NoData = [typeof(HhsNode), typeof(ActorSystem), typeof(Props), typeof(IJournal), typeof(ObjectHandle), typeof(CapabilitiesHandle), typeof(SetHandle), typeof(TextTyping), typeof(SequenceTyping), typeof(ObjectPresence)];
 
     // Views of a space that is here: written, and not read.
     private static readonly Type[] Views = [typeof(SpaceCreate), typeof(SpaceSnapshot), typeof(TransactionOutcome)];
@@ -221,5 +223,6 @@ public sealed class ResultsAsJsonTests
 [JsonSerializable(typeof(LogMember)), JsonSerializable(typeof(RecordMember)), JsonSerializable(typeof(RegisterMember)), JsonSerializable(typeof(SetMember)), JsonSerializable(typeof(TextMember))]
 [JsonSerializable(typeof(SharedOriginal)), JsonSerializable(typeof(ObjectMember)), JsonSerializable(typeof(MemberUndo)), JsonSerializable(typeof(ObjectLink))]
 [JsonSerializable(typeof(OwnDevice)), JsonSerializable(typeof(NewWordsOutcome))]
+[JsonSerializable(typeof(TextEdit)), JsonSerializable(typeof(HistoryChange)), JsonSerializable(typeof(Authorship)), JsonSerializable(typeof(TextAuthorship))]
 [JsonSerializable(typeof(SpaceCreate)), JsonSerializable(typeof(SpaceSnapshot)), JsonSerializable(typeof(TransactionOutcome))]
 internal sealed partial class ResultsContext : JsonSerializerContext;

@@ -102,6 +102,24 @@ public sealed partial class CallTests(ChromiumFixture chromium) : IClassFixture<
             const was = [await it.update(key, { done: true }), await it.update('none', {}), await it.get('none'), await it.remove('b'), await it.remove('b')];
             for await (const all of it.watch()) return [...was, await it.get(key), [...await it.all()].length, all.size];
             """, """[true,false,null,true,false,{"done":true,"title":"milk"},1,1]"""),
+        ("ReplicatedObject, its history", """
+            const [ann, bob] = [await hhs.open({ name: 'Ann' }), await hhs.open({ name: 'Bob', times: false })];   // as two tabs, with the store of h
+            const it = await ann.text('with history');
+            await it.insert(0, 'one');
+            await (await bob.text('with history')).insert(3, ' two');
+            await Promise.all([ann.close(), bob.close()]);
+            const text = await h.text('with history'), [last, first] = await text.history();
+            return [last.by, last.ended, first.by[0].name, first.ended > 1e12, await text.all({ at: first.version }),
+              (await text.compare(last.before, last.version)).splices, (await text.history({ at: first.before })).length, await hhs.open({ name: 5 }).catch(e => e.code)];
+            """, """[[{"keyId":null,"name":"Bob"}],null,"Ann",true,"one",[{"index":3,"inserted":" two","removed":0}],0,"InvalidOperation"]"""),
+        ("ReplicatedMap, its authors", """
+            const it = await h.map('map with authors');
+            await it.put('k', { n: 1 });
+            const [{ before, version }] = await it.history();
+            return [[...(await it.authors()).keys()], await it.compare(before, version), await it.compare(version, version)];
+            """, """[["k"],[{"key":"k","item":{"n":1},"removed":false}],[]]"""),
+        ("ReplicatedText, its authors", "const it = await h.text('text with authors'); await it.insert(0, 'abc'); return (await it.authors()).map(part => [part.length, part.name]);", "[[3,null]]"),
+        ("ReplicatedList, its authors", "const it = await h.list('list with authors'); await it.insert(0, 1, 2); return (await it.authors()).map(item => item.time > 1e12);", "[true,true]"),
         ("ReplicatedSet", """
             const it = await h.set('set');
             await it.add('a');

@@ -19,7 +19,7 @@ internal static class LogCommand
         var target = new Argument<string>("OBJECT") { Description = "Name, id, or the first 6 or more characters of an id" };
         var graph = new Option<bool>("--graph") { Description = "Show which entries are based on which" };
         var aside = new Option<bool>("--set-aside") { Description = "List your changes that were lost to a false snapshot, after 'hhs join --state-first'" };
-        var command = new Command("log", "Show the history of an object: its entries, in the order in which they arrived") { target, graph, aside };
+        var command = new Command("log", "Show the entries of an object, in the order in which they arrived") { target, graph, aside };
         command.SetAction((parsed, cancel) => parsed.GetValue(aside)
             ? ListSetAsideAsync(new(parsed), parsed.GetValue(target)!)
             : RunAsync(new(parsed), parsed.GetValue(target)!, parsed.GetValue(graph), cancel));

@@ -1,0 +1,99 @@
+using System.CommandLine;
+using System.Globalization;
+using System.Text.Json.Nodes;
+using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
+using Hhs.Model.Json;
+using Hhs.Node.Output;
+
+namespace Hhs.Node.Commands.Objects;
+
+/// <summary><c>hhs history</c>.</summary>
+internal static class HistoryCommand
+{
+    public static Command Make()
+    {
+        var target = ObjectCommand.Target();
+        var child = ObjectCommand.Child();
+        var entry = new Argument<string?>("ENTRY")
+        {
+            Description = "Show what one change did: its entry in the list, or the first 6 or more characters of any entry", Arity = ArgumentArity.ZeroOrOne,
+        };
+        var command = new Command("history", "Show who changed an object, and when") { target, entry, child };
+        command.SetAction(async (parsed, cancel) =>
+        {
+            var context = new CommandContext(parsed);
+            await using var store = await context.OpenStoredAsync();
+            var handle = await ObjectCommand.OpenAsync(store, parsed.GetValue(target)!, parsed.GetValue(child));
+            if (parsed.GetValue(entry) is { } last) await ShowAsync(context.Report, handle, await handle.FindChangeAsync(last, cancel));
+            else await ListAsync(context.Report, handle, cancel);
+            return ExitCode.Ok;
+        });
+        return command;
+    }
+
+    private static async Task ListAsync(Report report, ObjectHandle handle, CancellationToken cancel)
+    {
+        var changes = new List<HistoryChange>();
+        while (await handle.HistoryAsync(changes.LastOrDefault()?.Before, cancel) is [_, ..] earlier) changes.AddRange(earlier);
+        if (report.Json) changes.ForEach(change => report.Write(() => Json(change), () => ""));
+        else if (changes.Count == 0) Console.Out.WriteLine("no changes yet");
+        else Table(report, changes);
+    }
+
+    private static async Task ShowAsync(Report report, ObjectHandle handle, HistoryChange change)
+    {
+        var differences = await ShownDifference.BetweenAsync(handle, change.Before, change.Version);
+        if (report.Json)
+        {
+            var json = Json(change);
+            json["differences"] = differences is null ? null : JsonLine.Array(differences, Json);
+            report.Write(() => json, () => "");
+            return;
+        }
+        Table(report, [change]);
+        Console.Out.WriteLine();
+        if (differences is null) Console.Out.WriteLine("this type does not list its differences: 'hhs log' shows the entries");
+        else if (differences.Count == 0) Console.Out.WriteLine("the contents were the same afterwards");
+        else report.Table(["at", "removed", "added"], differences.Select(each => (string[])[Report.Visible(each.At), Text(each.Removed), Text(each.Added)]));
+    }
+
+    // Keys have a column of their own, since a name can look like one.
+    private static void Table(Report report, List<HistoryChange> changes)
+    {
+        bool isSigned = changes.Exists(change => change.By.Any(by => by.KeyId is not null));
+        string[] Row(string when, string who, string keys, string entries, string entry) =>
+            isSigned ? [when, who, keys, entries, entry] : [when, who, entries, entry];
+        report.Table(Row("when", "who", "signed by", "entries", "entry"), changes.Select(change => Row(
+            change.Ended?.ToLocalTime().ToString("yyyy-MM-dd HH:mm", CultureInfo.InvariantCulture) ?? Unknown,
+            Some(change.By.Select(by => by.Name)),
+            Some(change.By.Select(by => by.KeyId?.Hash.Short)),
+            change.Entries.ToString(CultureInfo.InvariantCulture),
+            change.Last.Short)));
+    }
+
+    private static string Some(IEnumerable<string?> all)
+    {
+        string[] names = [.. all.Distinct().Select(name => name ?? Unknown)];
+        string first = string.Join(", ", names.Take(NamesMax));
+        return names.Length <= NamesMax ? first : string.Create(CultureInfo.InvariantCulture, $"{first} and {names.Length - NamesMax} more");
+    }
+
+    private static JsonObject Json(HistoryChange change) => new()
+    {
+        ["entry"] = change.Last.ToString(), ["began"] = Time(change.Began), ["ended"] = Time(change.Ended),
+        ["by"] = JsonLine.Array(change.By, by => new JsonObject { ["name"] = by.Name, ["keyId"] = by.KeyId?.ToString() }), ["entries"] = change.Entries,
+        ["version"] = JsonLine.Array(change.Version, tip => tip.ToString()), ["before"] = JsonLine.Array(change.Before, tip => tip.ToString()),
+    };
+
+    private static JsonObject Json(ShownDifference each) => new() { ["at"] = each.At, ["removed"] = Json(each.Removed), ["added"] = Json(each.Added) };
+
+    private static JsonNode? Json(Literal? value) => value is null ? null : JsonLine.From(value);
+
+    private static string? Time(DateTimeOffset? time) => time?.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
+
+    private static string Text(Literal? value) => value is null ? "" : Values.Text(value);
+
+    private const string Unknown = "?";
+    private const int NamesMax = 4;
+}

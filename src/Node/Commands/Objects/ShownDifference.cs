@@ -1,0 +1,100 @@
+using System.Globalization;
+using Hhs.Actors.Collections;
+using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
+using Hhs.Model.Dag;
+using Hhs.Model.Json;
+using Hhs.Model.Types;
+using Hhs.Model.Types.Log;
+using Hhs.Model.Types.Record;
+using Hhs.Model.Types.Sequence;
+using Hhs.Model.Types.Set;
+using Hhs.Model.Types.Text;
+
+namespace Hhs.Node.Commands.Objects;
+
+/// <summary>One difference between two versions of an object, as <c>hhs history</c> shows it.</summary>
+/// <param name="At">An index in the old version, a key or a field; empty where the type has none.</param>
+/// <param name="Removed">What was there; null for nothing.</param>
+/// <param name="Added">What is there instead; null for nothing.</param>
+internal sealed record ShownDifference(string At, Literal? Removed, Literal? Added)
+{
+    /// <summary>All differences; null where there are some, and the type does not say which.</summary>
+    public static async Task<IReadOnlyList<ShownDifference>?> BetweenAsync(ObjectHandle handle, Position from, Position to) =>
+        await handle.CompareAsync(from, to) switch
+        {
+            { IsEmpty: true } => [],
+            TextDelta text => OfText(text, await new TextHandle(handle).TextAsync(from)),
+            SequenceDelta list => OfList(list, await new SequenceHandle(handle).ItemsAsync(from)),
+            LogDelta log => OfLog(log),
+            RecordDelta record => await OfRecordAsync(handle, record, from, to),
+            SetDelta => OfSet(await handle.CompareAsync<SetChange>(new SetMessages.Changes(), from, to)),
+            _ => OfValue(await ValueAsync(handle, from), await ValueAsync(handle, to)),
+        };
+
+    private static ShownDifference[] OfText(TextDelta delta, string old) => [.. delta.Splices.Select(splice => new ShownDifference(
+        Number(splice.Index),
+        splice.Removed == 0 ? null : (Literal)old.Substring(splice.Index, splice.Removed),
+        splice.Inserted.Length == 0 ? null : (Literal)splice.Inserted))];
+
+    private static ShownDifference[] OfList(SequenceDelta delta, IReadOnlyList<Literal> old) => [.. delta.Splices.SelectMany(splice =>
+        Enumerable.Range(splice.Index, splice.Removed).Select(index => new ShownDifference(Number(index), old[index], null))
+            .Concat(splice.Inserted.Select(item => new ShownDifference(Number(splice.Index), null, item))))];
+
+    private static ShownDifference[] OfLog(LogDelta delta) =>
+    [
+        .. delta.Removed.Select(each => new ShownDifference(Number(each.Index), each.Record.Value, null)),
+        .. delta.Added.Select(each => new ShownDifference(Number(each.Index), null, each.Record.Value)),
+    ];
+
+    // Of a set of objects, only those inside may have changed.
+    private static ShownDifference[]? OfSet(SetChange? change) => change is null ? null : OfElements(change.Removed, change.Added);
+
+    private static ShownDifference[] OfElements(IEnumerable<Literal> removed, IEnumerable<Literal> added) =>
+        [.. removed.Select(element => new ShownDifference("", element, null)), .. added.Select(element => new ShownDifference("", null, element))];
+
+    private static ShownDifference[]? OfValue(PlainValue old, PlainValue now)
+    {
+        if (old.Value is null && now.Value is null) return null;
+        if (Equals(old.Value, now.Value)) return [];
+        if (now.Row is null || old.Value is not Literal.Array before || now.Value is not Literal.Array after) return [new("", old.Value, now.Value)];
+        Literal[] were = [.. before.Items], are = [.. after.Items];
+        return OfElements(were.Except(are), are.Except(were));
+    }
+
+    private static async Task<IReadOnlyList<ShownDifference>> OfRecordAsync(ObjectHandle record, RecordDelta delta, Position from, Position to)
+    {
+        var (old, now) = (await FieldsAsync(record, delta, from), await FieldsAsync(record, delta, to));
+        var changed = old.Keys.Union(now.Keys).Order(StringComparer.Ordinal);
+        var all = changed.Select(name => new ShownDifference(name, old.GetValueOrDefault(name), now.GetValueOrDefault(name))).ToList();
+        all.RemoveAll(each => Equals(each.Removed, each.Added));
+        if (delta.Children.Count == 0) return all;
+        foreach (var field in await new RecordHandle(record).FieldsAsync(to))
+        {
+            if (field.Child is not { } child || !delta.Children.ContainsKey(child)) continue;
+            var inside = await BetweenAsync(await record.NestedAsync(child), from, to) ?? [new("", null, null)];
+            all.AddRange(inside.Select(each => each with { At = $"{field.Name}/{each.At}".TrimEnd('/') }));
+        }
+        return all;
+    }
+
+    // The changed fields by their names; those of a map's item are one, by its key.
+    private static async Task<Dictionary<string, Literal>> FieldsAsync(ObjectHandle record, RecordDelta delta, Position at)
+    {
+        var items = await record.AskAsync<IReadOnlyList<StoredItem>>(new MapMessages.Get(MapItems.KeysOf(delta.Fields)), at);
+        var shown = items.ToDictionary(item => item.Key, item => item.Itself is Literal.Boolean { Value: true } ? item.Properties : item.Itself!);
+        // A plain field can have a slash in its name, too.
+        var keys = delta.Fields.Select(ItemLayout.Of).Where(field => field is (not null, "")).Select(field => field.Key).ToHashSet();
+        var plain = delta.Fields.Where(name => ItemLayout.Of(name).Key is not { } key || !(keys.Contains(key) || shown.ContainsKey(key))).ToHashSet();
+        if (plain.Count == 0) return shown;
+        foreach (var field in await new RecordHandle(record).FieldsAsync(at))
+        {
+            if (plain.Contains(field.Name)) shown[field.Name] = field.Value ?? $"(object {field.Child})";
+        }
+        return shown;
+    }
+
+    private static Task<PlainValue> ValueAsync(ObjectHandle handle, Position at) => handle.AskAsync<PlainValue>(new ObjectMessages.GetValue(), at);
+
+    private static string Number(int index) => index.ToString(CultureInfo.InvariantCulture);
+}

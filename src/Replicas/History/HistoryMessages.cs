@@ -1,0 +1,120 @@
+using System.Text;
+using Hhs.Model;
+using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
+using Hhs.Model.Types;
+using Hhs.Model.Types.Record;
+using Hhs.Model.Types.Sequence;
+using Hhs.Model.Types.Text;
+
+namespace Hhs.Actors.Objects;
+
+/// <summary>Questions about who wrote what, and when. <c>Now</c> is the asker's time, in milliseconds since 1970. Source: docs/history.md.</summary>
+internal static class HistoryMessages
+{
+    /// <summary>The latest changes; answers a list of <see cref="HistoryChange"/>.</summary>
+    public sealed record GetChanges(long Now) : IObjectQuery
+    {
+        /// <summary>The entry that they end with, if it is among the latest.</summary>
+        public ContentHash? UpTo { get; init; }
+
+        /// <inheritdoc/>
+        public object Answer(ReplicatedObject target, DagVersion at)
+        {
+            var timeline = new Timeline(target, at, Now);
+            if (UpTo is { } hash && target.Scope.Log.TryIndex(hash, out int last)) timeline.EndWith(last);
+            return timeline.Changes();
+        }
+    }
+
+    /// <summary>Entries whose hashes begin with a text; answers a list of two at most.</summary>
+    public sealed record FindEntries(string Beginning) : IObjectQuery
+    {
+        /// <inheritdoc/>
+        public object Answer(ReplicatedObject target, DagVersion at)
+        {
+            var log = target.Scope.Log;
+            byte[] wanted = Encoding.UTF8.GetBytes(Beginning), text = new byte[ContentHash.TextLength];
+            return log.EntriesIn(at).Select(log.HashOf).Where(Begins).Take(2).ToArray();
+
+            bool Begins(ContentHash hash)
+            {
+                hash.FormatTo(text);
+                return text.AsSpan().StartsWith(wanted);
+            }
+        }
+    }
+
+    /// <summary>The difference of two versions, also where it is empty; tells <see cref="ObjectDelta"/>.</summary>
+    public sealed record Difference : IObjectDelta
+    {
+        /// <inheritdoc/>
+        public object? Between(ReplicatedObject target, DagVersion before, DagVersion after) => target.Delta(before, after);
+    }
+
+    /// <summary>The authors of a text, part by part; answers a list of <see cref="TextAuthorship"/>.</summary>
+    public sealed record TextAuthors(long Now) : ObjectQuery<ReplicatedText>
+    {
+        internal override object AnswerFor(ReplicatedText target, DagVersion at)
+        {
+            var stamps = EntryStamps.Of(target, Now);
+            var parts = new List<TextPart>();
+            foreach (var run in RunsOf(target.View(at), stamps))
+            {
+                var (time, by) = stamps[run.Entry];
+                var part = new TextPart(run.Length, by, time, time);
+                if (parts is [.., var last] && last.With(part) is { } both) parts[^1] = both;
+                else parts.Add(part);
+            }
+            return parts.Select(part => new TextAuthorship(part.Length, part.By.Name, part.By.KeyId, EntryStamps.TimeOf(part.Latest))).ToArray();
+        }
+    }
+
+    /// <summary>The author of each item of a list; answers a list of <see cref="Authorship"/>.</summary>
+    public sealed record ListAuthors(long Now) : ObjectQuery<ReplicatedSequence>
+    {
+        internal override object AnswerFor(ReplicatedSequence target, DagVersion at)
+        {
+            var stamps = EntryStamps.Of(target, Now);
+            return RunsOf(target.View(at), stamps).SelectMany(run => Enumerable.Repeat(stamps.AuthorshipOf(run.Entry), run.Length)).ToArray();
+        }
+    }
+
+    /// <summary>The last writer of each item of a map; answers a dictionary of <see cref="Authorship"/> by keys.</summary>
+    public sealed record MapAuthors(long Now) : ObjectQuery<ReplicatedRecord>
+    {
+        internal override object AnswerFor(ReplicatedRecord target, DagVersion at)
+        {
+            var (stamps, view) = (EntryStamps.Of(target, Now), target.View(at));
+            var authors = new Dictionary<string, Authorship>(StringComparer.Ordinal);
+            foreach (string field in target.FieldsEver)
+            {
+                // Each change of a property writes the field of the item itself, too.
+                if (ItemLayout.Of(field) is not ({ } key, "")) continue;
+                int[] writes = [.. view.Entries(field).Where(entry => target.CandidateOf(entry, field).Value is not null)];
+                if (writes.Length > 0) authors.Add(key, stamps.AuthorshipOf(writes.MaxBy(entry => stamps[entry].Time)));
+            }
+            return authors;
+        }
+    }
+
+    private static ShownRun[] RunsOf(RunView view, EntryStamps stamps)
+    {
+        ShownRun[] runs = [.. ShownRun.Of(view)];
+        stamps.ReadAll(runs.Select(run => run.Entry));
+        return runs;
+    }
+
+    private readonly record struct TextPart(int Length, ChangeAuthor By, long Earliest, long Latest)
+    {
+        // Null where they stay apart. A time of 0 is far from all others.
+        public TextPart? With(TextPart next)
+        {
+            var both = new TextPart(Length + next.Length, By, Math.Min(Earliest, next.Earliest), Math.Max(Latest, next.Latest));
+            return By == next.By && both.Latest - both.Earliest < Timeline.Pause ? both : null;
+        }
+    }
+
+    /// <summary>Refusal of a partial copy.</summary>
+    public static readonly Reject OnlyPart = new(RejectCode.Declined, "only a part of the object is here, and not its history: get a full copy");
+}

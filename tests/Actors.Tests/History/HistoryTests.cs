@@ -1,0 +1,254 @@
+using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
+using Hhs.Actors.Settings;
+using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
+using Hhs.Model.Json;
+using Hhs.Model.Types;
+using Hhs.Model.Types.Counter;
+using Hhs.Model.Types.Record;
+using Hhs.Model.Types.Set;
+using Hhs.Model.Types.Text;
+
+namespace Hhs.Actors.Tests.History;
+
+/// <summary>Who wrote what, and when, on a node whose clock the test sets.</summary>
+public sealed class HistoryTests : IAsyncLifetime
+{
+    private static readonly DateTimeOffset Start = new(2024, 1, 15, 10, 0, 0, TimeSpan.Zero);
+
+    private readonly HandClock _clock = new();
+    private HhsNode _node = null!;
+
+    private sealed record Todo(string Title, bool Done);
+
+    public async ValueTask InitializeAsync() => _node = await HhsNode.StartAsync(new() { Name = "Ann", Clock = _clock });
+
+    public ValueTask DisposeAsync() => _node.DisposeAsync();
+
+    [Theory(Timeout = Hang.Test), InlineData(false), InlineData(true)]
+    public async Task A_pause_of_five_minutes_ends_a_change(bool isPrivate)
+    {
+        var text = new TextHandle(await CreateAsync(TextPayloads.Create("t"), isPrivate));
+        Assert.Empty(await text.Object.HistoryAsync());
+        await TypeAsync(text, minute: 0, null, 0, "one");
+        await TypeAsync(text, minute: 4, "Bob", 3, " two");
+        var last = await TypeAsync(text, minute: 9, null, 7, " three");
+
+        var history = await text.Object.HistoryAsync();
+        Assert.Equal(["9-9 Ann 1", "0-4 Ann,Bob 2"], history.Select(Told));
+        Assert.Equal((last, history[1].Version, Position.Of(text.Id)), (history[0].Last, history[0].Before, history[1].Before));
+        Assert.Equal("one two", await text.TextAsync(history[1].Version));
+        Assert.Equal([new(7, 0, " three")], (await text.CompareAsync(history[0].Before, history[0].Version)).Splices);
+        Assert.Equal([new(7, 6, "")], (await text.CompareAsync(history[0].Version, history[0].Before)).Splices);
+        Assert.True((await text.CompareAsync(history[0].Version, history[0].Version)).IsEmpty);
+        var person = isPrivate ? (await text.Object.MembersAsync())[0].Person : (Model.Identity.KeyId?)null;
+        Assert.Equal([new(3, "Ann", person, At(0)), new(4, "Bob", person, At(4)), new(6, "Ann", person, At(9))], await text.AuthorsAsync());
+        string stored = string.Concat(await text.Object.LogAsync().Select(entry => entry.Payload.ToString()).ToListAsync());
+        Assert.Equal(!isPrivate, stored.Contains("~Bob", StringComparison.Ordinal));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_change_lasts_an_hour_at_most()
+    {
+        var text = await _node.CreateTextAsync();
+        for (int minute = 0; minute <= 64; minute += 4) await TypeAsync(text, minute, null, 0, "x");
+        Assert.Equal(["60-64 Ann 2", "0-56 Ann 15"], (await text.Object.HistoryAsync()).Select(Told));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_write_is_never_before_what_it_stands_on_and_one_without_a_true_time_borrows_none()
+    {
+        var text = await _node.CreateTextAsync();
+        await TypeAsync(text, minute: 20, null, 0, "a");
+        await text.Object.ApplyAsync(new ObjectMessages.Marked("of an earlier release", new TextMessages.Insert(0, "b")));
+        await TypeAsync(text, minute: 0, "Slow", 0, "c");
+        await TypeAsync(text, minute: int.MaxValue, "Liar", 0, "d");
+        await TypeAsync(text, minute: 40, null, 0, "e");
+        Assert.Equal(["40-40 Ann 1", "- Liar 1", "20-20 Ann,,Slow 3"], (await text.Object.HistoryAsync()).Select(Told));
+        Assert.Equal([At(40), null, At(0), null, At(20)], (await text.AuthorsAsync()).Select(part => part.Time));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_write_that_comes_late_has_its_place_by_its_time()
+    {
+        var text = await _node.CreateTextAsync();
+        var first = await TypeAsync(text, minute: 0, null, 0, "a");
+        await TypeAsync(text, minute: 20, null, 1, "c");
+        await TypeAsync(text.At([first]), minute: 10, "Bob", 0, "b");
+        var history = await text.Object.HistoryAsync();
+        Assert.Equal(["20-20 Ann 1", "10-10 Bob 1", "0-0 Ann 1"], history.Select(Told));
+        Assert.Equal(("bac", "ba"), (await text.TextAsync(history[0].Version), await text.TextAsync(history[0].Before)));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_change_that_is_named_by_an_entry_leaves_out_what_was_added_to_it_since()
+    {
+        var text = await _node.CreateTextAsync();
+        await TypeAsync(text, minute: 0, null, 0, "a");
+        var listed = await TypeAsync(text, minute: 1, null, 1, "b");
+        await TypeAsync(text, minute: 2, "Bob", 2, "c");
+        await TypeAsync(text, minute: 30, "Bob", 3, "d");
+        Assert.Equal("0-1 Ann 2", Told(await text.Object.FindChangeAsync(listed.Short)));
+        foreach (var (entry, says) in new[] { (listed.Short[..5], "too short"), ("~~~~~~", "is no entry"), (text.Id.ToString(), "is no entry") })
+            Assert.Contains(says, (await Assert.ThrowsAsync<HhsException>(() => text.Object.FindChangeAsync(entry))).Message, StringComparison.Ordinal);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_removal_from_a_private_object_is_no_change_and_moves_none()
+    {
+        await using var bob = await HhsNode.StartAsync(new());
+        var text = new TextHandle(await CreateAsync(TextPayloads.Create("t"), isPrivate: true));
+        await text.Object.AddMemberAsync(await bob.CardAsync());
+        await TypeAsync(text, minute: 0, null, 0, "a");
+        await text.Object.RemoveMemberAsync((await text.Object.MembersAsync()).Single(member => member.Right == MemberRight.Write).Person);
+        await TypeAsync(text, minute: 10, null, 1, "b");
+        var history = await text.Object.HistoryAsync();
+        Assert.Equal(["10-10 Ann 1", "0-0 Ann 1"], history.Select(Told));
+        Assert.Equal(("", "a"), (await text.TextAsync(history[1].Before), await text.TextAsync(history[0].Before)));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Items_of_lists_and_maps_have_authors()
+    {
+        var list = await _node.CreateSequenceAsync();
+        await list.InsertAsync(0, "a", "b");
+        _clock.Minute = 1;
+        await list.Object.ApplyAsync(new SequenceMessages.Insert(2, "c"), new Byline("Bob"));
+        await list.MoveAsync(2, 0);
+        Assert.Equal([new("Bob", null, At(1)), new("Ann", null, At(0)), new("Ann", null, At(0))], await list.AuthorsAsync());
+
+        var todos = await _node.MapAsync<Todo>("todos");
+        foreach (string key in (string[])["kept", "changed", "gone"]) await todos.PutAsync(key, new(key, false));
+        _clock.Minute = 2;
+        await todos.UpdateAsync("changed", todo => todo with { Done = true });
+        await todos.RemoveAsync("gone");
+        Assert.Equal([("kept", At(1)), ("changed", At(2))], (await todos.AuthorsAsync()).Select(item => (item.Key, item.Value.Time!.Value)));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task The_outermost_operation_of_ours_has_the_one_stamp()
+    {
+        var record = await _node.CreateRecordAsync();
+        var inRecord = await record.AddNestedAsync("n", CounterPayloads.Create("n"));
+        var set = await CreateAsync(SetPayloads.Create(new() { Seed = "s", ContentType = CounterType.Id }), isPrivate: false);
+        var inSet = await set.NestedAsync(await set.ApplyAsync(new SetMessages.Add(CounterPayloads.Create("n"))));
+        foreach (var (root, counter) in new[] { (record.Object, inRecord), (set, inSet) })
+        {
+            await counter.ApplyAsync(new CounterMessages.Increment(1));
+            Assert.Equal(2, (await root.LogAsync().LastAsync()).Payload.ToString().Split("nonce").Length);
+            Assert.Equal(["0-0 Ann 1"], (await counter.HistoryAsync()).Select(Told));
+        }
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_key_is_told_where_writes_are_signed()
+    {
+        var space = await _node.CreateSpaceAsync();
+        await space.AddCounterAsync("stock");
+        Assert.Equal([new("Ann", _node.KeyId)], Assert.Single(await space.Object.HistoryAsync()).By);
+        var caps = await _node.CreateCapabilitiesAsync(new Dictionary<string, string[]> { ["write"] = ["creator"] });
+        await caps.Object.ApplyAsync(new CapabilityMessages.AddIdentity(Model.Identity.SecretKey.Generate(SystemRandom.Instance).PublicKey));
+        var change = Assert.Single(await caps.Object.HistoryAsync());
+        Assert.Equal((null, new ChangeAuthor(null, _node.KeyId)), (change.Ended, Assert.Single(change.By)));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Settings_give_a_name_and_keep_times_back()
+    {
+        await using var node = await HhsNode.StartAsync(HhsSettings.FromConfig("hhs { name = \"J. Doe\\u001b[2J\", times = off }"));
+        var counter = await node.CreateCounterAsync();
+        await counter.Object.ApplyAsync(new CounterMessages.Increment(1));
+        Assert.Matches("^AAAAAAAA.{8}~J. Doe.2J$", ((Literal.Map)(await counter.Object.LogAsync().LastAsync()).Payload).Text("nonce"));
+        Assert.Equal(["- J. Doe[2J 1"], (await counter.Object.HistoryAsync()).Select(Told));
+        // SQL tables know their edits by a point in the nonce.
+        Assert.Empty((await counter.Object.AskAsync<Actors.Collections.TableMessages.Names>(new Actors.Collections.TableMessages.NamedSince([]))).Entries!);
+    }
+
+    [Theory(Timeout = Hang.Test), InlineData(false, false), InlineData(false, true), InlineData(true, false), InlineData(true, true)]
+    public async Task The_changes_of_a_random_history_lead_from_nothing_to_the_text_in_pages_of_any_size(bool isPrivate, bool isNested)
+    {
+        for (int seed = 0; seed < 2; seed++) await CheckRandomAsync(seed, isPrivate, isNested);
+    }
+
+    [Theory(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]
+    [InlineData(false, false), InlineData(false, true), InlineData(true, false), InlineData(true, true)]
+    public async Task So_do_those_of_many_seeds(bool isPrivate, bool isNested)
+    {
+        for (int seed = 100; seed < 160; seed++) await CheckRandomAsync(seed, isPrivate, isNested);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task An_answer_is_bounded_where_many_wrote_side_by_side()
+    {
+        var counter = (await _node.CreateCounterAsync()).Object;
+        var writes = Enumerable.Range(0, 500).Select(i => new ObjectMessages.At([counter.Id], new ObjectMessages.Marked(
+            new Stamp(At(10 * i).ToUnixTimeMilliseconds(), "00000000", null).ToNonce(), new CounterMessages.Increment(1))));
+        await Task.WhenAll(writes.Select(write => counter.ApplyAsync(write)));
+        var page = await counter.HistoryAsync();
+        Assert.InRange(page.Sum(change => change.Version.Count), 1, 100_000);
+        Assert.Equal(At(10 * (499 - page.Count)), (await counter.HistoryAsync(page[^1].Before))[0].Ended);
+    }
+
+    private async Task CheckRandomAsync(int seed, bool isPrivate, bool isNested)
+    {
+        const int Writes = 30;
+        var random = new Random(seed);
+        var root = await CreateAsync(isNested ? RecordPayloads.Create($"{seed}") : TextPayloads.Create($"{seed}"), isPrivate);
+        var text = new TextHandle(isNested ? await new RecordHandle(root).AddNestedAsync("t", TextPayloads.Create("t")) : root);
+        List<Position> versions = [[text.Id]];
+        for (int i = 0; i < Writes; i++)
+        {
+            var seen = text.At(versions[^random.Next(1, Math.Min(6, versions.Count + 1))]);
+            int minute = random.Next(8) == 0 ? int.MaxValue : (3 * i) + random.Next(-10, 10);
+            char letter = (char)('A' + i);
+            var entry = await TypeAsync(seen, minute, $"{letter}", random.Next((await seen.TextAsync()).Length + 1), $"{letter}");
+            if (isNested && random.Next(2) == 0) entry = await root.At([entry]).ApplyAsync(new RecordMessages.Set(("other", i)));
+            versions.Add(random.Next(3) == 0 ? (await root.StatusAsync()).Frontier : [entry]);
+        }
+        string whole = await text.TextAsync();
+        Assert.Equal(whole, string.Concat((await text.AuthorsAsync()).Select(part => part.Name)));
+        foreach (int size in (int[])[1, 7, 10_000])
+        {
+            var changes = new List<HistoryChange>();
+            while (await text.Object.AskAsync<IReadOnlyList<HistoryChange>>(new Page(size), changes.LastOrDefault()?.Before) is [_, ..] page)
+                changes.AddRange(page);
+            string shown = "";
+            foreach (var change in Enumerable.Reverse(changes))
+            {
+                Assert.Equal((seed, shown), (seed, await text.TextAsync(change.Before)));
+                var splices = (await text.CompareAsync(change.Before, change.Version)).Splices;
+                Assert.Equal(change.By.Select(by => by.Name![0]).Order(), splices.SelectMany(splice => splice.Inserted).Order());
+                shown = splices.Reverse().Aggregate(shown, (old, splice) => old.Insert(splice.Index, splice.Inserted));
+                if (size > Writes) Assert.Equal(change.Version, (await text.Object.FindChangeAsync(change.Last.Short)).Version);
+            }
+            Assert.Equal((seed, whole, Writes), (seed, shown, changes.Sum(change => change.Entries)));
+        }
+    }
+
+    private Task<ObjectHandle> CreateAsync(Literal.Map create, bool isPrivate) => _node.CreateAsync(new ObjectsProtocol.Create(create) { IsPrivate = isPrivate });
+
+    private Task<ContentHash> TypeAsync(TextHandle text, int minute, string? name, int index, string typed)
+    {
+        _clock.Minute = minute;
+        return text.Object.ApplyAsync(new TextMessages.Insert(index, typed), new Byline(name));
+    }
+
+    private static DateTimeOffset At(int minute) => Start.AddMinutes(minute);
+
+    private static string Told(HistoryChange change) =>
+        $"{(change.Began - Start)?.TotalMinutes}-{(change.Ended - Start)?.TotalMinutes} {string.Join(',', change.By.Select(by => by.Name))} {change.Entries}";
+
+    private sealed record Page(int Entries) : IObjectQuery
+    {
+        public object Answer(ReplicatedObject target, DagVersion at) =>
+            new Timeline(target, at, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), Entries).Changes();
+    }
+
+    private sealed class HandClock : TimeProvider
+    {
+        public int Minute { get; set; }
+
+        public override DateTimeOffset GetUtcNow() => At(Minute);
+    }
+}

@@ -1,0 +1,19 @@
+using Hhs.Actors.Node;
+
+namespace Hhs.Actors.Tests.Samples;
+
+/// <summary>The sample of docs/history.md.</summary>
+public sealed class HistorySample
+{
+    [Fact(Timeout = Hang.Test)]
+    public async Task Ann_sees_what_she_has_written()
+    {
+        await using var node = await HhsNode.StartAsync(new() { Name = "Ann" });
+        var notes = await node.CreateTextAsync();
+        await notes.InsertAsync(0, "Buy milk");
+        var change = (await notes.Object.HistoryAsync())[0];
+        var did = await notes.CompareAsync(change.Before, change.Version);
+        var authors = await notes.AuthorsAsync();
+        Assert.Equal(("Ann", "Buy milk", "Ann"), (change.By[0].Name, did.Splices[0].Inserted, authors[0].Name));
+    }
+}
