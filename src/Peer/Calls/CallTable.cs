@@ -29,7 +29,7 @@ internal static class CallTable
     {
         try
         {
-            return await asked.DoAsync(call).ConfigureAwait(false);
+            return await (call.Flag("step") ? StepCalls.AsStepAsync(() => asked.DoAsync(call)) : asked.DoAsync(call)).ConfigureAwait(false);
         }
         catch (HhsException refused) when (call.Has("id") && call.Peer.Names.Entrance.Explain(refused, call.Id("id")) is { } explained)
         {

@@ -7,14 +7,8 @@ namespace Hhs.Peer.Calls;
 /// <summary>Calls that take writes back: undo, revert, restore. Each answers the entries that it wrote.</summary>
 internal static class PatchCalls
 {
-    public static readonly IReadOnlyList<PageCall> All = [Once("object.undo", UndoAsync), Once("object.revert", RevertAsync), Once("object.restore", RestoreAsync)];
-
-    private static async Task<Literal> UndoAsync(Call call)
-    {
-        var handle = await call.ObjectAsync().ConfigureAwait(false);
-        var (written, lasting) = await handle.UndoAsync([.. call.Texts("entries").Select(Call.Parse)]).ConfigureAwait(false);
-        return Literal.Map.Of(("written", Told.List(written.Select(Told.Of))), ("lasting", Told.List(lasting.Select(Told.Of))));
-    }
+    public static readonly IReadOnlyList<PageCall> All =
+        [Once("object.undo", StepCalls.UndoAsync), Once("object.revert", RevertAsync), Once("object.restore", RestoreAsync)];
 
     private static async Task<Literal> RevertAsync(Call call)
     {

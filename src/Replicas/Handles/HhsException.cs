@@ -16,6 +16,9 @@ public class HhsException : Exception
 
     /// <summary>Why.</summary>
     public Reject Why { get; }
+
+    /// <summary>The entries that a write of a step has made before it was refused; null for none.</summary>
+    internal IReadOnlyList<ContentHash>? Written { get; init; }
 }
 
 /// <summary>Nothing of the object is here yet, so it can be neither read nor written.</summary>

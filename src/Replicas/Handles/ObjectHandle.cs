@@ -239,7 +239,7 @@ public sealed partial class ObjectHandle
 
     private async Task<ObjectProtocol.Applied> WriteAsync(object message, CancellationToken cancel)
     {
-        var applied = await SendAsync<ObjectProtocol.Applied>(message, cancel).ConfigureAwait(false);
+        var applied = await SendWriteAsync(message, cancel).ConfigureAwait(false);
         _seen?.Add(applied.Entry);
         return applied;
     }

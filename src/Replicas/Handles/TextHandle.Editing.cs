@@ -72,6 +72,7 @@ public sealed partial class TextHandle
         var (found, missing) = await Object.AskAsync<EditMessages.Planned>(new EditMessages.Plan(typed, mark), shown, cancel).ConfigureAwait(false);
         var writer = Object.At(shown);
         if (found is [.., var last]) writer.HasWritten(last);
+        writer.AddToStep(found);
         if (missing.Count > 0) await writer.ApplyAllAsync(missing, new Byline(Mark: mark), cancel).ConfigureAwait(false);
         return writer.Version!;
     }

@@ -61,6 +61,7 @@ internal sealed class ObjectMover(
 
     private async Task<HomeMove> CopyAsync(ObjectHandle old)
     {
+        OpenStep.StayOut();
         // The version first: a change that comes in between is counted as late, and none is missed.
         var at = (await old.StatusAsync().ConfigureAwait(false)).Frontier;
         var contents = await old.AskAsync<ObjectCopy>(new ObjectCopy.Get(null)).ConfigureAwait(false);

@@ -12,7 +12,7 @@ internal static class Refusals
     public static HhsException ExceptionOf(ObjectProtocol.Refused refused, ContentHash? asked)
     {
         if (refused.More is SpaceRefusal more) return new TransactionRefusedException(refused.Why.Code, more);
-        if (asked is { } id && refused == ObjectProtocol.NotHere(id)) return new ObjectNotHereException(id);
-        return new HhsException(refused.Why);
+        if (asked is { } id && refused.Why == ObjectProtocol.NotHere(id).Why) return new ObjectNotHereException(id);
+        return new HhsException(refused.Why) { Written = refused.Entries };
     }
 }

@@ -1,0 +1,67 @@
+using Hhs.Actors.Journal;
+using Hhs.Model.Json;
+using Hhs.Peer;
+using Hhs.Peer.Calls;
+
+namespace Hhs.Browser.Tests.Calls;
+
+/// <summary>Calls that answer what they wrote, and undos that are repeated for the next tab.</summary>
+public sealed class StepCallsTests : IAsyncLifetime
+{
+    private readonly MemoryJournal _store = new();
+    private LoopPeer _tab = null!;
+    private Literal _id = null!;
+
+    public ValueTask InitializeAsync()
+    {
+        _tab = new(_store, _ => throw new IOException("nobody is there"));
+        return default;
+    }
+
+    public ValueTask DisposeAsync() => _tab.DisposeAsync();
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_repeated_undo_is_written_once_whether_or_not_the_first_attempt_was(bool isPrivate)
+    {
+        await MakeAsync("counter", isPrivate);
+        var (first, second) = (await WroteAsync("counter.add", ("amount", 1)), await WroteAsync("counter.add", ("amount", 10)));
+        var undone = await DoAsync("object.undo", ("entries", second), ("stamp", "AAAAAAAA"));
+        await _tab.DisposeAsync();
+        await InitializeAsync();
+        Assert.Equal(undone, await DoAsync("object.undo", ("entries", second), ("stamp", "AAAAAAAA"), ("isRepeated", true)));
+        Assert.Equal((Literal)"1", await DoAsync("counter.value"));
+        await DoAsync("object.undo", ("entries", first), ("stamp", "BBBBBBBB"), ("isRepeated", true));
+        Assert.Equal((Literal)"0", await DoAsync("counter.value"));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_repeated_edit_answers_the_entries_of_the_first_attempt()
+    {
+        await MakeAsync("text", isPrivate: false);
+        (string, Literal)[] edit =
+        [
+            ("at", new Literal.Array(_id)), ("splices", new Literal.Array(Literal.Map.Of(("index", 0), ("inserted", "typed")))), ("stamp", "AAAAAAAA"),
+        ];
+        var wrote = await WroteAsync("text.edit", edit);
+        Assert.Equal((1, wrote), (wrote.Items.Length, await WroteAsync("text.edit", edit)));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Steps_that_nobody_awaits_see_each_other_and_answer_their_own_entries()
+    {
+        await MakeAsync("record", isPrivate: false);
+        Task<Literal.Array> PutAsync(int item) => WroteAsync("map.put", ("key", "a"), ("item", item));
+        var wrote = await Task.WhenAll(PutAsync(1), PutAsync(1), PutAsync(2), WroteAsync("map.remove", ("key", "a")), WroteAsync("map.remove", ("key", "a")));
+        Assert.Equal([1, 0, 1, 1, 0], wrote.Select(entries => entries.Items.Length));
+    }
+
+    private async Task MakeAsync(string type, bool isPrivate) =>
+        _id = ((Literal.Map)await CallTable.DoAsync(_tab, "peer.create", Literal.Map.Of(("type", type), ("private", isPrivate))))["id"]!;
+
+    private Task<Literal> DoAsync(string call, params (string, Literal)[] arguments) => CallTable.DoAsync(_tab, call, Literal.Map.Of([("id", _id), .. arguments]));
+
+    private async Task<Literal.Array> WroteAsync(string call, params (string, Literal)[] arguments) =>
+        (Literal.Array)((Literal.Map)await DoAsync(call, [("step", true), .. arguments]))["wrote"]!;
+}
