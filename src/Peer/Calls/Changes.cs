@@ -41,6 +41,7 @@ internal static class Changes
         {
             "map" => new ItemChanges(),
             "set" => new SetMessages.Changes(),
+            "any" => new ObjectMessages.Something(),   // for a page that reads all again: it also hears of an empty object, and of conflicts
             _ => new ObjectMessages.Changes(),
         };
         var changes = since is null ? handle.SubscribeAsync<object>(delta, null, cancel) : handle.ChangesAsync<object>(delta, since, cancel);

@@ -3,7 +3,9 @@
 import { Feed, HhsError, newStamp, OwnLink, watched } from './link.js';
 import { presenceOf } from './presence.js';
 import { defaultStore, SharedLink } from './tabs.js';
+import { stepsOf } from './undo.js';
 
+export { live } from './live.js';
 export { HhsError };
 
 /** Opens the store of this site, and starts a peer, or joins the one that another tab has started. */
@@ -90,6 +92,7 @@ class Hhs {
   async open(id) { return this.#object(await this.#link.call('peer.open', { id })); }
   async join(invitation, name, part) { return this.#object(await this.#link.call('peer.join', { invitation, name: normal(name), part })); }
   objects() { return this.#link.call('peer.objects'); }
+  undo(...objects) { return stepsOf(this.#link).begin(objects); }
 
   namePerson(keyId, name) { return this.#link.call('person.name', { key: keyId, name }); }
   card() { return this.#link.call('person.card'); }
@@ -117,7 +120,7 @@ class Hhs {
     other.#link.connect(port2, null);
   }
 
-  close() { return this.#link.close(); }
+  close() { return stepsOf(this.#link).inTurn(() => this.#link.close()); }
 
   async #named(name, type, options, kind = kinds[type]) {
     const asked = { ...options, name: normal(name), type };
@@ -153,8 +156,11 @@ export class ReplicatedObject {
     this.name = name ?? null;
   }
 
+  /** The same for all that stand for one object. */
+  get place() { return { link: this.#link, id: this.#about.id, path: this.#about.path ?? [] }; }
+
   ask(call, args) {
-    const send = () => this.#link.call(call, { ...args, ...this.#about });
+    const send = () => stepsOf(this.#link).call(call, { ...args, ...this.#about });
     return (this.#foundAgain()?.then(send) ?? send()).catch(failure => this.#goesOn(failure) ? this.ask(call, args) : Promise.reject(failure));
   }
 
@@ -239,10 +245,10 @@ export class ReplicatedObject {
   }
 
   /** Changes as the peer tells them, each with the feed of those behind it. */
-  async *told(from, signal) {
+  async *told(from, signal, as = this.listensAs) {
     for (let isCleared = false; ; [isCleared, from] = [true, { all: true }]) {
       if (this.#foundAgain()) await this.#finding;
-      const feed = new Feed(this.#link, { ...this.#about, ...from, as: this.listensAs }, signal);
+      const feed = new Feed(this.#link, { ...this.#about, ...from, as }, signal);
       try {
         if (isCleared) yield [{ ...this.nothing?.(), isAnew: true }, feed];
         for (let told; told = await feed.next();) yield [told, feed];

@@ -331,6 +331,9 @@ function whyNot(part) {
 
 const read = json => JSON.parse(json, (_, part) => part !== null && typeof part === 'object' && part.null === true && Object.keys(part).length === 1 ? null : part);
 
+/** Arguments as they are now, for a call that is sent later. */
+export const copyOf = args => read(write(args));
+
 function errorOf(answer) {
   const [code] = answer.slice(1).split(' ', 1);
   // .NET's own texts are left out of the runtime: in their place are the names of the texts, and what they would tell.

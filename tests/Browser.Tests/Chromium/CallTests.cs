@@ -18,6 +18,7 @@ public sealed partial class CallTests(ChromiumFixture chromium) : IClassFixture<
             await h.goOnline();
             h.onPeers(() => {})();
             h.onCleared(() => {})();
+            h.undo(made).close();
             const set = await a.set('met');
             await set.add('here');
             const met = new Promise(done => { const end = b.onPeers(() => { end(); done(); }); });

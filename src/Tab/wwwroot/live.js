@@ -1,0 +1,91 @@
+// An object's value as a store with subscribers, which is what frameworks take. Types: hhs.d.ts.
+
+const lives = new WeakMap();
+
+/** Keeps what `object.all()` answers up to date, while somebody subscribes. */
+export function live(object) {
+  if (typeof object?.told !== 'function') throw new TypeError('live() takes an object of a store, such as: await hhs.map(name)');
+  if (!lives.has(object)) lives.set(object, new Live(object));
+  return lives.get(object);
+}
+
+class Live {
+  #object;
+  #value;
+  #error = null;
+  #subscribers = new Set();
+  #following = null;   // ends the loop over changes
+
+  constructor(object) { this.#object = object; }
+
+  get value() { return this.#value; }
+  get error() { return this.#error; }
+
+  // A field: frameworks call it without its object.
+  subscribe = told => {
+    const subscriber = () => told(this.#value);   // the same function may subscribe twice
+    subscriber();
+    this.#subscribers.add(subscriber);
+    if (!this.#following) this.#follow(this.#following = new AbortController());
+    return () => {
+      if (!this.#subscribers.delete(subscriber) || this.#subscribers.size > 0) return;
+      this.#following?.abort();
+      [this.#following, this.#error] = [null, null];   // the next subscriber tries again
+    };
+  };
+
+  async #follow(following) {
+    const { signal } = following;
+    try {
+      for await (const value of this.#object.watch?.({ signal }) ?? readings(this.#object, signal)) this.#show(reused(this.#value, value), null);
+    } catch (failure) {
+      const isOver = signal.aborted || (failure.code === 'Closed' && this.#value !== undefined);
+      if (!isOver) this.#show(this.#value, failure);
+    } finally {
+      if (this.#following === following) this.#following = null;
+    }
+  }
+
+  #show(value, error) {
+    if (value === this.#value && error === this.#error) return;
+    [this.#value, this.#error] = [value, error];
+    tell(this.#subscribers);
+  }
+}
+
+/** Calls each subscriber that is still one. One that throws stops no other. */
+export function tell(subscribers) {
+  for (const subscriber of [...subscribers]) {
+    try {
+      if (subscribers.has(subscriber)) subscriber();
+    } catch (failure) {
+      reportError(failure);
+    }
+  }
+}
+
+// Read through the app's own object: positions in its later writes are then those of the value that is shown.
+async function* readings(object, signal) {
+  for await (const [, feed] of object.told({ all: true }, signal, 'any')) if (feed.length === 0) yield await object.all();
+}
+
+// The new value, made of the old one's objects where they are equal: frameworks redraw what is another object.
+function reused(before, now) {
+  if (before instanceof Map && now instanceof Map) {
+    const items = new Map([...now].map(([key, item]) => [key, reused(before.get(key), item)]));
+    return areSame([...before.keys()], [...items.keys()]) && areSame([...before.values()], [...items.values()]) ? before : items;
+  }
+  if (before === now || !isObject(before) || !isObject(now)) return now;
+  if (!Array.isArray(before) || !Array.isArray(now)) return JSON.stringify(before) === JSON.stringify(now) ? before : now;
+  // By contents, since an insertion shifts the items behind it.
+  const unused = new Map();
+  for (const item of before.filter(isObject).reverse()) {
+    const text = JSON.stringify(item);
+    if (!unused.get(text)?.push(item)) unused.set(text, [item]);
+  }
+  const items = now.map(item => isObject(item) ? unused.get(JSON.stringify(item))?.pop() ?? item : item);
+  return areSame(before, items) ? before : items;
+}
+
+const isObject = value => typeof value === 'object' && value !== null;
+const areSame = (these, those) => these.length === those.length && these.every((one, i) => one === those[i]);

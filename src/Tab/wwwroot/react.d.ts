@@ -1,0 +1,16 @@
+import type { ReplicatedObject, Undo, ValueOf } from './hhs.js';
+
+/**
+ * What `object.all()` answers, now and after each change; `undefined` until it is read, and without an object.
+ * Items that stay the same stay the same objects. A failure is thrown to the nearest error boundary.
+ */
+export function useAll<O extends ReplicatedObject>(object: O | null | undefined): ValueOf<O> | undefined;
+
+/**
+ * Undo and redo of what this page writes in the objects, from the first render with all of them on.
+ * Components that name the same objects share the steps, which outlast them.
+ */
+export function useUndo(...objects: (ReplicatedObject | null | undefined)[]): Pick<Undo, 'undo' | 'redo' | 'group' | 'canUndo' | 'canRedo'>;
+
+/** The people who are shown in an object. It shows nobody: `object.presence.set` does. */
+export function usePresence(object: ReplicatedObject | null | undefined): ReplicatedObject['presence']['people'];

@@ -1,0 +1,37 @@
+// Hooks for React 18 and later. Each takes null for an object that the app has yet to open. Types: react.d.ts.
+
+import { useCallback, useMemo, useSyncExternalStore } from 'react';
+import { live } from './live.js';
+import { undoOfExactly } from './undo.js';
+
+/** What `object.all()` answers, now and after each change; undefined until it is read. A failure goes to the nearest error boundary. */
+export function useAll(object) {
+  const { link, id, path } = object?.place ?? {};
+  // Not by the object itself: record.nested(...) in a component is a new one at each render, and each would cause the next.
+  const store = useMemo(() => object ? live(object) : null, [link, id, String(path), object?.constructor]);
+  const read = () => store?.error ?? store?.value;
+  const value = useSyncExternalStore(store?.subscribe ?? never, read, read);
+  if (value instanceof Error) throw value;
+  return value;
+}
+
+/** Undo and redo of what this page writes in the objects. Components that name the same objects share the steps, which outlast them. */
+export function useUndo(...objects) {
+  const steps = objects.length > 0 && objects.every(Boolean) ? undoOfExactly(objects) : NoSteps;
+  const subscribe = useCallback(told => steps.onChange(told), [steps]);
+  const canUndo = useSyncExternalStore(subscribe, () => steps.canUndo, () => false);
+  const canRedo = useSyncExternalStore(subscribe, () => steps.canRedo, () => false);
+  const { undo, redo, group } = steps;
+  return useMemo(() => ({ undo, redo, group, canUndo, canRedo }), [steps, canUndo, canRedo]);
+}
+
+/** The people who are shown in an object. It shows nobody: `object.presence.set` does. */
+export function usePresence(object) {
+  const presence = object?.presence;
+  const subscribe = useCallback(told => presence?.subscribe(told) ?? never(), [presence]);
+  return useSyncExternalStore(subscribe, () => presence?.people ?? Nobody, () => Nobody);
+}
+
+const never = () => () => {};
+const Nobody = Object.freeze([]);
+const NoSteps = { undo: async () => false, redo: async () => false, group: work => work(), onChange: never, canUndo: false, canRedo: false };
