@@ -2,7 +2,6 @@ using System.Buffers;
 using System.Buffers.Text;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
-using Hhs.Model.Types;
 
 namespace Hhs.Model.Packing;
 
@@ -46,7 +45,6 @@ internal sealed class TextPacker(int names = 0)
             json = json[(quote + 1)..];
             int length = json.IndexOf((byte)'"');
             if (length >= MarkedDigitsMin && length % 4 == 0 && !json[..length].ContainsAnyExcept(Digits) && TryMark(json[..length])) json = json[length..];
-            else if (length > Stamp.HeadUnits && json[Stamp.HeadUnits] == Stamp.Separator) json = json[AddStamp(json[..Stamp.HeadUnits])..];
         }
         AddPlain(json);
         _text.Add((byte)TextMark.End);
@@ -100,20 +98,7 @@ internal sealed class TextPacker(int names = 0)
             Know(hash);   // again, so that an author who is named in each text is always equally far back
             return true;
         }
-        return LooksRandom(digits) && TryMarkBytes(digits);
-    }
-
-    // Answers how much of it was taken. A time begins as the one before it does, so from the second text on it is left to compression.
-    private int AddStamp(ReadOnlySpan<byte> head)
-    {
-        if (head.ContainsAnyExcept(Digits)) return 0;
-        int plain = Count == 1 ? 0 : Stamp.PartUnits;
-        _text.Add(head[..plain]);
-        return TryMarkBytes(head[plain..]) ? head.Length : plain;
-    }
-
-    private bool TryMarkBytes(ReadOnlySpan<byte> digits)
-    {
+        if (!LooksRandom(digits)) return false;
         var bytes = _raw.Room(digits.Length / 4 * 3);
         if (Base64.DecodeFromUtf8(digits, bytes, out _, out int length) != OperationStatus.Done) return false;
         // Some bytes have several spellings, and only one comes back.

@@ -95,19 +95,12 @@ internal readonly record struct Stamp(long Time, string? Mark, string? Name)
         return name[..end];
     }
 
-    /// <summary>Length of the time, and of the mark, in units of Base64.</summary>
-    public const int PartUnits = 8;
-
-    /// <summary>Length of both.</summary>
-    public const int HeadUnits = 2 * PartUnits;
-
-    /// <summary>Stands before the name. No earlier nonce has it: they are Base64, or hexadecimal with points.</summary>
-    public const char Separator = '~';
-
     /// <summary>Longest name, in UTF-16 units.</summary>
     public const int NameUnitsMax = GuardedObject.NonceUnitsMax - HeadUnits - 1;
 
-    private const int PartBytes = 6;
+    private const char Separator = '~';   // no earlier nonce has it: they are Base64, or hexadecimal with points
+    private const int PartBytes = 6, PartUnits = 8;   // of the time, and of the mark
+    private const int HeadUnits = 2 * PartUnits;
     private const long TimeMax = (1L << (8 * PartBytes)) - 1;
 
     private static readonly SearchValues<char> Digits = SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/");

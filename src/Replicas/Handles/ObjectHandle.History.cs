@@ -62,10 +62,6 @@ public sealed partial class ObjectHandle
         return await AskAsync<T>(query(TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds()), at, cancel).ConfigureAwait(false);
     }
 
-    /// <summary>Writes an operation with a writer's wishes; answers the entry's hash once it is durable.</summary>
-    internal Task<ContentHash> ApplyAsync(IObjectCommand command, Byline by) =>
-        EntryOfAsync(WriteAsync(new ObjectProtocol.Apply(Whole(command)) { By = by }, CancellationToken.None));
-
     // Otherwise a part would say that it lacks a version, and a stranger to a private object would hear that nothing differs.
     private async Task RequireHistoryAsync(CancellationToken cancel)
     {

@@ -63,9 +63,9 @@ public sealed partial class ObjectHandle
     public Task<ContentHash> ApplyAsync(IObjectCommand command, CancellationToken cancel) =>
         EntryOfAsync(WriteAsync(new ObjectProtocol.Apply(Whole(command)), cancel));
 
-    /// <summary>The same with a nonce of the caller's choice, which the entry in the root's log has.</summary>
-    internal Task<ContentHash> ApplyAsync(IObjectCommand command, string nonce, CancellationToken cancel = default) =>
-        ApplyAsync(new ObjectMessages.Marked(nonce, command), cancel);
+    /// <summary>The same with a writer's wishes for its stamp.</summary>
+    internal Task<ContentHash> ApplyAsync(IObjectCommand command, Byline by) =>
+        EntryOfAsync(WriteAsync(new ObjectProtocol.Apply(Whole(command)) { By = by }, CancellationToken.None));
 
     /// <summary>Writes several operations, each on top of the one before; done when all are durable. Those before one that is refused are written.</summary>
     internal Task ApplyAllAsync(IReadOnlyList<IObjectCommand> commands, CancellationToken cancel = default) =>

@@ -76,11 +76,10 @@ internal sealed partial class LocalObject(Replica replica, PayloadStore payloads
     /// <param name="stamp">Their time and name.</param>
     public Written Write(IReadOnlyList<IObjectCommand> commands, SecretKey author, Func<Entry, Judgement>? admit = null, Stamp stamp = default)
     {
-        replica.Object?.Scope.Nonces?.Current = stamp;
         var admitted = new List<ContentHash>(commands.Count);
         try
         {
-            return WriteEach(commands, author, admit ?? Admit, admitted);
+            return WriteEach(commands, author, admit ?? Admit, stamp, admitted);
         }
         catch (Exception failure) when (IsOfCall(failure))
         {
@@ -99,7 +98,7 @@ internal sealed partial class LocalObject(Replica replica, PayloadStore payloads
         return Refusal(RejectCode.InvalidOperation, $"the call failed with {failure.GetType().Name}: {failure.Message}");
     }
 
-    private Written WriteEach(IReadOnlyList<IObjectCommand> commands, SecretKey author, Func<Entry, Judgement> admit, List<ContentHash> admitted)
+    private Written WriteEach(IReadOnlyList<IObjectCommand> commands, SecretKey author, Func<Entry, Judgement> admit, Stamp stamp, List<ContentHash> admitted)
     {
         ContentHash last = default;
         if (WhyNotUsable() is { } unusable) return new([], last, unusable);
@@ -109,6 +108,7 @@ internal sealed partial class LocalObject(Replica replica, PayloadStore payloads
         {
             var on = replica.Log.FrontierVersion;
             if (command is ObjectMessages.At(var seen, _) && WhyNotOn(seen, last, out on) is { } unknown) return new(admitted, last, new(unknown));
+            replica.Object!.Scope.Nonces?.Prepare(stamp, followsOwn: _own >= 0 && on.Tips.Length <= tipsMax && replica.Log.Includes(on, _own));
             if (replica.Object is SealedObject)
             {
                 if (WhyNotSealed(command, on, author) is { } sealing) return new(admitted, last, new(sealing));

@@ -142,6 +142,19 @@ public sealed class HistoryTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task A_run_of_writes_shares_a_mark_and_equal_writes_on_one_version_in_one_millisecond_all_count()
+    {
+        var counter = await _node.CreateCounterAsync();
+        for (int i = 0; i < 3; i++) await counter.Object.ApplyAsync(new CounterMessages.Increment(1));
+        Assert.Single(await counter.Object.LogAsync().Skip(1).Select(entry => ((Literal.Map)entry.Payload).Text("nonce")).Distinct().ToListAsync());
+        foreach (var version in await counter.Object.LogAsync().Select(entry => entry.Hash).Reverse().ToListAsync())
+        {
+            for (int i = 0; i < 2; i++) await counter.Object.At([version]).ApplyAsync(new CounterMessages.Increment(1));
+        }
+        Assert.Equal(11, await counter.ValueAsync());
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task A_key_is_told_where_writes_are_signed()
     {
         var space = await _node.CreateSpaceAsync();

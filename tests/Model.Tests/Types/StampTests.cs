@@ -41,13 +41,13 @@ public sealed class StampTests
     }
 
     [Fact]
-    public void Stamps_of_keystrokes_are_packed_smaller_than_random_nonces_and_come_back()
+    public void Stamps_of_keystrokes_are_packed_to_half_of_random_nonces_and_come_back()
     {
         var random = new Random(1);
         long time = 1_800_007_200_000;
-        string[] stamps = [.. Enumerable.Range(0, 500).Select(_ => new Stamp(time += random.Next(60, 400), Random(6), "Ann Lee").ToNonce())];
-        Assert.InRange(PackedBytes(stamps), 0, PackedBytes([.. stamps.Select(_ => Random(12))]));
-        PackedBytes(["AAAAAAAAAAAAAA==~", "AAAA====AAAAAAAA~", "AAAAAAAAAAAAAAB=~", "AAAAAAAA====AAAA~x", "AAAAAAAA AAAAAAA~", "AAAAAAAAAAAAAAAA~\\\""]);
+        string mark = Random(6);
+        string[] stamps = [.. Enumerable.Range(0, 256).Select(_ => new Stamp(time += random.Next(60, 400), mark, "Ann Lee").ToNonce())];
+        Assert.InRange(PackedBytes(stamps), 0, PackedBytes([.. stamps.Select(_ => Random(12))]) / 2);
 
         string Random(int count)
         {
