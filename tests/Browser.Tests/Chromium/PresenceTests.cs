@@ -11,10 +11,13 @@ public sealed class PresenceTests(ChromiumFixture chromium) : IClassFixture<Chro
     public async Task Tabs_and_a_node_see_one_another_over_a_relay_while_tabs_close()
     {
         var (browser, cancel) = (await chromium.StartAsync(), TestContext.Current.CancellationToken);
-        await using var relay = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")], Relay = new() { Enabled = true } });
+        await using var relay = await HhsNode.StartAsync(new()
+        {
+            Listen = [new("ws://127.0.0.1:0")], Relay = new() { Enabled = true }, Transport = new() { Origins = [chromium.Origin] },
+        });
         await using var node = await HhsNode.StartAsync(new() { Peers = [relay.Address()], Name = "Cy", Objects = new() { FetchTimeout = Hang.Wait } });
         var ann = await OpenAsync("Ann");
-        var cys = await node.JoinAsync(await ann.EvaluateFunctionAsync<string>("() => notes.invite({ right: 'read' })"), cancel);
+        var cys = await node.JoinAsync(await ann.EvaluateFunctionAsync<string>("() => notes.whenSynced().then(() => notes.invite({ right: 'read' }))"), cancel);
         await cys.Presence.SetAsync(Literal.Map.Empty, cancel);
         var (bob, dee) = (await OpenAsync("Bob"), await OpenAsync("Dee"));
         await ShowsAsync(bob, "Ann Bob* Cy Dee");

@@ -1,0 +1,18 @@
+using Hhs.Actors.Node;
+using Hhs.Model;
+using Hhs.Model.Json;
+
+namespace Hhs.Cluster.Tests;
+
+public sealed class PresenceTests
+{
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]
+    public async Task A_node_of_a_cluster_refuses_presence_by_name()
+    {
+        var cancel = TestContext.Current.CancellationToken;
+        await using var cluster = await TestCluster.OfAsync(1);
+        var presence = (await cluster[0].CreateTextAsync()).Object.Presence;
+        Assert.Equal(RejectCode.Unsupported, (await Assert.ThrowsAsync<HhsException>(() => presence.SetAsync(Literal.Map.Empty, cancel))).Why.Code);
+        Assert.Equal(RejectCode.Unsupported, (await Assert.ThrowsAsync<HhsException>(async () => await presence.ChangesAsync(cancel).FirstAsync(cancel))).Why.Code);
+    }
+}
