@@ -1,18 +1,15 @@
 using System.Runtime.CompilerServices;
 using System.Threading.Channels;
-using Hhs.Actors.Objects;
 using Hhs.Model;
-using Hhs.Model.Dag;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
-using Hhs.Model.Types.Sealed;
 using Hhs.Protocols.Presence;
 
 namespace Hhs.Actors.Node;
 
 /// <summary>Presence of an object: who has it open now, and what they say, such as a name or a cursor. Nothing of it is stored.</summary>
 /// <remarks>In a private object only members read it. Source: docs/presence.md.</remarks>
-public sealed class ObjectPresence
+public sealed partial class ObjectPresence
 {
     private readonly ObjectHandle _object;
     private readonly IPresenceHost _host;
@@ -21,7 +18,6 @@ public sealed class ObjectPresence
     private Literal.Map? _value;
     private long _asked, _told;   // calls that set a value, by number
     private CancellationTokenSource? _following;
-    private bool? _isPrivate;
 
     internal ObjectPresence(ObjectHandle handle, PresenceSession speaker) => (_object, _host, _speaker) = (handle, handle.Host, speaker);
 
@@ -62,7 +58,7 @@ public sealed class ObjectPresence
         using var end = CancellationTokenSource.CreateLinkedTokenSource(_host.PresenceEnds);
         using var ended = end.Token.Register(() => watcher.Latest.Writer.TryComplete());
         _host.Tell(new PresenceRequest.Watch(_object.Root, watcher, keys));
-        if (keys is not null) _ = FollowKeysAsync(why => watcher.Latest.Writer.TryComplete(why), end.Token);
+        if (keys is not null) _ = FollowKeysAsync(isSpeaker: false, why => watcher.Latest.Writer.TryComplete(why), end.Token);
         try
         {
             await foreach (var people in watcher.Latest.Reader.ReadAllAsync(cancel).ConfigureAwait(false)) yield return people;
@@ -101,7 +97,7 @@ public sealed class ObjectPresence
             _host.Tell(new PresenceRequest.Say(_object.Root, _speaker, value, keys));
             if (keys is null || _following is not null) return;
             _following = CancellationTokenSource.CreateLinkedTokenSource(_host.PresenceEnds);
-            _ = FollowKeysAsync(_ => Leave(), _following.Token);
+            _ = FollowKeysAsync(isSpeaker: true, _ => Leave(), _following.Token);
         }
     }
 
@@ -135,48 +131,6 @@ public sealed class ObjectPresence
         return LiteralReader.TryRead(json, out _, out var why) ? value : throw new HhsException(why);
     }
 
-    // Null for an open object. Nothing is said before it is known which kind it is.
-    private async Task<PresenceKeys?> KeysAsync(CancellationToken cancel)
-    {
-        if (_isPrivate is null)
-        {
-            await _object.WhenHereAsync(cancel).ConfigureAwait(false);
-            await _object.CheckPrivateAsync(cancel).ConfigureAwait(false);
-            _isPrivate = (await _object.StatusAsync(cancel).ConfigureAwait(false)).IsPrivate;
-        }
-        if (_isPrivate == false) return null;
-        return await _object.RootHandle.AskAsync<PresenceKeys>(new PresenceMessages.GetKeys(), null, cancel).ConfigureAwait(false);
-    }
-
-    // Any entry can bring a new key, or remove a member.
-    private async Task FollowKeysAsync(Action<Exception> failed, CancellationToken cancel)
-    {
-        var news = new ObjectMessages.Something();
-        try
-        {
-            while (!cancel.IsCancellationRequested)
-            {
-                try
-                {
-                    await foreach (object _ in _object.RootHandle.SubscribeAsync<object>(news, new ObjectMessages.Since(news, Position.Empty), cancel)
-                        .ConfigureAwait(false)) await RekeyAsync().ConfigureAwait(false);
-                    return;
-                }
-                catch (HhsException)   // the object starts anew, or was dropped: then the next question fails, too
-                {
-                    await Task.Delay(SubscribeAgainAfter, cancel).ConfigureAwait(false);
-                    await RekeyAsync().ConfigureAwait(false);
-                }
-            }
-        }
-        catch (Exception failure)   // nobody awaits this
-        {
-            if (!cancel.IsCancellationRequested) failed(failure);
-        }
-
-        async Task RekeyAsync() => _host.Tell(new PresenceRequest.Rekey(_object.Root, (await KeysAsync(cancel).ConfigureAwait(false))!));
-    }
-
     private sealed class Watcher : IPresenceWatcher
     {
         public Channel<IReadOnlyList<Present>> Latest { get; } =
@@ -184,6 +138,4 @@ public sealed class ObjectPresence
 
         public void Show(IReadOnlyList<Present> people) => Latest.Writer.TryWrite(people);
     }
-
-    private static readonly TimeSpan SubscribeAgainAfter = TimeSpan.FromMilliseconds(200);
 }

@@ -277,7 +277,7 @@ internal sealed partial class LocalObject(Replica replica, PayloadStore payloads
             // What everybody sees of a private object, too.
             if (ask.Query is MemberMessages.GetMembers or LinkMessages.GetLinks or ObjectMessages.Counting)
                 return new ObjectProtocol.Answered(ask.Query.Answer(replica.Object!, version));
-            if (ask.Query is PresenceMessages.GetKeys) return new ObjectProtocol.Answered(PresenceMessages.Numbered(Members?.PresenceEpochs() ?? []));
+            if (ask.Query is PresenceMessages.GetKeys) return new ObjectProtocol.Answered(PresenceMessages.GetKeys.Of(Members));
             if ((ask.Query is AccessMessages.AsMembersSee ? Members?.At(version) : ShownAt(version)) is var (shown, at))
             {
                 if (ask.Query is not ObjectMessages.Since since || shown == replica.Object) return new ObjectProtocol.Answered(ask.Query.Answer(shown, at));

@@ -18,7 +18,7 @@ internal sealed class MemberSide
     private readonly AccessWatch _access;
     private IReadOnlyList<MemberSecret> _keys;
     private Acting _acting;
-    private (DagVersion Rights, IReadOnlyList<(ContentHash Name, byte[] Key)> Epochs)? _presence;
+    private (DagVersion Rights, PresenceKeys Keys)? _presence;
     private (int Entries, DagVersion Rights) _chosen = (-1, DagVersion.Empty);
 
     /// <summary>That of a device with one key.</summary>
@@ -109,15 +109,17 @@ internal sealed class MemberSide
         }
     }
 
-    /// <summary>The epochs of presence, by all that is known: see <see cref="PresenceKeys"/>. None for a device that may not read.</summary>
-    public IReadOnlyList<(ContentHash Name, byte[] Key)> PresenceEpochs()
+    /// <summary>The keys of presence, by all that is known. None for a device that may not read.</summary>
+    public PresenceKeys KeysOfPresence()
     {
         var (acting, known) = (Chosen(), Sealed.Scope.Log.FrontierVersion);
         var judge = Sealed.JudgeFrom(known);
         // It is asked after every keystroke, and only plain entries change the answer.
-        if (_presence is var (rights, epochs) && rights.Tips.SequenceEqual(judge.From.Tips)) return epochs;
-        _presence = (judge.From, judge.Of(acting.Key.Id, known) < Right.Read ? [] : acting.Keeper.SafeEpochsAt(known));
-        return _presence.Value.Epochs;
+        if (_presence is var (rights, keys) && rights.Tips.SequenceEqual(judge.From.Tips)) return keys;
+        bool isReader = judge.Of(acting.Key.Id, known) >= Right.Read;
+        Followed();
+        _presence = (judge.From, new(isReader ? acting.Keeper.SafeEpochsAt(known) : []) { AreOwed = acting.Writer.IsToHandOut(known) });
+        return _presence.Value.Keys;
     }
 
     /// <summary>The entries that a member's node writes by itself: mostly none.</summary>

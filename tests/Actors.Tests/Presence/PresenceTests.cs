@@ -1,5 +1,6 @@
 using Hhs.Actors.Audiences;
 using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
 using Hhs.Actors.Settings;
 using Hhs.Model;
 using Hhs.Model.Json;
@@ -58,6 +59,12 @@ public sealed class PresenceTests
         await eves.Presence.SetAsync(Named("Eve"), Cancel);
         await SeesAsync(anns, "Ann Bob");
         await SeesAsync(bobs, "Ann Bob");
+
+        // Upkeep closes the spent invitation, which calls for a new key although nobody writes.
+        await anns.ApplyAsync(new LinkMessages.Tend(), Cancel);
+        await anns.Presence.SetAsync(Named("Anna"), Cancel);
+        await SeesAsync(bobs, "Anna Bob");
+        await anns.Presence.SetAsync(Named("Ann"), Cancel);
         Assert.Empty(await relays.Presence.ChangesAsync(Cancel).FirstAsync(Cancel));
         Assert.True(Assert.Single(await eves.Presence.ChangesAsync(Cancel).FirstAsync(Cancel)).IsMe);
 

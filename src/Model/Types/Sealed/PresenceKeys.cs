@@ -15,6 +15,9 @@ internal sealed record PresenceKeys(IReadOnlyList<(ContentHash Name, byte[] Key)
     /// <summary>Higher for keys that were read from the log later.</summary>
     public long Number { get; init; }
 
+    /// <summary>Whether this member's next write would hand out keys: a new epoch is needed, or a reader lacks the present one.</summary>
+    public bool AreOwed { get; init; }
+
     public bool HasEpochsOf(PresenceKeys? other) => other?.Epochs.Select(epoch => epoch.Name).SequenceEqual(Epochs.Select(epoch => epoch.Name)) == true;
 
     /// <summary>Seals a value; null without an epoch.</summary>
