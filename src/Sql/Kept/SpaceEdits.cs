@@ -49,7 +49,7 @@ internal sealed class SpaceEdits(SpaceHandle space, IReadOnlyDictionary<string, 
                 if (conditions.Length > Limits.ConditionPartsMax)
                     conditions = [.. conditions.Chunk(Limits.ConditionPartsMax - 1).Select(some => Requirement.AllOf(some))];
                 var command = new SpaceMessages.Transact(conditions, transaction.Operations, OnConflict.Review);
-                _sent.Add((group, space.Object.ApplyAsync(command, name, cancel)));
+                _sent.Add((group, space.Object.ApplyAsync(new ObjectMessages.Marked(name, command), cancel)));
                 if (_sent.Count == AtOnce) await HearAsync(cancel).ConfigureAwait(false);
             }
         }
