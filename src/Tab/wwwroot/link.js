@@ -134,7 +134,8 @@ export class Link {
   close() { return this.#left ??= this.#close(); }
 
   async #close() {
-    await Promise.allSettled([...this.#calls.values()].filter(its => !this.#idempotent.has(its.message.call)).map(its => its.answered));
+    const isWrite = ({ message: { call } }) => !this.#idempotent.has(call) || call === 'text.edit';   // that one can be repeated, by its stamp
+    await Promise.allSettled([...this.#calls.values()].filter(isWrite).map(its => its.answered));
     this.#ending.abort(closed());
     await this.leave();
     this.end();
