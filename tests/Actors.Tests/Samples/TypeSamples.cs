@@ -1,5 +1,6 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
+using Hhs.Model.Dag;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.Record;
@@ -127,6 +128,21 @@ public sealed class TypeSamples
         await notes.InsertAsync(0, "> ");                            // by somebody else, meanwhile
         await shown.InsertAsync(5, ",");                             // "> Hello, world!"
         Assert.Equal(("Hello world!", "> Hello, world!"), (page, await notes.TextAsync()));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task An_editor_writes_at_the_version_that_it_shows()
+    {
+        await using var node = await HhsNode.StartAsync(new HhsSettings());
+        var notes = await node.CreateTextAsync();
+        await notes.InsertAsync(0, "Hello world");
+        var shown = await notes.EditAsync(Position.Empty, []);       // its one splice has the whole text
+        await notes.InsertAsync(0, "> ");                            // by somebody else, meanwhile
+        var edit = await notes.EditAsync(shown.Version, [new(Index: 5, Removed: 0, Inserted: ",")]);
+        var missing = edit.Splices;                                  // "> " at 0: apply it, and go on from edit.Version
+        Assert.Equal([new(0, 0, "Hello world")], shown.Splices);
+        Assert.Equal([new(0, 0, "> ")], missing);
+        Assert.Equal(("Hello, world", "> Hello, world"), (await notes.TextAsync(edit.Written), await notes.TextAsync(edit.Version)));
     }
 
     [Fact(Timeout = Hang.Test)]

@@ -202,6 +202,16 @@ public sealed class PlaygroundTests(ChromiumFixture chromium) : IClassFixture<Ch
             }
             """);
         Assert.Equal("(abcdefghijklmnopqrstuvwxyz)\n(ABCDEFGHIJKLMNOPQRSTUVWXYZ)", text);
+
+        // By an input method, while Bob writes.
+        await page.Card("Alice").PressAsync("textarea", "End");
+        await page.Page.EvaluateExpressionAsync("document.activeElement.setSelectionRange(1, 27)");
+        await TextareaTests.ComposeAsync(page.Page, "ni h");
+        await page.Page.EvaluateExpressionAsync("hhs.bob.shown.insert(0, 'Bob ')");
+        await page.UntilAsync("hhs.alice.shown.all().then(all => all.startsWith('Bob'))");
+        await TextareaTests.ComposeAsync(page.Page, "ni hao");
+        await page.Page.Client.SendAsync("Input.insertText", new { text = "你好" });
+        await page.UntilAsync("[...document.querySelectorAll('textarea[aria-label=Text]')].every(area => area.value.startsWith('Bob (你好)'))");
     }
 
     [Fact(Timeout = Hang.Test)]

@@ -36,7 +36,7 @@ export class Replica {
   }
 
   async start(onLoading) {
-    this.peer = await open({ keep: false, onLoading });
+    this.peer = await open({ keep: false, name: this.name, onLoading });
     this.#connect = this.peer.goOnline.bind(this.peer);
     this.peer.goOnline = (isOnline = true) => this.goOnline(isOnline);   // or the page would not show what is typed in the console
   }
@@ -59,6 +59,7 @@ export class Replica {
   /** Shows an object: it comes when somebody is connected who has it. */
   async show(kind, opening) {
     this.#stop?.();
+    this.#editor?.stop?.();
     const turn = Symbol();
     this.turn = turn;
     this.#asked = [kind, opening];

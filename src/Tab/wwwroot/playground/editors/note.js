@@ -4,7 +4,7 @@ import { choices } from './parts.js';
 import { text } from './text.js';
 
 export function note(object, attempt, replica) {
-  const written = object.type === '' ? null : text(object, attempt);   // null: this device was never let in
+  const written = object.type === '' ? null : text(object, attempt, replica);   // null: this device was never let in
   const standing = h('p', { class: 'empty' }), people = choices('Members');
 
   const memberWith = (members, keyId) => members.find(({ devices }) => devices.includes(keyId));
@@ -21,6 +21,7 @@ export function note(object, attempt, replica) {
 
   return {
     node: h('div', {}, standing, written?.node, people.node),
+    stop: written?.stop,
     async show(all, isPast) {
       const members = await object.members(), here = replica.others([]), own = memberWith(members, replica.peer.keyId);
       const mayManage = !isPast && ['manage', 'own'].includes(own?.right);

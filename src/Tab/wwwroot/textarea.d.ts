@@ -1,0 +1,14 @@
+import type { HhsError, ReplicatedObject, ReplicatedText } from './hhs.js';
+
+export interface BindOptions {
+  /** Whether others' cursors are drawn, and this page shows itself and its cursor. Default: true. */
+  presence?: boolean;
+  /** Told once why the textarea has become read-only for good. It keeps what was typed. Default: `console.error`. */
+  onTrouble?: (trouble: HhsError) => void;
+}
+
+/**
+ * Shows a text in a textarea, and writes what is typed there. The textarea is read-only until the text is here, and while this device may only read.
+ * Answers a function that ends it: that is done when the last letters are stored, so await it before `close()`.
+ */
+export function bindText(text: ReplicatedText | ReplicatedObject, area: HTMLTextAreaElement, options?: BindOptions): () => Promise<void>;

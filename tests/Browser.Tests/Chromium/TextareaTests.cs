@@ -1,0 +1,276 @@
+using PuppeteerSharp;
+
+namespace Hhs.Browser.Tests.Chromium;
+
+/// <summary>textarea.js in a real browser. Ann and Bob are two peers of one page, with a textarea each.</summary>
+[Trait("Category", "Long")]
+public sealed class TextareaTests(ChromiumFixture chromium) : IClassFixture<ChromiumFixture>
+{
+    private const string Tools = """
+        async () => {
+          window.bindText = (await import('./textarea.js')).bindText;
+          window.until = async holds => { while (!await holds()) await new Promise(next => setTimeout(next, 5)); };
+          window.writeNow = () => document.dispatchEvent(new Event('visibilitychange'));
+          window.bound = [];
+          window.bind = (text, options) => {
+            const area = document.body.appendChild(document.createElement('textarea')), troubles = [];
+            const stop = bindText(text, area, { onTrouble: ({ code }) => troubles.push(code), ...options });
+            const type = (letters, from = area.selectionStart, to = from) => {
+              area.setRangeText(letters, from, to, 'end');
+              area.dispatchEvent(new Event('input'));
+            };
+            bound.push({ text, area, troubles, stop, type });
+            return bound.at(-1);
+          };
+        }
+        """;
+
+    private const string Peers = """
+        async () => {
+          window.peers = await Promise.all(['Ann', 'Bob'].map(name => hhs.open({ keep: false, name })));
+          peers[0].meet(peers[1]);
+          window.begin = async first => {
+            for (const { stop } of bound.splice(0)) await stop();
+            document.body.replaceChildren();
+            const text = await peers[0].create('text');
+            if (first) await text.insert(0, first);
+            const there = await (await peers[1].open(text.id)).whenHere();
+            await until(async () => await there.twin().all() === first);
+            [window.ann, window.bob] = [bind(text), bind(there)];
+            await until(() => !ann.area.readOnly && !bob.area.readOnly);
+            ann.area.focus();
+          };
+          window.both = text => until(() => ann.area.value === text && bob.area.value === text);
+          window.now = text => text.twin().all();
+        }
+        """;
+
+    private static IPage? _page;
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Keys_that_come_while_earlier_ones_are_written_are_there_once_and_in_order()
+    {
+        const string Typed = "The quick brown fox\njumps.";
+        var page = await BeginAsync("");
+        await page.EvaluateExpressionAsync("ann.area.addEventListener('input', writeNow)");
+        await page.Keyboard.TypeAsync(Typed);
+        await page.EvaluateExpressionAsync("ann.stop()");
+        Assert.Equal([Typed, Typed], await page.EvaluateExpressionAsync<string[]>("Promise.all([ann.area.value, now(ann.text)])"));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Changes_of_others_wait_while_an_input_method_composes()
+    {
+        var page = await BeginAsync("[]");
+        await page.EvaluateExpressionAsync("ann.area.setSelectionRange(1, 1)");
+        await ComposeAsync(page, "ni h");
+        await page.EvaluateFunctionAsync("""
+            async () => {
+              await bob.text.insert(0, 'Bob ');
+              await until(async () => (await now(ann.text)).startsWith('Bob'));
+              writeNow();   // as after three seconds
+              await until(() => bob.area.value === 'Bob [ni h]');
+            }
+            """);
+        Assert.Equal("[ni h]", await page.EvaluateExpressionAsync<string>("ann.area.value"));
+        await ComposeAsync(page, "ni hao");
+        await page.Client.SendAsync("Input.insertText", new { text = "你好" });
+        Assert.Equal(7, await page.EvaluateExpressionAsync<int>("both('Bob [你好]').then(() => ann.area.selectionStart)"));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_selection_keeps_its_letters_and_its_direction_and_is_replaced_by_the_next_key()
+    {
+        var page = await BeginAsync("one two three");
+        Assert.Equal("two backward", await page.EvaluateFunctionAsync<string>("""
+            async () => {
+              ann.area.setSelectionRange(4, 7, 'backward');
+              const { version } = await bob.text.edit({ at: [] });
+              await bob.text.edit({ at: version, splices: [{ index: 0, removed: 3, inserted: '1' }, { index: 4, inserted: '(' }, { index: 7, inserted: ')' }] });
+              await both('1 (two) three');
+              const { value, selectionStart, selectionEnd, selectionDirection } = ann.area;
+              return `${value.slice(selectionStart, selectionEnd)} ${selectionDirection}`;
+            }
+            """));
+        await page.Keyboard.TypeAsync("2");
+        Assert.Equal(4, await page.EvaluateExpressionAsync<int>("writeNow(), both('1 (2) three').then(() => ann.area.selectionStart)"));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Carriage_returns_are_hidden_and_kept_and_half_a_character_is_never_written()
+    {
+        Assert.Equal("one!\r\n>twothree\r\n😁\ufffd", await RunAsync("one\r\ntwo\r\nthree\r\n😀", """
+            ann.type('!', 3);
+            ann.type('>', 5);
+            ann.type('', 9, 10);
+            ann.type('😁\ud83d', 15, 17);
+            await ann.stop();
+            return now(ann.text);
+            """));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Ctrl_Z_takes_back_own_letters_only_and_redo_brings_them_back()
+    {
+        var page = await BeginAsync("[]");
+        await page.EvaluateExpressionAsync("ann.area.setSelectionRange(1, 1), ann.type('mine'), bob.type(' Bob', 2), writeNow(), both('[mine] Bob')");
+        await page.Keyboard.DownAsync("Control");
+        await page.Keyboard.PressAsync("z");
+        Assert.Equal(1, await page.EvaluateExpressionAsync<int>("both('[] Bob').then(() => ann.area.selectionStart)"));
+        await page.Keyboard.PressAsync("y");
+        await page.Keyboard.UpAsync("Control");
+        Assert.Equal(5, await page.EvaluateExpressionAsync<int>("both('[mine] Bob').then(() => ann.area.selectionStart)"));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_write_that_fails_for_a_moment_is_repeated_and_a_refused_one_is_kept_on_the_screen()
+    {
+        Assert.Equal("once and more | false | once and more, refused | true | InvalidOperation | once and more", await RunAsync("", """
+            const edit = ann.text.edit.bind(ann.text), fail = code => Promise.reject(new hhs.HhsError(code, ''));
+            const lost = new Promise(done => {
+              ann.text.edit = async call => {
+                const answer = await edit(call);
+                if (call.splices.length === 0) return answer;
+                done(ann.text.edit = edit);
+                return fail('TimedOut');
+              };
+            });
+            ann.type('once');
+            writeNow();
+            await lost;
+            ann.type(' and more');
+            await both('once and more');
+            const seen = [await now(ann.text), ann.area.readOnly];
+            ann.text.edit = call => call.splices.length > 0 ? fail('InvalidOperation') : edit(call);
+            ann.type(', refused');
+            writeNow();
+            await until(() => ann.troubles.length > 0);
+            return [...seen, ann.area.value, ann.area.readOnly, ann.troubles, await now(ann.text)].join(' | ');
+            """));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_private_text_is_writable_while_its_device_may_write()
+    {
+        Assert.Equal("my diary, | ", await RunAsync("", """
+            const diary = await peers[0].create('text', { private: true });
+            await diary.insert(0, 'diary');
+            await diary.addMember(await peers[1].card(), 'read');
+            const there = await peers[1].open(diary.id);
+            for await (const _ of there.changes({ all: true })) break;
+            const reader = bind(there);
+            await until(() => reader.area.value === 'diary');
+            if (!reader.area.readOnly) return 'a reader can type';
+            await diary.addMember(await peers[1].card(), 'write');
+            await until(() => !reader.area.readOnly);
+            reader.type('my ', 0);
+            reader.type(',', 8);
+            writeNow();
+            await until(async () => await now(diary) === 'my diary,');
+            await diary.removeMember((await diary.members()).find(({ right }) => right === 'write').person);
+            await until(() => reader.area.readOnly);
+            return `${reader.area.value} | ${reader.troubles}`;
+            """));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Cursors_are_drawn_at_their_letters_with_names_as_text_and_go_with_their_editor()
+    {
+        Assert.Equal("two | true | true | 0", await RunAsync("one two", """
+            const layer = () => bob.area.nextElementSibling, part = name => layer()?.querySelector(`.hhs-${name}`);
+            ann.area.setSelectionRange(4, 7);
+            await until(() => part('selection')?.textContent === 'two' && part('name')?.textContent === 'Ann');
+            bob.type('zero\n', 0);
+            const seen = [part('selection').textContent];
+            const [area, caret] = [bob.area, part('caret')].map(element => element.getBoundingClientRect());
+            const isInSecondLine = caret.top > area.top + caret.height / 2 && caret.bottom < area.bottom + 2 && caret.left > area.left + 20;
+
+            const quiet = await peers[0].create('text'), alone = bind(quiet, { presence: false });
+            await until(() => !alone.area.readOnly);
+            let people;
+            for await (people of quiet.presence.changes()) break;
+
+            await ann.text.presence.set({ name: '<b>Ann', color: 'var(--a) url(a.png)' });
+            await until(() => part('name')?.textContent === '<b>Ann');
+            seen.push(isInSecondLine, part('caret').style.backgroundColor.startsWith('rgb'), people.length);
+            await ann.stop();
+            await until(() => !part('caret'));
+            await bob.stop();   // Ann has set something of her own, and stays
+            for await (const here of ann.text.presence.changes()) if (here.length === 1 && here[0].isMe) break;
+            return seen.join(' | ');
+            """));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Two_who_type_at_random_lose_no_letter_and_end_with_one_text()
+    {
+        Assert.Equal("", await RunAsync("", """
+            let seed = 1, count = 0;
+            const random = most => (seed = seed * 48271 % 2147483647) % most, kept = new Set();
+            for (let round = 0; round < 150; round++) {
+              const { area, type } = random(2) ? ann : bob, letters = [...area.value];
+              const from = random(letters.length + 1), gone = letters.slice(from, from + random(3)), index = letters.slice(0, from).join('').length;
+              const typed = Array.from({ length: random(4) }, () => String.fromCodePoint((random(3) ? 0x4e00 : 0x20000) + count++));
+              for (const letter of gone) kept.delete(letter);
+              for (const letter of typed) kept.add(letter);
+              type(typed.join(''), index, index + gone.join('').length);
+              if (random(8) === 0) writeNow();
+              if (random(3) === 0) await ann.text.status();
+            }
+            const isWhole = text => [...text].sort().join('') === [...kept].sort().join('');
+            await until(async () => ann.troubles.length + bob.troubles.length > 0 || isWhole(await now(ann.text)));
+            if (ann.troubles.length + bob.troubles.length === 0) await both(await now(ann.text));
+            return `${ann.troubles}${bob.troubles}`;
+            """));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Letters_are_written_once_when_the_tab_with_the_store_goes_before_it_has_answered()
+    {
+        var browser = await chromium.StartAsync();
+        var (keeper, writer) = (await chromium.OpenAsync(browser), await chromium.OpenAsync(browser));
+        await keeper.EvaluateExpressionAsync("hhs.open().then(() => {})");
+        await writer.EvaluateFunctionAsync(Tools);
+        await writer.EvaluateFunctionAsync("async () => { window.ann = bind(await (window.h = await hhs.open()).text('notes')); }");
+        await writer.EvaluateExpressionAsync("until(() => !ann.area.readOnly)");
+        await keeper.EvaluateFunctionAsync("""
+            () => {
+              const post = BroadcastChannel.prototype.postMessage;
+              window.lost = new Promise(done => {
+                BroadcastChannel.prototype.postMessage = function (data) { data.message?.answer?.includes('"written"') ? done() : post.call(this, data); };
+              });
+            }
+            """);
+        await writer.EvaluateExpressionAsync("ann.type('once'), writeNow()");
+        await keeper.EvaluateExpressionAsync("lost");
+        await keeper.CloseAsync();
+        Assert.Equal("once and more", await writer.EvaluateExpressionAsync<string>("ann.type(' and more'), ann.stop().then(() => ann.text.all())"));
+
+        // It can be repeated, and is a write all the same: closing waits for it.
+        await writer.EvaluateFunctionAsync("""
+            async () => {
+              const { version } = await ann.text.edit({ at: [] });
+              await Promise.all([ann.text.edit({ at: version, splices: [{ index: 0, inserted: '!' }] }), h.close()]);
+            }
+            """);
+    }
+
+    internal static Task ComposeAsync(IPage page, string text) =>
+        page.Client.SendAsync("Input.imeSetComposition", new { text, selectionStart = text.Length, selectionEnd = text.Length });
+
+    private async Task<string> RunAsync(string first, string script) => await (await BeginAsync(first)).EvaluateFunctionAsync<string>($"async () => {{ {script} }}");
+
+    // All in one page: to start the runtime takes longer than any of this.
+    private async Task<IPage> BeginAsync(string first)
+    {
+        if (_page is null)
+        {
+            var page = await chromium.OpenAsync(await chromium.StartAsync());
+            foreach (string script in (string[])[Tools, Peers]) await page.EvaluateFunctionAsync(script);
+            _page = page;
+        }
+        await _page.Client.SendAsync("Emulation.setFocusEmulationEnabled", new { enabled = true });
+        await _page.EvaluateFunctionAsync("first => begin(first)", first);
+        return _page;
+    }
+}
