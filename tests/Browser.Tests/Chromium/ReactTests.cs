@@ -1,0 +1,214 @@
+using System.Diagnostics;
+using PuppeteerSharp;
+
+namespace Hhs.Browser.Tests.Chromium;
+
+/// <summary><c>live</c> and the hooks, with the real React under StrictMode.</summary>
+public sealed class ReactTests(ChromiumFixture chromium) : IClassFixture<ChromiumFixture>
+{
+    [Fact(Timeout = Hang.Test)]
+    public Task A_live_value_is_that_of_all_for_each_type_from_the_empty_object_on() => AssertAsync("""
+        const writes = {
+          map: it => it.put('a', { n: 1 }), set: it => it.add(1), growset: it => it.add(1), record: it => it.set({ a: 1 }), register: it => it.set(0),
+          counter: it => it.add(2), list: it => it.insert(0, 'a'), text: it => it.insert(0, 'a'), log: it => it.append('a'),
+          capabilities: it => it.define('read'), space: it => it.add('stock', 'counter'),
+        };
+        const text = value => JSON.stringify(value, (_, part) => part instanceof Map ? [...part] : typeof part === 'bigint' ? `${part}n` : part);
+        for (const [type, write] of Object.entries(writes)) {
+          const it = await h[type](`live ${type}`), store = hhs.live(it), { subscribe } = store, told = [];
+          const stop = subscribe(value => told.push(text(value))), empty = text(await it.all());
+          await until(() => told.length === 2);
+          await write(it);
+          await until(() => told.length === 3);
+          stop();
+          same(told, [undefined, empty, text(await it.all())]);
+          same(hhs.live(it) === store, true);
+        }
+        """);
+
+    [Fact(Timeout = Hang.Test)]
+    public Task Items_that_stay_the_same_stay_the_same_objects() => AssertAsync("""
+        const list = await h.list('stable list'), map = await h.map('stable map'), [rows, items] = [list, map].map(hhs.live);
+        await Promise.all([list.insert(0, { n: 1 }, { n: 1 }, { n: 2 }), map.put('a', { n: 1 }), map.put('b', { n: 2 })]);
+        let stops = [rows, items].map(store => store.subscribe(() => {}));
+        await until(() => rows.value && items.value);
+        const before = { rows: rows.value, items: items.value };
+        await list.insert(0, { n: 0 });
+        await until(() => rows.value.length === 4);
+        same(rows.value.map(row => before.rows.indexOf(row)), [-1, 0, 1, 2]);
+
+        stops.forEach(stop => stop());   // all is read anew then
+        await map.put('b', { n: 3 });
+        const kept = rows.value;
+        stops = [rows, items].map(store => store.subscribe(() => {}));
+        await until(() => items.value.get('b').n === 3);
+        await list.all();
+        same([items.value.get('a') === before.items.get('a'), before.items.get('b').n, rows.value === kept], [true, 2, true]);
+        stops.forEach(stop => stop());
+        """);
+
+    [Fact(Timeout = Hang.Test)]
+    public Task A_subscriber_that_throws_stops_no_other() => AssertAsync("""
+        const it = await h.counter('thrown at'), store = hhs.live(it), reported = new Promise(told => addEventListener('error', told, { once: true }));
+        let last;
+        const stops = [store.subscribe(value => { if (value === 1n) throw new Error('mine'); }), store.subscribe(value => { last = value; })];
+        await it.add(1);
+        await reported;
+        await it.add(1);
+        await until(() => last === 2n);
+        stops.forEach(stop => stop());
+        """);
+
+    // Source: automerge-repo pull requests 258, 344 and 347.
+    [Fact(Timeout = Hang.Test)]
+    public Task No_render_has_the_value_of_the_object_before_and_an_unmounted_component_listens_no_more() => AssertAsync("""
+        const [one, two] = await Promise.all([h.text('one'), h.text('two')]), renders = new Set();
+        await Promise.all([one.insert(0, 'one'), two.insert(0, 'two')]);
+        const Text = ({ it }) => {
+          const text = hooks.useAll(it) ?? 'nothing';
+          renders.add(`${it?.name}: ${text}`);
+          return text;
+        };
+        const { box, root, render } = mount(), before = listening;
+        render(e(Text, { it: null }));
+        await until(() => box.textContent === 'nothing');
+        for (const it of [one, two, one]) {
+          render(e(Text, { it }));
+          await until(() => box.textContent === it.name && listening === before + 1);
+        }
+        same([...renders], ['undefined: nothing', 'one: nothing', 'one: one', 'two: nothing', 'two: two']);
+        root.unmount();
+        await until(() => listening === before);
+        """);
+
+    // Source: automerge-repo issue 479.
+    [Fact(Timeout = Hang.Test)]
+    public Task Arguments_that_are_new_at_each_render_cause_no_further_render() => AssertAsync("""
+        const it = await h.counter('inline'), answers = new Set(), twins = new Set();
+        const Count = () => {
+          twins.add(hooks.useAll(it.twin()));
+          answers.add(hooks.useUndo(...[it.twin(), it.twin()]).undo);
+          return String([...twins].at(-1));
+        };
+        const { box, root, render } = mount();
+        render(e(Count));
+        await until(() => box.textContent === '0');
+        const begun = listens;
+        for (const count of ['1', '2']) {
+          await it.add(1);
+          await until(() => box.textContent === count);
+        }
+        same([listens - begun, answers.size], [0, 1]);
+        root.unmount();
+        """);
+
+    [Fact(Timeout = Hang.Test)]
+    public Task A_failure_goes_to_the_error_boundary_and_the_next_mount_tries_again() => AssertAsync("""
+        const it = await h.set('dropped', { seed: 'dropped' });
+        class Boundary extends React.Component {
+          state = {};
+          static getDerivedStateFromError = error => ({ error });
+          render() { return this.state.error?.name ?? this.props.children; }
+        }
+        const Size = () => String(hooks.useAll(it)?.length), { box, root, render } = mount();
+        render(e(Boundary, { key: 1 }, e(Size)));
+        await until(() => box.textContent === '0');
+        await it.drop();
+        await until(() => box.textContent === 'HhsError' && hhs.live(it).error === null);
+        await (await h.set('dropped', { seed: 'dropped' })).add('back');
+        render(e(Boundary, { key: 2 }, e(Size)));
+        await until(() => box.textContent === '1');
+        root.unmount();
+        """);
+
+    [Fact(Timeout = Hang.Test)]
+    public Task Components_share_the_steps_of_an_object_and_those_outlast_them() => AssertAsync("""
+        const it = await h.counter('shared steps');
+        let steps;
+        const Buttons = ({ of }) => `${(steps = hooks.useUndo(of)).canUndo} ${steps.canRedo};`, { box, root, render } = mount();
+        render(e(Buttons, { of: null }));
+        await until(() => box.textContent === 'false false;');
+        same(await steps.undo(), false);
+        render(e(Buttons, { of: it }), e(Buttons, { of: await h.counter('shared steps') }));
+        await until(() => box.textContent === 'false false;false false;');
+        await it.add(5);
+        await until(() => box.textContent === 'true false;true false;');
+        render(e(Buttons, { of: it, key: 'another' }));
+        await until(() => box.textContent === 'true false;');
+        await steps.undo();
+        await until(() => box.textContent === 'false true;');
+        same(String(await it.all()), '0');
+        root.unmount();
+        """);
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task The_samples_of_the_manual_work()
+    {
+        var page = await PageAsync();
+        // The page has a peer already, and a second one would take a second to start.
+        string samples = string.Concat(Checkout.Samples("docs/react.md", "jsx")).Replace("await open(", "(() => h)(", StringComparison.Ordinal);
+        await page.EvaluateFunctionAsync("module => { window.samples = module; }", await CompileAsync($"{samples}\nexport {{ Notes, store, stop }};"));
+        await AssertAsync("""
+            const app = Object.assign(document.body.appendChild(document.createElement('div')), { id: 'root' });
+            const { Notes, store, stop } = await import(URL.createObjectURL(new Blob([samples], { type: 'text/javascript' })));
+            for (const [clicked, shown] of [['button', 'bread'], ['button:last-child:enabled', ''], ['button', 'bread'], ['li', '']]) {
+              await until(() => app.querySelector(clicked));
+              app.querySelector(clicked).click();
+              await until(() => app.querySelector('ul').textContent === shown);
+            }
+            same(store.value.size, 0);
+            stop();
+
+            const notes = await h.text('notes'), { box, root, render } = mount();
+            await notes.insert(0, 'milk');
+            render(e(Notes, { notes }));
+            await until(() => box.querySelector('textarea')?.value === 'milk' && !box.querySelector('textarea').readOnly);
+            box.querySelector('textarea').focus();
+            document.execCommand('insertText', false, '!');
+            await until(() => box.textContent.startsWith('1 here'));
+            root.unmount();
+            await until(async () => (await notes.all()).length === 5);
+            """);
+    }
+
+    private static async Task<string> CompileAsync(string jsx)
+    {
+        string[] command =
+        [
+            Checkout.At("artifacts/libraries/node_modules/esbuild/bin/esbuild"), "--loader=jsx", "--banner=import * as React from 'react';",
+        ];
+        using var run = Process.Start(new ProcessStartInfo("node", command) { RedirectStandardInput = true, RedirectStandardOutput = true })!;
+        await run.StandardInput.WriteAsync(jsx);
+        run.StandardInput.Close();
+        return await run.StandardOutput.ReadToEndAsync(TestContext.Current.CancellationToken);
+    }
+
+    private async Task AssertAsync(string script) => await (await PageAsync()).EvaluateFunctionAsync($"async () => {{\n{script}\n}}");
+
+    // All in one page: to start the runtime takes longer than any of this.
+    private async Task<IPage> PageAsync()
+    {
+        if (_page is not null) return _page;
+        var page = await chromium.OpenWithLibrariesAsync(await chromium.StartAsync());
+        await page.EvaluateFunctionAsync(PageAsserts.Define, Hang.Wait.TotalMilliseconds);
+        await page.EvaluateFunctionAsync("""
+            async () => {
+              const [h, React, { createRoot }, hooks] = await Promise.all([hhs.open({ keep: false }), import('react'), import('react-dom/client'), import('hhs-actors/react')]);
+              const e = React.createElement, post = Worker.prototype.postMessage;
+              const mount = () => {
+                const box = document.body.appendChild(document.createElement('div')), root = createRoot(box);
+                return { box, root, render: (...children) => root.render(e(React.StrictMode, null, ...children)) };
+              };
+              Object.assign(window, { h, React, hooks, e, mount, listens: 0, listening: 0 });
+              Worker.prototype.postMessage = function (message, transfer) {
+                listens += !!message.listen;
+                listening += !!message.listen - !!message.ignore;
+                post.call(this, message, transfer);
+              };
+            }
+            """);
+        return _page = page;
+    }
+
+    private static IPage? _page;
+}
