@@ -20,6 +20,14 @@ public sealed class StepCallsTests : IAsyncLifetime
 
     public ValueTask DisposeAsync() => _tab.DisposeAsync();
 
+    [Fact]
+    public void The_page_makes_a_step_of_each_write_in_a_type_that_has_an_undo()
+    {
+        string script = File.ReadAllText(Checkout.At("src/Tab/wwwroot/undo.js"));
+        var writes = CallTable.All.Where(call => !call.IsIdempotent && call.Name.Split('.')[0] is "counter" or "list" or "map" or "record" or "register" or "set" or "text");
+        Assert.All(writes, call => Assert.Contains($"'{call.Name}'", script, StringComparison.Ordinal));
+    }
+
     [Theory(Timeout = Hang.Test)]
     [InlineData(false)]
     [InlineData(true)]

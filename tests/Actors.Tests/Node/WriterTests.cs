@@ -1,0 +1,206 @@
+using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
+using Hhs.Actors.Settings;
+using Hhs.Actors.Tests.Objects;
+using Hhs.Model;
+using Hhs.Model.Json;
+
+namespace Hhs.Actors.Tests.Node;
+
+/// <summary>Which writes are a step of a <see cref="Writer"/>, and in which order all happens.</summary>
+public sealed class WriterTests : IAsyncLifetime
+{
+    private readonly FaultyJournal _disk = new();
+    private readonly Writer _ann = new("Ann"), _bob = new("Bob");
+    private HhsNode _node = null!;
+
+    public async ValueTask InitializeAsync() => _node = await HhsNode.StartAsync(new HhsSettings { Store = _disk });
+
+    public ValueTask DisposeAsync() => _node.DisposeAsync();
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_step_has_the_writes_in_all_objects_also_those_that_it_opens_first(bool isPrivate)
+    {
+        var (todos, recipe) = await _ann.DoAsync(async () =>
+        {
+            var map = await (isPrivate ? _node.PrivateMapAsync<Todo>("todos") : _node.MapAsync<Todo>("todos"));
+            var list = await (isPrivate ? _node.PrivateListAsync<Todo>("recipe") : _node.ListAsync<Todo>("recipe"));
+            await map.PutAsync("bread", new("bread"));
+            await list.AddRangeAsync([new("mix"), new("bake")]);
+            return (map, list);
+        });
+        async Task<string> ShownAsync() => $"{await todos.CountAsync()}: {string.Join(' ', (await recipe.ToListAsync()).Select(each => each.Item.Text))}";
+
+        Assert.Equal((true, "0: ", false, true), (await _ann.UndoAsync(), await ShownAsync(), _ann.CanUndo, _ann.CanRedo));
+        Assert.Equal((true, "1: mix bake", true, false), (await _ann.RedoAsync(), await ShownAsync(), _ann.CanUndo, _ann.CanRedo));
+        await _ann.UndoAsync();
+        await _ann.DoAsync(() => recipe.AddAsync(new("buy")));
+        Assert.Equal((false, "0: buy"), (await _ann.RedoAsync(), await ShownAsync()));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Writes_undos_and_redos_have_the_name_of_their_writer()
+    {
+        var text = await _node.CreateTextAsync();
+        await _ann.DoAsync(async () =>
+        {
+            await text.InsertAsync(0, "a");
+            await _bob.DoAsync(async () =>
+            {
+                await text.InsertAsync(1, "b");
+                await _ann.DoAsync(() => text.InsertAsync(2, "c"));
+            });
+        });
+        await text.InsertAsync(3, "d");
+        await _ann.UndoAsync();
+        Assert.Equal(("bd", false), (await text.TextAsync(), _ann.CanUndo));
+        await _ann.RedoAsync();
+        Assert.Equal(["Ann", "Bob", "Ann", null], (await text.AuthorsAsync()).Select(run => run.Name));
+    }
+
+    // Source: Yjs issues 86 and 162. Characters that come back are new ones, which the step before has not written.
+    [Fact(Timeout = Hang.Test)]
+    public async Task Typing_is_undone_after_its_deletion_was_and_comes_back_once()
+    {
+        var text = await _node.CreateTextAsync();
+        await _ann.DoAsync(() => text.InsertAsync(0, "sit"));
+        await _ann.DoAsync(() => text.InsertAsync(3, " amet"));
+        await _ann.DoAsync(() => text.DeleteAsync(1, 5));
+        for (int round = 0; round < 3; round++)
+        {
+            foreach (string before in (string[])["sit amet", "sit", ""]) Assert.Equal((true, before), (await _ann.UndoAsync(), await text.TextAsync()));
+            foreach (string after in (string[])["sit", "sit amet", "set"]) Assert.Equal((true, after), (await _ann.RedoAsync(), await text.TextAsync()));
+        }
+    }
+
+    // Source: Yjs issue 390, where neither of two who have moved one shape in turn can undo.
+    [Fact(Timeout = Hang.Test)]
+    public async Task Two_who_have_set_a_value_in_turn_undo_in_turn_and_an_overwritten_step_is_passed_over()
+    {
+        var left = await _node.CreateRegisterAsync();
+        foreach (var (writer, value) in ((Writer, int)[])[(_ann, 0), (_bob, 100), (_ann, 200), (_bob, 300)]) await writer.DoAsync(() => left.SetAsync(value));
+        foreach (var (writer, value) in ((Writer, Literal)[])[(_bob, 200), (_ann, 100), (_bob, 0)]) Assert.Equal((true, value), (await writer.UndoAsync(), await left.ValueAsync()));
+
+        var counter = await _node.CreateCounterAsync();
+        await _bob.DoAsync(() => counter.IncrementAsync(1));
+        await _bob.DoAsync(() => left.SetAsync(1));
+        await left.SetAsync(2);
+        Assert.Equal((true, 0, (Literal)2, false), (await _bob.UndoAsync(), (int)await counter.ValueAsync(), await left.ValueAsync(), _bob.CanUndo));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Work_that_throws_leaves_its_writes_as_a_step()
+    {
+        var text = await _node.CreateTextAsync();
+        await Assert.ThrowsAsync<HhsException>(() => _ann.DoAsync(async () =>
+        {
+            await text.InsertAsync(0, "kept");
+            await text.InsertAsync(99, "refused");
+        }));
+        Assert.Equal(("kept", true, ""), (await text.TextAsync(), await _ann.UndoAsync(), await text.TextAsync()));
+
+        // The commands before a refused one are written, too.
+        IObjectCommand[] both = [new TextMessages.Insert(0, "half"), new TextMessages.Insert(99, "refused")];
+        await Assert.ThrowsAsync<HhsException>(() => _ann.DoAsync(() => text.Object.ApplyAllAsync(both)));
+        Assert.Equal((true, ""), (await _ann.UndoAsync(), await text.TextAsync()));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Calls_that_nobody_awaits_keep_their_order_and_writers_do_not_mix()
+    {
+        var (text, counter) = (await _node.CreateTextAsync(), await _node.CreateCounterAsync());
+        var others = Enumerable.Range(0, 20).Select(_ => Task.Run(() => _bob.DoAsync(() => counter.IncrementAsync(1)))).ToList();
+        await Task.WhenAll(
+            _ann.DoAsync(() => text.InsertAsync(0, "a")), _ann.DoAsync(() => text.InsertAsync(1, "b")), _ann.UndoAsync(),
+            _ann.DoAsync(() => Task.WhenAll(text.InsertAsync(1, "c"), counter.IncrementAsync(100))), _ann.UndoAsync(), _ann.UndoAsync(), _ann.RedoAsync());
+        await Task.WhenAll(others);
+        Assert.Equal(("a", 20), (await text.TextAsync(), (int)await counter.ValueAsync()));
+        Assert.Equal(20, (await Task.WhenAll(Enumerable.Range(0, 25).Select(_ => Task.Run(() => _bob.UndoAsync())))).Count(hasChanged => hasChanged));
+        Assert.Equal(0, await counter.ValueAsync());
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_write_that_was_begun_in_a_step_is_in_it_and_one_that_begins_later_is_not()
+    {
+        var counter = await _node.CreateCounterAsync();
+        using var impatient = new CancellationTokenSource();
+        var over = new TaskCompletionSource();
+        var later = await _ann.DoAsync(async () =>
+        {
+            _ = counter.IncrementAsync(1);
+            _ = counter.IncrementAsync(10, impatient.Token);
+            await impatient.CancelAsync();
+            return Task.Run(async () =>
+            {
+                await over.Task;
+                await counter.IncrementAsync(100);
+            });
+        });
+        Assert.Equal(11, await counter.ValueAsync());
+        over.SetResult();
+        await later;
+        Assert.Equal((true, 100, false), (await _ann.UndoAsync(), (int)await counter.ValueAsync(), _ann.CanUndo));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Writes_without_an_undo_are_no_step_and_leave_the_redo()
+    {
+        var (counter, log) = (await _node.CreateCounterAsync(), await _node.CreateLogAsync());
+        var secret = await (await _node.PrivateMapAsync<Todo>("secret")).RecordAsync();
+        await using var other = await HhsNode.StartAsync(new());
+        await _ann.DoAsync(() => counter.IncrementAsync(1));
+        await _ann.UndoAsync();
+        await _ann.DoAsync(async () => await Task.WhenAll(log.AppendAsync("stays"), secret.Object.AddMemberAsync(await other.CardAsync())));
+        Assert.Equal((false, true), (_ann.CanUndo, _ann.CanRedo));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task An_undo_can_be_tried_again_after_a_full_disk_and_a_dropped_object_blocks_no_other()
+    {
+        var (counter, dropped) = (await _node.CreateCounterAsync(), await _node.CreateCounterAsync());
+        await _ann.DoAsync(async () =>
+        {
+            await counter.IncrementAsync(1);
+            await dropped.IncrementAsync(1);
+        });
+        await _node.DropAsync(dropped.Id);
+        await Assert.ThrowsAnyAsync<HhsException>(() => _ann.UndoAsync());
+        (_disk.FullForNow, _disk.DiskFull) = (true, true);
+        Assert.Equal(RejectCode.NotStored, (await Assert.ThrowsAsync<HhsException>(() => _ann.UndoAsync())).Why.Code);
+        _disk.DiskFull = false;
+        await Eventually.Holds(async () => await Record.ExceptionAsync(() => counter.IncrementAsync(0)) is null, "the disk has room again");
+        Assert.Equal((true, 0, false, true), (await _ann.UndoAsync(), (int)await counter.ValueAsync(), _ann.CanUndo, _ann.CanRedo));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task The_latest_100_steps_are_kept_and_a_step_of_many_entries_is_undone_whole()
+    {
+        var counter = await _node.CreateCounterAsync();
+        for (int i = 0; i < 102; i++) await _ann.DoAsync(() => counter.IncrementAsync(1));
+        while (await _ann.UndoAsync()) continue;
+        Assert.Equal(2, await counter.ValueAsync());
+        await _ann.DoAsync(() => Task.WhenAll(Enumerable.Range(0, 1001).Select(_ => counter.IncrementAsync(1))));
+        Assert.Equal((true, 2), (await _ann.UndoAsync(), (int)await counter.ValueAsync()));
+        Assert.Equal((true, 1003), (await _ann.RedoAsync(), (int)await counter.ValueAsync()));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Mistakes_and_cancelled_waits_leave_the_writer_usable()
+    {
+        await Assert.ThrowsAsync<ArgumentNullException>(() => _ann.DoAsync(null!));
+        await Assert.ThrowsAsync<InvalidOperationException>(() => _ann.DoAsync(() => _ann.UndoAsync()));
+        await Assert.ThrowsAsync<FormatException>(() => _ann.DoAsync(() => throw new FormatException()));
+        var slow = new TaskCompletionSource();
+        using var impatient = new CancellationTokenSource();
+        var (first, second) = (_ann.DoAsync(() => slow.Task), _ann.DoAsync(() => throw new FormatException(), impatient.Token));
+        await impatient.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => second);
+        slow.SetResult();
+        await first;
+        Assert.False(await _ann.UndoAsync());
+    }
+
+    private sealed record Todo(string Text);
+}

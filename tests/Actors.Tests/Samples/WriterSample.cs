@@ -1,0 +1,22 @@
+using Hhs.Actors.Node;
+
+namespace Hhs.Actors.Tests.Samples;
+
+/// <summary>The sample of docs/undo.md about steps.</summary>
+public sealed class WriterSample
+{
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_removal_is_undone_and_redone()
+    {
+        await using var node = await HhsNode.StartAsync(new());
+        var todos = await node.MapAsync<string>("todos");
+        string key = await todos.AddAsync("bread");
+
+        var ann = new Writer("Ann");                       // one for each window, or session of a web app
+        await ann.DoAsync(() => todos.RemoveAsync(key));   // one step, in any objects
+        await ann.UndoAsync();                             // also RedoAsync, CanUndo, CanRedo
+
+        Assert.Equal("bread", await todos.GetAsync(key));
+        Assert.Equal((true, 0), (await ann.RedoAsync(), await todos.CountAsync()));
+    }
+}
