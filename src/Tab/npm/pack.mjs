@@ -1,6 +1,6 @@
 // Makes the npm package, of the version of all other packages, in artifacts/: node src/Tab/npm/pack.mjs
 import { execSync } from 'node:child_process';
-import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
 process.chdir(fileURLToPath(new URL('../../..', import.meta.url)));
@@ -11,8 +11,10 @@ for (const old of ['artifacts/tab', staged]) rmSync(old, { recursive: true, forc
 run('dotnet publish src/Tab -c Release -o artifacts/tab');
 
 const isCompressed = file => /\.(br|gz)$/.test(file);   // servers do that, and npm
-for (const file of ['hhs.js', 'hhs.d.ts', 'link.js', 'tabs.js']) cpSync(`${site}/${file}`, `${staged}/${file}`);
-for (const part of ['worker.js', 'store.js', 'offline.js', '.nojekyll', '_framework']) cpSync(`${site}/${part}`, `${staged}/runtime/${part}`, { recursive: true, filter: from => !isCompressed(from) });
+const runtime = ['worker.js', 'store.js', 'offline.js', '.nojekyll', '_framework'];   // an app serves these; its bundler takes the other modules
+const isModule = file => /\.(js|d\.ts)$/.test(file) && file !== 'blank.js' && !runtime.includes(file);
+for (const file of readdirSync(site).filter(isModule)) cpSync(`${site}/${file}`, `${staged}/${file}`);
+for (const part of runtime) cpSync(`${site}/${part}`, `${staged}/runtime/${part}`, { recursive: true, filter: from => !isCompressed(from) });
 for (const [from, to] of [['src/Tab/npm/README.md', 'README.md'], ['LICENSE', 'LICENSE']]) cpSync(from, `${staged}/${to}`);
 
 const version = execSync('dotnet msbuild src/Model -t:CountCommits -getProperty:PackageVersion', { encoding: 'utf8' }).trim();
