@@ -32,6 +32,7 @@ export class Binding {
   #access;               // to a private text; 'none' for an open one
   #isReadOnly = true;
   #typing = null;        // when the first and the last key came that are not taken yet
+  #isWriting = false;
   #isMoved = true;
   #areCursorsStale = false;
   #cursors = new Map();  // by session: the last cursor whose characters were here
@@ -124,7 +125,12 @@ export class Binding {
   #writeWhenLeft() {
     const write = () => { if (this.#typing) this.flush(); }, options = { signal: this.#ending.signal };
     document.addEventListener('visibilitychange', write, options);
-    for (const event of ['beforeunload', 'pagehide']) addEventListener(event, write, options);
+    addEventListener('pagehide', write, options);
+    // The worker ends with the page, maybe before it has stored the last letters. So the browser asks first.
+    addEventListener('beforeunload', event => {
+      if (this.#typing || this.#isWriting) event.preventDefault();
+      write();
+    }, options);
   }
 
   #join(presence) {
@@ -184,12 +190,19 @@ export class Binding {
     await Promise.all([this.#sendCursor(selection, written), this.#drawCursors()]);
   }
 
-  #edit(typed) {
+  async #edit(typed) {
     const splices = typed.map(({ index, removed, inserted }) => ({ index, removed, inserted: inserted.replace(/\p{Surrogate}/gu, '\ufffd') }));
-    // The name is that of a new, empty text by now. The editor may have the last copy of the old one.
-    if (this.#text.id !== this.#id) throw new HhsError('Cleared', 'the browser has deleted the data of this site: copy the text, and open it again');
     const call = { at: this.#version ?? [], length: this.#length, splices, stamp: newStamp() };
-    return retried(() => this.#text.edit(call));
+    this.#isWriting = splices.length > 0;
+    try {
+      return await retried(() => this.#text.edit(call));
+    } catch (failure) {
+      if (this.#text.id === this.#id) throw failure;
+      // The name is that of a new, empty text by now. The editor may have the last copy of the old one.
+      throw new HhsError('Cleared', 'the browser has deleted the data of this site: copy the text, and open it again');
+    } finally {
+      this.#isWriting = false;
+    }
   }
 
   #takeSelection() {

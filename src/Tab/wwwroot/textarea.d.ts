@@ -9,6 +9,7 @@ export interface BindOptions {
 
 /**
  * Shows a text in a textarea, and writes what is typed there. The textarea is read-only until the text is here, and while this device may only read.
+ * While letters are not stored yet, the browser asks before it leaves the page.
  * Answers a function that ends it: that is done when the last letters are stored, so await it before `close()`.
  */
 export function bindText(text: ReplicatedText | ReplicatedObject, area: HTMLTextAreaElement, options?: BindOptions): () => Promise<void>;

@@ -150,6 +150,18 @@ public sealed class TextareaTests(ChromiumFixture chromium) : IClassFixture<Chro
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task A_page_that_is_left_writes_at_once_and_has_the_browser_ask_until_that_is_stored()
+    {
+        Assert.Equal("true,false,last", await RunAsync("", """
+            const mayLeave = () => dispatchEvent(new Event('beforeunload', { cancelable: true })), seen = [mayLeave()];
+            ann.type('last');
+            seen.push(mayLeave());
+            await until(mayLeave);
+            return [...seen, await now(ann.text)].join();
+            """));
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task A_private_text_is_writable_while_its_device_may_write()
     {
         Assert.Equal("my diary, | ", await RunAsync("", """
