@@ -8,7 +8,7 @@ namespace Hhs.Model.Types.Record;
 internal sealed class ItemPatch
 {
     private readonly ReplicatedRecord _record;
-    private readonly Sight _now;
+    private readonly Sight _from, _to, _now;
     private readonly ILookup<string?, string> _written;   // by key: the properties whose fields differ between the three versions
     private readonly Dictionary<string, bool> _isThere = new(StringComparer.Ordinal);   // of the items that were patched
 
@@ -19,14 +19,14 @@ internal sealed class ItemPatch
     /// <param name="writes">Takes what is to be written.</param>
     public ItemPatch(ReplicatedRecord record, Patch patch, IReadOnlyList<string> changed, FieldWrites writes)
     {
-        var sights = patch.Sights(record.Scope, record.Authority);
-        (_record, _now) = (record, sights.Now);
+        _record = record;
+        (_from, _to, _now) = patch.Sights(record.Scope, record.Authority);
         var later = changed.Count == 0 ? [] : record.FieldsOf(patch.Later(record.Scope, ReplicatedRecord.FieldKey));
         _written = changed.Union(later, StringComparer.Ordinal).Select(ItemLayout.Of).Where(field => field.Property.Length > 0)
             .ToLookup(field => field.Key, field => field.Property, StringComparer.Ordinal);
         string[] keys = [.. changed.Select(field => ItemLayout.Of(field).Key!).Distinct(StringComparer.Ordinal)];
         // One version after the other: items that were added together are in one payload, which is then read once.
-        Item?[] from = Read(sights.From), to = Read(sights.To), now = Read(sights.Now);
+        Item?[] from = Read(_from), to = Read(_to), now = Read(_now);
         for (int i = 0; i < keys.Length; i++) _isThere[keys[i]] = Plan(from[i], to[i], now[i], writes);
 
         Item?[] Read(Sight sight) => [.. keys.Select(key => ItemIn(sight, key))];
@@ -45,8 +45,13 @@ internal sealed class ItemPatch
     /// <summary>Whether an item is there after the patch.</summary>
     public bool IsThere(string key) => _isThere.TryGetValue(key, out bool isThere) ? isThere : ItemIn(_now, key) is not null;
 
-    /// <summary>Whether the patch is about an item, and leaves it there.</summary>
-    public bool IsKept(string key) => _isThere.GetValueOrDefault(key);
+    /// <summary>Whether an item stays although an entry that is undone has added it.</summary>
+    public bool IsKept(string key)
+    {
+        var log = _record.Scope.Log;
+        var writes = log.EntriesBetween(DagVersion.Empty, _from.At, TagFilter.Of(_record.FieldTag(ItemLayout.Field(key, ""))));
+        return IsThere(key) && writes.Any(entry => !_to.Has(entry) && ItemIn(_now with { At = log.VersionOf(log.PrevOf(entry)) }, key) is null);
+    }
 
     private sealed record Item(Sight Sight, string Key, Literal Added)
     {

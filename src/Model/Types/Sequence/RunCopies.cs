@@ -23,12 +23,8 @@ internal sealed class RunCopies(RunState state, Sight now, Func<int, int, bool> 
         return sources is null ? -1 : sources[place - _tree.FirstOfRun(run)];
     }
 
-    /// <summary>The first of the places that stand for one another.</summary>
-    public int FirstPlaceOf(int place)
-    {
-        while (SourceOf(place) is var source and >= 0) place = source;
-        return place;
-    }
+    /// <summary>Whether two places are the same, or copies of the same.</summary>
+    public bool AreOnePlace(int place, int other) => FirstPlaceOf(place) == FirstPlaceOf(other);
 
     /// <summary>The place where the latest copy of a place was inserted; itself if there is none.</summary>
     public int LastPlaceOf(int place)
@@ -67,6 +63,12 @@ internal sealed class RunCopies(RunState state, Sight now, Func<int, int, bool> 
         for (int i = 0; i < all.Count; i++) all.AddRange(_copies.GetValueOrDefault(all[i]) ?? []);
         all.Remove(element);
         return all;
+    }
+
+    private int FirstPlaceOf(int place)
+    {
+        while (SourceOf(place) is var source and >= 0) place = source;
+        return place;
     }
 
     // Copies are younger than the deletion of their original. One without a deletion may be void.

@@ -60,8 +60,8 @@ internal abstract class RunPatch
         var arrivals = changes.Where(change => change.Wanted >= 0)
             .Select(change => change.Was < 0 ? ComingBack(change.Element, change.Wanted, unwanted) : MovingBack(change.Element, change.Was, change.Wanted))
             .OfType<Arrival>().OrderBy(arrival => RankOf(arrival.Place)).ToList();
-        if (_heirs.Count == 0) Coming.AddRange(arrivals);
-        else Inherit(arrivals);
+        if (_heirs.Count == 0 && arrivals.TrueForAll(arrival => LatestPlaceOf(arrival) == arrival.Place)) Coming.AddRange(arrivals);
+        else Place(arrivals);
         if (!_patch.IsRestore) LeaveOutRetyped();
     }
 
@@ -85,7 +85,7 @@ internal abstract class RunPatch
     private Arrival? MovingBack(int element, int was, int wanted)
     {
         int shown = ShownAs(element, _from), place = shown < 0 ? -1 : _state.SpotIn(_now, shown);
-        if (shown < 0 || _copies.FirstPlaceOf(place) != _copies.FirstPlaceOf(was)) return null;
+        if (shown < 0 || !_copies.AreOnePlace(place, was)) return null;
         Going[shown] = place;
         _heirs.Add(shown);
         return new(element, wanted, shown);
@@ -106,22 +106,16 @@ internal abstract class RunPatch
         bool IsFree(int each) => _state.SpotIn(_now, each) >= 0 && !Going.ContainsKey(each);
     }
 
-    // An heir stays where it is if that gives the same order. This is decided for each gap between two elements that stay in any case.
-    private void Inherit(List<Arrival> arrivals)
+    // An heir stays where it is, and an element comes back where its last copy stood, if that gives the wanted order.
+    // This is decided for each gap between two elements that stay in any case.
+    private void Place(List<Arrival> arrivals)
     {
         int[] leaving = [.. Going.Values.Select(RankOf).Order()];
-        foreach (var gap in arrivals.GroupBy(arrival => GapOf(arrival.Place)).ToList())
+        foreach (var gap in arrivals.GroupBy(arrival => GapOf(arrival.Place)))
         {
-            int[] near = [.. gap.Select(arrival => arrival.Heir >= 0 && GapOf(Going[arrival.Heir]) == gap.Key ? Going[arrival.Heir] : -1)];
-            int[] ranks = [.. gap.Zip(near, (arrival, place) => RankOf(place >= 0 ? place : arrival.Place))];
-            bool isInOrder = ranks.SequenceEqual(ranks.Order());
-            foreach (var (arrival, place) in gap.Zip(near))
-            {
-                bool stays = isInOrder && place >= 0, moves = !stays && arrival.Heir >= 0 && _view.Runs.Moves;
-                if (moves) _moves.Add(arrival);
-                if (stays || moves) Going.Remove(arrival.Heir);
-                else Coming.Add(arrival);
-            }
+            int[] places = [.. gap.Select(arrival => LatestPlaceOf(arrival) is var latest && GapOf(latest) == gap.Key ? latest : arrival.Place)];
+            bool isInOrder = places.Zip(places.Skip(1)).All(pair => RankOf(pair.First) < RankOf(pair.Second));
+            foreach (var (arrival, place) in gap.Zip(places)) Arrive(isInOrder ? arrival with { Place = place } : arrival);
         }
 
         int GapOf(int place)
@@ -129,6 +123,23 @@ internal abstract class RunPatch
             int found = Array.BinarySearch(leaving, RankOf(place));
             return _view.ShownBefore(place) - (found >= 0 ? found : ~found);
         }
+    }
+
+    // An undo also takes back a move that changed no order: the undo of the move before it looks for the item at that place.
+    private int LatestPlaceOf(Arrival arrival)
+    {
+        if (arrival.Heir >= 0) return _patch.IsRestore || _copies.AreOnePlace(Going[arrival.Heir], arrival.Place) ? Going[arrival.Heir] : arrival.Place;
+        int last = _copies.LastPlaceOf(arrival.Place);
+        return _view.IsShown(last) ? arrival.Place : last;
+    }
+
+    private void Arrive(Arrival arrival)
+    {
+        bool stays = arrival.Heir >= 0 && Going[arrival.Heir] == arrival.Place;
+        bool moves = arrival.Heir >= 0 && !stays && _view.Runs.Moves;
+        if (moves) _moves.Add(arrival);
+        if (stays || moves) Going.Remove(arrival.Heir);
+        else Coming.Add(arrival);
     }
 
     // Somebody has typed again by hand exactly what is to come back.

@@ -1,0 +1,138 @@
+using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
+using Hhs.Actors.Settings;
+using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
+using Hhs.Model.Types.Counter;
+using Hhs.Model.Types.Record;
+using Hhs.Model.Types.Text;
+
+namespace Hhs.Actors.Tests.Patches;
+
+/// <summary>Undo, revert and restore through the handles of a node: rights, nesting, refusals.</summary>
+public sealed class RestoreTests : IAsyncLifetime
+{
+    private HhsNode _node = null!;
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    public async ValueTask InitializeAsync() => _node = await HhsNode.StartAsync(new HhsSettings { Listen = [new Uri("ws://127.0.0.1:0")] });
+
+    public ValueTask DisposeAsync() => _node.DisposeAsync();
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_nested_object_is_restored_alone_and_once_when_two_ask_at_the_same_time(bool isPrivate)
+    {
+        var record = new RecordHandle(await (isPrivate ? _node.CreatePrivateAsync(RecordPayloads.Create("r")) : _node.CreateAsync(RecordPayloads.Create("r"))));
+        var empty = await VersionOf(record.Object);
+        var text = new TextHandle(await record.AddNestedAsync("notes", TextPayloads.Create("notes")));
+        var counter = new CounterHandle(await record.AddNestedAsync("count", CounterPayloads.Create("count", 3)));
+        await text.InsertAsync(0, "one two");
+        var version = await VersionOf(record.Object);
+        await text.DeleteAsync(0, 4);
+        await counter.IncrementAsync(2);
+
+        var written = await Task.WhenAll(text.Object.RestoreAsync(version), text.Object.RestoreAsync(version));
+        Assert.Equal(await VersionOf(record.Object), Position.Of([.. written.SelectMany(entries => entries)]));
+        Assert.Equal(("one two", 5), (await text.TextAsync(), (int)await counter.ValueAsync()));
+        await counter.Object.RestoreAsync(empty);
+        Assert.Equal(3, await counter.ValueAsync());
+        await record.Object.RestoreAsync(empty);
+        Assert.Empty(await record.FieldsAsync());
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_restore_on_what_was_shown_leaves_what_came_since()
+    {
+        var text = await _node.CreateTextAsync();
+        await text.InsertAsync(0, "one");
+        var version = await VersionOf(text.Object);
+        await text.InsertAsync(3, " two");
+        await text.DeleteAsync(0, 1);
+        var seen = text.At(await VersionOf(text.Object));
+        await text.InsertAsync(6, " three");
+        await seen.Object.RestoreAsync(version);
+        Assert.Equal(("one", "one three"), (await seen.TextAsync(), await text.TextAsync()));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Types_without_undo_and_unknown_versions_are_refused_by_name()
+    {
+        var log = await _node.CreatePrivateLogAsync();
+        ObjectHandle[] all =
+        [
+            log.Object, (await _node.CreateGrowSetAsync()).Object, (await _node.CreateSpaceAsync()).Object,
+            (await _node.CreateCapabilitiesAsync(new Dictionary<string, string[]> { ["write"] = ["creator"] })).Object,
+        ];
+        foreach (var each in all)
+        {
+            string title = Model.Types.TypeRegistry.BuiltIn.Describe(each.TypeId)!.Title;
+            Assert.Equal($"{title} has no undo: it cannot be restored or reverted", await RefusalAsync(() => each.RestoreAsync([each.Id])));
+        }
+        ContentHash[] appended = [log.Id, await log.AppendAsync(1)];
+        var (written, lasting) = await log.Object.UndoAsync(appended);
+        Assert.Empty(written);
+        Assert.Equal(appended, lasting);
+
+        var text = (await _node.CreateTextAsync()).Object;
+        Assert.EndsWith($"lacks entry {log.Id}", await RefusalAsync(() => text.RestoreAsync([log.Id])), StringComparison.Ordinal);
+        Assert.EndsWith($"lacks entry {log.Id}", await RefusalAsync(() => text.UndoAsync([log.Id])), StringComparison.Ordinal);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_restore_that_lacks_one_of_its_rights_writes_nothing()
+    {
+        await using var bob = await HhsNode.StartAsync(new HhsSettings { Peers = [_node.Address()] });
+        var caps = await _node.CreateCapabilitiesAsync(new Dictionary<string, string[]> { ["write"] = ["creator"], ["erase"] = ["creator"] });
+        await caps.AddIdentityAsync(bob.PublicKey);
+        await caps.GrantAsync(bob.KeyId, "write");
+        var text = await _node.CreateTextAsync(authority: caps.Require(("insert", "write"), ("delete", "erase")));
+        var advance = await text.Object.AdvanceReferenceAsync();
+        await text.InsertAsync(0, "old");
+        var version = await VersionOf(text.Object);
+        await text.DeleteAsync(0, 3);
+        await text.InsertAsync(0, "new");
+        var copy = await bob.FollowTextAsync(text.Id);
+        await Eventually.Holds(async () => await EntriesOf(copy.Object) == 5, "Bob has all");
+
+        Assert.Contains("'erase'", await RefusalAsync(() => copy.Object.RestoreAsync(version)), StringComparison.Ordinal);
+        Assert.Equal("new", await copy.TextAsync());
+        Assert.Equal([advance], (await text.Object.UndoAsync([advance])).Lasting);
+        await text.Object.RestoreAsync(version);
+        await Eventually.Holds(async () => await copy.TextAsync() == "old", "Bob takes the signed operations");
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_write_that_is_void_by_now_has_nothing_to_undo_and_a_restore_brings_it_back()
+    {
+        await using var bob = await HhsNode.StartAsync(new HhsSettings { Peers = [_node.Address()] });
+        var counter = await _node.CreatePrivateCounterAsync();
+        await counter.Object.AddMemberAsync(await bob.CardAsync());
+        var before = await VersionOf(counter.Object);
+        var copy = await bob.FollowCounterAsync(counter.Id);
+        await Eventually.Holds(async () => await EntriesOf(copy.Object) == (await counter.Object.StatusAsync()).Entries, "Bob is let in");
+        var added = await copy.IncrementAsync(5);
+        await Eventually.Holds(async () => await counter.ValueAsync() == 5, "Bob's write is here");
+        var removal = new Model.Types.Sealed.Change.Takes((await copy.Object.MembersAsync()).Single(member => member.Right == MemberRight.Write).Person.ToString(), Model.Types.Sealed.Right.Write);
+        await counter.Object.At(before).ApplyAsync(new MemberMessages.Decide(removal));
+        Assert.Equal(0, await counter.ValueAsync());
+
+        Assert.Empty((await counter.Object.UndoAsync([added])).Written);
+        await counter.Object.RestoreAsync([added]);
+        Assert.Equal(5, await counter.ValueAsync());
+        await Eventually.Holds(async () => await EntriesOf(copy.Object) == (await counter.Object.StatusAsync()).Entries, "Bob hears of it");
+        Assert.Contains("may not write", await RefusalAsync(() => copy.Object.RestoreAsync(before)), StringComparison.Ordinal);
+    }
+
+    private static async Task<Position> VersionOf(ObjectHandle handle) => (await handle.StatusAsync()).Frontier;
+
+    private static async Task<int> EntriesOf(ObjectHandle followed)
+    {
+        await followed.WhenHereAsync(Cancel);
+        return (await followed.StatusAsync()).Entries;
+    }
+
+    private static async Task<string> RefusalAsync(Func<Task> call) => (await Assert.ThrowsAsync<HhsException>(call)).Message;
+}

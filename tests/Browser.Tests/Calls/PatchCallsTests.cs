@@ -1,0 +1,71 @@
+using Hhs.Actors.Journal;
+using Hhs.Actors.Node;
+using Hhs.Model.Json;
+using Hhs.Peer;
+using Hhs.Peer.Calls;
+
+namespace Hhs.Browser.Tests.Calls;
+
+/// <summary>Undo, revert and restore as a page calls them.</summary>
+public sealed class PatchCallsTests : IAsyncLifetime
+{
+    private readonly MemoryJournal _store = new();
+    private LoopPeer _tab = null!;
+    private Literal _id = null!;
+
+    public ValueTask InitializeAsync()
+    {
+        _tab = new(_store, _ => throw new IOException("nobody is there"));
+        return default;
+    }
+
+    public ValueTask DisposeAsync() => _tab.DisposeAsync();
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task An_item_is_reverted_redone_after_a_reload_and_restored(bool isPrivate)
+    {
+        await MakeAsync("record", isPrivate);
+        var before = await PutAsync("milk", 1);
+        var version = await PutAsync("milk", 2);
+        await PutAsync("tea", 3);
+        var reverted = await DoAsync("object.revert", ("version", version), ("before", before));
+        Assert.Equal(await FrontierAsync(), reverted);
+        Assert.Equal((1, 3), (await CountAsync("milk"), await CountAsync("tea")));
+
+        await _tab.DisposeAsync();
+        await InitializeAsync();
+        var redone = await DoAsync("object.undo", ("entries", new Literal.Array([_id, .. ((Literal.Array)reverted).Items])));
+        Assert.Equal(Literal.Map.Of(("written", await FrontierAsync()), ("lasting", new Literal.Array(_id))), redone);
+        Assert.Equal(2, await CountAsync("milk"));
+
+        await DoAsync("object.restore", ("version", before));
+        Assert.Equal((1, 0), (await CountAsync("milk"), await CountAsync("tea")));
+        Assert.Equal(new Literal.Array(), await DoAsync("object.restore", ("version", before)));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_version_that_is_missing_or_no_version_is_refused()
+    {
+        await MakeAsync("text", isPrivate: false);
+        Assert.Equal("'version' is missing", (await Assert.ThrowsAsync<HhsException>(() => DoAsync("object.restore"))).Message);
+        Assert.Equal("'version' is to be an array", (await Assert.ThrowsAsync<HhsException>(() => DoAsync("object.restore", ("version", _id)))).Message);
+        Assert.Equal("'before' is missing", (await Assert.ThrowsAsync<HhsException>(() => DoAsync("object.revert", ("version", new Literal.Array(_id))))).Message);
+    }
+
+    private async Task MakeAsync(string type, bool isPrivate) =>
+        _id = ((Literal.Map)await CallTable.DoAsync(_tab, "peer.create", Literal.Map.Of(("type", type), ("private", isPrivate))))["id"]!;
+
+    private async Task<Literal> PutAsync(string key, int count)
+    {
+        await DoAsync("map.put", ("key", key), ("item", Literal.Map.Of(("count", count))));
+        return await FrontierAsync();
+    }
+
+    private async Task<int> CountAsync(string key) => ((Literal.Map)await DoAsync("map.get", ("key", key)))["count"] is Literal.Number count ? (int)count.Value : 0;
+
+    private async Task<Literal> FrontierAsync() => ((Literal.Map)await DoAsync("object.status"))["frontier"]!;
+
+    private Task<Literal> DoAsync(string call, params (string, Literal)[] more) => CallTable.DoAsync(_tab, call, Literal.Map.Of([("id", _id), .. more]));
+}
