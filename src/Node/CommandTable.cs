@@ -37,6 +37,7 @@ internal static class CommandTable
         ["delete"] = new(EditCommands.Delete, StoreUse.Served, HelpGroup.Edit),
         ["move"] = new(EditCommands.Move, StoreUse.Served, HelpGroup.Edit),
         ["do"] = new(EditCommands.Do, StoreUse.Served, HelpGroup.Edit),
+        ["undo"] = new(RevertCommand.Make, StoreUse.Served, HelpGroup.Edit),
         ["conflicts"] = new(ConflictCommands.Conflicts, StoreUse.ServedOrCopy, HelpGroup.Edit),
         ["resolve"] = new(ConflictCommands.Resolve, StoreUse.Served, HelpGroup.Edit),
         ["rename"] = new(RenameCommand.Make, StoreUse.Served, HelpGroup.Edit),

@@ -32,6 +32,11 @@ public sealed class FacadeTests : IAsyncLifetime
         Assert.Equal((BigInteger)long.MaxValue + 5, await counter.ValueAsync());
         Assert.Equal(long.MaxValue, await counter.ValueAsync(past));
         await counter.TotalsAsync();
+        var reverted = await counter.Object.RevertAsync((await counter.Object.HistoryAsync())[0]);
+        Assert.Equal(long.MaxValue, await counter.ValueAsync());
+        Assert.Equal([counter.Id], (await counter.Object.UndoAsync([counter.Id, .. reverted])).Lasting);
+        Assert.Single(await counter.Object.RestoreAsync(past));
+        Assert.Equal(long.MaxValue, await counter.ValueAsync());
 
         var register = await ElsewhereAsync(seed => Here.CreateRegisterAsync(seed), r => r.Object);
         await register.SetAsync(Literal.Map.Of(("yes", true), ("no", false), ("many", new Literal.Array(1, "two", 3.5))));

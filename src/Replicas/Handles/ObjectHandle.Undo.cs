@@ -15,6 +15,14 @@ public sealed partial class ObjectHandle
     public Task<IReadOnlyList<ContentHash>> RestoreAsync(Position version, CancellationToken cancel = default) =>
         PatchAsync(new PatchMessages.Restore(Given.NotNull(version)), cancel);
 
+    /// <summary>Takes back one change, and leaves what came later.</summary>
+    /// <param name="change">A change of <see cref="HistoryAsync"/>.</param>
+    /// <param name="cancel">Ends the wait: whether it is written then is not known.</param>
+    /// <returns>The entries that were written; none if nothing of the change is left. A counter's change is subtracted with each call.</returns>
+    /// <exception cref="HhsException">The type has no undo, the change is not here, or a right is missing.</exception>
+    public Task<IReadOnlyList<ContentHash>> RevertAsync(HistoryChange change, CancellationToken cancel = default) =>
+        RevertAsync(Given.NotNull(change).Version, change.Before, cancel);
+
     /// <summary>Takes back the entries that a version has and an earlier one has not; answers the entries that were written.</summary>
     internal Task<IReadOnlyList<ContentHash>> RevertAsync(Position version, Position before, CancellationToken cancel = default) =>
         PatchAsync(new PatchMessages.Revert(version, before), cancel);

@@ -70,7 +70,8 @@ internal sealed partial class LocalObject
     private static ReplicatedObject TargetOf(IObjectCommand command, ReplicatedObject outer) => command switch
     {
         ObjectMessages.At(_, var inner) => TargetOf(inner, outer),
-        ObjectMessages.Update(var id, var inner) => TargetOf(inner, outer.Nested(id) ?? throw new ArgumentException($"object {outer.Id} has no nested object {id}")),
+        ObjectMessages.Update(var id, var inner) =>
+            TargetOf(inner, outer.Nested(id) ?? throw new ArgumentException($"object {outer.Id} has no nested object {id}")),
         _ => outer,
     };
 

@@ -6,6 +6,7 @@ using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Record;
+using Hhs.Model.Types.Set;
 
 namespace Hhs.Actors.Objects;
 
@@ -54,17 +55,17 @@ internal static class PatchMessages
     {
         /// <inheritdoc/>
         public object Answer(ReplicatedObject target, DagVersion at) =>
-            (IReadOnlyList<ContentHash>)[.. Entries.Where(hash => hash == target.Id || !target.Scope.Log.TryIndex(hash, out int entry) || !HasUndo(target, entry))];
+            (IReadOnlyList<ContentHash>)[.. Entries.Where(hash => !target.Scope.Log.TryIndex(hash, out int entry) || !HasUndo(target, entry))];
 
         // By its tags: payloads would have to be read and decrypted.
         private static bool HasUndo(ReplicatedObject target, int entry)
         {
             var scope = target.Scope;
             bool isAboutRights = scope.TagsOf(entry, ObjectAuthority.RefVersionKey).Any() || scope.TagsOf(entry, ObjectScope.OutsideKey).Any();
-            if (isAboutRights || target.Description?.Patch is null) return false;
+            if (entry == 0 || isAboutRights || target.Description?.Patch is null) return false;
             if (scope.TagsOf(entry, ReplicatedRecord.ChildKey).Select(tag => tag.ValueAsHash).FirstOrDefault() is { } id && id != scope.Log.HashOf(entry))
                 return target.Nested(id) is { } child && HasUndo(child, entry);
-            return Model.Types.Set.ReplicatedSet.In(target)?.Create.ContentType is null;
+            return ReplicatedSet.In(target)?.Create.ContentType is null;
         }
     }
 }

@@ -81,6 +81,8 @@ internal sealed class PublicCalls
         calls._targets.AddRange([(null, typeof(HhsNode)), (null, typeof(Requirement))]);
         calls._targets.Add((await node.LogAsync<Item>("log"), typeof(IReplicatedLog<Item>)));
         calls._values.AddRange([.. members, .. handles, (await space.TransactAsync(tx => tx.Increment(counter))).Account, counter.AtLeast(0)]);
+        await set.AddAsync("changed");
+        calls._values.Add((await set.Object.HistoryAsync())[0]);
         calls.AddValues(node, set.Object);
         return calls;
     }

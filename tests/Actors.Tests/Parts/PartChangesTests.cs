@@ -15,6 +15,7 @@ public sealed class PartChangesTests
         await using var phone = await HhsNode.StartAsync(new HhsSettings { Peers = [whole.Address()] });
         var part = new TextHandle(await phone.TakePartAsync(text.Object.Id, "all", [whole.KeyId]));
         Assert.Equal("abc", await part.TextAsync());
+        Assert.Contains("only a part", (await Assert.ThrowsAsync<HhsException>(() => part.Object.RestoreAsync([text.Id]))).Message, StringComparison.Ordinal);
 
         // Of a text a part has each change by a new base.
         await using var changes = part.ChangesAsync().GetAsyncEnumerator();

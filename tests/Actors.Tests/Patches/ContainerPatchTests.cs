@@ -127,8 +127,7 @@ public sealed class ContainerPatchTests
         var (record, list) = (Device.Of(RecordPayloads.Create("r"), isPrivate: true), Device.Of(SequencePayloads.Create("l"), isPrivate: true));
         Literal[] values = [.. Enumerable.Range(0, 1_100).Select(i => (Literal)new string('x', i < 12 ? 60_000 : 1))];
         record.Write([.. values.Take(100).Index().Chunk(10).Select(some => new RecordMessages.Set([.. some.Select(each => ($"f{each.Index}", each.Item))]))]);
-        list.Write(new SequenceMessages.Insert(0, values[..10]), new SequenceMessages.Insert(10, values[10..20]), new SequenceMessages.Insert(20, values[20..600]),
-            new SequenceMessages.Insert(600, values[600..]));
+        list.Write([.. values.Chunk(10).Select((some, i) => new SequenceMessages.Insert(i * 10, some))]);
         foreach (var device in new[] { record, list })
         {
             string shown = ValueOf(device);
@@ -153,5 +152,6 @@ public sealed class ContainerPatchTests
 
     private static string TextIn(Device device, ContentHash text) => device.Ask<string>(new ObjectMessages.AskNested(text, new TextMessages.GetText()));
 
-    private static string ValueOf(Device device) => System.Text.Encoding.UTF8.GetString(JsonText.Write(device.Ask<PlainValue>(new ObjectMessages.GetValue()).Value!));
+    private static string ValueOf(Device device) =>
+        System.Text.Encoding.UTF8.GetString(JsonText.Write(device.Ask<PlainValue>(new ObjectMessages.GetValue()).Value!));
 }

@@ -23,7 +23,7 @@ internal sealed record Shown(IReadOnlyList<string> Elements, IReadOnlyDictionary
     public Literal? this[string name] => Values.GetValueOrDefault(name);
 
     public override string ToString() =>
-        $"{string.Join(' ', Elements)} | {string.Join(' ', Values.OrderBy(each => each.Key, StringComparer.Ordinal).Select(each => $"{each.Key}={each.Value}"))}";
+        $"{string.Join(' ', Elements)} | {string.Join(' ', Values.Select(each => $"{each.Key}={each.Value}").Order(StringComparer.Ordinal))}";
 }
 
 /// <summary>One object of a history, root or nested: how people edit it, what it shows, and what an undo has to make of that.</summary>
@@ -107,7 +107,8 @@ internal sealed class OraclePart(string kind, ContentHash[] path, Random random,
         if (kind == "counter") return (Number(now) + Number(before) - Number(after)).ToString(CultureInfo.InvariantCulture);
         if ((before, after, now) is not (Literal.Map was, Literal.Map written, Literal.Map shown)) return Equals(now, after) ? before : now;
         var names = new[] { was, written, shown }.SelectMany(item => item.Entries.ToArray()).Select(property => property.Key).Distinct();
-        return Literal.Map.FromPairs([.. names.Select(name => KeyValuePair.Create(name, Undone(was[name], written[name], shown[name])!)).Where(each => each.Value is not null)]);
+        var properties = names.Select(name => KeyValuePair.Create(name, Undone(was[name], written[name], shown[name])!));
+        return Literal.Map.FromPairs([.. properties.Where(each => each.Value is not null)]);
 
         static long Number(Literal? total) => long.Parse(((Literal.String)total!).Value, CultureInfo.InvariantCulture);
     }
@@ -116,7 +117,8 @@ internal sealed class OraclePart(string kind, ContentHash[] path, Random random,
     {
         int from = random.Next(characters.Count + 1), count = Math.Min(random.Next(1, 6), characters.Count - from), index = Units(0, from);
         if (count > 0 && random.Next(5) < 2) return Deletes(device, new TextMessages.PlanDelete(index, Units(from, count)));
-        return [new TextMessages.Insert(index, string.Concat(Enumerable.Range(0, random.Next(1, 5)).Select(_ => char.ConvertFromUtf32((OneIn(5) ? 0x20000 : 0x4E00) + _used++))))];
+        var typed = Enumerable.Range(0, random.Next(1, 5)).Select(_ => char.ConvertFromUtf32((OneIn(5) ? 0x20000 : 0x4E00) + _used++));
+        return [new TextMessages.Insert(index, string.Concat(typed))];
 
         int Units(int first, int length) => characters.Skip(first).Take(length).Sum(character => character.Length);
     }
@@ -152,7 +154,8 @@ internal sealed class OraclePart(string kind, ContentHash[] path, Random random,
     private IEnumerable<IObjectCommand> Deletes(Device device, IObjectQuery plan) =>
         Ask<IReadOnlyList<Literal.Map>>(device, plan).Select(payload => new ObjectMessages.Operation(payload));
 
-    private T Ask<T>(Device device, IObjectQuery query) => device.Ask<T>(path.Reverse().Aggregate(query, (inner, id) => new ObjectMessages.AskNested(id, inner)));
+    private T Ask<T>(Device device, IObjectQuery query) =>
+        device.Ask<T>(path.Reverse().Aggregate(query, (inner, id) => new ObjectMessages.AskNested(id, inner)));
 
     private string New() => $"v{_used++}";
 

@@ -10,8 +10,13 @@ namespace Hhs.Actors.Tests.Patches;
 /// <remarks>A seed chooses the type, and whether it is nested and private. The keys of private objects are not drawn from it.</remarks>
 public sealed class PatchOracleTests
 {
-    [Fact]
-    public void Undo_redo_revert_and_restore_give_what_the_oracle_does() => Run(0, 36);
+    [Theory]
+    [InlineData(0, 18)]   // each type, with undos apart and together
+    [InlineData(35, 1)]   // private, with all types nested
+    [InlineData(1_215, 1)]   // an undo after a restore
+    [InlineData(1_513, 1)]   // a move that changes no order
+    [InlineData(4_300, 1)]   // an item without a place is moved
+    public void Undo_redo_revert_and_restore_give_what_the_oracle_does(int first, int count) => Run(first, count);
 
     [Fact]
     [Trait("Category", "Long")]
@@ -62,7 +67,10 @@ public sealed class PatchOracleTests
             {
                 var inner = first.Write(new RecordMessages.Add("inner", RecordPayloads.Create("inner")))[^1];
                 foreach (string each in OraclePart.Kinds)
-                    _parts.Add(new(each, [inner, first.Write(new ObjectMessages.Update(inner, new RecordMessages.Add(each, OraclePart.Create(each))))[^1]], _random, moves));
+                {
+                    var part = first.Write(new ObjectMessages.Update(inner, new RecordMessages.Add(each, OraclePart.Create(each))))[^1];
+                    _parts.Add(new(each, [inner, part], _random, moves));
+                }
             }
             foreach (var list in _parts.Where(part => part.Kind == "items")) first.Write(list.Within(new ListMessages.Begin()));
             _devices = [first, .. Enumerable.Range(0, 4).Select(_ => first.Another())];

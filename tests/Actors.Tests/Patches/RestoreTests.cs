@@ -5,6 +5,7 @@ using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.Record;
+using Hhs.Model.Types.Sealed;
 using Hhs.Model.Types.Text;
 
 namespace Hhs.Actors.Tests.Patches;
@@ -115,7 +116,8 @@ public sealed class RestoreTests : IAsyncLifetime
         await Eventually.Holds(async () => await EntriesOf(copy.Object) == (await counter.Object.StatusAsync()).Entries, "Bob is let in");
         var added = await copy.IncrementAsync(5);
         await Eventually.Holds(async () => await counter.ValueAsync() == 5, "Bob's write is here");
-        var removal = new Model.Types.Sealed.Change.Takes((await copy.Object.MembersAsync()).Single(member => member.Right == MemberRight.Write).Person.ToString(), Model.Types.Sealed.Right.Write);
+        var writer = (await copy.Object.MembersAsync()).Single(member => member.Right == MemberRight.Write);
+        var removal = new Change.Takes(writer.Person.ToString(), Right.Write);
         await counter.Object.At(before).ApplyAsync(new MemberMessages.Decide(removal));
         Assert.Equal(0, await counter.ValueAsync());
 

@@ -121,8 +121,11 @@ public sealed class TextPatchTests
 
     private static IReadOnlyList<ContentHash> Insert(Device device, int index, string text) => device.Write(new TextMessages.Insert(index, text));
 
-    private static IReadOnlyList<ContentHash> Delete(Device device, int index, int count) =>
-        device.Write([.. device.Ask<IReadOnlyList<Literal.Map>>(new TextMessages.PlanDelete(index, count)).Select(payload => new ObjectMessages.Operation(payload))]);
+    private static IReadOnlyList<ContentHash> Delete(Device device, int index, int count)
+    {
+        var payloads = device.Ask<IReadOnlyList<Literal.Map>>(new TextMessages.PlanDelete(index, count));
+        return device.Write([.. payloads.Select(payload => new ObjectMessages.Operation(payload))]);
+    }
 
     private static string TextOf(Device device) => device.Ask<string>(new TextMessages.GetText());
 }

@@ -51,7 +51,8 @@ public sealed class PatchCallsTests : IAsyncLifetime
         await MakeAsync("text", isPrivate: false);
         Assert.Equal("'version' is missing", (await Assert.ThrowsAsync<HhsException>(() => DoAsync("object.restore"))).Message);
         Assert.Equal("'version' is to be an array", (await Assert.ThrowsAsync<HhsException>(() => DoAsync("object.restore", ("version", _id)))).Message);
-        Assert.Equal("'before' is missing", (await Assert.ThrowsAsync<HhsException>(() => DoAsync("object.revert", ("version", new Literal.Array(_id))))).Message);
+        var refused = await Assert.ThrowsAsync<HhsException>(() => DoAsync("object.revert", ("version", new Literal.Array(_id))));
+        Assert.Equal("'before' is missing", refused.Message);
     }
 
     private async Task MakeAsync(string type, bool isPrivate) =>
@@ -63,7 +64,8 @@ public sealed class PatchCallsTests : IAsyncLifetime
         return await FrontierAsync();
     }
 
-    private async Task<int> CountAsync(string key) => ((Literal.Map)await DoAsync("map.get", ("key", key)))["count"] is Literal.Number count ? (int)count.Value : 0;
+    private async Task<int> CountAsync(string key) =>
+        ((Literal.Map)await DoAsync("map.get", ("key", key)))["count"] is Literal.Number count ? (int)count.Value : 0;
 
     private async Task<Literal> FrontierAsync() => ((Literal.Map)await DoAsync("object.status"))["frontier"]!;
 

@@ -99,10 +99,10 @@ public sealed class TrueResultsTests
         Assert.Contains("'hhs tables drop names", (await Done(data, "drop", "names", "--whole", "--lose-changes")).Errors, StringComparison.Ordinal);
     }
 
-    private static async Task<string> OfAsync(DataFolder data, string field, params string[] arguments) =>
+    internal static async Task<string> OfAsync(DataFolder data, string field, params string[] arguments) =>
         (await Done(data, [.. arguments, "--json"])).Json[0].GetProperty(field).GetString()!;
 
-    private static async Task FailsAsync(DataFolder data, int code, string says, params string[] arguments)
+    internal static async Task FailsAsync(DataFolder data, int code, string says, params string[] arguments)
     {
         var outcome = await data.HhsAsync(arguments);
         Assert.Equal(code, outcome.Code);

@@ -23,7 +23,8 @@ internal static class ItemLayout
     public static Literal? AddedAs(IReadOnlyList<ConflictCandidate> candidates) => candidates.LastOrDefault(c => c.Value is not null)?.Value;
 
     /// <summary>What the field of a property says; null where there is none, and the item has it as it was added.</summary>
-    public static Literal? ChangedTo(IReadOnlyList<ConflictCandidate> candidates) => Conflict.ShownAmong(candidates) is { } shown ? shown.Value ?? Absent : null;
+    public static Literal? ChangedTo(IReadOnlyList<ConflictCandidate> candidates) =>
+        Conflict.ShownAmong(candidates) is { } shown ? shown.Value ?? Absent : null;
 
     /// <summary>True for an item with properties, the value for one without.</summary>
     public static Literal Itself(Literal added) => added is Literal.Map ? Literal.Boolean.True : added;

@@ -2,7 +2,7 @@ using Hhs.Model.Json;
 
 namespace Hhs.Model.Types.Sequence;
 
-/// <summary>Patch of a list or text: elements go if they are still there, come back behind their deleted selves, and move back if nobody moved them on.</summary>
+/// <summary>Patch of a list or text: elements go if they are still there, come back behind their deleted selves, and move back unless moved on.</summary>
 /// <remarks>An element is "still there", or "there already", also as a copy: see <see cref="RunCopies"/>.</remarks>
 internal abstract class RunPatch
 {

@@ -4,7 +4,7 @@ using Hhs.Model.Json;
 namespace Hhs.Model.Types.Set;
 
 /// <summary>Patch of a set: an element goes if it is there, and comes if it is not.</summary>
-/// <remarks>A nested object cannot come back, since its id is that of the entry that added it. What is written in one can be undone while it is there.</remarks>
+/// <remarks>A nested object cannot come back, since its id is that of the entry that added it. Writes in one can be undone while it is there.</remarks>
 internal static class SetPatch
 {
     public static IEnumerable<Literal.Map> Of(ReplicatedSet set, Patch patch)

@@ -3,7 +3,6 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Model.Json;
 using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Objects;
@@ -47,7 +46,7 @@ internal static class HistoryCommand
         if (report.Json)
         {
             var json = Json(change);
-            json["differences"] = differences is null ? null : JsonLine.Array(differences, Json);
+            json["differences"] = ShownDifference.Json(differences);
             report.Write(() => json, () => "");
             return;
         }
@@ -55,7 +54,7 @@ internal static class HistoryCommand
         Console.Out.WriteLine();
         if (differences is null) Console.Out.WriteLine("this type does not list its differences: 'hhs log' shows the entries");
         else if (differences.Count == 0) Console.Out.WriteLine("the contents were the same afterwards");
-        else report.Table(["at", "removed", "added"], differences.Select(each => (string[])[Report.Visible(each.At), Text(each.Removed), Text(each.Added)]));
+        else ShownDifference.Table(report, differences);
     }
 
     // Keys have a column of their own, since a name can look like one.
@@ -86,13 +85,7 @@ internal static class HistoryCommand
         ["version"] = JsonLine.Array(change.Version, tip => tip.ToString()), ["before"] = JsonLine.Array(change.Before, tip => tip.ToString()),
     };
 
-    private static JsonObject Json(ShownDifference each) => new() { ["at"] = each.At, ["removed"] = Json(each.Removed), ["added"] = Json(each.Added) };
-
-    private static JsonNode? Json(Literal? value) => value is null ? null : JsonLine.From(value);
-
     private static string? Time(DateTimeOffset? time) => time?.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
-
-    private static string Text(Literal? value) => value is null ? "" : Values.Text(value);
 
     private const string Unknown = "?";
     private const int NamesMax = 4;

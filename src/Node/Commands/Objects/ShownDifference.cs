@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Json.Nodes;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
@@ -10,10 +11,11 @@ using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Sequence;
 using Hhs.Model.Types.Set;
 using Hhs.Model.Types.Text;
+using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Objects;
 
-/// <summary>One difference between two versions of an object, as <c>hhs history</c> shows it.</summary>
+/// <summary>One difference between two versions of an object, as <c>hhs history</c> and <c>hhs undo</c> show it.</summary>
 /// <param name="At">An index in the old version, a key or a field; empty where the type has none.</param>
 /// <param name="Removed">What was there; null for nothing.</param>
 /// <param name="Added">What is there instead; null for nothing.</param>
@@ -31,6 +33,18 @@ internal sealed record ShownDifference(string At, Literal? Removed, Literal? Add
             SetDelta => OfSet(await handle.CompareAsync<SetChange>(new SetMessages.Changes(), from, to)),
             _ => OfValue(await ValueAsync(handle, from), await ValueAsync(handle, to)),
         };
+
+    /// <summary>Prints them for a person.</summary>
+    public static void Table(Report report, IEnumerable<ShownDifference> all) =>
+        report.Table(["at", "removed", "added"], all.Select(each => (string[])[Report.Visible(each.At), Text(each.Removed), Text(each.Added)]));
+
+    /// <summary>The same for scripts.</summary>
+    public static JsonNode? Json(IEnumerable<ShownDifference>? all) => all is null ? null
+        : JsonLine.Array(all, each => new JsonObject { ["at"] = each.At, ["removed"] = JsonOf(each.Removed), ["added"] = JsonOf(each.Added) });
+
+    private static JsonNode? JsonOf(Literal? value) => value is null ? null : JsonLine.From(value);
+
+    private static string Text(Literal? value) => value is null ? "" : Values.Text(value);
 
     private static ShownDifference[] OfText(TextDelta delta, string old) => [.. delta.Splices.Select(splice => new ShownDifference(
         Number(splice.Index),

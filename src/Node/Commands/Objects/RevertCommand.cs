@@ -1,0 +1,72 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
+using Hhs.Model.Hashing;
+using Hhs.Node.Output;
+
+namespace Hhs.Node.Commands.Objects;
+
+/// <summary><c>hhs undo</c>: reverts a change, or restores a version. <c>hhs restore</c> is for backups.</summary>
+internal static class RevertCommand
+{
+    public static Command Make()
+    {
+        var target = ObjectCommand.Target();
+        var child = ObjectCommand.Child();
+        var entry = new Argument<string?>("ENTRY")
+        {
+            Description = "The change to take back, as 'hhs history' lists it. Later changes stay", Arity = ArgumentArity.ZeroOrOne,
+        };
+        var to = new Option<string?>("--to") { Description = "Make the object what it was after this change", HelpName = "ENTRY" };
+        var command = new Command("undo", "Take back one change, or go back to an earlier version") { target, entry, to, child };
+        command.SetAction(async (parsed, cancel) =>
+        {
+            var (name, undone, kept) = (parsed.GetValue(target)!, parsed.GetValue(entry), parsed.GetValue(to));
+            if ((undone is null) == (kept is null))
+                throw CommandException.BadInput("give ENTRY to take back one change, or --to ENTRY to take back all later ones. 'hhs history' lists them");
+            var context = new CommandContext(parsed);
+            await using var store = await context.OpenStoredAsync(isSerial: true);
+            var handle = await ObjectCommand.OpenAsync(store, name, parsed.GetValue(child));
+            var change = await handle.FindChangeAsync(undone ?? kept!, cancel);
+            Tell(context.Report, await EndedAccess.WriteAsync(store, handle, () => WriteAsync(handle, change, isRestore: kept is not null)));
+            return ExitCode.Ok;
+        });
+        return command;
+    }
+
+    /// <param name="Done">What was done, for a person.</param>
+    /// <param name="Written">The new entries.</param>
+    /// <param name="Differences">What they have changed; null where the type does not say.</param>
+    /// <param name="Back">The last entry before them: <c>--to</c> leads back there.</param>
+    private sealed record Outcome(string Done, IReadOnlyList<ContentHash> Written, IReadOnlyList<ShownDifference>? Differences, ContentHash? Back);
+
+    // At one version, so that what peers write meanwhile is not told as this command's work.
+    private static async Task<Outcome> WriteAsync(ObjectHandle handle, HistoryChange change, bool isRestore)
+    {
+        var before = (await handle.StatusAsync()).Frontier;
+        var last = (await handle.HistoryAsync(before))[0].Last;
+        var seen = handle.At(before);
+        var written = await (isRestore ? seen.RestoreAsync(change.Version) : seen.RevertAsync(change));
+        var differences = written.Count == 0 ? [] : await ShownDifference.BetweenAsync(handle, before, seen.Version!);
+        string done = (isRestore, differences) switch
+        {
+            (true, []) => $"nothing changed: it shows what it did after {change.Last.Short}",
+            (false, []) => $"nothing changed: nothing of change {change.Last.Short} is left to take back",
+            (true, _) => $"went back to the version after {change.Last.Short}",
+            (false, _) => $"took back change {change.Last.Short}",
+        };
+        return new(done, written, differences, differences is [] ? null : last);
+    }
+
+    private static void Tell(Report report, Outcome outcome)
+    {
+        var (done, written, differences, back) = outcome;
+        report.Write(() => new JsonObject
+        {
+            ["done"] = done, ["entries"] = JsonLine.Array(written, entry => entry.ToString()),
+            ["differences"] = ShownDifference.Json(differences), ["back"] = back?.ToString(),
+        }, () => back is { } entry ? $"{done}. To reverse this, run it with --to {entry.Short}" : done);
+        if (!report.Json && differences is [_, ..]) ShownDifference.Table(report, differences);
+    }
+}

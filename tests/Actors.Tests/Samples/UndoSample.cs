@@ -1,0 +1,21 @@
+using Hhs.Actors.Node;
+
+namespace Hhs.Actors.Tests.Samples;
+
+/// <summary>The samples of docs/undo.md about restore and revert.</summary>
+public sealed class UndoSample
+{
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_change_is_reverted_and_a_version_restored()
+    {
+        await using var node = await HhsNode.StartAsync(new());
+        var notes = await node.CreateTextAsync();
+        await notes.InsertAsync(0, "Hello");
+        var change = (await notes.Object.HistoryAsync())[0];
+        await notes.InsertAsync(5, " world");
+        await notes.Object.RevertAsync(change);              // " world"
+        Assert.Equal(" world", await notes.TextAsync());
+        await notes.Object.RestoreAsync(change.Version);     // "Hello"
+        Assert.Equal("Hello", await notes.TextAsync());
+    }
+}
