@@ -36,6 +36,9 @@ public sealed class FacadeTests : IAsyncLifetime
         Assert.Equal(long.MaxValue, await counter.ValueAsync());
         Assert.Equal([counter.Id], (await counter.Object.UndoAsync([counter.Id, .. reverted])).Lasting);
         Assert.Single(await counter.Object.RestoreAsync(past));
+        var ann = new Writer("Ann");
+        await ann.DoAsync(() => counter.IncrementAsync(7));
+        Assert.True(await ann.UndoAsync());
         Assert.Equal(long.MaxValue, await counter.ValueAsync());
 
         var register = await ElsewhereAsync(seed => Here.CreateRegisterAsync(seed), r => r.Object);

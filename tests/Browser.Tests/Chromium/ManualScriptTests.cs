@@ -62,6 +62,6 @@ public sealed partial class ManualScriptTests(ChromiumFixture chromium) : IClass
     private static partial Regex Prints();
 
     // Private objects and all other calls of hhs can leave keys, names or connections behind.
-    [GeneratedRegex(@"\bprivate\b|\bhhs\.(?!(map|set|growset|record|register|counter|list|text|log|capabilities|space)\()")]
+    [GeneratedRegex(@"\bprivate\b|\bhhs\.(?!(map|set|growset|record|register|counter|list|text|log|capabilities|space|undo)\()")]
     private static partial Regex ChangesThePeer();
 }
