@@ -8,26 +8,29 @@ using Hhs.Model.Json;
 namespace Hhs.Actors.Tests.Presence;
 
 /// <summary>Presence between real nodes.</summary>
-public sealed class PresenceTests
+public sealed class PresenceTests : IDisposable
 {
     private static readonly HhsSettings Patient = new() { Objects = new() { FetchTimeout = Hang.Wait }, Introduce = false };
     private static readonly HhsSettings Listening = Patient with { Listen = [new("ws://127.0.0.1:0")] };
 
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("hhs-presence-");
+
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    public void Dispose() => _folder.Delete(recursive: true);
 
     [Fact(Timeout = Hang.Test)]
     public async Task A_relay_passes_presence_on_while_the_object_sleeps_and_has_no_actor_for_it_before()
     {
-        var hasty = Listening.Objects with { PassivateAfter = TimeSpan.FromMilliseconds(20) };
-        await using var relay = await HhsNode.StartAsync(Listening with { Relay = new() { Enabled = true }, Objects = hasty });
-        await using var ann = await HhsNode.StartAsync(Patient with { Peers = [relay.Address()], Name = "Ann" });
-        await using var bob = await HhsNode.StartAsync(Patient with { Peers = [relay.Address()] });
-        var anns = (await ann.CreateTextAsync()).Object;
-        await anns.InviteAsync(cancel: Cancel);
-        var bobs = await bob.FollowAsync(anns.Id, Cancel);
-        await bobs.WhenSyncedAsync(Cancel);
-        Assert.All((HhsNode[])[relay, ann, bob], node => Assert.Null(node.Actors("mesh/presence")));
-        await Eventually.Holds(() => !IsAwake(), "the object sleeps at the relay");
+        var relaying = Listening with { Relay = new() { Enabled = true }, DataDirectory = _folder.FullName };
+        await using HhsNode ann = await HhsNode.StartAsync(Patient with { Name = "Ann" }), bob = await HhsNode.StartAsync(Patient);
+        var notes = await ann.CreateTextAsync();
+        var (anns, bobs) = (notes.Object, await bob.FollowAsync(notes.Id, Cancel));
+        await using (var before = await StartRelayAsync()) await bobs.WhenHereAsync(Cancel);
+        Assert.All((HhsNode[])[ann, bob], node => Assert.Null(node.Actors("mesh/presence")));
+        await using var relay = await StartRelayAsync();   // after a start, objects sleep
+        Assert.Null(relay.Actors("mesh/presence"));
+        int actors = relay.Actors("objects")!.ChildCount;
 
         await anns.Presence.SetAsync(Literal.Map.Of(("status", "reading")), Cancel);
         await bobs.Presence.SetAsync(Named("Bob"), Cancel);
@@ -38,11 +41,17 @@ public sealed class PresenceTests
         await bobs.Presence.ChangesAsync(Cancel).FirstAsync(now => now.All(one => !one.Value.Has("status")), Cancel);
         await anns.Presence.SetAsync(null, Cancel);
         await SeesAsync(bobs, "Bob");
-        // Sync may wake it for a moment; a day's worth of presence would not.
-        await Eventually.Holds(() => !IsAwake(), "the object sleeps on");
         Assert.NotNull(relay.Actors("mesh/presence"));
+        Assert.Equal(actors, relay.Actors("objects")!.ChildCount);
+        await notes.InsertAsync(0, "this wakes it");
+        await Eventually.Holds(() => relay.Actors("objects")!.ChildCount > actors, "an object that is awake is counted");
 
-        bool IsAwake() => relay.Actors("objects", 100)!.Children.Any(child => child.Name.StartsWith(anns.Id.ToString()[..3], StringComparison.Ordinal));
+        async Task<HhsNode> StartRelayAsync()
+        {
+            var started = await HhsNode.StartAsync(relaying);
+            foreach (var node in (HhsNode[])[ann, bob]) node.AddPeer(started.Address());
+            return started;
+        }
     }
 
     [Fact(Timeout = Hang.Test)]

@@ -37,8 +37,14 @@ public sealed class PresenceTests(ChromiumFixture chromium) : IClassFixture<Chro
         await CySeesAsync("Ann Bob Cy");
 
         // Ann's tab has the store. Her going takes 5 seconds, which the machine's tests see to.
+        await bob.EvaluateFunctionAsync("""
+            () => {
+              let wasLost = false;
+              window.saidAgain = new Promise(done => notes.presence.subscribe(people => people.some(p => p.isMe) ? wasLost && done() : wasLost = true));
+            }
+            """);
         await ann.CloseAsync();
-        await bob.EvaluateFunctionAsync("async () => { await notes.all(); notes.presence.set({ name: 'Robert' }); }");
+        await bob.EvaluateFunctionAsync("async () => { await saidAgain; notes.presence.set({ name: 'Robert' }); }");
         var robert = (await cys.Presence.ChangesAsync(cancel).FirstAsync(people => people.Any(one => one.Name == "Robert"), cancel)).Single(one => one.Name == "Robert");
         Assert.Equal((session, """{"name":"Robert","status":99}"""), (robert.Session, robert.Value.ToString()));
         await bob.WaitForFunctionAsync("() => shown.includes('Cy Robert*')", new WaitForFunctionOptions { PollingInterval = 20 });
