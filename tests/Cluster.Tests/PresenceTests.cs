@@ -13,6 +13,7 @@ public sealed class PresenceTests
         await using var cluster = await TestCluster.OfAsync(1);
         var presence = (await cluster[0].CreateTextAsync()).Object.Presence;
         Assert.Equal(RejectCode.Unsupported, (await Assert.ThrowsAsync<HhsException>(() => presence.SetAsync(Literal.Map.Empty, cancel))).Why.Code);
-        Assert.Equal(RejectCode.Unsupported, (await Assert.ThrowsAsync<HhsException>(async () => await presence.ChangesAsync(cancel).FirstAsync(cancel))).Why.Code);
+        var refused = await Assert.ThrowsAsync<HhsException>(async () => await presence.ChangesAsync(cancel).FirstAsync(cancel));
+        Assert.Equal(RejectCode.Unsupported, refused.Why.Code);
     }
 }

@@ -102,7 +102,21 @@ internal sealed partial class PresenceMachine(IRandomSource random, DateTimeOffs
         room.States.TryGetValue(heard.Session, out var known);
         if (known is null || heard.When > known.When) Take(seat, heard, known);
         else if (heard.When == known.When) HearCopy(seat, heard, known, age);
+        else if (known.Speaker is null && known.HasEnded(_now) && IsFresh(age)) RepeatAsGone(known);
     }
+
+    // The later time may be a lie that ended before the session heard it. The session would speak in vain as long as the lie is remembered.
+    private void RepeatAsGone(KnownState known)
+    {
+        var seat = known.From!;
+        Release(known);
+        known.Set(known.When, [], _now - PresenceLimits.DoubtAge);
+        Hold(known, seat);
+        seat.Room.PassOn(known, null);
+    }
+
+    // Whether a doubt would count against it.
+    private static bool IsFresh(TimeSpan age) => age + PresenceLimits.Heartbeat <= PresenceLimits.DoubtAge;
 
     private void HearCopy(Seat seat, PresenceState heard, KnownState known, TimeSpan age)
     {
@@ -119,7 +133,7 @@ internal sealed partial class PresenceMachine(IRandomSource random, DateTimeOffs
             room.PassOn(known, seat);
         }
         // The teller has missed our doubt, and so may the session have. It would stay away until its next heartbeat.
-        else if (knownAge >= PresenceLimits.DoubtAge && age + PresenceLimits.Heartbeat <= PresenceLimits.DoubtAge)
+        else if (knownAge >= PresenceLimits.DoubtAge && IsFresh(age))
         {
             known.SaidAt = _now - PresenceLimits.DoubtAge;
             room.PassOn(known, null);

@@ -118,7 +118,8 @@ public sealed class PresenceTests : IDisposable
     {
         var node = await HhsNode.StartAsync(new() { IsOffline = true });
         var diary = (await node.CreatePrivateTextAsync(Cancel)).Object;
-        await Task.WhenAll(Enumerable.Range(0, 50).Select(i => diary.Presence.SetAsync(i == 25 ? null : Literal.Map.Of(("name", $"{i}"), ($"f{i / 10}", i)), Cancel)));
+        var values = Enumerable.Range(0, 50).Select(i => i == 25 ? null : Literal.Map.Of(("name", $"{i}"), ($"f{i / 10}", i)));
+        await Task.WhenAll(values.Select(value => diary.Presence.SetAsync(value, Cancel)));
         var tooLong = await Assert.ThrowsAsync<HhsException>(() => diary.Presence.SetAsync(Named(new string('a', 1000)), Cancel));
         Assert.Equal(RejectCode.OverLimit, tooLong.Why.Code);
         await diary.Presence.SetAsync(Literal.Map.Empty, Cancel);
@@ -135,5 +136,6 @@ public sealed class PresenceTests : IDisposable
     private static Literal.Map Named(string name) => Literal.Map.Of(("name", name));
 
     private static async Task<IReadOnlyList<PresentPerson>> SeesAsync(ObjectHandle handle, string names) =>
-        await handle.Presence.ChangesAsync(Cancel).FirstAsync(people => string.Join(' ', people.Select(one => one.Name).Order(StringComparer.Ordinal)) == names, Cancel);
+        await handle.Presence.ChangesAsync(Cancel)
+            .FirstAsync(people => string.Join(' ', people.Select(one => one.Name).Order(StringComparer.Ordinal)) == names, Cancel);
 }

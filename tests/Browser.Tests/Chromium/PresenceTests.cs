@@ -23,13 +23,15 @@ public sealed class PresenceTests(ChromiumFixture chromium) : IClassFixture<Chro
         await ShowsAsync(bob, "Ann Bob* Cy Dee");
         string session = (await CySeesAsync("Ann Bob Cy Dee")).Single(one => one.Name == "Bob").Session;
 
-        Assert.Equal("""[true,true,"OverLimit","InvalidOperation","InvalidOperation",{"name":"Bob","status":99},true]""", await bob.EvaluateFunctionAsync<string>("""
+        const string Expected = """[true,true,"OverLimit","InvalidOperation","InvalidOperation",{"name":"Bob","status":99},true]""";
+        Assert.Equal(Expected, await bob.EvaluateFunctionAsync<string>("""
             async () => {
               const { presence } = notes, cy = () => presence.people.find(p => p.value.name === 'Cy'), before = cy(), code = refused => refused.code;
               for (let status = 0; status < 100; status++) presence.set({ status, passing: status % 2 ? null : true });
               const refused = await Promise.all([{ long: 'é'.repeat(600) }, { due: new Date() }, 'reading'].map(fields => presence.set(fields).catch(code)));
               for await (const people of presence.changes()) if (people.some(p => p.value.status === 99)) break;
-              return JSON.stringify([presence === (await h.text('notes')).presence, presence.hasOthers, ...refused, presence.people.find(p => p.isMe).value, cy() === before]);
+              const isOne = presence === (await h.text('notes')).presence;
+              return JSON.stringify([isOne, presence.hasOthers, ...refused, presence.people.find(p => p.isMe).value, cy() === before]);
             }
             """));
 
@@ -45,7 +47,8 @@ public sealed class PresenceTests(ChromiumFixture chromium) : IClassFixture<Chro
             """);
         await ann.CloseAsync();
         await bob.EvaluateFunctionAsync("async () => { await saidAgain; notes.presence.set({ name: 'Robert' }); }");
-        var robert = (await cys.Presence.ChangesAsync(cancel).FirstAsync(people => people.Any(one => one.Name == "Robert"), cancel)).Single(one => one.Name == "Robert");
+        var robert = (await cys.Presence.ChangesAsync(cancel).FirstAsync(people => people.Any(one => one.Name == "Robert"), cancel))
+            .Single(one => one.Name == "Robert");
         Assert.Equal((session, """{"name":"Robert","status":99}"""), (robert.Session, robert.Value.ToString()));
         await bob.WaitForFunctionAsync("() => shown.includes('Cy Robert*')", new WaitForFunctionOptions { PollingInterval = 20 });
         await bob.EvaluateFunctionAsync("() => notes.presence.set(null)");
@@ -69,9 +72,11 @@ public sealed class PresenceTests(ChromiumFixture chromium) : IClassFixture<Chro
             return page;
         }
 
-        static Task ShowsAsync(IPage page, string names) => page.WaitForFunctionAsync("names => shown === names", new WaitForFunctionOptions { PollingInterval = 20 }, names);
+        static Task ShowsAsync(IPage page, string names) =>
+            page.WaitForFunctionAsync("names => shown === names", new WaitForFunctionOptions { PollingInterval = 20 }, names);
 
         async Task<IReadOnlyList<PresentPerson>> CySeesAsync(string names) =>
-            await cys.Presence.ChangesAsync(cancel).FirstAsync(people => string.Join(' ', people.Select(one => one.Name).Order(StringComparer.Ordinal)) == names, cancel);
+            await cys.Presence.ChangesAsync(cancel)
+                .FirstAsync(people => string.Join(' ', people.Select(one => one.Name).Order(StringComparer.Ordinal)) == names, cancel);
     }
 }

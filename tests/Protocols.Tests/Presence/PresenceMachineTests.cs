@@ -148,9 +148,21 @@ public sealed class PresenceMachineTests
     }
 
     [Fact]
+    public void A_lie_that_somebody_has_never_heard_does_not_keep_them_out()
+    {
+        _anns.Cut();
+        Liar().Send(Frame(State() with { Session = _ann.Speaker, When = (1L << 48) - 1, Age = 39 }));
+        _net.Pass(2);
+        _net.Connect(_ann, _relay);
+        _net.Pass(0.5);
+        Assert.Equal(("Ann Bob", "Ann Bob"), (_ann.Sees, _bob.Sees));
+    }
+
+    [Fact]
     public void Values_that_are_no_small_map_are_not_shown()
     {
-        string[] values = ["[]", "null", "{", "\"Eve\"", $$"""{"name":"{{new string('e', 1014)}}"}""", $"{{\"a\":{new string('[', 500)}{new string(']', 500)}}}"];
+        string[] values = ["[]", "null", "{", "\"Eve\"", $$"""{"name":"{{new string('e', 1014)}}"}""",
+            $"{{\"a\":{new string('[', 500)}{new string(']', 500)}}}"];
         Liar().Send(Frame([.. values.Select(value => State(value))]));
         _net.Pass(1);
         Assert.Equal(2, _bob.Shown[^1].Count);

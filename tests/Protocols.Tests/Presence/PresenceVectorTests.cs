@@ -20,7 +20,8 @@ public sealed class PresenceVectorTests
             Assert.True(PresenceFrame.TryRead(Assert.IsType<MuxFrame.Presence>(MuxCodec.Read(vector.Hex("hex"))).Said, out var frame, out _));
             Assert.Equal(vector.Text("object"), frame.Object.ToString());
             Assert.Equal(
-                vector.GetProperty("states").EnumerateArray().Select(s => $"{s.Text("session")} {s.GetProperty("when")} {s.GetProperty("age")} {s.Text("valueHex")}"),
+                vector.GetProperty("states").EnumerateArray()
+                    .Select(s => $"{s.Text("session")} {s.GetProperty("when")} {s.GetProperty("age")} {s.Text("valueHex")}"),
                 frame.States.Select(s => $"{s.Session} {s.When} {s.Age} {Convert.ToHexStringLower(s.Value.Span)}"));
             Assert.Equal(vector.Hex("hex"), MuxCodec.Write(new MuxFrame.Presence(frame.Write())));
         }
@@ -43,7 +44,8 @@ public sealed class PresenceVectorTests
         foreach (var vector in Vectors.GetProperty("sealed").EnumerateArray())
         {
             var keys = new PresenceKeys([(ContentHash.Parse(vector.Text("epoch")), vector.Hex("keyHex"))]);
-            var (id, session, when) = (ContentHash.Parse(vector.Text("object")), PresenceSession.Read(vector.Hex("session")), vector.GetProperty("when").GetInt64());
+            var (id, session) = (ContentHash.Parse(vector.Text("object")), PresenceSession.Read(vector.Hex("session")));
+            long when = vector.GetProperty("when").GetInt64();
             byte[] json = Encoding.UTF8.GetBytes(vector.Text("json")), value = vector.Hex("valueHex"), name = PresenceFrame.NameOf(session, when);
 
             Assert.Equal(value, keys.Seal(id, name, json, new ReplayedRandom([vector.Hex("nonceHex")])));

@@ -83,7 +83,8 @@ public sealed class CrowdTests
         public void Heal()
         {
             for (int i = 0; i < _relays.Length; i++) Connect(_relays[i], _relays[(i + 1) % _relays.Length]);
-            foreach (var person in People.Where(one => !one.Wires.Exists(wire => !wire.IsCut && _relays.Contains(wire.Far.Owner)))) Connect(person, Any(_relays));
+            foreach (var person in People.Where(one => !one.Wires.Exists(wire => !wire.IsCut && _relays.Contains(wire.Far.Owner))))
+                Connect(person, Any(_relays));
         }
 
         private PresenceNode Come()
