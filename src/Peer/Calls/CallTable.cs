@@ -10,8 +10,9 @@ namespace Hhs.Peer.Calls;
 internal static class CallTable
 {
     private static readonly Dictionary<string, PageCall> ByName = ((IEnumerable<PageCall>)
-        [.. PeerCalls.All, .. PresenceCalls.All, .. ObjectCalls.All, .. TypeCalls.All, .. MapCalls.All, .. CapabilityCalls.All, .. HistoryCalls.All, .. PatchCalls.All,
-            .. PersonCalls.All, .. MemberCalls.All, .. SpaceCalls.All, .. TextCalls.All]).ToDictionary(call => call.Name, StringComparer.Ordinal);
+        [.. PeerCalls.All, .. PresenceCalls.All, .. ObjectCalls.All, .. TypeCalls.All, .. MapCalls.All, .. CapabilityCalls.All,
+            .. HistoryCalls.All, .. PatchCalls.All, .. PersonCalls.All, .. MemberCalls.All, .. SpaceCalls.All, .. TextCalls.All])
+        .ToDictionary(call => call.Name, StringComparer.Ordinal);
 
     /// <summary>All calls.</summary>
     public static IReadOnlyCollection<PageCall> All => ByName.Values;
