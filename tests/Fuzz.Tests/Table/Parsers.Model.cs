@@ -6,6 +6,7 @@ using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Packing;
+using Hhs.Model.Types;
 
 namespace Hhs.Fuzz.Tests;
 
@@ -26,6 +27,8 @@ internal static partial class Parsers
             if (isHash != isText || isHash != isKey || hash != same || hash != key.Hash) throw new InvalidOperationException("the three differ");
             return isHash ? Reading.Taken(() => Utf8(hash.ToString())) : Reading.No;
         }),
+        new("stamp", ["Stamp.Read"], () => Texts("AaMYyi0AAAECAwQF~Ann", "prefixAAAAAAAAAAECAwQF~ a\tb"), bytes =>
+            Stamp.Read(Encoding.Latin1.GetString(bytes)) is { } stamp ? Reading.Taken(() => Encoding.Latin1.GetBytes(stamp.ToNonce())) : Reading.No),
         new("header", ["Header.TryRead"], () => Vectors.Objects("payloadHash", "prevEntryHashes"), Json(literal =>
             Header.TryRead(literal, out var header, out var why) ? Reading.Taken(() => Bytes(header.Write), $"{header.Hash}") : Reading.Refused(why))) { BytesPerByte = 200 },
         new("position", ["Position.TryRead"], () => Texts("{}", "{\"YeG+SWyMfUqORJxjCx/8Lw4Wb3dM0b2HfWcMsDCsUbE=\":\"\"}"), Json(literal =>
