@@ -72,7 +72,8 @@ public interface IReplicatedMap<T> where T : notnull
 
     /// <summary>The last writer of each item, and the time, by the items' keys.</summary>
     /// <exception cref="HhsException">Only a part of the map is here.</exception>
-    Task<IReadOnlyDictionary<string, Authorship>> AuthorsAsync(CancellationToken cancel = default) => throw new NotSupportedException("this map has no authors");
+    Task<IReadOnlyDictionary<string, Authorship>> AuthorsAsync(CancellationToken cancel = default) =>
+        throw new NotSupportedException("this map has no authors");
 
     /// <summary>An invitation for somebody else's <see cref="JoinAsync"/>, or <c>hhs join</c>.</summary>
     /// <remarks>Anybody who sees it can read the map. In a map without an authority, they can write too.</remarks>
