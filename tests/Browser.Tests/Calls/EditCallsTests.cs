@@ -175,7 +175,8 @@ public sealed class EditCallsTests : IAsyncLifetime
         await MakeAsync("secret", isPrivate: true);
         await DoAsync("members.add", ("card", await CallTable.DoAsync(other, "person.card", Literal.Map.Empty)));
         var shown = (await EditAsync(Position.Empty, [])).Version;
-        await DoAsync("members.remove", ("key", Items(await DoAsync("members.all")).Cast<Literal.Map>().Single(one => one.Text("right") == "write")["person"]!));
+        var writer = Items(await DoAsync("members.all")).Cast<Literal.Map>().Single(one => one.Text("right") == "write");
+        await DoAsync("members.remove", ("key", writer["person"]!));
         await EditAsync((await EditAsync(shown, [])).Version, [new(0, 0, "top ")]);
         for (int attempt = 0; attempt < 2; attempt++)
         {

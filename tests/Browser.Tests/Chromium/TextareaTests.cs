@@ -86,7 +86,8 @@ public sealed class TextareaTests(ChromiumFixture chromium) : IClassFixture<Chro
             async () => {
               ann.area.setSelectionRange(4, 7, 'backward');
               const { version } = await bob.text.edit({ at: [] });
-              await bob.text.edit({ at: version, splices: [{ index: 0, removed: 3, inserted: '1' }, { index: 4, inserted: '(' }, { index: 7, inserted: ')' }] });
+              const splices = [{ index: 0, removed: 3, inserted: '1' }, { index: 4, inserted: '(' }, { index: 7, inserted: ')' }];
+              await bob.text.edit({ at: version, splices });
               await both('1 (two) three');
               const { value, selectionStart, selectionEnd, selectionDirection } = ann.area;
               return `${value.slice(selectionStart, selectionEnd)} ${selectionDirection}`;
@@ -270,7 +271,8 @@ public sealed class TextareaTests(ChromiumFixture chromium) : IClassFixture<Chro
     internal static Task ComposeAsync(IPage page, string text) =>
         page.Client.SendAsync("Input.imeSetComposition", new { text, selectionStart = text.Length, selectionEnd = text.Length });
 
-    private async Task<string> RunAsync(string first, string script) => await (await BeginAsync(first)).EvaluateFunctionAsync<string>($"async () => {{ {script} }}");
+    private async Task<string> RunAsync(string first, string script) =>
+        await (await BeginAsync(first)).EvaluateFunctionAsync<string>($"async () => {{ {script} }}");
 
     // All in one page: to start the runtime takes longer than any of this.
     private async Task<IPage> BeginAsync(string first)
