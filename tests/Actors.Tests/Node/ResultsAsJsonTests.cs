@@ -92,6 +92,7 @@ public sealed class ResultsAsJsonTests
         new MemberUndo([Id], [new(Key.KeyId, MemberRight.Write, [Key.KeyId])], [], [Id], [Id]),
         new HistoryChange([Id], [Id], DateTimeOffset.UnixEpoch, null, [new("Ann", Key.KeyId), new(null, null)], 2, Id),
         new Authorship("Ann", Key.KeyId, DateTimeOffset.UnixEpoch), new TextAuthorship(3, null, null, null),
+        new PresentPerson("000102030405060708090a0b0c0d0e0f", true, Literal.Map.Of(("name", "Ann"))),
         new ObjectLink(Key.KeyId, MemberRight.Write, 3, 1, Key.KeyId), new OwnDevice(Key.KeyId, "phone", true, true), new ObjectMove(Id, Key.KeyId),
         new NewWordsOutcome(Id, "diary") { NewWordsOpen = true, OldWordsOpen = false, MovedTo = Id, LeftOut = [Key.KeyId], LateChanges = 1, Problem = "none" },
     ];
