@@ -5,9 +5,9 @@ using Hhs.Peer.Sessions;
 namespace Hhs.Browser.Tests;
 
 /// <summary>A WebSocket of .NET, in the place of the browser's.</summary>
-internal sealed class WebSocketFrames : IFrames
+internal sealed class WebSocketFrames(WebSocket socket) : IFrames
 {
-    private readonly ClientWebSocket _socket = new();
+    private readonly WebSocket _socket = socket;
     private readonly CancellationTokenSource _closed = new();
     private Task _sending = Task.CompletedTask;
 
@@ -18,11 +18,11 @@ internal sealed class WebSocketFrames : IFrames
     /// <summary>Connects as a page of some site.</summary>
     public static async Task<IFrames> ConnectAsync(Uri address, string? origin)
     {
-        var made = new WebSocketFrames();
-        if (origin is not null) made._socket.Options.SetRequestHeader("Origin", origin);
+        var client = new ClientWebSocket();
+        if (origin is not null) client.Options.SetRequestHeader("Origin", origin);
         using var patience = new CancellationTokenSource(ConnectWithin);
-        await made._socket.ConnectAsync(address, patience.Token).ConfigureAwait(false);
-        return made;
+        await client.ConnectAsync(address, patience.Token).ConfigureAwait(false);
+        return new WebSocketFrames(client);
     }
 
     // A WebSocket takes one message at a time.
