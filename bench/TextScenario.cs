@@ -139,11 +139,12 @@ public static class TextScenario
     }
 
     /// <summary>The trace with an entry a keystroke, and the text that it ends with.</summary>
-    internal static List<Entry> Play(List<(int Index, char? Inserted)> trace, out string final) => Play(trace, new Store(), out final);
+    internal static List<Entry> Play(List<(int Index, char? Inserted)> trace, out string final, Func<string>? nonce = null) =>
+        Play(trace, new Store(), out final, nonce);
 
-    private static List<Entry> Play(List<(int Index, char? Inserted)> trace, Store store, out string final)
+    private static List<Entry> Play(List<(int Index, char? Inserted)> trace, Store store, out string final, Func<string>? nonce = null)
     {
-        var writer = new Writer(store, TextPayloads.Create("trace"));
+        var writer = new Writer(store, TextPayloads.Create("trace")) { Nonce = nonce };
         foreach (var (index, inserted) in trace)
         {
             if (inserted is { } unit) writer.Insert(index, unit.ToString());
@@ -176,6 +177,18 @@ public static class TextScenario
         return trace;
     }
 
+    /// <summary>The text after the first edits of the trace, without any replicated type.</summary>
+    internal static string TextAfter(int edits)
+    {
+        var text = new List<char>();
+        foreach (var (index, inserted) in Trace(edits))
+        {
+            if (inserted is { } unit) text.Insert(index, unit);
+            else text.RemoveAt(index);
+        }
+        return new([.. text]);
+    }
+
     private static string TextOf(Replica replica) => ((ReplicatedText)replica.Object!).View(replica.Log.FrontierVersion).Text;
 
     private sealed class Writer
@@ -196,16 +209,20 @@ public static class TextScenario
 
         public List<Entry> Entries { get; } = [];
 
+        public Func<string>? Nonce { get; init; }
+
         public int Length => View.Count;
 
-        public void Insert(int index, string text) => Append(Entry.Make(TextPayloads.Insert(View, index, text), Replica.Log.Frontier));
+        public void Insert(int index, string text) => Write(TextPayloads.Insert(View, index, text));
 
         public void Delete(int index, int count)
         {
-            foreach (var payload in TextPayloads.Delete(View, index, count)) Append(Entry.Make(payload, Replica.Log.Frontier));
+            foreach (var payload in TextPayloads.Delete(View, index, count)) Write(payload);
         }
 
         private TextView View => _text.View(Replica.Log.FrontierVersion);
+
+        private void Write(Literal.Map payload) => Append(Entry.Make(Nonce is null ? payload : payload.With("nonce", Nonce()), Replica.Log.Frontier));
 
         private void Append(Entry entry)
         {

@@ -38,14 +38,20 @@ public static class TypingScenario
     {
         await using var node = await HhsNode.StartAsync(new() { DataDirectory = folder });
         var text = await node.CreateTextAsync();
+        await TypeAsync(text, TextScenario.Trace(edits));
+        return (text.Id, await text.TextAsync(), (await text.Object.StatusAsync()).Entries);
+    }
+
+    /// <summary>Types a part of the trace; done when it is stored.</summary>
+    internal static async Task TypeAsync(TextHandle text, IEnumerable<(int Index, char? Inserted)> edits)
+    {
         await using var typing = text.Typing(TimeSpan.FromHours(1));   // only where the cursor jumps
         int waiting = 0;
-        foreach (var (index, inserted) in TextScenario.Trace(edits))
+        foreach (var (index, inserted) in edits)
         {
             var stroke = inserted is { } unit ? typing.InsertAsync(index, unit.ToString()) : typing.DeleteAsync(index, 1);
             if (++waiting % 1000 == 0) await typing.SaveAsync();
             else _ = stroke;
         }
-        return (text.Id, await typing.TextAsync(), (await text.Object.StatusAsync()).Entries);
     }
 }

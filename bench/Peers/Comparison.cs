@@ -39,4 +39,14 @@ internal sealed class Figures
     public double Median => _all.Order().ElementAt(_all.Count / 2);
 
     public void Add(double figure) => _all.Add(figure);
+
+    /// <summary>One figure: so many percent of these are below it.</summary>
+    public Figures Percentile(int percent) => Any ? Of(_all.Order().ElementAt(_all.Count * percent / 100)) : this;
+
+    public static Figures Of(double figure)
+    {
+        var one = new Figures();
+        one.Add(figure);
+        return one;
+    }
 }

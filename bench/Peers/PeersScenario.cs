@@ -43,6 +43,13 @@ internal static class PeersScenario
         ["cold-fetch"] = ColdRows.FetchAsync,
         ["cold-live"] = ColdRows.LiveAsync,
         ["cold-add"] = ColdRows.AddAsync,
+        ["undo"] = HistoryRows.UndoAsync,
+        ["rewind"] = HistoryRows.RewindAsync,
+        ["history"] = HistoryRows.ReadAsync,
+        ["key"] = EditorRows.KeyAsync,
+        ["type"] = EditorRows.TypeAsync,
+        ["cursor"] = EditorRows.CursorAsync,
+        ["crowd"] = CrowdRow.RunAsync,
         ["million"] = MillionRows.RunAsync,
     };
 }

@@ -1,7 +1,9 @@
 using System.Diagnostics;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
+using Hhs.Actors.Settings;
 using Hhs.Model.Hashing;
+using Hhs.Model.Types;
 
 namespace Hhs.Bench.Peers;
 
@@ -18,13 +20,22 @@ internal static class TextRows
         return [new("the trace, gathered as an editor does: stored, KiB", "3 x", ours, theirs)];
     }
 
+    /// <summary>Each entry has a stamp with a name, and keys are 60 to 400 ms apart. Without stamps it had 12 random bytes there.</summary>
     public static Task<IEnumerable<Comparison>> KeystrokeAsync(Bench bench)
     {
-        var ours = new Figures();
-        string data = bench.NewFolder();
-        StoreStrokes(data, out _);
-        ours.Add(KiB(data) * 1024 / TextScenario.TraceEdits);
-        return Task.FromResult<IEnumerable<Comparison>>([new("the trace, an entry a keystroke: bytes an edit", "45", ours)]);
+        var random = new Random(2);
+        long time = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+        var stamped = BytesEach(() => new Stamp(time += random.Next(60, 400), Stamp.NewMark(SystemRandom.Instance), "Ann").ToNonce());
+        var unstamped = BytesEach(() => Stamp.NewMark(SystemRandom.Instance) + Stamp.NewMark(SystemRandom.Instance));
+        return Task.FromResult<IEnumerable<Comparison>>([new("the trace, an entry a keystroke: bytes an edit", "1 x", stamped, ("no stamp", unstamped))]);
+
+        Figures BytesEach(Func<string> nonce)
+        {
+            string data = bench.NewFolder();
+            StoreStrokes(data, out string final, nonce);
+            if (final != TextScenario.TextAfter(TextScenario.TraceEdits)) throw new InvalidOperationException("the texts differ");
+            return Figures.Of(KiB(data) * 1024 / TextScenario.TraceEdits);
+        }
     }
 
     public static async Task<IEnumerable<Comparison>> LoadAsync(Bench bench)
@@ -70,15 +81,16 @@ internal static class TextRows
         return read == final ? taken : throw new InvalidOperationException("the stored text differs");
     }
 
-    private static ContentHash StoreStrokes(string data, out string final)
+    private static ContentHash StoreStrokes(string data, out string final, Func<string>? nonce = null)
     {
-        var entries = TextScenario.Play(TextScenario.Trace(TextScenario.TraceEdits), out final);
+        var entries = TextScenario.Play(TextScenario.Trace(TextScenario.TraceEdits), out final, nonce);
         using var journal = SqliteJournal.Open(Path.Combine(data, "store.db"));
         Histories.Store(entries, journal);
         return entries[0].Hash;
     }
 
-    private static async Task<(string Library, Figures Figures)[]> SaveAsync(Bench bench, string final, string[] names)
+    /// <summary>Has the libraries type the trace and store it; answers the KiB of each.</summary>
+    public static async Task<(string Library, Figures Figures)[]> SaveAsync(Bench bench, string final, string[] names)
     {
         string trace = Path.Combine(bench.Folder, "trace.json");
         await using (var file = File.CreateText(trace)) TextScenario.WriteTrace(file);
@@ -95,7 +107,7 @@ internal static class TextRows
         return [.. saved];
     }
 
-    private static string Saved(Bench bench, string name) => Path.Combine(bench.Folder, name);
+    public static string Saved(Bench bench, string name) => Path.Combine(bench.Folder, name);
 
     private static double KiB(string data) => Directory.GetFiles(data, "store.db*").Sum(f => new FileInfo(f).Length) / 1024.0;
 

@@ -15,4 +15,16 @@ export function save ({ trace, file }) {
   return { bytes: state.length, text: text.toString() }
 }
 
+// The stored text, read once as an editor would, is made what it was after the first `edits` of the trace.
+export async function rewind ({ file, edits }) {
+  const doc = LoroDoc.fromSnapshot(readFileSync(file))
+  doc.getText('text').toString()
+  const [{ peer }] = doc.frontiers()
+  const { ms } = await timed(() => {
+    doc.revertTo([{ peer, counter: edits - 1 }])
+    doc.commit()
+  })
+  return { ms, text: doc.getText('text').toString() }
+}
+
 export const load = ({ file }) => timed(() => ({ text: LoroDoc.fromSnapshot(readFileSync(file)).getText('text').toString() }))

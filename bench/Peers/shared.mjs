@@ -14,7 +14,7 @@ export const row = i => {
   return text
 }
 
-export const pause = ms => new Promise(done => setTimeout(done, ms))
+export const pause = ms => new Promise(done => setTimeout(done, Math.max(ms, 0)))
 
 // The clock of the machine, the same in all its processes.
 export const now = () => Number(process.hrtime.bigint()) / 1e6

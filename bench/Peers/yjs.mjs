@@ -28,6 +28,17 @@ export const load = ({ file }) => timed(() => {
   return { text: doc.getText('text').toString() }
 })
 
+// Types into the stored text, a transaction a keystroke, and takes that back.
+export async function undo ({ file, index, typed }) {
+  const doc = new Y.Doc()
+  Y.applyUpdate(doc, readFileSync(file))
+  const text = doc.getText('text'), steps = new Y.UndoManager(text, { captureTimeout: Infinity })
+  for (const [i, letter] of [...typed].entries()) text.insert(index + i, letter)
+  const before = text.toString()
+  const { ms } = await timed(() => { steps.undo() })
+  return { ms, before, text: text.toString() }
+}
+
 export function fill ({ count, folder }) {
   const doc = new Y.Doc()
   put(doc, count)
@@ -92,6 +103,31 @@ export async function write ({ port, count, wait }) {
 
 // Stays connected, and does nothing.
 export async function stay ({ port }) { await synced(connect(port, new Y.Doc())) }
+
+let crowd
+
+export async function gather ({ port, count }) {
+  process.setMaxListeners(0)   // each client waits for the end of the process
+  crowd = Array.from({ length: count }, () => connect(port, new Y.Doc()))
+  await Promise.all(crowd.map(synced))
+  crowd[0].doc.getText('text').insert(0, 'x'.repeat(1000))
+  for (const [i, { awareness }] of crowd.entries()) awareness.setLocalStateField('user', { name: `Person ${i}` })
+  while (crowd.some(({ doc, awareness }) => doc.getText('text').length === 0 || awareness.getStates().size < count)) await pause(20)
+}
+
+// Each moves once in `every` ms, one after the other. Done when everybody sees everybody's last cursor.
+export async function move ({ from, moves, every }) {
+  const began = now()
+  for (let turn = 0; turn < moves * crowd.length; turn++) {
+    await pause(began + turn * every / crowd.length - now())
+    const { doc, awareness } = crowd[turn % crowd.length]
+    const at = Y.createRelativePositionFromTypeIndex(doc.getText('text'), from + Math.floor(turn / crowd.length))
+    awareness.setLocalStateField('cursor', { anchor: at, head: at })
+  }
+  const last = JSON.stringify(crowd[0].awareness.getLocalState().cursor)
+  const seesAll = ({ awareness }) => [...awareness.getStates().values()].filter(({ cursor }) => JSON.stringify(cursor) === last).length === crowd.length
+  while (!crowd.every(seesAll)) await pause(20)
+}
 
 const put = (doc, count) => doc.transact(() => { for (let i = 0; i < count; i++) doc.getMap('set').set(element(i), true) })
 
