@@ -7,6 +7,7 @@ namespace Hhs.Browser.Tests.Chromium;
 /// <remarks>
 /// The blocks of a page run in order as one function. They get an empty <c>hhs</c> that is reachable through a relay, and another user's
 /// <c>card</c>, <c>keyId</c> and <c>publicKey</c>. <see cref="SampleTests"/> runs the blocks of docs/browser.md.
+/// <see cref="EditingPageTests"/> runs those of docs/editing.md.
 /// </remarks>
 [Trait("Category", "Long")]
 public sealed partial class ManualScriptTests(ChromiumFixture chromium) : IClassFixture<ChromiumFixture>
@@ -30,7 +31,7 @@ public sealed partial class ManualScriptTests(ChromiumFixture chromium) : IClass
 
     private static IEnumerable<string> Pages() => Directory.EnumerateFiles(Checkout.At("docs"), "*.md", SearchOption.AllDirectories)
         .Select(file => Path.GetRelativePath(Checkout.At(""), file).Replace('\\', '/'))
-        .Where(page => page is not ("docs/browser.md" or "docs/playground.md"))
+        .Where(page => page is not ("docs/browser.md" or "docs/editing.md" or "docs/playground.md"))
         .Order(StringComparer.Ordinal);
 
     // A start of the runtime takes a second. So the next page gets the same peer, emptied, where a script has left nothing but objects.
