@@ -68,6 +68,10 @@ internal sealed class Patch
     public IEnumerable<Literal.Map> ForNested(ReplicatedObject child, IEnumerable<int> changed) =>
         changed.Any(entry => _log.HashOf(entry) != child.Id) ? For(child) : [];
 
+    /// <summary>Whether a write that <c>from</c> shows is to stay, since it is not undone.</summary>
+    /// <remarks>Without an undone write beside it, an older one would be its rival again, and could win.</remarks>
+    public bool Spares(ConflictCandidate? shown) => shown is not null && _log.TryIndex(shown.Entry, out int entry) && _undone?.Contains(entry) == false;
+
     /// <summary>Says that something has changed which cannot be taken back.</summary>
     /// <exception cref="ArgumentException">The patch is to be whole.</exception>
     public void PassOver(string title)

@@ -15,6 +15,7 @@ public sealed class PatchOracleTests
     [InlineData(35, 1)]   // private, with all types nested
     [InlineData(1_215, 1)]   // an undo after a restore
     [InlineData(1_513, 1)]   // a move that changes no order
+    [InlineData(2_057, 1)]   // another's write has won against the step's
     [InlineData(4_300, 1)]   // an item without a place is moved
     public void Undo_redo_revert_and_restore_give_what_the_oracle_does(int first, int count) => Run(first, count);
 

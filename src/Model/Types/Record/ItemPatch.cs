@@ -8,6 +8,7 @@ namespace Hhs.Model.Types.Record;
 internal sealed class ItemPatch
 {
     private readonly ReplicatedRecord _record;
+    private readonly Patch _patch;
     private readonly Sight _from, _to, _now;
     private readonly ILookup<string?, string> _written;   // by key: the properties whose fields differ between the three versions
     private readonly Dictionary<string, bool> _isThere = new(StringComparer.Ordinal);   // of the items that were patched
@@ -19,7 +20,7 @@ internal sealed class ItemPatch
     /// <param name="writes">Takes what is to be written.</param>
     public ItemPatch(ReplicatedRecord record, Patch patch, IReadOnlyList<string> changed, FieldWrites writes)
     {
-        _record = record;
+        (_record, _patch) = (record, patch);
         (_from, _to, _now) = patch.Sights(record.Scope, record.Authority);
         var later = changed.Count == 0 ? [] : record.FieldsOf(patch.Later(record.Scope, ReplicatedRecord.FieldKey));
         _written = changed.Union(later, StringComparer.Ordinal).Select(ItemLayout.Of).Where(field => field.Property.Length > 0)
@@ -61,6 +62,7 @@ internal sealed class ItemPatch
     // Answers whether the item is there afterwards.
     private bool Plan(Item? from, Item? to, Item? now, FieldWrites writes)
     {
+        if (from is not null && to is not null && !from.Added.Equals(to.Added) && IsSpared(from, "")) to = to with { Added = from.Added };
         if (now is null)
         {
             if (from is not null || to is null) return false;
@@ -68,7 +70,8 @@ internal sealed class ItemPatch
         }
         else if (from is not null && to is not null && from.Itself.Equals(to.Itself))
         {
-            if (now.Itself.Equals(from.Itself)) Write(now, Differing(from, to).Where(name => ValueOf(now, name).Equals(ValueOf(from, name))), to, writes);
+            var names = Differing(from, to).Where(name => !IsSpared(from, name) && ValueOf(now, name).Equals(ValueOf(from, name)));
+            if (now.Itself.Equals(from.Itself)) Write(now, names, to, writes);
         }
         else if (from is not null && now.Itself.Equals(from.Itself) && !Differing(from, now).Any())
         {
@@ -78,6 +81,10 @@ internal sealed class ItemPatch
         }
         return true;
     }
+
+    // In the field of the item itself, a removal is never the one that is shown.
+    private bool IsSpared(Item from, string name) =>
+        _patch.Spares(_record.CandidatesIn(_from, ItemLayout.Field(from.Key, name)).LastOrDefault(write => name.Length > 0 || write.Value is not null));
 
     // The fields of properties outlive an item, and may have been written since.
     private void WriteWhole(Item item, FieldWrites writes) =>

@@ -40,7 +40,7 @@ internal sealed class RecordPatch
     private void Plan(string field)
     {
         ConflictCandidate? was = ShownIn(_from, field), wanted = ShownIn(_to, field);
-        if (AreSame(was, wanted) || !AreSame(was, ShownIn(_now, field))) return;
+        if (_patch.Spares(was) || AreSame(was, wanted) || !AreSame(was, ShownIn(_now, field))) return;
         if (was?.Child is { } child && IsNeeded(child, was.Entry, isReplaced: wanted is { Child: not null } or { Value: not null })) return;
         _holds[field] = wanted?.Child;
         if (wanted?.Value is { } value) _writes.Set((field, value));

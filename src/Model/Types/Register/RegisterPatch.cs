@@ -8,14 +8,14 @@ internal static class RegisterPatch
     public static IEnumerable<Literal.Map> Of(ReplicatedRegister register, Patch patch)
     {
         var (from, to, now) = patch.Sights(register.Scope, register.Authority);
-        Literal? was = ValueIn(from), wanted = ValueIn(to);
-        if (Equals(was, wanted) || !Equals(was, ValueIn(now))) return [];
+        var (was, wanted) = (ShownIn(from), ShownIn(to)?.Value);
+        if (patch.Spares(was) || Equals(was?.Value, wanted) || !Equals(was?.Value, ShownIn(now)?.Value)) return [];
         return [wanted is null ? RegisterPayloads.Clear : RegisterPayloads.Set(wanted)];
 
-        Literal? ValueIn(Sight sight)
+        ConflictCandidate? ShownIn(Sight sight)
         {
             var writes = sight.Latest(register.Scope.Tag(ReplicatedRegister.WriteTag.Key, ReplicatedRegister.WriteTag.Value));
-            return writes.Count == 0 ? null : register.CandidateOf(writes[Conflict.Shown]).Value;
+            return writes.Count == 0 ? null : register.CandidateOf(writes[Conflict.Shown]);
         }
     }
 }

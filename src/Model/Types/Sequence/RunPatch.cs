@@ -84,6 +84,7 @@ internal abstract class RunPatch
 
     private Arrival? MovingBack(int element, int was, int wanted)
     {
+        if (!_patch.IsRestore && _to.Has(_state.EntryOf(was))) return null;   // somebody else's move has won
         int shown = ShownAs(element, _from), place = shown < 0 ? -1 : _state.SpotIn(_now, shown);
         if (shown < 0 || !_copies.AreOnePlace(place, was)) return null;
         Going[shown] = place;
