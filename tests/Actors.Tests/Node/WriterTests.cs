@@ -170,8 +170,8 @@ public sealed class WriterTests : IAsyncLifetime
         (_disk.FullForNow, _disk.DiskFull) = (true, true);
         Assert.Equal(RejectCode.NotStored, (await Assert.ThrowsAsync<HhsException>(() => _ann.UndoAsync())).Why.Code);
         _disk.DiskFull = false;
-        await Eventually.Holds(async () => await Record.ExceptionAsync(() => counter.IncrementAsync(0)) is null, "the disk has room again");
-        Assert.Equal((true, 0, false, true), (await _ann.UndoAsync(), (int)await counter.ValueAsync(), _ann.CanUndo, _ann.CanRedo));
+        await Eventually.Holds(async () => await Record.ExceptionAsync(() => counter.IncrementAsync(100)) is null, "the disk has room again");
+        Assert.Equal((true, 100, false, true), (await _ann.UndoAsync(), (int)await counter.ValueAsync(), _ann.CanUndo, _ann.CanRedo));
     }
 
     [Fact(Timeout = Hang.Test)]
