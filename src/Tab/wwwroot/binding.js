@@ -217,7 +217,8 @@ export class Binding {
     const { anchor, head } = selection;
     // What others type right before a selection stays outside it.
     const cursorAt = index => this.#text.cursor(index, { at, stickToNext: index < Math.max(anchor, head) });
-    const cursor = await Promise.all([anchor, head].map(cursorAt)).catch(() => null);
+    const first = cursorAt(anchor), second = head === anchor ? first : cursorAt(head);
+    const cursor = await Promise.all([first, second]).catch(() => null);
     if (!this.#isOver) this.#attending.point(cursor);
   }
 
