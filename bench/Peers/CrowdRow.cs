@@ -87,8 +87,8 @@ internal static class CrowdRow
 
     private const int People = 100;
     private const int EveryMs = 500;
-    private const int Moves = 8;
-    private const int WarmUps = 4;
+    private const int Moves = 6;
+    private const int WarmUps = 3;
     private const int Rounds = 3;
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 }
