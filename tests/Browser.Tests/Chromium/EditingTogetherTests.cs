@@ -84,9 +84,11 @@ public sealed class EditingTogetherTests(ChromiumFixture chromium) : IClassFixtu
         await Eventually.Holds(async () =>
         {
             var seen = await Task.WhenAll(both.Select(one => one.Page.EvaluateFunctionAsync<string[]>(
-                "async () => { await flush(); return [await notes.all(), shown(), troubles.join()]; }")));
+                "async () => { await flush(); return [await notes.all(), shown(), troubles.join(), JSON.stringify(await h.peers())]; }")));
             Assert.All(seen, its => Assert.Equal("", its[2]));
             texts = [.. seen.SelectMany(its => its[..2]).Distinct()];
+            var states = seen.Select(its => $"peer {its[0].Length}, editor {its[1].Length}, {its[3]}");
+            if (texts.Length > 1) TestContext.Current.TestOutputHelper!.WriteLine(string.Join(" | ", states));
             return texts.Length == 1;
         }, "all have one text");
         return texts[0];
