@@ -47,7 +47,7 @@ internal abstract class RunPatch
     protected void Plan()
     {
         var runs = _view.Runs;
-        var changes = _patch.Changed(runs.Scope, runs.Authority, ReplicatedRuns.OperationKey).SelectMany(_state.ElementsOf).Distinct()
+        var changes = _state.ElementsOf(_patch.Changed(runs.Scope, runs.Authority, ReplicatedRuns.OperationKey))
             .Select(element => (Element: element, Was: _state.SpotIn(_from, element), Wanted: _state.SpotIn(_to, element)))
             .Where(change => change.Was != change.Wanted).ToList();
         var deletedSince = new List<int>();

@@ -1,6 +1,7 @@
 using Hhs.Model.Types.Authority;
 using System.Collections;
 using System.Diagnostics;
+using System.Runtime.InteropServices;
 using Hhs.Model.Dag;
 using Hhs.Model.Json;
 
@@ -132,23 +133,9 @@ internal sealed partial class RunState
     public SortedSet<int> Touched(DagVersion start, DagVersion end, DagVersion bound)
     {
         var places = new SortedSet<int>();
-        foreach (int entry in _log.EntriesBetween(bound, start, _runs.OperationFilter)) Touch(entry, places);
-        foreach (int entry in _log.EntriesBetween(bound, end, _runs.OperationFilter)) Touch(entry, places);
+        var entries = _log.EntriesBetween(bound, start, _runs.OperationFilter).Concat(_log.EntriesBetween(bound, end, _runs.OperationFilter));
+        foreach (int element in ElementsOf(entries)) TouchAll(element, places);
         return places;
-    }
-
-    private void Touch(int entry, SortedSet<int> places)
-    {
-        if (Tree.TryRun(entry, out int run))
-        {
-            for (int place = Tree.FirstOfRun(run); place < Tree.EndOfRun(run); place++) TouchAll(ElementAt(place), places);
-            return;
-        }
-        var ranges = RangesOf(_deleteEntry.CountBelow(entry));
-        for (int i = 0; i < ranges.Length; i += 2)
-        {
-            for (int element = ranges[i]; element < ranges[i + 1]; element++) TouchAll(element, places);
-        }
     }
 
     private void TouchAll(int element, SortedSet<int> places)
@@ -202,10 +189,7 @@ internal sealed partial class RunState
         for (int i = 0; i < moved.Length; i++) _shownSpot.Add(moved[i], shown[i]);
         Applied = version;
         Grow();
-        for (int i = 0; i < ranges.Length; i += 2)
-        {
-            for (int element = ranges[i]; element < ranges[i + 1]; element++) _gone[element] = true;
-        }
+        for (int i = 0; i < ranges.Length; i += 2) Set(_gone, ranges[i], ranges[i + 1]);
         return true;
     }
 
@@ -251,7 +235,7 @@ internal sealed partial class RunState
 
     private void Hide(int from, int to)
     {
-        for (int element = from; element < to; element++) _gone[element] = true;
+        Set(_gone, from, to);
         Tree.Order.SetShown(from, to, false);
         if (_shownSpot.Count == 0) return;
         for (int element = from; element < to; element++)
@@ -283,11 +267,16 @@ internal sealed partial class RunState
             int entry = _deleteEntry[deletion];
             if (!_log.Includes(at, entry) || (counts is not null && !counts(entry))) continue;
             var ranges = RangesOf(deletion);
-            for (int i = 0; i < ranges.Length; i += 2)
-            {
-                for (int element = ranges[i]; element < ranges[i + 1]; element++) gone[element] = true;
-            }
+            for (int i = 0; i < ranges.Length; i += 2) Set(gone, ranges[i], ranges[i + 1]);
         }
+    }
+
+    // By whole bytes: a small entry can delete a long range, and many can delete the same.
+    private static void Set(BitArray bits, int from, int to)
+    {
+        while (from < to && from % 8 != 0) bits[from++] = true;
+        while (from < to && to % 8 != 0) bits[--to] = true;
+        if (from < to) CollectionsMarshal.AsBytes(bits)[(from / 8)..(to / 8)].Fill(byte.MaxValue);
     }
 
     private int PlaceOf(ElementId? id)
