@@ -23,7 +23,7 @@ public sealed partial class ObjectHandle
 
     private async Task<ObjectProtocol.Applied> SendInStepAsync(object message, OpenStep step)
     {
-        Byline Named(Byline? by) => new(by?.Name ?? step.Name, by?.Mark);
+        Byline Named(Byline? by) => (by ?? new()) with { Name = by?.Name ?? step.Name };
         try
         {
             var applied = await SendAsync<ObjectProtocol.Applied>(message switch

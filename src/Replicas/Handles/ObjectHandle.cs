@@ -240,7 +240,8 @@ public sealed partial class ObjectHandle
     private async Task<ObjectProtocol.Applied> WriteAsync(object message, CancellationToken cancel)
     {
         var applied = await SendWriteAsync(message, cancel).ConfigureAwait(false);
-        _seen?.Add(applied.Entry);
+        // A write that comes to nothing answers no entry, or the create entry if it is about members.
+        if (applied.Entry != default && applied.Entry != Root) _seen?.Add(applied.Entry);
         return applied;
     }
 

@@ -58,6 +58,30 @@ public sealed class RestoreTests : IAsyncLifetime
         Assert.Equal(("one", "one three"), (await seen.TextAsync(), await text.TextAsync()));
     }
 
+    [Theory(Timeout = Hang.Test)]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_write_that_comes_to_nothing_leaves_a_handle_at_its_version(bool isAboutMembers)
+    {
+        var text = await _node.CreatePrivateTextAsync();
+        await text.InsertAsync(0, "one");
+        var version = await VersionOf(text.Object);
+        var seen = text.At(version);
+        if (isAboutMembers) await seen.Object.ApplyAsync(new LinkMessages.Tend());
+        else Assert.Empty(await seen.Object.RestoreAsync(version));
+        Assert.Equal(version, seen.Object.Version);
+        Assert.Equal("one", await seen.TextAsync());
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_write_in_a_step_keeps_all_of_its_byline()
+    {
+        var text = (await _node.CreateTextAsync()).Object;
+        await new Writer("Ann").DoAsync(() => text.ApplyAsync(new TextMessages.Insert(0, "x"), new Byline(Mark: "AAAAAAAB") { Prefix = "line1" }), Cancel);
+        var stamp = Model.Types.Stamp.In((Model.Json.Literal.Map)(await text.LogAsync(Cancel).LastAsync(Cancel)).Payload);
+        Assert.Equal(("line1", "AAAAAAAB", "Ann"), (stamp?.Prefix, stamp?.Mark, stamp?.Name));
+    }
+
     [Fact(Timeout = Hang.Test)]
     public async Task Types_without_undo_and_unknown_versions_are_refused_by_name()
     {
