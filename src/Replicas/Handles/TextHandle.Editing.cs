@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using Hhs.Actors.Objects;
 using Hhs.Model;
 using Hhs.Model.Dag;
@@ -17,8 +16,8 @@ public sealed partial class TextHandle
     /// If the length differs, typed splices are refused. Without any, the answer replaces the whole text.
     /// </param>
     /// <param name="cancel">Ends the wait.</param>
-    /// <exception cref="HhsException">The write is refused. If a splice does not fit the text, nothing is written.</exception>
-    public Task<TextEdit> EditAsync(Position shown, IReadOnlyList<TextSplice> typed, [Optional] int? length, CancellationToken cancel)
+    /// <exception cref="HhsException">The write is refused. If a splice does not fit the text, or a right is missing, nothing is written.</exception>
+    public Task<TextEdit> EditAsync(Position shown, IReadOnlyList<TextSplice> typed, int? length = null, CancellationToken cancel = default)
     {
         var splices = Given.Items(typed);
         foreach (var splice in splices) Given.NotNull(splice.Inserted, nameof(typed));
@@ -53,13 +52,14 @@ public sealed partial class TextHandle
     }
 
     // A grant changes no letter, so an editor does not hear of it, and its version may lack it. A later one with the same text does as well.
+    // A refusal does not wait until the entries before it are durable: a second attempt might not see them, and write them again.
     private async Task<Position> WriteGrantedAsync(Position shown, IReadOnlyList<TextSplice> typed, string? mark, CancellationToken cancel)
     {
         try
         {
             return await WriteAsync(shown, typed, mark, cancel).ConfigureAwait(false);
         }
-        catch (HhsException refused) when (refused.Why.Code == RejectCode.InvalidOperation && shown.Count > 0)
+        catch (HhsException refused) when (refused.Why.Code == RejectCode.InvalidOperation && shown.Count > 0 && refused.Written is null or [])
         {
             var (splices, now) = await SinceAsync(shown, wasFrontier: true, cancel).ConfigureAwait(false);
             if (splices.Count > 0 || now.Equals(shown)) throw;

@@ -26,7 +26,7 @@ internal static class EditMessages
             // The last first, and deletions after all: the parts of a long insert are placed by their index.
             var inserts = Enumerable.Reverse(splices).Where(splice => splice.Inserted.Length > 0).SelectMany(splice => Inserts(view, splice));
             var deletes = splices.Where(splice => splice.Removed > 0).SelectMany(splice => TextPayloads.Delete(view, splice.Index, splice.Removed));
-            IObjectCommand[] all = [.. inserts, .. SequencePayloads.Together(deletes).Select(delete => new ObjectMessages.Operation(delete))];
+            IObjectCommand[] all = [.. inserts, .. SequencePayloads.Together(deletes).Select(delete => new PatchMessages.Planned(delete))];
             // A peer may copy the mark into entries of its own. Those come after ours.
             ContentHash[] found = Mark is null ? [] : [.. Marked(target, at).Take(all.Length)];
             return new Planned(found, all[found.Length..]);
@@ -57,7 +57,7 @@ internal static class EditMessages
             int start = splice.Removed > first ? splice.Index + first : splice.Index, index = start;
             foreach (string part in TextPayloads.PartsOf(splice.Inserted))
             {
-                yield return index == start ? new ObjectMessages.Operation(TextPayloads.Insert(view, index, part)) : new TextMessages.Insert(index, part);
+                yield return index == start ? new PatchMessages.Planned(TextPayloads.Insert(view, index, part)) : new TextMessages.Insert(index, part);
                 index += part.Length;
             }
         }

@@ -12,7 +12,7 @@ internal sealed partial class LocalObject
     // Puts the operations of a patch in its place; other commands stay as they are.
     private Reject? WhyNotPlanned(ref IReadOnlyList<IObjectCommand> commands, SecretKey author)
     {
-        if (commands is not [var whole] || PatchIn(whole) is not { } asked) return null;
+        if (commands is not [var whole] || Innermost(whole) is not PatchMessages.Patching asked) return null;
         if (replica.Object!.Scope.Held is not null) return OnlyAPart;
         var on = replica.Log.FrontierVersion;
         if (whole is ObjectMessages.At(var seen, _) && WhyNotOn(seen, default, out on) is { } unknown) return unknown;
@@ -20,11 +20,8 @@ internal sealed partial class LocalObject
         try
         {
             var patch = PatchOf(asked, root.Scope.Log, on, now);
-            PatchMessages.Planned[] planned = [.. patch.For(TargetOf(whole, root)).Select(payload => new PatchMessages.Planned(payload))];
-            commands = [.. planned.Select(operation => InPlaceOfPatch(whole, operation))];
-            // An author who may insert and may not delete would leave half of it.
-            var kinds = planned.DistinctBy(operation => operation.Kind, StringComparer.Ordinal).Skip(1);
-            return kinds.Select(operation => WhyRefused(InPlaceOfPatch(whole, operation), root, now, author)).FirstOrDefault(why => why is not null);
+            commands = [.. patch.For(TargetOf(whole, root)).Select(payload => InPlaceOfPatch(whole, new(payload)))];
+            return null;
         }
         catch (Exception mistake) when (mistake is ArgumentException or MissingDependencyException)
         {
@@ -54,17 +51,40 @@ internal sealed partial class LocalObject
             ? entry : throw new ArgumentException($"object {replica.Id} has no such version here: it lacks entry {hash}");
     }
 
-    private static Reject? WhyRefused(IObjectCommand command, ReplicatedObject root, DagVersion now, SecretKey author)
+    // An author who may insert and may not delete would leave half of a patch or an edit. The first operation is judged when it is written.
+    private Reject? WhyNotAll(IReadOnlyList<IObjectCommand> commands, SecretKey author)
     {
-        if (Build(command is ObjectMessages.At at ? at.Command : command, root, now, author, out var why) is not { } payload) return why;
-        return root.Check(payload, now) is Verdict.Refused(var refusal) ? refusal : null;
+        if (commands.Count < 2) return null;
+        var others = commands.DistinctBy(KindOf, StringComparer.Ordinal).Skip(1).Where(command => KindOf(command) is not null);
+        return others.Select(command => WhyRefused(command, author)).FirstOrDefault(why => why is not null);
+
+        static string? KindOf(IObjectCommand command) => (Innermost(command) as PatchMessages.Planned)?.Kind;
     }
 
-    private static PatchMessages.Patching? PatchIn(IObjectCommand command) => command switch
+    private Reject? WhyRefused(IObjectCommand command, SecretKey author)
     {
-        ObjectMessages.At(_, var inner) => PatchIn(inner),
-        ObjectMessages.Update(_, var inner) => PatchIn(inner),
-        _ => command as PatchMessages.Patching,
+        var on = replica.Log.FrontierVersion;
+        if (command is ObjectMessages.At(var seen, _) && WhyNotOn(seen, default, out on) is { } unknown) return unknown;
+        if (ShownAt(on) is not var (root, at)) return NotForUs;
+        if (command is ObjectMessages.At(_, var inner)) command = inner;
+        try
+        {
+            // As the write does it: in an open object the author must not have lost the right since.
+            var payload = root == replica.Object ? TryBuild(command, on, author, out var why) : Build(command, root, at, author, out why);
+            if (payload is null) return why;
+            return root.Check(payload, at) is Verdict.Refused(var refusal) ? refusal : null;
+        }
+        catch (MissingDependencyException missing)
+        {
+            return Reject.Of(missing);
+        }
+    }
+
+    private static IObjectCommand Innermost(IObjectCommand command) => command switch
+    {
+        ObjectMessages.At(_, var inner) => Innermost(inner),
+        ObjectMessages.Update(_, var inner) => Innermost(inner),
+        _ => command,
     };
 
     private static ReplicatedObject TargetOf(IObjectCommand command, ReplicatedObject outer) => command switch

@@ -33,7 +33,8 @@ internal static class PatchMessages
     /// <summary>Makes the object show what a version does.</summary>
     public sealed record Restore(Position Version) : Patching;
 
-    /// <summary>One operation of a patch. Each object on the way to a nested one signs as its own authority asks.</summary>
+    /// <summary>One operation of a patch or an edit. Each object on the way to a nested one signs as its own authority asks.</summary>
+    /// <remarks>It is valid without those that are sent with it. The rights to all of them are checked before the first is written.</remarks>
     public sealed record Planned(Literal.Map Payload) : IObjectCommand
     {
         /// <summary>Its action and where it is done: operations that agree in this take the same rights.</summary>
