@@ -17,6 +17,7 @@ public sealed class PatchOracleTests
     [InlineData(1_513, 1)]   // a move that changes no order
     [InlineData(2_057, 1)]   // another's write has won against the step's
     [InlineData(4_300, 1)]   // an item without a place is moved
+    [InlineData(5_153, 1)]   // the removal of an absent field hides another's write
     public void Undo_redo_revert_and_restore_give_what_the_oracle_does(int first, int count) => Run(first, count);
 
     [Fact]
@@ -44,7 +45,11 @@ public sealed class PatchOracleTests
     /// <param name="Stretches">What each part showed before and after. There are several where others' writes came in between.</param>
     /// <param name="Before">The version before it.</param>
     /// <param name="After">The version after it.</param>
-    private sealed record Step(List<ContentHash> Entries, List<(Shown[] Before, Shown[] After)> Stretches, Position Before, Position After);
+    private sealed record Step(List<ContentHash> Entries, List<(Shown[] Before, Shown[] After)> Stretches, Position Before, Position After)
+    {
+        /// <summary>The fields that it removed. One that was absent shows no change, and yet can hide a concurrent write until the undo.</summary>
+        public List<(OraclePart Part, string Field)> Removed { get; } = [];
+    }
 
     private sealed class History
     {
@@ -123,7 +128,10 @@ public sealed class PatchOracleTests
             var before = Read(device);
             for (int edits = _random.Next(1, 4); edits > 0; edits--)
             {
-                var written = device.TryWrite(_parts[_random.Next(_parts.Count)].Edit(device));
+                var part = _parts[_random.Next(_parts.Count)];
+                var commands = part.Edit(device);
+                step.Removed.AddRange(commands.SelectMany(RemovedBy).Select(name => (part, name)));
+                var written = device.TryWrite(commands);
                 Assert.True(written.Refused is null || written.Refused.Why == MapMessages.NothingToDo, $"{written.Refused}");   // an item without a place
                 step.Entries.AddRange(written.Admitted);
                 Say(who, "edits");
@@ -134,6 +142,14 @@ public sealed class PatchOracleTests
             }
             return step with { After = device.Version };
         }
+
+        private static IEnumerable<string> RemovedBy(IObjectCommand command) => command switch
+        {
+            ObjectMessages.Update(_, var inner) => RemovedBy(inner),
+            RecordMessages.Remove(var names) => names,
+            RegisterMessages.Clear => [""],
+            _ => [],
+        };
 
         private void Undo(int who)
         {
@@ -203,6 +219,7 @@ public sealed class PatchOracleTests
                 {
                     // With others' writes in between, what they deleted, too, may stay deleted.
                     var touched = step.Stretches.SelectMany(each => Differing(each.Before[i], each.After[i])).ToHashSet();
+                    touched.UnionWith(step.Removed.Where(each => each.Part == part).Select(each => each.Field));
                     var added = step.Stretches.SelectMany(each => each.After[i].Elements.Except(each.Before[i].Elements));
                     Assert.Subset(touched, Differing(now, shown).ToHashSet());
                     Assert.Empty(added.Intersect(shown.Elements));
