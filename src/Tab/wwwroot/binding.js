@@ -32,6 +32,7 @@ export class Binding {
   #access;               // to a private text; 'none' for an open one
   #isReadOnly = true;
   #typing = null;        // when the first and the last key came that are not taken yet
+  #keys = 0;             // how often somebody has typed
   #isWriting = false;
   #isMoved = true;
   #areCursorsStale = false;
@@ -48,6 +49,7 @@ export class Binding {
   typed() {
     const now = performance.now();
     this.#isMoved = true;
+    this.#keys++;
     if (this.#typing) this.#typing.last = now;
     else this.#typing = { first: now, last: now };
     if (this.#timer === null) this.#plan();
@@ -64,7 +66,9 @@ export class Binding {
 
   /** Writes what was typed, does something else to the text, such as an undo, and shows what came of it. */
   between(work) {
+    const keys = this.#keys;
     return this.#inTurn(async () => {
+      if (this.#keys !== keys) return;   // later letters would be written first, and the undo would take those back
       await this.#sync();
       if (!this.#isOver) await work();
       if (!this.#isOver) await this.#sync();
@@ -97,6 +101,7 @@ export class Binding {
     this.#atEnd(text.onAccess(({ access }) => this.#takeAccess(access)));
     this.#atEnd(() => clearTimeout(this.#timer));
     this.#writeWhenLeft();
+    this.#writeBeforeClosing(text.place.link);
     if (this.#hasPresence) this.#join(text.presence);
   }
 
@@ -131,6 +136,16 @@ export class Binding {
       if (this.#typing || this.#isWriting) event.preventDefault();
       write();
     }, options);
+  }
+
+  #writeBeforeClosing({ editors }) {
+    const finish = () => this.#stopped ?? this.flush();
+    editors.add(finish);
+    this.#atEnd(async () => {
+      await null;   // stop() is still under way
+      await this.#stopped;
+      editors.delete(finish);
+    });
   }
 
   #join(presence) {

@@ -120,7 +120,10 @@ class Hhs {
     other.#link.connect(port2, null);
   }
 
-  close() { return stepsOf(this.#link).inTurn(() => this.#link.close()); }
+  async close() {
+    if (this.#link.editors.size > 0) await Promise.all([...this.#link.editors].map(finish => finish()));
+    await stepsOf(this.#link).inTurn(() => this.#link.close());
+  }
 
   async #named(name, type, options, kind = kinds[type]) {
     const asked = { ...options, name: normal(name), type };

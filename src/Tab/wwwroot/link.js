@@ -27,6 +27,9 @@ export class Link {
   /** Name and times of what this page writes. Each call has them, since tabs share a peer. */
   stamps;
 
+  /** A function for each editor, which writes its last letters before the store is closed. */
+  editors = new Set();
+
   /** Aborted when the page has closed its store. */
   get ending() { return this.#ending.signal; }
 

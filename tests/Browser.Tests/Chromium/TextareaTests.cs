@@ -124,6 +124,19 @@ public sealed class TextareaTests(ChromiumFixture chromium) : IClassFixture<Chro
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task Ctrl_Z_never_takes_back_letters_that_were_typed_after_it()
+    {
+        Assert.EndsWith("x", await RunAsync("", """
+            ann.type('abc');
+            ann.area.dispatchEvent(new KeyboardEvent('keydown', { key: 'z', ctrlKey: true, cancelable: true }));
+            ann.type('x');
+            await until(async () => (await ann.text.entries()).length > 1);
+            await ann.stop();
+            return now(ann.text);
+            """), StringComparison.Ordinal);
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task A_write_that_fails_for_a_moment_is_repeated_and_a_refused_one_is_kept_on_the_screen()
     {
         Assert.Equal("once and more | false | once and more, refused | true | InvalidOperation | once and more", await RunAsync("", """
@@ -266,6 +279,19 @@ public sealed class TextareaTests(ChromiumFixture chromium) : IClassFixture<Chro
               await Promise.all([ann.text.edit({ at: version, splices: [{ index: 0, inserted: '!' }] }), h.close()]);
             }
             """);
+
+        // It waits for the last letters of editors, too: of one that was just stopped, and of one that is still bound.
+        Assert.Equal("<!once and more>", await writer.EvaluateFunctionAsync<string>("""
+            async () => {
+              const h = await hhs.open(), [one, two] = [bind(await h.text('notes')), bind(await h.text('notes'))];
+              await until(() => !one.area.readOnly && !two.area.readOnly);
+              one.type('<', 0);
+              two.type('>', two.area.value.length);
+              one.stop();
+              await h.close();
+              return (await (await hhs.open()).text('notes')).all();
+            }
+            """));
     }
 
     internal static Task ComposeAsync(IPage page, string text) =>
