@@ -188,6 +188,7 @@ public sealed class PlaygroundTests(ChromiumFixture chromium) : IClassFixture<Ch
                 area.dispatchEvent(new Event('input'));
               };
               const until = async holds => { while (!holds()) await new Promise(next => setTimeout(next, 10)); };
+              await until(() => !one.readOnly && !two.readOnly);
               one.value = '()\n()';
               one.dispatchEvent(new Event('input'));
               await until(() => two.value === one.value);

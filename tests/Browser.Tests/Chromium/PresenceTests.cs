@@ -1,4 +1,5 @@
 using Hhs.Actors.Node;
+using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using PuppeteerSharp;
 
@@ -17,7 +18,10 @@ public sealed class PresenceTests(ChromiumFixture chromium) : IClassFixture<Chro
         });
         await using var node = await HhsNode.StartAsync(new() { Peers = [relay.Address()], Name = "Cy", Objects = new() { FetchTimeout = Hang.Wait } });
         var ann = await OpenAsync("Ann");
-        var cys = await node.JoinAsync(await ann.EvaluateFunctionAsync<string>("() => notes.whenSynced().then(() => notes.invite({ right: 'read' }))"), cancel);
+        // By a card: a used invitation would change the key some seconds later, and hide everybody for a moment.
+        string id = await ann.EvaluateFunctionAsync<string>(
+            "async card => { await notes.addMember(card, 'read'); await notes.whenSynced(); return notes.id; }", await node.CardAsync(cancel));
+        var cys = await node.FollowAsync(ContentHash.Parse(id), cancel);
         await cys.Presence.SetAsync(Literal.Map.Empty, cancel);
         var (bob, dee) = (await OpenAsync("Bob"), await OpenAsync("Dee"));
         await ShowsAsync(bob, "Ann Bob* Cy Dee");

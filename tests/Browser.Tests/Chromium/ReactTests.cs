@@ -59,7 +59,7 @@ public sealed class ReactTests(ChromiumFixture chromium) : IClassFixture<Chromiu
         stops.forEach(stop => stop());
         """);
 
-    // Source: automerge-repo pull requests 258, 344 and 347.
+    // Reported in automerge-repo pull requests 258, 344 and 347.
     [Fact(Timeout = Hang.Test)]
     public Task No_render_has_the_value_of_the_object_before_and_an_unmounted_component_listens_no_more() => AssertAsync("""
         const [one, two] = await Promise.all([h.text('one'), h.text('two')]), renders = new Set();
@@ -81,7 +81,7 @@ public sealed class ReactTests(ChromiumFixture chromium) : IClassFixture<Chromiu
         await until(() => listening === before);
         """);
 
-    // Source: automerge-repo issue 479.
+    // Reported in automerge-repo issue 479.
     [Fact(Timeout = Hang.Test)]
     public Task Arguments_that_are_new_at_each_render_cause_no_further_render() => AssertAsync("""
         const it = await h.counter('inline'), answers = new Set(), twins = new Set();
@@ -161,13 +161,14 @@ public sealed class ReactTests(ChromiumFixture chromium) : IClassFixture<Chromiu
 
             const notes = await h.text('notes'), { box, root, render } = mount();
             await notes.insert(0, 'milk');
+            const before = listening;
             render(e(Notes, { notes }));
             await until(() => box.querySelector('textarea')?.value === 'milk' && !box.querySelector('textarea').readOnly);
             box.querySelector('textarea').focus();
             document.execCommand('insertText', false, '!');
             await until(() => box.textContent.startsWith('1 here'));
             root.unmount();
-            await until(async () => (await notes.all()).length === 5);
+            await until(async () => (await notes.all()).length === 5 && listening <= before);
             """);
     }
 

@@ -55,6 +55,11 @@ internal sealed class Typist(IPage page, Queue<IPage> keepers, Random random)
     {
         for (int i = 0; i < actions; i++) await ActAsync();
         await page.EvaluateExpressionAsync("release(), h.goOnline()");
+
+        // An undo may still wait for its turn. Once a later word is written, it has had it.
+        string word = $"end{random.Next()}";
+        await page.Keyboard.SendCharacterAsync(word);
+        await page.EvaluateFunctionAsync("word => until(() => edits.some(edit => edit.shown.includes(word)))", word);
     }
 
     /// <summary>Types a word. The tab with the store writes it, and is killed before it answers.</summary>

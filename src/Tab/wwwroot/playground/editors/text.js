@@ -3,7 +3,7 @@ import { bindText } from '../../textarea.js';
 import { h } from '../dom.js';
 
 export function text(object, attempt, replica) {
-  const area = h('textarea', { 'aria-label': 'Text', rows: 7, spellcheck: 'false', placeholder: 'Write something.' });
+  const area = h('textarea', { 'aria-label': 'Text', rows: 7, readonly: true, spellcheck: 'false', placeholder: 'Write something.' });
   let unbind = null;
 
   function bind() {
