@@ -38,7 +38,7 @@ public sealed partial class ReferenceConfTests
     [MemberData(nameof(Keys))]
     public void Nonsense_is_refused_by_the_name_of_the_key(string key)
     {
-        if (IsPath(key)) return;   // any text names a file or folder
+        if (IsPath(key) || key == "hhs.name") return;   // any text names a file, a folder or a person
         foreach (string nonsense in NonsenseFor(key, HhsSettings.Reference.GetString(key), IsList(key)))
         {
             var config = ConfigurationFactory.ParseString($"{key} = {nonsense}");
@@ -104,6 +104,7 @@ public sealed partial class ReferenceConfTests
     private static string OtherThan(string key) => key switch
     {
         _ when IsPath(key) => "\"elsewhere\"",
+        "hhs.name" => "Ann",
         "hhs.journal.provider" => "memory",
         "hhs.original" => OriginalVersion.Known.First(version => version != HhsSettings.Reference.GetString(key)),
         "hhs.journal.postgresql.connection-string" => "\"Host=db\"",

@@ -236,6 +236,7 @@ public sealed partial class TidyTests
         ["Replicas/Names"] = "tests/Actors.Tests/Node",
         ["Replicas/Journal"] = "tests/Contracts",                         // JournalContract
         ["Replicas/Objects"] = "tests/Actors.Tests/Node",                 // seen through the handles
+        ["Replicas/History"] = "tests/Actors.Tests/History",
         ["Replicas/Home"] = "tests/Actors.Tests/Private",
         ["Replicas/Private"] = "tests/Actors.Tests/Private",
         ["Replicas/Parts"] = "tests/Actors.Tests/Parts",

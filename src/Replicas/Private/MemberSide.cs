@@ -91,7 +91,7 @@ internal sealed class MemberSide
     {
         foreach (var some in changes.Chunk(SealedEntry.ChangesMax)) yield return Next(null, some, on()).Payload;
         // Whoever reads from now on is given the key at once, and whoever does not has not got the next one.
-        for (bool isSaid = operation is null && !Chosen().Writer.IsToHandOut(on()); !isSaid;)
+        for (bool isSaid = operation is null && !Chosen().Sealer.IsToHandOut(on()); !isSaid;)
         {
             (var payload, isSaid) = Next(operation, [], on());
             yield return payload;
@@ -104,7 +104,7 @@ internal sealed class MemberSide
         for (bool isSaid = false; !isSaid;)
         {
             Followed();
-            (var payload, isSaid) = Chosen().Writer.WriteMoved(to, on(), Random());
+            (var payload, isSaid) = Chosen().Sealer.WriteMoved(to, on(), Random());
             yield return payload;
         }
     }
@@ -118,7 +118,7 @@ internal sealed class MemberSide
         if (_presence is var (rights, keys) && rights.Tips.SequenceEqual(judge.From.Tips)) return keys;
         bool isReader = judge.Of(acting.Key.Id, known) >= Right.Read;
         Followed();
-        _presence = (judge.From, new(isReader ? acting.Keeper.SafeEpochsAt(known) : []) { AreOwed = acting.Writer.IsToHandOut(known) });
+        _presence = (judge.From, new(isReader ? acting.Keeper.SafeEpochsAt(known) : []) { AreOwed = acting.Sealer.IsToHandOut(known) });
         return _presence.Value.Keys;
     }
 
@@ -128,7 +128,7 @@ internal sealed class MemberSide
     private (Literal.Map Payload, bool IsSaid) Next(Literal.Map? operation, IReadOnlyList<Change> changes, DagVersion at)
     {
         Followed();
-        return Chosen().Writer.Write(operation, changes, at, Random());
+        return Chosen().Sealer.Write(operation, changes, at, Random());
     }
 
     private Contents Followed()
@@ -174,5 +174,5 @@ internal sealed class MemberSide
     /// <summary>Longest operation: it fits into an entry together with what it builds on.</summary>
     public const int OperationBytesMax = 640 << 10;
 
-    private sealed record Acting(MemberSecret Key, KeyKeeper Keeper, SealedWriter Writer, Upkeep Upkeep);
+    private sealed record Acting(MemberSecret Key, KeyKeeper Keeper, SealedWriter Sealer, Upkeep Upkeep);
 }

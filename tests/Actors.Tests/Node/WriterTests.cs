@@ -60,7 +60,7 @@ public sealed class WriterTests : IAsyncLifetime
         Assert.Equal(["Ann", "Bob", "Ann", null], (await text.AuthorsAsync()).Select(run => run.Name));
     }
 
-    // Source: Yjs issues 86 and 162. Characters that come back are new ones, which the step before has not written.
+    // Reported in Yjs issues 86 and 162. Characters that come back are new ones, which the step before has not written.
     [Fact(Timeout = Hang.Test)]
     public async Task Typing_is_undone_after_its_deletion_was_and_comes_back_once()
     {
@@ -75,7 +75,7 @@ public sealed class WriterTests : IAsyncLifetime
         }
     }
 
-    // Source: Yjs issue 390, where neither of two who have moved one shape in turn can undo.
+    // Reported in Yjs issue 390, where neither of two who have moved one shape in turn can undo.
     [Fact(Timeout = Hang.Test)]
     public async Task Two_who_have_set_a_value_in_turn_undo_in_turn_and_an_overwritten_step_is_passed_over()
     {
