@@ -192,7 +192,11 @@ internal sealed class PeerSession : SecureLink
             _now = now;
             Ping();
         }
-        else if (now - before.Since < _settings.PingEvery + _settings.PingTimeout) _unanswered = before with { Points = before.Points + points };
+        else if (now - before.Since < _settings.PingEvery + _settings.PingTimeout)
+        {
+            // A suspended phone leaves a request of each object unanswered. That is one fault, however many objects it has.
+            _unanswered = before with { Points = Math.Max(before.Points, points) };
+        }
         else ChargeUnanswered(now);   // the other end would have closed a connection through which nothing comes
     }
 

@@ -254,7 +254,10 @@ public sealed class PeerSessionTests
         for (int i = 0; i < 3; i++) pair.Dialler.Session.Charge(late, 2, pair.Now);
         Assert.Equal(0, pair.Dialler.Session.Charged);
         pair.Settle();
-        Assert.Equal(6, pair.Dialler.Session.Charged);
+        Assert.Equal(2, pair.Dialler.Session.Charged);   // once for all that timed out before the answer
+        pair.Dialler.Session.Charge(late, 2, pair.Now);
+        pair.Settle();
+        Assert.Equal(4, pair.Dialler.Session.Charged);
 
         pair = new([A], [A]) { IsConnected = false };
         for (int i = 0; i < 100; i++) pair.Dialler.Session.Charge(late, 2, pair.Now);
