@@ -31,9 +31,15 @@ internal sealed class HhsProcess : IAsyncDisposable
     public static HhsProcess Start(params string[] arguments) => StartWith(null, arguments);
 
     /// <summary>Starts with a variable of the environment set.</summary>
-    public static HhsProcess StartWith((string Name, string Value)? variable, params string[] arguments)
+    public static HhsProcess StartWith((string Name, string Value)? variable, params string[] arguments) =>
+        Launch(Path.Combine(AppContext.BaseDirectory, OperatingSystem.IsWindows() ? "hhs.exe" : "hhs"), variable, arguments);
+
+    /// <summary>Starts another build, such as a released one.</summary>
+    public static HhsProcess StartOther(string executable, params string[] arguments) => Launch(executable, null, arguments);
+
+    private static HhsProcess Launch(string executable, (string Name, string Value)? variable, string[] arguments)
     {
-        var start = new ProcessStartInfo(Path.Combine(AppContext.BaseDirectory, OperatingSystem.IsWindows() ? "hhs.exe" : "hhs"))
+        var start = new ProcessStartInfo(executable)
         {
             RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true, UseShellExecute = false,
         };
