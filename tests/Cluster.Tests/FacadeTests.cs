@@ -34,7 +34,7 @@ public sealed class FacadeTests : IAsyncLifetime
         await counter.TotalsAsync();
         var reverted = await counter.Object.RevertAsync((await counter.Object.HistoryAsync())[0]);
         Assert.Equal(long.MaxValue, await counter.ValueAsync());
-        Assert.Equal([counter.Id], (await counter.Object.UndoAsync([counter.Id, .. reverted])).Lasting);
+        Assert.Single(await counter.Object.UndoAsync([counter.Id, .. reverted]));
         Assert.Single(await counter.Object.RestoreAsync(past));
         var ann = new Writer("Ann");
         await ann.DoAsync(() => counter.IncrementAsync(7));

@@ -27,15 +27,9 @@ public sealed partial class ObjectHandle
     internal Task<IReadOnlyList<ContentHash>> RevertAsync(Position version, Position before, CancellationToken cancel = default) =>
         PatchAsync(new PatchMessages.Revert(version, before), cancel);
 
-    /// <summary>Takes back entries of the root's log, whatever in it they are about.</summary>
-    internal async Task<Patched> UndoAsync(IReadOnlyList<ContentHash> entries, CancellationToken cancel = default)
-    {
-        var root = RootHandle;
-        var written = await root.PatchAsync(new PatchMessages.Undo([.. entries]), cancel).ConfigureAwait(false);
-        // It is written, so the call is not cancelled any more.
-        var lasting = root.AskAsync<IReadOnlyList<ContentHash>>(new PatchMessages.Lasting([.. entries]), null, CancellationToken.None);
-        return new(written, await lasting.ConfigureAwait(false));
-    }
+    /// <summary>Takes back entries of the root's log, whatever in it they are about; answers the entries that were written. To undo those is to redo.</summary>
+    internal Task<IReadOnlyList<ContentHash>> UndoAsync(IReadOnlyList<ContentHash> entries, CancellationToken cancel = default) =>
+        RootHandle.PatchAsync(new PatchMessages.Undo([.. entries]), cancel);
 
     private Task<IReadOnlyList<ContentHash>> PatchAsync(PatchMessages.Patching patch, CancellationToken cancel) => ApplyAllAsync([patch], new Byline(), cancel);
 }

@@ -70,8 +70,3 @@ internal static class PatchMessages
         }
     }
 }
-
-/// <summary>Outcome of an undo.</summary>
-/// <param name="Written">The entries that it wrote, in order; none if it came to nothing. To undo these is to redo.</param>
-/// <param name="Lasting">Those of the entries given that have no undo.</param>
-internal sealed record Patched(IReadOnlyList<ContentHash> Written, IReadOnlyList<ContentHash> Lasting);

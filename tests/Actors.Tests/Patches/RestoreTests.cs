@@ -97,9 +97,8 @@ public sealed class RestoreTests : IAsyncLifetime
             Assert.Equal($"{title} has no undo: it cannot be restored or reverted", await RefusalAsync(() => each.RestoreAsync([each.Id])));
         }
         ContentHash[] appended = [log.Id, await log.AppendAsync(1)];
-        var (written, lasting) = await log.Object.UndoAsync(appended);
-        Assert.Empty(written);
-        Assert.Equal(appended, lasting);
+        Assert.Empty(await log.Object.UndoAsync(appended));
+        Assert.Equal(appended, await log.Object.AskAsync<IReadOnlyList<ContentHash>>(new PatchMessages.Lasting(appended)));
 
         var text = (await _node.CreateTextAsync()).Object;
         Assert.EndsWith($"lacks entry {log.Id}", await RefusalAsync(() => text.RestoreAsync([log.Id])), StringComparison.Ordinal);
@@ -124,7 +123,8 @@ public sealed class RestoreTests : IAsyncLifetime
 
         Assert.Contains("'erase'", await RefusalAsync(() => copy.Object.RestoreAsync(version)), StringComparison.Ordinal);
         Assert.Equal("new", await copy.TextAsync());
-        Assert.Equal([advance], (await text.Object.UndoAsync([advance])).Lasting);
+        Assert.Empty(await text.Object.UndoAsync([advance]));
+        Assert.Equal([advance], await text.Object.AskAsync<IReadOnlyList<ContentHash>>(new PatchMessages.Lasting([advance])));
         await text.Object.RestoreAsync(version);
         await Eventually.Holds(async () => await copy.TextAsync() == "old", "Bob takes the signed operations");
     }
@@ -145,7 +145,7 @@ public sealed class RestoreTests : IAsyncLifetime
         await counter.Object.At(before).ApplyAsync(new MemberMessages.Decide(removal));
         Assert.Equal(0, await counter.ValueAsync());
 
-        Assert.Empty((await counter.Object.UndoAsync([added])).Written);
+        Assert.Empty(await counter.Object.UndoAsync([added]));
         await counter.Object.RestoreAsync([added]);
         Assert.Equal(5, await counter.ValueAsync());
         await Eventually.Holds(async () => await EntriesOf(copy.Object) == (await counter.Object.StatusAsync()).Entries, "Bob hears of it");

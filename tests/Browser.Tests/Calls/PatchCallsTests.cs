@@ -37,7 +37,7 @@ public sealed class PatchCallsTests : IAsyncLifetime
         await _tab.DisposeAsync();
         await InitializeAsync();
         var redone = await DoAsync("object.undo", ("entries", new Literal.Array([_id, .. ((Literal.Array)reverted).Items])));
-        Assert.Equal(Literal.Map.Of(("written", await FrontierAsync()), ("lasting", new Literal.Array(_id))), redone);
+        Assert.Equal(Literal.Map.Of(("written", await FrontierAsync())), redone);
         Assert.Equal(2, await CountAsync("milk"));
 
         await DoAsync("object.restore", ("version", before));
