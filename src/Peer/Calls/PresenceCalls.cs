@@ -17,7 +17,7 @@ internal static class PresenceCalls
         Idempotent("presence.set", SetAsync),
     ];
 
-    /// <summary>Who is there. The first news has all and <c>isWhole</c>; each later one has those that came or changed, and those that are gone.</summary>
+    /// <summary>The people. The first news has all and <c>isWhole</c>; each later one has those that came or changed, and those that are gone.</summary>
     public static async IAsyncEnumerable<Literal> ChangesAsync(Call call, ObjectHandle handle, [EnumeratorCancellation] CancellationToken cancel)
     {
         var (peer, name, presence) = (call.Peer, call.Text("session"), new ObjectPresence(handle, SessionOf(call)));

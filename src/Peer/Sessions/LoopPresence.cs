@@ -24,7 +24,7 @@ internal sealed class LoopPresence(Connections connections)
 
     public void Left(Session session, ContentHash id) => Do(() => _machine.Left(session, id, _loop.Now));
 
-    // What sessions say while something is carried out has its turn after what is there already.
+    // Effects that come up meanwhile have their turn after those that are there already.
     private void Do(Action input)
     {
         input();

@@ -22,13 +22,13 @@ internal sealed class KnownState
     /// <summary>When its age was 0, by the clock here.</summary>
     public TimeSpan SaidAt { get; set; }
 
-    /// <summary>Who brought it; null while a speaker of this node has the session.</summary>
+    /// <summary>The link that brought it; null while a speaker of this node has the session.</summary>
     public Seat? From { get; set; }
 
     /// <summary>The speaker of this node that has the session.</summary>
     public Speaker? Speaker { get; set; }
 
-    /// <summary>Who told of its last change, and is not sent that.</summary>
+    /// <summary>The link that told of its last change, and is not sent that.</summary>
     public Seat? Teller { get; set; }
 
     /// <summary>Number of its last change, among those of the room.</summary>

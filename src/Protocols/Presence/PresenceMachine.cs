@@ -25,7 +25,7 @@ internal sealed partial class PresenceMachine(IRandomSource random, DateTimeOffs
     private readonly Queue<PresenceEffect> _effects = new();
     private TimeSpan _now, _sweepAt = Never, _armedFor = Never;
 
-    /// <summary>What the states count for that are not of this node's speakers.</summary>
+    /// <summary>Total size of the states that are not of this node's speakers.</summary>
     public int Bytes { get; private set; }
 
     /// <summary>The next thing to do; false when there is none.</summary>

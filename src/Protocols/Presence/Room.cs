@@ -33,7 +33,7 @@ internal sealed class Room
     /// <summary>Those of a private object, while it is used here.</summary>
     public PresenceKeys? Keys { get; set; }
 
-    /// <summary>What the watchers were told last.</summary>
+    /// <summary>The last news for the watchers.</summary>
     public IReadOnlyList<Present> Shown { get; private set; } = [];
 
     public bool IsUsedHere => Speakers.Count + Watchers.Count > 0;

@@ -9,10 +9,10 @@ internal sealed class Speaker(Room room, PresenceSession name)
 
     public PresenceSession Name => name;
 
-    /// <summary>What it has said last, in the session that it has now.</summary>
+    /// <summary>The state that it has sent last, in the session that it has now.</summary>
     public KnownState State { get; set; } = null!;
 
-    /// <summary>What it is to say; null for "gone".</summary>
+    /// <summary>The value to send; null for "gone".</summary>
     public Literal.Map? Value { get; set; }
 
     /// <summary>The speaker as this node shows it: with its value at once, also where that has to wait before it is said.</summary>

@@ -18,11 +18,11 @@ internal static class ItemLayout
         return (field[..slash], field[(slash + 1)..]);
     }
 
-    /// <summary>What the field of an item itself says; null where the item is not there.</summary>
+    /// <summary>The value in the field of an item itself; null where the item is not there.</summary>
     /// <remarks>It is the last write that is not a removal. A change wins over a concurrent removal, so nothing that was written is lost.</remarks>
     public static Literal? AddedAs(IReadOnlyList<ConflictCandidate> candidates) => candidates.LastOrDefault(c => c.Value is not null)?.Value;
 
-    /// <summary>What the field of a property says; null where there is none, and the item has it as it was added.</summary>
+    /// <summary>The value in the field of a property; null where there is none, and the item has it as it was added.</summary>
     public static Literal? ChangedTo(IReadOnlyList<ConflictCandidate> candidates) =>
         Conflict.ShownAmong(candidates) is { } shown ? shown.Value ?? Absent : null;
 
