@@ -225,5 +225,6 @@ public sealed class ResultsAsJsonTests
 [JsonSerializable(typeof(SharedOriginal)), JsonSerializable(typeof(ObjectMember)), JsonSerializable(typeof(MemberUndo)), JsonSerializable(typeof(ObjectLink))]
 [JsonSerializable(typeof(OwnDevice)), JsonSerializable(typeof(NewWordsOutcome))]
 [JsonSerializable(typeof(TextEdit)), JsonSerializable(typeof(HistoryChange)), JsonSerializable(typeof(Authorship)), JsonSerializable(typeof(TextAuthorship))]
+[JsonSerializable(typeof(PresentPerson))]
 [JsonSerializable(typeof(SpaceCreate)), JsonSerializable(typeof(SpaceSnapshot)), JsonSerializable(typeof(TransactionOutcome))]
 internal sealed partial class ResultsContext : JsonSerializerContext;

@@ -130,7 +130,7 @@ public sealed class TextareaTests(ChromiumFixture chromium) : IClassFixture<Chro
             ann.type('abc');
             ann.area.dispatchEvent(new KeyboardEvent('keydown', { key: 'z', ctrlKey: true, cancelable: true }));
             ann.type('x');
-            await until(async () => (await ann.text.entries()).length > 1);
+            await until(async () => (await ann.text.status()).entries > 1);
             await ann.stop();
             return now(ann.text);
             """), StringComparison.Ordinal);

@@ -124,6 +124,8 @@ public sealed class PayloadLimitTests
         ["SealedEntry.TextUnitsMax"] = nameof(PrivateLimitTests.Keys_and_contents_are_bounded),
         ["SeenValue.ValueBytesMax"] = nameof(ConditionLimitTests.Long_values_and_many_candidates_are_seen_in_short),
         ["SpaceFormats.NameUnitsMax"] = nameof(SpaceLimitTests.A_name_has_at_most_64_units),
+        ["Stamp.NameUnitsMax"] = nameof(StampTests.Any_name_becomes_one_that_fits_and_stays_as_it_is),
+        ["Stamp.TimeMax"] = nameof(StampTests.A_time_that_does_not_fit_is_not_told),
     };
 
     // What is held in memory at most, and thrown away beyond; up to where texts are alike; how long a number's text can be; and what is read of a host's own JSON.
@@ -136,5 +138,8 @@ public sealed class PayloadLimitTests
         "Settler`1.StepsDownMax", "SpaceEntryReader.RecentMax", "StateChanges.EntriesMax", "StateHead.TypeIdUnitsMax", "StateLimits.KeyBytesMax",
         "StateLimits.LevelsMax", "StateLimits.NodeRecordsMax", "StateLimits.ProofItemsMax", "TextConverter`1.TextBytesMax", "TreeItem.ShortMax",
         "TwoTexts.SameOrderMax", "UnreadTags.KeysRememberedMax", "UnreadTags.SearchesMax", "Varint.BytesMax",
+
+        // Where an undo splits its writes and ends a search; and presence, which is in no entry.
+        "Patch.OperationBytesMax", "RunCopies.UnseenRunsMax", "PresenceKeys.JsonBytesMax", "PresenceKeys.ValueBytesMax",
     ];
 }
