@@ -22,7 +22,10 @@ public sealed class PresenceTests : IDisposable
     [Fact(Timeout = Hang.Test)]
     public async Task A_relay_passes_presence_on_while_the_object_sleeps_and_has_no_actor_for_it_before()
     {
-        var relaying = Listening with { Relay = new() { Enabled = true }, DataDirectory = _folder.FullName };
+        var relaying = Listening with
+        {
+            Relay = new() { Enabled = true }, DataDirectory = _folder.FullName, Objects = new() { PassivateAfter = TimeSpan.FromSeconds(1) },
+        };
         await using HhsNode ann = await HhsNode.StartAsync(Patient with { Name = "Ann" }), bob = await HhsNode.StartAsync(Patient);
         var notes = await ann.CreateTextAsync();
         var (anns, bobs) = (notes.Object, await bob.FollowAsync(notes.Id, Cancel));
@@ -30,7 +33,6 @@ public sealed class PresenceTests : IDisposable
         Assert.All((HhsNode[])[ann, bob], node => Assert.Null(node.Actors("mesh/presence")));
         await using var relay = await StartRelayAsync();   // after a start, objects sleep
         Assert.Null(relay.Actors("mesh/presence"));
-        int actors = relay.Actors("objects")!.ChildCount;
 
         await anns.Presence.SetAsync(Literal.Map.Of(("status", "reading")), Cancel);
         await bobs.Presence.SetAsync(Named("Bob"), Cancel);
@@ -42,9 +44,22 @@ public sealed class PresenceTests : IDisposable
         await anns.Presence.SetAsync(null, Cancel);
         await SeesAsync(bobs, "Bob");
         Assert.NotNull(relay.Actors("mesh/presence"));
-        Assert.Equal(actors, relay.Actors("objects")!.ChildCount);
-        await notes.InsertAsync(0, "this wakes it");
-        await Eventually.Holds(() => relay.Actors("objects")!.ChildCount > actors, "an object that is awake is counted");
+
+        // The peers' sync may have woken it. Then it falls asleep again, although presence passes all the time.
+        int round = 0;
+        await Eventually.Holds(async () =>
+        {
+            await anns.Presence.SetAsync(Named($"Ann{++round}"), Cancel);
+            await SeesAsync(bobs, $"Ann{round} Bob");
+            return !IsAwake();
+        }, "presence has passed while the object sleeps");
+        await Eventually.Holds(async () =>
+        {
+            await notes.InsertAsync(0, "this wakes it");
+            return IsAwake();
+        }, "an object that is awake is counted");
+
+        bool IsAwake() => relay.Actors("objects")!.ChildCount > 1;   // one child speaks for all that sleep
 
         async Task<HhsNode> StartRelayAsync()
         {

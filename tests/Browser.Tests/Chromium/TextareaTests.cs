@@ -126,12 +126,14 @@ public sealed class TextareaTests(ChromiumFixture chromium) : IClassFixture<Chro
     [Fact(Timeout = Hang.Test)]
     public async Task Ctrl_Z_never_takes_back_letters_that_were_typed_after_it()
     {
-        Assert.EndsWith("x", await RunAsync("", """
+        Assert.EndsWith("xy", await RunAsync("", """
             ann.type('abc');
             ann.area.dispatchEvent(new KeyboardEvent('keydown', { key: 'z', ctrlKey: true, cancelable: true }));
             ann.type('x');
             await until(async () => (await ann.text.status()).entries > 1);
-            await ann.stop();
+            ann.type('y');   // it is written after the undo has had its turn
+            writeNow();
+            await until(async () => (await now(ann.text)).includes('y'));
             return now(ann.text);
             """), StringComparison.Ordinal);
     }
