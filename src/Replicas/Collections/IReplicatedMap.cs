@@ -23,6 +23,15 @@ public interface IReplicatedMap<T> where T : notnull
     /// <summary>Does the same for many items, and answers how many were new or different.</summary>
     Task<int> PutAsync(IEnumerable<KeyValuePair<string, T>> items, CancellationToken cancel = default);
 
+    /// <summary>Saves a form: writes the properties in which it differs from the item at its <see cref="VersionAttribute"/>. Others' changes stay.</summary>
+    /// <remarks>
+    /// A property that somebody else has changed, too, is a conflict. An item that was removed comes back. An item without a version is put.
+    /// Source: docs/forms.md.
+    /// </remarks>
+    /// <returns>The item as it is then, with its new version. A form that stays open goes on with that.</returns>
+    /// <exception cref="HhsException">The version is none of this item, or has not arrived yet; or only a part is here, and the item has changed.</exception>
+    Task<T> SaveAsync(string key, T item, CancellationToken cancel = default) => throw new NotSupportedException("this map saves no forms");
+
     /// <summary>Changes an item as it is known here; answers what it is then, or nothing where there is none.</summary>
     /// <param name="key">Its key.</param>
     /// <param name="change">

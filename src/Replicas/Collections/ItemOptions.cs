@@ -47,7 +47,7 @@ internal static class ItemOptions
         options.NumberHandling = JsonNumberHandling.AllowReadingFromString | JsonNumberHandling.AllowNamedFloatingPointLiterals;
         options.PreferredObjectCreationHandling = JsonObjectCreationHandling.Populate;
         options.RespectRequiredConstructorParameters = false;
-        options.TypeInfoResolver = options.TypeInfoResolver!.WithAddedModifier(TakeWhatIsThere);
+        options.TypeInfoResolver = options.TypeInfoResolver!.WithAddedModifier(TakeWhatIsThere).WithAddedModifier(VersionProperty.LeaveOut);
         return options;
     }
 

@@ -15,7 +15,7 @@ namespace Hhs.Actors.Collections;
 /// An item that an earlier version of the app wrote may lack properties, and has those that are gone since: neither is an error. Names of enum
 /// members are kept, not their numbers. A value that does not read back as it was written is refused, by the name of the property.
 /// </remarks>
-internal sealed class ItemSerializer<T> where T : notnull
+internal sealed partial class ItemSerializer<T> where T : notnull
 {
     private readonly JsonTypeInfo<T> _type;
     private readonly Dictionary<string, IReadOnlyList<string>> _formerNames = new(StringComparer.Ordinal);
@@ -25,6 +25,8 @@ internal sealed class ItemSerializer<T> where T : notnull
     public ItemSerializer(JsonTypeInfo<T>? known = null)
     {
         _type = ItemOptions.Of(known);
+        _version = VersionProperty.Of(_type);
+        if (_version is not null) _derived.Add(_version.Name);
         foreach (var property in _type.Properties)
         {
             // In the parentheses of a record an attribute is the parameter's.
@@ -44,7 +46,7 @@ internal sealed class ItemSerializer<T> where T : notnull
     public ValuePatterns Patterns => field ??= new(_type.Options);
 
     /// <summary>The names that the type's properties have in JSON.</summary>
-    public IEnumerable<string> Names => _type.Properties.Select(p => p.Name);
+    public IEnumerable<string> Names => _type.Properties.Select(p => p.Name).Where(name => name != VersionName);
 
     /// <summary>The type of a property, without that it may be null; null where a converter decides what its JSON is, or there is no such property.</summary>
     public Type? TypeOf(string property)
@@ -120,8 +122,8 @@ internal sealed class ItemSerializer<T> where T : notnull
         string what = $"item '{item.Key}'";
         bool hasProperties = item.Itself is Literal.Boolean { Value: true } && _type.Kind != JsonTypeInfoKind.Enumerable && typeof(T) != typeof(bool);
         if (!hasProperties) return Read(what, item.Itself!);
-        if (_formerNames.Count > 0 && Renamed(item.Properties) is { } renamed) return Read(what, JsonText.Write(renamed));
-        return Read(what, item.Text);
+        if (_formerNames.Count > 0 && Renamed(item.Properties) is { } renamed) return Read(what, WithVersion(JsonText.Write(renamed), item.Version));
+        return Read(what, WithVersion(item.Text, item.Version));
     }
 
     /// <summary>The same for who goes on with the others.</summary>

@@ -65,6 +65,14 @@ internal sealed class MapItems
         return text.Length == 0 ? null : new(key, text);
     }
 
+    /// <summary>An item at an earlier version, read field by field: to move there would cost all that came since.</summary>
+    public StoredItem? GetEarlier(string key, DagVersion earlier)
+    {
+        var then = new MapItems(_record) { _at = earlier, _view = _record.View(earlier) };
+        if (_changed.TryGetValue(key, out var properties)) then._changed.Add(key, properties);
+        return then.Read(key) is [_, ..] text ? new(key, text) : null;
+    }
+
     /// <summary>The properties of an item, there or not, that were ever changed.</summary>
     public IReadOnlyCollection<string> ChangedOf(string key) => _changed.TryGetValue(key, out var properties) ? (IReadOnlyCollection<string>)properties : [];
 

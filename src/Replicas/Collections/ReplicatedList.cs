@@ -56,13 +56,13 @@ internal sealed class ReplicatedList<T> : IReplicatedList<T> where T : notnull
 
     public async Task<IReadOnlyList<ListItem<T>>> ToListAsync(CancellationToken cancel = default)
     {
-        var stored = await _record.AskAsync<IReadOnlyList<StoredItem>>(new ListMessages.Get(), cancel).ConfigureAwait(false);
+        var stored = await _record.AskAsync<IReadOnlyList<StoredItem>>(_format.Versioned(new ListMessages.Get()), cancel).ConfigureAwait(false);
         return [.. stored.Select(_items.Change).Where(each => each.Problem is null).Select(each => new ListItem<T>(each.Key, each.Item!))];
     }
 
     public async IAsyncEnumerable<ListChange<T>> ChangesAsync(bool withAll = false, [EnumeratorCancellation] CancellationToken cancel = default)
     {
-        var stream = _record.ChangesAsync<IReadOnlyList<ListMessages.Placed>>(new ListMessages.Changes(), withAll, cancel);
+        var stream = _record.ChangesAsync<IReadOnlyList<ListMessages.Placed>>(_format.Versioned(new ListMessages.Changes()), withAll, cancel);
         await foreach (var changes in stream.ConfigureAwait(false))
         {
             foreach (var (item, index) in changes)

@@ -9,7 +9,7 @@ using Hhs.Model.Types.Record;
 namespace Hhs.Actors.Collections;
 
 /// <summary>A map over a record, see <see cref="StoredItem"/> for how.</summary>
-internal sealed class ReplicatedMap<T>(NamedObject record, ItemSerializer<T> format) : IReplicatedMap<T> where T : notnull
+internal sealed partial class ReplicatedMap<T>(NamedObject record, ItemSerializer<T> format) : IReplicatedMap<T> where T : notnull
 {
     private readonly SemaphoreSlim _sending = new(1, 1);
 
@@ -92,7 +92,8 @@ internal sealed class ReplicatedMap<T>(NamedObject record, ItemSerializer<T> for
                 var changed = change(item);
                 var written = Differences(before, format.Write(key, changed));
                 if (format.TellsCaseApart) written = written?.InOwnSpelling(seen);
-                if (written is null || await TryChangeAsync(seen, written, cancel).ConfigureAwait(false)) return changed;
+                if (written is null || await TryChangeAsync(seen, written, cancel).ConfigureAwait(false))
+                    return format.VersionName is null ? changed : await GetAsync(key, cancel).ConfigureAwait(false) ?? changed;
                 await Task.Delay(Pause, cancel).ConfigureAwait(false);   // who was faster is still on the way to the disk, and not shown
             }
         }
@@ -140,7 +141,8 @@ internal sealed class ReplicatedMap<T>(NamedObject record, ItemSerializer<T> for
 
     public async IAsyncEnumerable<ItemChange<T>> ChangesAsync(bool withAll, [EnumeratorCancellation] CancellationToken cancel = default)
     {
-        await foreach (var items in record.ChangesAsync<IReadOnlyList<StoredItem>>(new MapMessages.Changes(), withAll, cancel).ConfigureAwait(false))
+        var delta = format.Versioned(new MapMessages.Changes());
+        await foreach (var items in record.ChangesAsync<IReadOnlyList<StoredItem>>(delta, withAll, cancel).ConfigureAwait(false))
             foreach (var item in items) yield return Change(item);
     }
 
@@ -181,13 +183,14 @@ internal sealed class ReplicatedMap<T>(NamedObject record, ItemSerializer<T> for
     }
 
     private async Task<StoredItem?> FindAsync(string key, CancellationToken cancel) =>
-        (await record.AskAsync<IReadOnlyList<StoredItem>>(new MapMessages.Get([Given.NotNull(key)]), cancel).ConfigureAwait(false)).FirstOrDefault();
+        (await record.AskAsync<IReadOnlyList<StoredItem>>(format.Versioned(new MapMessages.Get([Given.NotNull(key)])), cancel).ConfigureAwait(false))
+            .FirstOrDefault();
 
     private async Task<(IReadOnlyDictionary<string, T> Items, IReadOnlyDictionary<string, string> Unreadable)> ReadAsync(
         IObjectQuery query,
         CancellationToken cancel)
     {
-        var stored = await record.AskAsync<IReadOnlyList<StoredItem>>(query, cancel).ConfigureAwait(false);
+        var stored = await record.AskAsync<IReadOnlyList<StoredItem>>(format.Versioned(query), cancel).ConfigureAwait(false);
         var items = new Dictionary<string, T>(stored.Count, StringComparer.Ordinal);
         var unreadable = new Dictionary<string, string>(StringComparer.Ordinal);
         foreach (var item in stored)

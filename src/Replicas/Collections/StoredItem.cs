@@ -37,6 +37,9 @@ internal sealed class StoredItem(string key, Literal? itself, Literal.Map proper
     /// <summary>The properties. To be written, one can be <see cref="ItemJson.Absent"/>.</summary>
     public Literal.Map Properties => _properties ?? (Literal.Map)Read(_text);
 
+    /// <summary>See <see cref="ItemVersions"/>; null unless it was asked for.</summary>
+    public string? Version { get; private set; }
+
     /// <summary>The JSON text of the properties.</summary>
     public ReadOnlySpan<byte> Text => _properties is null ? _text : JsonText.Write(_properties);
 
@@ -58,6 +61,14 @@ internal sealed class StoredItem(string key, Literal? itself, Literal.Map proper
 
     /// <summary>The same item with other properties.</summary>
     public StoredItem With(Literal.Map other) => new(Key, Itself, other);
+
+    /// <summary>The same item with its version.</summary>
+    public StoredItem WithVersion(string version)
+    {
+        var copy = (StoredItem)MemberwiseClone();
+        copy.Version = version;
+        return copy;
+    }
 
     /// <inheritdoc cref="ItemLayout.Field"/>
     public static string Field(string key, string property) => ItemLayout.Field(key, property);

@@ -1,0 +1,31 @@
+using Hhs.Model.Json;
+
+namespace Hhs.Actors.Collections;
+
+internal sealed partial class ReplicatedMap<T>
+{
+    public async Task<T> SaveAsync(string key, T item, CancellationToken cancel = default)
+    {
+        StoredItem? saved;
+        if (format.VersionOf(item) is { Length: > 0 } version)
+        {
+            var form = format.Write(key, item);
+            var pattern = format.Patterns.Of(item, form.Properties) as Literal.Map;
+            var handle = await record.OpenAsync(cancel).ConfigureAwait(false);
+            saved = await ItemForms.SaveAsync(handle, key, version, opened => EditsOf(opened, form, pattern), cancel).ConfigureAwait(false);
+        }
+        else
+        {
+            await PutAsync(key, item, cancel).ConfigureAwait(false);
+            saved = await FindAsync(key, cancel).ConfigureAwait(false);
+        }
+        return saved is null ? item : format.Read(saved);   // null if somebody has removed it right afterwards
+    }
+
+    // The old item goes through the type, as it did on its way into the form.
+    private StoredItem EditsOf(StoredItem opened, StoredItem form, Literal.Map? pattern)
+    {
+        var edits = ItemForms.Edits(format.Write(form.Key, format.Read(opened)), form, pattern);
+        return format.TellsCaseApart ? edits.InOwnSpelling(opened) : edits;
+    }
+}
