@@ -29,13 +29,15 @@ internal static class ItemBatches
     {
         int name = (item.Key.Length * BytesOfUnitMax) + 8, bytes = name + SizeOf(item.Itself!);
         var part = new List<KeyValuePair<string, Literal>>();
+        bytes += item.Additions.Count * AdditionBytesMax;
         foreach (var property in item.Properties.Entries.ToArray())
         {
             int more = name + (property.Key.Length * BytesOfUnitMax) + SizeOf(property.Value);
-            if (part.Count == RecordPayloads.FieldsMax - 1 || (part.Count > 0 && bytes + more > BytesMax))
+            if (part.Count + (2 * item.Additions.Count) >= RecordPayloads.FieldsMax - 1 || (part.Count > 0 && bytes + more > BytesMax))
             {
                 yield return (item.With(Literal.Map.FromPairs([.. part])), bytes);
                 part.Clear();
+                item = new(item.Key, item.Itself, item.Properties);   // its additions are in the first part alone
                 bytes = name + SizeOf(item.Itself!);
             }
             part.Add(property);
@@ -47,5 +49,6 @@ internal static class ItemBatches
     private static int SizeOf(Literal value) => value is Literal.Boolean ? 5 : JsonText.Write(value).Length;
 
     private const int BytesOfUnitMax = 6;   // a control character as an escape
+    private const int AdditionBytesMax = 2 * ((RecordPayloads.NameUnitsMax * BytesOfUnitMax) + 40);
     private const int BytesMax = Limits.PayloadBytesMax - (32 << 10);   // the rest is for what is around the fields, and a signature
 }

@@ -12,12 +12,16 @@ internal readonly struct ItemFields(Func<string, IReadOnlyList<ConflictCandidate
 {
     private readonly Literal? _added = StoredItem.AddedAs(candidatesOf(StoredItem.Field(key, "")));
 
+    /// <summary>Whether it is there, and no plain value.</summary>
+    public bool HasProperties => _added is not null && ItemLayout.Itself(_added).Equals(Literal.Boolean.True);
+
     /// <summary>Whether it is as somebody has seen it, in the properties that are to be written.</summary>
     public bool Is(StoredItem seen, StoredItem written)
     {
         if (_added is null || !ItemLayout.Itself(_added).Equals(seen.Itself)) return false;
         written = Spelled(written);
         foreach (var (name, _) in written.Properties.Entries) if (!seen.Has(name, ValueOf(name))) return false;
+        foreach (var addition in written.Additions) if (!seen.Has(addition.Property, ValueOf(addition.Property))) return false;
         return true;
     }
 
@@ -45,17 +49,24 @@ internal readonly struct ItemFields(Func<string, IReadOnlyList<ConflictCandidate
         return !isThere;
     }
 
-    private StoredItem Spelled(StoredItem item)
-    {
-        var now = this;
-        var addedNames = (_added as Literal.Map ?? Literal.Map.Empty).Entries.ToArray().Select(property => property.Key);
-        return item.SpelledAs([.. addedNames, .. changed], name => !now.ValueOf(name).Equals(ItemJson.Absent));
-    }
-
-    private Literal ValueOf(string name) =>
+    /// <summary>The value of a property; <see cref="ItemJson.Absent"/> for none.</summary>
+    public Literal ValueOf(string name) =>
         StoredItem.ChangedTo(candidatesOf(StoredItem.Field(key, name)))
         ?? (_added as Literal.Map)?[name]
         ?? ItemJson.Absent;
+
+    /// <summary>The name under which it has a property, in whichever case; the name itself if it has none.</summary>
+    public string SpellingOf(string name)
+    {
+        if (Has(name)) return name;
+        return Names().Where(other => other.Equals(name, StringComparison.OrdinalIgnoreCase)).Order(StringComparer.Ordinal).FirstOrDefault(Has) ?? name;
+    }
+
+    private StoredItem Spelled(StoredItem item) => item.Properties.Count == 0 ? item : item.SpelledAs(Names(), Has);
+
+    private bool Has(string name) => !ValueOf(name).Equals(ItemJson.Absent);
+
+    private string[] Names() => [.. (_added as Literal.Map ?? Literal.Map.Empty).Entries.ToArray().Select(property => property.Key), .. changed];
 
     private static int SizeOf(Literal value) => value switch
     {

@@ -27,13 +27,17 @@ internal static class ItemOptions
         && (type.Properties.DistinctBy(property => property.Name, StringComparer.OrdinalIgnoreCase).Count() < type.Properties.Count
             || TypesIn(type).Any(inner => type.Options.TryGetTypeInfo(inner, out var its) && HasTwins(its, seen)));
 
-    private static IEnumerable<Type> TypesIn(JsonTypeInfo type) =>
+    /// <summary>The types of a type's elements and properties, and those that are derived from it.</summary>
+    public static IEnumerable<Type> TypesIn(JsonTypeInfo type) =>
+        [.. ValuesIn(type), .. type.PolymorphismOptions?.DerivedTypes.Select(derived => derived.DerivedType) ?? []];
+
+    /// <summary>The types of a type's elements and properties.</summary>
+    public static IEnumerable<Type> ValuesIn(JsonTypeInfo type) =>
     [
         .. type.ElementType is { } element ? [element] : Type.EmptyTypes,
         .. type.Properties
             .Where(property => property.CustomConverter is null && (property.Get is not null || property.Set is not null))
             .Select(property => property.PropertyType),
-        .. type.PolymorphismOptions?.DerivedTypes.Select(derived => derived.DerivedType) ?? [],
     ];
 
     private static JsonSerializerOptions Lenient(JsonSerializerOptions options)

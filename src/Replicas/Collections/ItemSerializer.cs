@@ -88,7 +88,10 @@ internal sealed partial class ItemSerializer<T> where T : notnull
 
     /// <summary>A value as an item of a map: an object by its properties, anything else whole.</summary>
     /// <exception cref="HhsException">It cannot be kept as it is; the message names the property, or the key.</exception>
-    public StoredItem Write(string key, T value)
+    public StoredItem Write(string key, T value) => WithCheckedCounters(WriteAnyNumbers(key, value));
+
+    /// <summary>The same, whatever its counters hold: a peer may have written a number beyond their limits.</summary>
+    public StoredItem WriteAnyNumbers(string key, T value)
     {
         ArgumentNullException.ThrowIfNull(key);
         ArgumentNullException.ThrowIfNull(value);

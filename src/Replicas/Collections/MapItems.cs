@@ -90,7 +90,7 @@ internal sealed class MapItems
         foreach (string field in _at.Tips.Length == 0 ? _record.FieldsEver : _record.FieldsBetween(_at, at))
         {
             var (key, property) = StoredItem.Of(field);
-            if (key is null) continue;
+            if (key is null || _record.IsAmount(field)) continue;
             _items[key] = null;
             if (property.Length == 0) continue;
             if (!_changed.TryGetValue(key, out var properties)) _changed.Add(key, properties = new List<string>());
@@ -122,7 +122,7 @@ internal sealed class MapItems
         if (added is null) return [];
         var changed = new List<KeyValuePair<string, Literal>>();
         foreach (string property in ChangedOf(key))
-            if (StoredItem.ChangedTo(_view.Candidates(StoredItem.Field(key, property))) is { } value) changed.Add(new(property, value));
+            if (StoredItem.ChangedTo(_view.Summed(StoredItem.Field(key, property))) is { } value) changed.Add(new(property, value));
         var item = StoredItem.From(key, added, changed);
         // Names that differ in case alone are one property to a type, and the last one in the text is what it reads.
         var spellings = changed.Select(property => property.Key).Where(item.Properties.Has).ToLookup(name => name, StringComparer.OrdinalIgnoreCase);

@@ -28,7 +28,14 @@ internal static class MapMessages
             foreach (var item in Items)
             {
                 int before = fields.Count;
-                differs |= new ItemFields(view.Candidates, item.Key, known.ChangedOf(item.Key)).Write(item, fields) || fields.Count > before + 1;
+                var now = new ItemFields(view.Summed, item.Key, known.ChangedOf(item.Key));
+                differs |= now.Write(item, fields);
+                if (item.Additions.Count > 0 && AdditionMessages.Write(item, now, view.Numbers, fields) is { } refusal)
+                {
+                    why = refusal;
+                    return null;
+                }
+                differs |= fields.Count > before + 1;
             }
             if (!differs) why = NothingToDo;
             else if (fields.Count > RecordPayloads.FieldsMax) why = TooMuch;
@@ -43,7 +50,7 @@ internal static class MapMessages
         public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why)
         {
             if (target is ReplicatedRecord record
-                && !new ItemFields(record.View(at).Candidates, Seen.Key, MapItems.Latest(record).ChangedOf(Seen.Key)).Is(Seen, Written))
+                && !new ItemFields(record.View(at).Summed, Seen.Key, MapItems.Latest(record).ChangedOf(Seen.Key)).Is(Seen, Written))
             {
                 why = ChangedMeanwhile;
                 return null;
@@ -204,7 +211,7 @@ internal static class MapMessages
                 from property in known.ChangedOf(key).Prepend("")
                 let field = StoredItem.Field(key, property)
                 where view.Entries(field).Count > 1
-                let candidates = view.Candidates(field)
+                let candidates = view.Summed(field)
                 where Conflict.IsAmong(candidates)
                 select new Conflict(field, candidates)];
         }

@@ -25,7 +25,7 @@ internal sealed partial class ReplicatedMap<T>
     // The old item goes through the type, as it did on its way into the form.
     private StoredItem EditsOf(StoredItem opened, StoredItem form, Literal.Map? pattern)
     {
-        var edits = ItemForms.Edits(format.Write(form.Key, format.Read(opened)), form, pattern);
+        var edits = ItemForms.Edits(format.WriteAnyNumbers(form.Key, format.Read(opened)), form, pattern);
         return format.TellsCaseApart ? edits.InOwnSpelling(opened) : edits;
     }
 }

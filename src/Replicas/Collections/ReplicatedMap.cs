@@ -22,7 +22,7 @@ internal sealed partial class ReplicatedMap<T>(NamedObject record, ItemSerialize
     }
 
     /// <summary>How its items are written and read.</summary>
-    internal ItemSerializer<T> Format => format;
+    internal ItemSerializer<T> Format { get; } = format.WithUsableCounters();
 
     public async Task<string> AddAsync(T item, CancellationToken cancel = default)
     {
@@ -88,9 +88,10 @@ internal sealed partial class ReplicatedMap<T>(NamedObject record, ItemSerialize
             {
                 if (await FindAsync(key, cancel).ConfigureAwait(false) is not { } seen) return default;
                 var item = format.Read(seen);
-                var before = format.Write(key, item);   // first, since a change may be made in place
+                var before = format.WriteAnyNumbers(key, item);   // first, since a change may be made in place
                 var changed = change(item);
-                var written = Differences(before, format.Write(key, changed));
+                var written = Differences(before, format.WriteAnyNumbers(key, changed));
+                if (written is not null) written = format.WithAdditions(seen, before, format.WithCheckedCounters(written));
                 if (format.TellsCaseApart) written = written?.InOwnSpelling(seen);
                 if (written is null || await TryChangeAsync(seen, written, cancel).ConfigureAwait(false))
                     return format.VersionName is null ? changed : await GetAsync(key, cancel).ConfigureAwait(false) ?? changed;

@@ -40,6 +40,9 @@ internal sealed class StoredItem(string key, Literal? itself, Literal.Map proper
     /// <summary>See <see cref="ItemVersions"/>; null unless it was asked for.</summary>
     public string? Version { get; private set; }
 
+    /// <summary>Amounts that are to be added to properties when it is written.</summary>
+    public IReadOnlyList<AdditionMessages.Addition> Additions { get; init; } = [];
+
     /// <summary>The JSON text of the properties.</summary>
     public ReadOnlySpan<byte> Text => _properties is null ? _text : JsonText.Write(_properties);
 
@@ -60,7 +63,11 @@ internal sealed class StoredItem(string key, Literal? itself, Literal.Map proper
     }
 
     /// <summary>The same item with other properties.</summary>
-    public StoredItem With(Literal.Map other) => new(Key, Itself, other);
+    public StoredItem With(Literal.Map other) => new(Key, Itself, other) { Additions = Additions };
+
+    /// <summary>The same item, to be written with an addition in the place of a property's value. Without the property it begins at a start.</summary>
+    public StoredItem Adding(string property, decimal amount, decimal start = 0) =>
+        new(Key, Itself, Properties.Without(property)) { Additions = [.. Additions, new(property, amount, start)] };
 
     /// <summary>The same item with its version.</summary>
     public StoredItem WithVersion(string version)

@@ -33,7 +33,7 @@ public static class RecordMessages
 
         internal static IReadOnlyList<RecordField> Among(IEnumerable<string> names, RecordView view) =>
         [
-            .. names.Select(field => new RecordField(field, view.Candidates(field)))
+            .. names.Select(field => new RecordField(field, view.Summed(field)))
                 .Where(field => Conflict.ShownAmong(field.Candidates) is { Value: not null } or { Child: not null })
                 .OrderBy(field => field.Name, StringComparer.Ordinal),
         ];
@@ -42,7 +42,8 @@ public static class RecordMessages
 
 /// <summary>A field of a record.</summary>
 /// <param name="Name">The field's name.</param>
-/// <param name="Candidates">The writes that no other supersedes, in ascending order of the hashes; the last one is the field's.</param>
+/// <param name="Candidates">The writes that no other supersedes, in ascending order of the hashes; the last one is the field's.
+/// Of a number to which people add they are its counts, each with what was added since.</param>
 public sealed record RecordField(string Name, IReadOnlyList<ConflictCandidate> Candidates)
 {
     /// <summary>The value; null if the field holds a nested object.</summary>

@@ -35,6 +35,9 @@ internal sealed class Device
 
     public Position Version => _local.Replica.Log.Frontier;
 
+    /// <summary>How many predecessors its entries have at most, from the next restart on.</summary>
+    public int TipsMax { get; set; } = Limits.PrevEntryHashesMax;
+
     public Device Another()
     {
         var other = new Device(_create, _random);
@@ -48,7 +51,7 @@ internal sealed class Device
     {
         var payloads = new PayloadStore(_create.Hash, _journal, 1 << 20);
         var replica = StoredReplica.Read(_create.Hash, _journal, payloads, TypeRegistry.BuiltIn, NoForeignObjects.Instance, _random);
-        _local = new(replica, payloads) { Reader = Identity };
+        _local = new(replica, payloads, TipsMax) { Reader = Identity };
         _local.Durable.AdvanceTo(replica.Log.Count);
     }
 
@@ -56,7 +59,12 @@ internal sealed class Device
     public bool Pull(Device other)
     {
         other._entries.AddRange(other._local.Log(new(other._entries.Count, int.MaxValue)).Entries);
-        Entry[] lacked = [.. other._entries.Where(entry => !_local.Replica.Log.Contains(entry.Hash))];
+        return Pull(other._entries);
+    }
+
+    public bool Pull(IEnumerable<Entry> entries)
+    {
+        Entry[] lacked = [.. entries.Where(entry => !_local.Replica.Log.Contains(entry.Hash))];
         Assert.True(_local.Judge(lacked).IsEmpty, "an entry is refused");
         Store();
         return lacked.Length > 0;
@@ -84,7 +92,7 @@ internal sealed class Device
 
     public IReadOnlyList<ContentHash> Undo(IEnumerable<ContentHash> entries) => Write(new PatchMessages.Undo([.. entries]));
 
-    public T Ask<T>(IObjectQuery query) => (T)Assert.IsType<ObjectProtocol.Answered>(_local.Answer(new(query))).Value;
+    public T Ask<T>(IObjectQuery query, Position? at = null) => (T)Assert.IsType<ObjectProtocol.Answered>(_local.Answer(new(query, at))).Value;
 
     private void Store()
     {

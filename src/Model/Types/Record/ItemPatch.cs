@@ -70,8 +70,11 @@ internal sealed class ItemPatch
         }
         else if (from is not null && to is not null && from.Itself.Equals(to.Itself))
         {
-            var names = Differing(from, to).Where(name => !IsSpared(from, name) && ValueOf(now, name).Equals(ValueOf(from, name)));
-            if (now.Itself.Equals(from.Itself)) Write(now, names, to, writes);
+            if (!now.Itself.Equals(from.Itself)) return true;
+            string[] names = [.. Differing(from, to).Where(name => !IsSpared(from, name) && ValueOf(now, name).Equals(ValueOf(from, name)))];
+            string[] counted = [.. names.Where(name => !IsOnlyAddedTo(now.Key, name))];
+            Write(now, counted, to, writes);
+            TakeBackAdditions(now, counted, writes);
         }
         else if (from is not null && now.Itself.Equals(from.Itself) && !Differing(from, now).Any())
         {
@@ -79,8 +82,42 @@ internal sealed class ItemPatch
             else writes.Remove(ItemLayout.Field(now.Key, ""));
             return to is not null;
         }
+        else
+        {
+            TakeBackAdditions(now, [], writes);
+        }
         return true;
     }
+
+    // A restore writes a count: two people who restore one version while they are apart have its number, and not twice the difference.
+    private bool IsOnlyAddedTo(string key, string name)
+    {
+        string field = ItemLayout.Field(key, name);
+        return UndoneIn(field) is [_, ..] undone && undone.All(entry => _record.AdditionIn(entry, field) is not null);
+    }
+
+    // Adds the opposite, whatever others have added since. An addition that an undone count had seen goes or stays with that count.
+    private void TakeBackAdditions(Item now, string[] counted, FieldWrites writes)
+    {
+        foreach (string name in _written[now.Key].Except(counted, StringComparer.Ordinal))
+        {
+            string field = ItemLayout.Field(now.Key, name);
+            var undone = UndoneIn(field).Select(entry => (Entry: entry, Addition: _record.AdditionIn(entry, field))).ToList();
+            var counts = _now.Log.VersionOf([.. undone.Where(write => write.Addition is null).Select(write => write.Entry)]);
+            decimal amount = -undone.Where(write => !_now.Log.Includes(counts, write.Entry)).Sum(write => write.Addition!.Value.Amount);
+            if (amount == 0 || !ItemNumber.TryRead(ValueOf(now, name), out decimal number)) continue;
+            if (!ItemNumber.Fits(amount) || !ItemNumber.Fits(number + amount)) continue;
+            var added = new ItemNumbers(_record, _now.At, _now.Counts).Adding(field, amount, number + amount);
+            writes.Set([.. added, (ItemLayout.Field(now.Key, ""), now.Added)]);
+        }
+    }
+
+    // The writes of a number that are undone; none for a restore, and for a field to which nobody has added.
+    private int[] UndoneIn(string field) => _patch.IsRestore || !_record.HasAmounts(field) ? [] : [.. Undone[field]];
+
+    private ILookup<string, int> Undone => field ??= _patch.Changed(_record.Scope, _record.Authority, ReplicatedRecord.FieldKey)
+        .SelectMany(entry => _record.FieldsOf([entry]).Select(name => (Field: name, Entry: entry)))
+        .ToLookup(write => write.Field, write => write.Entry, StringComparer.Ordinal);
 
     // In the field of the item itself, a removal is never the one that is shown.
     private bool IsSpared(Item from, string name) =>

@@ -25,7 +25,9 @@ internal sealed class RecordPatch
 
     private IEnumerable<Literal.Map> Operations()
     {
-        var fields = _record.FieldsOf(Changed(ReplicatedRecord.FieldKey)).ToLookup(field => ItemPatch.IsOfItem(_record, _now.At, field));
+        var fields = _record.FieldsOf(Changed(ReplicatedRecord.FieldKey))
+            .Where(field => !_record.IsAmount(field))
+            .ToLookup(field => ItemPatch.IsOfItem(_record, _now.At, field));
         var items = new ItemPatch(_record, _patch, [.. fields[true]], _writes);
         foreach (string field in fields[false]) Plan(field);
         var nested = Changed(ReplicatedRecord.ChildKey)

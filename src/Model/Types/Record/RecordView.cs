@@ -17,7 +17,7 @@ public sealed class RecordView
     public IReadOnlyList<string> Fields() =>
         [.. _record.FieldsEver.Where(field => Winner(field) is { Value: not null } or { Child: not null }).Order(StringComparer.Ordinal)];
 
-    /// <summary>The literal that a field holds; null if it holds none.</summary>
+    /// <summary>The literal that a field holds; null if it holds none. Of a number in an item it is the sum of all additions.</summary>
     public Literal? Value(string field) => Winner(field)?.Value;
 
     /// <summary>The nested object that a field holds; null if it holds none.</summary>
@@ -30,6 +30,15 @@ public sealed class RecordView
     public IReadOnlyList<ConflictCandidate> Candidates(string field) =>
         ObjectScope.ReadEach(Entries(field), entry => _record.CandidateOf(entry, field));
 
+    /// <summary>The candidates of a field as readers are shown them: see <see cref="ItemNumbers"/>.</summary>
+    internal IReadOnlyList<ConflictCandidate> Summed(string field)
+    {
+        var last = Entries(field);
+        return Numbers.Candidates(field, last) ?? ObjectScope.ReadEach(last, entry => _record.CandidateOf(entry, field));
+    }
+
+    internal ItemNumbers Numbers => field ??= new(_record, _at, _counts);
+
     internal IReadOnlyList<int> Entries(string field)
     {
         var tag = _record.FieldTag(field);
@@ -37,7 +46,11 @@ public sealed class RecordView
         return _record.Scope.Log.Cover(_at, TagFilter.Of(tag), _counts);
     }
 
-    private ConflictCandidate? Winner(string field) => Entries(field) is { Count: > 0 } entries ? _record.CandidateOf(entries[Conflict.Shown], field) : null;
+    private ConflictCandidate? Winner(string field)
+    {
+        if (Entries(field) is not { Count: > 0 } last) return null;
+        return Numbers.Candidates(field, last) is { } sums ? Conflict.ShownAmong(sums) : _record.CandidateOf(last[Conflict.Shown], field);
+    }
 }
 
 /// <summary>Difference of a record between two versions.</summary>

@@ -11,7 +11,7 @@ namespace Hhs.Model.Types.Record;
 
 /// <summary>One replicated record: named fields, each a register of its own, which may hold nested objects.</summary>
 /// <remarks>Source: docs/protocol/types.md.</remarks>
-public sealed class ReplicatedRecord : GuardedObject, IConflictView
+public sealed partial class ReplicatedRecord : GuardedObject, IConflictView
 {
     private readonly Dictionary<ContentHash, ReplicatedObject> _children = [];
     private readonly Literal.Map? _initial;
@@ -55,7 +55,10 @@ public sealed class ReplicatedRecord : GuardedObject, IConflictView
     private IEnumerable<string> Changed(IEnumerable<string> fields, DagVersion start, DagVersion end)
     {
         RecordView before = View(start), after = View(end);
-        return fields.Where(f => !before.Entries(f).SequenceEqual(after.Entries(f)));
+        return fields.Where(f => !IsAmount(f) && (!before.Entries(f).SequenceEqual(after.Entries(f)) || HasOtherSum(f)));
+
+        // An addition below the last ones can have become void.
+        bool HasOtherSum(string field) => HasAmounts(field) && !before.Summed(field).SequenceEqual(after.Summed(field));
     }
 
     private SortedSet<string> Touched(string key, DagVersion bound, DagVersion start, DagVersion end) =>
@@ -74,7 +77,7 @@ public sealed class ReplicatedRecord : GuardedObject, IConflictView
     {
         var view = View(at, from);
         var own = FieldsEver.Where(field => view.Entries(field).Count > 1).Order(StringComparer.Ordinal)
-            .Select(field => new Conflict(field, view.Candidates(field))).Where(conflict => Conflict.IsAmong(conflict.Candidates));
+            .Select(field => new Conflict(field, view.Summed(field))).Where(conflict => Conflict.IsAmong(conflict.Candidates));
         if (!Scope.TagsWithKey(MadeKey).Any()) return [.. own];
         var nested = FieldsEver
             .Select(field => (Name: field, Child: view.Child(field)))
@@ -124,7 +127,8 @@ public sealed class ReplicatedRecord : GuardedObject, IConflictView
 
     internal override Literal.Map? Before(Literal.Map payload, DagVersion at, SecretKey author) => payload.Text("action") switch
     {
-        "set" or "remove" or "keep" => payload,
+        "set" => payload.With("fields", ItemAddition.Without((Literal.Map)payload["fields"]!)),
+        "remove" or "keep" => payload,
         "add" => RecordPayloads.Remove(payload.Text("field")!),
         _ => base.Before(payload, at, author),
     };
@@ -179,14 +183,15 @@ public sealed class ReplicatedRecord : GuardedObject, IConflictView
     internal IEnumerable<string> FieldsOf(IEnumerable<int> entries) =>
         entries.SelectMany(entry => Scope.TagsOf(entry, FieldKey)).Select(tag => tag.Value).Distinct(StringComparer.Ordinal);
 
-    internal IReadOnlyList<ConflictCandidate> CandidatesIn(Sight sight, string field) =>
-        ObjectScope.ReadEach(sight.Latest(FieldTag(field)), entry => CandidateOf(entry, field));
+    internal IReadOnlyList<ConflictCandidate> CandidatesIn(Sight sight, string field)
+    {
+        var last = sight.Latest(FieldTag(field));
+        return new ItemNumbers(this, sight.At, sight.Counts).Candidates(field, last) ?? ObjectScope.ReadEach(last, entry => CandidateOf(entry, field));
+    }
 
     internal ConflictCandidate CandidateOf(int entry, string field)
     {
-        // Fields that stand together were mostly written together, and reading what was written costs the most.
-        if (_read?.Entry != entry) _read = new(entry, Scope.PayloadOf(entry));
-        var payload = _read.Payload;
+        var payload = PayloadOf(entry);
         var hash = Scope.Log.HashOf(entry);
         string? author = AuthorOf(entry);
         return payload.Text("action") switch
@@ -207,6 +212,13 @@ public sealed class ReplicatedRecord : GuardedObject, IConflictView
     }
 
     private sealed record ReadPayload(int Entry, Literal.Map Payload);
+
+    // Fields that stand together were mostly written together, and reading what was written costs the most.
+    private Literal.Map PayloadOf(int entry)
+    {
+        if (_read?.Entry != entry) _read = new(entry, Scope.PayloadOf(entry));
+        return _read.Payload;
+    }
 
     private Verdict CheckAdd(Literal.Map operation)
     {

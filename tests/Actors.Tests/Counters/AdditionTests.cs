@@ -1,0 +1,244 @@
+using Hhs.Actors.Collections;
+using Hhs.Actors.Objects;
+using Hhs.Actors.Tests.Patches;
+using Hhs.Model;
+using Hhs.Model.Json;
+
+namespace Hhs.Actors.Tests.Counters;
+
+/// <summary>Additions to numbers of items, without types and nodes.</summary>
+public sealed class AdditionTests
+{
+    private readonly Device _ann = Shops.Open();
+
+    [Fact]
+    public void An_addition_is_one_set_with_the_item_the_number_and_the_amount()
+    {
+        _ann.Add(-1);
+        var written = _ann.Look((record, at) => record.Scope.PayloadOf(at.Tips[0])["fields"]!);
+        Assert.Equal(Literal.Map.Of(("pen/", Literal.Map.Of(("Name", "Pen"), ("Stock", 10))), ("pen/Stock", 9), ("pen/Stock/+", "-1")), written);
+    }
+
+    [Fact]
+    public void Decimals_are_added_exactly_and_keep_their_digits()
+    {
+        var bob = _ann.Another();
+        _ann.Add(0.10m);
+        bob.Add(0.2m);
+        bob.Add(999_999_999_999_980.000000001m);
+        Device.Sync(_ann, bob);
+        Assert.Equal("999999999999990.300000001", _ann.Stock());
+        _ann.Add(-999_999_999_999_990.300000001m);
+        Assert.Equal("0.000000000", _ann.Stock());
+    }
+
+    [Fact]
+    public void A_missing_property_begins_at_0_and_another_case_finds_the_stored_name()
+    {
+        var bob = _ann.Another();
+        _ann.Write(Shops.Adding(2, "Sold"));
+        bob.Write(Shops.Adding(3, "Sold"));
+        Device.Sync(_ann, bob);
+        _ann.Restart();
+        _ann.Write(new AdditionMessages.Add("pen", [("sold", 1), ("stock", -1), ("STOCK", -1)]));
+        Assert.Equal(Literal.Map.Of(("Name", "Pen"), ("Sold", 6), ("Stock", 8)), _ann.Ask<IReadOnlyList<StoredItem>>(new MapMessages.Get())[0].Properties);
+    }
+
+    [Fact]
+    public void Nothing_is_added_to_null_and_a_property_that_was_taken_away_begins_at_0()
+    {
+        var (bob, cid) = (_ann.Another(), _ann.Another());
+        _ann.Count(ItemJson.Null);
+        cid.Count(ItemJson.Absent);
+        bob.Add(-1);
+        _ann.Pull(bob);
+        cid.Pull(bob);
+        Assert.Equal((ItemJson.Null, -1), (_ann.Stock(), cid.Stock()));
+        Assert.Equal(MapMessages.NothingToDo, _ann.TryWrite(Shops.Adding(1)).Refused?.Why);
+    }
+
+    [Theory]
+    [InlineData("nothing", "Stock", "1", "no such item")]
+    [InlineData("pen", "Name", "1", "'Name' of 'pen': it holds no number")]
+    [InlineData("pen", "a/b", "1", "has a '/'")]
+    [InlineData("pen", "", "1", "its name is empty")]
+    [InlineData("pen", "Stock", "0", "it is so already")]
+    [InlineData("pen", "Stock", "999999999999990", "15 digits before the point")]
+    [InlineData("pen", "Stock", "0.0000000001", "9 behind it")]
+    [InlineData("pen", "Stock", "79228162514264337593543950335", "15 digits before the point")]
+    public void A_bad_addition_is_refused(string key, string property, string amount, string says)
+    {
+        var add = new AdditionMessages.Add(key, [(property, decimal.Parse(amount, System.Globalization.CultureInfo.InvariantCulture))]);
+        Assert.Contains(says, _ann.TryWrite(add).Refused?.Why.Detail, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Key_and_name_have_125_characters_and_one_operation_has_31_additions()
+    {
+        _ann.Write(Shops.Adding(1, new('x', 122)), Many(31));
+        Assert.Equal(RejectCode.OverLimit, _ann.TryWrite(Shops.Adding(1, new('x', 123))).Refused?.Why.Code);
+        Assert.Equal(RejectCode.OverLimit, _ann.TryWrite(Many(32)).Refused?.Why.Code);
+
+        static AdditionMessages.Add Many(int count) => new("pen", [.. Enumerable.Range(0, count).Select(i => ($"n{i}", 1m))]);
+    }
+
+    [Fact]
+    public void An_item_that_takes_several_operations_adds_once()
+    {
+        var wide = Literal.Map.Of([.. Enumerable.Range(0, 130).Select(i => ($"p{i}", (Literal)i))]);
+        _ann.Write([.. ItemBatches.Of([new StoredItem("pen", true, wide).Adding("Stock", -1)]).Select(batch => new MapMessages.Put(batch))]);
+        Assert.Equal(9, _ann.Stock());
+    }
+
+    [Theory]
+    [InlineData("-1")]
+    [InlineData("\"1e3\"")]
+    [InlineData("\"1000000000000000\"")]
+    [InlineData("\"0.00000000000000000000000000001\"")]
+    [InlineData("[\"-1\", \"-1\"]")]
+    [InlineData("{\"a\": 1}")]
+    public void A_number_with_an_amount_that_is_none_is_a_count(string amount)
+    {
+        var bob = _ann.Another();
+        Assert.True(LiteralReader.TryRead(System.Text.Encoding.UTF8.GetBytes(amount), 100, out var written, out _));
+        bob.Write(new RecordMessages.Set(("pen/", Literal.Map.Of(("Name", "Pen"), ("Stock", 10))), ("pen/Stock", 50), ("pen/Stock/+", written)));
+        bob.Write(new RecordMessages.Set(("pen/Stock/+", "7")));   // says nothing without the number
+        _ann.Add(-1);
+        _ann.Pull(bob);
+        Assert.Equal(49, _ann.Stock());
+        Assert.Empty(_ann.Conflicts());
+    }
+
+    [Fact]
+    public void An_item_whose_key_has_a_slash_keeps_its_property_called_plus()
+    {
+        foreach (string key in (string[])["pen/Stock", "a/b"])
+        {
+            _ann.Write(Shops.Put(Literal.Map.Of(("+", "old")), key));
+            _ann.Write(Shops.Put(Literal.Map.Of(("+", "new")), key));
+        }
+        _ann.Add(-1);
+        var items = _ann.Ask<IReadOnlyList<StoredItem>>(new MapMessages.Get(["pen", "pen/Stock", "a/b"]));
+        Assert.Equal([9, "new", "new"], items.Select(item => item.Properties["Stock"] ?? item.Properties["+"]));
+    }
+
+    [Fact]
+    public void An_addition_brings_back_an_item_that_was_removed_at_the_same_time()
+    {
+        var bob = _ann.Another();
+        _ann.Add(-1);
+        _ann.Write(new MapMessages.Remove("pen"));
+        bob.Add(-2);
+        _ann.Pull(bob);
+        Assert.Equal(7, _ann.Stock());
+        _ann.Write(new MapMessages.Remove("pen"));
+        _ann.Count(3);
+        Assert.Equal(3, _ann.Stock());
+    }
+
+    [Fact]
+    public void A_copy_has_the_sum_and_no_amounts()
+    {
+        SellApart(2);
+        var copy = _ann.Ask<ObjectCopy>(new ObjectCopy.Get(null));
+        var other = Device.Of(copy.Create);
+        other.Write(copy.Operations);
+        Assert.Equal(8, other.Stock());
+        Assert.Equal(["pen/", "pen/Stock"], other.Look((record, _) => record.FieldsEver.ToArray()));
+    }
+
+    [Fact]
+    public void An_addition_on_more_tips_than_an_entry_names_counts_once()
+    {
+        SellApart(7);
+        _ann.TipsMax = 2;
+        _ann.Restart();
+        var late = _ann.Another();
+        Assert.True(_ann.Write(Shops.Adding(-1)).Count > 1);
+        Assert.Equal(2, _ann.Stock());
+        late.Count(100);
+        _ann.Pull(late);
+        Assert.Equal(99, _ann.Stock());
+    }
+
+    [Fact]
+    public void A_part_shows_one_of_the_totals_until_a_whole_copy_writes_and_its_additions_count()
+    {
+        SellApart(2);
+        var part = new ShopWithPart(_ann);
+        Assert.Equal(9, part.Stock);
+        for (int sold = 1; sold <= 40; sold++)
+        {
+            part.Add(-1);
+            _ann.Pull(part.Written);
+            Assert.Equal((9 - sold, 8 - sold), (part.Stock, _ann.Stock()));
+        }
+        Assert.Equal(new Literal.Array("-1"), ((Literal.Map)((Literal.Map)part.Written[^1].Payload)["fields"]!)["pen/Stock/+"]);
+        Assert.Equal(3, _ann.Stock([part.Written[4].Hash]));
+        _ann.Add(100);
+        Assert.Equal((68, 68), (_ann.Stock(), new ShopWithPart(_ann).Stock));
+    }
+
+    [Fact]
+    public void A_part_lists_counts_as_conflicts_and_no_additions()
+    {
+        var bob = _ann.Another();
+        _ann.Add(-1);
+        bob.Add(-2);
+        _ann.Pull(bob);
+        Assert.Empty(new ShopWithPart(_ann).Conflicts);
+        _ann.Count(20);
+        bob.Count(30);
+        _ann.Pull(bob);
+        Assert.Equal("pen/Stock", Assert.Single(new ShopWithPart(_ann).Conflicts).Subject);
+    }
+
+    [Fact]
+    public void An_undo_adds_the_opposite_whatever_others_have_written()
+    {
+        var bob = _ann.Another();
+        var sale = _ann.Write(new MapMessages.Put([new StoredItem("pen", true, Literal.Map.Of(("Name", "Sold"))).Adding("Stock", -3)]));
+        bob.Add(-1);
+        _ann.Pull(bob);
+        var undo = _ann.Undo(sale);
+        bob.Add(-1);
+        _ann.Pull(bob);
+        Assert.Equal(Literal.Map.Of(("Name", "Pen"), ("Stock", 8)), _ann.Ask<IReadOnlyList<StoredItem>>(new MapMessages.Get())[0].Properties);
+        _ann.Count(50);
+        _ann.Undo(undo);
+        Assert.Equal(47, _ann.Stock());
+    }
+
+    [Fact]
+    public void An_undo_of_a_count_and_of_a_removal_brings_back_the_sum()
+    {
+        SellApart(2);
+        _ann.Undo([_ann.Add(-1), _ann.Count(50), _ann.Add(-1)]);
+        Assert.Equal(8, _ann.Stock());
+        SellApart(2);
+        _ann.Undo(_ann.Write(new MapMessages.Remove("pen")));
+        Assert.Equal(6, _ann.Stock());
+    }
+
+    [Fact]
+    public void A_restore_is_a_count_so_two_come_to_one_and_a_sale_beside_them_stays()
+    {
+        SellApart(2);
+        var version = _ann.Version;
+        _ann.Add(-5);
+        var (bob, cid) = (_ann.Another(), _ann.Another());
+        foreach (var shop in (Device[])[_ann, bob]) shop.Write(new PatchMessages.Restore(version));
+        Assert.Equal(8, _ann.Stock());
+        cid.Add(-1);
+        Device.Sync(_ann, bob, cid);
+        Assert.Equal(7, _ann.Stock());
+        Assert.Empty(_ann.Conflicts());
+    }
+
+    private void SellApart(int shops)
+    {
+        Device[] all = [_ann, .. Enumerable.Range(1, shops - 1).Select(_ => _ann.Another())];
+        foreach (var shop in all) shop.Add(-1);
+        foreach (var shop in all) _ann.Pull(shop);
+    }
+}
