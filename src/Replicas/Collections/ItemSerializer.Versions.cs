@@ -1,4 +1,7 @@
+using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
+using Hhs.Model.Json;
+using Hhs.Model.Types.Log;
 
 namespace Hhs.Actors.Collections;
 
@@ -17,6 +20,31 @@ internal sealed partial class ItemSerializer<T>
 
     /// <summary>The same for a delta.</summary>
     public IObjectDelta Versioned(IObjectDelta delta) => _version is null ? delta : new FormMessages.ChangesWithVersions(delta);
+
+    /// <summary>An item of a log with its version, which is the entry that has appended it.</summary>
+    public Literal Versioned(LogRecord record) =>
+        _version is not null && record.Value is Literal.Map item ? item.With(_version.Name, ItemVersions.TextOf(record.Entry)) : record.Value;
+
+    /// <summary>This one, if the type suits a list of a space, which does not tell the entries of its items.</summary>
+    /// <exception cref="HhsException">The type has a version.</exception>
+    public ItemSerializer<T> ForListOfSpace() => _version is null ? this : throw _version.Refused("a list of a space cannot fill: take a map");
+
+    /// <summary>The properties of an item that has none stored; none where the type cannot read that.</summary>
+    public Literal.Map Defaults()
+    {
+        try
+        {
+            return ToLiteral(Read(Literal.Map.Empty)) as Literal.Map ?? Literal.Map.Empty;
+        }
+        // A property that the type works out from the others can fail in any way.
+        catch (Exception failure) when (failure is not OutOfMemoryException)
+        {
+            return Literal.Map.Empty;
+        }
+    }
+
+    /// <summary>The names that items have a property under, the present one first.</summary>
+    public IEnumerable<string> NamesOf(string property) => [property, .. _formerNames.GetValueOrDefault(property, [])];
 
     private ReadOnlySpan<byte> WithVersion(ReadOnlySpan<byte> item, string? version) => _version is null ? item : _version.Into(item, version);
 }

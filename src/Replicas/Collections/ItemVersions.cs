@@ -1,3 +1,4 @@
+using Hhs.Actors.Objects;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Types.Record;
@@ -11,6 +12,13 @@ internal static class ItemVersions
     /// <summary>An item that was read at a version of the record, with its own version. One that is gone has none.</summary>
     public static StoredItem Fill(ReplicatedRecord record, DagVersion at, StoredItem item) =>
         item.Itself is null ? item : item.WithVersion(TextOf(Of(record, at, item.Key, MapItems.At(record, at).ChangedOf(item.Key))));
+
+    /// <summary>Items of a map of a space, with their versions. A snapshot does not know which write has seen which, so it names all.</summary>
+    public static IEnumerable<StoredItem> Fill(IEnumerable<StoredItem> items, IEnumerable<RecordField> fields)
+    {
+        var writes = fields.ToLookup(field => StoredItem.Of(field.Name).Key, field => field.Candidates.Select(write => write.Entry), StringComparer.Ordinal);
+        return items.Select(item => item.WithVersion(TextOf(Position.Of([.. writes[item.Key].SelectMany(each => each)]))));
+    }
 
     /// <summary>The last writes to an item.</summary>
     /// <param name="record">The map.</param>

@@ -56,7 +56,7 @@ internal sealed class ReplicatedLog<T>(string name, INamedObjects objects, ItemS
 
     private LogItem<T> ItemOf(int index, LogRecord record)
     {
-        bool isRead = format.TryRead(record.Value, out var item, out string why);
+        bool isRead = format.TryRead(format.Versioned(record), out var item, out string why);
         return new(record.Entry, index, item, record.Author) { Problem = isRead ? null : why };
     }
 

@@ -1,6 +1,7 @@
 using System.Linq.Expressions;
 using System.Text.Json.Serialization.Metadata;
 using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Members;
@@ -29,8 +30,11 @@ public static class SpaceCollections
         this SpaceHandle space,
         string name,
         JsonTypeInfo<T>? type = null,
-        IReadOnlyDictionary<string, string>? requires = null) where T : notnull =>
-        new(await space.AddListAsync(name, requires).ConfigureAwait(false), new(type));
+        IReadOnlyDictionary<string, string>? requires = null) where T : notnull
+    {
+        var format = new ItemSerializer<T>(type).ForListOfSpace();   // before the member is there for good
+        return new(await space.AddListAsync(name, requires).ConfigureAwait(false), format);
+    }
 
     /// <summary>Adds a log (action <c>append</c>).</summary>
     public static async Task<LogMember<T>> AddLogAsync<T>(
@@ -93,7 +97,7 @@ public static class SpaceCollections
     public static IReadOnlyDictionary<string, T> ItemsOf<T>(this SpaceSnapshot snapshot, MapMember<T> map) where T : notnull
     {
         var items = new Dictionary<string, T>(StringComparer.Ordinal);
-        foreach (var item in StoredItem.From(snapshot.FieldsOf(map.Record)))
+        foreach (var item in ItemsAmong(snapshot.FieldsOf(map.Record), map))
             if (map.Format.TryRead(item, out var value, out _)) items.Add(item.Key, value);
         return items;
     }
@@ -103,7 +107,7 @@ public static class SpaceCollections
     public static T? ItemOf<T>(this SpaceSnapshot snapshot, MapMember<T> map, string key) where T : notnull
     {
         var fields = snapshot.FieldsOf(map.Record).Where(field => StoredItem.Of(field.Name).Key == key);
-        return StoredItem.From(fields).FirstOrDefault() is { } item ? map.Format.Read(item) : default;
+        return ItemsAmong([.. fields], map).FirstOrDefault() is { } item ? map.Format.Read(item) : default;
     }
 
     /// <summary>The items of a list; the type's default in place of one that cannot be read.</summary>
@@ -112,7 +116,7 @@ public static class SpaceCollections
 
     /// <summary>The items of a log; the type's default in place of one that cannot be read.</summary>
     public static IReadOnlyList<T?> ItemsOf<T>(this SpaceSnapshot snapshot, LogMember<T> log) where T : notnull =>
-        [.. snapshot.RecordsOf(log.Log).Select(record => log.Format.ReadOrDefault(record.Value))];
+        [.. snapshot.RecordsOf(log.Log).Select(record => log.Format.ReadOrDefault(log.Format.Versioned(record)))];
 
     /// <summary>The operations that make an item of what the map has. Each property has a field, so that conditions can be about it.</summary>
     private sealed record PutItem(StoredItem Item, bool IsWhole) : SpaceOperation.Edit
@@ -141,6 +145,9 @@ public static class SpaceCollections
             return [RecordPayloads.Set([.. written.Entries.ToArray().Select(property => (StoredItem.Field(Key, property.Key), property.Value))])];
         }
     }
+
+    private static IEnumerable<StoredItem> ItemsAmong<T>(IReadOnlyList<RecordField> fields, MapMember<T> map) where T : notnull =>
+        map.Format.VersionName is null ? StoredItem.From(fields) : ItemVersions.Fill(StoredItem.From(fields), fields);
 
     private static IEnumerable<string> PropertiesOf(RecordState record, string key) =>
         record.Fields().Select(StoredItem.Of).Where(field => field.Key == key && field.Property.Length > 0).Select(field => field.Property);

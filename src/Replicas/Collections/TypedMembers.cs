@@ -1,6 +1,7 @@
 using System.Linq.Expressions;
 using Hhs.Actors.Node;
 using Hhs.Actors.Spaces;
+using Hhs.Model.Json;
 
 namespace Hhs.Actors.Collections;
 
@@ -29,12 +30,28 @@ public sealed class MapMember<T> where T : notnull
         var wanted = write(value);
         return EqualValues.Note(Record.Is(StoredItem.Field(Given.NotNull(key), names[0]), wanted), Format.PatternOf(names[0], value, wanted));
     }
+
+    /// <summary>The item is there, and all its properties are as in a form. Its <see cref="VersionAttribute"/> does not count.</summary>
+    /// <remarks>Values compare as for one property. Source: docs/forms.md.</remarks>
+    public Requirement Is(string key, T item)
+    {
+        var form = Format.Write(key, item);
+        var pattern = Format.Patterns.Of(item, form.Properties) as Literal.Map;
+        var defaults = Format.Defaults();
+        var properties = form.Properties.Entries.ToArray().Select(property =>
+        {
+            var (name, value) = property;
+            bool isDefault = value.Equals(ItemJson.Absent) || EqualValues.Are(value, pattern?[name], defaults[name]);
+            return SameItem.Property(Format.NamesOf(name), value, pattern?[name], isDefault);
+        });
+        return SameItem.Of(Record, key, form.Itself!, [.. properties], Format.IsWhole);
+    }
 }
 
 /// <summary>A list of items of an app's own type in a space. They are whole: to change one, delete it and insert another.</summary>
 public sealed class ListMember<T> where T : notnull
 {
-    internal ListMember(ListMember list, ItemSerializer<T> format) => (List, Format) = (list, format);
+    internal ListMember(ListMember list, ItemSerializer<T> format) => (List, Format) = (list, format.ForListOfSpace());
 
     /// <summary>The list under it.</summary>
     public ListMember List { get; }

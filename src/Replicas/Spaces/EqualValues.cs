@@ -44,9 +44,11 @@ internal static class EqualValues
     private static Literal Spelled(Literal condition, Literal.Map[] notes, Settlement now)
     {
         if (condition is not Literal.Map map) return condition;
+        var note = Array.Find(notes, each => map.Equals(each["condition"]));
+        if (note?["item"] is Literal.Map item) return SameItem.Spelled(item, now) ?? map;
         if (map.Entries is [{ Key: "allOf" or "anyOf", Value: Literal.Array parts } only])
             return Literal.Map.Of((only.Key, new Literal.Array([.. parts.Items.ToArray().Select(part => Spelled(part, notes, now))])));
-        if (Array.Find(notes, note => map.Equals(note["condition"]))?["pattern"] is not { } pattern) return map;
+        if (note?["pattern"] is not { } pattern) return map;
         return now.Member(ContentHash.Parse(map.Text("member")!)) switch
         {
             RecordState record when map["equals"] is Literal.Map { Entries: [var field] } fields

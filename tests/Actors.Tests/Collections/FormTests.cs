@@ -1,0 +1,222 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Hhs.Actors.Collections;
+using Hhs.Actors.Node;
+using Hhs.Model;
+using Hhs.Model.Json;
+
+namespace Hhs.Actors.Tests.Collections;
+
+public sealed partial class FormTests : TwoNodes
+{
+    [Theory(Timeout = Hang.Test)]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Two_forms_of_one_version_merge_and_disagree_only_about_a_property_that_both_changed(bool isPrivate)
+    {
+        var node = await StartAsync();
+        var products = isPrivate ? await node.PrivateMapAsync<Product>("products") : await node.MapAsync<Product>("products");
+        var form = await products.SaveAsync("pen", new("Pen", 1));
+        await products.SaveAsync("pen", form with { Name = "Blue pen" });
+        var saved = await products.SaveAsync("pen", form with { Price = 2 });
+        Assert.Equal(("Blue pen", 2), (saved.Name, saved.Price));
+        Assert.Equal(saved, await products.GetAsync("pen"));
+        Assert.Empty(await products.ConflictsAsync());
+        Assert.Equal(saved, await products.SaveAsync("pen", form));   // no edit, so nothing is written
+
+        await products.SaveAsync("pen", saved with { Name = "Red pen" });
+        await products.UpdateAsync("pen", pen => pen with { Name = "Black pen", Price = 3 });
+        var both = await products.SaveAsync("pen", saved with { Name = "Red pen" });
+        var conflict = Assert.Single(await products.ConflictsAsync());
+        Assert.Equal(("pen", "Name", 3), (conflict.Key, conflict.Property, both.Price));
+        Assert.Equal(["Black pen", "Red pen"], conflict.Under.Candidates.Select(each => ((Literal.String)each.Value!).Value).Order());
+        Assert.Matches("^[A-Za-z0-9_-]{43}[.][A-Za-z0-9_-]{43}$", both.Version);
+
+        Assert.Equal("Green pen", (await products.SaveAsync("pen", both with { Name = "Green pen" })).Name);
+        Assert.Empty(await products.ConflictsAsync());
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Every_read_has_the_version_which_only_writes_to_that_item_change_and_which_is_never_stored()
+    {
+        var list = await (await StartAsync()).ListAsync<Product>("products");
+        var products = list.Items;
+        string key = await list.AddAsync(new("Pen", 1, "of another item"));
+        var added = await products.GetAsync(key);
+        var pen = await products.UpdateAsync(key, pen => pen with { Price = 2 });
+        await list.AddAsync(new("Ink", 3));
+        await list.MoveAsync(key, 1);
+        Assert.NotEqual(added!.Version, pen!.Version);
+        Assert.Equal(pen, await products.GetAsync(key));
+        Assert.Equal(pen, (await products.ToDictionaryAsync())[key]);
+        Assert.Equal(pen, (await products.WhereAsync(each => each.Name, "Pen"))[key]);
+        Assert.Equal(pen, (await products.ChangesAsync(withAll: true).FirstAsync(change => change.Key == key)).Item);
+        Assert.Equal(pen, (await list.ToListAsync())[1].Item);
+        Assert.Equal(pen, (await list.ChangesAsync(withAll: true).FirstAsync(change => change.Key == key)).Item);
+        var record = await products.RecordAsync();
+        await foreach (var entry in record.Object.LogAsync()) Assert.DoesNotContain("Version", entry.Payload.ToString(), StringComparison.Ordinal);
+
+        await record.SetAsync($"{key}/Price", 5);   // as hhs set does: without the field of the item itself
+        Assert.NotEqual(pen.Version, (await products.GetAsync(key))!.Version);
+        Assert.Equal(5, (await products.SaveAsync(key, pen with { Name = "Blue pen" })).Price);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_form_brings_a_removed_item_back_with_what_others_had_changed()
+    {
+        var products = await (await StartAsync()).MapAsync<Product>("products");
+        var form = await products.SaveAsync("pen", new("Pen", 1));
+        await products.UpdateAsync("pen", pen => pen with { Price = 2 });
+        await products.RemoveAsync("pen");
+        Assert.Equal(new("Blue pen", 2), await products.SaveAsync("pen", form with { Name = "Blue pen" }) with { Version = null });
+        Assert.Equal("", Assert.Single(await products.ConflictsAsync()).Property);
+
+        var ink = await products.SaveAsync("ink", new("Ink", 3));
+        await products.RemoveAsync("ink");
+        await products.SaveAsync("ink", ink);
+        Assert.Equal("Ink", (await products.GetAsync("ink"))?.Name);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Defaults_former_names_and_other_spellings_of_a_value_are_no_edits()
+    {
+        var node = await StartAsync();
+        var offers = await node.MapAsync<Offer>("offers");
+        await (await offers.RecordAsync()).SetAsync("pen/", Literal.Map.Of(("Name", "Pen"), ("price", "1.10"), ("Ends", "2026-01-01T12:00:00+01:00"), ("Version", 7)));
+        var form = (await offers.GetAsync("pen"))!;
+        var theirs = await offers.SaveAsync("pen", form with { Title = "Blue pen", Price = 2, Ends = form.Ends.AddDays(1), IsNew = true });
+        var saved = await offers.SaveAsync("pen", form with { Price = 1.1m, Ends = form.Ends.ToUniversalTime(), Note = "soon" });
+        Assert.Equal(theirs with { Note = "soon", Version = saved.Version }, saved);
+        Assert.Empty(await offers.ConflictsAsync());
+
+        await offers.SaveAsync("pen", form with { Price = 3 });
+        Assert.Equal("price", Assert.Single(await offers.ConflictsAsync()).Property);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_text_that_is_no_version_of_the_item_is_refused_and_writes_nothing()
+    {
+        var node = await StartAsync();
+        var products = await node.MapAsync<Product>("products");
+        var (pen, ink) = (await products.SaveAsync("pen", new("Pen", 1)), await products.SaveAsync("ink", new("Ink", 3)));
+        var foreign = await (await node.MapAsync<Product>("others")).SaveAsync("pen", new("Pen", 1));
+        string create = ItemVersions.TextOf((await products.RecordAsync()).Id), many = string.Join('.', Enumerable.Repeat(pen.Version, 65));
+        string[] wrong = ["x", ".", " ", "\ud800", $"{pen.Version}.", $"\"{pen.Version}\"", ink.Version!, $"{pen.Version}.{ink.Version}", create, many, new('A', 1 << 20)];
+        foreach (string version in wrong)
+        {
+            var refused = await Assert.ThrowsAsync<HhsException>(() => products.SaveAsync("pen", new("Other", 9, version)));
+            Assert.Equal(RejectCode.InvalidOperation, refused.Why.Code);
+            Assert.Matches("^'.{1,70}' is no version of item 'pen'$", refused.Message);
+        }
+        Assert.Equal(RejectCode.InvalidOperation, (await Assert.ThrowsAsync<HhsException>(() => products.SaveAsync("new", pen))).Why.Code);
+        Assert.Equal(RejectCode.Declined, (await Assert.ThrowsAsync<HhsException>(() => products.SaveAsync("pen", foreign with { Price = 9 }))).Why.Code);
+        Assert.Equal(new Dictionary<string, Product> { ["pen"] = pen, ["ink"] = ink }, await products.ToDictionaryAsync());
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Forms_that_are_saved_at_once_lose_nothing_and_more_than_64_leave_no_version()
+    {
+        var products = await (await StartAsync()).MapAsync<Product>("products");
+        var form = await products.SaveAsync("pen", new("Pen", 0));
+        await Task.WhenAll(Enumerable.Range(1, 64).Select(price => products.SaveAsync("pen", form with { Price = price })));
+        Assert.Equal(64, Assert.Single(await products.ConflictsAsync()).Under.Candidates.Count);
+        var crowded = (await products.GetAsync("pen"))!;
+        Assert.Equal(crowded, await products.SaveAsync("pen", crowded));
+        Assert.Equal("", (await products.SaveAsync("pen", form with { Price = 65 })).Version);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_member_who_came_after_the_items_last_write_saves_a_stale_form_in_a_private_map()
+    {
+        var (anns, bobs) = (await StartAsync(), await StartAsync());
+        var (ann, bob) = (await anns.PrivateMapAsync<Product>("products"), await bobs.PrivateMapAsync<Product>("products"));
+        var form = await ann.SaveAsync("pen", new("Pen", 1));
+        await bob.JoinAsync(await (await ann.RecordAsync()).Object.InviteAsync(MemberRight.Write));
+        Assert.Equal(form, (await bob.ChangesAsync(withAll: true).FirstAsync()).Item);
+        await Eventually.Holds(async () => (await (await bob.RecordAsync()).Object.StatusAsync()).Access == MemberAccess.Write, "Bob may write");
+        await bob.PutAsync("ink", new("Ink", 3));
+        await Eventually.Holds(async () => await ann.CountAsync() == 2, "Ann has all that Bob wrote");
+        var blue = await ann.SaveAsync("pen", form with { Name = "Blue pen", Price = 2 });
+        await Eventually.Holds(async () => await bob.GetAsync("pen") == blue, "Bob has Ann's change");
+
+        var saved = await bob.SaveAsync("pen", form with { Name = "Red pen" });
+        await Eventually.Holds(async () => await ann.GetAsync("pen") == saved, "Ann sees the same");
+        Assert.Equal((2, "Name"), (saved.Price, Assert.Single(await ann.ConflictsAsync()).Property));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_part_saves_a_form_unless_the_item_has_changed_and_the_whole_map_takes_its_versions()
+    {
+        var (whole, part) = (await (await StartAsync()).MapAsync<Product>("products"), await (await StartAsync()).MapAsync<Product>("products"));
+        await whole.PutAsync("pen", new("Pen", 1));
+        await whole.PutAsync("pen", new("Pen", 2));
+        await whole.PutAsync("pen", new("Blue pen", 2));
+        await part.JoinPartAsync(await whole.InviteAsync(), "item pen");
+        var form = (await part.GetAsync("pen"))!;
+        Assert.Equal("Red pen", (await part.SaveAsync("pen", form with { Name = "Red pen" })).Name);
+        var refused = await Assert.ThrowsAsync<HhsException>(() => part.SaveAsync("pen", form with { Price = 3 }));
+        Assert.Contains("no history", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("not in the part", (await Assert.ThrowsAsync<HhsException>(() => part.SaveAsync("ink", form))).Message, StringComparison.Ordinal);
+
+        await Eventually.Holds(async () => (await whole.GetAsync("pen"))!.Name == "Red pen", "the whole map has the change");
+        Assert.Equal(new("Red pen", 3), await whole.SaveAsync("pen", form with { Price = 3 }) with { Version = null });
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_form_without_a_type_removes_what_it_lacks_and_leaves_what_others_added()
+    {
+        var notes = await (await StartAsync()).MapAsync<Dictionary<string, int>>("notes");
+        await notes.PutAsync("1", new() { ["a"] = 1, ["A"] = 1, ["b"] = 1 });
+        var record = (await notes.RecordAsync()).Object;
+        var opened = await record.AskAsync<IReadOnlyList<StoredItem>>(new FormMessages.WithVersions(new MapMessages.Get()));
+        await notes.UpdateAsync("1", note => new(note) { ["c"] = 1 });
+        await ItemForms.SaveAsync(record, new("1", true, Literal.Map.Of(("a", 2), ("A", 1))), opened[0].Version!);
+        Assert.Equal(new() { ["a"] = 2, ["A"] = 1, ["c"] = 1 }, await notes.GetAsync("1"));
+    }
+
+    [Fact]
+    public void A_version_is_filled_in_classes_and_by_a_source_generator()
+    {
+        var stored = new StoredItem("pen", true, Literal.Map.Of(("name", "Pen"))).WithVersion("v");
+        var generated = new ItemSerializer<Product>(Generated.Default.Product);
+        Assert.Equal(new("Pen", 0, "v"), generated.Read(stored));
+        Assert.Equal(["name", "price"], generated.Write("pen", new("Pen", 1, "v")).Properties.Entries.ToArray().Select(property => property.Key));
+        Assert.Equal("v", new ItemSerializer<Plain>().Read(stored.With(Literal.Map.Empty).WithVersion("v")).Tag);
+    }
+
+    [Fact]
+    public void A_version_that_could_not_be_filled_is_refused_by_its_name()
+    {
+        Assert.Equal("Numbered.Version is a [Version], which must be a string", Refusal<Numbered>());
+        Assert.Equal("Twice.Second is a [Version], which an item has only once", Refusal<Twice>());
+        Assert.Equal("Ignored.Version is a [Version], which JSON must be able to get and set", Refusal<Ignored>());
+        Assert.Equal("Circle.Version is a [Version], which belongs into Shape", Refusal<Shape>());
+
+        static string Refusal<T>() where T : notnull => Assert.Throws<HhsException>(() => new ItemSerializer<T>()).Message;
+    }
+
+    private sealed record Product(string Name, decimal Price, [Version] string? Version = null);
+
+    private sealed record Offer([FormerNames("Name")] string Title, decimal Price, DateTimeOffset Ends, bool IsNew, string? Note, [Version] string? Version);
+
+    private sealed class Plain
+    {
+        [Version]
+        public string? Tag { get; init; }
+    }
+
+    private sealed record Numbered([Version] int Version);
+
+    private sealed record Twice([Version] string First, [Version] string Second);
+
+    private sealed record Ignored(string Name, [Version][property: JsonIgnore] string? Version);
+
+    [JsonDerivedType(typeof(Circle), "circle")]
+    private record Shape;
+
+    private sealed record Circle([Version] string? Version) : Shape;
+
+    [JsonSourceGenerationOptions(JsonSerializerDefaults.Web)]
+    [JsonSerializable(typeof(Product))]
+    private sealed partial class Generated : JsonSerializerContext;
+}
