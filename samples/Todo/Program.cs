@@ -11,7 +11,7 @@ app.UseExceptionHandler(new ExceptionHandlerOptions { StatusCodeSelector = failu
 
 app.MapGet("/todos", (IReplicatedMap<Todo> todos, CancellationToken cancel) => todos.ToDictionaryAsync(cancel));
 app.MapPost("/todos", (Todo todo, IReplicatedMap<Todo> todos, CancellationToken cancel) => todos.AddAsync(todo, cancel));   // answers its key
-app.MapPut("/todos/{key}", (string key, Todo todo, IReplicatedMap<Todo> todos, CancellationToken cancel) => todos.PutAsync(key, todo, cancel));
+app.MapPut("/todos/{key}", (string key, Todo todo, IReplicatedMap<Todo> todos, CancellationToken cancel) => todos.SaveAsync(key, todo, cancel));
 app.MapGet("/invitation", (IReplicatedMap<Todo> todos, CancellationToken cancel) => todos.InviteAsync(cancel));
 app.MapPost("/join", async (string invitation, IReplicatedMap<Todo> todos, CancellationToken cancel) =>
 {
@@ -21,4 +21,4 @@ app.MapPost("/join", async (string invitation, IReplicatedMap<Todo> todos, Cance
 app.MapHealthChecks("/health");
 app.Run();
 
-record Todo(string Text, bool Done);   // merges property by property
+record Todo(string Text, bool Done, [Version] string? Version = null);   // merges property by property

@@ -7,11 +7,27 @@ namespace Hhs.Cluster.Tests;
 public sealed class CollectionsTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task Nodes_that_are_asked_for_a_new_name_at_once_make_one_map()
+    public async Task Nodes_that_are_asked_for_a_new_name_at_once_make_one_map_in_which_their_forms_merge()
     {
         await using var cluster = await TestCluster.OfAsync(2);
         var maps = await Task.WhenAll(cluster.Nodes.Select(node => node.MapAsync<string>("todos")));
         await maps[0].PutAsync("1", "bread");
         await Eventually.Holds(async () => await maps[1].GetAsync("1") == "bread", "the other node has it");
+
+        // The map lives at one of the nodes, so one of the forms crosses to it.
+        var products = await Task.WhenAll(cluster.Nodes.Select(node => node.MapAsync<Product>("products")));
+        var form = await products[0].SaveAsync("pen", new("Pen", 1));
+        await products[0].SaveAsync("pen", form with { Name = "Blue pen" });
+        var saved = await products[1].SaveAsync("pen", form with { Price = 2 });
+        Assert.Equal(("Blue pen", 2), (saved.Name, saved.Price));
+        await products[0].SaveAsync("pen", form with { Price = 3 });
+        saved = await products[1].SaveAsync("pen", form with { Name = "Red pen" });
+        foreach (var map in products)
+        {
+            Assert.Equal(saved, (await map.ChangesAsync(withAll: true).FirstAsync()).Item);
+            Assert.Equal(["Name", "Price"], (await map.ConflictsAsync()).Select(conflict => conflict.Property));
+        }
     }
+
+    private sealed record Product(string Name, int Price, [Version] string? Version = null);
 }
