@@ -1,3 +1,4 @@
+using System.Buffers.Text;
 using Hhs.Actors.Objects;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
@@ -39,7 +40,7 @@ internal static class ItemVersions
     public static string TextOf(Position writes) => writes.Count > WritesMax ? "" : string.Join('.', writes.Select(TextOf));
 
     /// <summary>The text of one write.</summary>
-    public static string TextOf(ContentHash write) => write.ToString()[..HashUnits].Replace('+', '-').Replace('/', '_');
+    public static string TextOf(ContentHash write) => Base64Url.EncodeToString(write.ToBytes());
 
     /// <summary>The writes that a text names; null if it is no version. The text comes from anybody.</summary>
     public static Position? Parse(string text)

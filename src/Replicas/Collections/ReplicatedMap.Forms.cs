@@ -9,7 +9,7 @@ internal sealed partial class ReplicatedMap<T>
         StoredItem? saved;
         if (format.VersionOf(item) is { Length: > 0 } version)
         {
-            var form = format.Write(key, item);
+            var form = format.WriteAnyNumbers(key, item);
             var pattern = format.Patterns.Of(item, form.Properties) as Literal.Map;
             var handle = await record.OpenAsync(cancel).ConfigureAwait(false);
             saved = await ItemForms.SaveAsync(handle, key, version, opened => EditsOf(opened, form, pattern), cancel).ConfigureAwait(false);
@@ -25,7 +25,7 @@ internal sealed partial class ReplicatedMap<T>
     // The old item goes through the type, as it did on its way into the form.
     private StoredItem EditsOf(StoredItem opened, StoredItem form, Literal.Map? pattern)
     {
-        var edits = ItemForms.Edits(format.WriteAnyNumbers(form.Key, format.Read(opened)), form, pattern);
+        var edits = format.WithCheckedCounters(ItemForms.Edits(format.WriteAnyNumbers(form.Key, format.Read(opened)), form, pattern));
         return format.TellsCaseApart ? edits.InOwnSpelling(opened) : edits;
     }
 }

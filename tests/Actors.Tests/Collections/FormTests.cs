@@ -62,6 +62,52 @@ public sealed partial class FormTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task A_form_takes_no_additions_back_and_its_count_is_added_to_once()
+    {
+        var stocks = await (await StartAsync()).MapAsync<Stocked>("stocks");
+        Task Sell() => stocks.UpdateAsync("pen", pen => pen with { Stock = pen.Stock - 1 });
+        await stocks.PutAsync("pen", new("Pen", 11));
+        await Sell();
+        var form = (await stocks.GetAsync("pen"))!;
+        await Sell();
+        Assert.Equal(9, (await stocks.SaveAsync("pen", form with { Name = "Blue pen" })).Stock);
+        Assert.Equal(8, (await stocks.SaveAsync("pen", form with { Stock = 9 })).Stock);   // the number that is there now is a count, too
+        Assert.Equal(8, (await stocks.SaveAsync("pen", form with { Stock = 9 })).Stock);   // sent again
+        await Sell();
+        form = (await stocks.GetAsync("pen"))!;
+        Assert.Equal(("Blue pen", 7), (form.Name, form.Stock));
+        await Sell();
+        Assert.Equal(19, (await stocks.SaveAsync("pen", form with { Stock = 20 })).Stock);
+        Assert.Empty(await stocks.ConflictsAsync());
+        await Assert.ThrowsAsync<HhsException>(() => stocks.SaveAsync("pen", form with { Stock = long.MaxValue }));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_form_outlives_a_restart_also_with_more_edits_than_one_operation_holds()
+    {
+        string folder = Directory.CreateTempSubdirectory("hhs-forms-").FullName;
+        try
+        {
+            Wide form;
+            await using (var before = await HhsNode.StartAsync(new() { DataDirectory = folder }))
+            {
+                var first = await before.MapAsync<Wide>("rows");
+                form = await first.SaveAsync("1", Wide.Of(0, null));
+                await first.UpdateAsync("1", row => row with { Cells = new(row.Cells) { ["99"] = 7, ["new"] = 7 } });
+            }
+            await using var node = await HhsNode.StartAsync(new() { DataDirectory = folder });
+            var rows = await node.MapAsync<Wide>("rows");
+            var saved = await rows.SaveAsync("1", Wide.Of(1, form.Version));
+            Assert.All(saved.Cells.Where(cell => cell.Key != "99"), cell => Assert.Equal(cell.Key == "new" ? "7" : "1", $"{cell.Value}"));
+            Assert.Equal((101, "99"), (saved.Cells.Count, Assert.Single(await rows.ConflictsAsync()).Property));
+        }
+        finally
+        {
+            Directory.Delete(folder, recursive: true);
+        }
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task A_form_brings_a_removed_item_back_with_what_others_had_changed()
     {
         var products = await (await StartAsync()).MapAsync<Product>("products");
@@ -142,6 +188,13 @@ public sealed partial class FormTests : TwoNodes
         var saved = await bob.SaveAsync("pen", form with { Name = "Red pen" });
         await Eventually.Holds(async () => await ann.GetAsync("pen") == saved, "Ann sees the same");
         Assert.Equal((2, "Name"), (saved.Price, Assert.Single(await ann.ConflictsAsync()).Property));
+
+        // The key changes after the write that Ann's form disagrees with.
+        await ann.UpdateAsync("pen", pen => pen with { Price = 3 });
+        var shared = (await ann.RecordAsync()).Object;
+        await shared.RemoveMemberAsync((await shared.MembersAsync()).Single(member => member.Right == MemberRight.Write).Person);
+        await ann.SaveAsync("pen", saved with { Price = 4 });
+        Assert.Contains("Price", (await ann.ConflictsAsync()).Select(conflict => conflict.Property));
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -196,6 +249,16 @@ public sealed partial class FormTests : TwoNodes
     }
 
     private sealed record Product(string Name, decimal Price, [Version] string? Version = null);
+
+    private sealed record Stocked(string Name, [Counter] long Stock, [Version] string? Version = null);
+
+    private sealed record Wide([Version] string? Version)
+    {
+        [JsonExtensionData]
+        public Dictionary<string, object> Cells { get; init; } = [];
+
+        public static Wide Of(int value, string? version) => new(version) { Cells = Enumerable.Range(0, 100).ToDictionary(i => $"{i}", object (_) => value) };
+    }
 
     private sealed record Offer([FormerNames("Name")] string Title, decimal Price, DateTimeOffset Ends, bool IsNew, string? Note, [Version] string? Version);
 
