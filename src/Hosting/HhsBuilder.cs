@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
@@ -71,8 +72,36 @@ public sealed class HhsBuilder
         Add<IReplicatedLog<T>>(name, objects => new ReplicatedLog<T>(name, objects, new(type), isPrivate: true),
             (log, cancel) => log.LogAsync(cancel), isPrivate: true);
 
+    /// <summary>Adds a space, whose members change together by transactions, to be injected as <see cref="IReplicatedSpace{T}"/>.</summary>
+    /// <remarks>A space cannot be private. A host does not start if its space has a member of another type under one of the names.</remarks>
+    /// <typeparam name="T">A class whose constructor takes the members, see <see cref="IReplicatedSpace{T}"/>.</typeparam>
+    /// <param name="name">What the space is called at this node, also by <c>hhs</c>. A name that is new there makes a new space.</param>
+    /// <param name="types">What a source generator has made for the items (<c>AppJson.Default</c>); null to look at them by reflection.</param>
+    /// <exception cref="ArgumentException">That cannot be a name, or is another collection's; or the class declares something other than members.</exception>
+    /// <exception cref="HhsException">A map's items have a <c>[Counter]</c>.</exception>
+    public HhsBuilder AddSpace<T>(string name, JsonSerializerContext? types = null) where T : class
+    {
+        var shape = new SpaceShape<T>(types);
+        return Register<IReplicatedSpace<T>>(name, Make, OpenAsync, isPrivate: false);
+
+        // A test can have put a space of its own in that place.
+        static Task OpenAsync(IReplicatedSpace<T> space, CancellationToken cancel) => (space as ReplicatedSpace<T>)?.OpenAsync(cancel) ?? Task.CompletedTask;
+
+        ReplicatedSpace<T> Make(IServiceProvider services)
+        {
+            var node = services.GetRequiredService<HostedNode>();
+            var objects = services.GetRequiredService<INamedObjects>();
+            return new(name, objects, async cancel => (await node.NodeAsync(cancel).ConfigureAwait(false)).PublicKey, shape);
+        }
+    }
+
     private HhsBuilder Add<TCollection>(
-        string name, Func<INamedObjects, TCollection> make, Func<TCollection, CancellationToken, Task> open, bool isPrivate = false) where TCollection : class
+        string name, Func<INamedObjects, TCollection> make, Func<TCollection, CancellationToken, Task> open, bool isPrivate = false)
+        where TCollection : class =>
+        Register(name, services => make(services.GetRequiredService<INamedObjects>()), open, isPrivate);
+
+    private HhsBuilder Register<TCollection>(
+        string name, Func<IServiceProvider, TCollection> make, Func<TCollection, CancellationToken, Task> open, bool isPrivate) where TCollection : class
     {
         if (LocalNames.WhyNot(name) is { } why) throw new ArgumentException(why, nameof(name));
         var namesakes = Services.Where(service => IsCollection(service) && Accents.AreSame((string)service.ServiceKey!, name));
@@ -86,7 +115,7 @@ public sealed class HhsBuilder
         if (others.Any(other => Accents.AreSame(other.Name, name) && other.IsPrivate != isPrivate))
             throw new ArgumentException($"'{name}' cannot be both private and not private: give one of them another name", nameof(name));
         Services.AddSingleton(new CollectionReaders(name, isPrivate));
-        Services.AddKeyedSingleton(name, (services, _) => make(services.GetRequiredService<INamedObjects>()));
+        Services.AddKeyedSingleton(name, (services, _) => make(services));
         Services.AddSingleton(services => services.GetRequiredKeyedService<TCollection>(name));
         Services.AddSingleton(services => new OpenedCollection(cancel => open(services.GetRequiredKeyedService<TCollection>(name), cancel)));
         return this;
@@ -102,7 +131,7 @@ public sealed class HhsBuilder
         return $"{kind.ToLowerInvariant()} of {collection.GenericTypeArguments[0].Name}";
     }
 
-    private static readonly Type[] Collections = [typeof(IReplicatedMap<>), typeof(IReplicatedList<>), typeof(IReplicatedLog<>)];
+    private static readonly Type[] Collections = [typeof(IReplicatedMap<>), typeof(IReplicatedList<>), typeof(IReplicatedLog<>), typeof(IReplicatedSpace<>)];
 }
 
 /// <summary>A collection that is opened with the host: otherwise one that others share would sync only from its first use on.</summary>

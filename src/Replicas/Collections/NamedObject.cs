@@ -19,6 +19,9 @@ internal sealed class NamedObject(string name, string typeId, Func<string, Liter
     private NamedTarget? _target;
     private ObjectHandle? _private;
 
+    /// <summary>The refusal of a join, by the number of things that it would hide; null for that of items.</summary>
+    public Func<int, string>? Hidden { get; init; }
+
     public async Task<ObjectHandle> OpenAsync(CancellationToken cancel) => Of((await TargetAsync(cancel).ConfigureAwait(false)).Now.Object);
 
     public async Task<T> AskAsync<T>(IObjectQuery query, CancellationToken cancel) =>
@@ -59,7 +62,7 @@ internal sealed class NamedObject(string name, string typeId, Func<string, Liter
         bool isOther = (await OpenAsync(cancel).ConfigureAwait(false)).Id != id;
         if (isOther && await CountAsync(count, cancel).ConfigureAwait(false) is > 0 and var own)
         {
-            string why = $"'{name}' has {own} items of its own, which joining would hide: join under another name, or remove them first";
+            string why = Hidden?.Invoke(own) ?? $"'{name}' has {own} items of its own, which joining would hide: join under another name, or remove them first";
             throw new HhsException(new(RejectCode.InvalidOperation, why));
         }
         await objects.JoinAsync(name, invitation, part, cancel).ConfigureAwait(false);

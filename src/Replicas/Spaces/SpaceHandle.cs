@@ -67,7 +67,8 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
         CancellationToken cancel)
     {
         ArgumentNullException.ThrowIfNull(transaction);
-        _create ??= await Object.AskAsync<SpaceCreate>(new SpaceMessages.GetCreate(), null, cancel).ConfigureAwait(false);
+        await LearnCreateAsync(cancel).ConfigureAwait(false);
+        transaction = await NamedCounters.ResolveAsync(this, transaction, cancel).ConfigureAwait(false);
         var command = new SpaceMessages.Transact([.. transaction.Requirements], [.. transaction.Operations], onConflict);
         var entry = await Object.ApplyAsync(command, cancel).ConfigureAwait(false);
         return new(this, await ExplainAsync(entry, CancellationToken.None).ConfigureAwait(false));   // it is written, so the call is not cancelled any more
@@ -152,6 +153,10 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
             last = now;
         }
     }
+
+    /// <summary>Reads <see cref="Create"/> from the space, once.</summary>
+    internal async ValueTask LearnCreateAsync(CancellationToken cancel) =>
+        _create ??= await Object.AskAsync<SpaceCreate>(new SpaceMessages.GetCreate(), null, cancel).ConfigureAwait(false);
 
     private Task<ContentHash> WriteAsync(Literal.Map payload, CancellationToken cancel) => Object.ApplyAsync(new SpaceMessages.Write(payload), cancel);
 }

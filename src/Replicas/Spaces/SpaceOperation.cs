@@ -12,8 +12,11 @@ public sealed class SpaceOperation
 
     internal SpaceOperation(ContentHash member, Edit edit) => (Member, _edit) = (member, edit);
 
-    /// <summary>The member's id.</summary>
+    /// <summary>The member's id; the default for a key's counter that the space does not have yet.</summary>
     public ContentHash Member { get; }
+
+    /// <summary>The change that it makes to the member.</summary>
+    internal Edit Change => _edit;
 
     /// <summary>The payloads, from the member's state at the version that is written on.</summary>
     /// <exception cref="ArgumentException">It cannot be done there.</exception>

@@ -1,0 +1,185 @@
+using System.Runtime.CompilerServices;
+using Hhs.Actors.Node;
+using Hhs.Actors.Spaces;
+using Hhs.Model;
+using Hhs.Model.Identity;
+using Hhs.Model.Types.Sealed;
+using Hhs.Model.Types.Space;
+
+namespace Hhs.Actors.Collections;
+
+/// <summary>A space by its name, with the members that a class declares.</summary>
+/// <param name="name">The name.</param>
+/// <param name="objects">Where it is found.</param>
+/// <param name="ownKey">The node's key, as soon as the node runs.</param>
+/// <param name="shape">The declared members.</param>
+internal sealed class ReplicatedSpace<T>(string name, INamedObjects objects, Func<CancellationToken, Task<PublicKey>> ownKey, SpaceShape<T> shape)
+    : IReplicatedSpace<T> where T : class
+{
+    private NamedObject? _named;
+    private SpaceHandle? _space;
+
+    /// <summary>Makes or finds the space, and adds its members. A joined space can lack them, or not be here at all.</summary>
+    /// <exception cref="HhsException">The name, or that of a member, belongs to another type.</exception>
+    public async Task OpenAsync(CancellationToken cancel)
+    {
+        try
+        {
+            await MembersAsync(cancel).ConfigureAwait(false);
+        }
+        catch (HhsException refused) when (IsYetToCome(refused))
+        {
+            // They come by sync.
+        }
+    }
+
+    public async Task<TransactionOutcome> TransactAsync(
+        Action<T, Transaction> build, OnConflict onConflict = OnConflict.Review, CancellationToken cancel = default)
+    {
+        ArgumentNullException.ThrowIfNull(build);
+        var (space, members) = await CompleteAsync(cancel).ConfigureAwait(false);
+        return await space.TransactAsync(transaction => build(shape.Make(members), transaction), onConflict, cancel).ConfigureAwait(false);
+    }
+
+    public async Task<T> MembersAsync(CancellationToken cancel = default) => shape.Make((await CompleteAsync(cancel).ConfigureAwait(false)).Members);
+
+    public async Task<TResult> ReadAsync<TResult>(Func<T, SpaceSnapshot, TResult> read, CancellationToken cancel = default)
+    {
+        ArgumentNullException.ThrowIfNull(read);
+        var (space, _) = await CompleteAsync(cancel).ConfigureAwait(false);
+        var snapshot = await space.ReadAsync([], cancel).ConfigureAwait(false);
+        return read(shape.Make(new(snapshot.Members)), snapshot);
+    }
+
+    public async Task<IReadOnlyDictionary<string, long>> ReadAsync(Func<T, CountersMember> counters, CancellationToken cancel = default)
+    {
+        var (space, member) = await ChooseAsync(counters, cancel).ConfigureAwait(false);
+        if (member.Counters.Count == 0) return new Dictionary<string, long>(StringComparer.Ordinal);   // asking for no members would read all
+        return (await space.ReadAsync([.. member.Counters.Values], cancel).ConfigureAwait(false)).ValuesOf(member);
+    }
+
+    public async Task<IReadOnlyDictionary<string, TItem>> ReadAsync<TItem>(Func<T, MapMember<TItem>> map, CancellationToken cancel = default)
+        where TItem : notnull
+    {
+        var (space, member) = await ChooseAsync(map, cancel).ConfigureAwait(false);
+        return (await space.ReadAsync([member.Record], cancel).ConfigureAwait(false)).ItemsOf(member);
+    }
+
+    public async Task<IReadOnlyList<TItem?>> ReadAsync<TItem>(Func<T, ListMember<TItem>> list, CancellationToken cancel = default) where TItem : notnull
+    {
+        var (space, member) = await ChooseAsync(list, cancel).ConfigureAwait(false);
+        return (await space.ReadAsync([member.List], cancel).ConfigureAwait(false)).ItemsOf(member);
+    }
+
+    public async Task<IReadOnlyList<TItem?>> ReadAsync<TItem>(Func<T, LogMember<TItem>> log, CancellationToken cancel = default) where TItem : notnull
+    {
+        var (space, member) = await ChooseAsync(log, cancel).ConfigureAwait(false);
+        return (await space.ReadAsync([member.Log], cancel).ConfigureAwait(false)).ItemsOf(member);
+    }
+
+    public async Task<IReadOnlyList<LostTransaction<T>>> ReviewAsync(int skip = 0, int most = 100, CancellationToken cancel = default)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegative(skip);
+        ArgumentOutOfRangeException.ThrowIfNegative(most);
+        var (space, _) = await CompleteAsync(cancel).ConfigureAwait(false);
+        var lost = await space.Object.AskAsync<ReviewMessages.Lost[]>(new ReviewMessages.GetLost(skip, most), null, cancel).ConfigureAwait(false);
+        // Read again, so that the members include all that the answer names.
+        var members = await NamedMembers.OfAsync(space, cancel).ConfigureAwait(false);
+        var names = members.All.ToDictionary(member => member.Id.ToString(), member => member.Name, StringComparer.Ordinal);
+        var declared = shape.Make(members);
+        string own = (await ownKey(cancel).ConfigureAwait(false)).KeyId.ToString();
+        return [.. lost.Select(each => new LostTransaction<T>(space, declared, each, ReasonOf(each.Account), each.Account.Author == own))];
+
+        string ReasonOf(Explanation account) => SpaceText.Reason(account, id => names.GetValueOrDefault(id, id));
+    }
+
+    public async IAsyncEnumerable<IReadOnlyList<LostTransaction<T>>> WatchReviewAsync([EnumeratorCancellation] CancellationToken cancel = default)
+    {
+        var named = await NamedAsync(cancel).ConfigureAwait(false);
+        IReadOnlyList<LostTransaction<T>>? told = null;
+        await foreach (bool _ in named.ChangesAsync<bool>(new ReviewMessages.Touched(), withAll: true, cancel).ConfigureAwait(false))
+        {
+            if (await TryReviewAsync(cancel).ConfigureAwait(false) is not { } now) continue;
+            if (told is not null && told.Select(lost => (lost.Entry, lost.Reason)).SequenceEqual(now.Select(lost => (lost.Entry, lost.Reason)))) continue;
+            yield return told = now;
+        }
+    }
+
+    public async Task<string> InviteAsync(CancellationToken cancel = default)
+    {
+        await OpenAsync(cancel).ConfigureAwait(false);   // in a cluster this can be the first call, and the guest needs the members
+        return await (await NamedAsync(cancel).ConfigureAwait(false)).InviteAsync(cancel).ConfigureAwait(false);
+    }
+
+    public async Task JoinAsync(string invitation, CancellationToken cancel = default)
+    {
+        if (objects.Read(Given.NotNull(invitation)).TypeId == SealedType.Id)
+            throw new HhsException(new(RejectCode.InvalidOperation, $"the invitation is to a private object, and '{name}' is a space, which is open"));
+        await (await NamedAsync(cancel).ConfigureAwait(false)).JoinAsync(invitation, new NamedMemberMessages.CountWrites(), null, cancel).ConfigureAwait(false);
+    }
+
+    public async Task<SpaceHandle> SpaceAsync(CancellationToken cancel = default)
+    {
+        var space = await HandleAsync(cancel).ConfigureAwait(false);
+        try
+        {
+            await space.LearnCreateAsync(cancel).ConfigureAwait(false);
+        }
+        catch (ObjectNotHereException)
+        {
+            // The caller can wait for it with the handle.
+        }
+        return space;
+    }
+
+    private async Task<IReadOnlyList<LostTransaction<T>>?> TryReviewAsync(CancellationToken cancel)
+    {
+        try
+        {
+            return await ReviewAsync(cancel: cancel).ConfigureAwait(false);
+        }
+        catch (HhsException refused) when (IsYetToCome(refused))
+        {
+            return null;   // their arrival is told, too
+        }
+    }
+
+    private async Task<(SpaceHandle Space, TMember Member)> ChooseAsync<TMember>(Func<T, TMember> choose, CancellationToken cancel)
+    {
+        ArgumentNullException.ThrowIfNull(choose);
+        var (space, members) = await CompleteAsync(cancel).ConfigureAwait(false);
+        return (space, choose(shape.Make(members)));
+    }
+
+    // The space, with all declared members.
+    private async Task<(SpaceHandle Space, NamedMembers Members)> CompleteAsync(CancellationToken cancel)
+    {
+        var space = await HandleAsync(cancel).ConfigureAwait(false);
+        var members = await NamedMembers.OfAsync(space, cancel).ConfigureAwait(false);
+        if (shape.MissingIn(members) is not [_, ..] missing) return (space, members);
+        shape.Check(members);
+        return (space, await members.AddAsync(space, missing, Advice, cancel).ConfigureAwait(false));
+    }
+
+    // A join gives the name to another space, so each call looks again.
+    private async Task<SpaceHandle> HandleAsync(CancellationToken cancel)
+    {
+        var target = await (await NamedAsync(cancel).ConfigureAwait(false)).OpenAsync(cancel).ConfigureAwait(false);
+        return _space is { } known && known.Object == target ? known : _space = new(target, null);
+    }
+
+    private async Task<NamedObject> NamedAsync(CancellationToken cancel)
+    {
+        if (_named is { } known) return known;
+        var creator = await ownKey(cancel).ConfigureAwait(false);
+        return _named = new(name, SpaceType.Id, seed => SpacePayloads.Create(new() { Seed = seed, Creators = [creator] }), objects)
+        {
+            Hidden = count => $"'{name}' has {count} transactions of its own, which joining would hide. Two spaces never merge: "
+                + "let the other node join this one, join under another name, or start with an empty data folder",
+        };
+    }
+
+    private static bool IsYetToCome(HhsException refused) => refused is ObjectNotHereException || refused.Why == NamedMemberMessages.NoCreator;
+
+    private const string Advice = "run this version of the app there, and let the two nodes sync";
+}

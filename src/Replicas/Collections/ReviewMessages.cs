@@ -1,0 +1,59 @@
+using Hhs.Actors.Objects;
+using Hhs.Actors.Spaces;
+using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
+using Hhs.Model.Settling;
+using Hhs.Model.Types;
+using Hhs.Model.Types.Record;
+using Hhs.Model.Types.Space;
+
+namespace Hhs.Actors.Collections;
+
+/// <summary>Queries for the review of a typed space.</summary>
+internal static class ReviewMessages
+{
+    /// <summary>The transactions that wait for an answer, without those of <see cref="OnConflict.Void"/>; answers a list of <see cref="Lost"/>.</summary>
+    public sealed record GetLost(int Skip, int Most) : ObjectQuery<ReplicatedSpace>
+    {
+        internal override object AnswerFor(ReplicatedSpace target, DagVersion at)
+        {
+            var now = target.Settle(at);
+            var pending = now.State.Open.OrderBy(open => open.Value).Select(open => open.Key).Where(entry => now.Find(entry)!.Verdict.Fate == Fate.Pending);
+            return pending.Skip(Skip).Take(Most).Select(entry => LostOf(target, now, entry)).ToArray();
+        }
+
+        // A put writes only the properties that differ. The whole item is read at the transaction's own version, where it is live.
+        private static Lost LostOf(ReplicatedSpace space, Settlement now, int entry)
+        {
+            var account = now.Explain(space.Scope.Log.HashOf(entry))!;
+            var written = new List<Written>();
+            foreach (var map in account.Operations.Where(done => done.Member.Type.TypeId == RecordType.Id).GroupBy(done => done.Member.Id))
+            {
+                var keys = map.SelectMany(done => RecordPayloads.FieldsOf(done.Payload)).Select(KeyOf).ToHashSet(StringComparer.Ordinal);
+                var record = (RecordState)space.Settle(space.Scope.Log.VersionOf(entry)).Member(map.Key)!;
+                var fields = record.Held().Where(field => keys.Contains(KeyOf(field.Key))).Select(field => new RecordField(field.Key, field.Value));
+                written.Add(new(map.Key, [.. fields]));
+            }
+            return new(account, [.. written]);
+        }
+
+        private static string? KeyOf(string field) => StoredItem.Of(field).Key;
+    }
+
+    /// <summary>Tells true when the review or the members may differ. An ordinary transaction tells nothing.</summary>
+    public sealed record Touched : IObjectDelta
+    {
+        public object? Between(ReplicatedObject target, DagVersion before, DagVersion after)
+        {
+            if (target is not ReplicatedSpace space || before.Tips.Length == 0) return true;
+            var (then, now) = (space.Settle(before).State, space.Settle(after).State);
+            return ReferenceEquals(then.Open, now.Open) && ReferenceEquals(then.Places, now.Places) ? null : true;
+        }
+    }
+
+    /// <summary>A transaction that was rolled back, with the items that it had written to maps.</summary>
+    public sealed record Lost(Explanation Account, Written[] Maps);
+
+    /// <summary>Fields of the items that a transaction had written to one map.</summary>
+    public sealed record Written(ContentHash Member, RecordField[] Fields);
+}

@@ -1,0 +1,128 @@
+using System.Reflection;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
+using Hhs.Actors.Spaces;
+using Hhs.Model.Json;
+using Hhs.Model.Types.Counter;
+using Hhs.Model.Types.GrowSet;
+using Hhs.Model.Types.Log;
+using Hhs.Model.Types.Record;
+using Hhs.Model.Types.Register;
+using Hhs.Model.Types.Sequence;
+using Hhs.Model.Types.Set;
+using Hhs.Model.Types.Space;
+using Hhs.Model.Types.Text;
+
+namespace Hhs.Actors.Collections;
+
+/// <summary>Members that an app's class declares by the parameters of its constructor.</summary>
+internal sealed class SpaceShape<T> where T : class
+{
+    private readonly ConstructorInfo _constructor;
+    private readonly JsonSerializerContext? _types;
+    private readonly (string[] Names, Kind Kind)[] _declared;   // the present name, then the former ones
+
+    /// <param name="types">A source generator's metadata for the items; null for reflection.</param>
+    /// <exception cref="ArgumentException">The class declares no members, or something else among them.</exception>
+    public SpaceShape(JsonSerializerContext? types)
+    {
+        _types = types;
+        _constructor = typeof(T).GetConstructors() is [var only] && only.GetParameters().Length > 0 && !typeof(T).IsAbstract ? only
+            : throw new ArgumentException($"{typeof(T).Name} needs one public constructor, whose parameters are the members of the space");
+        _declared = [.. _constructor.GetParameters().Select(parameter => (NamesOf(parameter), KindOf(parameter)))];
+    }
+
+    /// <summary>Names and create payloads of the declared members that a space lacks.</summary>
+    public IReadOnlyList<(string Name, Literal.Map Create)> MissingIn(NamedMembers members) =>
+    [
+        .. _declared.Where(member => member.Kind.Create is not null && !member.Names.Any(members.Has))
+            .Select(member => (member.Names[0], member.Kind.Create!(member.Names[0]))),
+    ];
+
+    /// <summary>Checks the members that are there. A version of the app that cannot start is to add none.</summary>
+    /// <exception cref="Node.HhsException">A member is of another type.</exception>
+    public void Check(NamedMembers members)
+    {
+        foreach (var (names, kind) in _declared.Where(member => member.Names.Any(members.Has))) kind.Make(NameIn(members, names, kind), members);
+    }
+
+    /// <summary>The class, made of the members of a space that lacks none.</summary>
+    /// <exception cref="Node.HhsException">A member is of another type.</exception>
+    public T Make(NamedMembers members)
+    {
+        object[] arguments = [.. _declared.Select(member => member.Kind.Make(NameIn(members, member.Names, member.Kind), members))];
+        return (T)_constructor.Invoke(BindingFlags.DoNotWrapExceptions, null, arguments, null);
+    }
+
+    // The oldest name that is there: all versions of the app then write to one member.
+    private static string NameIn(NamedMembers members, string[] names, Kind kind) => names.Length == 1 ? names[0]
+        : names.LastOrDefault(name => kind.Create is null ? members.CountersBelow(name + CountersMember.Separator).Count > 0 : members.Has(name), names[0]);
+
+    private static string[] NamesOf(ParameterInfo parameter)
+    {
+        const int UnitsMax = SpaceFormats.NameUnitsMax - 2;   // a counter needs a separator and a key, too
+        if (parameter.Name!.Length > UnitsMax) throw Wrong(parameter, $"has a name of more than {UnitsMax} characters");
+        var former = parameter.GetCustomAttribute<FormerNamesAttribute>() ?? typeof(T).GetProperty(parameter.Name)?.GetCustomAttribute<FormerNamesAttribute>();
+        return [parameter.Name, .. former?.Names ?? []];
+    }
+
+    private Kind KindOf(ParameterInfo parameter)
+    {
+        var type = parameter.ParameterType;
+        if (Plain.TryGetValue(type, out var plain)) return plain;
+        if (!type.IsGenericType || !Typed.TryGetValue(type.GetGenericTypeDefinition(), out string? maker))
+            throw Wrong(parameter, $"is a {type.Name}: take MapMember<T>, ListMember<T>, LogMember<T>, {string.Join(", ", Plain.Keys.Select(t => t.Name))}");
+        var item = type.GenericTypeArguments[0];
+        var known = _types is null ? null : _types.GetTypeInfo(item) ?? throw Wrong(parameter, $"needs [JsonSerializable] for {item.Name}");
+        var method = typeof(SpaceShape<T>).GetMethod(maker, BindingFlags.NonPublic | BindingFlags.Static)!.MakeGenericMethod(item);
+        return (Kind)method.Invoke(null, BindingFlags.DoNotWrapExceptions, null, [known], null)!;
+    }
+
+    private static Kind MapOf<TItem>(JsonTypeInfo<TItem>? known) where TItem : notnull
+    {
+        var format = new ItemSerializer<TItem>(known);
+        return Of<RecordMember>(NewRecord, record => new MapMember<TItem>(record, format));
+    }
+
+    private static Kind ListOf<TItem>(JsonTypeInfo<TItem>? known) where TItem : notnull
+    {
+        var format = new ItemSerializer<TItem>(known);
+        return Of<ListMember>(SequencePayloads.Create, list => new ListMember<TItem>(list, format));
+    }
+
+    private static Kind LogOf<TItem>(JsonTypeInfo<TItem>? known) where TItem : notnull
+    {
+        var format = new ItemSerializer<TItem>(known);
+        return Of<LogMember>(LogPayloads.Create, log => new LogMember<TItem>(log, format));
+    }
+
+    private static Kind Of<TMember>(Func<string, Literal.Map> create, Func<TMember, object>? wrap = null) where TMember : SpaceMember =>
+        new(create, (name, members) => wrap is null ? members.Find<TMember>(name)! : wrap(members.Find<TMember>(name)!));
+
+    private static Literal.Map NewRecord(string seed) => RecordPayloads.Create(seed);
+
+    private static ArgumentException Wrong(ParameterInfo parameter, string why) => new($"{typeof(T).Name}.{parameter.Name} {why}");
+
+    /// <summary>Kind of a constructor's parameter.</summary>
+    /// <param name="Create">The create payload by a seed; null for counters, which come with their keys.</param>
+    /// <param name="Make">The argument, by the member's name.</param>
+    private sealed record Kind(Func<string, Literal.Map>? Create, Func<string, NamedMembers, object> Make);
+
+    private static readonly Dictionary<Type, string> Typed = new()
+    {
+        [typeof(ListMember<>)] = nameof(ListOf), [typeof(LogMember<>)] = nameof(LogOf), [typeof(MapMember<>)] = nameof(MapOf),
+    };
+
+    private static readonly Dictionary<Type, Kind> Plain = new()
+    {
+        [typeof(CountersMember)] = new(null, (name, members) => new CountersMember(name, members)),
+        [typeof(CounterMember)] = Of<CounterMember>(seed => CounterPayloads.Create(seed)),
+        [typeof(GrowSetMember)] = Of<GrowSetMember>(seed => GrowSetPayloads.Create(seed, [])),
+        [typeof(ListMember)] = Of<ListMember>(SequencePayloads.Create),
+        [typeof(LogMember)] = Of<LogMember>(LogPayloads.Create),
+        [typeof(RecordMember)] = Of<RecordMember>(NewRecord),
+        [typeof(RegisterMember)] = Of<RegisterMember>(seed => RegisterPayloads.Create(seed, null)),
+        [typeof(SetMember)] = Of<SetMember>(seed => SetPayloads.Create(new() { Seed = seed, AcceptRedundantAdd = true, AcceptRedundantDelete = true })),
+        [typeof(TextMember)] = Of<TextMember>(seed => TextPayloads.Create(seed)),
+    };
+}

@@ -1,0 +1,78 @@
+using Hhs.Actors.Node;
+using Hhs.Model;
+using Hhs.Model.Json;
+using Hhs.Model.Types.Counter;
+using Hhs.Model.Types.Members;
+
+namespace Hhs.Actors.Spaces;
+
+/// <summary>Counters that a transaction names before the space has them. They are added at 0, and then their ids replace their names.</summary>
+internal static class NamedCounters
+{
+    public static Requirement Condition(string name, string kind, Literal argument) => new(Literal.Map.Of((Field, name), (kind, argument)));
+
+    public static SpaceOperation Operation(string name, Literal.Map payload) => new(default, new OnCounter(name, payload));
+
+    /// <summary>The transaction with ids alone. It adds no counter if its conditions fail, so requests with unknown keys cannot fill the space.</summary>
+    /// <exception cref="HhsException">A condition fails, the space is full, or this node did not create it.</exception>
+    public static async ValueTask<Transaction> ResolveAsync(SpaceHandle space, Transaction transaction, CancellationToken cancel)
+    {
+        var names = NamesIn(transaction);
+        if (names.Count == 0 || transaction.Operations.Count == 0) return transaction;   // the space refuses one that does nothing
+        var members = await NamedMembers.OfAsync(space, cancel).ConfigureAwait(false);
+        string[] missing = [.. names.Where(name => members.Find<CounterMember>(name) is null)];
+        if (missing.Length == 0) return WithIds(transaction, members);
+        var foresee = new NamedMemberMessages.Foresee([.. WithIds(transaction, members).Requirements]);
+        if (await space.Object.AskAsync<object>(foresee, null, cancel).ConfigureAwait(false) is SpaceRefusal refusal)
+            throw new TransactionRefusedException(RejectCode.InvalidOperation, refusal);
+        int room = Math.Max(0, NamedMemberMessages.CountersMax - members.All.OfType<CounterMember>().Count());
+        if (missing.Length > room) throw new HhsException(NamedMemberMessages.NoRoomFor(missing[room]));
+        var added = await members.AddAsync(space, [.. missing.Select(name => (name, CounterPayloads.Create(name)))], Advice, cancel).ConfigureAwait(false);
+        return WithIds(transaction, added);
+    }
+
+    /// <summary>A condition with members in the place of named counters. A counter for which the function answers null stays named.</summary>
+    public static Literal Replace(Literal condition, Func<string, string?> memberOf)
+    {
+        if (condition is not Literal.Map map) return condition;
+        if (map.Entries is [{ Key: "allOf" or "anyOf", Value: Literal.Array parts } only])
+            return Literal.Map.Of((only.Key, new Literal.Array([.. parts.Items.ToArray().Select(part => Replace(part, memberOf))])));
+        return map.Text(Field) is { } name && memberOf(name) is { } member ? map.Without(Field).With("member", member) : map;
+    }
+
+    private static List<string> NamesIn(Transaction transaction)
+    {
+        List<string> names = [.. transaction.Operations.Select(operation => operation.Change).OfType<OnCounter>().Select(edit => edit.Name)];
+        foreach (var requirement in transaction.Requirements) Replace(requirement.Literal, Note);
+        return [.. names.Distinct(StringComparer.Ordinal)];
+
+        string? Note(string name)
+        {
+            names.Add(name);
+            return null;
+        }
+    }
+
+    private static Transaction WithIds(Transaction transaction, NamedMembers members)
+    {
+        var resolved = new Transaction();
+        foreach (var requirement in transaction.Requirements)
+            resolved.Require(requirement with { Literal = Replace(requirement.Literal, name => members.Find<CounterMember>(name)?.Id.ToString()) });
+        foreach (var operation in transaction.Operations)
+        {
+            if (operation.Change is OnCounter edit && members.Find<CounterMember>(edit.Name) is { } counter) resolved.Do(counter, edit.Payload);
+            else resolved.Do(operation);
+        }
+        return resolved;
+    }
+
+    private sealed record OnCounter(string Name, Literal.Map Payload) : SpaceOperation.Edit
+    {
+        public override IEnumerable<Literal.Map> Make(MemberState state) => [Payload];
+    }
+
+    /// <summary>The field that has a counter's name, in a condition without <c>member</c>. It never gets into an entry.</summary>
+    public const string Field = "counter";
+
+    private const string Advice = "use the key in a transaction there (incrementing by 0 is enough), and let the two nodes sync";
+}
