@@ -22,8 +22,11 @@ public static class SpaceCollections
         this SpaceHandle space,
         string name,
         JsonTypeInfo<T>? type = null,
-        IReadOnlyDictionary<string, string>? requires = null) where T : notnull =>
-        new(await space.AddRecordAsync(name, requires: requires).ConfigureAwait(false), new(type));
+        IReadOnlyDictionary<string, string>? requires = null) where T : notnull
+    {
+        var format = MapMember<T>.Checked(new(type));   // before the member is there for good
+        return new(await space.AddRecordAsync(name, requires: requires).ConfigureAwait(false), format);
+    }
 
     /// <summary>Adds a list (actions <c>insert</c>, <c>delete</c>, <c>move</c>).</summary>
     public static async Task<ListMember<T>> AddListAsync<T>(

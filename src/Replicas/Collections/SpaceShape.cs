@@ -80,13 +80,13 @@ internal sealed class SpaceShape<T> where T : class
 
     private static Kind MapOf<TItem>(JsonTypeInfo<TItem>? known) where TItem : notnull
     {
-        var format = new ItemSerializer<TItem>(known);
+        var format = MapMember<TItem>.Checked(new(known));
         return Of<RecordMember>(NewRecord, record => new MapMember<TItem>(record, format));
     }
 
     private static Kind ListOf<TItem>(JsonTypeInfo<TItem>? known) where TItem : notnull
     {
-        var format = new ItemSerializer<TItem>(known);
+        var format = new ItemSerializer<TItem>(known).ForListOfSpace();
         return Of<ListMember>(SequencePayloads.Create, list => new ListMember<TItem>(list, format));
     }
 

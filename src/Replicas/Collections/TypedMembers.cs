@@ -9,7 +9,7 @@ namespace Hhs.Actors.Collections;
 /// <remarks>Source: docs/types/collections.md#in-a-space.</remarks>
 public sealed class MapMember<T> where T : notnull
 {
-    internal MapMember(RecordMember record, ItemSerializer<T> format) => (Record, Format) = (record, format);
+    internal MapMember(RecordMember record, ItemSerializer<T> format) => (Record, Format) = (record, Checked(format));
 
     /// <summary>The record under it.</summary>
     public RecordMember Record { get; }
@@ -45,6 +45,14 @@ public sealed class MapMember<T> where T : notnull
             return SameItem.Property(Format.NamesOf(name), value, pattern?[name], isDefault);
         });
         return SameItem.Of(Record, key, form.Itself!, [.. properties], Format.IsWhole);
+    }
+
+    /// <summary>The format, if a map of a space can have such items. A transaction overwrites a number, so additions would be lost.</summary>
+    /// <exception cref="HhsException">The items have a <see cref="CounterAttribute"/>.</exception>
+    internal static ItemSerializer<T> Checked(ItemSerializer<T> format)
+    {
+        format.RefuseCounters("a map of a space cannot have: take CountersMember");
+        return format;
     }
 }
 

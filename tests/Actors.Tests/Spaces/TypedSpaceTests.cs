@@ -86,6 +86,33 @@ public sealed partial class TypedSpaceTests : IAsyncDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task A_counter_in_a_map_of_a_space_is_refused_before_anything_is_made()
+    {
+        const string Reason = "Product.Stock is a [Counter], which a map of a space cannot have: take CountersMember";
+        var node = await _net.StartAsync("ann");
+        await Refused<HhsException>(Reason, node.SpaceAsync<Counted>("shop"));
+        Assert.Null(await node.IdOfAsync("shop"));
+        var space = await node.CreateSpaceAsync();
+        await Refused<HhsException>(Reason, space.AddMapAsync<Product>("products"));
+        Assert.Empty(await space.MembersAsync());
+        await space.AddRecordAsync("products");
+        await Refused<HhsException>(Reason, space.MapAsync<Product>("products"));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_form_is_required_beside_a_counter_that_is_new()
+    {
+        var shops = await (await _net.StartAsync("ann")).SpaceAsync<Shop>("shop");
+        await shops.TransactAsync((shop, tx) => tx.Put(shop.Articles, "pen", new("Pen", 1.10m)));
+        await Refused<TransactionRefusedException>("does not hold", RestockAsync(new("Pen", 2m)));
+        Assert.Empty(await shops.ReadAsync(shop => shop.Stock));
+        Assert.True((await RestockAsync(new("Pen", 1.1m))).IsLive);
+
+        Task<TransactionOutcome> RestockAsync(Article form) => shops.TransactAsync((shop, tx) =>
+            tx.Require(Requirement.AllOf(shop.Articles.Is("pen", form), shop.Stock.AtMost("pen", 0))).Increment(shop.Stock, "pen"));
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task A_node_that_has_joined_names_the_members_that_it_lacks_until_the_creator_adds_them()
     {
         var (ann, bob, _, _) = await PairAsync();
@@ -189,6 +216,10 @@ public sealed partial class TypedSpaceTests : IAsyncDisposable
     private sealed record Shop(MapMember<Article> Articles, CountersMember Stock, LogMember<Sale> Sales, ListMember<string> Wishes);
 
     private sealed record NextShop(CountersMember Stock, LogMember<Sale> Sales, LogMember<Sale> Returns, RegisterMember Motto);
+
+    private sealed record Product(string Name, [Counter] int Stock);
+
+    private sealed record Counted(MapMember<Product> Products);
 
     private sealed record Changed(TextMember Other, MapMember<Sale> Sales);
 
