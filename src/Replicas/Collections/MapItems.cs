@@ -12,7 +12,7 @@ namespace Hhs.Actors.Collections;
 /// Lives as long as the record is awake, and is used by whoever has the record, one at a time. Questions are about what is durable, so it only moves
 /// forward; what is written looks at single fields of the frontier instead, or each write and question in turn would move it there and back.
 /// </remarks>
-internal sealed class MapItems
+internal sealed partial class MapItems
 {
     private static readonly ConditionalWeakTable<ReplicatedRecord, MapItems> Kept = [];
 
@@ -44,10 +44,7 @@ internal sealed class MapItems
     {
         get
         {
-            // In the order of their arrival each payload is looked through once.
-            int of = -1;
-            var payload = default(PayloadFields);
-            foreach (string key in _items.Keys) CollectionsMarshal.GetValueRefOrNullRef(_items, key) ??= ReadUnchanged(key, ref of, ref payload);
+            ReadAll();
             return _items.Keys.Select(Get).OfType<StoredItem>();
         }
     }
@@ -86,12 +83,13 @@ internal sealed class MapItems
     private void MoveTo(DagVersion at)
     {
         if (at.Tips.SequenceEqual(_at.Tips)) return;
+        BeginMove();
         bool isFirst = _items.Count == 0;   // then each field comes once
         foreach (string field in _at.Tips.Length == 0 ? _record.FieldsEver : _record.FieldsBetween(_at, at))
         {
             var (key, property) = StoredItem.Of(field);
             if (key is null || _record.IsAmount(field)) continue;
-            _items[key] = null;
+            Outdate(key);
             if (property.Length == 0) continue;
             if (!_changed.TryGetValue(key, out var properties)) _changed.Add(key, properties = new List<string>());
             if (!isFirst && properties.Contains(property)) continue;
@@ -101,6 +99,14 @@ internal sealed class MapItems
             properties.Add(name);
         }
         (_at, _view) = (at, _record.View(at));
+    }
+
+    // In the order of their arrival each payload is looked through once.
+    private void ReadAll()
+    {
+        int of = -1;
+        var payload = default(PayloadFields);
+        foreach (string key in _items.Keys) CollectionsMarshal.GetValueRefOrNullRef(_items, key) ??= ReadUnchanged(key, ref of, ref payload) ?? Read(key);
     }
 
     // One that is as it was added is a part of a payload; null for another.

@@ -1,0 +1,121 @@
+namespace Hhs.Actors.Collections;
+
+/// <summary>One run of a query: the index that it needs, and the walk through it.</summary>
+/// <remarks>
+/// The index has the properties that are compared for equality, then those of the order. Without an order it ends with a property that has bounds.
+/// So the answer lies in one stretch of rows, or in one for each value of a list. All other conditions are tried on the rows of these stretches.
+/// </remarks>
+internal sealed class IndexSearch
+{
+    private readonly ItemQuery _query;
+    private readonly List<ItemCondition> _equal = [];
+    private readonly List<ItemCondition> _bounds = [];
+    private readonly ItemCondition? _list;
+    private readonly ItemCondition[] _others;
+    private readonly int _wanted;
+    private readonly SortKey _scratch = new();
+    private IndexRow? _last;   // of the answer so far, once that is long enough
+
+    public IndexSearch(ItemQuery query)
+    {
+        _query = query;
+        _wanted = (int)Math.Min((long)query.Skip + query.Take, int.MaxValue);
+        var bounded = query.OrderBy.Length > 0 ? query.OrderBy[0].Field : Array.Find(query.Where, static condition => condition.IsRange)?.Field;
+        _list = Array.Find(query.Where, static condition => condition.Test == ItemTest.In);
+        var others = new List<ItemCondition>();
+        foreach (var condition in query.Where)
+        {
+            if (condition.Test == ItemTest.Equal || condition == _list) _equal.Add(condition);
+            else if (condition.IsRange && condition.Field.Id == bounded!.Id) _bounds.Add(condition);
+            else others.Add(condition);
+        }
+        _others = [.. others];
+        _equal.Sort(static (a, b) => string.CompareOrdinal(a.Field.Id, b.Field.Id));   // the order of conditions makes no other index
+        var columns = _equal.ConvertAll(static condition => new ItemOrder(condition.Field));
+        columns.AddRange(query.OrderBy);
+        if (!IsInOrder) columns.Add(new(bounded!));
+        Columns = [.. columns];
+    }
+
+    /// <summary>The columns of the index.</summary>
+    public ItemOrder[] Columns { get; }
+
+    /// <summary>The answer.</summary>
+    public List<IndexRow> Found { get; } = [];
+
+    /// <summary>Items that may belong into the answer: only the app can tell.</summary>
+    public List<IndexRow> Undecided { get; } = [];
+
+    // Whether the rows of a stretch are in the order of the answer.
+    private bool IsInOrder => _query.OrderBy.Length > 0 || _bounds.Count == 0;
+
+    private bool IsMerged => _list is not null || !IsInOrder;
+
+    public void Run(ItemIndex index)
+    {
+        if (_query.Take == 0) return;
+        foreach (var (key, text) in index.Undecided)
+            if (ItemCondition.AllHold(_query.Where, text!, _scratch) != false) Undecided.Add(new([], key, text!));
+        foreach (byte[] listed in _list?.Values ?? [[]])
+        {
+            _scratch.Clear();
+            foreach (var condition in _equal) _scratch.Add(condition == _list ? listed : condition.Values[0]);
+            Walk(index.Rows, _scratch.Bytes.ToArray());
+        }
+        if (IsMerged) KeepFirst();
+        Found.RemoveRange(0, Math.Min(_query.Skip, Found.Count));
+    }
+
+    private void Walk(SortedRows rows, byte[] equal)
+    {
+        var (start, end) = StretchOf(rows, equal);
+        int taken = 0;
+        for (long place = start; place < end; place = rows.After(place))
+        {
+            var row = rows[place];
+            if (IsMerged) row = new(IsInOrder ? row.Sort[equal.Length..] : [], row.Key, row.Text);
+            if (_last is not null && IndexRow.Compare(row, _last) > 0)
+            {
+                if (IsInOrder) return;
+                continue;
+            }
+            bool? holds = ItemCondition.AllHold(_others, row.Text, _scratch);
+            if (holds is null) Undecided.Add(row);
+            if (holds != true) continue;
+            Found.Add(row);
+            if (Found.Count / 2 >= _wanted) KeepFirst();
+            if (++taken == _wanted && IsInOrder) return;
+        }
+    }
+
+    private (long Start, long End) StretchOf(SortedRows rows, byte[] equal)
+    {
+        long start = rows.Seek(equal, isPast: false), end = rows.Seek(equal, isPast: true);
+        bool isDescending = _query.OrderBy is [{ IsDescending: true }, ..];
+        foreach (var range in _bounds)
+        {
+            bool lacksFirst = range.Test == (isDescending ? ItemTest.Less : ItemTest.Greater);
+            bool lacksLast = range.Test == (isDescending ? ItemTest.Greater : ItemTest.Less);
+            start = Math.Max(start, rows.Seek(Bound(isDescending ? range.High : range.Low), isPast: lacksFirst));
+            end = Math.Min(end, rows.Seek(Bound(isDescending ? range.Low : range.High), isPast: !lacksLast));
+        }
+        return (start, end);
+
+        byte[] Bound(ReadOnlySpan<byte> value)
+        {
+            _scratch.Clear();
+            _scratch.Add(equal);
+            _scratch.Add(value);
+            if (isDescending) _scratch.Invert(equal.Length);
+            return _scratch.Bytes.ToArray();
+        }
+    }
+
+    private void KeepFirst()
+    {
+        Found.Sort(IndexRow.Compare);
+        if (Found.Count < _wanted) return;
+        Found.RemoveRange(_wanted, Found.Count - _wanted);
+        _last = Found[^1];
+    }
+}

@@ -1,0 +1,102 @@
+using Hhs.Model.Json;
+
+namespace Hhs.Actors.Collections;
+
+/// <summary>Ways to compare a property. Those by order hold only among values of one kind, and never for null.</summary>
+internal enum ItemTest { Equal, NotEqual, Less, AtMost, Greater, AtLeast, In, StartsWith }
+
+/// <summary>A comparison of one property with given values.</summary>
+internal sealed class ItemCondition
+{
+    /// <param name="field">The property.</param>
+    /// <param name="test">The comparison.</param>
+    /// <param name="values">As <see cref="SortKey"/> writes them: any number for <see cref="ItemTest.In"/>, else one.</param>
+    public ItemCondition(ItemField field, ItemTest test, byte[][] values)
+    {
+        (Field, Test) = (field, test);
+        Array.Sort(values, static (a, b) => a.AsSpan().SequenceCompareTo(b));
+        var distinct = new List<byte[]>(values.Length);
+        foreach (byte[] value in values) if (distinct.Count == 0 || !value.AsSpan().SequenceEqual(distinct[^1])) distinct.Add(value);
+        Values = [.. distinct];
+    }
+
+    public ItemField Field { get; }
+
+    public ItemTest Test { get; }
+
+    /// <summary>The values, sorted, each once.</summary>
+    public byte[][] Values { get; }
+
+    /// <summary>Whether it holds for the values between two bounds, and for no others.</summary>
+    public bool IsRange => Test switch
+    {
+        ItemTest.Equal or ItemTest.NotEqual or ItemTest.In => false,
+        ItemTest.StartsWith => Values[0][0] == (byte)SortKey.Kind.Text,
+        _ => Values[0][0] != (byte)SortKey.Kind.Null,
+    };
+
+    /// <summary>The lower bound of a range: values begin with it, or with greater bytes.</summary>
+    public ReadOnlySpan<byte> Low => Test is ItemTest.Less or ItemTest.AtMost ? Values[0].AsSpan(0, 1) : Bound;
+
+    /// <summary>The upper bound of a range: values begin with it, or with lesser bytes.</summary>
+    public ReadOnlySpan<byte> High => Test is ItemTest.Greater or ItemTest.AtLeast ? Values[0].AsSpan(0, 1) : Bound;
+
+    private ReadOnlySpan<byte> Bound => Test == ItemTest.StartsWith ? Values[0].AsSpan(..^1) : Values[0];
+
+    /// <summary>A condition of a web page.</summary>
+    public static ItemCondition Of(ItemField field, ItemTest test, params Literal[] values)
+    {
+        var key = new SortKey();
+        byte[][] keys = new byte[values.Length][];
+        for (int i = 0; i < values.Length; i++)
+        {
+            key.Clear();
+            key.AddJson(JsonText.Write(values[i]));
+            keys[i] = key.Bytes.ToArray();
+        }
+        return new(field, test, keys);
+    }
+
+    /// <summary>Whether all of some conditions hold for an item; null if only the app can tell.</summary>
+    public static bool? AllHold(ItemCondition[] conditions, byte[] item, SortKey scratch)
+    {
+        bool isSure = true;
+        foreach (var condition in conditions)
+        {
+            scratch.Clear();
+            if (!condition.Field.TryAdd(item, scratch)) isSure = false;
+            else if (!condition.HoldsFor(scratch.Bytes)) return false;
+        }
+        return isSure ? true : null;
+    }
+
+    public bool HoldsFor(ReadOnlySpan<byte> value)
+    {
+        if (value[0] == (byte)SortKey.Kind.Unreachable) return false;
+        if (Test is ItemTest.Equal or ItemTest.In) return Has(value);
+        if (Test == ItemTest.NotEqual) return !Has(value);
+        if (!IsRange || value[0] != Values[0][0]) return false;
+        int order = value.SequenceCompareTo(Values[0]);
+        return Test switch
+        {
+            ItemTest.Less => order < 0,
+            ItemTest.AtMost => order <= 0,
+            ItemTest.Greater => order > 0,
+            ItemTest.AtLeast => order >= 0,
+            _ => value.StartsWith(Bound),
+        };
+    }
+
+    private bool Has(ReadOnlySpan<byte> value)
+    {
+        for (int low = 0, high = Values.Length; low < high;)
+        {
+            int middle = (low + high) / 2;
+            int order = value.SequenceCompareTo(Values[middle]);
+            if (order == 0) return true;
+            if (order < 0) high = middle;
+            else low = middle + 1;
+        }
+        return false;
+    }
+}
