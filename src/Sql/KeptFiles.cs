@@ -206,11 +206,16 @@ internal sealed class KeptFiles : IAsyncDisposable
 
     private sealed record Noted(string Object, bool IsWritten, string? Part = null, IReadOnlyDictionary<string, string>? Refers = null)
     {
-        public static Noted Of(TableNote table) => new(table.Object.ToString(), table.IsWritten, table.Part?.ToString(), table.Refers);
+        /// <summary>The columns of a typed table, which no object could tell.</summary>
+        public IReadOnlyList<TableColumn>? Columns { get; init; }
+
+        public static Noted Of(TableNote table) =>
+            new(table.Object.ToString(), table.IsWritten, table.Part?.ToString(), table.Refers) { Columns = table.IsTyped ? table.Columns : null };
 
         public TableNote ToNote(string name) => new(name, ContentHash.Parse(Object))
         {
             IsWritten = IsWritten, Part = Part is null ? null : ContentHash.Parse(Part), Refers = Refers ?? new Dictionary<string, string>(),
+            Columns = Columns ?? [],
         };
     }
 

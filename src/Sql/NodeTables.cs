@@ -18,7 +18,7 @@ public static class NodeTables
     /// </remarks>
     /// <param name="node">The node.</param>
     /// <param name="target">A SQLite file, which is made if there is none, or an address of PostgreSQL: <c>postgresql://user@host/database</c>.</param>
-    /// <param name="objects">The objects, by their names here; <see cref="TableChoice.Of{T}"/> gives an empty one its columns.</param>
+    /// <param name="objects">The objects, by their names here; <see cref="TableChoice.Typed{T}"/> makes a table for EF Core and Dapper.</param>
     /// <param name="takeEdits">Whether what programs write to the tables is written to the objects, in the name of this node. It can be undone there.</param>
     /// <param name="cancel">Ends the wait.</param>
     /// <returns>The tables, filled.</returns>
@@ -32,11 +32,10 @@ public static class NodeTables
         var tables = Open(node, target);
         try
         {
-            var names = new LocalNames(node.Journal);
             foreach (var choice in chosen)
             {
                 await tables.TakeOverAsync(isSure: false, cancel).ConfigureAwait(false);
-                await tables.AddAsync(choice, names.TryFind(choice.Name, out var id) ? id : null, takeEdits, cancel).ConfigureAwait(false);
+                await tables.ChooseAsync(choice, takeEdits, cancel).ConfigureAwait(false);
             }
             tables.Begin();
             await tables.WhenCurrentAsync(cancel).ConfigureAwait(false);

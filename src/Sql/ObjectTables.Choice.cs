@@ -28,6 +28,7 @@ public sealed partial class ObjectTables
         var source = await _node.OpenAsync(id, cancel).ConfigureAwait(false);
         if (source.TypeId == SpaceType.Id)
         {
+            if (choice.TypedColumns is not null) throw EditPlanner.Refusal($"'{choice.Name}' is a space: name one of its members, as '{choice.Name}_MEMBER'");
             var members = await new SpaceHandle(source, null).MembersAsync(cancel).ConfigureAwait(false);
             if (members.Count == 0) throw new HhsException(new(RejectCode.InvalidOperation, $"'{choice.Name}' has no members yet, and so no tables"));
             var added = new List<TableNote>();
@@ -37,12 +38,14 @@ public sealed partial class ObjectTables
         }
         if (isWritten == true && (await source.StatusAsync(cancel).ConfigureAwait(false)).IsPrivate)
             throw new HhsException(new(RejectCode.InvalidOperation, $"'{choice.Name}' is private: its table can only be read"));
-        var own = (await ObjectRows.OfAsync(source, cancel).ConfigureAwait(false))?.Columns ?? [];
-        return [await AddAsync(choice, id, null, own, isWritten, cancel).ConfigureAwait(false)];
+        var rows = await ObjectRows.OfAsync(source, cancel).ConfigureAwait(false);
+        if (rows is null or { Kind: RowKind.Record }) RequireUntyped(choice);
+        return [await AddAsync(choice, id, null, rows?.Columns ?? [], isWritten, cancel).ConfigureAwait(false)];
     }
 
     private Task<TableNote> AddAsync(TableChoice choice, ContentHash space, SpaceMember member, bool? isWritten, CancellationToken cancel)
     {
+        if (member is CounterMember or RegisterMember or TextMember) RequireUntyped(choice);
         string[] own = member is ListMember ? ["key", "place"] : member is LogMember ? ["key", "author"] : ["key"];
         return AddAsync(choice, space, member.Id, own, isWritten, cancel);
     }
@@ -54,16 +57,22 @@ public sealed partial class ObjectTables
         string first = _database.NameOf(choice.Name), name = first;
         // Members can have the same name.
         for (int i = 2; part is not null && Notes.Any(note => note.Name == name && note.Object == id && note.Part != part); i++) name = $"{first}_{i}";
+        if (choice.TypedColumns is not null) await MoveIfEmptyAsync(name, id, part, cancel).ConfigureAwait(false);
         // The columns of an earlier release get their roles in a round.
         if (Known() is { Kind: null, Version: not null }) await RoundAsync(areAll: true, cancel).ConfigureAwait(false);
         var references = choice.References.Where(each => each.Table is null || _database.NameOf(each.Table) == name);
         var refers = references.ToDictionary(each => each.Column, each => _database.NameOf(each.Target));
         var table = Known();
         if (table is not null && ReferenceEquals(Chosen(table), table) && HasColumns(table, choice)) return table;
-        await _database.WriteAsync(() =>
+        // Waiting edits are spelled for the types that the table has so far.
+        bool isRetyped = table is not null && choice.TypedColumns is not null && !HasColumns(table, choice);
+        for (int round = 0; isRetyped && round < SpareRounds && Edits.Any(_database.Connection, name); round++)
+            await RoundAsync(areAll: true, cancel).ConfigureAwait(false);
+        await _database.WriteAsync(async () =>
         {
             table = Chosen(Known() ?? New());
-            if (AddColumns(table, choice) is { } more) table = table with { Columns = more, Owed = Owed.Columns };
+            if (choice.TypedColumns is not null && !HasColumns(table, choice)) table = await RetypeAsync(table, choice, own, cancel).ConfigureAwait(false);
+            else if (AddColumns(table, choice) is { } more) table = table with { Columns = more, Owed = Owed.Columns };
             _database.Note(table);
         }).ConfigureAwait(false);
         return table!;

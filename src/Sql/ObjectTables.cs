@@ -48,6 +48,7 @@ public sealed partial class ObjectTables : IAsyncDisposable
     /// <exception cref="HhsException">A table cannot follow its object; the message says why. The others have.</exception>
     public async Task WhenCurrentAsync(CancellationToken cancel = default)
     {
+        await FollowNamesAsync(cancel).ConfigureAwait(false);
         await FollowAsync(cancel).ConfigureAwait(false);
         if ((await StatusAsync(cancel).ConfigureAwait(false)).FirstOrDefault(table => table.Trouble is not null) is { } behind)
             throw new HhsException(new(RejectCode.Declined, $"table {behind.Name}: {behind.Trouble}"));
@@ -156,7 +157,7 @@ public sealed partial class ObjectTables : IAsyncDisposable
     {
         _isBegun = true;
         _running = RunAsync();
-        _watcher = WatchAsync();
+        _watcher = Task.WhenAll(WatchAsync(), WatchNamesAsync());
         return this;
     }
 

@@ -1,4 +1,5 @@
 using System.Linq.Expressions;
+using System.Text.Json.Serialization.Metadata;
 using Hhs.Actors.Collections;
 
 namespace Hhs.Sql;
@@ -14,6 +15,9 @@ public sealed class TableChoice
     /// <summary>The columns that it has in any case, by the names of the properties.</summary>
     internal IReadOnlyList<(string Property, CellType? Type)> Columns { get; private init; } = [];
 
+    /// <summary>The columns of a typed table; null for another.</summary>
+    internal IReadOnlyList<TableColumn>? TypedColumns { get; private init; }
+
     /// <summary>What columns refer to. The table is null for this one; of a space there are several.</summary>
     internal IReadOnlyList<(string? Table, string Column, string Target)> References { get; private init; } = [];
 
@@ -22,6 +26,19 @@ public sealed class TableChoice
     /// <typeparam name="T">The type of the items.</typeparam>
     /// <param name="name">The object's name.</param>
     public static TableChoice Of<T>(string name) where T : notnull => new(name) { Columns = ColumnsOf(new ItemSerializer<T>()) };
+
+    /// <summary>A map, list or log as a typed table: its columns hold what EF Core and Dapper read and write without converters.</summary>
+    /// <remarks>
+    /// A column holds values of its property's type only, and others are in <c>more</c>. An edit of a <see cref="CounterAttribute"/> is an addition.
+    /// A table that is there gets the columns and types, and is filled anew. Source: docs/efcore.md.
+    /// </remarks>
+    /// <typeparam name="T">The type of the items.</typeparam>
+    /// <param name="name">The object's name; for the member <c>seats</c> of the space <c>theatre</c>, <c>theatre_seats</c>.</param>
+    /// <param name="type">The source-generated metadata that the collection was opened with; null for reflection.</param>
+    /// <exception cref="ArgumentException">The type has no properties that are stored.</exception>
+    public static TableChoice Typed<T>(string name, JsonTypeInfo<T>? type = null) where T : notnull =>
+        TypedProperty.ColumnsOf(new ItemSerializer<T>(type)) is [_, ..] columns ? new(name) { TypedColumns = columns }
+            : throw new ArgumentException($"{typeof(T).Name} has no properties that could be columns: use TableChoice.Of(name)", nameof(type));
 
     /// <summary>The columns of a type's items.</summary>
     internal static IReadOnlyList<(string Property, CellType? Type)> ColumnsOf<T>(ItemSerializer<T> format) where T : notnull =>
@@ -42,7 +59,7 @@ public sealed class TableChoice
     public TableChoice Refers(string property, string table) => Refers(null, property, table);
 
     internal TableChoice Refers(string? of, string column, string target) =>
-        new(Name) { Columns = Columns, References = [.. References, (of, column, target)] };
+        new(Name) { Columns = Columns, TypedColumns = TypedColumns, References = [.. References, (of, column, target)] };
 
     /// <summary>The choice of a member of the space that is chosen.</summary>
     internal TableChoice For(string member) => new(member) { References = References };

@@ -45,6 +45,9 @@ internal sealed class EditedItem
     /// <summary>Whether it is a change of an item that has to be there.</summary>
     public bool NeedsOld => !IsNew && !IsGone && !Edits.All(edit => edit.IsEmpty || edit.IsOverwritten);
 
+    /// <summary>Whether an edit has written a property.</summary>
+    public bool Writes(string property) => _cells.ContainsKey(property);
+
     /// <summary>The items of some edits.</summary>
     public static IEnumerable<EditedItem> Of(IEnumerable<Edit> edits) =>
         edits.GroupBy(edit => edit.Key, StringComparer.Ordinal).Select(of => new EditedItem([.. of]));

@@ -89,6 +89,12 @@ internal static class Edits
             if (!read.IsDBNull(4) && columns.TryGetValue(read.GetString(4), out var column)) Add(edits[^1], column, read.GetValue(5), database);
         }
         read.Close();
+        // Triggers note no NULL of a new row, and the row would come back with the default.
+        foreach (var column in table.Columns.Where(column => column is { IsStrict: true, Typed: { IsNullable: true, Default: not null } }))
+        {
+            foreach (var edit in edits.Where(edit => edit.What == "insert" && edit.Cells.All(cell => cell.Key != column.Property)))
+                edit.Cells.Add(new(column.Property, ItemJson.Null));
+        }
         var inserted = new HashSet<string>(StringComparer.Ordinal);
         // The insert of the last row can be the first of the next edits.
         const string Inserted = $"select key from hhs_edits {Next} and key = @p2 and what = 'insert' limit 1";
@@ -136,7 +142,7 @@ internal static class Edits
     private static void Add(Edit edit, TableColumn column, object cell, TablesDatabase database)
     {
         var (value, why) = database.Read(column, cell);
-        edit.Bytes += column.Name.Length + 8 + ((cell as string)?.Length ?? 0);
+        edit.Bytes += column.Name.Length + 8 + ((cell as string)?.Length ?? (2 * (cell as byte[])?.Length) ?? 0);
         if (value is null) edit.Trouble ??= why;
         else if (column.Role != ColumnRole.Place) edit.Cells.Add(new(column.Property, value));
         else if (value is Literal.Number { Value: var place }) edit.Index = (int)Math.Clamp(place - 1, 0, int.MaxValue);

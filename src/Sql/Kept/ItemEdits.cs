@@ -11,6 +11,8 @@ namespace Hhs.Sql.Kept;
 /// <param name="isList">Whether the items have an order.</param>
 internal sealed class ItemEdits(KeptTable table, bool isList) : EditPlanner(table)
 {
+    private readonly TypedEdits _typed = new(table.Note.Columns);
+
     /// <inheritdoc/>
     public override async Task<IReadOnlyList<Run>> PlanAsync(IReadOnlyList<Edit> edits, ObjectHandle seen, CancellationToken cancel)
     {
@@ -28,6 +30,9 @@ internal sealed class ItemEdits(KeptTable table, bool isList) : EditPlanner(tabl
         var written = ByKeys(added.Length == 0 ? [] : await AskAsync<StoredItem>(whole).ConfigureAwait(false));
         foreach (var item in items.Values.Where(item => item is { IsNew: false, IsWritten: true } && old.ContainsKey(item.Key)))
             written.Add(item.Key, item.ToStored(old[item.Key], ArePlain));
+        string[] depending = [.. old.Keys.Where(key => _typed.NeedsProperties(items[key]))];
+        foreach (var shown in depending.Length == 0 ? [] : await AskAsync<StoredItem>(new MapMessages.Get(depending)).ConfigureAwait(false))
+            written[shown.Key] = _typed.WithAdditions(_typed.InZones(written[shown.Key], shown), shown);
         var gone = old.Keys.Where(key => items[key].IsGone).ToHashSet(StringComparer.Ordinal);
         var forgotten = (isList && gone.Count > 0 ? await AskAsync<(string Key, Literal.Map Payload)>(new TableMessages.PlanForget([.. gone]))
             .ConfigureAwait(false) : []).ToLookup(each => each.Key, each => new ObjectMessages.Operation(each.Payload), StringComparer.Ordinal);

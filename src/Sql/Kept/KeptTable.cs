@@ -30,6 +30,9 @@ internal sealed class KeptTable(TablesDatabase database, TableNote note)
     public bool IsEmpty => Note.Kind != RowKind.Value && Note.ArePlain && Note.Columns.All(column => column.Role != ColumnRole.Rest)
         && (Note.Columns.All(column => column.Role != ColumnRole.Item) || database.Connection.Texts($"select 'yes' from {Table} limit 1").Count == 0);
 
+    /// <summary>Whether it is the typed table of a list that was empty, and so looked like a map.</summary>
+    public bool LacksPlace(IObjectRows rows) => rows.Kind == RowKind.List && Note.IsTyped && Note.Columns.All(column => column.Role != ColumnRole.Place);
+
     private string Table => SqlText.Quoted(Note.Table);
 
     private string Key => SqlText.Quoted(Note.Columns[0].Name);

@@ -127,7 +127,7 @@ internal abstract class KeptTables(TablesDatabase database, IReadOnlyList<TableN
             await ReadyAsync(table, rows, to, cancel).ConfigureAwait(false);
             table.Rename(table.Renamed);
             var owed = doesOwed ? table.Note.Owed : Owed.Nothing;
-            bool isOpen = rows.Kind != RowKind.Value && (owed == Owed.Columns || (doesOwed && table.IsEmpty));
+            bool isOpen = rows.Kind != RowKind.Value && (owed == Owed.Columns || (doesOwed && (table.IsEmpty || table.LacksPlace(rows))));
             var (some, at) = isOpen || owed != Owed.Nothing || table.Note.Version is not { } from ? (null, to)
                 : await rows.SinceAsync(from, to, cancel).ConfigureAwait(false);
             var edited = some is null ? [] : table.Edited.Except(some.Select(row => row.Key)).ToHashSet(StringComparer.Ordinal);

@@ -19,6 +19,7 @@ internal sealed class MemberEdits
     private readonly Dictionary<string, Literal> _elements = new(StringComparer.Ordinal);
     private readonly List<(string Key, Literal Value)> _items = [];
     private readonly MemberValue? _value;
+    private readonly TypedEdits _typed;
 
     /// <param name="table">The table.</param>
     /// <param name="member">The member.</param>
@@ -26,7 +27,7 @@ internal sealed class MemberEdits
     /// <param name="keys">The keys of a list's items at that version.</param>
     public MemberEdits(TableNote table, SpaceMember member, SpaceSnapshot shown, IReadOnlyList<string> keys)
     {
-        (Table, Member) = (table, member);
+        (Table, Member, _typed) = (table, member, new(table.Columns));
         if (member is CounterMember or RegisterMember or TextMember) _value = new(member, shown);
         object? held = shown.PlainOf(member);
         _kind = MemberRows.KindOf(member, held);
@@ -116,7 +117,9 @@ internal sealed class MemberEdits
             }
             var added = StoredItem.AddedAs(_fields.GetValueOrDefault(itself, []));
             var changed = properties.Select(name => KeyValuePair.Create(name, StoredItem.ChangedTo(_fields[StoredItem.Field(item.Key, name)])!));
-            var stored = item.ToStored(isThere ? StoredItem.From(item.Key, added, [.. changed]) : null, _arePlain);
+            var old = isThere ? StoredItem.From(item.Key, added, [.. changed]) : null;
+            var stored = item.ToStored(old, _arePlain);
+            if (old is not null && !item.IsNew) stored = _typed.InZones(stored, old);
             var whole = added as Literal.Map;
             if (item.IsNew) stored = stored.WithoutOthers(properties.Union((whole ?? Literal.Map.Empty).Entries.ToArray().Select(property => property.Key)));
             int before = written.Count;

@@ -50,6 +50,12 @@ internal sealed record TableNote(string Name, ContentHash Object)
     /// <summary>Whether a new row is a value, and has no properties.</summary>
     public bool ArePlain => Columns.All(column => column.Role != ColumnRole.Property);
 
+    /// <summary>Whether its columns are those of <see cref="TableChoice.Typed"/>.</summary>
+    public bool IsTyped => Columns.Any(column => column.Typed is not null);
+
+    /// <summary>The columns that it has as a typed table.</summary>
+    public IEnumerable<TableColumn> Declared => Columns.Where(column => column.Typed is not null || column.Role == ColumnRole.Rest);
+
     /// <summary>A column by its name in SQL or in the object; null if there is none.</summary>
     public TableColumn? ColumnOf(string name) => Columns.FirstOrDefault(column => IsName(column.Name, name) || IsName(column.Property, name));
 

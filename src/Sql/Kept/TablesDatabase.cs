@@ -40,6 +40,9 @@ internal abstract class TablesDatabase : IDisposable
     /// <param name="known">Its columns; none where they follow from its rows.</param>
     public abstract IRowWriter Writer(string table, IReadOnlyList<TableColumn> known);
 
+    /// <summary>Gives a typed table that is there the columns of its note. Those that had another type are empty then. Guard it afterwards.</summary>
+    public abstract void Declare(TableNote note);
+
     /// <summary>Makes the triggers that note what others write to a table, or refuse it, in the place of those that it has.</summary>
     public abstract void Guard(TableNote note);
 
@@ -116,7 +119,14 @@ internal abstract class TablesDatabase : IDisposable
         table.Write(Connection);
         ShowDangling(dangling);
         HasShown = true;
+        if (!table.IsTyped) return;
+        // Release 3dc5460f knows no types, and would store cells as they are spelled. It marks edits before it takes them, and deletes a note to write it.
+        KeepOut("hhs_typed_edits", "before update of is_taken on hhs_edits", "new.is_taken = 1", NeedsNewerRelease);
+        KeepOut("hhs_typed_notes", "before delete on hhs_tables", $"old.columns like '%\"{nameof(TableColumn.Typed)}\":{{%'", NeedsNewerRelease);
     }
+
+    /// <summary>Makes a trigger on one of our own tables that refuses a statement, if it is not there.</summary>
+    protected abstract void KeepOut(string name, string at, string when, string why);
 
     /// <summary>Whether it has been given a table since we opened it.</summary>
     protected bool HasShown { get; private set; }
@@ -136,6 +146,7 @@ internal abstract class TablesDatabase : IDisposable
     public void Drop(string table)
     {
         string? dangling = Dangling.In(TableNote.In(Connection));
+        Connection.Execute("update hhs_tables set columns = '[]' where name = @p0", table);   // a trigger keeps the note of a typed table
         Connection.Execute("delete from hhs_tables where name = @p0", table);
         ShowDangling(dangling);
         Silence(table);
@@ -176,6 +187,8 @@ internal abstract class TablesDatabase : IDisposable
 
     /// <summary>The statement that follows when one of our own tables was missing: edits may have been lost with it.</summary>
     protected const string CompareAll = "update hhs_tables set owed = 'Rows' where owed = 'Nothing'";
+
+    private const string NeedsNewerRelease = "this database has typed tables, which need a newer release of hhs: upgrade it";
 
     public virtual void Dispose() => Connection.Dispose();
 

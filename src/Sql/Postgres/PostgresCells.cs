@@ -13,7 +13,8 @@ internal static class PostgresCells
         try
         {
             using var cell = JsonDocument.Parse(json);
-            return CellValue.Of(column, cell.RootElement.ValueKind == JsonValueKind.Null ? ItemJson.Absent : ItemJson.Read(cell.RootElement, column.Name));
+            var value = cell.RootElement.ValueKind == JsonValueKind.Null ? ItemJson.Absent : ItemJson.Read(cell.RootElement, column.Name);
+            return CellValue.Of(column, column.IsStrict ? PostgresTypes.Read(column.Type!.Kind, value) : value);
         }
         catch (HhsException refused)
         {

@@ -84,6 +84,30 @@ internal sealed class PostgresTables : TablesDatabase
     public override IRowWriter Writer(string table, IReadOnlyList<TableColumn> known) => new PostgresWriter(this, table, known);
 
     /// <inheritdoc/>
+    public override void Declare(TableNote note)
+    {
+        const string TypeThere = "select format_type(atttypid, null) from pg_attribute where attrelid = to_regclass(@p0) and attname = @p1";
+        string table = SqlText.Quoted(note.Name);
+        // No column changes its type while a trigger or view names it.
+        foreach (string trigger in PostgresTriggers.Of(_database, note.Name)) _database.Execute($"drop trigger {SqlText.Quoted(trigger)} on {table}");
+        if (Has(Dangling.View)) _database.Execute($"{NewView} {Dangling.View} as {Dangling.Nothing}");
+        string[] changes = [.. from column in note.Declared
+            let type = PostgresWriter.TypeOf(column)
+            let there = _database.Texts(TypeThere, table, column.Name)
+            where !there.Contains(type)
+            select there.Count == 0 ? $"add {SqlText.Quoted(column.Name)} {type}" : $"alter {SqlText.Quoted(column.Name)} type {type} using null"];
+        if (changes.Length > 0) _database.Execute($"alter table {table} {string.Join(", ", changes)}");
+        ShowDangling(null);
+    }
+
+    /// <inheritdoc/>
+    protected override void KeepOut(string name, string at, string when, string why)
+    {
+        if (_database.Texts("select 'yes' from pg_trigger join pg_class c on c.oid = tgrelid where tgname = @p0 and pg_table_is_visible(c.oid)", name) is [])
+            _database.Execute($"create trigger {name} {at} for each row when ({when}) execute function hhs_refuse({TableRules.Text(why)})");
+    }
+
+    /// <inheritdoc/>
     public override void Guard(TableNote note) => new PostgresTriggers(_database, note).Make();
 
     /// <inheritdoc/>

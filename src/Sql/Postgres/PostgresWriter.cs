@@ -26,7 +26,7 @@ internal sealed partial class PostgresWriter : IRowWriter
     public IReadOnlyList<TableColumn> Columns => _columns.All;
 
     /// <inheritdoc/>
-    public bool LooksFirst => true;
+    public bool LooksFirst => _columns.FollowsRows;
 
     /// <inheritdoc/>
     public Action<string>? Changed { get; set; }
@@ -117,8 +117,10 @@ internal sealed partial class PostgresWriter : IRowWriter
         foreach (string key in _database.Connection.Texts(sql, rows)) Changed?.Invoke(key);
     }
 
-    private static string TypeOf(TableColumn column) => column.Role == ColumnRole.Rest ? "jsonb" : column.Holds switch
+    /// <summary>The type of a column, as <c>format_type</c> names it.</summary>
+    public static string TypeOf(TableColumn column) => column.Role == ColumnRole.Rest ? "jsonb" : column.Holds switch
     {
+        _ when column.IsStrict => PostgresTypes.Of(column.Type!),
         _ when column.Role == ColumnRole.Key => "text",
         ColumnValues.Truths => "boolean",
         ColumnValues.Numbers or ColumnValues.Decimals => "numeric",
@@ -136,6 +138,7 @@ internal sealed partial class PostgresWriter : IRowWriter
 
     private static JsonNode? ToJson(TableColumn column, Literal value) => TypeOf(column) switch
     {
+        _ when column.IsStrict && PostgresTypes.Write(column.Type!.Kind, value) is { } spelled => spelled,
         "text" => value is Literal.String { Value: var text } ? text.Replace('\0', '\uFFFD') : TableColumns.Json(value),
         "numeric" when value is Literal.String { Value: var number } => JsonNode.Parse(number),
         _ => JsonNode.Parse(Zero().Replace(CellJson.Write(column, value), "$1\uFFFD")),

@@ -65,6 +65,9 @@ internal enum CellKind
 
     /// <summary>A map.</summary>
     Map,
+
+    /// <summary>An array of bytes, stored in Base64. Only typed tables have this kind.</summary>
+    Bytes,
 }
 
 /// <summary>Kinds of columns for which no app has named a type.</summary>

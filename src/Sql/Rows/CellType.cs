@@ -44,11 +44,22 @@ internal sealed record CellType(CellKind Kind)
     {
         if (type is null) return null;
         if (Simple.TryGetValue(type, out var simple)) return simple;
-        if (type.IsEnum) return new(type.IsDefined(typeof(FlagsAttribute), false) ? CellKind.Flags : CellKind.Enum) { Members = MembersOf(type) };
+        if (type.IsEnum) return new(type.IsDefined(typeof(FlagsAttribute), false) ? CellKind.Flags : CellKind.Enum) { Members = MembersOf(type, Json) };
         if (InfoOf(type) is not { Kind: not JsonTypeInfoKind.None } info) return null;
         var texts = new SortedSet<string>(StringComparer.OrdinalIgnoreCase);
         FindTexts(type, "", texts, []);
         return new(info.Kind == JsonTypeInfoKind.Enumerable ? CellKind.List : CellKind.Map) { NestedTexts = [.. texts] };
+    }
+
+    /// <summary>The same for a typed table, which also needs the range of an enum.</summary>
+    public static CellType? InTypedTable(JsonPropertyInfo property)
+    {
+        var type = Nullable.GetUnderlyingType(property.PropertyType) ?? property.PropertyType;
+        if (property.CustomConverter is not null && !(type.IsEnum && IsWrittenByName(property))) return null;
+        if (type == typeof(byte[])) return new(CellKind.Bytes);
+        if (!type.IsEnum) return Of(type);
+        var range = Simple[type.GetEnumUnderlyingType()];
+        return Of(type)! with { Members = MembersOf(type, property.Options), Min = range.Min, Max = range.Max };
     }
 
     /// <summary>Whether two columns have the same type, or both none.</summary>
@@ -57,12 +68,7 @@ internal sealed record CellType(CellKind Kind)
     /// <summary>The member of an enum as JSON has it, by its name or by its number, which EF Core and Dapper write; null for none.</summary>
     public Literal? MemberOf(string text)
     {
-        long number = 0;
-        foreach (string part in Kind == CellKind.Flags ? text.Split(',', StringSplitOptions.TrimEntries) : [text])
-        {
-            if (NumberOf(part) is not { } one) return null;
-            number |= one;
-        }
+        if (ValueOf(text) is not { } number) return null;
         if (Members!.FirstOrDefault(member => member.Value == number).Key is { } name) return name;
         if (Kind != CellKind.Flags) return null;
         var names = new List<string>();
@@ -76,20 +82,28 @@ internal sealed record CellType(CellKind Kind)
         return names.Count == 0 ? (Literal)0L : string.Join(", ", names);
     }
 
+    /// <summary>The number of an enum's value; null for a name that it lacks.</summary>
+    public long? ValueOf(string text) => Kind != CellKind.Flags ? NumberOf(text)
+        : text.Split(',', StringSplitOptions.TrimEntries).Select(NumberOf).Aggregate((all, one) => all | one);
+
+    private static bool IsWrittenByName(JsonPropertyInfo property) =>
+        property.AttributeProvider?.GetCustomAttributes(typeof(JsonConverterAttribute), true) is [JsonConverterAttribute { ConverterType: { } converter }]
+            && converter.Name.StartsWith(nameof(JsonStringEnumConverter), StringComparison.Ordinal);
+
     private long? NumberOf(string name)
     {
         if (Members!.TryGetValue(name, out long number) || long.TryParse(name, CultureInfo.InvariantCulture, out number)) return number;
         return Members.Where(member => member.Key.Equals(name, StringComparison.OrdinalIgnoreCase)).Select(member => (long?)member.Value).FirstOrDefault();
     }
 
-    private static Dictionary<string, long> MembersOf(Type type)
+    private static Dictionary<string, long> MembersOf(Type type, JsonSerializerOptions options)
     {
         var members = new Dictionary<string, long>(StringComparer.Ordinal);
         foreach (Enum member in Enum.GetValues(type))
         {
             long number = member.GetTypeCode() == TypeCode.UInt64
                 ? (long)Convert.ToUInt64(member, CultureInfo.InvariantCulture) : Convert.ToInt64(member, CultureInfo.InvariantCulture);
-            members[JsonSerializer.SerializeToElement(member, type, Json).ToString()] = number;
+            members[JsonSerializer.SerializeToElement(member, type, options).ToString()] = number;
         }
         return members;
     }

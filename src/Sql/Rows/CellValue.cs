@@ -19,6 +19,7 @@ internal readonly record struct CellValue(Literal? Value, string? WhyNot)
     /// <param name="cell">The cell as the database has it.</param>
     public static CellValue Of(TableColumn column, Literal cell)
     {
+        if (column.IsStrict) return OfStrict(column, cell);
         var kind = column.Type?.Kind ?? CellKinds.Of(column.Holds);
         if (kind is CellKind.Any || cell.Equals(ItemJson.Absent)) return new(cell, null);
         // The fields of a record need not be alike, although they have been so far.
@@ -42,6 +43,17 @@ internal readonly record struct CellValue(Literal? Value, string? WhyNot)
     /// <summary>A refusal that begins with the name of the column.</summary>
     public static CellValue Refused(TableColumn column, string why) => new(null, $"{column.Name} {why}");
 
+    // NULL is stored, since the column would show the default for a property that is gone.
+    private static CellValue OfStrict(TableColumn column, Literal cell)
+    {
+        var kind = column.Type!.Kind;
+        bool isNull = cell.Equals(ItemJson.Absent) || (kind is not (CellKind.Text or CellKind.Bytes) && cell is Literal.String { Value: "" });
+        if (isNull) return column.Typed!.IsNullable ? new(ItemJson.Null, null) : Refused(column, "cannot be NULL");
+        if (As(kind, column, cell) is not { } value)
+            return Refused(column, $"takes {Expected(kind, column.Type)}, and '{Reject.Excerpt(TextOf(cell))}' is none");
+        return TypedCells.Take(column, value) is { } taken ? new(taken, null) : Refused(column, "is a counter, which has at most 15 digits before the point");
+    }
+
     private static Literal? Guess(CellKind kind, TableColumn column, Literal cell) => kind == CellKind.Text ? null : As(kind, column, cell);
 
     private static Literal? As(CellKind kind, TableColumn column, Literal cell)
@@ -58,12 +70,14 @@ internal readonly record struct CellValue(Literal? Value, string? WhyNot)
             CellKind.Single => NumberCells.AsDouble(trimmed, float.MaxValue),
             CellKind.Double => NumberCells.AsDouble(trimmed, double.MaxValue),
             CellKind.Date => TimeCells.AsDate(trimmed),
+            CellKind.Time when column.IsStrict => TimeCells.AsTime(trimmed, "Z", keepsDates: false),
             CellKind.Time => TimeCells.AsTime(trimmed, column.Holds == ColumnValues.ZonedTimes ? "Z" : "", column.Holds.HasFlag(ColumnValues.Dates)),
             CellKind.ZonedTime => TimeCells.AsTime(trimmed, "+00:00", keepsDates: false),
             CellKind.TimeOfDay => TimeCells.AsTimeOfDay(trimmed),
             CellKind.Duration => TimeCells.AsDuration(trimmed),
             CellKind.Guid => Guid.TryParse(trimmed, out var guid) ? (Literal)guid.ToString() : null,
             CellKind.Enum or CellKind.Flags => column.Type!.MemberOf(trimmed),
+            CellKind.Bytes => TypedCells.Show(column.Type!, text),
             CellKind.Json => CellJson.Read(text),
             CellKind.List => CellJson.Read(text) as Literal.Array,
             CellKind.Map => CellJson.Read(text) as Literal.Map,
@@ -83,6 +97,7 @@ internal readonly record struct CellValue(Literal? Value, string? WhyNot)
         CellKind.Duration => "a duration such as 01:30:00",
         CellKind.Guid => "a GUID",
         CellKind.Enum or CellKind.Flags => $"one of {Reject.Excerpt(string.Join(", ", type!.Members!.Keys))}",
+        CellKind.Bytes => "bytes",
         CellKind.List => "a JSON array",
         CellKind.Map => "a JSON object",
         _ => "a JSON array or object",

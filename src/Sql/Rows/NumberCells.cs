@@ -27,6 +27,9 @@ internal static partial class NumberCells
         return Stored(exact.Scale == 0 ? digits : digits.TrimEnd('0').TrimEnd('.'));
     }
 
+    /// <summary>A whole number as it is stored.</summary>
+    public static Literal Of(long whole) => whole is > int.MinValue and < int.MaxValue ? whole : Stored(whole.ToString(CultureInfo.InvariantCulture));
+
     /// <summary>A whole number in a range; null for none.</summary>
     public static Literal? AsWhole(string text, decimal min, decimal max) =>
         ExactOf(text) is { } exact && decimal.IsInteger(exact) && exact >= min && exact <= max

@@ -17,6 +17,14 @@ internal sealed record TableColumn(string Property, string Name, ColumnValues Ho
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public CellType? Type { get; init; }
 
+    /// <summary>Its property, if the table is typed; else null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public TypedProperty? Typed { get; init; }
+
+    /// <summary>Whether it holds values of its type only. In a typed table all do, except where a converter decides what a property's JSON is.</summary>
+    [JsonIgnore]
+    public bool IsStrict => Typed is not null && Type is not null;
+
     /// <summary>Whether it shows items without properties that are meant to be of one kind. The fields of a record are not.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsUniform { get; init; }
@@ -89,8 +97,12 @@ internal sealed class TableColumns(Func<string, string> nameOf, IReadOnlyList<Ta
     private readonly Dictionary<(string, ColumnRole), int> _numbers = known.Select((column, i) => (SlotOf(column.Property, column.Role), i)).ToDictionary();
     private readonly List<TableColumn> _all = [.. known];
     private readonly List<SeenValues> _seen = [.. known.Select(_ => new SeenValues())];
+    private bool _isTyped = known.Any(column => column.Typed is not null);
 
     public IReadOnlyList<TableColumn> All => _all;
+
+    /// <summary>Whether rows say something about the columns. In a typed table they seldom do.</summary>
+    public bool FollowsRows => !_isTyped || _all.Exists(column => column is { Role: ColumnRole.Property or ColumnRole.Item, IsStrict: false });
 
     /// <summary>Whether rows add none any more: what they have besides goes into one for the rest. A stranger could make thousands.</summary>
     public bool IsClosed { get; set; } = known.Count > 0;
@@ -118,6 +130,25 @@ internal sealed class TableColumns(Func<string, string> nameOf, IReadOnlyList<Ta
         }
     }
 
+    /// <summary>Makes the columns of a typed table. One that is there under a property's name in SQL becomes that property's.</summary>
+    public void BeginTyped(IReadOnlyList<TableColumn> wanted)
+    {
+        _isTyped = true;
+        foreach (var (property, type, typed) in wanted.Select(column => (column.Property, column.Type, column.Typed)))
+        {
+            string name = nameOf(property);
+            bool IsNamesake(TableColumn other) => other.Role is ColumnRole.Property or ColumnRole.Item
+                && other.Name.Equals(name, StringComparison.OrdinalIgnoreCase) && wanted.All(each => each.Property != other.Property);
+            int column = _numbers.GetValueOrDefault((property, ColumnRole.Property), _all.FindIndex(IsNamesake));
+            if (column < 0) column = Add(property, ColumnRole.Property);
+            var holds = type?.Holds ?? (_all[column].IsStrict ? ColumnValues.Any : _all[column].Holds);
+            _numbers.Remove((_all[column].Property, ColumnRole.Property));
+            _numbers[(property, ColumnRole.Property)] = column;
+            _all[column] = new(property, _all[column].Name, holds) { Type = type, Typed = typed };
+        }
+        Begin(More, ColumnRole.Rest, ColumnValues.Json);
+    }
+
     /// <summary>The cells of a row by their columns.</summary>
     /// <param name="cells">The cells.</param>
     /// <param name="fits">Whether the column of that number can hold a value; else that goes to the rest.</param>
@@ -125,10 +156,11 @@ internal sealed class TableColumns(Func<string, string> nameOf, IReadOnlyList<Ta
     {
         var more = new List<KeyValuePair<string, Literal>>();
         var placed = new Dictionary<int, Literal>();
-        foreach (var (name, value, role, isField) in cells)
+        foreach (var (name, value, role, isField) in _isTyped ? PlaceStrict([.. cells], placed) : cells)
         {
             if (value is null || value.Equals(ItemJson.Null) || value.Equals(ItemJson.Absent)) continue;
-            if ((_numbers.TryGetValue(SlotOf(name, role), out int column) || TryAdd(name, role, out column)) && fits?.Invoke(column, value) != false)
+            bool hasColumn = _numbers.TryGetValue(SlotOf(name, role), out int column) || TryAdd(name, role, out column);
+            if (hasColumn && !_all[column].IsStrict && fits?.Invoke(column, value) != false)
             {
                 if (!IsClosed && role == ColumnRole.Property && _all[column].Role == ColumnRole.Item) _all[column] = _all[column] with { Role = role };
                 if (!IsClosed) _seen[column].Add(value, isField);
@@ -158,6 +190,26 @@ internal sealed class TableColumns(Func<string, string> nameOf, IReadOnlyList<Ta
 
     public static string Json(Literal value) => System.Text.Encoding.UTF8.GetString(ItemJson.Write(JsonText.Write(value)));
 
+    // Answers the cells that are left for other columns.
+    private List<Cell> PlaceStrict(Cell[] cells, Dictionary<int, Literal> placed)
+    {
+        var names = Array.ConvertAll(cells, cell => cell.Role == ColumnRole.Property ? cell.Name : null);
+        var (left, isShown) = (new List<Cell>(), new bool[cells.Length]);
+        for (int i = 0; i < _all.Count; i++)
+        {
+            if (_all[i] is not { Typed: { } typed, Type: var type } column) continue;
+            int found = TypedProperty.Find(column, names, _all);
+            var stored = found < 0 ? null : cells[found].Value;
+            var cell = stored is null || type is null ? stored : TypedCells.Show(type, stored);
+            bool isNull = typed.IsNullable && ItemJson.Null.Equals(stored);
+            if (found >= 0) isShown[found] |= cell is not null || isNull;
+            if (type is null) left.Add(new(column.Property, cell ?? typed.Missing));
+            else if (!isNull && (cell ?? (typed.Missing is { } missing ? TypedCells.Show(type, missing) : null)) is { } shown) placed[i] = shown;
+        }
+        for (int i = 0; i < cells.Length; i++) if (!isShown[i]) left.Add(cells[i]);
+        return left;
+    }
+
     private static (string, ColumnRole) SlotOf(string property, ColumnRole role) => (property, role == ColumnRole.Item ? ColumnRole.Property : role);
 
     private void Begin(string property, ColumnRole role, ColumnValues holds)
@@ -169,7 +221,7 @@ internal sealed class TableColumns(Func<string, string> nameOf, IReadOnlyList<Ta
 
     private bool TryAdd(string property, ColumnRole role, out int column)
     {
-        bool isFree = !IsClosed && _all.Count < ColumnsMax;
+        bool isFree = !IsClosed && !_isTyped && _all.Count < ColumnsMax;
         column = isFree ? Add(property, role) : -1;
         return isFree;
     }

@@ -39,6 +39,29 @@ internal static partial class TimeCells
         return Exists(stored) ? (Literal)stored : null;
     }
 
+    /// <summary>A stored time in UTC, as SQLite writes it; null for none. One without a zone stays as it is.</summary>
+    public static string? InUtc(string stored)
+    {
+        if (!Stored().IsMatch(stored) || !TryRead(stored, out var time)) return null;
+        // The round-trip format is several times as fast as a custom one.
+        Span<char> text = stackalloc char[FullLength];
+        DateTime.SpecifyKind(time.UtcDateTime, DateTimeKind.Unspecified).TryFormat(text, out _, "O", CultureInfo.InvariantCulture);
+        text[DateLength] = ' ';
+        return new(text.TrimEnd('0').TrimEnd('.'));
+    }
+
+    /// <summary>A time that was written in UTC, in the zone of the time before it. One that names another zone stays as it is.</summary>
+    public static string InZoneOf(string before, string written)
+    {
+        var kind = KindOf(before);
+        if (kind == ColumnValues.Texts || !TryRead(written, out var time) || time.Offset != TimeSpan.Zero) return written;
+        if (kind != ColumnValues.ZonedTimes) return time.ToString(Json, CultureInfo.InvariantCulture);
+        if (before.EndsWith('Z')) return time.ToString($"{Json}Z", CultureInfo.InvariantCulture);
+        var zone = DateTimeOffset.Parse(before, CultureInfo.InvariantCulture).Offset;
+        bool exists = time.Ticks + zone.Ticks >= 0 && time.Ticks + zone.Ticks <= DateTime.MaxValue.Ticks;
+        return exists ? time.ToOffset(zone).ToString($"{Json}zzz", CultureInfo.InvariantCulture) : written;
+    }
+
     /// <summary>A <see cref="TimeOnly"/>; null for none.</summary>
     public static Literal? AsTimeOfDay(string text) =>
         TimeOnly.TryParseExact(text, ["H:mm", "H:mm:ss.FFFFFFF"], CultureInfo.InvariantCulture, DateTimeStyles.None, out var time)
@@ -50,9 +73,13 @@ internal static partial class TimeCells
         text.Contains(':', StringComparison.Ordinal) && TimeSpan.TryParseExact(text, "c", CultureInfo.InvariantCulture, out var span)
             ? (Literal)span.ToString("c") : null;
 
-    private static bool Exists(string stored) => DateTimeOffset.TryParse(stored, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out _);
+    private static bool Exists(string stored) => TryRead(stored, out _);
 
-    private const int DateLength = 10;
+    private static bool TryRead(string stored, out DateTimeOffset time) =>
+        DateTimeOffset.TryParse(stored, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out time);
+
+    private const int DateLength = 10, FullLength = 27;
+    private const string Json = "yyyy-MM-dd'T'HH:mm:ss.FFFFFFF";
 
     [GeneratedRegex(@"^[0-9]{4}-[0-9]{2}-[0-9]{2}(T[0-9]{2}:[0-9]{2}(:[0-9]{2}(\.[0-9]{1,9})?)?(Z|[+-][0-9]{2}:[0-9]{2})?)?\z", RegexOptions.ExplicitCapture)]
     private static partial Regex Stored();

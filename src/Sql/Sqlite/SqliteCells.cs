@@ -12,6 +12,7 @@ internal static class SqliteCells
     {
         Literal.Boolean truth => truth.Value ? 1L : 0L,
         Literal.Number { Value: var number } => number == Math.Floor(number) && Math.Abs(number) < WholeMax ? (object)(long)number : number,
+        Literal.String { Value: var text } when column is { IsStrict: true, Type.Kind: CellKind.Bytes } => Convert.FromBase64String(text),
         Literal.String { Value: var text } when ShowsNumbers(column) && IsNumber(column, text) =>
             long.TryParse(text, CultureInfo.InvariantCulture, out long whole) ? (object)whole : double.Parse(text, CultureInfo.InvariantCulture),
         Literal.String { Value: var text } => text,
@@ -27,8 +28,12 @@ internal static class SqliteCells
     {
         DBNull => CellValue.Of(column, ItemJson.Absent),
         long whole => CellValue.Of(column, whole is >= -WholeMax and <= WholeMax ? (Literal)whole : whole.ToString(CultureInfo.InvariantCulture)),
+        // SQLite computes 0.1 + 0.2 as 0.30000000000000004. The conversion keeps 15 digits.
+        double number when column is { IsStrict: true, Type.Kind: CellKind.Decimal } && Math.Abs(number) < (double)decimal.MaxValue =>
+            CellValue.Of(column, ((decimal)number).ToString(CultureInfo.InvariantCulture)),
         double number when double.IsFinite(number) => CellValue.Of(column, number),
         string text => CellValue.Of(column, text),
+        byte[] bytes when column.Type?.Kind == CellKind.Bytes => CellValue.Of(column, Convert.ToBase64String(bytes)),
         _ => CellValue.Refused(column, "is bytes, or a number without end: there is no such value"),
     };
 

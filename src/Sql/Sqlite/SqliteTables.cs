@@ -97,6 +97,13 @@ internal sealed class SqliteTables : TablesDatabase
     public override IRowWriter Writer(string table, IReadOnlyList<TableColumn> known) => new SqliteWriter(_database, table, known);
 
     /// <inheritdoc/>
+    public override void Declare(TableNote note) => SqliteTypes.Declare(_database, note.Name, note.Declared);
+
+    /// <inheritdoc/>
+    protected override void KeepOut(string name, string at, string when, string why) =>
+        _database.Execute($"create trigger if not exists {name} {at} when {when} begin select raise(abort, {TableRules.Text(why)}); end");
+
+    /// <inheritdoc/>
     public override void Guard(TableNote note) => new SqliteTriggers(_database, note).Make();
 
     /// <inheritdoc/>

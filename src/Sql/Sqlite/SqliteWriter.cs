@@ -26,7 +26,7 @@ internal sealed class SqliteWriter : IRowWriter
     public IReadOnlyList<TableColumn> Columns => _columns.All;
 
     /// <inheritdoc/>
-    public bool LooksFirst => _made > 0;
+    public bool LooksFirst => _made > 0 && _columns.FollowsRows;
 
     /// <inheritdoc/>
     public Action<string>? Changed { get; set; }
@@ -71,7 +71,10 @@ internal sealed class SqliteWriter : IRowWriter
             _write = _database.Command(OnlyCompares ? Differs : Upsert, new object?[Columns.Count]);
         }
         for (int i = 0; i < Columns.Count; i++)
-            _write.Parameters[i].Value = cells.TryGetValue(i, out var value) ? SqliteCells.Write(_isNew ? Unknown : Columns[i], value) : DBNull.Value;
+        {
+            var column = _isNew && !Columns[i].IsStrict ? Unknown : Columns[i];
+            _write.Parameters[i].Value = cells.TryGetValue(i, out var value) ? SqliteCells.Write(column, value) : DBNull.Value;
+        }
         Run(_write, row);
     }
 
@@ -124,7 +127,7 @@ internal sealed class SqliteWriter : IRowWriter
 
     private void Make()
     {
-        string[] names = [.. Columns.Select(column => SqlText.Quoted(column.Name))];
+        string[] names = [.. Columns.Select(SqliteTypes.Declaration)];
         // A key is a text: so 5 is '5' there, in what people write as in what they ask for.
         if (_made == 0) _database.Execute($"create table {_table} ({names[0]} text primary key{string.Concat(names[1..].Select(name => $", {name}"))})");
         else foreach (string name in names[_made..]) _database.Execute($"alter table {_table} add column {name}");

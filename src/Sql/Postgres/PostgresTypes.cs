@@ -1,0 +1,80 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Hhs.Model.Json;
+
+namespace Hhs.Sql.Postgres;
+
+/// <summary>Columns of typed tables in PostgreSQL: the types that Npgsql reads and writes by itself, and their spellings.</summary>
+internal static partial class PostgresTypes
+{
+    /// <summary>The type of a column, as <c>format_type</c> names it.</summary>
+    public static string Of(CellType type) => type.Kind switch
+    {
+        CellKind.Truth => "boolean",
+        CellKind.Whole or CellKind.Enum or CellKind.Flags => type.Max <= int.MaxValue ? "integer" : type.Max <= long.MaxValue ? "bigint" : "numeric",
+        CellKind.Decimal => "numeric",
+        CellKind.Single => "real",
+        CellKind.Double => "double precision",
+        CellKind.Date => "date",
+        CellKind.Time or CellKind.ZonedTime => "timestamp with time zone",
+        CellKind.TimeOfDay => "time without time zone",
+        CellKind.Duration => "interval",
+        CellKind.Guid => "uuid",
+        CellKind.Bytes => "bytea",
+        CellKind.List or CellKind.Map => "jsonb",
+        _ => "text",
+    };
+
+    /// <summary>A cell of <see cref="TypedCells"/> as the server reads it; null if it is spelled as in other tables.</summary>
+    /// <remarks>Npgsql cuts times to microseconds, where the server would round. It takes the first and the last time for infinity.</remarks>
+    public static JsonNode? Write(CellKind kind, Literal cell) => cell is not Literal.String { Value: var text } ? null : kind switch
+    {
+        CellKind.Date => text == FirstDay ? "-infinity" : text == LastDay ? "infinity" : text,
+        CellKind.Time or CellKind.ZonedTime => TimeOf(text.Replace("+00:00", "", StringComparison.Ordinal)),
+        CellKind.TimeOfDay => text[..Math.Min(text.Length, TimeOfDayLength)],
+        CellKind.Duration => IntervalOf(TimeSpan.Parse(text, CultureInfo.InvariantCulture)),
+        CellKind.Bytes => $@"\x{Convert.ToHexString(Convert.FromBase64String(text))}",
+        _ => null,
+    };
+
+    /// <summary>A cell that a trigger has noted, spelled as in SQLite.</summary>
+    public static Literal Read(CellKind kind, Literal cell) => cell is not Literal.String { Value: var text } ? cell : (kind, text) switch
+    {
+        (CellKind.Date or CellKind.Time or CellKind.ZonedTime, "-infinity") => FirstDay,
+        (CellKind.Date, "infinity") => LastDay,
+        (CellKind.Time or CellKind.ZonedTime, "infinity") => LastTime,
+        // Its zone is that of the writer's session, and says nothing about the value.
+        (CellKind.Time or CellKind.ZonedTime, _) => TimeCells.InUtc(text) ?? text,
+        (CellKind.Duration, _) => DurationOf(text) ?? text,
+        (CellKind.Bytes, _) when Hex().IsMatch(text) => Convert.ToBase64String(Convert.FromHexString(text.AsSpan(2))),
+        _ => text,
+    };
+
+    private static string TimeOf(string utc) =>
+        utc == $"{FirstDay} 00:00:00" ? "-infinity" : utc == LastTime ? "infinity" : $"{utc[..Math.Min(utc.Length, TimeLength)]}+00";
+
+    private static string IntervalOf(TimeSpan span) => FormattableString.Invariant(
+        $@"{(span.Ticks < 0 ? "-" : "")}{Math.Abs(span.Ticks / TimeSpan.TicksPerHour)}:{span:mm\:ss\.ffffff}");
+
+    // Months have no fixed length, so they are refused.
+    private static string? DurationOf(string text)
+    {
+        if (Interval().Match(text) is not { Success: true } interval) return null;
+        decimal Part(string name) => interval.Groups[name] is { Success: true, Value: var part } ? decimal.Parse(part, CultureInfo.InvariantCulture) : 0;
+
+        decimal clock = (((Part("hours") * 60) + Part("minutes")) * 60) + Part("seconds");
+        decimal ticks = (Part("days") * TimeSpan.TicksPerDay) + ((interval.Groups["minus"].Success ? -clock : clock) * TimeSpan.TicksPerSecond);
+        return Math.Abs(ticks) <= long.MaxValue ? new TimeSpan((long)ticks).ToString("c") : null;
+    }
+
+    private const string FirstDay = "0001-01-01", LastDay = "9999-12-31", LastTime = $"{LastDay} 23:59:59.9999999";
+    private const int TimeLength = 26, TimeOfDayLength = 15;   // with six digits behind the point
+
+    [GeneratedRegex(@"^((?<days>[+-]?[0-9]{1,10}) days? ?)?"
+        + @"((\+|(?<minus>-))?(?<hours>[0-9]{2,10}):(?<minutes>[0-9]{2}):(?<seconds>[0-9]{2}(\.[0-9]{1,6})?))?\z", RegexOptions.ExplicitCapture)]
+    private static partial Regex Interval();
+
+    [GeneratedRegex(@"^\\x([0-9a-f]{2})*\z", RegexOptions.ExplicitCapture)]
+    private static partial Regex Hex();
+}

@@ -1,0 +1,67 @@
+using System.Buffers.Text;
+using System.Globalization;
+using Hhs.Actors.Collections;
+using Hhs.Model.Json;
+using Hhs.Model.Types.Record;
+
+namespace Hhs.Sql;
+
+/// <summary>Cells of typed tables, spelled as Microsoft.Data.Sqlite spells parameters. So EF Core and Dapper find them by <c>==</c>.</summary>
+/// <remarks>Source: docs/efcore.md#column-types.</remarks>
+internal static class TypedCells
+{
+    /// <summary>The cell of a stored value; null if the value is not of the type.</summary>
+    public static Literal? Show(CellType type, Literal value) => (type.Kind, value) switch
+    {
+        (CellKind.Text, Literal.String) or (CellKind.Character, Literal.String { Value.Length: 1 }) or (CellKind.Truth, Literal.Boolean) => value,
+        (CellKind.List, Literal.Array) => value,
+        (CellKind.Map, Literal.Map) => value.Equals(ItemJson.Null) ? null : value,
+        (CellKind.Whole, Literal.Number { Value: var number }) =>
+            double.IsInteger(number) && number >= (double)type.Min!.Value && number < (double)type.Max!.Value + 1 ? value : null,
+        (CellKind.Decimal, Literal.Number { Value: var number }) => Math.Abs(number) < (double)decimal.MaxValue ? value : null,
+        (CellKind.Single, Literal.Number { Value: var number }) => float.IsFinite((float)number) ? (Literal)(double)(float)number : null,
+        (CellKind.Double, Literal.Number) => value,
+        (CellKind.Enum or CellKind.Flags, Literal.Number { Value: var number }) => ShowText(type, number.ToString(Invariant)),
+        (_, Literal.String { Value: var text }) => ShowText(type, text),
+        _ => null,
+    };
+
+    /// <summary>The value of a cell that a program has written; null if it is not of the type.</summary>
+    /// <param name="column">The column.</param>
+    /// <param name="value">The cell, as a column of that kind takes it in any table.</param>
+    public static Literal? Take(TableColumn column, Literal value) => (column.Type!.Kind, value) switch
+    {
+        // 0.1f arrives as 0.10000000149011612.
+        (CellKind.Single, Literal.Number { Value: var number }) => double.Parse(((float)number).ToString(Invariant), Invariant),
+        (CellKind.Decimal, _) when column.Typed!.IsCounter => Counted(value),
+        (CellKind.Whole, _) when column.Typed!.IsCounter => ItemNumber.TryRead(value, out _) ? value : null,
+        _ => value,
+    };
+
+    // SQLite computes 1000.4 - 1000.1 as 0.299999999999955.
+    private static Literal? Counted(Literal value)
+    {
+        decimal number = decimal.Parse(value is Literal.String { Value: var text } ? text : value.ToString(), NumberStyles.Float, Invariant);
+        var rounded = NumberCells.AsDecimal(Math.Round(number, CounterScale).ToString(Invariant));
+        return ItemNumber.TryRead(rounded, out _) ? rounded : null;
+    }
+
+    private static Literal? ShowText(CellType type, string text) => type.Kind switch
+    {
+        CellKind.Whole => text.Contains('.', StringComparison.Ordinal) ? null : NumberCells.AsWhole(text, type.Min!.Value, type.Max!.Value),
+        CellKind.Decimal => NumberCells.AsDecimal(text),
+        CellKind.Single or CellKind.Double => NumberCells.AsDouble(text, double.MaxValue) is Literal.Number number ? Show(type, number) : null,
+        CellKind.Enum or CellKind.Flags => type.ValueOf(text) is { } number && number >= type.Min && number <= type.Max ? NumberCells.Of(number) : null,
+        CellKind.Date => TimeCells.KindOf(text) == ColumnValues.Dates ? (Literal)text : null,
+        CellKind.Time => TimeCells.InUtc(text) is { } time ? (Literal)time : null,
+        CellKind.ZonedTime => TimeCells.InUtc(text) is { } time ? (Literal)$"{time}+00:00" : null,
+        CellKind.TimeOfDay => TimeCells.AsTimeOfDay(text),
+        CellKind.Duration => TimeCells.AsDuration(text),
+        CellKind.Guid => Guid.TryParseExact(text, "D", out _) ? (Literal)text.Trim().ToUpperInvariant() : null,
+        CellKind.Bytes => Base64.IsValid(text) ? (Literal)text : null,
+        _ => null,
+    };
+
+    private const int CounterScale = 9;
+    private static readonly CultureInfo Invariant = CultureInfo.InvariantCulture;
+}

@@ -1,0 +1,41 @@
+using Microsoft.Data.Sqlite;
+
+namespace Hhs.Sql.Sqlite;
+
+/// <summary>Declared types of the columns of typed tables. By them SQLite compares a number with a parameter that is a text, as a decimal is.</summary>
+internal static class SqliteTypes
+{
+    /// <summary>A column as <c>create table</c> takes it.</summary>
+    public static string Declaration(TableColumn column) => $"{SqlText.Quoted(column.Name)} {Of(column)}".TrimEnd();
+
+    /// <summary>Gives a table the columns that it lacks. One that has another type is made anew, and is empty then.</summary>
+    public static void Declare(SqliteConnection database, string table, IEnumerable<TableColumn> columns)
+    {
+        const string TypeThere = "select lower(type) from pragma_table_info(@p0) where name = @p1 collate nocase";
+        string alter = $"alter table {SqlText.Quoted(table)}";
+        var wrong = columns.Select(column => (Column: column, There: database.Texts(TypeThere, table, column.Name)))
+            .Where(each => !each.There.Contains(Of(each.Column))).ToList();
+        // SQLite drops no column that an index, view or trigger names, and people's own are to stay.
+        var standing = wrong.Any(each => each.There.Count > 0) ? database.Texts($"select sql {Standing} order by type = 'trigger', rowid", table) : [];
+        if (standing.Count > 0) foreach (string drop in database.Texts($"select {Dropping} {Standing}", table)) database.Execute(drop);
+        foreach (var (column, there) in wrong)
+        {
+            if (there.Count > 0) database.Execute($"{alter} drop column {SqlText.Quoted(column.Name)}");
+            database.Execute($"{alter} add column {Declaration(column)}");
+        }
+        foreach (string made in standing) database.Execute(made);
+    }
+
+    // Not numeric: that stores 2.0 as an integer, and Dapper reads all rows by the type of the first.
+    private static string Of(TableColumn column) => !column.IsStrict ? "" : column.Type!.Kind switch
+    {
+        CellKind.Truth or CellKind.Whole or CellKind.Enum or CellKind.Flags => "integer",
+        CellKind.Decimal or CellKind.Single or CellKind.Double => "real",
+        CellKind.Bytes => "blob",
+        _ => "text",
+    };
+
+    private const string Standing = "from sqlite_master where sql is not null "
+        + "and (type in ('view', 'trigger') or (type = 'index' and tbl_name = @p0 collate nocase))";
+    private const string Dropping = """printf('drop %s if exists "%w"', type, name)""";
+}

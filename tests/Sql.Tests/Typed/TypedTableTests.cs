@@ -1,0 +1,259 @@
+using System.Data.Common;
+using System.Text.Json.Serialization;
+using Hhs.Actors.Collections;
+using Hhs.Actors.Node;
+using Hhs.Actors.Spaces;
+using Hhs.Actors.Tests;
+using Hhs.Model.Json;
+using Hhs.Sql.Kept;
+using Hhs.Sql.Postgres;
+using Hhs.Sql.Sqlite;
+
+namespace Hhs.Sql.Tests.Typed;
+
+/// <summary>Typed tables in plain SQL. <see cref="MapperTests"/> has EF Core and Dapper.</summary>
+public sealed partial class TypedTableTests(Databases databases) : IClassFixture<Databases>, IAsyncLifetime
+{
+    private HhsNode _node = null!;
+
+    private enum Kind { Normal, Urgent }
+
+    private sealed record Order(string Text, int Count, Kind Kind, decimal Price, int? Most = 5, [Version] string? Version = null)
+    {
+        public decimal Total => Count * Price;
+    }
+
+    private sealed record Visit(DateTime Due, DateTimeOffset At, Guid Number);
+
+    private sealed record Product(string Name, [Counter] int Stock, [Counter] decimal Cash);
+
+    private sealed record Boxed([Counter] int Stock = 5, [Counter, FormerNames("Name")] int Sold = 0);
+
+    private sealed record Todo(string Name, int Hours, Kind Kind);
+
+    private sealed record NextTodo([FormerNames("Name")] string Title, decimal Hours, Kind Kind, string Note, Kind Review = Kind.Urgent)
+    {
+        public Guid Token { get; init; } = Guid.NewGuid();
+    }
+
+    private sealed record Person(string FullName, int Age);
+
+    [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower), JsonSerializable(typeof(Person))]
+    private sealed partial class AppJson : JsonSerializerContext;
+
+    public async ValueTask InitializeAsync() => _node = await HhsNode.StartAsync(new());
+
+    public ValueTask DisposeAsync() => _node.DisposeAsync();
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData("sqlite"), InlineData("postgres")]
+    public async Task A_column_holds_values_of_its_type_only_and_takes_no_others(string kind)
+    {
+        var (database, orders) = (databases.New(kind), await _node.MapAsync<Order>("orders"));
+        await orders.PutAsync([new("a", new("pen", 2, Kind.Urgent, 1.10m)), new("b", new("ink", 1, Kind.Normal, 10m, null))]);
+        var record = await orders.RecordAsync();
+        await record.SetAsync("odd/", Literal.Map.Of(("Text", 7), ("Count", 1.5), ("Kind", "Later"), ("Price", "free"), ("colour", "red")));
+        await record.SetAsync("page/", Literal.Map.Of(("text", "pad"), ("count", "3"), ("kind", "urgent"), ("price", 2.5)));
+        await using var tables = await _node.TablesAsync(database.Target, [TableChoice.Typed<Order>("orders")], takeEdits: true);
+        const string All = "select key, text, count, kind, cast(price * 100 as integer), most from orders order by price";
+        string[] shown = ["odd  0 0 0 5", "a pen 2 1 110 5", "page pad 3 1 250 5", "b ink 1 0 1000 "];
+        Assert.Equal(shown, database.Ask(All));
+        Assert.Equal(["odd free red Later"],
+            database.Ask("select key, more ->> 'Price', more ->> 'colour', more ->> 'Kind' from orders where more is not null"));
+        Assert.Equal(["key", "Text", "Count", "Kind", "Price", "Most", "more"], ColumnsOf(database, "orders"), StringComparer.OrdinalIgnoreCase);
+
+        database.Ask("update orders set kind = 7 where key = 'a'; update orders set count = null where key = 'b'");
+        if (database.IsSqlite) database.Ask("update orders set count = 'many' where key = 'page'");
+        await tables.WhenCurrentAsync();
+        string[] reasons = ["Kind takes one of Normal, Urgent, and '7' is none", "Count cannot be NULL", "Count takes a whole number"];
+        Assert.Equal(database.IsSqlite ? 3 : 2, database.Ask("select reason from hhs_refused order by number").Zip(reasons)
+            .Count(each => each.First.StartsWith(each.Second, StringComparison.OrdinalIgnoreCase)));
+        Assert.Equal(shown, database.Ask(All));
+
+        database.Ask("update orders set kind = 0, most = null, price = price + 2.2 where key = 'a'; insert into orders (key, text, kind) values ('c', '5', 1)");
+        await tables.WhenCurrentAsync();
+        Assert.Equal(new("pen", 2, Kind.Normal, 3.3m, null), (await orders.GetAsync("a"))! with { Version = null });
+        Assert.Equal(new("5", 0, Kind.Urgent, 0, null), (await orders.GetAsync("c"))! with { Version = null });
+        Assert.All(await tables.CheckAsync(false, default), table => Assert.Equal(0, table.Rows));
+    }
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData("sqlite"), InlineData("postgres")]
+    public async Task Times_are_shown_in_UTC_and_keep_their_zones_when_they_are_edited(string kind)
+    {
+        var (database, visits) = (databases.New(kind), await _node.MapAsync<Visit>("visits"));
+        var (eight, number) = (new DateTime(2026, 12, 24, 8, 0, 0), new Guid("0f8fad5b-d9cb-469f-a165-70867728950e"));
+        await visits.PutAsync("a", new(DateTime.SpecifyKind(eight, DateTimeKind.Utc), new(eight.AddHours(2), TimeSpan.FromHours(2)), number));
+        await visits.PutAsync("b", new(eight, new(eight, TimeSpan.Zero), number));
+        await using var tables = await _node.TablesAsync(database.Target, [TableChoice.Typed<Visit>("visits")], takeEdits: true);
+        string zone = database.IsSqlite ? "" : "+00";
+        Assert.Equal(["2"], database.Ask($"select count(*) from visits where due = '2026-12-24 08:00:00{zone}' and at = '2026-12-24 08:00:00+00:00' "
+            + "and number = '0F8FAD5B-D9CB-469F-A165-70867728950E'"));
+
+        database.Ask(
+            (database.IsSqlite ? "" : "set time zone 'Asia/Tokyo'; ") + $"update visits set due = '2026-12-25 09:30:00.5{zone}', at = '2026-12-25T08:00Z'");
+        await tables.WhenCurrentAsync();
+        await using var stored = await _node.QueryRawAsync("select due, at from visits order by key");
+        Assert.Equal(["2026-12-25T09:30:00.5Z 2026-12-25T10:00:00+02:00", "2026-12-25T09:30:00.5 2026-12-25T08:00:00+00:00"], TextRows.Of(stored));
+    }
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData("sqlite"), InlineData("postgres")]
+    public async Task An_edit_of_a_counter_is_an_addition_that_counts_once_also_over_a_kill(string kind)
+    {
+        var (one, other, products) = (databases.New(kind), databases.New("sqlite"), await _node.MapAsync<Product>("products"));
+        await products.PutAsync("pen", new("Pen", 10, 1000.4m));
+        foreach (var database in (Database[])[one, other])
+        {
+            await (await _node.TablesAsync(database.Target, [TableChoice.Typed<Product>("products")], takeEdits: true)).DisposeAsync();
+            database.Ask("update products set stock = stock - 1, cash = cash - 1000.1; update products set stock = stock - 2, name = 'Blue pen'");
+        }
+        foreach (var step in (RoundStep[])[RoundStep.Written, RoundStep.Shown])
+        {
+            TablesDatabase killed = one.IsSqlite ? SqliteTables.Open(one.Target) : PostgresTables.Open(PostgresAddress.Read(one.Target));
+            killed.Stepped = done => _ = done == step ? throw new OperationCanceledException() : 0;
+            await using var ending = new ObjectTables(_node, killed);
+            await Assert.ThrowsAsync<OperationCanceledException>(() => ending.WhenCurrentAsync());
+            Assert.Equal(7, (await products.GetAsync("pen"))!.Stock);
+        }
+        // Without the type, as 'hhs serve' opens them.
+        foreach (var database in (Database[])[one, other, one]) await (await _node.TablesAsync(database.Target, [])).DisposeAsync();
+        Assert.Equal(new("Blue pen", 4, -999.8m), await products.GetAsync("pen"));
+        Assert.Equal(["4"], one.Ask("select stock from products"));
+        Assert.Empty(one.Ask("select field from hhs_conflicts union all select reason from hhs_refused"));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_time_without_a_zone_keeps_the_one_it_had_in_an_untyped_table_that_began_empty()
+    {
+        var (database, visits) = (databases.New("sqlite"), await _node.MapAsync<Visit>("visits"));
+        await using var tables = await _node.TablesAsync(database.Target, [TableChoice.Of<Visit>("visits")], takeEdits: true);
+        await visits.PutAsync("a", new(DateTime.UnixEpoch, DateTimeOffset.UnixEpoch, Guid.Empty));
+        await tables.WhenCurrentAsync();
+        database.Ask("update visits set due = '2026-12-25 09:30:00'");
+        await tables.WhenCurrentAsync();
+        Assert.Equal(["2026-12-25T09:30:00Z"], database.Ask("select due from visits"));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_map_in_a_space_is_a_typed_table_too()
+    {
+        var (database, shop) = (databases.New("sqlite"), await _node.CreateSpaceAsync());
+        await _node.NameAsync(shop.Id, "shop");
+        var visits = await shop.AddMapAsync<Visit>("visits");
+        await shop.TransactAsync(tx => tx.Put(visits, "a", new(new(2026, 12, 24), DateTimeOffset.UnixEpoch, Guid.Empty)));
+        await using var tables = await _node.TablesAsync(database.Target, [TableChoice.Typed<Visit>("shop_visits")], takeEdits: true);
+        await tables.TransactAsync(sql => sql.Execute("update shop_visits set due = datetime(due, '+1 day')"));
+        await using var stored = await _node.QueryRawAsync("select due from shop_visits");
+        Assert.Equal(["2026-12-25T00:00:00"], TextRows.Of(stored));
+        await Assert.ThrowsAsync<HhsException>(() => _node.TablesAsync(databases.New("sqlite").Target, [TableChoice.Typed<Visit>("shop")]));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_counter_that_showed_a_default_or_a_former_name_goes_on_from_there()
+    {
+        var (database, boxes) = (databases.New("sqlite"), await _node.MapAsync<Boxed>("boxes"));
+        await (await boxes.RecordAsync()).SetAsync("a/", Literal.Map.Of(("Name", 10)));
+        await using var tables = await _node.TablesAsync(database.Target, [TableChoice.Typed<Boxed>("boxes")], takeEdits: true);
+        database.Ask("update boxes set stock = stock - 1, sold = sold + 1");
+        await tables.WhenCurrentAsync();
+        Assert.Equal(new(4, 11), await boxes.GetAsync("a"));
+    }
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData("sqlite"), InlineData("postgres")]
+    public async Task The_next_version_of_an_app_gets_its_columns_and_keeps_waiting_edits_and_indexes(string kind)
+    {
+        var (database, todos) = (databases.New(kind), await _node.MapAsync<Todo>("todos"));
+        await todos.PutAsync("a", new("bread", 2, Kind.Urgent));
+        await (await _node.TablesAsync(database.Target, [TableChoice.Of<Todo>("todos")], takeEdits: true)).DisposeAsync();
+        database.Ask("create index by_hours on todos (hours, kind); alter table todos add column note text; update todos set hours = 3, note = 'mine'; "
+            + "create view names as select key, note from todos");
+        await (await _node.TablesAsync(database.Target, [TableChoice.Typed<Todo>("todos")], takeEdits: true)).DisposeAsync();
+        Assert.Equal(["bread 3 1 mine"], database.Ask("select name, hours, kind, names.note from todos join names using (key)"));
+
+        Task<ObjectTables> NextAsync() => _node.TablesAsync(database.Target, [TableChoice.Typed<NextTodo>("todos")], takeEdits: true);
+        Assert.Contains("somebody has added a column 'note'", (await Assert.ThrowsAsync<HhsException>(NextAsync)).Message, StringComparison.Ordinal);
+        database.Ask("alter table todos rename column note to remark");
+        await using (var tables = await NextAsync())
+        {
+            Assert.Equal(["bread 1 [] mine 00000000-0000-0000-0000-000000000000"],
+                database.Ask("select title, review, '[' || note || ']', remark, token from todos"));
+            database.Ask("update todos set hours = hours + 0.5");
+            await tables.WhenCurrentAsync();
+        }
+        Assert.Equal(["3.5"], database.Ask("select hours from todos"));
+        Assert.Empty(database.Ask("drop index by_hours; select reason from hhs_refused"));
+        var untyped = await Assert.ThrowsAsync<HhsException>(() => _node.TablesAsync(database.Target, [TableChoice.Of<Todo>("todos")]));
+        Assert.Contains("is typed", untyped.Message, StringComparison.Ordinal);
+    }
+
+    // ReleasedTypedTests has the release itself.
+    [Theory(Timeout = Hang.Test)]
+    [InlineData("sqlite"), InlineData("postgres")]
+    public async Task The_statements_by_which_an_earlier_release_takes_edits_and_writes_notes_are_refused(string kind)
+    {
+        var database = databases.New(kind);
+        await _node.MapAsync<Todo>("todos");
+        await (await _node.TablesAsync(database.Target, [TableChoice.Typed<Todo>("todos")], takeEdits: true)).DisposeAsync();
+        database.Ask("insert into todos (key, kind) values ('a', 1)");
+        foreach (string sql in (string[])["update hhs_edits set is_taken = 1", "delete from hhs_tables where name = 'todos'"])
+            Assert.Contains("need a newer release", Assert.ThrowsAny<DbException>(() => database.Ask(sql)).Message, StringComparison.Ordinal);
+        await using var tables = await _node.TablesAsync(database.Target, []);
+        Assert.True(await tables.DropAsync("todos", default));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_node_without_the_app_brings_a_deleted_file_back_with_its_types()
+    {
+        var (database, todos) = (databases.New("sqlite"), await _node.MapAsync<Todo>("todos"));
+        await todos.PutAsync("a", new("bread", 2, Kind.Urgent));
+        await (await _node.TablesAsync(database.Target, [TableChoice.Typed<Todo>("todos")])).DisposeAsync();
+        await using (var files = KeptFiles.Of(_node))
+            await files.AddAsync(database.Target, [("todos", (await todos.RecordAsync()).Id)], true, [], false, default);
+        File.Delete(database.Target);
+        await using (var files = KeptFiles.Of(_node)) await files.FollowAsync(database.Target, default);
+        Assert.Equal(["1"], database.Ask("select kind from todos"));
+
+        database.Ask("drop table hhs_tables");
+        await using var tables = await _node.TablesAsync(database.Target, [TableChoice.Typed<Todo>("todos")]);
+        Assert.Equal(["bread 2 1"], database.Ask("select name, hours, kind from todos"));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Lists_logs_and_generated_metadata_make_typed_tables_and_values_are_refused()
+    {
+        var (database, people) = (databases.New("sqlite"), await _node.MapAsync("people", AppJson.Default.Person));
+        var (list, log) = (await _node.ListAsync<Todo>("list"), await _node.LogAsync<Todo>("log"));
+        await people.PutAsync("ann", new("Ann Lee", 30));
+        await using var tables = await _node.TablesAsync(database.Target,
+            [TableChoice.Typed("people", AppJson.Default.Person), TableChoice.Typed<Todo>("list"), TableChoice.Typed<Todo>("log")], takeEdits: true);
+        await list.AddAsync(new("bread", 1, Kind.Normal));
+        await tables.WhenCurrentAsync();
+        database.Ask("delete from list; insert into list (name, kind) values ('milk', 1); insert into log (name, kind) values ('tea', 1)");
+        await tables.WhenCurrentAsync();
+        Assert.Equal(["Ann Lee 1 0 1 1"], database.Ask("select full_name, place, list.hours, list.kind, log.kind from people, list, log"));
+        Assert.Equal(new("milk", 0, Kind.Urgent), (await list.ToListAsync())[0].Item);
+
+        Assert.Throws<ArgumentException>(() => TableChoice.Typed<int>("numbers"));
+        await _node.NameAsync((await _node.CreateCounterAsync()).Id, "visits");
+        await Assert.ThrowsAsync<HhsException>(() => _node.TablesAsync(databases.New("sqlite").Target, [TableChoice.Typed<Todo>("visits")]));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task The_table_of_an_empty_map_follows_it_when_it_joins_another()
+    {
+        await using var ann = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
+        var (database, anns, bobs) = (databases.New("sqlite"), await ann.MapAsync<Product>("products"), await _node.MapAsync<Product>("products"));
+        await anns.PutAsync("pen", new("Pen", 10, 0));
+        await using var tables = await _node.TablesAsync(database.Target, [TableChoice.Typed<Product>("products")], takeEdits: true);
+        await bobs.JoinAsync(await anns.InviteAsync());
+        await Eventually.Holds(() => database.Ask("select stock from products") is ["10"], "the table shows Ann's map");
+        database.Ask("update products set stock = stock - 1");
+        await anns.UpdateAsync("pen", pen => pen with { Stock = pen.Stock - 1 });
+        await Eventually.Holds(async () => (await anns.GetAsync("pen"))!.Stock == 8, "both sales count");
+    }
+
+    private static List<string> ColumnsOf(Database database, string table) => database.Ask(database.IsSqlite
+        ? $"select name from pragma_table_info('{table}')" : $"select attname from pg_attribute where attrelid = '{table}'::regclass and attnum > 0 order by attnum");
+}
