@@ -2,7 +2,6 @@ using System.Diagnostics.CodeAnalysis;
 using System.Linq.Expressions;
 using System.Reflection;
 using System.Text.Json;
-using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
 using Hhs.Actors.Node;
 using Hhs.Model.Json;
@@ -194,9 +193,9 @@ internal sealed partial class ItemSerializer<T> where T : notnull
     private string? WhyNot(string property, ReadOnlySpan<byte> stored)
     {
         if (TypeOf(property) is not { } type) return null;
-        if (JsonNode.Parse(ItemJson.Write(stored)) is not JsonObject item) return null;
-        if (!item.TryGetPropertyValue(property, out var value)) return null;
-        return $"'{Model.Reject.Excerpt(value?.ToString() ?? "null")}' is no {type.Name}";
+        var item = JsonElement.Parse(ItemJson.Write(stored));   // it may have the version twice, on which a JsonObject throws
+        if (item.ValueKind != JsonValueKind.Object || !item.TryGetProperty(property, out var value)) return null;
+        return $"'{Model.Reject.Excerpt(value.ValueKind == JsonValueKind.String ? value.GetString()! : value.GetRawText())}' is no {type.Name}";
     }
 
     // With the present names beside the former ones; null where there is nothing to rename.
