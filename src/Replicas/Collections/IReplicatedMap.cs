@@ -57,6 +57,21 @@ public interface IReplicatedMap<T> where T : notnull
     /// <summary>The items with a value in a property: <c>WhereAsync(todo => todo.Done, false)</c>.</summary>
     Task<IReadOnlyDictionary<string, T>> WhereAsync<TValue>(Expression<Func<T, TValue>> property, TValue value, CancellationToken cancel = default);
 
+    /// <summary>Begins a query with a condition: <c>Where(todo => !todo.Done).OrderBy(todo => todo.Due).Take(20).ToListAsync()</c>.</summary>
+    MapQuery<T> Where(Expression<Func<T, bool>> condition) => MapQuery<T>.Of(this).Where(condition);
+
+    /// <summary>Begins a query for the items by a value, the least first.</summary>
+    MapQuery<T> OrderBy<TValue>(Expression<Func<T, TValue>> value) => MapQuery<T>.Of(this).OrderBy(value);
+
+    /// <summary>Begins a query for the items by a value, the greatest first.</summary>
+    MapQuery<T> OrderByDescending<TValue>(Expression<Func<T, TValue>> value) => MapQuery<T>.Of(this).OrderByDescending(value);
+
+    /// <summary>Begins a query for all items but the first ones, in the order of their keys.</summary>
+    MapQuery<T> Skip(int count) => MapQuery<T>.Of(this).Skip(count);
+
+    /// <summary>Begins a query for the first items, in the order of their keys.</summary>
+    MapQuery<T> Take(int count) => MapQuery<T>.Of(this).Take(count);
+
     /// <summary>The keys of the items that cannot be read, with the reason.</summary>
     /// <remarks>Another program or a later version of the app wrote them. They stay as they are.</remarks>
     Task<IReadOnlyDictionary<string, string>> UnreadableAsync(CancellationToken cancel = default);

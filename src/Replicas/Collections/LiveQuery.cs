@@ -34,7 +34,16 @@ internal static class LiveQuery
             TAnswer? last = null;
             await foreach (object _ in due.Reader.ReadAllAsync(cancel).ConfigureAwait(false))
             {
-                var answer = await ask(cancel).ConfigureAwait(false);
+                TAnswer answer;
+                try
+                {
+                    answer = await ask(cancel).ConfigureAwait(false);
+                }
+                // The end of a node ends its changes without an error. So it does here, also if a query was still due.
+                catch (ObjectDisposedException stopped) when (last is not null && stopped.ObjectName == NodeName)
+                {
+                    yield break;
+                }
                 if (last is null || !areSame(last, answer)) yield return last = answer;
             }
         }
@@ -65,4 +74,6 @@ internal static class LiveQuery
             due.Writer.Complete(failure);   // for the reader
         }
     }
+
+    private const string NodeName = "HhsNode";
 }

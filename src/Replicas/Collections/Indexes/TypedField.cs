@@ -1,0 +1,88 @@
+using System.Text;
+
+namespace Hhs.Actors.Collections;
+
+/// <summary>A property that a query is about, as an app's type reads it.</summary>
+/// <remarks>It answers only where it is certain. The app reads all other items itself, so that the answer is that of the type.</remarks>
+/// <param name="steps">The way from the item to the property.</param>
+/// <param name="kind">The kind of its type.</param>
+/// <param name="listed">For <see cref="ValueKind.Listed"/>: the JSON of each value, followed by its <see cref="SortKey"/>.</param>
+/// <param name="zone">Id of the app's time zone.</param>
+internal sealed class TypedField(FieldStep[] steps, ValueKind kind, byte[][] listed, string zone) : ItemField(IdOf(steps, kind, listed, zone))
+{
+    /// <inheritdoc/>
+    public override bool TryAdd(ReadOnlySpan<byte> item, SortKey key)
+    {
+        foreach (var step in steps)
+        {
+            int count = 0;
+            var value = item;
+            for (int i = 0; i < step.Names.Length && count == 0; i++) count = Find(item, step.Names[i], out value);
+            if (count > 1) return false;
+            if (count == 0) return TryAddKnown(step.IfMissing, key);
+            if (JsonMembers.IsNull(value)) return TryAddKnown(step.IfNull, key);
+            item = value;
+        }
+        return TryAddValue(item, key);
+    }
+
+    private bool TryAddValue(ReadOnlySpan<byte> json, SortKey key)
+    {
+        if (kind == ValueKind.Listed)
+        {
+            for (int i = 0; i < listed.Length; i += 2) if (json.SequenceEqual(listed[i])) return TryAddKnown(listed[i + 1], key);
+            return false;
+        }
+        if (kind == ValueKind.Text)
+        {
+            if (json[0] == '"') key.AddJson(json);
+            return json[0] == '"';
+        }
+        if (TypedValues.Read(kind, json, zone == TimeZoneInfo.Local.Id) is not { } value) return false;
+        TypedValues.Add(value, key);
+        return true;
+    }
+
+    private static bool TryAddKnown(byte[]? known, SortKey key)
+    {
+        if (known is not null) key.Add(known);
+        return known is not null;
+    }
+
+    // Answers in how many spellings the name is there.
+    private static int Find(ReadOnlySpan<byte> json, string name, out ReadOnlySpan<byte> found)
+    {
+        found = default;
+        int count = 0;
+        var members = new JsonMembers(json);
+        while (members.TryNext(out var its, out var value))
+        {
+            if (!IsName(its, name)) continue;
+            found = value;
+            count++;
+        }
+        return count;
+    }
+
+    private static bool IsName(ReadOnlySpan<byte> json, string name)
+    {
+        var bare = json[1..^1];
+        if (bare.Length < name.Length) return false;
+        bool isPlain = Ascii.IsValid(bare) && !bare.Contains((byte)'\\');
+        return isPlain ? Ascii.EqualsIgnoreCase(bare, name) : JsonMembers.TextOf(json).Equals(name, StringComparison.OrdinalIgnoreCase);
+    }
+
+    private static string IdOf(FieldStep[] steps, ValueKind kind, byte[][] listed, string zone)
+    {
+        var way = steps.Select(step => $"{string.Join(',', step.Names.Select(Uri.EscapeDataString))} {Hex(step.IfMissing)} {Hex(step.IfNull)}");
+        return $"{string.Join('/', way)} {kind} {string.Join(',', listed.Select(Hex))} {zone}";
+
+        static string Hex(byte[]? bytes) => Convert.ToHexString(bytes ?? []);
+    }
+}
+
+/// <summary>One name on the way to a property.</summary>
+/// <param name="Names">The present name, then the former ones. Case does not count.</param>
+/// <param name="IfMissing">The <see cref="SortKey"/> of the property in an item without these names; null if that depends on the item.</param>
+/// <param name="IfNull">The same for an item that has null here.</param>
+internal sealed record FieldStep(string[] Names, byte[]? IfMissing, byte[]? IfNull);

@@ -1,0 +1,143 @@
+using System.Collections;
+using System.Collections.Immutable;
+using System.Linq.Expressions;
+using static Hhs.Actors.Collections.QueryExpressions;
+
+namespace Hhs.Actors.Collections;
+
+/// <summary>The conditions of a query, parted into those that the map's object judges and those that the app tries on what it finds.</summary>
+internal sealed class QueryConditions<T> where T : notnull
+{
+    private readonly ItemSerializer<T>? _format;
+    private readonly List<(QueryProperty Property, ItemCondition Condition)> _judged = [];
+    private readonly List<Func<T, bool>> _others = [];
+    private readonly SortKey _scratch = new();
+
+    /// <param name="conditions">The conditions. Variables that the object compares with are read now.</param>
+    /// <param name="format">How the items are stored; null where the app tries all conditions.</param>
+    public QueryConditions(IEnumerable<Expression<Func<T, bool>>> conditions, ItemSerializer<T>? format)
+    {
+        _format = format;
+        foreach (var condition in conditions) Add(condition.Body, condition.Parameters[0]);
+    }
+
+    /// <summary>The conditions for the object.</summary>
+    public ItemCondition[] Judged => [.. _judged.Select(each => each.Condition)];
+
+    /// <summary>Whether all conditions hold for an item.</summary>
+    public bool HoldFor(T item)
+    {
+        foreach (var (property, condition) in _judged)
+        {
+            _scratch.Clear();
+            property.Add(item, _scratch);
+            if (!condition.HoldsFor(_scratch.Bytes)) return false;
+        }
+        foreach (var holds in _others) if (!holds(item)) return false;
+        return true;
+    }
+
+    private void Add(Expression condition, ParameterExpression item)
+    {
+        switch (condition)
+        {
+            case BinaryExpression { NodeType: ExpressionType.AndAlso, Method: null } both:
+                Add(both.Left, item);
+                Add(both.Right, item);
+                break;
+            // An optional filter: owner == null || todo.Owner == owner.
+            case BinaryExpression { NodeType: ExpressionType.OrElse, Method: null } either when TryEvaluate(either.Left, item, out object? holds):
+                if (holds is false) Add(either.Right, item);
+                break;
+            default:
+                if (_format is null || !TryJudge(condition, item)) _others.Add(Compile<Func<T, bool>>(condition, item));
+                break;
+        }
+    }
+
+    private bool TryJudge(Expression condition, ParameterExpression item) => condition switch
+    {
+        BinaryExpression comparison => TryCompare(comparison, item),
+        MethodCallExpression { Method.Name: nameof(string.StartsWith) } call => TryStartsWith(call, item),
+        MethodCallExpression { Method.Name: nameof(Enumerable.Contains) } call => TryContains(call, item),
+        UnaryExpression { NodeType: ExpressionType.Not, Method: null } not => TryTruth(not.Operand, false, item),
+        _ => TryTruth(condition, true, item),
+    };
+
+    private bool TryTruth(Expression truth, bool wanted, ParameterExpression item) =>
+        truth is MemberExpression { Member.Name: nameof(Nullable<>.HasValue), Expression: { } inner } && Bare(inner.Type) != inner.Type
+            ? TryAdd(PropertyOf(inner, item), wanted ? ItemTest.NotEqual : ItemTest.Equal, [null])
+            : TryAdd(PropertyOf(truth, item), ItemTest.Equal, [wanted]);
+
+    private bool TryCompare(BinaryExpression comparison, ParameterExpression item)
+    {
+        var type = Bare(comparison.Left.Type);
+        bool isBuiltIn = Bare(comparison.Right.Type) == type && (comparison.Method?.DeclaringType ?? type) == type;
+        if (!isBuiltIn && comparison.Right is not ConstantExpression { Value: null }) return false;
+        var left = PropertyOf(comparison.Left, item);
+        ItemTest? test = comparison.NodeType switch
+        {
+            ExpressionType.Equal => ItemTest.Equal,
+            ExpressionType.NotEqual => ItemTest.NotEqual,
+            ExpressionType.LessThan => left is null ? ItemTest.Greater : ItemTest.Less,
+            ExpressionType.LessThanOrEqual => left is null ? ItemTest.AtLeast : ItemTest.AtMost,
+            ExpressionType.GreaterThan => left is null ? ItemTest.Less : ItemTest.Greater,
+            ExpressionType.GreaterThanOrEqual => left is null ? ItemTest.AtMost : ItemTest.AtLeast,
+            _ => null,
+        };
+        return test is not null && (left ?? PropertyOf(comparison.Right, item)) is { } property
+            && TryEvaluate(left is null ? comparison.Left : comparison.Right, item, out object? value) && TryAdd(property, test.Value, [value]);
+    }
+
+    private bool TryStartsWith(MethodCallExpression call, ParameterExpression item) =>
+        call is { Object: { } text, Arguments: [_] or [_, ConstantExpression { Value: StringComparison.Ordinal }] } && text.Type == typeof(string)
+        && TryEvaluate(call.Arguments[0], item, out object? start) && start is not null && TryAdd(PropertyOf(text, item), ItemTest.StartsWith, [$"{start}"]);
+
+    private bool TryContains(MethodCallExpression call, ParameterExpression item)
+    {
+        var owner = call.Method.DeclaringType;
+        var (list, sought) = call switch
+        {
+            { Object: { } own, Arguments: [var one] } => (own, one),
+            { Object: null, Arguments: [var all, var one] } when owner == typeof(Enumerable) => (all, one),
+            // For an array C# 14 takes MemoryExtensions.Contains, on a span of it; for some types with null as the comparer.
+            { Arguments: [MethodCallExpression { Method.Name: "op_Implicit", Arguments: [var array] }, var one, ..] }
+                when owner == typeof(MemoryExtensions) && call.Arguments is [_, _] or [_, _, ConstantExpression { Value: null }] => (array, one),
+            _ => (null, null),
+        };
+        return sought is not null && PropertyOf(sought, item) is { } property && TryEvaluate(list!, item, out object? values)
+            && IsPlainList(values, sought.Type) && TryAdd(property, ItemTest.In, [.. (IEnumerable)values!]);
+    }
+
+    // Other collections may have their own idea of what is equal.
+    private static bool IsPlainList(object? values, Type element)
+    {
+        if (values?.GetType() is not { } type) return false;
+        if (!type.IsGenericType) return type.IsSZArray && type.GetElementType() == element;
+        var kind = type.GetGenericTypeDefinition();
+        if (type.GenericTypeArguments[0] != element) return false;
+        if (kind != typeof(HashSet<>))
+            return kind == typeof(List<>) || kind == typeof(ImmutableList<>) || kind.Name.StartsWith(OfCollectionExpression, StringComparison.Ordinal);
+        object comparer = type.GetProperty(nameof(HashSet<>.Comparer))!.GetValue(values)!;
+        object? byDefault = comparer.GetType().BaseType!.GetProperty(nameof(EqualityComparer<>.Default))?.GetValue(null);
+        return comparer == byDefault || comparer.Equals(StringComparer.Ordinal);
+    }
+
+    private QueryProperty? PropertyOf(Expression expression, ParameterExpression item) =>
+        MembersOf(expression, item) is { } members ? _format!.Queried(members) : null;
+
+    private bool TryAdd(QueryProperty? property, ItemTest test, object?[] values)
+    {
+        if (property is null || values.Length > ItemQuery.ValuesMax) return false;
+        byte[][] operands = new byte[values.Length][];
+        for (int i = 0; i < values.Length; i++)
+        {
+            if (TypedValues.OperandOf(values[i], _scratch) is not { } operand) return false;
+            operands[i] = operand;
+        }
+        _judged.Add((property, new(property.Field, test, operands)));
+        return true;
+    }
+
+    private const string OfCollectionExpression = "<>z__ReadOnly";
+}

@@ -1,0 +1,199 @@
+using System.Globalization;
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+using Hhs.Model.Json;
+
+namespace Hhs.Actors.Collections;
+
+/// <summary>A property of an app's type by which an index can sort, since it has the value that is stored.</summary>
+/// <remarks>
+/// Constructors and initializers cannot be looked into, so a few sample items are read. They show what a missing property becomes,
+/// whether that depends on other properties, and whether a stored value is changed on its way in.
+/// </remarks>
+internal sealed class QueryProperty
+{
+    private readonly JsonTypeInfo _type;
+    private readonly JsonPropertyInfo[] _path;
+    private readonly Func<Literal.Map, object?> _read;
+
+    private QueryProperty(JsonTypeInfo type, JsonPropertyInfo[] path, Func<Literal.Map, object?> read) => (_type, _path, _read) = (type, path, read);
+
+    /// <summary>The property, as the map's object needs it.</summary>
+    public TypedField Field { get; private set; } = null!;
+
+    /// <summary>The property that some members lead to; null if only the app can compare it.</summary>
+    /// <param name="type">The items' type.</param>
+    /// <param name="members">The members, from the item on.</param>
+    /// <param name="formerNames">The former names of a property of the item.</param>
+    /// <param name="read">Reads an item; null if it cannot be read.</param>
+    public static QueryProperty? Of(
+        JsonTypeInfo type,
+        IReadOnlyList<MemberInfo> members,
+        Func<string, IReadOnlyList<string>> formerNames,
+        Func<Literal.Map, object?> read)
+    {
+        if (!type.Options.PropertyNameCaseInsensitive || PathOf(type, members) is not { } path) return null;
+        if (TypedValues.KindOf(Bare(path[^1])) is not { } kind || (kind != ValueKind.Listed && HasConverter(path[^1]))) return null;
+        var former = formerNames(path[0].Name);
+        if (type.Properties.Any(other => former.Contains(other.Name, StringComparer.OrdinalIgnoreCase))) return null;
+
+        var property = new QueryProperty(type, path, read);
+        if (!property.KeepsStoredValues()) return null;
+        var steps = path.Select((step, depth) => new FieldStep(
+            depth == 0 ? [step.Name, .. former] : [step.Name], property.Constant(depth, null, kind), property.Constant(depth, ItemJson.Null, kind)));
+        property.Field = new([.. steps], kind, kind == ValueKind.Listed ? property.Listed() : [], TimeZoneInfo.Local.Id);
+        return property;
+    }
+
+    /// <summary>Adds the value that an item has.</summary>
+    public void Add(object item, SortKey key)
+    {
+        object? value = item;
+        foreach (var step in _path)
+        {
+            if (value is null)
+            {
+                key.Add(SortKey.Kind.Unreachable);
+                return;
+            }
+            value = step.Get!(value);
+        }
+        TypedValues.Add(value, key);
+    }
+
+    private static JsonPropertyInfo[]? PathOf(JsonTypeInfo? type, IReadOnlyList<MemberInfo> members)
+    {
+        var path = new List<JsonPropertyInfo>();
+        foreach (var member in members)
+        {
+            if (path is [.., var outer]) type = outer.CustomConverter is null ? outer.Options.GetTypeInfo(outer.PropertyType) : null;
+            if (type is not { Kind: JsonTypeInfoKind.Object, PolymorphismOptions: null }) return null;
+            var found = type.Properties.FirstOrDefault(its => its.AttributeProvider is MemberInfo own && own.HasSameMetadataDefinitionAs(member));
+            if (found is not { Get: not null } || found is { Set: null, AssociatedParameter: null } || !IsPlain(member)) return null;
+            path.Add(found);
+        }
+        return [.. path];
+    }
+
+    private static bool IsPlain(MemberInfo member) =>
+        member is not PropertyInfo property || property.GetAccessors(nonPublic: true).All(accessor => accessor.IsDefined(typeof(CompilerGeneratedAttribute)));
+
+    private static bool HasConverter(JsonPropertyInfo property) => property.CustomConverter is not null || property.Options.Converters
+        .Where(converter => converter.GetType().Assembly != typeof(QueryProperty).Assembly)
+        .Any(converter => converter.CanConvert(property.PropertyType) || converter.CanConvert(Bare(property)));
+
+    private static Type Bare(JsonPropertyInfo property) => Nullable.GetUnderlyingType(property.PropertyType) ?? property.PropertyType;
+
+    private bool KeepsStoredValues()
+    {
+        for (int sample = 1; sample <= Samples; sample++)
+        {
+            if (SampleOf(Bare(_path[^1]), sample) is not { } value || LiteralOf(_path[^1], value) is not { } stored) continue;
+            byte[] expected = TypedValues.OperandOf(value, new())!;
+            if (ValuesRead(_path.Length - 1, stored).Exists(its => !its.SequenceEqual(expected))) return false;
+        }
+        return true;
+    }
+
+    private byte[]? Constant(int depth, Literal? stored, ValueKind kind)
+    {
+        var values = ValuesRead(depth, stored);
+        if (values.Count < 2 || values.Exists(value => !value.SequenceEqual(values[0]))) return null;
+        // A time may come from the clock, and be another tomorrow.
+        bool isTime = kind is ValueKind.DateTime or ValueKind.DateTimeOffset or ValueKind.DateOnly && values[0][0] == (byte)SortKey.Kind.Number;
+        return isTime && !values[0].SequenceEqual(TypedValues.OperandOf(default(DateTime), new())!) ? null : values[0];
+    }
+
+    // Each value is read as the type reads it, so a converter of the app's own does no harm.
+    private byte[][] Listed()
+    {
+        var type = Bare(_path[^1]);
+        var listed = new List<byte[]>();
+        foreach (object value in type.IsEnum ? Enum.GetValues(type) : new[] { false, true })
+        {
+            if (LiteralOf(_path[^1], value) is { } stored && Constant(_path.Length - 1, stored, ValueKind.Listed) is { } key)
+                listed.AddRange(JsonText.Write(stored), key);
+        }
+        return [.. listed];
+    }
+
+    // The property in those sample items that can be read. At one depth of the path they have a given value, or nothing.
+    private List<byte[]> ValuesRead(int depth, Literal? stored)
+    {
+        var values = new List<byte[]>();
+        for (int sample = 0; sample <= Samples; sample++)
+        {
+            var value = stored;
+            for (int at = depth; at >= 0; at--) value = SampleAround(at, value, sample);
+            if (_read((Literal.Map)value!) is not { } item) continue;
+            var key = new SortKey();
+            Add(item, key);
+            values.Add(key.Bytes.ToArray());
+        }
+        return values;
+    }
+
+    private Literal.Map SampleAround(int depth, Literal? value, int sample)
+    {
+        var map = SampleOf(depth == 0 ? _type : _type.Options.GetTypeInfo(_path[depth - 1].PropertyType), sample, _path[depth], NestedMax);
+        return value is null ? map : map.With(_path[depth].Name, value);
+    }
+
+    private static Literal.Map SampleOf(JsonTypeInfo type, int sample, JsonPropertyInfo? without, int nested)
+    {
+        var map = Literal.Map.Empty;
+        foreach (var property in type.Properties)
+        {
+            if (sample == 0 || property.Name == without?.Name || property.Get is null || property.IsExtensionData) continue;
+            var stored = SampleOf(Bare(property), sample) is { } value ? LiteralOf(property, value) : null;
+            if (stored is null && nested > 0 && property.CustomConverter is null && type.Options.TryGetTypeInfo(Bare(property), out var inner))
+                stored = inner is { Kind: JsonTypeInfoKind.Object, PolymorphismOptions: null } ? SampleOf(inner, sample, null, nested - 1) : null;
+            if (stored is not null) map = map.With(property.Name, stored);
+        }
+        return map;
+    }
+
+    // The first is ordinary, the others are what constructors like to trim, round or clamp.
+    private static object? SampleOf(Type type, int sample)
+    {
+        var time = new DateTime(2001, 2, 3, 4, 5, 6, 789, DateTimeKind.Utc).AddDays(sample * 10_000);
+        bool isSigned = Type.GetTypeCode(type) is not (TypeCode.Byte or TypeCode.UInt16 or TypeCode.UInt32 or TypeCode.UInt64);
+        return TypedValues.KindOf(type) switch
+        {
+            ValueKind.Text => sample switch { 1 => "a", 2 => " Bc ", _ => "" },
+            ValueKind.Listed when type.IsEnum => Enum.GetValues(type) is { Length: > 0 } all ? all.GetValue(sample % all.Length) : null,
+            ValueKind.Listed => sample == 1,
+            ValueKind.Exact or ValueKind.Double or ValueKind.Single =>
+                Convert.ChangeType(sample switch { 1 => 1m, 2 => 123.0625m, _ => isSigned ? -7m : 0m }, type, CultureInfo.InvariantCulture),
+            ValueKind.DateTime => time,
+            ValueKind.DateTimeOffset => new DateTimeOffset(time),
+            ValueKind.DateOnly => DateOnly.FromDateTime(time),
+            ValueKind.TimeSpan => type == typeof(TimeOnly) ? new TimeOnly(sample, 2, 3) : new TimeSpan(sample, 2, 3),
+            ValueKind.Guid => new Guid(sample, 2, 3, new byte[8]),
+            _ => null,
+        };
+    }
+
+    private static Literal? LiteralOf(JsonPropertyInfo property, object value)
+    {
+        try
+        {
+            var options = property.Options;
+            if (property.CustomConverter is { } its)
+            {
+                options = new(options);
+                options.Converters.Insert(0, its);
+            }
+            return ItemJson.Read(JsonSerializer.SerializeToElement(value, options.GetTypeInfo(property.PropertyType)), property.Name);
+        }
+        catch (Exception failure) when (failure is not OutOfMemoryException)   // the app's converter does not take the sample
+        {
+            return null;
+        }
+    }
+
+    private const int Samples = 3;
+    private const int NestedMax = 2;
+}

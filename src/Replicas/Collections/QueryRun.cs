@@ -1,0 +1,116 @@
+using System.Runtime.CompilerServices;
+using Hhs.Actors.Node;
+
+namespace Hhs.Actors.Collections;
+
+/// <summary>A query whose variables have been read, and that can be asked again and again, one time after another.</summary>
+internal abstract class QueryRun<T> where T : notnull
+{
+    public abstract Task<List<QueryMatch<T>>> AnswerAsync(CancellationToken cancel);
+
+    /// <summary>Tells once when it has begun to listen, and then whenever the answer may be another.</summary>
+    public abstract IAsyncEnumerable<object> NewsAsync(CancellationToken cancel);
+
+    /// <summary>A query that the map's object answers from an index, as far as it can.</summary>
+    public sealed class Indexed : QueryRun<T>
+    {
+        private readonly NamedObject _record;
+        private readonly ItemSerializer<T> _format;
+        private readonly QueryTerms<T> _terms;
+        private readonly QueryConditions<T> _conditions;
+        private readonly List<QueryProperty> _order = [];   // empty if the app sorts
+        private readonly ItemQuery _query;
+
+        public Indexed(NamedObject record, ItemSerializer<T> format, QueryTerms<T> terms)
+        {
+            (_record, _format, _terms, _conditions) = (record, format, terms, new(terms.Where, format));
+            foreach (var order in terms.OrderBy)
+            {
+                var members = QueryExpressions.MembersOf(order.Value.Body, order.Value.Parameters[0]);
+                if (members is not null && format.Queried(members) is { } property) _order.Add(property);
+            }
+            if (IsSortedByApp) _order.Clear();
+            _query = new(_conditions.Judged, [.. _order.Select((property, i) => new ItemOrder(property.Field, terms.OrderBy[i].IsDescending))]);
+            if (_query.WhyNot() is { } why) throw new HhsException(why);
+        }
+
+        private bool IsSortedByApp => _order.Count < _terms.OrderBy.Length;
+
+        // The object cannot know which items the app can read, or wants. So it is asked for more, each time from the start, until enough are left.
+        public override async Task<List<QueryMatch<T>>> AnswerAsync(CancellationToken cancel)
+        {
+            long wanted = IsSortedByApp ? int.MaxValue : (long)_terms.Skip + _terms.Take;
+            for (long asked = wanted; ; asked = asked > AskedByStepsMax ? int.MaxValue : asked * Growth)
+            {
+                var query = _query with { Take = (int)Math.Min(asked, int.MaxValue) };
+                var find = new QueryMessages.Find(query) { WithVersions = _format.VersionName is not null };
+                var found = await _record.AskAsync<FoundItems>(find, cancel).ConfigureAwait(false);
+                var matches = Matches(found.Items, wanted);
+                if (matches.Count < wanted && found.Items.Count == asked) continue;
+                if (Matches(found.Undecided, long.MaxValue) is [_, ..] late) matches = Sorted([.. matches, .. late]);
+                return IsSortedByApp ? _terms.Arrange(matches) : [.. matches.Skip(_terms.Skip).Take(_terms.Take)];
+            }
+        }
+
+        public override IAsyncEnumerable<object> NewsAsync(CancellationToken cancel) =>
+            _record.ChangesAsync<object>(new QueryMessages.Concerns(_query), withAll: true, cancel);
+
+        private List<QueryMatch<T>> Matches(IReadOnlyList<StoredItem> items, long wanted)
+        {
+            var matches = new List<QueryMatch<T>>();
+            for (int i = 0; i < items.Count && matches.Count < wanted; i++)
+                if (_format.TryRead(items[i], out var item, out _) && _conditions.HoldFor(item)) matches.Add(new(items[i].Key, item, items[i]));
+            return matches;
+        }
+
+        // As the index would have them.
+        private List<QueryMatch<T>> Sorted(List<QueryMatch<T>> matches)
+        {
+            var key = new SortKey();
+            return [.. matches.OrderBy(RowOf, Comparer<IndexRow>.Create(IndexRow.Compare))];
+
+            IndexRow RowOf(QueryMatch<T> match)
+            {
+                key.Clear();
+                for (int i = 0; i < _order.Count; i++)
+                {
+                    int start = key.Length;
+                    _order[i].Add(match.Item, key);
+                    if (_terms.OrderBy[i].IsDescending) key.Invert(start);
+                }
+                return new(key.Bytes.ToArray(), match.Key, []);
+            }
+        }
+
+        private const int Growth = 16;
+        private const int AskedByStepsMax = 8_192;
+    }
+
+    /// <summary>A query that the app tries on the answer to another.</summary>
+    public sealed class InApp(QueryRun<T> inner, QueryTerms<T> terms) : QueryRun<T>
+    {
+        private readonly QueryConditions<T> _conditions = new(terms.Where, null);
+
+        public override async Task<List<QueryMatch<T>>> AnswerAsync(CancellationToken cancel) =>
+            terms.Arrange((await inner.AnswerAsync(cancel).ConfigureAwait(false)).Where(match => _conditions.HoldFor(match.Item)));
+
+        public override IAsyncEnumerable<object> NewsAsync(CancellationToken cancel) => inner.NewsAsync(cancel);
+    }
+
+    /// <summary>All items of a map that an app has made itself, such as a fake in its tests.</summary>
+    public sealed class AllOf(IReplicatedMap<T> map) : QueryRun<T>
+    {
+        public override async Task<List<QueryMatch<T>>> AnswerAsync(CancellationToken cancel)
+        {
+            var items = await map.ToDictionaryAsync(cancel).ConfigureAwait(false);
+            return [.. items.OrderBy(item => item.Key, StringComparer.Ordinal).Select(item => new QueryMatch<T>(item.Key, item.Value, null))];
+        }
+
+        // An empty map tells nothing at first. A change between this note and the listening comes with all items.
+        public override async IAsyncEnumerable<object> NewsAsync([EnumeratorCancellation] CancellationToken cancel)
+        {
+            yield return true;
+            await foreach (var change in map.ChangesAsync(withAll: true, cancel).ConfigureAwait(false)) yield return change;
+        }
+    }
+}

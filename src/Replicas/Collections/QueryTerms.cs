@@ -1,0 +1,46 @@
+using System.Collections.Immutable;
+using System.Linq.Expressions;
+
+namespace Hhs.Actors.Collections;
+
+/// <summary>The parts of a query, in the order in which they apply.</summary>
+internal sealed record QueryTerms<T>(ImmutableArray<Expression<Func<T, bool>>> Where, ImmutableArray<QueryOrder> OrderBy, int Skip, int Take) where T : notnull
+{
+    public static QueryTerms<T> None { get; } = new([], [], 0, int.MaxValue);
+
+    /// <summary>Whether it leaves out items by their places.</summary>
+    public bool IsCut => Skip > 0 || Take < int.MaxValue;
+
+    /// <summary>The answer among items that meet the conditions. Those that the order cannot tell apart stay as they come.</summary>
+    public List<QueryMatch<T>> Arrange(IEnumerable<QueryMatch<T>> matches)
+    {
+        IOrderedEnumerable<QueryMatch<T>>? sorted = null;
+        foreach (var order in OrderBy)
+        {
+            var valueOf = QueryExpressions.Compile<Func<T, object?>>(Expression.Convert(order.Value.Body, typeof(object)), order.Value.Parameters[0]);
+            sorted = (sorted ?? matches.OrderBy(_ => 0)).CreateOrderedEnumerable(match => valueOf(match.Item), order.Comparer, order.IsDescending);
+        }
+        return [.. (sorted ?? matches).Skip(Skip).Take(Take)];
+    }
+}
+
+/// <summary>A value by which a query is ordered.</summary>
+internal sealed record QueryOrder(LambdaExpression Value, IComparer<object?> Comparer, bool IsDescending)
+{
+    public static QueryOrder By<TValue>(LambdaExpression value, bool isDescending) => new(value, ValueComparer<TValue>.Instance, isDescending);
+
+    // Texts are ordered by their UTF-16 units, so all devices agree.
+    private sealed class ValueComparer<TValue> : IComparer<object?>
+    {
+        public static readonly ValueComparer<TValue> Instance = new();
+
+        public int Compare(object? x, object? y) =>
+            x is string a && y is string b ? string.CompareOrdinal(a, b) : Comparer<TValue>.Default.Compare((TValue)x!, (TValue)y!);
+    }
+}
+
+/// <summary>An item that a query has found.</summary>
+/// <param name="Key">Its key.</param>
+/// <param name="Item">The item.</param>
+/// <param name="Stored">Its stored form; null in a map of the app's own.</param>
+internal sealed record QueryMatch<T>(string Key, T Item, StoredItem? Stored);

@@ -1,0 +1,127 @@
+using System.Text.Json;
+using Hhs.Actors.Collections;
+using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
+using Hhs.Model.Dag;
+using Hhs.Model.Json;
+using Hhs.Model.Types;
+using Hhs.Model.Types.Record;
+
+namespace Hhs.Actors.Tests.Collections;
+
+/// <summary>Indexes, and queries without a type, as web pages ask them.</summary>
+public sealed class ItemIndexTests : TwoNodes
+{
+    [Fact(Timeout = Hang.Test)]
+    public async Task Without_a_type_missing_is_null_spelling_counts_and_ranges_keep_to_one_kind()
+    {
+        var record = await (await (await StartAsync()).MapAsync<string>("things")).RecordAsync();
+        string[] items =
+        [
+            """{"V":1}""", """{"v":null}""", "7", """{"a":{"v":1},"b":",\"v\":"}""", """{"v":false}""", """{"v":true}""", """{"v":-1.5}""",
+            """{"a":{"v":9},"v":2}""", """{"v":10}""", """{"v":"10"}""", """{"v":"2\n"}""", """{"v":[1]}""",
+        ];
+        await record.SetAsync([.. items.Select((json, i) => ($"{(char)('a' + i)}/", ItemJson.Read(JsonElement.Parse(json), "")))]);
+        var v = new ItemField(["v"]);
+        Assert.Equal("abcdefghijkl", await KeysAsync(new([], [new(v)])));
+        Assert.Equal("kjihgfeab", await KeysAsync(new([], [new(v, IsDescending: true)], Skip: 1, Take: 9)));
+        Assert.Equal("abcd", await WhereAsync(v, ItemTest.Equal, ItemJson.Null));
+        Assert.Equal("abcdefgijkl", await WhereAsync(v, ItemTest.NotEqual, 2));
+        Assert.Equal("gh", await WhereAsync(v, ItemTest.Less, 10));
+        Assert.Equal("k", await WhereAsync(v, ItemTest.Greater, "10"));
+        Assert.Equal("", await WhereAsync(v, ItemTest.AtLeast, ItemJson.Null));
+        Assert.Equal("fil", await WhereAsync(v, ItemTest.In, 10, true, 10, new Literal.Array(1)));
+        Assert.Equal("", await WhereAsync(v, ItemTest.In));
+        Assert.Equal("j", await WhereAsync(v, ItemTest.StartsWith, "1"));
+        Assert.Equal("", await WhereAsync(v, ItemTest.StartsWith, 10));
+        Assert.Equal("dh", await WhereAsync(new(["a", "v"]), ItemTest.AtLeast, 1));
+        Assert.Equal(2, await record.Object.AskAsync<int>(new QueryMessages.Count(new([ItemCondition.Of(v, ItemTest.AtMost, 2)], []))));
+
+        var last = new QueryMessages.Find(new([ItemCondition.Of(v, ItemTest.Less, 100)], [new(v, IsDescending: true)], Take: 1));
+        await using var answers = LiveQuery.AnswersAsync(record.Object, last, TestContext.Current.CancellationToken).GetAsyncEnumerator();
+        Assert.True(await answers.MoveNextAsync());
+        Assert.Equal("i", Assert.Single(answers.Current).Key);
+        await record.SetAsync(("i/v", 100));
+        Assert.True(await answers.MoveNextAsync());
+        Assert.Equal("h", Assert.Single(answers.Current).Key);
+
+        Task<string> WhereAsync(ItemField field, ItemTest test, params Literal[] values) => KeysAsync(new([ItemCondition.Of(field, test, values)], []));
+
+        async Task<string> KeysAsync(ItemQuery query) =>
+            string.Concat((await record.Object.AskAsync<FoundItems>(new QueryMessages.Find(query))).Items.Select(item => item.Key));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_map_keeps_eight_indexes_and_drops_those_that_many_changes_have_outdated()
+    {
+        var map = await (await StartAsync()).MapAsync<int>("numbers");
+        var handle = (await map.RecordAsync()).Object;
+        await map.PutAsync("first", 1);
+        ItemCondition a = ItemCondition.Of(new(["a"]), ItemTest.Equal, 1), b = ItemCondition.Of(new(["b"]), ItemTest.Equal, 1);
+        Assert.Equal(1, await IndexesAfterAsync(new([a, b], [])));
+        Assert.Equal(1, await IndexesAfterAsync(new([b, a], [], Take: 3)));
+        for (int i = 2; i <= 10; i++) Assert.Equal(Math.Min(i, 8), await IndexesAfterAsync(new([], [new(new([$"p{i}"]))])));
+        await map.PutAsync(Enumerable.Range(0, 500).Select(i => KeyValuePair.Create($"{i}", i)));
+        Assert.Equal(1, await IndexesAfterAsync(new([], [])));
+
+        async Task<int> IndexesAfterAsync(ItemQuery query)
+        {
+            await handle.AskAsync<int>(new QueryMessages.Count(query));
+            return await handle.AskAsync<int>(new Indexes());
+        }
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Changes_to_items_that_do_not_meet_its_conditions_are_not_told_to_a_live_query()
+    {
+        var record = await (await (await StartAsync()).MapAsync<string>("todos")).RecordAsync();
+        await record.SetAsync(("1/", Literal.Map.Of(("owner", "ann"))), ("2/", Literal.Map.Of(("owner", "bob"))));
+        var query = new ItemQuery([ItemCondition.Of(new(["owner"]), ItemTest.Equal, "ann")], []);
+        await using var told = record.Object.ChangesAsync<bool>(new IsConcerned(query), Position.Empty).GetAsyncEnumerator();
+        await told.MoveNextAsync();
+        await record.Object.AskAsync<int>(new QueryMessages.Count(query));
+        foreach (var (field, value, concerns) in new[] { ("2/text", "x", false), ("1/text", "x", true), ("1/owner", "bob", true), ("2/owner", "ann", true) })
+        {
+            await record.SetAsync((field, value));
+            await told.MoveNextAsync();
+            Assert.Equal(concerns, told.Current);
+            await record.Object.AskAsync<int>(new QueryMessages.Count(query));
+        }
+    }
+
+    [Fact]
+    public void Rows_stay_sorted_while_blocks_split_and_empty()
+    {
+        var random = new Random(1);
+        var expected = new SortedSet<IndexRow>(Comparer<IndexRow>.Create(IndexRow.Compare));
+        var rows = new SortedRows([]);
+        for (int round = 0; round < 6; round++)
+        {
+            for (int i = 0; i < 1_500; i++)
+            {
+                var row = new IndexRow([(byte)random.Next(8), (byte)random.Next(256)], $"{round} {i}", []);
+                expected.Add(row);
+                rows.Add(row);
+            }
+            foreach (var row in expected.Where(row => row.Sort[0] % 3 == round % 3).ToList())
+            {
+                expected.Remove(row);
+                rows.Remove(row);
+            }
+            var actual = new List<IndexRow>();
+            for (long place = rows.Seek([2], isPast: false), end = rows.Seek([7], isPast: true); place < end; place = rows.After(place)) actual.Add(rows[place]);
+            Assert.Equal(expected.Where(row => row.Sort[0] >= 2), actual);
+        }
+    }
+
+    private sealed record Indexes : IObjectQuery
+    {
+        public object Answer(ReplicatedObject target, DagVersion at) => MapItems.Latest((ReplicatedRecord)target).IndexCount;
+    }
+
+    private sealed record IsConcerned(ItemQuery Query) : IObjectDelta
+    {
+        public object? Between(ReplicatedObject target, DagVersion before, DagVersion after) =>
+            before.Tips.SequenceEqual(after.Tips) ? null : new QueryMessages.Concerns(Query).Between(target, before, after) is not null;
+    }
+}
