@@ -115,6 +115,9 @@ public sealed class PayloadLimitTests
         ["ChangeRules.DevicesMax"] = nameof(PrivateLimitTests.A_person_brings_16_devices_and_who_manages_256),
         ["EpochKeys.CarriedMax"] = nameof(PrivateLimitTests.Keys_and_contents_are_bounded),
         ["EpochKeys.UnitsMax"] = nameof(PrivateLimitTests.Keys_and_contents_are_bounded),
+        ["ItemNumber.DecimalsMax"] = nameof(ItemNumberTests.A_number_has_15_digits_before_the_point_and_9_behind_it),
+        ["ItemNumber.UnitsMax"] = nameof(ItemNumberTests.A_number_has_15_digits_before_the_point_and_9_behind_it),
+        ["ItemNumbers.RivalsMax"] = nameof(ItemNumberTests.Of_many_counts_the_64_highest_are_rivals),
         ["KeyKeeper.StrikesMax"] = nameof(PrivateAttackTests.Whoever_says_without_end_that_made_up_devices_are_lost_has_others_make_a_few_keys),
         ["LateTexts.RemovalsMax"] = nameof(GuestTests.The_late_texts_of_at_most_16_removals_come_back_at_once),
         ["Plaintext.TextBytesMax"] = nameof(PrivateLimitTests.The_longest_text_fits_into_an_entry),
@@ -141,5 +144,8 @@ public sealed class PayloadLimitTests
 
         // Where an undo splits its writes and ends a search; and presence, which is in no entry.
         "Patch.OperationBytesMax", "RunCopies.UnseenRunsMax", "PresenceKeys.JsonBytesMax", "PresenceKeys.ValueBytesMax",
+
+        // What a writer of additions derives from a record's limits, and how many sums a reader keeps.
+        "ItemAddition.NameUnitsMax", "ItemAddition.PerOperationMax", "ItemNumbers.RememberedMax",
     ];
 }

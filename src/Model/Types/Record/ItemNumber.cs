@@ -13,14 +13,26 @@ internal static class ItemNumber
         number = 0;
         return value switch
         {
-            Literal.Number written => TryParse(written.ToString(), NumberStyles.Float, out number),
+            Literal.Number written => TryRead(written, out number),
             Literal.String text => TryParse(text.Value, out number),
             _ => false,
         };
     }
 
-    /// <summary>Reads digits with a sign and a point; false if they are no such number.</summary>
-    public static bool TryParse(string text, out decimal number) => TryParse(text, NumberStyles.AllowLeadingSign | NumberStyles.AllowDecimalPoint, out number);
+    /// <summary>Reads digits, perhaps with a minus before them and a point between them; false if they are no such number.</summary>
+    public static bool TryParse(string text, out decimal number)
+    {
+        number = 0;
+        if (text.Length > UnitsMax) return false;
+        // The parser of .NET takes more spellings, and rounds.
+        var digits = text.AsSpan(text.StartsWith('-') ? 1 : 0);
+        int point = digits.IndexOf('.');
+        if (!IsDigits(point < 0 ? digits : digits[..point])) return false;
+        if (point >= 0 && digits[(point + 1)..] is var fraction && !(IsDigits(fraction) && fraction.TrimEnd('0').Length <= DecimalsMax)) return false;
+        if (!decimal.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out decimal read) || !Fits(read)) return false;
+        number = decimal.Round(read, DecimalsMax);
+        return true;
+    }
 
     /// <summary>Whether a number is within the limits.</summary>
     public static bool Fits(decimal number) => Math.Abs(number) < Bound && decimal.Round(number, DecimalsMax) == number;
@@ -36,14 +48,13 @@ internal static class ItemNumber
     /// <summary>The digits of a number.</summary>
     public static string ToText(decimal number) => decimal.Round(number, DecimalsMax).ToString(CultureInfo.InvariantCulture);
 
-    private static bool TryParse(string text, NumberStyles styles, out decimal number)
+    private static bool IsDigits(ReadOnlySpan<char> text) => text.Length > 0 && !text.ContainsAnyExceptInRange('0', '9');
+
+    // A double below a millionth has an exponent in its text.
+    private static bool TryRead(Literal.Number written, out decimal number)
     {
-        number = 0;
-        if (text.Length > UnitsMax || !decimal.TryParse(text, styles, CultureInfo.InvariantCulture, out decimal read) || !Fits(read)) return false;
-        // A decimal reads 1e-40 as 0.
-        if (read == 0 && text.AsSpan().ContainsAnyInRange('1', '9')) return false;
-        number = decimal.Round(read, DecimalsMax);
-        return true;
+        bool isRead = decimal.TryParse(written.ToString(), NumberStyles.Float, CultureInfo.InvariantCulture, out number);
+        return isRead && Fits(number) && (number != 0 || written.Value == 0);
     }
 
     /// <summary>The limits, for messages.</summary>
