@@ -32,7 +32,7 @@ internal static class CommandTable
 
         ["set"] = new(EditCommands.Set, StoreUse.Served, HelpGroup.Edit),
         ["clear"] = new(EditCommands.Clear, StoreUse.Served, HelpGroup.Edit),
-        ["inc"] = new(EditCommands.Inc, StoreUse.Served, HelpGroup.Edit),
+        ["inc"] = new(IncCommand.Make, StoreUse.Served, HelpGroup.Edit),
         ["insert"] = new(InsertCommand.Make, StoreUse.Served, HelpGroup.Edit),
         ["delete"] = new(EditCommands.Delete, StoreUse.Served, HelpGroup.Edit),
         ["move"] = new(EditCommands.Move, StoreUse.Served, HelpGroup.Edit),

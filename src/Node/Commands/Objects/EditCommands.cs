@@ -5,7 +5,6 @@ using Hhs.Actors.Objects;
 using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
-using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Register;
 using Hhs.Model.Types.Sequence;
@@ -14,7 +13,7 @@ using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Objects;
 
-/// <summary><c>hhs do</c>, <c>inc</c>, <c>set</c>, <c>clear</c>, <c>delete</c> and <c>move</c>.</summary>
+/// <summary><c>hhs do</c>, <c>set</c>, <c>clear</c>, <c>delete</c> and <c>move</c>.</summary>
 internal static class EditCommands
 {
     /// <summary>Any operation that an object's type describes in words, for types without commands of their own.</summary>
@@ -35,23 +34,6 @@ internal static class EditCommands
             if (read.Operation(handle.TypeId, words[0], words.Length == 1 ? null : text[(words[0].Length + 1)..]) is not var (known, given))
                 throw CommandException.BadInput($"a {Kinds.Of(handle.TypeId)} has no operation '{text}'; it has {TypeWords.OperationsOf(handle.TypeId)}");
             return (await handle.ApplyAsync(new ObjectMessages.Do(known.Word, given)), $"did {text}");
-        });
-    }
-
-    public static Command Inc()
-    {
-        var amount = new Argument<long>("N")
-        {
-            Description = "What to add, negative or positive",
-            DefaultValueFactory = _ => 1,
-            CustomParser = Numbers.Parser("N", "5 or -3", long.MinValue, long.MaxValue),
-        };
-        return ObjectCommand.Writing(new Command("inc", "Add to a counter") { amount }, async (parsed, _, handle) =>
-        {
-            if (handle.TypeId != CounterType.Id) throw Kinds.Wrong(handle, "inc", "counter");
-            long by = parsed.GetValue(amount);
-            if (by == 0) throw CommandException.BadInput("adding 0 changes nothing: give another N");
-            return (await new CounterHandle(handle).IncrementAsync(by), $"added {by}");
         });
     }
 

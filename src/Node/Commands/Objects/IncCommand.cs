@@ -1,0 +1,66 @@
+using System.CommandLine;
+using System.Globalization;
+using Hhs.Actors.Collections;
+using Hhs.Actors.Node;
+using Hhs.Model;
+using Hhs.Model.Hashing;
+using Hhs.Model.Types.Counter;
+using Hhs.Model.Types.Record;
+using Hhs.Node.Output;
+
+namespace Hhs.Node.Commands.Objects;
+
+/// <summary><c>hhs inc</c>: adds to a counter, or to a number in a row of a map.</summary>
+internal static class IncCommand
+{
+    public static Command Make()
+    {
+        var words = new Argument<string[]>("[KEY COLUMN] N")
+        {
+            Description = "What to add, negative or positive. For a counter: N, or nothing for 1. For a row of a map: KEY COLUMN N",
+            Arity = new ArgumentArity(0, 3),
+        };
+        words.Validators.Add(result =>
+        {
+            if (result.Tokens.Count == 1) Numbers.Parser("N", "5 or -3", long.MinValue, long.MaxValue)(result);
+        });
+        return ObjectCommand.Writing(new Command("inc", "Add to a counter, or to a map's cell") { words }, async (parsed, _, handle) =>
+            (handle.TypeId, parsed.GetValue(words) ?? []) switch
+            {
+                (CounterType.Id, []) => await AddAsync(new(handle), 1),
+                (CounterType.Id, [var amount]) => await AddAsync(new(handle), long.Parse(amount, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture)),
+                (CounterType.Id, _) => throw CommandException.BadInput("a counter has no rows and columns: hhs inc COUNTER N"),
+                (RecordType.Id, [var key, var column, var amount]) => await AddAsync(handle, key, column.Replace('/', '-'), amount),
+                (RecordType.Id, _) => throw CommandException.BadInput($"for a map, name the row, the column and the amount: {Usage}"),
+                _ => throw Kinds.Wrong(handle, "inc", "counter or map"),
+            });
+    }
+
+    private static async Task<(ContentHash?, string)> AddAsync(CounterHandle counter, long amount)
+    {
+        if (amount == 0) throw AddsNothing;
+        return (await counter.IncrementAsync(amount), $"added {amount}");
+    }
+
+    private static async Task<(ContentHash?, string)> AddAsync(ObjectHandle map, string key, string column, string typed)
+    {
+        if (column.Length == 0) throw CommandException.BadInput($"the name of the column is empty: {Usage}");
+        if (!ItemNumber.TryParse(typed.StartsWith('+') ? typed[1..] : typed, out decimal amount))
+            throw CommandException.BadInput($"N must be a number such as 5 or -0.25, with at most {ItemNumber.LimitsText}: '{Values.Excerpt(typed)}' is not");
+        if (amount == 0) throw AddsNothing;
+        string cell = Values.Excerpt(StoredItem.Field(key, column));
+        try
+        {
+            return (await map.ApplyAsync(new AdditionMessages.Add(key, [(column, amount)])), $"added {ItemNumber.ToText(amount)} to {cell}");
+        }
+        catch (HhsException refused) when (refused.Why == AdditionMessages.NoSuchItem || refused.Why == MapMessages.NothingToDo)
+        {
+            string why = refused.Why == MapMessages.NothingToDo ? "it is null" : "the map has no such row";
+            throw new HhsException(new(RejectCode.InvalidOperation, $"nothing added to {cell}: {why}. Set a number first: hhs set MAP KEY COLUMN VALUE"));
+        }
+    }
+
+    private static CommandException AddsNothing => CommandException.BadInput("adding 0 changes nothing: give another N");
+
+    private const string Usage = "hhs inc MAP KEY COLUMN N";
+}
