@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
 using Hhs.Model.Dag;
 
 namespace Hhs.Actors.Collections;
@@ -38,6 +39,11 @@ internal static class LiveQuery
                 try
                 {
                     answer = await ask(cancel).ConfigureAwait(false);
+                }
+                // The name has gone to a map that has yet to come. Its arrival will be told.
+                catch (HhsException early) when (early is ObjectNotHereException || early.Why == LocalObject.NotForUs)
+                {
+                    continue;
                 }
                 // The end of a node ends its changes without an error. So it does here, also if a query was still due.
                 catch (ObjectDisposedException stopped) when (last is not null && stopped.ObjectName == NodeName)

@@ -63,7 +63,7 @@ public sealed class MapQuery<T> where T : notnull
 
     /// <summary>Number of items. Each of them is read, since one that cannot be read does not count.</summary>
     public async Task<int> CountAsync(CancellationToken cancel = default) =>
-        (await _start(_terms with { OrderBy = [] }).AnswerAsync(cancel).ConfigureAwait(false)).Count;
+        (await _start(_terms with { OrderBy = [], IsCounted = true }).AnswerAsync(cancel).ConfigureAwait(false)).Count;
 
     /// <summary>Whether there is an item.</summary>
     public async Task<bool> AnyAsync(CancellationToken cancel = default) => await Take(1).CountAsync(cancel).ConfigureAwait(false) > 0;
@@ -103,5 +103,6 @@ public sealed class MapQuery<T> where T : notnull
     // Conditions and orders after Skip or Take are about the items that those have left.
     private MapQuery<T> Uncut() => _terms.IsCut ? new(terms => new QueryRun<T>.InApp(_start(_terms), terms), QueryTerms<T>.None, _most) : this;
 
-    private static List<KeyValuePair<string, T>> PairsOf(List<QueryMatch<T>> matches) => matches.ConvertAll(match => KeyValuePair.Create(match.Key, match.Item));
+    private static List<KeyValuePair<string, T>> PairsOf(List<QueryMatch<T>> matches) =>
+        matches.ConvertAll(match => KeyValuePair.Create(match.Key, match.Item));
 }

@@ -24,6 +24,9 @@ internal sealed class QueryConditions<T> where T : notnull
     /// <summary>The conditions for the object.</summary>
     public ItemCondition[] Judged => [.. _judged.Select(each => each.Condition)];
 
+    /// <summary>Whether the object judges all conditions.</summary>
+    public bool AreAllJudged => _others.Count == 0;
+
     /// <summary>Whether all conditions hold for an item.</summary>
     public bool HoldFor(T item)
     {

@@ -44,11 +44,12 @@ internal static class QueryExpressions
 
     public static Type Bare(Type type) => Nullable.GetUnderlyingType(type) ?? type;
 
-    // Variables that a lambda has captured are fields. Reading them is far quicker than interpreting.
+    // Variables that a lambda has captured are fields. Reading members is far quicker than interpreting, but a Nullable has none once it is boxed.
     private static object? Evaluate(Expression expression) => expression switch
     {
         ConstantExpression constant => constant.Value,
         MemberExpression { Member: FieldInfo field } member => field.GetValue(member.Expression is null ? null : Evaluate(member.Expression)),
+        MemberExpression { Member: PropertyInfo property, Expression: { Type.IsValueType: false } owner } => property.GetValue(Evaluate(owner)),
         _ => Compile<Func<object?>>(Expression.Convert(expression, typeof(object)))(),
     };
 

@@ -1,7 +1,5 @@
-using System.Globalization;
 using System.Reflection;
 using System.Runtime.CompilerServices;
-using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Hhs.Model.Json;
 
@@ -84,13 +82,13 @@ internal sealed class QueryProperty
         .Where(converter => converter.GetType().Assembly != typeof(QueryProperty).Assembly)
         .Any(converter => converter.CanConvert(property.PropertyType) || converter.CanConvert(Bare(property)));
 
-    private static Type Bare(JsonPropertyInfo property) => Nullable.GetUnderlyingType(property.PropertyType) ?? property.PropertyType;
+    private static Type Bare(JsonPropertyInfo property) => QueryExpressions.Bare(property.PropertyType);
 
     private bool KeepsStoredValues()
     {
-        for (int sample = 1; sample <= Samples; sample++)
+        for (int sample = 1; sample <= ItemSamples.Last; sample++)
         {
-            if (SampleOf(Bare(_path[^1]), sample) is not { } value || LiteralOf(_path[^1], value) is not { } stored) continue;
+            if (ItemSamples.ValueOf(Bare(_path[^1]), sample) is not { } value || ItemSamples.Stored(_path[^1], value) is not { } stored) continue;
             byte[] expected = TypedValues.OperandOf(value, new())!;
             if (ValuesRead(_path.Length - 1, stored).Exists(its => !its.SequenceEqual(expected))) return false;
         }
@@ -113,7 +111,7 @@ internal sealed class QueryProperty
         var listed = new List<byte[]>();
         foreach (object value in type.IsEnum ? Enum.GetValues(type) : new[] { false, true })
         {
-            if (LiteralOf(_path[^1], value) is { } stored && Constant(_path.Length - 1, stored, ValueKind.Listed) is { } key)
+            if (ItemSamples.Stored(_path[^1], value) is { } stored && Constant(_path.Length - 1, stored, ValueKind.Listed) is { } key)
                 listed.AddRange(JsonText.Write(stored), key);
         }
         return [.. listed];
@@ -123,7 +121,7 @@ internal sealed class QueryProperty
     private List<byte[]> ValuesRead(int depth, Literal? stored)
     {
         var values = new List<byte[]>();
-        for (int sample = 0; sample <= Samples; sample++)
+        for (int sample = 0; sample <= ItemSamples.Last; sample++)
         {
             var value = stored;
             for (int at = depth; at >= 0; at--) value = SampleAround(at, value, sample);
@@ -137,63 +135,7 @@ internal sealed class QueryProperty
 
     private Literal.Map SampleAround(int depth, Literal? value, int sample)
     {
-        var map = SampleOf(depth == 0 ? _type : _type.Options.GetTypeInfo(_path[depth - 1].PropertyType), sample, _path[depth], NestedMax);
+        var map = ItemSamples.RecordOf(depth == 0 ? _type : _type.Options.GetTypeInfo(_path[depth - 1].PropertyType), sample, _path[depth].Name);
         return value is null ? map : map.With(_path[depth].Name, value);
     }
-
-    private static Literal.Map SampleOf(JsonTypeInfo type, int sample, JsonPropertyInfo? without, int nested)
-    {
-        var map = Literal.Map.Empty;
-        foreach (var property in type.Properties)
-        {
-            if (sample == 0 || property.Name == without?.Name || property.Get is null || property.IsExtensionData) continue;
-            var stored = SampleOf(Bare(property), sample) is { } value ? LiteralOf(property, value) : null;
-            if (stored is null && nested > 0 && property.CustomConverter is null && type.Options.TryGetTypeInfo(Bare(property), out var inner))
-                stored = inner is { Kind: JsonTypeInfoKind.Object, PolymorphismOptions: null } ? SampleOf(inner, sample, null, nested - 1) : null;
-            if (stored is not null) map = map.With(property.Name, stored);
-        }
-        return map;
-    }
-
-    // The first is ordinary, the others are what constructors like to trim, round or clamp.
-    private static object? SampleOf(Type type, int sample)
-    {
-        var time = new DateTime(2001, 2, 3, 4, 5, 6, 789, DateTimeKind.Utc).AddDays(sample * 10_000);
-        bool isSigned = Type.GetTypeCode(type) is not (TypeCode.Byte or TypeCode.UInt16 or TypeCode.UInt32 or TypeCode.UInt64);
-        return TypedValues.KindOf(type) switch
-        {
-            ValueKind.Text => sample switch { 1 => "a", 2 => " Bc ", _ => "" },
-            ValueKind.Listed when type.IsEnum => Enum.GetValues(type) is { Length: > 0 } all ? all.GetValue(sample % all.Length) : null,
-            ValueKind.Listed => sample == 1,
-            ValueKind.Exact or ValueKind.Double or ValueKind.Single =>
-                Convert.ChangeType(sample switch { 1 => 1m, 2 => 123.0625m, _ => isSigned ? -7m : 0m }, type, CultureInfo.InvariantCulture),
-            ValueKind.DateTime => time,
-            ValueKind.DateTimeOffset => new DateTimeOffset(time),
-            ValueKind.DateOnly => DateOnly.FromDateTime(time),
-            ValueKind.TimeSpan => type == typeof(TimeOnly) ? new TimeOnly(sample, 2, 3) : new TimeSpan(sample, 2, 3),
-            ValueKind.Guid => new Guid(sample, 2, 3, new byte[8]),
-            _ => null,
-        };
-    }
-
-    private static Literal? LiteralOf(JsonPropertyInfo property, object value)
-    {
-        try
-        {
-            var options = property.Options;
-            if (property.CustomConverter is { } its)
-            {
-                options = new(options);
-                options.Converters.Insert(0, its);
-            }
-            return ItemJson.Read(JsonSerializer.SerializeToElement(value, options.GetTypeInfo(property.PropertyType)), property.Name);
-        }
-        catch (Exception failure) when (failure is not OutOfMemoryException)   // the app's converter does not take the sample
-        {
-            return null;
-        }
-    }
-
-    private const int Samples = 3;
-    private const int NestedMax = 2;
 }

@@ -36,6 +36,8 @@ internal abstract class QueryRun<T> where T : notnull
 
         private bool IsSortedByApp => _order.Count < _terms.OrderBy.Length;
 
+        private bool NeedsVersions => _format.VersionName is not null && !(_terms.IsCounted && _conditions.AreAllJudged);
+
         // The object cannot know which items the app can read, or wants. So it is asked for more, each time from the start, until enough are left.
         public override async Task<List<QueryMatch<T>>> AnswerAsync(CancellationToken cancel)
         {
@@ -43,7 +45,7 @@ internal abstract class QueryRun<T> where T : notnull
             for (long asked = wanted; ; asked = asked > AskedByStepsMax ? int.MaxValue : asked * Growth)
             {
                 var query = _query with { Take = (int)Math.Min(asked, int.MaxValue) };
-                var find = new QueryMessages.Find(query) { WithVersions = _format.VersionName is not null };
+                var find = new QueryMessages.Find(query) { WithVersions = NeedsVersions };
                 var found = await _record.AskAsync<FoundItems>(find, cancel).ConfigureAwait(false);
                 var matches = Matches(found.Items, wanted);
                 if (matches.Count < wanted && found.Items.Count == asked) continue;

@@ -8,6 +8,9 @@ internal sealed record QueryTerms<T>(ImmutableArray<Expression<Func<T, bool>>> W
 {
     public static QueryTerms<T> None { get; } = new([], [], 0, int.MaxValue);
 
+    /// <summary>Whether only the number of items is wanted.</summary>
+    public bool IsCounted { get; init; }
+
     /// <summary>Whether it leaves out items by their places.</summary>
     public bool IsCut => Skip > 0 || Take < int.MaxValue;
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Globalization;
 using System.Linq.Expressions;
 using System.Text.Json;
 using System.Text.Json.Serialization;
@@ -66,6 +67,7 @@ public sealed partial class QueryTests : TwoNodes
             x => x.Text == nobody, x => null != x.Text, x => x.Text.StartsWith("ab"), x => x.Text.StartsWith('a'), x => x.Small < 3, x => 2.5m >= x.Rank,
             x => x.Kind == Kind.Bug, x => x.Kind > kinds[0], x => x.Numbered == Kind.Bug, x => x.Due < DateTime.UtcNow, x => x.Due == null, x => !x.Due.HasValue,
             x => x.Inner.Done, x => x.Inner.Owner == "ann", x => x.Field == 1, x => nobody != null || x.Rank == 1, x => x.Guarded == "",
+            x => x.Text == array.Length.ToString(CultureInfo.InvariantCulture), x => x.Rank == numbers.Count,
             x => array.Contains(x.Text), x => made.Contains(x.Text), x => set.Contains(x.Text), x => numbers.Contains(x.Rank), x => fixedList.Contains(x.Rank),
             x => kinds.Contains(x.Kind), x => new[] { 1, 2 }.Contains(x.Rank),
         ];
@@ -91,6 +93,7 @@ public sealed partial class QueryTests : TwoNodes
         [
             ("Rank", x => x.Rank == 1), ("Kind", x => x.Kind == Kind.Bug), ("Guarded", x => x.Guarded == ""), ("Owner", x => x.Inner.Owner == ""),
             ("Due", x => x.Due == null), ("Made", x => x.Made == DateTime.MinValue), ("Title", x => x.Title == ""), ("Id", x => x.Id == Guid.Empty),
+            ("IsTagged", x => x.IsTagged),
         ];
         byte[] text = System.Text.Encoding.UTF8.GetBytes(item);
         var sure = all.Where(each => new QueryConditions<Ticket>([each.Condition], format).Judged[0].Field.TryAdd(text, new()));
@@ -161,12 +164,20 @@ public sealed partial class QueryTests : TwoNodes
         await ann.PutAsync("pen", new("Pen", 10));
         await using var low = bob.Where(product => product.Stock < 9).Take(5).WatchAsync(Cancel).GetAsyncEnumerator();
         Assert.Empty(await NextAsync(low));
+
+        // These changes make a query due, which is asked while nothing of Ann's map is here.
+        await bob.PutAsync("ink", new("Ink", 1));
+        await bob.RemoveAsync("ink");
+        Part();
         await bob.JoinAsync(await ann.InviteAsync());
+        var next = NextAsync(low);
+        await Assert.ThrowsAsync<ObjectNotHereException>(() => bob.Take(1).ToListAsync());
+        Meet();
         await Eventually.Holds(() => IsThere(() => bob.Where(product => product.Stock == 10).AnyAsync()), "Bob has it");
         Part();
         foreach (var shop in (IReplicatedMap<Product>[])[ann, bob]) await shop.UpdateAsync("pen", pen => pen with { Stock = pen.Stock - 1 });
         Meet();
-        var form = Assert.Single(await NextAsync(low)).Value;
+        var form = Assert.Single(await next).Value;
         Assert.Equal((8, await bob.GetAsync("pen")), (form.Stock, form));
         var saved = await bob.SaveAsync("pen", form with { Name = "Blue pen" });
         Assert.Equal(saved, Assert.Single(await NextAsync(low)).Value);
@@ -235,7 +246,8 @@ public sealed partial class QueryTests : TwoNodes
 
     private enum Kind { Wish, Bug }
 
-    private sealed record Ticket(string Text, int Rank, byte Small, Kind Kind, DateTime? Due, Todo Inner, string Lower, string? Guarded, [Version] string? Version)
+    private sealed record Ticket(string Text, int Rank, byte Small, Kind Kind, DateTime? Due, Todo Inner, string Lower, string? Guarded, string[]? Tags,
+        [Version] string? Version)
     {
         public int Field = 1;
 
@@ -244,6 +256,8 @@ public sealed partial class QueryTests : TwoNodes
         public string? Guarded { get; } = Guarded ?? "";
 
         public string Title { get; init; } = Text;
+
+        public bool IsTagged { get; init; } = Tags?.Length > 0;
 
         public Guid Id { get; init; } = Guid.NewGuid();
 

@@ -1,3 +1,5 @@
+using System.Diagnostics;
+
 namespace Hhs.Actors.Collections;
 
 /// <summary>An item in an index.</summary>
@@ -57,6 +59,7 @@ internal sealed class SortedRows
     {
         long place = PlaceOf(row);
         var block = _blocks[(int)(place >> 32)];
+        if (block[(int)place].Key != row.Key) throw new UnreachableException("an index lacks an item");
         block.RemoveAt((int)place);
         if (block.Count == 0) _blocks.RemoveAt((int)(place >> 32));
         else if (block.Count < block.Capacity / 4) block.TrimExcess();

@@ -1,0 +1,82 @@
+using System.Globalization;
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+using Hhs.Model.Json;
+
+namespace Hhs.Actors.Collections;
+
+/// <summary>Made-up items, numbered from 0 to <see cref="Last"/>, that show how a type reads what is stored. Number 0 has no properties.</summary>
+internal static class ItemSamples
+{
+    /// <summary>The stored form of a record, without one of its properties.</summary>
+    public static Literal.Map RecordOf(JsonTypeInfo type, int sample, string? without, int depth = 0)
+    {
+        var map = Literal.Map.Empty;
+        foreach (var property in type.Properties)
+        {
+            if (sample == 0 || property.Name == without || property.Get is null || property.IsExtensionData) continue;
+            var stored = ValueOf(property.PropertyType, sample) is { } value ? Stored(property, value)
+                : property.CustomConverter is null ? NestedOf(property.PropertyType, type.Options, sample, depth + 1) : null;
+            if (stored is not null) map = map.With(property.Name, stored);
+        }
+        return map;
+    }
+
+    /// <summary>A value of a type that indexes know; null for another. The first is ordinary; constructors like to trim, round or clamp the others.</summary>
+    public static object? ValueOf(Type type, int sample)
+    {
+        type = QueryExpressions.Bare(type);
+        var time = new DateTime(2001, 2, 3, 4, 5, 6, 789, DateTimeKind.Utc).AddDays(sample * 10_000);
+        bool isSigned = Type.GetTypeCode(type) is not (TypeCode.Byte or TypeCode.UInt16 or TypeCode.UInt32 or TypeCode.UInt64);
+        return TypedValues.KindOf(type) switch
+        {
+            ValueKind.Text => sample switch { 1 => "a", 2 => " Bc ", _ => "" },
+            ValueKind.Listed when type.IsEnum => Enum.GetValues(type) is { Length: > 0 } all ? all.GetValue(sample % all.Length) : null,
+            ValueKind.Listed => sample == 1,
+            ValueKind.Exact or ValueKind.Double or ValueKind.Single =>
+                Convert.ChangeType(sample switch { 1 => 1m, 2 => 123.0625m, _ => isSigned ? -7m : 0m }, type, CultureInfo.InvariantCulture),
+            ValueKind.DateTime => time,
+            ValueKind.DateTimeOffset => new DateTimeOffset(time),
+            ValueKind.DateOnly => DateOnly.FromDateTime(time),
+            ValueKind.TimeSpan => type == typeof(TimeOnly) ? new TimeOnly(sample, 2, 3) : new TimeSpan(sample, 2, 3),
+            ValueKind.Guid => new Guid(sample, 2, 3, new byte[8]),
+            _ => null,
+        };
+    }
+
+    /// <summary>The stored form of a property's value; null if the app's converter does not take it.</summary>
+    public static Literal? Stored(JsonPropertyInfo property, object value)
+    {
+        var options = property.Options;
+        if (property.CustomConverter is { } its)
+        {
+            options = new(options);
+            options.Converters.Insert(0, its);
+        }
+        return Stored(property.PropertyType, options, value);
+    }
+
+    private static Literal? NestedOf(Type type, JsonSerializerOptions options, int sample, int depth)
+    {
+        if (ValueOf(type, sample) is { } value) return Stored(type, options, value);
+        if (depth > DepthMax || !options.TryGetTypeInfo(QueryExpressions.Bare(type), out var its)) return null;
+        if (its is { Kind: JsonTypeInfoKind.Object, PolymorphismOptions: null }) return RecordOf(its, sample, null, depth);
+        if (its.ElementType is null || NestedOf(its.ElementType, options, sample, depth + 1) is not { } element) return null;
+        return its.Kind == JsonTypeInfoKind.Enumerable ? new Literal.Array(element) : null;
+    }
+
+    private static Literal? Stored(Type type, JsonSerializerOptions options, object value)
+    {
+        try
+        {
+            return ItemJson.Read(JsonSerializer.SerializeToElement(value, options.GetTypeInfo(type)), "sample");
+        }
+        catch (Exception failure) when (failure is not OutOfMemoryException)
+        {
+            return null;
+        }
+    }
+
+    public const int Last = 3;
+    private const int DepthMax = 2;
+}
