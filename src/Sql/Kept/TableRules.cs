@@ -47,6 +47,9 @@ internal sealed class TableRules(TableNote note, string differsFrom)
     /// <summary>Reason for which a table without <c>--write</c> refuses edits.</summary>
     public const string OnlyRead = "it is only read here: change the object, or add the table with --write";
 
+    /// <summary>Reason for which a database refuses an earlier release.</summary>
+    public const string NeedsNewerRelease = "this database has typed tables, which need a newer release of hhs: upgrade it";
+
     /// <summary>Reason for which a log refuses a delete.</summary>
     public const string LogsGrow = "nothing is taken out of a log";
 }

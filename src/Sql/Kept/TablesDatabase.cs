@@ -119,14 +119,19 @@ internal abstract class TablesDatabase : IDisposable
         table.Write(Connection);
         ShowDangling(dangling);
         HasShown = true;
-        if (!table.IsTyped) return;
-        // Release 3dc5460f knows no types, and would store cells as they are spelled. It marks edits before it takes them, and deletes a note to write it.
-        KeepOut("hhs_typed_edits", "before update of is_taken on hhs_edits", "new.is_taken = 1", NeedsNewerRelease);
-        KeepOut("hhs_typed_notes", "before delete on hhs_tables", $"old.columns like '%\"{nameof(TableColumn.Typed)}\":{{%'", NeedsNewerRelease);
+        if (table.IsTyped) KeepReleasedOut();
+    }
+
+    /// <summary>Has the database refuse release 3dc5460f, which would store cells as they are spelled, and forget the types.</summary>
+    /// <remarks>That release marks edits before it takes them, and deletes a note to write it.</remarks>
+    protected virtual void KeepReleasedOut()
+    {
+        KeepOut("hhs_typed_edits", "before update of is_taken on hhs_edits", "new.is_taken = 1");
+        KeepOut("hhs_typed_notes", "before delete on hhs_tables", $"old.columns like '%\"{nameof(TableColumn.Typed)}\":{{%'");
     }
 
     /// <summary>Makes a trigger on one of our own tables that refuses a statement, if it is not there.</summary>
-    protected abstract void KeepOut(string name, string at, string when, string why);
+    protected abstract void KeepOut(string name, string at, string when);
 
     /// <summary>Whether it has been given a table since we opened it.</summary>
     protected bool HasShown { get; private set; }
@@ -187,8 +192,6 @@ internal abstract class TablesDatabase : IDisposable
 
     /// <summary>The statement that follows when one of our own tables was missing: edits may have been lost with it.</summary>
     protected const string CompareAll = "update hhs_tables set owed = 'Rows' where owed = 'Nothing'";
-
-    private const string NeedsNewerRelease = "this database has typed tables, which need a newer release of hhs: upgrade it";
 
     public virtual void Dispose() => Connection.Dispose();
 

@@ -101,10 +101,11 @@ internal sealed class PostgresTables : TablesDatabase
     }
 
     /// <inheritdoc/>
-    protected override void KeepOut(string name, string at, string when, string why)
+    protected override void KeepOut(string name, string at, string when)
     {
+        string why = TableRules.Text(TableRules.NeedsNewerRelease);
         if (_database.Texts("select 'yes' from pg_trigger join pg_class c on c.oid = tgrelid where tgname = @p0 and pg_table_is_visible(c.oid)", name) is [])
-            _database.Execute($"create trigger {name} {at} for each row when ({when}) execute function hhs_refuse({TableRules.Text(why)})");
+            _database.Execute($"create trigger {name} {at} for each row when ({when}) execute function hhs_refuse({why})");
     }
 
     /// <inheritdoc/>

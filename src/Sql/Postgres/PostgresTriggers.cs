@@ -33,6 +33,9 @@ internal sealed class PostgresTriggers(NpgsqlConnection database, TableNote note
     {
         string key = Text(note.Columns[0].Name), changed = _rules.Changed(_rules.Edited);
         yield return $"before truncate on {_table} execute function hhs_refuse('truncate would tell us nothing: say ''delete from'' instead')";
+        // Release 3dc5460f writes under this setting. Its repair would write rows without their types.
+        const string IsReleased = "current_setting('hhs.own', true) = 'on'";
+        if (note.IsTyped) yield return $"before insert or update on {_table} when ({IsReleased}) execute function hhs_refuse({Text(NeedsNewerRelease)})";
         foreach (var (what, why, when) in _rules.Refusals())
         {
             yield return OfRows($"before {what}", when, $"hhs_refuse({Text(why)})");

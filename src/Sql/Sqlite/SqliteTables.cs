@@ -100,8 +100,16 @@ internal sealed class SqliteTables : TablesDatabase
     public override void Declare(TableNote note) => SqliteTypes.Declare(_database, note.Name, note.Declared);
 
     /// <inheritdoc/>
-    protected override void KeepOut(string name, string at, string when, string why) =>
-        _database.Execute($"create trigger if not exists {name} {at} when {when} begin select raise(abort, {TableRules.Text(why)}); end");
+    /// <remarks>Its repair writes rows and no note. It turns our triggers off first.</remarks>
+    protected override void KeepReleasedOut()
+    {
+        base.KeepReleasedOut();
+        KeepOut("hhs_typed_rows", "before insert on hhs_own", "new.is_writing = 1");
+    }
+
+    /// <inheritdoc/>
+    protected override void KeepOut(string name, string at, string when) => _database.Execute(
+        $"create trigger if not exists {name} {at} when {when} begin select raise(abort, {TableRules.Text(TableRules.NeedsNewerRelease)}); end");
 
     /// <inheritdoc/>
     public override void Guard(TableNote note) => new SqliteTriggers(_database, note).Make();

@@ -197,7 +197,8 @@ public sealed partial class TypedTableTests(Databases databases) : IClassFixture
         await _node.MapAsync<Todo>("todos");
         await (await _node.TablesAsync(database.Target, [TableChoice.Typed<Todo>("todos")], takeEdits: true)).DisposeAsync();
         database.Ask("insert into todos (key, kind) values ('a', 1)");
-        foreach (string sql in (string[])["update hhs_edits set is_taken = 1", "delete from hhs_tables where name = 'todos'"])
+        string repair = database.IsSqlite ? "insert into hhs_own values (1)" : "set hhs.own = 'on'; update todos set name = 'bread'";
+        foreach (string sql in (string[])["update hhs_edits set is_taken = 1", "delete from hhs_tables where name = 'todos'", repair])
             Assert.Contains("need a newer release", Assert.ThrowsAny<DbException>(() => database.Ask(sql)).Message, StringComparison.Ordinal);
         await using var tables = await _node.TablesAsync(database.Target, []);
         Assert.True(await tables.DropAsync("todos", default));
