@@ -21,7 +21,7 @@ public sealed class CounterOracleTests
         foreach (int seed in Enumerable.Range(first, seeds)) new History(seed, isPrivate).Run(steps: 70);
     }
 
-    [Theory, Trait("Category", "Long")]
+    [Theory, Trait("Category", "Long"), Trait("Category", "Release")]
     [InlineData(false, 1_000, 500)]
     [InlineData(true, 10_000, 30)]
     public void So_it_is_in_many_longer_histories(bool isPrivate, int first, int seeds)

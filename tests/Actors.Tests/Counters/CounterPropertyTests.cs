@@ -45,6 +45,36 @@ public sealed class CounterPropertyTests : TwoNodes
         }
     }
 
+    [Theory(Timeout = Hang.Test)]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_shop_with_a_part_or_in_a_private_map_sells_beside_another(bool isPrivate)
+    {
+        var (gent, rome) = (await OpenAsync(), await OpenAsync());
+        await gent.PutAsync("pen", new("Pen", 10));
+        var map = (await gent.RecordAsync()).Object;
+        if (isPrivate) await rome.JoinAsync(await map.InviteAsync(MemberRight.Write));
+        else await rome.JoinPartAsync(await gent.InviteAsync(), "item pen");
+        Assert.Equal(10, (await rome.ChangesAsync(withAll: true).FirstAsync()).Item!.Stock);
+        if (isPrivate) await Eventually.Holds(async () => (await (await rome.RecordAsync()).Object.StatusAsync()).Access == MemberAccess.Write, "Rome may write");
+        for (int left = 7; left > 0; left -= 3)
+        {
+            Part();
+            foreach (var shop in (IReplicatedMap<Product>[])[gent, rome, rome]) await shop.UpdateAsync("pen", Sell);
+            Meet();
+            await Eventually.Holds(async () => (await gent.GetAsync("pen"))!.Stock == left, $"{left} are left");
+        }
+        await gent.UpdateAsync("pen", pen => pen with { Stock = pen.Stock + 100 });
+        await Eventually.Holds(async () => (await rome.GetAsync("pen"))!.Stock == 101, "Rome has the sum");
+        Assert.Empty(await gent.ConflictsAsync());
+
+        async Task<IReplicatedMap<Product>> OpenAsync()
+        {
+            var node = await StartAsync();
+            return isPrivate ? await node.PrivateMapAsync<Product>("products") : await node.MapAsync<Product>("products");
+        }
+    }
+
     [Fact(Timeout = Hang.Test)]
     public async Task Updates_are_additions_in_lists_under_former_names_and_from_a_default()
     {

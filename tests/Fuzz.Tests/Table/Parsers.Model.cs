@@ -7,6 +7,7 @@ using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Packing;
 using Hhs.Model.Types;
+using Hhs.Model.Types.Record;
 
 namespace Hhs.Fuzz.Tests;
 
@@ -29,6 +30,8 @@ internal static partial class Parsers
         }),
         new("stamp", ["Stamp.Read"], () => Texts("AaMYyi0AAAECAwQF~Ann", "prefixAAAAAAAAAAECAwQF~ a\tb"), bytes =>
             Stamp.Read(Encoding.Latin1.GetString(bytes)) is { } stamp ? Reading.Taken(() => Encoding.Latin1.GetBytes(stamp.ToNonce())) : Reading.No),
+        new("item-number", ["ItemNumber.TryRead", "ItemNumber.TryParse"], () => Texts("9", "1e-7", "\"-1.10\"", "\"999999999999999.999999999\""), Json(literal =>
+            ItemNumber.TryRead(literal, out decimal number) ? Reading.Taken(() => JsonText.Write(ItemNumber.ToLiteral(number))) : Reading.No)) { BytesPerByte = 200 },
         new("header", ["Header.TryRead"], () => Vectors.Objects("payloadHash", "prevEntryHashes"), Json(literal =>
             Header.TryRead(literal, out var header, out var why) ? Reading.Taken(() => Bytes(header.Write), $"{header.Hash}") : Reading.Refused(why))) { BytesPerByte = 200 },
         new("position", ["Position.TryRead"], () => Texts("{}", "{\"YeG+SWyMfUqORJxjCx/8Lw4Wb3dM0b2HfWcMsDCsUbE=\":\"\"}"), Json(literal =>

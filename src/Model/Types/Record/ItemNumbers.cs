@@ -18,9 +18,6 @@ internal sealed class ItemNumbers(ReplicatedRecord record, DagVersion at, Func<i
 
     private bool IsPart => record.Scope.Held is not null;
 
-    /// <summary>Reads the candidates of fields at a version, see <see cref="RecordView.Summed"/>.</summary>
-    public static Func<string, IReadOnlyList<ConflictCandidate>> CandidatesOf(ReplicatedRecord record, DagVersion at) => record.View(at).Summed;
-
     /// <summary>The candidates of a field, given its last writes; null where they are those writes.</summary>
     /// <remarks>Of a number they are the counts that stand against one another, each with what was added after or beside it.</remarks>
     public IReadOnlyList<ConflictCandidate>? Candidates(string field, IReadOnlyList<int> last)
@@ -81,6 +78,7 @@ internal sealed class ItemNumbers(ReplicatedRecord record, DagVersion at, Func<i
     private Sum[]? Continued(string field, Func<int, ItemAddition?> additionOf)
     {
         if (isLive is not null || !record.LongSums.TryGetValue(field, out var known) || !Log.Includes(at, known.At)) return null;
+        record.LongSums.Remove(field);   // for good, once a write has the sum
         var sums = known.Sums;
         foreach (int entry in Since(known.At, field))
         {
