@@ -27,6 +27,19 @@ public sealed class CollectionsTests
             Assert.Equal(saved, (await map.ChangesAsync(withAll: true).FirstAsync()).Item);
             Assert.Equal(["Name", "Price"], (await map.ConflictsAsync()).Select(conflict => conflict.Property));
         }
+
+        // So does one of the queries, with what the type says about its properties.
+        foreach (var (map, key) in products.Zip(["ink", "cap"]))
+        {
+            int[] prices = [7, 8];
+            var query = map.Where(product => product.Name.StartsWith(key) && prices.Contains(product.Price)).OrderByDescending(product => product.Price).Take(1);
+            await using var answers = query.WatchAsync(TestContext.Current.CancellationToken).GetAsyncEnumerator();
+            Assert.True(await answers.MoveNextAsync());
+            Assert.Empty(answers.Current);
+            var added = await products[0].SaveAsync(key, new(key, 7));
+            Assert.True(await answers.MoveNextAsync());
+            Assert.Equal([new(key, added)], answers.Current);
+        }
     }
 
     private sealed record Product(string Name, int Price, [Version] string? Version = null);

@@ -60,6 +60,7 @@ public sealed class EveryMessageTests : IAsyncLifetime
         Say<IObjectCommand>(new CounterMessages.Increment(1));
         Say<IObjectDelta>(new ObjectMessages.Changes());
         Say<IObjectQuery>(new ObjectMessages.GetTypeId());
+        Say<ItemQuery>(new([ItemCondition.Of(new(["Text"]), ItemTest.Equal, "x")], [new(new(["Due"]))]));
         Say<KeyId>(Here.KeyId);
         Say<Literal>("x");
         var person = new MemberSecret(SecretKey.Generate(SystemRandom.Instance));
