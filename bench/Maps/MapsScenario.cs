@@ -62,6 +62,8 @@ internal static class MapsScenario
         output.WriteLine(Text($"one item by its key: {one[one.Length / 2]:F3} ms (p50), {one[one.Length * 99 / 100]:F3} ms (p99)"));
         output.WriteLine(Text($"all items: {again[5]:F0} ms, {again[5] / json:F1} x what System.Text.Json takes for them ({json:F0} ms); the {(await map.WhereAsync(todo => todo.Owner, "owner 1")).Count:N0} of one owner: {some[5]:F1} ms"));
 
+        await QueriesScenario.MeasureAsync(output, node, Name, ListName);
+
         double[] written = await Sorted(Changes, i => map.UpdateAsync(Key(i), todo => todo with { Done = !todo.Done }));
         await using var changes = map.ChangesAsync(true).GetAsyncEnumerator();
         for (int i = 0; i <= count; i++) await changes.MoveNextAsync();
