@@ -1,0 +1,278 @@
+// The objects of a store, with a class for each type. Maps are in map.js. Types: hhs.d.ts.
+
+import { Feed, newStamp, watched } from './link.js';
+import { presenceOf } from './presence.js';
+import { stepsOf } from './undo.js';
+
+export class ReplicatedObject {
+  #link;
+  #about;
+  #find;            // opens it by its name; none for one that was opened by its id
+  #store;           // the key id of the store in which it was found
+  #finding = null;
+  #reads = { begun: 0, answered: 0 };   // calls of all(), by number
+
+  constructor(link, { id, type, name, private: isPrivate, find }, path = []) {
+    [this.#link, this.#find, this.#store] = [link, find, link.identity?.keyId];
+    this.#about = { id, ...(path.length > 0 && { path }), ...(isPrivate && { private: true }) };
+    this.id = path.at(-1) ?? id;
+    this.type = type;
+    this.name = name ?? null;
+  }
+
+  /** The same for all that stand for one object. */
+  get place() { return { link: this.#link, id: this.#about.id, path: this.#about.path ?? [] }; }
+
+  ask(call, args) {
+    const send = () => stepsOf(this.#link).call(call, { ...args, ...this.#about });
+    return (this.#foundAgain()?.then(send) ?? send()).catch(failure => this.#goesOn(failure) ? this.ask(call, args) : Promise.reject(failure));
+  }
+
+  /** Reads all of it. A loop over changes that does so needs no round for those that have come before. */
+  async askAll(call, { at, ...args } = {}) {
+    const number = ++this.#reads.begun, all = await this.ask(call, { ...args, at });
+    if (!at && !args.skip && args.take === undefined) this.#reads.answered = number;
+    return all;
+  }
+
+  all({ at } = {}) { return this.askAll('object.value', { at }); }
+  do(what, ...args) { return this.ask('object.do', { what, with: args }); }
+
+  get presence() { return presenceOf(this.#link, this.#about); }
+
+  status() { return this.ask('object.status'); }
+  entries({ from = 0, most = 1000 } = {}) { return this.ask('object.log', { from, most }); }
+  history({ at } = {}) { return this.ask('object.history', { at }); }
+  compare(from, to) { return this.ask('object.compare', { from, to, as: this.listensAs }); }
+  conflicts(at) { return this.ask('object.conflicts', { at }); }
+  resolve({ subject, candidates }, choice) { return this.ask('object.resolve', { subject, entries: candidates.map(c => c.entry), choice }); }
+  restore(version) { return this.ask('object.restore', { version }); }
+  revert(change) { return this.ask('object.revert', { version: change?.version, before: change?.before }); }
+  advance() { return this.ask('object.advance'); }
+  invite(options) { return options?.right || options?.for || options?.expires ? this.ask('members.invite', options) : this.ask('peer.invite'); }
+  offer(to) { return this.ask('object.offer', { to }); }
+  drop() { return this.ask('object.drop'); }
+  original(version) { return this.ask('object.original', { version }); }
+  whenSynced() { return this.ask('object.whenSynced'); }
+
+  members() { return this.ask('members.all'); }
+  lateGuests() { return this.ask('members.late'); }
+  addMember(card, right) { return this.ask('members.add', { card, right }); }
+  removeMember(keyId) { return this.ask('members.remove', { key: keyId }); }
+  links() { return this.ask('members.links'); }
+  closeLink(keyId) { return this.ask('members.close', { key: keyId }); }
+  memberChanges() { return this.ask('members.changes'); }
+  undoMemberChanges(keyId, { preview = false } = {}) { return this.ask('members.undo', { key: keyId, preview }); }
+  restoreTexts(entry, { preview = false } = {}) { return this.ask('members.restoreTexts', { entry, preview }); }
+
+  /** Tells what this device may do in a private object, now and after each change of that. Answers a function that ends it. */
+  onAccess(told) {
+    let stop, isOver = false;
+    const tell = ({ access, by, onlyHere }) => told({ access, by, onlyHere });
+    const listen = () => { if (!isOver) stop = this.#link.listen({ id: this.#about.id, as: 'access' }, tell, ended); };
+    const ended = why => { if (this.#goesOn(why)) Promise.resolve(this.#foundAgain()).then(listen).catch(() => {}); };
+    if (this.#foundAgain()) this.#finding.then(listen).catch(() => {});
+    else listen();
+    return () => { isOver = true; stop?.(); };
+  }
+
+  /** Waits until something of the object is here, and can be read if an invitation lets in. Answers it as what it is. */
+  async whenHere() {
+    const told = await this.ask('object.whenHere');
+    return this.constructor === ReplicatedObject ? new (kinds[told.type] ?? ReplicatedObject)(this.#link, { ...told, private: this.#about.private, name: this.name }) : this;
+  }
+
+  twin() { return new this.constructor(this.#link, { ...this.#about, type: this.type, name: this.name }, this.#about.path); }
+
+  /** An object that is nested in this one. */
+  nested(id, type) { return new (kinds[type] ?? ReplicatedObject)(this.#link, { ...this.#about, type }, [...(this.#about.path ?? []), id]); }
+
+  /**
+   * Changes, until the loop is left, the signal is given or the store is closed. With `since`, a version, what has changed since then comes first; with `all`,
+   * all that is here.
+   */
+  async *changes({ all = false, since, signal } = {}) {
+    for await (const [told, feed] of this.told({ all, since }, signal)) {
+      for (const change of this.rounds(told)) {
+        const [waiting, reads] = [feed.length, this.#reads.begun];
+        let isSeen = false;
+        yield watched(change, name => {
+          isSeen ||= name !== 'isAnew';
+          this.seen?.(name, change);
+        });
+        if (signal?.aborted) return;
+        if (isSeen || this.#reads.answered <= reads) continue;
+        feed.skip(waiting);   // the loop has not looked at the change, and has read all
+        break;
+      }
+    }
+  }
+
+  /** Changes as the peer tells them, each with the feed of those behind it. */
+  async *told(from, signal, as = this.listensAs) {
+    for (let isCleared = false; ; [isCleared, from] = [true, { all: true }]) {
+      if (this.#foundAgain()) await this.#finding;
+      const feed = new Feed(this.#link, { ...this.#about, ...from, as }, signal);
+      try {
+        if (isCleared) yield [{ ...this.nothing?.(), isAnew: true }, feed];
+        for (let told; told = await feed.next();) yield [told, feed];
+        return;
+      } catch (failure) {
+        if (!this.#goesOn(failure)) throw failure;
+      } finally {
+        feed.close();
+      }
+    }
+  }
+
+  rounds(told) { return [told]; }
+
+  // Once the browser has deleted the store, the name is that of a new object. Calls wait for that one, in their order.
+  #foundAgain() {
+    const store = this.#link.identity?.keyId;
+    if (!this.#find || this.#store === store) return this.#finding;
+    const take = ({ id, name }) => {
+      [this.#store, this.#about.id, this.id, this.name] = [this.#link.identity?.keyId, id, id, name];
+      this.forget?.();
+    };
+    return this.#finding ??= this.#find().then(take).finally(() => { this.#finding = null; });
+  }
+
+  #goesOn(failure) { return failure?.code === 'Cleared' && !!this.#find; }
+}
+
+class ReplicatedSet extends ReplicatedObject {
+  listensAs = 'set';
+  add(element) { return this.ask('set.add', { element }); }
+  remove(element) { return this.ask('set.remove', { element }); }
+  has(element) { return this.ask('set.has', { element }); }
+  all({ at } = {}) { return this.askAll('set.all', { at }); }
+  nothing() { return { added: [], removed: [] }; }
+}
+
+class GrowSet extends ReplicatedObject {
+  add(...elements) { return this.ask('growset.add', { elements }); }
+  all({ at } = {}) { return this.askAll('growset.all', { at }); }
+}
+
+class Register extends ReplicatedObject {
+  set(value, options) { return this.ask('register.set', { value, at: options?.at }); }
+  clear(options) { return this.ask('register.clear', { at: options?.at }); }
+  all({ at } = {}) { return this.askAll('register.value', { at }); }
+}
+
+class Counter extends ReplicatedObject {
+  add(amount = 1) { return this.ask('counter.add', { amount }); }
+  async all({ at } = {}) { return BigInt(await this.askAll('counter.value', { at })); }
+}
+
+class ReplicatedRecord extends ReplicatedObject {
+  set(fields, options) { return this.ask('record.set', { fields, at: options?.at }); }
+  remove(...fields) { return this.ask('record.remove', { fields }); }
+  all({ at } = {}) { return this.askAll('record.all', { at }); }
+  nothing() { return { fields: [], children: [] }; }
+}
+
+/** What has positions. They are meant in what the page shows: what it was told last, with what it has written since, whatever has come meanwhile. */
+class Positions extends ReplicatedObject {
+  #shown = null;
+  #own = [];          // what was written since
+  #name = newName();  // for the peer, which knows of writes that the page has not heard of yet
+
+  at(version) {
+    const it = this.twin();
+    it.#show(version);
+    return it;
+  }
+
+  // A page that does not look at the splices reads all again.
+  seen(name, { version }) { if (name === 'splices') this.#shown = version; }
+
+  nothing() { return { splices: [], version: [this.id] }; }
+
+  forget() { this.#show(null); }
+
+  async read(call, at) {
+    const { value, version } = await this.askAll(call, { at });
+    if (!at) this.#show(version);
+    return value;
+  }
+
+  /** Asks about a version, or else about what the page shows. */
+  askShown(call, args) { return this.ask(call, { ...args, ...(!args.at && this.#place()) }); }
+
+  async write(call, args) {
+    const name = this.#name;
+    try {
+      const own = await this.ask(call, { ...args, ...this.#place() });
+      if (name === this.#name) this.#own = own;
+      return own[0];
+    } catch (failure) {
+      if (name === this.#name) this.#name = newName();   // the next stands on what is there
+      throw failure;
+    }
+  }
+
+  #place() { return this.#shown && { at: [...this.#shown, ...this.#own], by: this.#name }; }
+
+  #show(version) {
+    this.#shown = version;
+    this.#own = [];
+    this.#name = newName();
+  }
+}
+
+let names = 0;
+const page = Math.random().toString(36), newName = () => `${page} ${++names}`;
+
+class ReplicatedText extends Positions {
+  insert(index, text) { return this.write('text.insert', { index, text }); }
+  async delete(index, count = 1) { await this.write('text.delete', { index, count }); }
+  all({ at } = {}) { return this.read('text.all', at); }
+  authors({ at } = {}) { return this.ask('text.authors', { at }); }
+  edit({ at, splices = [], length, stamp = newStamp() } = {}) { return this.ask('text.edit', { at, splices, length, stamp }); }
+  cursor(index, { at, stickToNext } = {}) { return this.askShown('text.cursor', { index, stickToNext, at }); }
+  async indexOf(cursor, { at } = {}) { return (await this.askShown('text.indexOf', { cursors: [cursor], at }))[0]; }
+}
+
+class ReplicatedList extends Positions {
+  insert(index, ...items) { return this.write('list.insert', { index, items }); }
+  async delete(index, count = 1) { await this.write('list.delete', { index, count }); }
+  move(from, before) { return this.write('list.move', { from, before }); }
+  all({ at } = {}) { return this.read('list.all', at); }
+  authors({ at } = {}) { return this.ask('list.authors', { at }); }
+}
+
+class ReplicatedLog extends ReplicatedObject {
+  append(value) { return this.ask('log.append', { value }); }
+  all({ at, skip, take } = {}) { return this.askAll('log.all', { at, skip, take }); }
+  nothing() { return { added: [], removed: 0 }; }
+}
+
+class Capabilities extends ReplicatedObject {
+  enroll(publicKey) { return this.ask('capabilities.enroll', { publicKey }); }
+  define(capability, managedBy) { return this.ask('capabilities.define', { capability, managedBy }); }
+  grant(key, capability) { return this.ask('capabilities.grant', { key, capability }); }
+  revoke(key, capability) { return this.ask('capabilities.revoke', { key, capability }); }
+  all({ at } = {}) { return this.askAll('capabilities.all', { at }); }
+}
+
+class Space extends ReplicatedObject {
+  add(name, type, options) { return this.ask('space.add', { ...options, name, type }); }
+  transact({ require, ...rest }) {
+    // A counter's bounds are texts, since they can be larger than a number of JavaScript holds.
+    return this.ask('space.transact', { ...rest, require: require?.map(([member, kind, value]) => [member, kind, /^at(Least|Most)$/.test(kind) ? String(value) : value ?? true]) });
+  }
+  all({ at } = {}) { return this.askAll('space.all', { at }); }
+  nothing() { return { members: [], fates: 0 }; }
+  review() { return this.ask('space.review'); }
+  explain(entry) { return this.ask('space.explain', { entry }); }
+  retry(entry) { return this.ask('space.retry', { entry }); }
+  seal() { return this.ask('space.seal'); }
+  dismiss(entry) { return this.ask('space.dismiss', { entry }); }
+}
+
+export const kinds = {
+  capabilities: Capabilities, counter: Counter, growset: GrowSet, list: ReplicatedList, log: ReplicatedLog, record: ReplicatedRecord,
+  register: Register, set: ReplicatedSet, space: Space, text: ReplicatedText,
+};
