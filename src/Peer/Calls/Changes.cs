@@ -21,6 +21,8 @@ internal static class Changes
     public static async IAsyncEnumerable<Literal> Of(LoopPeer peer, Literal.Map arguments, [EnumeratorCancellation] CancellationToken cancel)
     {
         var call = new Call(peer, arguments);
+        var items = new PageItems(call);
+        var find = call.TextOrNothing("as") == "query" ? MapCalls.Find(call, isLive: true) : null;   // refused before anything is waited for
         var handle = await call.ObjectAsync().ConfigureAwait(false);
         await handle.WhenHereAsync(cancel).ConfigureAwait(false);
         if (call.TextOrNothing("as") == "access")
@@ -37,24 +39,30 @@ internal static class Changes
         var since = call.Flag("all") ? Position.Empty : call.Version("since");
         if (handle.TypeId == SealedType.Id) since ??= Position.Empty;
         await peer.Names.Entrance.WhenHereAsync(handle, cancel).ConfigureAwait(false);
+        if (find is not null)
+        {
+            await foreach (var found in LiveQuery.AnswersAsync(handle, find, cancel).ConfigureAwait(false))
+                yield return Literal.Map.Of(("found", items.Tell(found)));
+            yield break;
+        }
         IObjectDelta delta = (call.TextOrNothing("as") ?? call.NameOf(handle.TypeId)) switch
         {
-            "map" => new ItemChanges(),
+            "map" => items.Versioned(new ItemChanges()),
             "set" => new SetMessages.Changes(),
             "any" => new ObjectMessages.Something(),   // for a page that reads all again: it also hears of an empty object, and of conflicts
             _ => new ObjectMessages.Changes(),
         };
         var changes = since is null ? handle.SubscribeAsync<object>(delta, null, cancel) : handle.ChangesAsync<object>(delta, since, cancel);
-        await foreach (object change in changes.ConfigureAwait(false)) yield return Tell(change);
+        await foreach (object change in changes.ConfigureAwait(false)) yield return Tell(call, change);
     }
 
     private static Literal Access(ObjectProtocol.Status status) => Literal.Map.Of(
         ("access", ObjectCalls.AccessOf(status)), ("by", Told.OrNothing(status.EndedBy?.ToString())), ("onlyHere", status.OnlyHere));
 
     /// <summary>One change, as the page reads it.</summary>
-    public static Literal Tell(object change) => change switch
+    public static Literal Tell(Call call, object change) => change switch
     {
-        IReadOnlyList<StoredItem> items => Told.List(items.Select(MapCalls.Entry)),
+        IReadOnlyList<StoredItem> items => new PageItems(call).Tell(items),
         SetChange set => Literal.Map.Of(("added", Told.List(set.Added)), ("removed", Told.List(set.Removed))),
         TextDelta text => Literal.Map.Of(
             ("version", Told.Version(text.Version!)),

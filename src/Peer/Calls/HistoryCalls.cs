@@ -30,9 +30,9 @@ internal static class HistoryCalls
     {
         var handle = await call.ObjectAsync().ConfigureAwait(false);
         var (from, to) = (VersionIn(call, "from"), VersionIn(call, "to"));
-        return Changes.Tell((call.TextOrNothing("as") ?? call.NameOf(handle.TypeId)) switch
+        return Changes.Tell(call, (call.TextOrNothing("as") ?? call.NameOf(handle.TypeId)) switch
         {
-            "map" => await InFormAsync(new MapMessages.Changes()).ConfigureAwait(false) ?? Array.Empty<StoredItem>(),
+            "map" => await InFormAsync(new PageItems(call).Versioned(new MapMessages.Changes())).ConfigureAwait(false) ?? Array.Empty<StoredItem>(),
             "set" => await InFormAsync(new SetMessages.Changes()).ConfigureAwait(false) ?? new SetChange([], []),
             _ => await handle.CompareAsync(from, to).ConfigureAwait(false),
         });

@@ -2,6 +2,7 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Model;
 using Hhs.Model.Json;
+using Hhs.Model.Types.Record;
 using static Hhs.Peer.Calls.PageCall;
 
 namespace Hhs.Peer.Calls;
@@ -20,41 +21,83 @@ internal static class MapCalls
         Once("map.put", call => WriteAsync(call, Item(call, call.Text("key")), isWhole: true)),
         Once("map.update", async call =>
         {
-            if ((await GetAsync(call, call.Text("key")).ConfigureAwait(false)).FirstOrDefault() is not { } old) return false;
+            if (await StoredAsync(call).ConfigureAwait(false) is not { } old) return false;
             await WriteAsync(call, Item(call, call.Text("key")).InOwnSpelling(old), isWhole: false).ConfigureAwait(false);
             return true;
         }),
+        Once("map.increment", IncrementAsync),
+        Once("map.save", SaveAsync),
         Once("map.remove", async call =>
         {
-            if ((await GetAsync(call, call.Text("key")).ConfigureAwait(false)).Count == 0) return false;
+            if (await StoredAsync(call).ConfigureAwait(false) is null) return false;
             await call.ApplyAsync(new MapMessages.Remove(call.Text("key"))).ConfigureAwait(false);
             return true;
         }),
-        Idempotent("map.get", async call => Told.OrNothing((await GetAsync(call, call.Text("key")).ConfigureAwait(false)).Select(ItemOf).FirstOrDefault())),
-        Idempotent("map.all", async call => Told.List((await GetAsync(call, null).ConfigureAwait(false)).Select(Entry))),
+        Idempotent("map.get", GetAsync),
+        Idempotent("map.all", AllAsync),
+        Idempotent("map.find", FindAsync),
+        Idempotent("map.count", async call => await call.AskAsync<int>(new QueryMessages.Count(new PageQuery(call).Read())).ConfigureAwait(false)),
     ];
 
-    /// <summary>An item with its key; without <c>item</c> where it is gone.</summary>
-    public static Literal Entry(StoredItem item) => item.Itself is null
-        ? Literal.Map.Of(("key", item.Key), ("removed", true))
-        : Literal.Map.Of(("key", item.Key), ("item", ItemOf(item)));
+    /// <summary>The query of a call.</summary>
+    public static QueryMessages.Find Find(Call call, bool isLive) =>
+        new(new PageQuery(call).Read(isLive)) { WithVersions = new PageItems(call).VersionIn is not null };
 
-    private static Literal ItemOf(StoredItem item) => item.Itself is Literal.Boolean { Value: true } ? item.Properties : item.Itself!;
-
-    private static StoredItem Item(Call call, string key)
+    private static async Task<Literal> IncrementAsync(Call call)
     {
-        if (StoredItem.WhyNoKey(key) is { } why) throw Call.Wrong("key", why);
-        var item = call.Value("item");
-        static bool IsNoName(string name) => name.Length == 0 || name.Contains('/', StringComparison.Ordinal);
-        if (item is Literal.Map map && map.Entries.ToArray().FirstOrDefault(property => IsNoName(property.Key)).Key is { } bad)
-            throw Call.Wrong("item", $"has a property '{Reject.Excerpt(bad)}': a name is not empty, and has no '/'");
-        if (item is Literal.Map its && its.Entries.ToArray().FirstOrDefault(property => property.Value.Equals(ItemJson.Absent)).Key is { } gone)
-            throw Call.Wrong("item", $"has in '{Reject.Excerpt(gone)}' an object with nothing but 'absent' in it, which stands for what is not there");
-        return item is Literal.Map properties ? new(key, true, properties) : new(key, item, Literal.Map.Empty);
+        var add = new AdditionMessages.Add(call.Text("key"), [.. call.Map("amounts").Entries.ToArray().Select(one => Amount(call, one.Key, one.Value))]);
+        try
+        {
+            await call.ApplyAsync(add).ConfigureAwait(false);
+        }
+        catch (HhsException refused) when (refused.Why == AdditionMessages.NoSuchItem || refused.Why == MapMessages.NothingToDo)
+        {
+            // The answer says both: no item, or the item as it was.
+        }
+        return await GetAsync(call).ConfigureAwait(false);
     }
 
-    private static Task<IReadOnlyList<StoredItem>> GetAsync(Call call, string? key) =>
-        call.AskAsync<IReadOnlyList<StoredItem>>(new MapMessages.Get(key is null ? null : [key]));
+    private static (string Property, decimal Amount) Amount(Call call, string name, Literal amount)
+    {
+        PageItems.CheckName("amounts", name);
+        string place = $"amounts.{Reject.Excerpt(name)}";
+        if (name == new PageItems(call).VersionIn) throw Call.Wrong(place, "names the version, which is not stored");
+        return ItemNumber.TryRead(amount, out decimal number)
+            ? (name, number)
+            : throw Call.Wrong(place, $"is to be a number of at most {ItemNumber.LimitsText}");
+    }
+
+    private static async Task<Literal> SaveAsync(Call call)
+    {
+        var items = new PageItems(call);
+        if (items.VersionIn is null) throw Call.Wrong("save", "needs the versions of items: open the map by hhs.map(name, { version: '_rev' })");
+        var form = items.Given(call.Text("key"));
+        if (items.GivenVersion() is { Length: > 0 } version)
+            return items.Tell(await ItemForms.SaveAsync(await call.ObjectAsync().ConfigureAwait(false), form, version).ConfigureAwait(false));
+        await WriteAsync(call, form, isWhole: true).ConfigureAwait(false);
+        return await GetAsync(call).ConfigureAwait(false);
+    }
+
+    private static async Task<Literal> GetAsync(Call call)
+    {
+        var items = new PageItems(call);
+        var found = await call.AskAsync<IReadOnlyList<StoredItem>>(items.Versioned(new MapMessages.Get([call.Text("key")]))).ConfigureAwait(false);
+        return items.Tell(found.FirstOrDefault());
+    }
+
+    private static async Task<Literal> AllAsync(Call call)
+    {
+        var items = new PageItems(call);
+        return items.Tell(await call.AskAsync<IReadOnlyList<StoredItem>>(items.Versioned(new MapMessages.Get())).ConfigureAwait(false));
+    }
+
+    private static async Task<Literal> FindAsync(Call call) =>
+        new PageItems(call).Tell((await call.AskAsync<FoundItems>(Find(call, isLive: false)).ConfigureAwait(false)).Items);
+
+    private static StoredItem Item(Call call, string key) => new PageItems(call).Given(key);
+
+    private static async Task<StoredItem?> StoredAsync(Call call) =>
+        (await call.AskAsync<IReadOnlyList<StoredItem>>(new MapMessages.Get([call.Text("key")])).ConfigureAwait(false)).FirstOrDefault();
 
     private static async Task<Literal> WriteAsync(Call call, StoredItem item, bool isWhole)
     {

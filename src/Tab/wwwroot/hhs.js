@@ -77,7 +77,14 @@ class Hhs {
     link.onCleared(() => Object.assign(this, link.identity));
   }
 
-  map(name, options) { return this.#named(name, 'record', options, ReplicatedMap); }
+  async map(name, options) {
+    const { version, ...named } = options ?? {}, versionIn = version ?? undefined;
+    if (versionIn !== undefined && (typeof versionIn !== 'string' || versionIn === '')) {
+      throw new HhsError('InvalidOperation', "'version' is to be the name of a property, such as '_rev'");
+    }
+    return this.#named(name, 'record', named, ReplicatedMap, { versionIn });
+  }
+
   set(name, options) { return this.#named(name, 'set', options); }
   growset(name, options) { return this.#named(name, 'growset', options); }
   record(name, options) { return this.#named(name, 'record', options); }
@@ -126,14 +133,14 @@ class Hhs {
     await stepsOf(this.#link).inTurn(() => this.#link.close());
   }
 
-  async #named(name, type, options, kind = kinds[type]) {
+  async #named(name, type, options, kind = kinds[type], more) {
     const asked = { ...options, name: normal(name), type };
     const find = async () => {
       const told = await this.#link.call('peer.named', asked);
       if (!told.type || told.type === type) return told;
       throw new HhsError('InvalidOperation', `'${told.name}' is of the type ${told.type}, not ${type}. ${OtherApp}`);
     };
-    return this.#object({ ...await find(), private: options?.private, find }, kind);   // what was joined may still have to come, and be open
+    return this.#object({ ...await find(), ...more, private: options?.private, find }, kind);   // what was joined may still have to come, and be open
   }
 
   #object(told, kind = kinds[told.type] ?? ReplicatedObject) { return new kind(this.#link, told); }

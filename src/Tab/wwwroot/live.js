@@ -2,21 +2,26 @@
 
 const lives = new WeakMap();
 
-/** Keeps what `object.all()` answers up to date, while somebody subscribes. */
-export function live(object) {
+/** Keeps what `object.all()` answers up to date, or what a map finds for a query, while somebody subscribes. */
+export function live(object, query) {
   if (typeof object?.told !== 'function') throw new TypeError('live() takes an object of a store, such as: await hhs.map(name)');
+  if (query !== undefined && query !== null && typeof query !== 'number') {   // a number is the index of objects.map(live)
+    if (!object.find) throw new TypeError(`only a map takes a query, and this is a ${object.type}`);
+    return new Live(object, query);   // not kept: a search box makes a query for each key
+  }
   if (!lives.has(object)) lives.set(object, new Live(object));
   return lives.get(object);
 }
 
 class Live {
   #object;
+  #query;
   #value;
   #error = null;
   #subscribers = new Set();
   #following = null;   // ends the loop over changes
 
-  constructor(object) { this.#object = object; }
+  constructor(object, query) { [this.#object, this.#query] = [object, query]; }
 
   get value() { return this.#value; }
   get error() { return this.#error; }
@@ -37,7 +42,7 @@ class Live {
   async #follow(following) {
     const { signal } = following;
     try {
-      for await (const value of this.#object.watch?.({ signal }) ?? readings(this.#object, signal)) this.#show(reused(this.#value, value), null);
+      for await (const value of this.#object.watch?.(this.#query, { signal }) ?? readings(this.#object, signal)) this.#show(reused(this.#value, value), null);
     } catch (failure) {
       const isOver = signal.aborted || (failure.code === 'Closed' && this.#value !== undefined);
       if (!isOver) this.#show(this.#value, failure);
@@ -69,8 +74,8 @@ async function* readings(object, signal) {
   for await (const [, feed] of object.told({ all: true }, signal, 'any')) if (feed.length === 0) yield await object.all();
 }
 
-// The new value, made of the old one's objects where they are equal: frameworks redraw what is another object.
-function reused(before, now) {
+/** The new value, made of the old one's objects where they are equal: frameworks redraw what is another object. */
+export function reused(before, now) {
   if (before instanceof Map && now instanceof Map) {
     const items = new Map([...now].map(([key, item]) => [key, reused(before.get(key), item)]));
     return areSame([...before.keys()], [...items.keys()]) && areSame([...before.values()], [...items.values()]) ? before : items;

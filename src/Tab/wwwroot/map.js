@@ -1,20 +1,38 @@
-// Maps of items. Types: hhs.d.ts.
+// Maps of items: their counters, forms and queries. Types: hhs.d.ts.
 
+import { copyOf, HhsError } from './link.js';
+import { reused } from './live.js';
 import { ReplicatedObject } from './objects.js';
 
 export class ReplicatedMap extends ReplicatedObject {
   listensAs = 'map';
+
+  constructor(link, told, path) {
+    super(link, told, path);
+    this.versionIn = told.versionIn;   // the property that has each item's version, if any
+  }
+
   add(item) { return this.ask('map.add', { item }); }
   put(key, item, options) { return this.ask('map.put', { key, item, at: options?.at }); }
   update(key, item, options) { return this.ask('map.update', { key, item, at: options?.at }); }
+  save(key, item) { return this.ask('map.save', { key, item }); }
+  async increment(key, amounts) { return this.ask('map.increment', { key, amounts: complete('amounts', amounts) }); }
   remove(key) { return this.ask('map.remove', { key }); }
   get(key) { return this.ask('map.get', { key }); }
   async authors({ at } = {}) { return new Map(await this.ask('map.authors', { at })); }
   async compare(from, to) { return [...this.rounds({ items: await super.compare(from, to) })]; }
-  async all({ at } = {}) { return new Map((await this.askAll('map.all', { at })).map(({ key, item }) => [key, item])); }
+  async all({ at } = {}) { return mapOf(await this.askAll('map.all', { at })); }
+  async find(query = {}) { return mapOf(await this.ask('map.find', { query: checked(query) })); }
+  async count(query = {}) { return this.ask('map.count', { query: checked(query) }); }
 
-  /** All items, now and after each change. Only what has changed is read. */
-  async *watch({ signal } = {}) {
+  /** The items of a query, or all, now and after each change. */
+  async *watch(query = {}, options) {
+    const { signal = options?.signal, ...asked } = plain(query);
+    yield* Object.keys(asked).length > 0 ? this.#watchSome(checked(asked), signal) : this.#watchAll(signal);
+  }
+
+  // Only what has changed is read.
+  async *#watchAll(signal) {
     let items = new Map();   // with those that are gone: one that comes back has its old place, as in all()
     for await (const [told, feed] of this.told({ all: true }, signal)) {
       if (told.isAnew) items = new Map();
@@ -23,9 +41,55 @@ export class ReplicatedMap extends ReplicatedObject {
     }
   }
 
+  // The peer tells whole answers. A tab that takes over tells the last one again.
+  async *#watchSome(query, signal) {
+    let shown;
+    for await (const [{ found }, feed] of this.told({ all: true, query }, signal, 'query')) {
+      if (!found || feed.length > 0) continue;
+      const before = shown;
+      shown = reused(before, mapOf(found));
+      if (shown !== before) yield new Map(shown);
+    }
+  }
+
+  ask(call, args) { return super.ask(call, { ...args, versionIn: this.versionIn }); }
+
+  told(from, signal, as) { return super.told({ ...from, versionIn: this.versionIn }, signal, as); }
+
   *rounds({ items, ...rest }) {
     for (const [i, { key, item, removed }] of items.entries()) yield { key, item: item ?? null, removed: removed === true, ...(i === 0 && rest) };
   }
 
   nothing() { return { items: [{ key: '', removed: true }] }; }
 }
+
+const mapOf = entries => new Map(entries.map(({ key, item }) => [key, item]));
+
+// The peer checks the rest of a query (PageQuery.cs).
+function checked(query) {
+  for (const [name, part] of Object.entries(plain(query))) if (part !== undefined) complete(name, part);
+  const copy = copyOf(query);
+  return copy.orderBy ? { ...copy, orderBy: [query.orderBy].flat().flatMap(oneEach) } : copy;
+}
+
+// The peer's objects have no order.
+const oneEach = order => order?.constructor === Object && Object.keys(order).length > 1
+  ? Object.entries(order).map(([name, way]) => ({ [name]: way }))
+  : [order];
+
+function plain(query) {
+  if (Object.prototype.toString.call(query) === '[object Object]') return query;
+  throw new HhsError('InvalidOperation', "a query is an object, such as { where: { done: false }, orderBy: 'due', take: 20 }");
+}
+
+// JSON leaves these out without a word, and a condition that is left out finds all items.
+function complete(name, part, depth = 0) {
+  if (part === undefined) throw new HhsError('InvalidOperation', `'${name}' is undefined: give it a value, or leave it out`);
+  if (typeof part === 'function' || typeof part === 'symbol' || part instanceof RegExp) {
+    throw new HhsError('InvalidOperation', `'${name}' is a ${part.constructor.name}: only texts, numbers, booleans and null are sent to the peer`);
+  }
+  if (typeof part === 'object' && depth < DepthMax) for (const [inner, value] of Object.entries(part ?? {})) complete(`${name}.${inner}`, value, depth + 1);
+  return part;
+}
+
+const DepthMax = 3;   // where.due.$in.0; the peer refuses what lies deeper

@@ -110,7 +110,7 @@ export class ReplicatedObject {
 
   /** Changes as the peer tells them, each with the feed of those behind it. */
   async *told(from, signal, as = this.listensAs) {
-    for (let isCleared = false; ; [isCleared, from] = [true, { all: true }]) {
+    for (let isCleared = false; ; [isCleared, from] = [true, { ...from, since: undefined, all: true }]) {
       if (this.#foundAgain()) await this.#finding;
       const feed = new Feed(this.#link, { ...this.#about, ...from, as }, signal);
       try {

@@ -1,4 +1,10 @@
-import type { ReplicatedObject, Undo, ValueOf } from './hhs.js';
+import type { Query, ReplicatedMap, ReplicatedObject, Undo, ValueOf } from './hhs.js';
+
+/**
+ * What `map.find(query)` answers, now and after each change; `undefined` until it is read, also after the query has changed.
+ * Queries are compared by their contents, so you can write one in the component. It needs a `take` of at most 1,000.
+ */
+export function useAll<T>(map: ReplicatedMap<T> | null | undefined, query: Query<T> | null | undefined): Map<string, T> | undefined;
 
 /**
  * What `object.all()` answers, now and after each change; `undefined` until it is read, and without an object.

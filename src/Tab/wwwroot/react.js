@@ -4,11 +4,12 @@ import { useCallback, useMemo, useSyncExternalStore } from 'react';
 import { live } from './live.js';
 import { undoOfExactly } from './undo.js';
 
-/** What `object.all()` answers, now and after each change; undefined until it is read. A failure goes to the nearest error boundary. */
-export function useAll(object) {
+/** What `object.all()` or `map.find(query)` answers, now and after each change; undefined until it is read. A failure goes to the nearest error boundary. */
+export function useAll(object, query) {
   const { link, id, path } = object?.place ?? {};
   // Not by the object itself: record.nested(...) in a component is a new one at each render, and each would cause the next.
-  const store = useMemo(() => object ? live(object) : null, [link, id, String(path), object?.constructor]);
+  // The same goes for a query.
+  const store = useMemo(() => object ? live(object, query) : null, [link, id, String(path), object?.constructor, object?.versionIn, JSON.stringify(query)]);
   const read = () => store?.error ?? store?.value;
   const value = useSyncExternalStore(store?.subscribe ?? never, read, read);
   if (value instanceof Error) throw value;

@@ -61,7 +61,9 @@ internal static partial class RandomCalls
         "growset" => [$$$"""add {"elements":[{{{i}}},{{{few}}}]}""", "all {}"],
         "list" => [$$$"""insert {"index":{{{place}}},"items":[{{{i}}},{{{few}}}]}""", $$$"""delete {"index":{{{place}}},"count":{{{few}}}}""", $$$"""move {"from":{{{place}}},"before":{{{few}}}}""", "all {}"],
         "log" => [$$$"""append {"value":{{{i}}}}""", $$$"""all {"skip":{{{i / 20}}}}"""],
-        "map" => [.. from what in (string[])["put", "update"] select $$$"""{{{what}}} {"key":"{{{few}}}","item":{"n":{{{place}}},"{{{few}}}":{{{i}}}}}""", $$$"""remove {"key":"{{{few}}}"}""", $$$"""get {"key":"{{{few}}}"}""", "all {}"],
+        "map" => [.. from what in (string[])["put", "update"] select $$$"""{{{what}}} {"key":"{{{few}}}","item":{"n":{{{place}}},"{{{few}}}":{{{i}}}}}""", $$$"""remove {"key":"{{{few}}}"}""", $$$"""get {"key":"{{{few}}}"}""", "all {}",
+            $$$"""increment {"key":"{{{few}}}","amounts":{"n":{{{place}}}}}""", $$$"""save {"key":"{{{few}}}","item":{"n":{{{i}}}},"versionIn":"v"}""",
+            .. from what in (string[])["find", "count"] select $$$"""{{{what}}} {"query":{"orderBy":"n","skip":{{{few}}}}}"""],
         "record" => [$$$"""set {"fields":{"n":{{{i}}},"{{{few}}}":{{{place}}}}}""", $$$"""remove {"fields":["{{{few}}}"]}""", "all {}"],
         "register" => [$$$"""set {"value":{{{i}}}}""", "clear {}", "value {}"],
         "set" => [.. from what in (string[])["add", "remove", "has"] select $$$"""{{{what}}} {"element":{{{few}}}}""", "all {}"],
@@ -69,6 +71,6 @@ internal static partial class RandomCalls
         _ => [$$$"""insert {"index":{{{place}}},"text":"{{{i}}} "}""", $$$"""delete {"index":{{{place}}},"count":{{{few}}}}""", "all {}"],
     };
 
-    [GeneratedRegex("[A-Za-z0-9+/]{43}=")]
+    [GeneratedRegex("[A-Za-z0-9+/]{43}=|[A-Za-z0-9_-]{43}")]
     private static partial Regex Hash();
 }

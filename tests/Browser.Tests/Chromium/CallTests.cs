@@ -113,6 +113,12 @@ public sealed partial class CallTests(ChromiumFixture chromium) : IClassFixture<
             return [last.by, last.ended, first.by[0].name, first.ended > 1e12, await text.all({ at: first.version }),
               (await text.compare(last.before, last.version)).splices, (await text.history({ at: first.before })).length, await hhs.open({ name: 5 }).catch(e => e.code)];
             """, """[[{"keyId":null,"name":"Bob"}],null,"Ann",true,"one",[{"index":3,"inserted":" two","removed":0}],0,"InvalidOperation"]"""),
+        ("ReplicatedMap, its counters, forms and queries", """
+            const it = await h.map('map of products', { version: '_rev' }), form = await it.save('pen', { name: 'Pen', stock: 10 });
+            await it.increment('pen', { stock: -1 });
+            const { name, stock } = await it.save('pen', { ...form, name: 'Blue pen' }), few = { where: { stock: { $lt: 10 } }, take: 5 };
+            for await (const items of it.watch(few)) return [name, stock, [...(await it.find(few)).keys()], await it.count(few), typeof items.get('pen')._rev];
+            """, """["Blue pen",9,["pen"],1,"string"]"""),
         ("ReplicatedMap, its authors", """
             const it = await h.map('map with authors');
             await it.put('k', { n: 1 });
@@ -224,6 +230,14 @@ public sealed partial class CallTests(ChromiumFixture chromium) : IClassFixture<
     [InlineData("(await h.log('of more values')).append({ half: '\\ud83d' })", "InvalidOperation 'half' has half a character, a surrogate without its partner")]
     [InlineData("(await h.log('of more values')).append({ null: true })", "InvalidOperation 'value' is an object with nothing but 'null' in it, which stands for null")]
     [InlineData("(await h.map('of values')).put('a', { due: { absent: true } })", "InvalidOperation 'item' has in 'due' an object with nothing but 'absent' in it, which stands for what is not there")]
+    [InlineData("(await h.map('of values')).find({ where: { owner: undefined } })", "InvalidOperation 'where.owner' is undefined: give it a value, or leave it out")]
+    [InlineData("(await h.map('of values')).count({ where: { a: { $in: [/b/] } } })", "InvalidOperation 'where.a.$in.0' is a RegExp: *")]
+    [InlineData("(await h.map('of values')).find({ orderBy: item => item.due })", "InvalidOperation 'orderBy' is a Function: *")]
+    [InlineData("(await h.map('of values')).find({ orderBy: {} })", "InvalidOperation 'orderBy' is to be the name of a property*")]
+    [InlineData("(await h.map('of values')).watch(item => item.done).next()", "InvalidOperation a query is an object, such as *")]
+    [InlineData("(await h.map('of values')).watch({ limit: 20 }).next()", "InvalidOperation 'limit' is no part of a query*")]
+    [InlineData("(await h.map('of values')).increment('a', { stock: undefined })", "InvalidOperation 'amounts.stock' is undefined: *")]
+    [InlineData("h.map('of values', { version: true })", "InvalidOperation 'version' is to be the name of a property, such as '_rev'")]
     [InlineData("h.set()", "InvalidOperation 'name' is to be a text")]
     [InlineData("h.connect('nonsense')", "InvalidOperation 'nonsense' is not a peer address: expected KEYID@ws://HOST:PORT")]
     [InlineData("hhs.open({ keep: false, runtime: 'nowhere' })", "Failed the runtime does not load from *")]

@@ -1,0 +1,119 @@
+using Hhs.Actors.Collections;
+using Hhs.Actors.Node;
+using Hhs.Actors.Tests;
+using Hhs.Model.Json;
+
+namespace Hhs.Browser.Tests.Calls;
+
+/// <summary>Numbers of items to which pages add.</summary>
+public sealed class CounterCallsTests
+{
+    [Theory(Timeout = Hang.Test)]
+    [InlineData(1, false)]
+    [InlineData(2, true)]
+    public async Task Pages_that_are_parted_and_restarted_show_the_last_count_and_each_addition_after_or_beside_it(int seed, bool isPrivate)
+    {
+        await using var ann = await PageMap.MakeAsync(isPrivate);
+        await ann.DoAsync("map.put", "{'key':'pen','item':{'stock':10}}");
+        await using var bob = await ann.GuestAsync();
+        await using var cleo = await ann.GuestAsync();
+        await ann.MeetAsync(bob);
+        PageMap[] pages = [ann, bob, cleo];
+        // Ann alone counts, so that the counts have an order. A write's number is its place in this list.
+        List<(int Number, int[]? CountHadSeen)> writes = [(10, [])];
+        HashSet<int>[] known = [[0], [0], [0]];
+        var random = new Random(seed);
+        for (int step = 0; step < 60; step++)
+        {
+            int who = random.Next(3), other = (who + 1 + random.Next(2)) % 3, what = random.Next(12);
+            if (what == 0) await pages[who].RestartAsync();
+            else if (what < 3)
+            {
+                await pages[who].MeetAsync(pages[other]);
+                known[who].UnionWith(known[other]);
+                known[other].UnionWith(known[who]);
+            }
+            else
+            {
+                bool isCount = who == 0 && what < 5;
+                int number = isCount ? 1000 * step : random.Next(1, 9) * (what % 2 == 0 ? 1 : -1);
+                await pages[who].DoAsync(isCount ? "map.update" : "map.increment", $$$"""{'key':'pen','{{{(isCount ? "item" : "amounts")}}}':{'stock':{{{number}}}}}""");
+                writes.Add((number, isCount ? [.. known[who]] : null));
+                known[who].Add(writes.Count - 1);
+            }
+            var (count, seen) = writes[known[who].Where(write => writes[write].CountHadSeen is not null).Max()];
+            int expected = count + known[who].Except(seen!).Where(write => writes[write].CountHadSeen is null).Sum(write => writes[write].Number);
+            Assert.Equal((step, $"{{'stock':{expected}}}"), (step, await pages[who].DoAsync("map.get", "{'key':'pen'}")));
+        }
+        foreach (var page in pages) Assert.Equal("[]", await page.DoAsync("object.conflicts"));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task An_increment_answers_the_item_and_sums_that_a_page_can_calculate_with()
+    {
+        await using var page = await PageMap.MakeAsync();
+        Assert.Equal("null", await page.DoAsync("map.increment", "{'key':'pen','amounts':{'stock':1}}"));
+        await page.DoAsync("map.put", "{'key':'pen','item':{'price':0.1,'half':0.25,'none':null}}");
+        const string Amounts = "{'key':'pen','amounts':{'price':0.2,'half':0.25,'none':1,'sold':'2.50'}}";
+        const string Sums = "{'half':0.5,'none':null,'price':0.3,'sold':2.5}";
+        Assert.Equal(Sums, await page.DoAsync("map.increment", Amounts));
+        string status = await page.DoAsync("object.status");
+        foreach (string nothing in (string[])["{}", "{'price':0}", "{'none':1}"])
+            Assert.Equal(Sums, await page.DoAsync("map.increment", $"{{'key':'pen','amounts':{nothing}}}"));
+        Assert.Equal(status, await page.DoAsync("object.status"));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task An_increment_that_makes_no_sense_is_refused_whole()
+    {
+        await using var page = await PageMap.MakeAsync(versionIn: "_rev");
+        await page.DoAsync("map.put", "{'key':'pen','item':{'name':'Pen','stock':10}}");
+        string before = await page.DoAsync("map.all");
+        (string Amounts, string Why)[] wrong =
+        [
+            ("-1", "'amounts' is to be an object"), ("{'stock':'many'}", "'amounts.stock' is to be a number"), ("{'stock':null}", "is to be a number"),
+            ("{'stock':0.30000000000000004}", "9 behind"), ("{'stock':1e300}", "15 digits"), ("{'stock':999999999999999}", "15 digits"),
+            ("{'stock':1,'name':1}", "name"), ("{'stock/+':1}", "has no '/'"), ("{'_rev':1}", "names the version"),
+        ];
+        foreach (var (amounts, why) in wrong)
+            Assert.Contains(why, await page.RefusalAsync("map.increment", $"{{'key':'pen','amounts':{amounts}}}"), StringComparison.Ordinal);
+        Assert.Equal(before, await page.DoAsync("map.all"));
+    }
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task An_undo_adds_the_opposite_and_leaves_what_others_have_added(bool isPrivate)
+    {
+        await using var ann = await PageMap.MakeAsync(isPrivate);
+        await ann.DoAsync("map.put", "{'key':'pen','item':{'stock':10}}");
+        await using var bob = await ann.GuestAsync();
+        var step = (Literal.Map)await ann.AskAsync("map.increment", "{'key':'pen','amounts':{'stock':-1},'step':true}");
+        await bob.DoAsync("map.increment", "{'key':'pen','amounts':{'stock':-2}}");
+        await ann.MeetAsync(bob);
+        await bob.DoAsync("map.increment", "{'key':'pen','amounts':{'stock':-4}}");
+        var undone = (Literal.Map)await ann.AskAsync("object.undo", $"{{'entries':{PageMap.Text(step["wrote"]!)}}}");
+        Assert.Equal("{'stock':8}", await ann.DoAsync("map.get", "{'key':'pen'}"));
+        await ann.MeetAsync(bob);
+        Assert.Equal("{'stock':4}", await bob.DoAsync("map.get", "{'key':'pen'}"));
+        await ann.DoAsync("object.undo", $"{{'entries':{PageMap.Text(undone["written"]!)}}}");
+        Assert.Equal("{'stock':3}", await ann.DoAsync("map.get", "{'key':'pen'}"));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_page_and_an_app_in_CSharp_sell_from_one_stock_while_they_are_apart()
+    {
+        await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
+        var products = await node.MapAsync<Product>("products");
+        await products.PutAsync("pen", new(10));
+        await using var page = await PageMap.JoinAsync(await products.InviteAsync());
+        await page.DoAsync("peer.online", "{'online':false}");
+        await products.UpdateAsync("pen", pen => new(pen.Stock - 1));
+        Assert.Equal("{'Stock':8}", await page.DoAsync("map.increment", "{'key':'pen','amounts':{'stock':-2}}"));
+        await page.DoAsync("peer.online", "{'online':true}");
+        await Eventually.Holds(async () => await page.DoAsync("map.get", "{'key':'pen'}") == "{'Stock':7}", "the page has both sales");
+        await Eventually.Holds(async () => (await products.GetAsync("pen"))!.Stock == 7, "the app has both sales");
+    }
+
+    private sealed record Product([Counter] int Stock);
+}

@@ -1,0 +1,92 @@
+using System.Text;
+using Hhs.Actors.Collections;
+using Hhs.Actors.Journal;
+using Hhs.Actors.Node;
+using Hhs.Actors.Tests;
+using Hhs.Model.Json;
+using Hhs.Peer;
+using Hhs.Peer.Calls;
+
+namespace Hhs.Browser.Tests.Calls;
+
+/// <summary>A page with one map, and a store of its own. Arguments and answers are JSON, with <c>'</c> for <c>"</c>.</summary>
+internal sealed class PageMap : IAsyncDisposable
+{
+    private readonly MemoryJournal _store = new();
+    private Literal.Map _about = Literal.Map.Empty;
+
+    private PageMap() => Tab = new(_store, WebSocketFrames.ConnectAsync);
+
+    public LoopPeer Tab { get; private set; }
+
+    public static async Task<PageMap> MakeAsync(bool isPrivate = false, string? versionIn = null)
+    {
+        var page = new PageMap();
+        var made = (Literal.Map)await CallTable.DoAsync(page.Tab, "peer.create", Literal.Map.Of(("type", "record"), ("private", isPrivate)));
+        page._about = Literal.Map.Of(("id", made["id"]!), ("private", isPrivate), ("versionIn", Told.OrNothing(versionIn)));
+        return page;
+    }
+
+    /// <summary>A page that has the map of an invitation, and stays connected.</summary>
+    public static async Task<PageMap> JoinAsync(string invitation, string? versionIn = null)
+    {
+        var page = new PageMap();
+        var joined = (Literal.Map)await CallTable.DoAsync(page.Tab, "peer.join", Literal.Map.Of(("invitation", invitation)));
+        page._about = Literal.Map.Of(("id", joined["id"]!), ("versionIn", Told.OrNothing(versionIn)));
+        await page.DoAsync("object.whenSynced");
+        return page;
+    }
+
+    /// <summary>Somebody else's page, which has all that this one has, and is apart from it.</summary>
+    public async Task<PageMap> GuestAsync()
+    {
+        var guest = new PageMap { _about = _about };
+        if (_about["private"] is Literal.Boolean { Value: true })
+            await DoAsync("members.add", $"{{'card':{Text(await CallTable.DoAsync(guest.Tab, "person.card", Literal.Map.Empty))}}}");
+        await MeetAsync(guest);
+        return guest;
+    }
+
+    /// <summary>Syncs with another page, and parts from it again.</summary>
+    public async Task MeetAsync(PageMap other)
+    {
+        var (here, there) = MemoryFrames.Pair();
+        Tab.Take(here, other.Tab.Identity.KeyId);
+        other.Tab.Take(there, null);
+        await Task.WhenAll(DoAsync("object.whenHere"), other.DoAsync("object.whenHere"));
+        await Eventually.Holds(async () => (await FrontierAsync()).Equals(await other.FrontierAsync()), "both have the same entries");
+        here.Close("they part");
+        there.Close("they part");
+        await Eventually.Holds(async () => await IsAloneAsync() && await other.IsAloneAsync(), "they have parted");
+    }
+
+    public async Task RestartAsync()
+    {
+        await Tab.DisposeAsync();
+        Tab = new(_store, WebSocketFrames.ConnectAsync);
+    }
+
+    public Task<Literal> AskAsync(string call, string arguments = "{}") => CallTable.DoAsync(Tab, call, With(arguments));
+
+    public async Task<string> DoAsync(string call, string arguments = "{}") => Text(await AskAsync(call, arguments));
+
+    public async Task<string> RefusalAsync(string call, string arguments) => (await Assert.ThrowsAsync<HhsException>(() => AskAsync(call, arguments))).Message;
+
+    public IAsyncEnumerator<Literal> Listen(string arguments) =>
+        Changes.Of(Tab, With(arguments), TestContext.Current.CancellationToken).GetAsyncEnumerator(TestContext.Current.CancellationToken);
+
+    public ValueTask DisposeAsync() => Tab.DisposeAsync();
+
+    public static string Text(Literal answer) => Encoding.UTF8.GetString(ItemJson.Write(JsonText.Write(answer))).Replace('"', '\'');
+
+    private async Task<Literal> FrontierAsync() => ((Literal.Map)await AskAsync("object.status"))["frontier"]!;
+
+    private Task<bool> IsAloneAsync() => Tab.InOneGoAsync(() => Task.FromResult(Tab.Sessions.Count == 0));
+
+    private Literal.Map With(string arguments)
+    {
+        string json = arguments.Replace("null", "{'null':true}", StringComparison.Ordinal).Replace('\'', '"');
+        Assert.True(LiteralReader.TryRead(Encoding.UTF8.GetBytes(json), out var read, out var why), $"{why.Detail}: {json}");
+        return Literal.Map.FromPairs([.. _about.Entries, .. ((Literal.Map)read).Entries]);
+    }
+}
