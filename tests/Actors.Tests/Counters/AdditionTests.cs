@@ -20,7 +20,7 @@ public sealed class AdditionTests
     }
 
     [Fact]
-    public void Decimals_are_added_exactly_and_keep_their_digits()
+    public void Decimals_are_added_exactly_and_end_in_no_zeros()
     {
         var bob = _ann.Another();
         _ann.Add(0.10m);
@@ -29,7 +29,7 @@ public sealed class AdditionTests
         Device.Sync(_ann, bob);
         Assert.Equal("999999999999990.300000001", _ann.Stock());
         _ann.Add(-999_999_999_999_990.300000001m);
-        Assert.Equal("0.000000000", _ann.Stock());
+        Assert.Equal("0", _ann.Stock());
     }
 
     [Fact]

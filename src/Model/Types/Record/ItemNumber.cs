@@ -37,10 +37,12 @@ internal static class ItemNumber
     /// <summary>Whether a number is within the limits.</summary>
     public static bool Fits(decimal number) => Math.Abs(number) < Bound && decimal.Round(number, DecimalsMax) == number;
 
-    /// <summary>The literal that an app's decimal is stored as.</summary>
+    /// <summary>The literal that a sum is stored as.</summary>
+    /// <remarks>It has no zeros at its end: 0.25 + 0.25 would be the text "0.50", with which a web page cannot calculate.</remarks>
     public static Literal ToLiteral(decimal number)
     {
         string text = ToText(number);
+        if (number.Scale > 0) text = text.TrimEnd('0').TrimEnd('.');
         var near = new Literal.Number(double.Parse(text, CultureInfo.InvariantCulture));
         return near.ToString() == text ? near : text;
     }
