@@ -74,6 +74,7 @@ internal static class MapsScenario
             await write;
         });
         output.WriteLine(Text($"an update: {written[Changes / 2]:F1} ms; until a listener has heard of it: {told[Changes / 2]:F1} ms"));
+        await AdditionsScenario.MeasureAsync(output, node, Name, [.. Enumerable.Range(0, Math.Min(count, Changes)).Select(Key)]);
         await FormsScenario.MeasureAsync(output, node, Name, [.. Enumerable.Range(0, Math.Min(count, Changes)).Select(Key)]);
         await ListAsync(output, await node.ListAsync<Todo>(ListName));
     }

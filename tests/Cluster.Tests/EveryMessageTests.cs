@@ -74,6 +74,7 @@ public sealed class EveryMessageTests : IAsyncLifetime
         Say<StoredItem>(new("key", true, Literal.Map.Of(("Text", "x"))));
         Say<SpaceOperation>(SpaceOperation.Of(stock.Id, CounterPayloads.Add(1)));
         Say<TextSplice>(new(0, 1, "x"));
+        Say<ValueTuple<string, decimal>>(("x", 1));
         Say<ValueTuple<string, Literal>>(("x", "y"));
         Say(new byte[SecretKey.SeedBytes]);
         Say(1L);
