@@ -7,7 +7,7 @@ using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Record;
 
-namespace Hhs.Actors.Tests.Collections;
+namespace Hhs.Actors.Tests.Collections.Indexes;
 
 /// <summary>Indexes, and queries without a type, as web pages ask them.</summary>
 public sealed class ItemIndexTests : TwoNodes
@@ -67,7 +67,7 @@ public sealed class ItemIndexTests : TwoNodes
         async Task<int> IndexesAfterAsync(ItemQuery query)
         {
             await handle.AskAsync<int>(new QueryMessages.Count(query));
-            return await handle.AskAsync<int>(new Indexes());
+            return await handle.AskAsync<int>(new IndexCount());
         }
     }
 
@@ -114,7 +114,7 @@ public sealed class ItemIndexTests : TwoNodes
         }
     }
 
-    private sealed record Indexes : IObjectQuery
+    private sealed record IndexCount : IObjectQuery
     {
         public object Answer(ReplicatedObject target, DagVersion at) => MapItems.Latest((ReplicatedRecord)target).IndexCount;
     }
