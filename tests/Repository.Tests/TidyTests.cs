@@ -242,6 +242,7 @@ public sealed partial class TidyTests
         ["Replicas/Parts"] = "tests/Actors.Tests/Parts",
         ["Replicas/Spaces"] = "tests/Actors.Tests/Spaces",
         ["Replicas/Collections"] = "tests/Actors.Tests/Collections",
+        ["Replicas/Collections/Indexes"] = "tests/Actors.Tests/Collections/Indexes",
         ["Actors/Gossip"] = "tests/Actors.Tests/Node",                    // carries out what Protocols/Sync decides
         ["Actors/Objects"] = "tests/Actors.Tests/Node",                   // seen through the facade
         ["Actors/Mesh"] = "tests/Actors.Tests/Hostile",                   // what peers can do to it

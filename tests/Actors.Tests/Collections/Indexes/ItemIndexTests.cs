@@ -90,6 +90,20 @@ public sealed class ItemIndexTests : TwoNodes
     }
 
     [Fact]
+    public void The_bytes_of_values_are_in_the_order_of_the_values()
+    {
+        object[][] ascending =
+        [
+            ["", "\0", "B", "a", "a\0", "ab", "é", "\ud7ff", "😀", "\udbff\udfff", "\ue000", "\uffee"],
+            [decimal.MinValue, long.MinValue, -256, -1.5m, -1, -1e-28m, 0, 1e-28m, 0.9m, 1, 1.09m, 1.10m, 255, 256, ulong.MaxValue, decimal.MaxValue],
+            [double.NegativeInfinity, -2.0, -double.Epsilon, 0.0, double.Epsilon, 0.1, 0.1f, double.PositiveInfinity],
+            [TimeSpan.MinValue, TimeSpan.FromTicks(-1), TimeSpan.Zero, TimeSpan.MaxValue],
+        ];
+        foreach (var (less, greater) in ascending.SelectMany(values => values.Zip(values.Skip(1))))
+            Assert.True(TypedValues.OperandOf(less, new()).AsSpan().SequenceCompareTo(TypedValues.OperandOf(greater, new())) < 0, $"{less} < {greater}");
+    }
+
+    [Fact]
     public void Rows_stay_sorted_while_blocks_split_and_empty()
     {
         var random = new Random(1);
