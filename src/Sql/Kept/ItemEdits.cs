@@ -87,19 +87,20 @@ internal sealed class ItemEdits(KeptTable table, bool isList) : EditPlanner(tabl
     private static bool IsOneField(EditedItem item, StoredItem written) =>
         item.Edits.Sum(edit => edit.Bytes) < OneFieldBytes && !written.Properties.Entries.ToArray().Any(property => property.Value.Equals(ItemJson.Absent));
 
-    // Other items take a field for themselves, and up to one for each property.
+    // Other items take a field for themselves, up to one for each property, and two for each addition.
     private static IEnumerable<IReadOnlyList<StoredItem>> ByFields(IEnumerable<StoredItem> items)
     {
         var (together, fields) = (new List<StoredItem>(), 0);
         foreach (var item in items)
         {
-            if (together.Count > 0 && fields + item.Properties.Count + 1 > RecordPayloads.FieldsMax)
+            int own = 1 + item.Properties.Count + (2 * item.Additions.Count);
+            if (together.Count > 0 && fields + own > RecordPayloads.FieldsMax)
             {
                 foreach (var batch in ItemBatches.Of(together)) yield return batch;
                 (together, fields) = ([], 0);
             }
             together.Add(item);
-            fields += item.Properties.Count + 1;
+            fields += own;
         }
         foreach (var batch in ItemBatches.Of(together)) yield return batch;
     }

@@ -42,7 +42,7 @@ internal static class TypedCells
     private static Literal? Counted(Literal value)
     {
         decimal number = decimal.Parse(value is Literal.String { Value: var text } ? text : value.ToString(), NumberStyles.Float, Invariant);
-        var rounded = NumberCells.AsDecimal(Math.Round(number, CounterScale).ToString(Invariant));
+        var rounded = NumberCells.AsDecimal(number.ToString(number.Scale > CounterScale ? "0.#########" : null, Invariant));
         return ItemNumber.TryRead(rounded, out _) ? rounded : null;
     }
 

@@ -119,8 +119,22 @@ public sealed partial class TypedTableTests(Databases databases) : IClassFixture
         // Without the type, as 'hhs serve' opens them.
         foreach (var database in (Database[])[one, other, one]) await (await _node.TablesAsync(database.Target, [])).DisposeAsync();
         Assert.Equal(new("Blue pen", 4, -999.8m), await products.GetAsync("pen"));
-        Assert.Equal(["4"], one.Ask("select stock from products"));
+        Assert.Equal(["4 -999.8"], one.Ask("select stock, cash from products"));
         Assert.Empty(one.Ask("select field from hhs_conflicts union all select reason from hhs_refused"));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Additions_to_many_rows_share_their_entries()
+    {
+        var (database, products) = (databases.New("sqlite"), await _node.MapAsync<Product>("products"));
+        await products.PutAsync(Enumerable.Range(0, 120).Select(i => KeyValuePair.Create($"{i}", new Product("Pen", 10, 0))));
+        await using var tables = await _node.TablesAsync(database.Target, [TableChoice.Typed<Product>("products")], takeEdits: true);
+        var record = (await products.RecordAsync()).Object;
+        long before = (await record.StatusAsync()).Entries;
+        database.Ask("update products set stock = stock - 1, cash = cash + 1.1");
+        await tables.WhenCurrentAsync();
+        Assert.Equal([new("Pen", 9, 1.1m)], (await products.ToDictionaryAsync()).Values.Distinct());
+        Assert.InRange((await record.StatusAsync()).Entries - before, 10, 12);   // five fields a row, and 64 an entry
     }
 
     [Fact(Timeout = Hang.Test)]
