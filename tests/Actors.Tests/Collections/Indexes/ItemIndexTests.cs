@@ -7,7 +7,7 @@ using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Record;
 
-namespace Hhs.Actors.Tests.Collections;
+namespace Hhs.Actors.Tests.Collections.Indexes;
 
 /// <summary>Indexes, and queries without a type, as web pages ask them.</summary>
 public sealed class ItemIndexTests : TwoNodes
@@ -67,7 +67,7 @@ public sealed class ItemIndexTests : TwoNodes
         async Task<int> IndexesAfterAsync(ItemQuery query)
         {
             await handle.AskAsync<int>(new QueryMessages.Count(query));
-            return await handle.AskAsync<int>(new Indexes());
+            return await handle.AskAsync<int>(new IndexCount());
         }
     }
 
@@ -87,6 +87,20 @@ public sealed class ItemIndexTests : TwoNodes
             Assert.Equal(concerns, told.Current);
             await record.Object.AskAsync<int>(new QueryMessages.Count(query));
         }
+    }
+
+    [Fact]
+    public void The_bytes_of_values_are_in_the_order_of_the_values()
+    {
+        object[][] ascending =
+        [
+            ["", "\0", "B", "a", "a\0", "ab", "é", "\ud7ff", "😀", "\udbff\udfff", "\ue000", "\uffee"],
+            [decimal.MinValue, long.MinValue, -256, -1.5m, -1, -1e-28m, 0, 1e-28m, 0.9m, 1, 1.09m, 1.10m, 255, 256, ulong.MaxValue, decimal.MaxValue],
+            [double.NegativeInfinity, -2.0, -double.Epsilon, 0.0, double.Epsilon, 0.1, 0.1f, double.PositiveInfinity],
+            [TimeSpan.MinValue, TimeSpan.FromTicks(-1), TimeSpan.Zero, TimeSpan.MaxValue],
+        ];
+        foreach (var (less, greater) in ascending.SelectMany(values => values.Zip(values.Skip(1))))
+            Assert.True(TypedValues.OperandOf(less, new()).AsSpan().SequenceCompareTo(TypedValues.OperandOf(greater, new())) < 0, $"{less} < {greater}");
     }
 
     [Fact]
@@ -114,7 +128,7 @@ public sealed class ItemIndexTests : TwoNodes
         }
     }
 
-    private sealed record Indexes : IObjectQuery
+    private sealed record IndexCount : IObjectQuery
     {
         public object Answer(ReplicatedObject target, DagVersion at) => MapItems.Latest((ReplicatedRecord)target).IndexCount;
     }
