@@ -11,7 +11,7 @@ internal sealed partial class LoopPeer : IAttachmentHost
 
     public AttachmentReader AttachmentReader => field ??= new(this);
 
-    IAttachmentKeeper IAttachmentHost.AttachmentKeeper => new LocalKeeper(DropAsync);
+    IAttachmentKeeper IAttachmentHost.AttachmentKeeper => Kept;
 
     TimeProvider IAttachmentHost.Time => Loop.Time;
 

@@ -45,6 +45,7 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
         _connections = new(_objects, connect, environment.Dialling, clock, () => PeersChanged?.Invoke());
         _doors = new(Loop, Identity, _objects, _connections, connect, () => PeersChanged?.Invoke());
         Names = new(this);
+        Kept = BeginToKeep(environment);
         if (!environment.IsAlone)
         {
             Names.DialKept();
@@ -141,7 +142,11 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
     /// <summary>Takes a connection that somebody else has made.</summary>
     /// <param name="frames">The connection.</param>
     /// <param name="dialled">Who must be there, for the side that begins; null for the other.</param>
-    public void Take(IFrames frames, KeyId? dialled) => Loop.Post(() => _connections.Take(frames, new(dialled)));
+    public void Take(IFrames frames, KeyId? dialled) => Loop.Post(() =>
+    {
+        _hasTakenCall |= dialled is null;
+        _connections.Take(frames, new(dialled));
+    });
 
     /// <summary>Cuts all connections off, or makes them again.</summary>
     public void SetOnline(bool isOnline) => Now(() =>
@@ -302,6 +307,7 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _closed.Cancel();
+        Kept.End();
         await Owed.EndAsync().ConfigureAwait(false);
         if (!_isStepped) await Keeper.EndAsync().ConfigureAwait(false);
         if (!_objects.AreAlone) SetOnline(false);

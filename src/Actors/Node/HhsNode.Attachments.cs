@@ -10,7 +10,7 @@ public sealed partial class HhsNode : IAttachmentHost
     /// <summary>Adds and reads photos, PDFs and other files that items refer to.</summary>
     public AttachmentStore Attachments => field ??= new(this);
 
-    IAttachmentKeeper IAttachmentHost.AttachmentKeeper => new LocalKeeper(id => DropAsync(id));
+    IAttachmentKeeper IAttachmentHost.AttachmentKeeper => Kept;
 
     TimeProvider IAttachmentHost.Time => TimeProvider.System;
 

@@ -39,6 +39,7 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
     private readonly List<PeerAddress> _doors = [];
     private readonly Dictionary<PeerAddress, DoorStanding> _doorTroubles = [];
     private readonly HashSet<KeyId> _blocked = [];
+    private readonly AttachmentNews _news = new();
     private long _blockedChanges;
     private bool _isReadingBlocked, _isToReadAgain;
     private IJournal? _journal;
@@ -145,7 +146,7 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
             _settings.Sync, _settings.Objects)
         {
             Relay = _relay, IsOffline = _settings.IsOffline, NamedPeers = [.. _settings.Peers.Select(peer => new KeyId(peer.KeyId))],
-            StampFor = _ => stamps.Now(clock),
+            StampFor = _ => stamps.Now(clock), MayName = _news.Notice,
         }), "objects");
         _awaited = Context.ActorOf(AwaitedActor.Props(_objects, _settings.Objects), "awaited");
         StartIntroductions(_journal);
@@ -325,7 +326,10 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
     {
         Receive<NodeProtocol.AddTracker>(add => AddTracker(add.Address));
         Receive<NodeProtocol.GetReady>(_ => Sender.Tell(
-            new NodeProtocol.Ready(_identity.KeyId, _identity.PublicKey, [.. _listening], _journal!) { Identity = _identity, Doors = [.. _doors] }));
+            new NodeProtocol.Ready(_identity.KeyId, _identity.PublicKey, [.. _listening], _journal!)
+            {
+                Identity = _identity, Doors = [.. _doors], News = _news,
+            }));
         Receive<NodeProtocol.GetSeed>(get =>
         {
             var signature = _identity.Sign(Encoding.UTF8.GetBytes($"hhs-actors/name {get.Name}"));
@@ -338,7 +342,11 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
             string? storeTrouble = _storeFailure ?? (_journal as ILookedAfter)?.WhyAway;
             Sender.Tell(new NodeProtocol.Readiness(storeTrouble ?? _settings.Singletons.WhyNotIn(Context.System)));
         });
-        Receive<JournalProtocol.JournalFailed>(failed => _storeFailure = failed.Reason);
+        Receive<JournalProtocol.JournalFailed>(failed =>
+        {
+            _storeFailure = failed.Reason;
+            _news.Refused();
+        });
         Receive<JournalProtocol.JournalWritesAgain>(_ => _storeFailure = null);
         Receive<MeshProtocol.AddPeer>(add =>
         {
@@ -493,5 +501,8 @@ public static class NodeProtocol
 
         /// <summary>The addresses at which relays pass callers on to it.</summary>
         internal IReadOnlyList<PeerAddress> Doors { get; init; } = [];
+
+        /// <summary>The way from its actors to the keeper of attachments.</summary>
+        internal AttachmentNews News { get; init; } = new();
     }
 }

@@ -1,4 +1,5 @@
 using Akka.Configuration;
+using Hhs.Actors.Attachments;
 using Hhs.Actors.Configuration;
 using Hhs.Actors.Discovery;
 using Hhs.Actors.Mesh;
@@ -44,6 +45,14 @@ internal sealed class SectionReader(Config config) : ConfigReader(config)
 
     public TrackerAddress Tracker(string text) =>
         TrackerAddress.TryParse(text, out var address, out string why) ? address : throw new ConfigurationException($"hhs.trackers: {why}");
+
+    public AttachmentSettings Attachments() => new()
+    {
+        FetchMax = LongBytesOrNone("hhs.attachments.fetch-max"),
+        ObjectBytesMax = LongBytes("hhs.attachments.object-bytes-max"),
+        FreeMin = LongBytesOrNone("hhs.attachments.free-min"),
+        KeepDays = Count("hhs.attachments.keep-days"),
+    };
 
     public TrackerClientSettings TrackerClient() => new()
     {

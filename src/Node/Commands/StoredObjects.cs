@@ -27,6 +27,7 @@ internal sealed class StoredObjects : IAsyncDisposable
     public StoredObjects(IJournal journal, SecretKey identity, HhsSettings settings, bool isSerial)
     {
         var alone = PeerEnvironment.OfSystem with { Identity = identity, IsAlone = true, IsSerial = isSerial, Stamps = settings.Stamps };
+        alone = alone with { Attachments = settings.Attachments, IsStoreShared = settings.Journal.IsShared };
         _peer = new(journal, _ => throw new NotSupportedException("there is no network"), types: settings.TypesWithRules, environment: alone);
         (Journal, Identity) = (journal, identity);
     }

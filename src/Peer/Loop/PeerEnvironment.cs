@@ -1,3 +1,4 @@
+using Hhs.Actors.Attachments;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Settings;
@@ -31,6 +32,15 @@ internal sealed record PeerEnvironment(TimeProvider Time, IRandomSource Random, 
 
     /// <summary>Name and times of what is written, unless a call brings its own.</summary>
     public StampSettings Stamps { get; init; } = StampSettings.Default;
+
+    /// <summary>Rules for fetching and deleting attachments.</summary>
+    public AttachmentSettings Attachments { get; init; } = new();
+
+    /// <inheritdoc cref="KeeperSetup.FreeBytes"/>
+    public Func<long?> FreeBytes { get; init; } = () => null;
+
+    /// <inheritdoc cref="KeeperSetup.IsShared"/>
+    public bool IsStoreShared { get; init; }
 
     /// <summary>That of a page.</summary>
     public static readonly PeerEnvironment OfSystem = new(TimeProvider.System, SystemRandom.Instance) { Dialling = new MeshSettings().Dialling.ForPage() };

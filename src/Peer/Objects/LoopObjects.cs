@@ -54,6 +54,7 @@ internal sealed class LoopObjects(
     public ReplicaSetup Setup => field ??= new(this, identity, Random, () => loop.Now)
     {
         IsAlone = AreAlone,
+        MayName = id => MayName?.Invoke(id),
         StampFor = asker => (CallWrites.Of(asker)?.Stamps ?? environment.Stamps).Now(environment.Time),
         HasLeft = asker => asker is TaskCompletionSource<object> { Task.IsCompleted: true },
         HoldsAnswerBack = asker => CallWrites.Of(asker) is not null,
@@ -66,6 +67,9 @@ internal sealed class LoopObjects(
 
     /// <summary>The journal has refused something: whoever synced it has to begin anew, when there may be room again.</summary>
     public event Action<Reject>? Refused;
+
+    /// <inheritdoc cref="ReplicaSetup.MayName"/>
+    public event Action<ContentHash>? MayName;
 
     public void Note(string what) => note(what);
 
@@ -124,6 +128,13 @@ internal sealed class LoopObjects(
         Commit();   // what others have written may refer to it
         if (Dependents.FirstOf(id, journal) is { } other)
             return new(RejectCode.InvalidOperation, $"object {id} holds the permissions of object {other}, which is here: delete that one first");
+        return DropAnyway(id);
+    }
+
+    /// <summary>The same for an attachment, by which nothing is judged: the other objects are not looked into.</summary>
+    public Reject? DropAnyway(ContentHash id)
+    {
+        Commit();
         if (_open.Remove(id, out var open))
         {
             open.End(new(RejectCode.Declined, "the object was deleted"));

@@ -19,6 +19,7 @@ namespace Hhs.Actors.Objects;
 internal sealed class ObjectMachine(LocalObject local, ReplicaSetup setup, Action<ObjectEffect> carryOut) : ReplicaMachine(setup, carryOut)
 {
     private readonly List<(object To, ObjectProtocol.Applied Applied)> _acks = [];
+    private readonly ReferenceWatch _references = new(local, setup);
     private PartHolders? _partHolders;
     private GuestWarnings? _guests;
     private bool _isToTend, _isClosed;
@@ -89,6 +90,7 @@ internal sealed class ObjectMachine(LocalObject local, ReplicaSetup setup, Actio
         if (Durable.Count == entries.Count) AskAgain();   // it is here
         TellSubscribers();
         TendLater();
+        _references.Stored(isMember: _isToTend);
     }
 
     /// <summary>The search for the object is over without it.</summary>
@@ -248,7 +250,9 @@ internal sealed class ObjectMachine(LocalObject local, ReplicaSetup setup, Actio
 
     private void StoreNext(ObjectEffect.Store when)
     {
-        if (local.HasUnstored) Do(when);
+        if (!local.HasUnstored) return;
+        _references.Admitted();
+        Do(when);
     }
 
     // New entries may leave a member without a key, or a link without use.

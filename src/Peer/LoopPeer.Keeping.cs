@@ -1,0 +1,38 @@
+using Hhs.Actors.Attachments;
+using Hhs.Actors.Node;
+using Hhs.Model.Hashing;
+
+namespace Hhs.Peer;
+
+// Attachments are fetched, offered and deleted while the page is open. Source: docs/attachments-storage.md.
+internal sealed partial class LoopPeer
+{
+    private bool _hasTakenCall;
+
+    /// <summary>The keeper of attachments.</summary>
+    public AttachmentKeeper Kept { get; }
+
+    private AttachmentKeeper BeginToKeep(PeerEnvironment environment)
+    {
+        void Note(Exception failure) => Noted?.Invoke($"attachments are seen to later: {failure.Message}");
+        var kept = new AttachmentKeeper(new(Journal, Identity, Types, this, new NoPeers(), environment.Time, work => Loop.Post(work), DropAttachmentAsync, Note)
+        {
+            Settings = environment.Attachments,
+            FreeBytes = environment.FreeBytes,
+            MayBeDialled = () => _hasTakenCall || _doors.States.Count > 0,
+            IsStepped = environment.IsStepped,
+            IsShared = environment.IsStoreShared,
+        });
+        if (environment.IsAlone) return kept;
+        _objects.MayName += kept.Notice;
+        _objects.Refused += _ => kept.Refused();
+        kept.Begin();
+        return kept;
+    }
+
+    private Task DropAttachmentAsync(ContentHash id) => Loop.DoAsync(() =>
+    {
+        if (_objects.DropAnyway(id) is { } why) throw new HhsException(why);
+        _connections.Offer(id);   // it is not here any more: sessions leave it
+    });
+}
