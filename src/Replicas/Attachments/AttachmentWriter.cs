@@ -1,3 +1,4 @@
+using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Model;
@@ -48,10 +49,11 @@ internal sealed class AttachmentWriter(IAttachmentHost host, IRandomSource rando
             await StoreAsync(source, attachment.Id, hashes, progress, cancel).ConfigureAwait(false);
             await host.AttachmentKeeper.AddedAsync(attachment).ConfigureAwait(false);
         }
-        catch when (isOwn)
+        catch (Exception failure)
         {
             // If that fails too, the next start deletes it. The caller is to hear of the first failure.
-            await host.AttachmentKeeper.AbandonAsync(attachment.Id).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (isOwn) await host.AttachmentKeeper.AbandonAsync(attachment.Id).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (failure is JournalException) throw new HhsException(new(RejectCode.NotStored, failure.Message));
             throw;
         }
         return attachment;
