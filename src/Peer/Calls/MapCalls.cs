@@ -52,7 +52,9 @@ internal static class MapCalls
         }
         catch (HhsException refused) when (refused.Why == AdditionMessages.NoSuchItem || refused.Why == MapMessages.NothingToDo)
         {
-            // The answer says both: no item, or the item as it was.
+            // The answer tells of a missing item, and of one that stays as it was. It would not tell of this.
+            if (await StoredAsync(call).ConfigureAwait(false) is { Itself: not Literal.Boolean { Value: true } })
+                throw Call.Wrong(Reject.Excerpt(add.Key), "is a plain value: only properties add up, as in { count: 1 }");
         }
         return await GetAsync(call).ConfigureAwait(false);
     }

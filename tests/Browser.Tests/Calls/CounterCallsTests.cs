@@ -68,6 +68,7 @@ public sealed class CounterCallsTests
     {
         await using var page = await PageMap.MakeAsync(versionIn: "_rev");
         await page.DoAsync("map.put", "{'key':'pen','item':{'name':'Pen','stock':10}}");
+        await page.DoAsync("map.put", "{'key':'plain','item':5}");
         string before = await page.DoAsync("map.all");
         (string Amounts, string Why)[] wrong =
         [
@@ -77,6 +78,7 @@ public sealed class CounterCallsTests
         ];
         foreach (var (amounts, why) in wrong)
             Assert.Contains(why, await page.RefusalAsync("map.increment", $"{{'key':'pen','amounts':{amounts}}}"), StringComparison.Ordinal);
+        Assert.Contains("is a plain value", await page.RefusalAsync("map.increment", "{'key':'plain','amounts':{'n':1}}"), StringComparison.Ordinal);
         Assert.Equal(before, await page.DoAsync("map.all"));
     }
 
