@@ -134,4 +134,4 @@ function connect({ port, dialled }) {
 }
 
 const LookMs = 2000;
-const RuntimeBytes = 7_300_000;   // a little more than there are
+const RuntimeBytes = 8_000_000;   // a little more than there are

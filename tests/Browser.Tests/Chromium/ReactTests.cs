@@ -142,15 +142,32 @@ public sealed class ReactTests(ChromiumFixture chromium) : IClassFixture<Chromiu
         """);
 
     [Fact(Timeout = Hang.Test)]
+    public Task A_query_that_is_written_in_a_component_listens_once_and_anew_when_its_contents_change() => AssertAsync("""
+        const it = await h.map('queried'), { box, root, render } = mount(), before = listening;
+        await Promise.all([it.put('a', { owner: 'ann', due: 2 }), it.put('b', { owner: 'bob', due: 1 })]);
+        const Keys = ({ owner }) => `${owner}: ${[...hooks.useAll(it, { where: { owner }, orderBy: 'due', take: 2 })?.keys() ?? '-']}`;
+        render(e(Keys, { owner: 'ann' }));
+        await until(() => box.textContent === 'ann: a');
+        const began = listens;
+        await it.put('c', { owner: 'ann', due: 1 });
+        await until(() => box.textContent === 'ann: c,a');
+        same(listens, began);
+        render(e(Keys, { owner: 'bob' }));
+        await until(() => box.textContent === 'bob: b');
+        root.unmount();
+        await until(() => listening <= before);
+        """);
+
+    [Fact(Timeout = Hang.Test)]
     public async Task The_samples_of_the_manual_work()
     {
         var page = await PageAsync();
         // The page has a peer already, and a second one would take a second to start.
         string samples = string.Concat(Checkout.Samples("docs/react.md", "jsx")).Replace("await open(", "(() => h)(", StringComparison.Ordinal);
-        await page.EvaluateFunctionAsync("module => { window.samples = module; }", await CompileAsync($"{samples}\nexport {{ Notes, store, stop }};"));
+        await page.EvaluateFunctionAsync("module => { window.samples = module; }", await CompileAsync($"{samples}\nexport {{ Notes, Search, store, stop }};"));
         await AssertAsync("""
             const app = Object.assign(document.body.appendChild(document.createElement('div')), { id: 'root' });
-            const { Notes, store, stop } = await import(URL.createObjectURL(new Blob([samples], { type: 'text/javascript' })));
+            const { Notes, Search, store, stop } = await import(URL.createObjectURL(new Blob([samples], { type: 'text/javascript' })));
             for (const [clicked, shown] of [['button', 'bread'], ['button:last-child:enabled', ''], ['button', 'bread'], ['li', '']]) {
               await until(() => app.querySelector(clicked));
               app.querySelector(clicked).click();
@@ -161,7 +178,10 @@ public sealed class ReactTests(ChromiumFixture chromium) : IClassFixture<Chromiu
 
             const notes = await h.text('notes'), { box, root, render } = mount();
             await notes.insert(0, 'milk');
-            const before = listening;
+            const before = listening, todos = await h.map('todos');
+            for (const text of ['butter', 'milk', 'bread']) await todos.add({ text });
+            render(e(Search, { begins: 'b' }));
+            await until(() => box.textContent === 'breadbutter');
             render(e(Notes, { notes }));
             await until(() => box.querySelector('textarea')?.value === 'milk' && !box.querySelector('textarea').readOnly);
             box.querySelector('textarea').focus();
