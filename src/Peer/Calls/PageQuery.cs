@@ -6,7 +6,7 @@ using Hhs.Model.Json;
 namespace Hhs.Peer.Calls;
 
 /// <summary>A query as pages write it: <c>{ where: { owner: 'ann', due: { $lt: '2027' } }, orderBy: { due: 'desc' }, skip: 20, take: 20 }</c>.</summary>
-/// <remarks>Errors: <see cref="HhsException"/> for each part that is not understood, since a mistyped query would find the wrong items without a word.</remarks>
+/// <remarks>Errors: <see cref="HhsException"/> for each part that is not understood. A mistyped query would otherwise find the wrong items.</remarks>
 internal sealed class PageQuery(Call call)
 {
     private readonly string? _versionIn = new PageItems(call).VersionIn;

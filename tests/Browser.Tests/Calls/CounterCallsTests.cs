@@ -37,7 +37,8 @@ public sealed class CounterCallsTests
             {
                 bool isCount = who == 0 && what < 5;
                 int number = isCount ? 1000 * step : random.Next(1, 9) * (what % 2 == 0 ? 1 : -1);
-                await pages[who].DoAsync(isCount ? "map.update" : "map.increment", $$$"""{'key':'pen','{{{(isCount ? "item" : "amounts")}}}':{'stock':{{{number}}}}}""");
+                var (call, argument) = isCount ? ("map.update", "item") : ("map.increment", "amounts");
+                await pages[who].DoAsync(call, $"{{'key':'pen','{argument}':{{'stock':{number}}}}}");
                 writes.Add((number, isCount ? [.. known[who]] : null));
                 known[who].Add(writes.Count - 1);
             }

@@ -53,13 +53,17 @@ public sealed class QueryCallsTests
         await using var page = await PageMap.MakeAsync(versionIn: "_rev");
         (string Query, string Why)[] wrong =
         [
-            ("{'limit':20}", "'limit' is no part of a query"), ("{'done':false}", "Conditions go into where"), ("{'where':'a > 1'}", "'where' is to be an object"),
-            ("{'where':{'a':{'gt':1}}}", "'where.a.gt' is no comparison"), ("{'where':{'c':{'d':1}}}", "'address.city'"), ("{'where':{'a':{}}}", "is an empty object"),
-            ("{'where':{'$or':[]}}", "'where.$or' is not known"), ("{'where':{'a':[1,2]}}", "there is $in"), ("{'where':{'a':{'$ne':[]}}}", "'where.a.$ne'"),
-            ("{'where':{'a':{'$in':1}}}", "is to be an array"), ("{'where':{'a':{'$in':[[]]}}}", "is to be an array"), ("{'where':{'a':{'$lt':null}}}", "'where.a.$lt'"),
-            ("{'where':{'a':{'$startsWith':1}}}", "is to be a text"), ("{'where':{'c.':1}}", "is to name a property"), ("{'where':{'_rev':'a'}}", "is not stored"),
-            ("{'orderBy':{'a':'DESC'}}", "'asc' or 'desc'"), ("{'orderBy':{'a':-1}}", "'asc' or 'desc'"), ("{'orderBy':''}", "is to name a property"),
-            ("{'take':-1}", "'take' is to be 0 or more"), ("{'take':'20'}", "'take' is to be a whole number"), ("{'skip':0.5}", "'skip' is to be a whole number"),
+            ("{'limit':20}", "'limit' is no part of a query"), ("{'done':false}", "Conditions go into where"),
+            ("{'where':'a > 1'}", "'where' is to be an object"), ("{'where':{'a':{'gt':1}}}", "'where.a.gt' is no comparison"),
+            ("{'where':{'c':{'d':1}}}", "'address.city'"), ("{'where':{'a':{}}}", "is an empty object"),
+            ("{'where':{'$or':[]}}", "'where.$or' is not known"), ("{'where':{'a':[1,2]}}", "there is $in"),
+            ("{'where':{'a':{'$ne':[]}}}", "'where.a.$ne'"), ("{'where':{'a':{'$in':1}}}", "is to be an array"),
+            ("{'where':{'a':{'$in':[[]]}}}", "is to be an array"), ("{'where':{'a':{'$lt':null}}}", "'where.a.$lt'"),
+            ("{'where':{'a':{'$startsWith':1}}}", "is to be a text"), ("{'where':{'c.':1}}", "is to name a property"),
+            ("{'where':{'_rev':'a'}}", "is not stored"), ("{'orderBy':{'a':'DESC'}}", "'asc' or 'desc'"),
+            ("{'orderBy':{'a':-1}}", "'asc' or 'desc'"), ("{'orderBy':''}", "is to name a property"),
+            ("{'take':-1}", "'take' is to be 0 or more"), ("{'take':'20'}", "'take' is to be a whole number"),
+            ("{'skip':0.5}", "'skip' is to be a whole number"),
             ($"{{'where':{{{string.Join(',', Enumerable.Range(0, 65).Select(i => $"'p{i}':1"))}}}}}", "64"),
         ];
         foreach (var (query, why) in wrong)
@@ -68,7 +72,8 @@ public sealed class QueryCallsTests
         foreach (string query in (string[])["{'where':{'a':1}}", "{'take':1001}"])
         {
             await using var answers = page.Listen($"{{'as':'query','query':{query}}}");
-            Assert.Contains("'take' is to be at most 1000", (await Assert.ThrowsAsync<HhsException>(answers.MoveNextAsync().AsTask)).Message, StringComparison.Ordinal);
+            var refused = await Assert.ThrowsAsync<HhsException>(answers.MoveNextAsync().AsTask);
+            Assert.Contains("'take' is to be at most 1000", refused.Message, StringComparison.Ordinal);
         }
     }
 

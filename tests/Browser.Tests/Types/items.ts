@@ -15,7 +15,8 @@ loose.increment('pen', { any: 1 }), loose.save('pen', saved);
 
 const few: Query<Product> = { where: { kind: 'pen', isNew: false, stock: { $gte: 1, $lt: 5 } }, orderBy: 'name', skip: 20, take: 20 };
 export const found: Map<string, Product> = await products.find(few);
-export const count: number = await products.count({ where: { sold: null, kind: { $in: ['pen', 'ink'] as const }, maker: { $ne: null } } }) + await products.count();
+export const count: number = await products.count({ where: { sold: null, kind: { $in: ['pen', 'ink'] as const }, maker: { $ne: null } } });
+products.count();
 products.find({ where: { 'maker.city': { $startsWith: 'B' }, 'follows.maker.city': 'Bonn' }, orderBy: { 'follows.stock': 'desc' } });
 products.find({ orderBy: ['kind', { stock: 'desc' }] });
 const untyped = { where: { owner: 'ann', 'a.b': { $gt: 1 } }, orderBy: 'due', take: 20 };
