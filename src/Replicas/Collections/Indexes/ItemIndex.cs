@@ -1,7 +1,12 @@
+using System.Runtime.CompilerServices;
+
 namespace Hhs.Actors.Collections;
 
 /// <summary>The items of a map, sorted by some properties and then by their keys.</summary>
-/// <remarks>A change is only noted. The next query that uses the index brings it up to date, so writes do not wait for indexes.</remarks>
+/// <remarks>
+/// A change is only noted. The next query that uses the index brings it up to date, so writes do not wait for indexes.
+/// The code that makes a row is optimized at once: the first index is done before tiered compilation would get to it.
+/// </remarks>
 internal sealed class ItemIndex
 {
     private readonly ItemOrder[] _columns;
@@ -57,6 +62,7 @@ internal sealed class ItemIndex
         _outdated.Clear();
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private IndexRow? RowOf(string key, byte[] text)
     {
         _scratch.Clear();

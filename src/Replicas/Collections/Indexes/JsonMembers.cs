@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Runtime.CompilerServices;
 using Hhs.Model.Json;
 
 namespace Hhs.Actors.Collections;
@@ -9,6 +10,7 @@ internal ref struct JsonMembers(ReadOnlySpan<byte> json)
     private ReadOnlySpan<byte> _rest = json[0] == '{' ? json[1..] : [];   // from the next name on
 
     /// <summary>The texts of the next member: its name, with the quotes, and its value.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool TryNext(out ReadOnlySpan<byte> name, out ReadOnlySpan<byte> value)
     {
         name = value = default;
@@ -28,6 +30,7 @@ internal ref struct JsonMembers(ReadOnlySpan<byte> json)
         LiteralReader.TryRead(value, int.MaxValue, out var read, out var why) ? ((Literal.String)read).Value : throw new UnreachableException(why.Detail);
 
     /// <summary>Where the value ends that the text begins with.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static int EndOf(ReadOnlySpan<byte> json)
     {
         int depth = 0, at = 0;

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Buffers.Text;
+using System.Runtime.CompilerServices;
 using System.Text;
 
 namespace Hhs.Actors.Collections;
@@ -35,6 +36,7 @@ internal sealed class SortKey
     public void Add(ReadOnlySpan<byte> bytes) => bytes.CopyTo(Room(bytes.Length));
 
     /// <summary>Adds a value by its JSON text, as a web page sees it.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void AddJson(ReadOnlySpan<byte> json)
     {
         switch (json[0])
@@ -65,6 +67,7 @@ internal sealed class SortKey
     }
 
     /// <summary>Adds UTF-8, in the order of its UTF-16 units.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void AddText(Kind kind, ReadOnlySpan<byte> utf8)
     {
         var room = Room(utf8.Length + 2);
@@ -85,6 +88,7 @@ internal sealed class SortKey
     }
 
     /// <summary>Adds bytes that the caller fills.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public Span<byte> Room(int count)
     {
         if (_length + count > _bytes.Length) Array.Resize(ref _bytes, 2 * (_length + count));

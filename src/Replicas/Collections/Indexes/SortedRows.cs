@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Runtime.CompilerServices;
 
 namespace Hhs.Actors.Collections;
 
@@ -12,6 +13,7 @@ internal sealed class IndexRow(byte[] sort, string key, byte[] text)
     public readonly string Key = key;
     public readonly byte[] Text = text;
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public static int Compare(IndexRow a, IndexRow b)
     {
         int order = new ReadOnlySpan<byte>(a.Sort).SequenceCompareTo(b.Sort);

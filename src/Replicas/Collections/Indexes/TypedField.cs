@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Text;
 
 namespace Hhs.Actors.Collections;
@@ -11,6 +12,7 @@ namespace Hhs.Actors.Collections;
 internal sealed class TypedField(FieldStep[] steps, ValueKind kind, byte[][] listed, string zone) : ItemField(IdOf(steps, kind, listed, zone))
 {
     /// <inheritdoc/>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public override bool TryAdd(ReadOnlySpan<byte> item, SortKey key)
     {
         foreach (var step in steps)
@@ -26,6 +28,7 @@ internal sealed class TypedField(FieldStep[] steps, ValueKind kind, byte[][] lis
         return TryAddValue(item, key);
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private bool TryAddValue(ReadOnlySpan<byte> json, SortKey key)
     {
         if (kind == ValueKind.Listed)
@@ -50,6 +53,7 @@ internal sealed class TypedField(FieldStep[] steps, ValueKind kind, byte[][] lis
     }
 
     // Answers in how many spellings the name is there.
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private static int Find(ReadOnlySpan<byte> json, string name, out ReadOnlySpan<byte> found)
     {
         found = default;
@@ -64,6 +68,7 @@ internal sealed class TypedField(FieldStep[] steps, ValueKind kind, byte[][] lis
         return count;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private static bool IsName(ReadOnlySpan<byte> json, string name)
     {
         var bare = json[1..^1];

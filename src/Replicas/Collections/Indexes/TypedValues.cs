@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Buffers.Text;
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Json;
 using Hhs.Model.Json;
@@ -39,6 +40,7 @@ internal static class TypedValues
     }
 
     /// <summary>Adds a value of a type that has a kind.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public static void Add(object? value, SortKey key)
     {
         switch (value)
@@ -65,6 +67,7 @@ internal static class TypedValues
     /// <param name="kind">The kind of the property.</param>
     /// <param name="json">The JSON.</param>
     /// <param name="isSameZone">Whether the app has this machine's time zone, on which the meaning of some times depends.</param>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public static object? Read(ValueKind kind, ReadOnlySpan<byte> json, bool isSameZone)
     {
         var bare = json[0] == '"' ? json[1..^1] : json;   // numbers may be stored as texts
@@ -79,6 +82,7 @@ internal static class TypedValues
         };
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private static object? ReadTime(ValueKind kind, ReadOnlySpan<byte> json, bool isSameZone)
     {
         var reader = new Utf8JsonReader(json);
