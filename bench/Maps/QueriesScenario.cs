@@ -17,10 +17,10 @@ internal static class QueriesScenario
     {
         var (map, plain) = (await node.MapAsync<Todo>(name), (await node.ListAsync<Todo>(listName)).Items);
         using var sqlite = Filled(await map.ToDictionaryAsync());
-        double cold = await Milliseconds(() => map.Where(todo => todo.Priority == 1).OrderBy(todo => todo.Text).Take(20).ToListAsync());
-        double first = await Milliseconds(() => Open(map, "owner 1").ToListAsync());
-        double created = await Milliseconds(() => Task.FromResult(Run(sqlite, "create index open on todos (owner, done, due, key)")));
-        Write(output, $"the first query of its kind: {first:F0} ms, {first / created:F1} x SQLite's create index ({created:F0} ms); the first of all: {cold:F0} ms");
+        double cold = await ProcessorMilliseconds(() => map.Where(todo => todo.Priority == 1).OrderBy(todo => todo.Text).Take(20).ToListAsync());
+        double first = await ProcessorMilliseconds(() => Open(map, "owner 1").ToListAsync());
+        double created = await ProcessorMilliseconds(() => Task.FromResult(Run(sqlite, "create index open on todos (owner, done, due, key)")));
+        Write(output, $"the first query of its kind: {first:F0} ms of the processors, {first / created:F1} x SQLite's create index ({created:F0} ms); the first of all: {cold:F0} ms");
 
         using var select = sqlite.CreateCommand();
         select.CommandText = "select key, text, done, priority, due, owner from todos where owner = $owner and done = 0 order by due, key limit 20";
@@ -32,8 +32,8 @@ internal static class QueriesScenario
         });
         double p50 = Median(times[0]), p99 = times[0][times[0].Length * 99 / 100];
         Write(output, $"20 open to-dos of one owner, by their dates: {p50:F3} ms (p50), {p50 / Median(times[1]):F1} x SQLite ({Median(times[1]):F3} ms); {p99:F3} ms (p99)");
-        double counted = await Milliseconds(() => map.Where(todo => todo.Priority == 1).OrderBy(todo => todo.Text).CountAsync());
-        Write(output, $"counting a fifth of the items, with a new index: {counted:F0} ms");
+        double counted = await ProcessorMilliseconds(() => map.Where(todo => todo.Priority == 1).OrderBy(todo => todo.Text).CountAsync());
+        Write(output, $"counting a fifth of the items, with a new index: {counted:F0} ms of the processors");
         await ChangesAsync(output, map, plain);
     }
 
@@ -115,6 +115,15 @@ internal static class QueriesScenario
         var clock = Stopwatch.StartNew();
         await action();
         return clock.Elapsed.TotalMilliseconds;
+    }
+
+    // For what is measured once: other programs distort it less than the clock's time.
+    private static async Task<double> ProcessorMilliseconds(Func<Task> action)
+    {
+        GC.Collect();
+        var before = Environment.CpuUsage.TotalTime;
+        await action();
+        return (Environment.CpuUsage.TotalTime - before).TotalMilliseconds;
     }
 
     private static double Median(double[] sorted) => sorted[sorted.Length / 2];
