@@ -52,7 +52,7 @@ export class ReplicatedMap extends ReplicatedObject {
     }
   }
 
-  ask(call, args) { return super.ask(call, { ...args, versionIn: this.versionIn }); }
+  ask(call, args) { return super.ask(call, { versionIn: this.versionIn, ...args }); }
 
   told(from, signal, as) { return super.told({ ...from, versionIn: this.versionIn }, signal, as); }
 
