@@ -75,6 +75,7 @@ switch (scenario)
     case "startup-profile": await StartupProfile.WriteAsync(args[1]); break;
     case "tab": return await TabScenario.RunAsync(Console.Out, Number(1, 10_000), Number(2, 100));
     case "tables": await TablesScenario.RunAsync(Console.Out, Number(1, 100_000)); break;
+    case "tab-find": return await FindScenario.RunAsync(Console.Out, Number(1, 100_000));
     case "text": TextScenario.Run(Console.Out); break;
     case "text-trace": TextScenario.WriteTrace(Console.Out); break;
     case "typing": await TypingScenario.RunAsync(Console.Out, Number(1, TextScenario.TraceEdits)); break;
@@ -83,7 +84,7 @@ switch (scenario)
         await MapsScenario.RunAsync(Console.Out, 1_000);
         return await SoakScenario.RunAsync(Console.Out, commands: 2_000, sessions: 200, objects: 2_000);
     default:
-        Console.Error.WriteLine($"unknown scenario '{scenario}': use one of akka-journal, cluster, coverage [SEEDS [MINUTES]], dag, doors [SECONDS], fetch, fuzz [ROW] [MINUTES], gossip, histories [COUNT [FIRST SEED]], import [ROWS], journal, late [PROJECT [MILLISECONDS]], live [CHANGES], load [SESSIONS [MINUTES]], maps [ITEMS], micro [FILTER], model, mutants [NAME [SEEDS]], nodes [ENTRIES BRANCHES], objects [COUNT], parts [KEYS], peers [ROW...], phrase [OBJECTS], privacy [ASKS], signed [ENTRIES], sim [COUNT [FIRST SEED]] or sim --seed SEED, sim-short [COUNT [FIRST SEED]], smoke, soak [COMMANDS SESSIONS OBJECTS], space [TRANSACTIONS], sync, tab [ENTRIES CHANGES], tables [ITEMS], text, text-trace, typing [EDITS]");
+        Console.Error.WriteLine($"unknown scenario '{scenario}': use one of akka-journal, cluster, coverage [SEEDS [MINUTES]], dag, doors [SECONDS], fetch, fuzz [ROW] [MINUTES], gossip, histories [COUNT [FIRST SEED]], import [ROWS], journal, late [PROJECT [MILLISECONDS]], live [CHANGES], load [SESSIONS [MINUTES]], maps [ITEMS], micro [FILTER], model, mutants [NAME [SEEDS]], nodes [ENTRIES BRANCHES], objects [COUNT], parts [KEYS], peers [ROW...], phrase [OBJECTS], privacy [ASKS], signed [ENTRIES], sim [COUNT [FIRST SEED]] or sim --seed SEED, sim-short [COUNT [FIRST SEED]], smoke, soak [COMMANDS SESSIONS OBJECTS], space [TRANSACTIONS], sync, tab [ENTRIES CHANGES], tab-find [ITEMS], tables [ITEMS], text, text-trace, typing [EDITS]");
         return 2;
 }
 return 0;

@@ -71,5 +71,5 @@ internal sealed class Library : IDisposable
         return process.ExitCode == 0 ? null : $"{program} {arguments[0]}: {error.Split('\n').FirstOrDefault(l => l.Length > 0) ?? process.ExitCode.ToString(CultureInfo.InvariantCulture)}";
     }
 
-    private static readonly string Folder = Path.Combine(AppContext.BaseDirectory, "Peers");
+    public static readonly string Folder = Path.Combine(AppContext.BaseDirectory, "Peers");
 }

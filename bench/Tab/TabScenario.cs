@@ -15,11 +15,7 @@ internal static class TabScenario
 {
     public static async Task<int> RunAsync(TextWriter output, int entries, int changes)
     {
-        if (Site.Folder is not { } files || !File.Exists(Chromium))
-        {
-            Console.Error.WriteLine($"this takes {Chromium}, and the files that 'dotnet publish src/Tab -c Release -o artifacts/tab' makes");
-            return 2;
-        }
+        if (FilesOrComplain() is not { } files) return 2;
         ThreadPool.SetMinThreads(Environment.ProcessorCount, Environment.ProcessorCount);   // as hhs has it; this program has more
         string root = Directory.CreateTempSubdirectory("hhs-bench-tab-").FullName;
         try
@@ -33,7 +29,7 @@ internal static class TabScenario
             output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"compressed: {bytes / 1e6:0.00} MB"));
             output.WriteLine("ready first s  again s  fetched s  processor s  there and back p50 ms  p99 ms  runtime MB");
             for (int round = 0; round < Rounds; round++) await MeasureAsync(output, site, set, $"{node.Address()}", entries, changes);
-            return 0;
+            return await FindScenario.RunAsync(output, entries * ItemsPerEntry);
         }
         finally
         {
@@ -41,15 +37,26 @@ internal static class TabScenario
         }
     }
 
+    /// <summary>The folder of the tab's files; null, with a message, where they or Chromium are missing.</summary>
+    public static string? FilesOrComplain()
+    {
+        if (Site.Folder is { } files && File.Exists(Chromium)) return files;
+        Console.Error.WriteLine($"this takes {Chromium}, and the files that 'dotnet publish src/Tab -c Release -o artifacts/tab' makes");
+        return null;
+    }
+
+    public static Task<IBrowser> LaunchAsync() => Puppeteer.LaunchAsync(new LaunchOptions
+    {
+        ExecutablePath = Chromium,
+        ProtocolTimeout = (int)TimeSpan.FromMinutes(20).TotalMilliseconds,   // Dexie takes minutes to store many items
+        // It visits this machine alone, and says nothing to anybody else.
+        Args = ["--no-sandbox", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking", "--disable-component-update", "--disable-sync"],
+    });
+
     // Each round has a browser that has never been there.
     private static async Task MeasureAsync(TextWriter output, Site site, SetHandle set, string peer, int entries, int changes)
     {
-        await using var browser = await Puppeteer.LaunchAsync(new LaunchOptions
-        {
-            ExecutablePath = Chromium,
-            // It visits this machine alone, and says nothing to anybody else.
-            Args = ["--no-sandbox", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking", "--disable-component-update", "--disable-sync"],
-        });
+        await using var browser = await LaunchAsync();
         (var page, double first) = await OpenAsync(browser, site);
         await page.CloseAsync();
         (page, double again) = await OpenAsync(browser, site);
@@ -90,7 +97,7 @@ internal static class TabScenario
     }
 
     // From the address to a peer that answers.
-    private static async Task<(IPage Page, double Seconds)> OpenAsync(IBrowser browser, Site site)
+    public static async Task<(IPage Page, double Seconds)> OpenAsync(IBrowser browser, Site site)
     {
         var page = await browser.NewPageAsync();
         page.DefaultTimeout = 0;
@@ -108,5 +115,6 @@ internal static class TabScenario
 
     private const string Chromium = "/usr/bin/chromium";
     private const int Rounds = 3;
+    private const int ItemsPerEntry = 10;
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
 }
