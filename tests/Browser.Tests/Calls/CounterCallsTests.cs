@@ -37,7 +37,8 @@ public sealed class CounterCallsTests
             {
                 bool isCount = who == 0 && what < 5;
                 int number = isCount ? 1000 * step : random.Next(1, 9) * (what % 2 == 0 ? 1 : -1);
-                await pages[who].DoAsync(isCount ? "map.update" : "map.increment", $$$"""{'key':'pen','{{{(isCount ? "item" : "amounts")}}}':{'stock':{{{number}}}}}""");
+                var (call, argument) = isCount ? ("map.update", "item") : ("map.increment", "amounts");
+                await pages[who].DoAsync(call, $"{{'key':'pen','{argument}':{{'stock':{number}}}}}");
                 writes.Add((number, isCount ? [.. known[who]] : null));
                 known[who].Add(writes.Count - 1);
             }
@@ -68,6 +69,7 @@ public sealed class CounterCallsTests
     {
         await using var page = await PageMap.MakeAsync(versionIn: "_rev");
         await page.DoAsync("map.put", "{'key':'pen','item':{'name':'Pen','stock':10}}");
+        await page.DoAsync("map.put", "{'key':'plain','item':5}");
         string before = await page.DoAsync("map.all");
         (string Amounts, string Why)[] wrong =
         [
@@ -77,6 +79,7 @@ public sealed class CounterCallsTests
         ];
         foreach (var (amounts, why) in wrong)
             Assert.Contains(why, await page.RefusalAsync("map.increment", $"{{'key':'pen','amounts':{amounts}}}"), StringComparison.Ordinal);
+        Assert.Contains("is a plain value", await page.RefusalAsync("map.increment", "{'key':'plain','amounts':{'n':1}}"), StringComparison.Ordinal);
         Assert.Equal(before, await page.DoAsync("map.all"));
     }
 
