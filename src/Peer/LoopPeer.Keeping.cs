@@ -15,7 +15,7 @@ internal sealed partial class LoopPeer
     private AttachmentKeeper BeginToKeep(PeerEnvironment environment)
     {
         void Note(Exception failure) => Noted?.Invoke($"attachments are seen to later: {failure.Message}");
-        var kept = new AttachmentKeeper(new(Journal, Identity, Types, this, new NoPeers(), environment.Time, work => Loop.Post(work), DropAttachmentAsync, Note)
+        var kept = new AttachmentKeeper(new(Journal, Identity, Types, this, AttachmentPeers, environment.Time, work => Loop.Post(work), DropAttachmentAsync, Note)
         {
             Settings = environment.Attachments,
             FreeBytes = environment.FreeBytes,

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Hhs.Actors.Attachments;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
@@ -45,6 +46,7 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
         _connections = new(_objects, connect, environment.Dialling, clock, () => PeersChanged?.Invoke());
         _doors = new(Loop, Identity, _objects, _connections, connect, () => PeersChanged?.Invoke());
         Names = new(this);
+        AttachmentPeers = new LoopTransfers(this, _connections, environment.Time);
         Kept = BeginToKeep(environment);
         if (!environment.IsAlone)
         {
@@ -72,6 +74,9 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
 
     /// <summary>The types that it knows.</summary>
     public TypeRegistry Types { get; }
+
+    /// <summary>Transfers of attachments with its peers.</summary>
+    public IAttachmentPeers AttachmentPeers { get; }
 
     /// <summary>Objects by name, and by invitations.</summary>
     public LoopNames Names { get; }
@@ -173,7 +178,7 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
         if (isPrivate) createPayload = new OwnPerson(Journal, Identity).Seal(createPayload);
         var create = Types.CreateEntry(createPayload, Types.RulesOf(createPayload, rules, _objects.Has));
         var message = new ObjectProtocol.CreateWith(create) { Rules = rules };
-        void Say(TaskCompletionSource<object> answer) => _objects.Follow(create.Hash).Say(message, answer);
+        void Say(TaskCompletionSource<object> answer) => _objects.Begin(create).Say(message, answer);
         await InOneGoAsync(() => SayAsync<ObjectProtocol.Applied>(create.Hash, Say, AnswerWithin, default)).ConfigureAwait(false);
         if (isPrivate) Keeper.Look();
         return new(this, create.Hash) { TypeId = typeId };

@@ -19,7 +19,7 @@ public sealed partial class HhsNode
     private void BeginToKeep()
     {
         Task Drop(ContentHash id) => _link.AskAsync<ObjectsProtocol.Dropped>(new ObjectsProtocol.Drop(id));
-        _kept = new(new(Journal, Identity, _settings.TypesWithRules, _link, new NoPeers(), _settings.Clock, PostToKeeper, Drop, NoteOfKeeper)
+        _kept = new(new(Journal, Identity, _settings.TypesWithRules, _link, AttachmentPeers, _settings.Clock, PostToKeeper, Drop, NoteOfKeeper)
         {
             Settings = _settings.Attachments,
             FreeBytes = () => (Journal as SqliteJournal)?.FreeBytes,

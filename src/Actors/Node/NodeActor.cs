@@ -39,6 +39,7 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
     private readonly List<PeerAddress> _doors = [];
     private readonly Dictionary<PeerAddress, DoorStanding> _doorTroubles = [];
     private readonly HashSet<KeyId> _blocked = [];
+    private readonly PeerJoins _joins = new();
     private readonly AttachmentNews _news = new();
     private long _blockedChanges;
     private bool _isReadingBlocked, _isToReadAgain;
@@ -131,6 +132,7 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
         _mesh = Context.ActorOf(MeshActor.Props(new(
             Handshake, SystemRandom.Instance, _transports, _settings.Mesh) 
         {
+            Joins = _joins,
             TakesIntroductions = Introduces,
             TakesPresence = !_settings.Singletons.IsShared,   // the nodes of a cluster do not tell one another who is present
         }), "mesh");
@@ -328,7 +330,7 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
         Receive<NodeProtocol.GetReady>(_ => Sender.Tell(
             new NodeProtocol.Ready(_identity.KeyId, _identity.PublicKey, [.. _listening], _journal!)
             {
-                Identity = _identity, Doors = [.. _doors], News = _news,
+                Identity = _identity, Doors = [.. _doors], News = _news, Joins = _joins,
             }));
         Receive<NodeProtocol.GetSeed>(get =>
         {
@@ -419,6 +421,7 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
         Receive<AwaitedActor.Await>(_awaited.Forward);
         Receive<AwaitedActor.Forget>(_awaited.Forward);
         Receive<PresenceRequest>(_mesh.Forward);
+        Receive<VisitProtocol.IToMesh>(_mesh.Forward);
     }
 
     private void Fail(Exception cause)
@@ -501,6 +504,9 @@ public static class NodeProtocol
 
         /// <summary>The addresses at which relays pass callers on to it.</summary>
         internal IReadOnlyList<PeerAddress> Doors { get; init; } = [];
+
+        /// <summary>Tells of peers that may have attachments.</summary>
+        internal PeerJoins Joins { get; init; } = null!;
 
         /// <summary>The way from its actors to the keeper of attachments.</summary>
         internal AttachmentNews News { get; init; } = new();

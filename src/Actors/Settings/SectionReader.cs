@@ -118,9 +118,9 @@ internal sealed class SectionReader(Config config) : ConfigReader(config)
         Quotas = new()
         {
             ObjectsMax = Count("hhs.relay.objects-max"),
-            ObjectsPerKeyMax = Count("hhs.relay.objects-per-key-max"),
+            ObjectsPerKeyGiven = OrAuto("hhs.relay.objects-per-key-max", Count),
             BytesMax = LongBytes("hhs.relay.bytes-max"),
-            BytesPerKeyMax = LongBytes("hhs.relay.bytes-per-key-max"),
+            BytesPerKeyGiven = OrAuto("hhs.relay.bytes-per-key-max", LongBytes),
             ObjectBytesMax = LongBytes("hhs.relay.object-bytes-max"),
             Retain = Time("hhs.relay.retain"),
         },

@@ -11,7 +11,7 @@ using Hhs.Protocols.Sync;
 namespace Hhs.Peer.Objects;
 
 /// <summary>The objects of a tab: opens them when they are first asked for, and stores what all of them have admitted as one commit.</summary>
-internal sealed class LoopObjects(
+internal sealed partial class LoopObjects(
     IJournal journal,
     SecretKey identity,
     TypeRegistry types,
@@ -80,6 +80,7 @@ internal sealed class LoopObjects(
     public LoopReplica Follow(ContentHash id)
     {
         _forOthers.Remove(id);
+        EndExpecting(id);
         return Get(id);
     }
 
@@ -147,8 +148,12 @@ internal sealed class LoopObjects(
             StoredReplica.ForgetIndex(journal, id);
             StoredReplica.ForgetOriginal(journal, id);
             journal.Drop(id);
+            QuietObjects.Forget(journal, id);
+            Quiet.Remove(id);
         });
     }
+
+    private void Offer(LoopReplica changed) => offer(changed);
 
     private static Reject? TryStore(Action change)
     {
@@ -192,6 +197,7 @@ internal sealed class LoopObjects(
             }
             its.Add(observer);
             observer.Observed.Add(id);
+            EndExpecting(id);
             if (!_open.ContainsKey(id)) _forOthers.Add(id);
             Get(id);
         }

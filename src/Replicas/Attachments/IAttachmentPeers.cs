@@ -21,7 +21,8 @@ internal interface IAttachmentPeers
     Task<IReadOnlyList<KeyId>> KeptAsync(CancellationToken cancel);
 
     /// <summary>Fetches what is missing of an attachment from one peer.</summary>
-    Task<Transfer> FetchAsync(ContentHash attachment, KeyId from, CancellationToken cancel);
+    /// <remarks>A reference can lie. So a first entry is not stored if it is of another type, or has more pieces than <paramref name="piecesMax"/>.</remarks>
+    Task<Transfer> FetchAsync(ContentHash attachment, int piecesMax, KeyId from, CancellationToken cancel);
 
     /// <summary>Offers an attachment that is whole here to one peer, until the peer has all of it. A relay counts that as a use.</summary>
     Task<Transfer> OfferAsync(ContentHash attachment, KeyId to, CancellationToken cancel);
@@ -41,7 +42,7 @@ internal enum TransferOutcome
     /// <summary>All pieces are stored: here after a fetch, at the peer after an offer.</summary>
     Whole,
 
-    /// <summary>The peer does not have the attachment, or does not want it. Also an offer of one that is not whole here.</summary>
+    /// <summary>The peer does not have such an attachment, or does not want it. Also an offer of one that is not whole here.</summary>
     No,
 
     /// <summary>No piece has moved for 30 seconds, or the peer is not connected any more.</summary>

@@ -106,6 +106,9 @@ internal static class StoreKeys
     /// <summary>To whom a device belongs, as its private objects know him.</summary>
     public const string Person = "person";
 
+    /// <summary>By object: it is an attachment of so many pieces.</summary>
+    public const string Quiet = "quiet/";
+
     /// <summary>By object: for whom it is hosted here.</summary>
     public const string Relay = "relay/";
 

@@ -113,7 +113,7 @@ internal sealed class Fetching
         want.Asked.Add(peer);
         try
         {
-            transfer = await _turns.Back(_setup.Peers.FetchAsync(want.Id, peer, cancel));
+            transfer = await _turns.Back(_setup.Peers.FetchAsync(want.Id, pieces, peer, cancel));
         }
         catch (OperationCanceledException)
         {

@@ -154,7 +154,7 @@ internal sealed class ObjectMachine(LocalObject local, ReplicaSetup setup, Actio
         {
             case ObjectProtocol.CreateWith create: Create(create, request.Asker); break;
             case ObjectProtocol.GetLog get: Answer(request.Asker, local.Log(get)); break;
-            case ObjectProtocol.Open: OnOpen(request); break;
+            case ObjectProtocol.Open open: OnOpen(open, request); break;
             case ObjectProtocol.Take take: OnTake(take, request); break;
             default: return base.Handle(request);
         }
@@ -190,7 +190,7 @@ internal sealed class ObjectMachine(LocalObject local, ReplicaSetup setup, Actio
         return true;
     }
 
-    private void OnOpen(Request request)
+    private void OnOpen(ObjectProtocol.Open open, Request request)
     {
         if (Durable.Count > 0)
         {
@@ -198,7 +198,7 @@ internal sealed class ObjectMachine(LocalObject local, ReplicaSetup setup, Actio
             return;
         }
         Wait(request, ObjectProtocol.NotHere(Replica.Id));
-        if (Replica.Log.Count == 0) Do(ObjectEffect.Seek.Instance);
+        if (Replica.Log.Count == 0) Do(new ObjectEffect.Seek { PiecesMax = open.PiecesMax });
     }
 
     private void OnTake(ObjectProtocol.Take take, Request request)
