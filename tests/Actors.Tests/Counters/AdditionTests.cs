@@ -29,7 +29,7 @@ public sealed class AdditionTests
         Device.Sync(_ann, bob);
         Assert.Equal("999999999999990.300000001", _ann.Stock());
         _ann.Add(-999_999_999_999_990.300000001m);
-        Assert.Equal("0", _ann.Stock());
+        Assert.Equal(0, _ann.Stock());
     }
 
     [Fact]
