@@ -96,6 +96,10 @@ public sealed class AttachmentStore
     public Task<AttachmentStatus> StatusAsync(Attachment attachment, CancellationToken cancel = default) =>
         _reader.StatusAsync(Given.NotNull(attachment), cancel);
 
+    /// <summary>The path of the first, second or a later file of one name.</summary>
+    internal static string PathIn(string folder, string name, int number) =>
+        Path.Join(folder, number == 1 ? name : $"{Path.GetFileNameWithoutExtension(name)} ({number}){Path.GetExtension(name)}");
+
     private static string Resolved(string path) =>
         HomeFolder.Resolve(path) ?? throw new DirectoryNotFoundException($"there is no home folder for {path}: give the whole path");
 
@@ -136,7 +140,7 @@ public sealed class AttachmentStore
     {
         for (int number = 1; ; number++)
         {
-            string path = Path.Join(folder, number == 1 ? name : $"{Path.GetFileNameWithoutExtension(name)} ({number}){Path.GetExtension(name)}");
+            string path = PathIn(folder, name, number);
             if (TryReserve(path))
             {
                 File.Move(draft, path, overwrite: true);

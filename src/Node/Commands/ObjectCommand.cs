@@ -2,7 +2,9 @@ using System.CommandLine;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
 using Hhs.Actors.Parts;
+using Hhs.Actors.Private;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
@@ -43,18 +45,25 @@ internal static class ObjectCommand
     /// <summary>Lets a command write one entry, and tells which.</summary>
     /// <param name="command">The command, with what else it takes.</param>
     /// <param name="write">Writes; answers the entry and what was done, for a person.</param>
-    public static Command Writing(Command command, Func<ParseResult, StoredObjects, ObjectHandle, Task<(ContentHash? Entry, string Done)>> write)
+    public static Command Writing(Command command, Func<ParseResult, StoredObjects, ObjectHandle, Task<(ContentHash? Entry, string Done)>> write) =>
+        Writing(command, isLong: _ => false, (parsed, store, handle, _) => write(parsed, store, handle));
+
+    /// <summary>The same for a command that can take long with some options, and then ends on Ctrl-C.</summary>
+    public static Command Writing(
+        Command command,
+        Func<ParseResult, bool> isLong,
+        Func<ParseResult, StoredObjects, ObjectHandle, CancellationToken, Task<(ContentHash? Entry, string Done)>> write)
     {
         var target = Target();
         var child = Child();
         command.Arguments.Insert(0, target);
         command.Options.Add(child);
-        command.SetAction(async (parsed, _) =>
+        command.SetAction(async (parsed, cancel) =>
         {
             var context = new CommandContext(parsed);
-            await using var store = await context.OpenStoredAsync(isSerial: true);
+            await using var store = await context.OpenStoredAsync(isSerial: !isLong(parsed));
             var handle = await OpenAsync(store, parsed.GetValue(target)!, parsed.GetValue(child));
-            var (entry, done) = await EndedAccess.WriteAsync(store, handle, () => write(parsed, store, handle));
+            var (entry, done) = await EndedAccess.WriteAsync(store, handle, () => write(parsed, store, handle, cancel));
             context.Report.Write(() => new JsonObject { ["done"] = done, ["entry"] = entry?.ToString() }, () => entry is null ? done : $"{done}  {entry}");
             return ExitCode.Ok;
         });
@@ -144,6 +153,9 @@ internal sealed class ObjectNames(IJournal journal)
         CommandException.BadInput($"'{Values.Excerpt(text)}' is not an object id: "
             + $"expected {ContentHash.TextLength} characters of Base64, as 'hhs list' shows them");
 
+    /// <summary>The objects that lists and counts for people leave out: homes and attachments.</summary>
+    public static HashSet<ContentHash> HiddenIn(IJournal journal) => [.. PrivateObjects.HomesIn(journal), .. QuietObjects.In(journal).Keys];
+
     /// <summary>The create payload of an object in the store.</summary>
     public static Literal.Map CreatePayload(IJournal journal, ContentHash id)
     {
@@ -154,6 +166,6 @@ internal sealed class ObjectNames(IJournal journal)
             $"the first entry of object {id} is damaged. Run 'hhs verify', then download the object again with 'hhs join {id} --peer ...'");
     }
 
-    private const int PrefixLengthMin = 6;
+    public const int PrefixLengthMin = 6;
     private static readonly Lock Naming = new();   // a node carries out several commands at once
 }
