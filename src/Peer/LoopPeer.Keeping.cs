@@ -1,6 +1,7 @@
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Node;
 using Hhs.Model.Hashing;
+using Hhs.Peer.Store;
 
 namespace Hhs.Peer;
 
@@ -26,6 +27,8 @@ internal sealed partial class LoopPeer
         if (environment.IsAlone) return kept;
         _objects.MayName += kept.Notice;
         _objects.Refused += _ => kept.Refused();
+        _objects.RefusedPieces += kept.Refused;
+        if (Journal is FileJournal file) file.CutOff += _objects.CutOff;
         kept.Begin();
         return kept;
     }

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Hhs.Actors.Attachments;
+using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Model;
 using Hhs.Model.Json;
@@ -39,15 +40,22 @@ internal static class AttachmentCalls
         var attachment = AttachmentOf(call);
         if (attachment.Size > BlobBytesMax)
             throw new HhsException(new(RejectCode.OverLimit, $"the attachment has {attachment.Size:N0} bytes, and a page reads at most {BlobBytesMax:N0}"));
-        var stream = await call.Peer.AttachmentReader.OpenAsync(attachment, cancel).ConfigureAwait(false);
-        await using (stream.ConfigureAwait(false))
+        var progress = new Percents(attachment.Size, tell);
+        using var buffer = MemoryPool<byte>.Shared.Rent(Pieces.Bytes);
+        for (long done = 0, damagedAt = -1; done < attachment.Size;)
         {
-            var progress = new Percents(attachment.Size, tell);
-            using var buffer = MemoryPool<byte>.Shared.Rent(Pieces.Bytes);
-            while (await stream.ReadAsync(buffer.Memory, cancel).ConfigureAwait(false) is > 0 and var count)
+            try
             {
-                await take(buffer.Memory[..count]).ConfigureAwait(false);
-                progress.Report(stream.Position);
+                using var stream = await call.Peer.AttachmentReader.OpenAsync(attachment, cancel).ConfigureAwait(false);
+                for (stream.Position = done; await stream.ReadAsync(buffer.Memory, cancel).ConfigureAwait(false) is > 0 and var count;)
+                {
+                    await take(buffer.Memory[..count]).ConfigureAwait(false);
+                    progress.Report(done += count);
+                }
+            }
+            catch (JournalException damage) when (damage.Fault == JournalFault.DamagedRecord && done > damagedAt)
+            {
+                damagedAt = done;   // the store has let go of the piece, so opening again fetches it
             }
         }
         return Literal.Map.Of(("name", attachment.SafeName), ("type", attachment.SafeType));

@@ -43,6 +43,7 @@ internal sealed class LoopObject : LoopReplica
 
     public override void Say(object message, object asker)
     {
+        if (message is ObjectProtocol.Take) Objects.Wrote(this, [], asker);   // so the call hears when the store refuses them
         if (message is ObjectProtocol.ShareWith(var original)) Answer(asker, (object?)Objects.ShareWith(this, original) ?? new ObjectProtocol.Applied(Id));
         else base.Say(message, asker);
     }

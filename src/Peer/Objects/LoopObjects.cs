@@ -87,11 +87,16 @@ internal sealed partial class LoopObjects(
     /// <summary>The object; one of which nothing is here is looked for from then on.</summary>
     public LoopReplica Get(ContentHash id)
     {
-        if (_open.TryGetValue(id, out var known)) return known;
+        if (_open.TryGetValue(id, out var known))
+        {
+            known.WasUsed = true;
+            return known;
+        }
         LoopReplica made = new StoredPart(journal, id).Terms is { } terms ? new LoopPart(id, terms, this) : new LoopObject(id, this);
         _open.Add(id, made);
         offer(made);
         Observe(made);
+        if (IsQuiet(id)) CloseIdleSoon();
         return made;
     }
 
@@ -212,10 +217,11 @@ internal sealed partial class LoopObjects(
     /// <param name="by">The asker; null for upkeep.</param>
     public void Wrote(LoopReplica into, IReadOnlyList<ContentHash> entries, object? by)
     {
-        for (int i = 0; i < entries.Count; i++) Written.Add(entries[i]);
+        bool isAttachment = IsAttachment(into);
+        if (!isAttachment) for (int i = 0; i < entries.Count; i++) Written.Add(entries[i]);
         if (CallWrites.Of(by) is not { } call) return;
         call.Wrote();
-        if (into is LoopObject) _writers.Add(call);   // a part has stored them by now
+        if (into is LoopObject) (isAttachment ? _pieceWriters : _writers).Add(call);   // a part has stored them by now
     }
 
     /// <summary>Done when all is stored that has been admitted by now; answers why it could not be.</summary>
@@ -231,32 +237,19 @@ internal sealed partial class LoopObjects(
     /// <summary>Stores all that was admitted since the last time; null, or why it could not be.</summary>
     public Reject? Commit()
     {
-        while (_toStore.Count > 0)
+        while (_toStore.Count > 0 || _waiting.Count > 0)
         {
+            if (CommitAttachments()) continue;
             var waiting = _waiting.ToArray();
             _waiting.Clear();
             CallWrites[] writers = [.. _writers];
             _writers.Clear();
             LoopObject[] stored = [.. _toStore];
-            var batches = Array.ConvertAll(stored, grown => new ObjectBatch(grown.Id, grown.Local.TakeUnstored()));
             _toStore.Clear();
-            try
-            {
-                journal.Append(batches);
-            }
-            catch (JournalException failure)
-            {
-                var why = new Reject(RejectCode.NotStored, $"the store refused: {failure.Message}");
-                foreach (var call in writers) call.NotStored = why;
-                foreach (var lost in stored) ReadAgain(lost, why);
-                Refused?.Invoke(why);
-                foreach (var one in waiting) one.SetResult(why);
-                return why;
-            }
-            for (int i = 0; i < stored.Length; i++) stored[i].Stored(batches[i].Entries);
-            foreach (var grown in stored) Observe(grown);
-            TellObservers(stored);
-            foreach (var one in waiting) one.SetResult(null);
+            var why = stored.Length > 0 ? Store(stored, writers) : null;
+            if (why is { } refused) Refused?.Invoke(refused);
+            foreach (var one in waiting) one.SetResult(why);
+            if (why is not null) return why;
         }
         return null;
     }
@@ -267,6 +260,26 @@ internal sealed partial class LoopObjects(
         foreach (var one in _open.Values.ToArray()) one.End(why);
         _open.Clear();
         _toStore.Clear();
+    }
+
+    private Reject? Store(LoopObject[] stored, CallWrites[] writers)
+    {
+        var batches = Array.ConvertAll(stored, grown => new ObjectBatch(grown.Id, grown.Local.TakeUnstored()));
+        try
+        {
+            journal.Append(batches);
+        }
+        catch (JournalException failure)
+        {
+            var why = new Reject(RejectCode.NotStored, $"the store refused: {failure.Message}");
+            foreach (var call in writers) call.NotStored = why;
+            foreach (var lost in stored) ReadAgain(lost, why);
+            return why;
+        }
+        for (int i = 0; i < stored.Length; i++) stored[i].Stored(batches[i].Entries);
+        foreach (var grown in stored) Observe(grown);
+        TellObservers(stored);
+        return null;
     }
 
     private void TellObservers(LoopObject[] grown)
