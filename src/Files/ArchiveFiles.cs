@@ -43,7 +43,7 @@ public static class ArchiveFiles
     {
         var ids = Given.Items(objects);
         return new ArchiveExport(node.Journal, file, progress, cancel)
-            .WriteAsync(ids, () => withAttachments ? ArchivedAttachments.OfAsync(node, ids, cancel) : Task.FromResult(ArchivedAttachments.None));
+            .WriteAsync(ids, withAttachments ? () => ArchivedAttachments.OfAsync(node, ids, cancel) : null);
     }), cancel);
 
     /// <summary>Takes the objects of an archive.</summary>

@@ -20,10 +20,10 @@ internal sealed class ArchiveExport(IJournal journal, Stream to, IProgress<long>
     private readonly ILookup<ContentHash, string> _names = new LocalNames(journal).All.ToLookup(n => n.Id, n => n.Name);
     private long _entries;
 
-    public async Task<ArchiveReport> WriteAsync(IReadOnlyList<ContentHash> objects, Func<Task<ArchivedAttachments>> attachments)
+    public async Task<ArchiveReport> WriteAsync(IReadOnlyList<ContentHash> objects, Func<Task<ArchivedAttachments>>? attachments = null)
     {
         List<ArchivedObject> written = [], attached = [];
-        ArchivedAttachments files;
+        var files = ArchivedAttachments.None;
         var packed = new GZipStream(to, CompressionLevel.Optimal);
         await using (packed.ConfigureAwait(false))
         {
@@ -33,7 +33,7 @@ internal sealed class ArchiveExport(IJournal journal, Stream to, IProgress<long>
             await WriteAsync(packed, Literal.Map.Of((Head, isOld ? VersionWithoutRules : Version))).ConfigureAwait(false);
             foreach (var (id, rules) in all) written.Add(await WriteAsync(packed, id, rules).ConfigureAwait(false));
             // Last, so that an archive that is cut off has the objects.
-            files = await attachments().ConfigureAwait(false);
+            if (attachments is not null) files = await attachments().ConfigureAwait(false);
             foreach (var id in files.Stored.Except(objects)) attached.Add(await WriteAsync(packed, id, rules: null).ConfigureAwait(false));
             await WriteAsync(packed, Literal.Map.Of((End, _entries))).ConfigureAwait(false);
         }
