@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Attachments;
 using Hhs.Model.Hashing;
+using Hhs.Model.Types.Sealed;
 using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Files;
@@ -34,6 +35,8 @@ internal static class AttachmentsCommand
     public static async Task<ContentHash> ResolveAsync(Report report, StoredObjects store, string name, string done)
     {
         var handle = await ObjectCommand.OpenAsync(store, name, child: null);
+        if (handle.TypeId == SealedType.Id)
+            throw new CommandException(ExitCode.Refused, $"'{name}' is end-to-end encrypted, and this device has no access, or no key yet");
         await MissingData.WarnAsync(report, store.Home, await handle.StatusAsync(), name, done);
         return handle.Id;
     }

@@ -54,7 +54,12 @@ public sealed class AttachmentCommandTests : IDisposable
         string[] saved = [.. Directory.GetFiles(_pictures.Path).Select(file => Convert.ToHexString(File.ReadAllBytes(file))).Order(StringComparer.Ordinal)];
         Assert.Equal(new[] { older, File.ReadAllBytes(first), "mine"u8.ToArray() }.Select(Convert.ToHexString).Order(StringComparer.Ordinal), saved);
 
-        // A reference with another key is reported, and the other files are still taken.
+        // A stranger is not told that there are none.
+        await Do(_ann, "export", "album", "--archive", Path.Combine(_ann.Path, "album.hhs"));
+        await Do(_bob, "import", Path.Combine(_ann.Path, "album.hhs"));
+        await Fails(_bob, ExitCode.Refused, "has no access", "fetch", "album", "--all");
+
+        // A reference with another key.
         var reference = (await Show(_ann, "album")).GetProperty("records")[0].GetProperty("value");
         await Do(_ann, "create", "register", "forged");
         await Do(_ann, "set", "forged", reference.GetRawText().Replace(reference.GetProperty("key").GetString()!, id, StringComparison.Ordinal), "--json-value");
