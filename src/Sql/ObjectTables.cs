@@ -23,10 +23,11 @@ public sealed partial class ObjectTables : IAsyncDisposable
     private Task _running = Task.CompletedTask, _watcher = Task.CompletedTask;
     private readonly ConcurrentDictionary<string, TableNote> _noted = new(StringComparer.Ordinal);   // they come back if the database loses them
     private readonly ConcurrentDictionary<string, string?> _transactions = new(StringComparer.Ordinal);   // those under way, and why they were refused
+    private readonly Lazy<Task> _disposal;   // a host can stop its services twice at once, and a connection bears one thread
     private bool _isBegun;
     private TaskCompletionSource _nextCommit = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    internal ObjectTables(HhsNode node, TablesDatabase database) => (_node, _database) = (node, database);
+    internal ObjectTables(HhsNode node, TablesDatabase database) => (_node, _database, _disposal) = (node, database, new(CloseAsync));
 
     /// <summary>The tables, and how they stand.</summary>
     public async Task<IReadOnlyList<TableStatus>> StatusAsync(CancellationToken cancel = default)
@@ -168,7 +169,9 @@ public sealed partial class ObjectTables : IAsyncDisposable
     }
 
     /// <inheritdoc/>
-    public async ValueTask DisposeAsync()
+    public ValueTask DisposeAsync() => new(_disposal.Value);
+
+    private async Task CloseAsync()
     {
         await StopAsync().ConfigureAwait(false);
         _database.Dispose();

@@ -134,6 +134,17 @@ public sealed class TablesTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task Tables_can_be_disposed_of_by_several_at_once()   // WebApplicationFactory and app.Run both stop a hosted service
+    {
+        await _node.MapAsync<Person>("people");
+        for (int round = 0; round < 10; round++)
+        {
+            var tables = await _node.TablesAsync(Path, ["people"]);
+            await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => Task.Run(() => tables.DisposeAsync().AsTask())));
+        }
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task A_table_that_a_program_puts_in_the_place_of_ours_is_told_and_left_alone()
     {
         var people = await _node.MapAsync<Person>("people");
