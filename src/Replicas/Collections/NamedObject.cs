@@ -62,7 +62,9 @@ internal sealed class NamedObject(string name, string typeId, Func<string, Liter
         bool isOther = (await OpenAsync(cancel).ConfigureAwait(false)).Id != id;
         if (isOther && await CountAsync(count, cancel).ConfigureAwait(false) is > 0 and var own)
         {
-            string why = Hidden?.Invoke(own) ?? $"'{name}' has {own} items of its own, which joining would hide: join under another name, or remove them first";
+            var (items, them) = own == 1 ? ("item", "it") : ("items", "them");
+            string why = Hidden?.Invoke(own)
+                ?? $"'{name}' has {own} {items} of its own, which joining would hide: join under another name, or remove {them} first";
             throw new HhsException(new(RejectCode.InvalidOperation, why));
         }
         await objects.JoinAsync(name, invitation, part, cancel).ConfigureAwait(false);

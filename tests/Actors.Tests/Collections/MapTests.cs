@@ -303,7 +303,7 @@ public sealed class MapTests : TwoNodes
         var todos = await ann.MapAsync<Todo>("todos");
         await todos.AddAsync(new("mine", false));
         var refusal = await Assert.ThrowsAsync<HhsException>(async () => await todos.JoinAsync(await (await ann.MapAsync<Todo>("others")).InviteAsync()));
-        Assert.Contains("'todos' has 1 items", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("'todos' has 1 item of its own", refusal.Message, StringComparison.Ordinal);
         refusal = await Assert.ThrowsAsync<HhsException>(async () => await todos.JoinAsync(await (await ann.LogAsync<Todo>("log")).InviteAsync()));
         Assert.Contains("the invitation is to a hhs-actors/log_v1", refusal.Message, StringComparison.Ordinal);
         refusal = await Assert.ThrowsAsync<HhsException>(() => todos.JoinAsync("hhs:anything"));
