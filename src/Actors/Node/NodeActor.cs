@@ -274,6 +274,7 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
     {
         if (_listening.Count < _settings.Listen.Count) return;
         if (_settings.Singletons.IsShared) _announced = StartAnnouncer(_settings.Singletons);
+        if (_settings.Singletons.IsShared) _news.Share(_settings.Singletons, Context);
         foreach (var tracker in _settings.Trackers) AddTracker(tracker);   // they are told where we listen
         if (_settings.Lan) FindNeighbours(TimeSpan.Zero);
         _introductions.Tell(new IntroductionsActor.Listening([.. _listening], [.. _doors]));
@@ -385,7 +386,11 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
             _mesh.Forward(unblock);
             Context.System.EventStream.Publish(SharedSettings.Changed.Instance);
         });
-        Receive<SharedSettings.Read>(_ => ReadBlocked());
+        Receive<SharedSettings.Read>(_ =>
+        {
+            ReadBlocked();
+            if (!_settings.Singletons.IsShared) _news.CommandEnded();   // a cluster's nodes hear this every few seconds
+        });
         Receive<BlockedRead>(OnBlockedRead);
         Receive<NotRead>(failed =>
         {

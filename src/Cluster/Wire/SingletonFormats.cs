@@ -1,4 +1,6 @@
+using Hhs.Actors.Attachments;
 using Hhs.Actors.Discovery;
+using Hhs.Actors.Node;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Relay;
 using Hhs.Actors.Tracker;
@@ -16,6 +18,9 @@ internal static class SingletonFormats
         Of<AnnouncerProtocol.Here>("here-1",
             (m, to) => { to.Put(m.Addresses, to.Write); to.Put(m.Trackers, to.Write); },
             from => new(from.List(from.ReadString), from.List(from.ReadString))),
+        Of<AttachmentNews.Told>("attachments-1",
+            (m, to) => { to.Write((byte)m.What); to.Put(m.Id); to.Write(m.Size); },
+            from => new(from.Known<KeeperNews>(from.ReadByte()), from.Hash(), from.ReadInt64())),
         Of<RelayDeskProtocol.Answered>("answered-2",
             (m, to) => { to.Put(m.Id); to.Put(m.Key.Hash); to.Write(m.Limit is { } limit ? (int)limit : None); },
             from => new(from.Hash(), new(from.Hash()), Limit(from))),

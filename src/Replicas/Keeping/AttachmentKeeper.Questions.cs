@@ -12,7 +12,8 @@ internal sealed partial class AttachmentKeeper
     /// <inheritdoc/>
     public Task<bool> IsElsewhereAsync(Attachment attachment, CancellationToken cancel) => _turns.RunAsync(async () =>
     {
-        if (_isBegun && _records.Find(attachment.Id) is { } record) await _turns.AtMost(ProbeWithin, _probing.ProbeAsync(record));
+        if (_records.Find(attachment.Id) is { IsElsewhere: false } record && !TryPassOn(KeeperNews.Asked, record.Id) && _isBegun)
+            await _turns.AtMost(ProbeWithin, _probing.ProbeAsync(record));
         return attachment.Size == 0 || _records.Find(attachment.Id) is { IsElsewhere: true };
     }, cancel);
 

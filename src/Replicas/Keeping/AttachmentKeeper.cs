@@ -48,11 +48,13 @@ internal sealed partial class AttachmentKeeper : IAttachmentKeeper
         _joins = new(_turns, OnJoined);
     }
 
+    /// <summary>Hears of the peers that join from now on.</summary>
+    public void Listen() => _setup.Peers.PeerJoined += Joined;
+
     /// <summary>Begins to work by itself.</summary>
     public void Begin()
     {
         _isBegun = true;
-        _setup.Peers.PeerJoined += Joined;
         if (!_setup.IsStepped) _turns.Post(BeginByStore);
         else if (HasAny) _turns.Post(Wake);
     }
@@ -63,7 +65,7 @@ internal sealed partial class AttachmentKeeper : IAttachmentKeeper
     /// <summary>An object has stored entries that may have a reference.</summary>
     public void Notice(ContentHash id)
     {
-        if (!_isBegun) return;
+        if (TryPassOn(KeeperNews.Noticed, id) || !_isBegun) return;
         lock (_noticed) if (!_noticed.Add(id) || _noticed.Count > 1) return;
         _turns.Post(() => _news.Set(_newsFrom - _turns.Now));
     }
@@ -95,11 +97,10 @@ internal sealed partial class AttachmentKeeper : IAttachmentKeeper
     public Task AddedAsync(Attachment attachment) => _turns.RunAsync(() => Task.FromResult(Stored(() =>
     {
         var record = (_records.Find(attachment.Id) ?? new(attachment.Id)) with { Pieces = attachment.PieceCount, Here = attachment.PieceCount, Used = Seconds };
-        _records.Put(record with { Looks = 0 });
+        _records.Put(record = record with { Looks = 0 });
         _cleaning.Adding.TryRemove(attachment.Id, out _);
         _cleaning.HasAdded = true;
-        Wake();
-        Offer(record);
+        if (!TryPassOn(KeeperNews.Added, record.Id)) Added(record);
     })), CancellationToken.None);
 
     /// <inheritdoc/>
@@ -114,8 +115,10 @@ internal sealed partial class AttachmentKeeper : IAttachmentKeeper
     /// <inheritdoc/>
     public IDisposable Want(Attachment attachment)
     {
+        var reading = new Reading(() => _turns.Post(() => _wants.Close(attachment.Id)));
+        _turns.Post(() => PassOnWhileOpen(attachment.Id, attachment.Size, reading));
         _turns.Post(() => Open(attachment.Id, attachment.Size));
-        return new Reading(() => _turns.Post(() => _wants.Close(attachment.Id)));
+        return reading;
     }
 
     private long Seconds => _setup.Time.GetUtcNow().ToUnixTimeSeconds();
@@ -162,7 +165,7 @@ internal sealed partial class AttachmentKeeper : IAttachmentKeeper
             want.By.AddRange([.. _names.All.Where(obj => obj.Named.ContainsKey(id)).Except(want.By)]);
             if (want.By.Count == 0 && _isBegun) Search(isAwaited: true);
         }
-        if (record is null || (old is null && _setup.IsHosted(id))) return;
+        if (record is null || (!_isBegun && _setup.PassOn is not null) || (old is null && _setup.IsHosted(id))) return;
         // Each is a write to the disk, and nobody cares for the minute.
         if (record != old || record.Looks > 0 || Math.Abs(Seconds - record.Used) >= UsedSecondsMin) _records.Put(record with { Looks = 0, Used = Seconds });
     }
@@ -172,6 +175,12 @@ internal sealed partial class AttachmentKeeper : IAttachmentKeeper
         if (_isBegun) _fetching.Soon();
     }
 
+    private void Added(KeptRecord record)
+    {
+        Wake();
+        Offer(record);
+    }
+
     private void Offer(KeptRecord record)
     {
         if (_isBegun) _turns.Start(_offering.PlanAsync(() => [record]));
@@ -179,14 +188,16 @@ internal sealed partial class AttachmentKeeper : IAttachmentKeeper
 
     private void Joined(KeyId peer)
     {
-        if (!_isAwake) return;
+        if (!_isAwake && (_isBegun || _setup.PassOn is null)) return;
         lock (_joined) if (!_joined.Add(peer) || _joined.Count > 1) return;
         _turns.Post(() => _joins.Set(JoinsWithin));
     }
 
     private void OnJoined()
     {
-        _wants.AskAgain(TakeAll(_joined));
+        var peers = TakeAll(_joined);
+        if (peers.All(peer => TryPassOn(KeeperNews.Joined, peer.Hash))) return;
+        _wants.AskAgain(peers);
         _offering.PlanAll(_names.All.Sum(obj => obj.Named.Count) * PerItem);
     }
 
@@ -203,6 +214,8 @@ internal sealed partial class AttachmentKeeper : IAttachmentKeeper
     private sealed class Reading(Action close) : IDisposable
     {
         private Action? _close = close;
+
+        public bool IsOver => _close is null;
 
         public void Dispose() => Interlocked.Exchange(ref _close, null)?.Invoke();
     }

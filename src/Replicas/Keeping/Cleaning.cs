@@ -34,7 +34,8 @@ internal sealed class Cleaning(KeeperSetup setup, Turns turns, KeptRecords recor
         {
             await pace.After(1);
             var old = records.Find(id);
-            if (Adding.ContainsKey(id) || wants.Find(id) is { Running: not null } || (old is null && setup.IsHosted(id))) continue;
+            bool isOfOthers = old is null && setup.IsHosted(id) && !names.IsNamed(id);
+            if (isOfOthers || Adding.ContainsKey(id) || wants.Find(id) is { Running: not null }) continue;
             var record = records.AsStored(id, old);
             // Nobody has got the reference of one that is not whole.
             if (old is { Pieces: null } && record is not { IsWhole: true })

@@ -42,6 +42,9 @@ internal sealed record KeeperSetup(
     /// <summary>Whether other processes write to the store, and may be adding an attachment.</summary>
     public bool IsShared { get; init; }
 
+    /// <summary>Tells the keeper of a cluster's other node, as long as this one is not begun; null for none.</summary>
+    public Action<KeeperNews, ContentHash, long>? PassOn { get; init; }
+
     /// <summary>Whether a relay hosts an object for others, and its operator has given it no name.</summary>
     public bool IsOfOthers(ContentHash id) => IsHosted(id) && !new LocalNames(Journal).All.Any(name => name.Id == id);
 
