@@ -33,7 +33,6 @@ internal sealed class AttachmentNews
         lock (_turn)
         {
             _keeper = keeper;
-            keeper.Listen();
             if (_isInCharge) keeper.Begin();
         }
     }

@@ -24,6 +24,7 @@ public sealed partial class HhsNode
             Settings = _settings.Attachments,
             FreeBytes = () => (Journal as SqliteJournal)?.FreeBytes,
             MayBeDialled = () => Listening.Count + Doors.Count > 0,
+            PassOn = _ready.News.PassOn,
             IsShared = _settings.Journal.IsShared || _settings.Singletons.IsShared,
         });
         _link.WhenStopped.Register(_kept.End);

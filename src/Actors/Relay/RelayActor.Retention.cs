@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Akka.Actor;
 using Akka.Event;
+using Hhs.Actors.Attachments;
 using Hhs.Actors.Discovery;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Telemetry;
@@ -88,6 +89,7 @@ internal sealed partial class RelayActor
     {
         var now = Now;
         foreach (var id in _users.Keys) _book.Used(id, now);
+        foreach (var own in new KeptRecords(_setup.Journal).All()) _book.Used(own.Id, now);   // attachments of the operator's own objects
         foreach (var id in _book.Due(now))
         {
             _book.Forget(id);

@@ -6,8 +6,8 @@ namespace Hhs.Actors.Journal;
 /// <remarks>A mark is stored before the entry that calls for it: no crash comes between a reference and its mark.</remarks>
 internal static class NamingMarks
 {
-    /// <summary>Whether JSON text can have a reference: as a value, or as the fields of an item that is one.</summary>
-    public static bool AreCalledFor(ReadOnlySpan<byte> json) => json.IndexOf("attachment\":\""u8) >= 0;
+    /// <summary>Whether JSON text, as payloads are stored, can have a reference.</summary>
+    public static bool AreCalledFor(ReadOnlySpan<byte> json) => json.IndexOf("\"attachment\":\""u8) >= 0;
 
     public static bool Has(IJournal journal, ContentHash id) => journal.TryGetSetting(StoreKeys.AttachmentsIn + id, out _);
 

@@ -46,10 +46,8 @@ internal sealed partial class AttachmentKeeper : IAttachmentKeeper
         _daily = new(_turns, () => _turns.Start(_looking = LookAsync(_looking)));
         _news = new(_turns, () => _turns.Start(LookAtNewsAsync()));
         _joins = new(_turns, OnJoined);
+        setup.Peers.PeerJoined += Joined;
     }
-
-    /// <summary>Hears of the peers that join from now on.</summary>
-    public void Listen() => _setup.Peers.PeerJoined += Joined;
 
     /// <summary>Begins to work by itself.</summary>
     public void Begin()

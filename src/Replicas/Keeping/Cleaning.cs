@@ -44,7 +44,7 @@ internal sealed class Cleaning(KeeperSetup setup, Turns turns, KeptRecords recor
             }
             else if (record is not null) records.Put(record);
             else if (old is not null) records.Forget(id);
-            wasWrong = true;
+            wasWrong |= record != old;
         }
         return wasWrong;
     }

@@ -1,4 +1,5 @@
 using Hhs.Actors.Journal;
+using Hhs.Actors.Objects;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Attachments;
@@ -9,7 +10,7 @@ namespace Hhs.Actors.Attachments;
 internal sealed class KeptRecords(IJournal journal)
 {
     /// <summary>The attachments that the store has, with a note or without.</summary>
-    public IReadOnlySet<ContentHash> Stored => journal.Objects.Select(one => one.ObjectId).Where(id => PiecesOf(id) is not null).ToHashSet();
+    public IReadOnlySet<ContentHash> Stored => QuietObjects.In(journal).Keys.ToHashSet();
 
     public KeptRecord? Find(ContentHash id) => journal.TryGetSetting(StoreKeys.Attachment + id, out var bytes) ? KeptRecord.Read(id, bytes.Span) : null;
 
@@ -40,6 +41,10 @@ internal sealed class KeptRecords(IJournal journal)
     /// <summary>Whether an object is here that is no attachment. Anybody can write its id into a reference.</summary>
     public bool IsOtherObject(ContentHash id) => journal.Contains(id, id) && PiecesOf(id) is null;
 
-    private int? PiecesOf(ContentHash id) =>
-        journal.TryReadPayload(id, id, out var create) && LiteralReader.TryRead(create.Span, out var payload, out _) ? AttachmentPayloads.PiecesOf(payload) : null;
+    private int? PiecesOf(ContentHash id)
+    {
+        if (QuietObjects.PiecesOf(journal, id) is { } noted) return noted;
+        if (!journal.TryReadPayload(id, id, out var create)) return null;
+        return LiteralReader.TryRead(create.Span, out var payload, out _) ? AttachmentPayloads.PiecesOf(payload) : null;
+    }
 }

@@ -41,31 +41,16 @@ internal sealed class ReferenceFinder(IReadOnlyCollection<ContentHash> sought)
     public void InItem(string collection, StateItem item, Func<ReadOnlyMemory<byte>, StateItem?>? find)
     {
         Work++;
-        bool isField = find is not null && collection.EndsWith(StateNames.Fields, StringComparison.Ordinal);
-        if (isField && item.Key.Span.EndsWith("/attachment"u8)) InFieldsOf(ItemLayout.Of(Encoding.UTF8.GetString(item.Key.Span)).Key, find!);
         if (!MayHaveAny(item.Value.Span) || Read(item) is not { } value) return;
+        bool isField = find is not null && collection.EndsWith(StateNames.Fields, StringComparison.Ordinal);
         if (isField && ItemLayout.Of(Encoding.UTF8.GetString(item.Key.Span)) is ({ } key, "") && Values(value).Distinct().ToList() is [Literal.Map added])
-        {
-            In(WithoutChanged(added, key, find!));
-            if (added.Has(Fields[0])) InFieldsOf(key, find!);
-        }
-        else In(value);
+            value = WithoutChanged(added, key, find!);
+        In(value);
     }
 
     // A map's item stays in the state as it was added. A property that was changed since has a field of its own, and its first value never shows again.
     private static Literal.Map WithoutChanged(Literal.Map added, string key, Func<ReadOnlyMemory<byte>, StateItem?> find) =>
         Literal.Map.FromPairs([.. added.Entries.ToArray().Where(property => find(FieldOf(key, property.Key)) is null)]);
-
-    // An item that is a reference itself lies in several fields once it was changed.
-    private void InFieldsOf(string? key, Func<ReadOnlyMemory<byte>, StateItem?> find)
-    {
-        if (key is null) return;
-        var item = Last("") as Literal.Map ?? Literal.Map.Empty;
-        foreach (string name in Fields) if (Last(name) is { } changed) item = item.With(name, changed);
-        if (Attachment.TryRead(item, out var reference)) References.Add(reference);
-
-        Literal? Last(string property) => find(FieldOf(key, property)) is { } field && Read(field) is { } value ? Values(value).LastOrDefault() : null;
-    }
 
     private void In(Literal value)
     {
@@ -97,6 +82,4 @@ internal sealed class ReferenceFinder(IReadOnlyCollection<ContentHash> sought)
         ((candidates as Literal.Array)?.Items.ToArray() ?? []).OfType<Literal.Array>().Where(one => one.Items.Length == 3).Select(one => one.Items[2]);
 
     private static byte[] FieldOf(string key, string property) => Encoding.UTF8.GetBytes(ItemLayout.Field(key, property));
-
-    private static readonly string[] Fields = ["attachment", "key", "name", "preview", "size", "type"];
 }

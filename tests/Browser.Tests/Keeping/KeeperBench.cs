@@ -1,9 +1,9 @@
-using Hhs.Actors;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
+using Hhs.Actors.Settings;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
@@ -70,7 +70,6 @@ internal sealed class KeeperBench : IAttachmentHost, IAttachmentPeers
             Settings = Settings, IsStepped = true, FreeBytes = () => FreeBytes(), MayBeDialled = () => MayBeDialled,
         });
         peer.Replicas.MayName += Keeper.Notice;
-        Keeper.Listen();
         if (isKept) Keeper.Begin();
     }
 
@@ -137,7 +136,7 @@ internal sealed class KeeperBench : IAttachmentHost, IAttachmentPeers
     Task<IReadOnlyList<KeyId>> IAttachmentPeers.KeptAsync(CancellationToken cancel) =>
         Task.FromResult<IReadOnlyList<KeyId>>([.. Peers.Where(peer => peer.IsRelay).Select(peer => peer.Key)]);
 
-    async Task<Transfer> IAttachmentPeers.FetchAsync(ContentHash attachment, KeyId from, int piecesMax, CancellationToken cancel)
+    async Task<Transfer> IAttachmentPeers.FetchAsync(ContentHash attachment, int piecesMax, KeyId from, CancellationToken cancel)
     {
         var peer = await CallAsync("fetch", attachment, from, cancel).ConfigureAwait(false);
         if (peer.IsSilent) return new(TransferOutcome.Silent);

@@ -1,9 +1,9 @@
-using Hhs.Actors;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
+using Hhs.Actors.Settings;
 using Hhs.Actors.Spaces;
 using Hhs.Model.Dag;
 using Hhs.Model.Identity;
@@ -85,8 +85,9 @@ public sealed class KeeperDeletingTests : IDisposable
         _bench.Run(new LogHandle(_bench.Run(_bench.Peer.CreateAsync(LogPayloads.Create("log")))).AppendAsync(photos[1].ToLiteral()));
         var nested = _bench.Run(new RecordHandle(_bench.NewMap()).AddNestedAsync("inner", RegisterPayloads.Create("inner")));
         _bench.Run(new RegisterHandle(nested).SetAsync(photos[2].ToLiteral().With("preview", photos[3].ToLiteral())));
-        _bench.Put(map, "an item that is a reference", photos[4].ToLiteral());
-        _bench.Put(map, "an item that is a reference", photos[5].ToLiteral());
+        _bench.Put(map, "removed", photos[4]);
+        _bench.Write(map, new MapMessages.Remove("removed"));
+        _bench.Put(map, "in a list", Literal.Map.Of(("Photos", new Literal.Array(photos[5].ToLiteral()))));
         _bench.Put(_bench.NewMap(isPrivate: true), "as text", Literal.Map.Of(("Json", photos[6].ToLiteral().ToString())));
         Assert.Equal([photos[5]], _bench.Run(_bench.Keeper.ListAsync(map.Id)).Select(kept => kept.Attachment));
         _bench.Pass(days: 65);
@@ -97,7 +98,7 @@ public sealed class KeeperDeletingTests : IDisposable
     public void A_transaction_that_has_lost_names_its_photo_until_it_is_dismissed()
     {
         var photo = _bench.Add();
-        var space = new SpaceHandle(_bench.Run(_bench.Peer.CreateAsync(SpacePayloads.Create(new() { Seed = "shop" }))), null);
+        var space = new SpaceHandle(_bench.Run(_bench.Peer.CreateAsync(SpacePayloads.Create(new() { Seed = "shop", Creators = [_bench.Peer.Identity.PublicKey] }))), null);
         var stock = _bench.Run(space.AddCounterAsync("stock", 1));
         var picture = _bench.Run(space.AddRegisterAsync("picture"));
         var seen = _bench.Run(space.Object.StatusAsync()).Frontier;

@@ -1,4 +1,3 @@
-using Hhs.Actors;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;

@@ -174,7 +174,7 @@ internal sealed class Contents : IPayloadSource, IOutsideJudge
             foreach (var item in array.Items) if (MentionsAttachment(item)) return true;
         }
         if (value is not Literal.Map map) return false;
-        foreach (var (name, inner) in map.Entries) if (name.EndsWith("attachment", StringComparison.Ordinal) || MentionsAttachment(inner)) return true;
+        foreach (var (name, inner) in map.Entries) if (name == "attachment" || MentionsAttachment(inner)) return true;
         return false;
     }
 
