@@ -19,7 +19,8 @@ internal sealed class AttachmentNews
     internal sealed record Told(KeeperNews What, ContentHash Id, long Size) : ISingletonMessage;
 
     /// <summary>Tells the keeper that works; null on a node by itself.</summary>
-    public Action<KeeperNews, ContentHash, long>? PassOn => _singleton is { } to ? (what, id, size) => to.Tell(new Told(what, id, size), ActorRefs.NoSender) : null;
+    public Action<KeeperNews, ContentHash, long>? PassOn =>
+        _singleton is { } to ? (what, id, size) => to.Tell(new Told(what, id, size), ActorRefs.NoSender) : null;
 
     /// <summary>Leaves the work to one of the cluster's nodes.</summary>
     public void Share(ISingletonHost once, IActorContext context)

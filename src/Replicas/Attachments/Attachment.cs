@@ -81,9 +81,6 @@ public sealed class Attachment : IEquatable<Attachment>
     /// <summary>Bytes of the file that a log of so many entries holds.</summary>
     internal long BytesIn(long entries) => Math.Clamp((entries - 1) * Pieces.Bytes, 0, Size);
 
-    /// <summary>Whether JSON text, as payloads are stored, can have a reference.</summary>
-    internal static bool MayBeIn(ReadOnlySpan<byte> json) => json.IndexOf("\"attachment\":\""u8) >= 0;
-
     internal static Attachment Of(ContentHash id, ReadOnlySpan<byte> key, string name, long size, string? type, Attachment? preview)
     {
         var map = Literal.Map.Of(("attachment", id.ToString()), ("key", Convert.ToBase64String(key)), ("name", name), ("size", size));

@@ -150,6 +150,7 @@ internal sealed class Fetching
         if (want.IsOpen && old is null) record = record with { Used = _setup.Time.GetUtcNow().ToUnixTimeSeconds() };
         if (record != old) _records.Put(record);
         foreach (var obj in want.By) obj.BytesHere += _wants.BytesByRule(record, want.Size) - _wants.BytesByRule(old, want.Size);
+        if (record.Here > (old?.Here ?? 0)) want.Rounds = 0;
         if (!record.IsWhole) return false;
         want.Batch.Misses = 0;
         _whole(record);

@@ -91,7 +91,8 @@ internal static class NamingMessages
         public bool IsAll { get; init; } = true;
 
         public static Naming Of(ReferenceFinder finder, bool isWhole, bool inFull) => new(
-            [.. finder.References.Select(one => one.Id)], [.. finder.References.Select(one => one.Size)], [.. finder.Met], isWhole && finder.IsWhole, finder.Work)
+            [.. finder.References.Select(one => one.Id)], [.. finder.References.Select(one => one.Size)], [.. finder.Met],
+            isWhole && finder.IsWhole, finder.Work)
         {
             References = inFull ? [.. finder.References.Select(one => one.ToLiteral())] : [],
         };

@@ -35,16 +35,18 @@ internal sealed class Turns(KeeperSetup setup)
     public Task<T> RunAsync<T>(Func<Task<T>> work, CancellationToken cancel)
     {
         var done = new TaskCompletionSource<T>(setup.IsStepped ? TaskCreationOptions.None : TaskCreationOptions.RunContinuationsAsynchronously);
+        var ending = Ended.Register(() => done.TrySetException(new ObjectDisposedException(null, "the node has been stopped, or its store closed")));
         Post(() => OnEnd(TryAsync(), Answer));
-        return done.Task.WaitAsync(Ended).WaitAsync(cancel);
+        return done.Task.WaitAsync(cancel);
 
         async Task<T> TryAsync() => await Back(work());
 
         // The caller must not go on inside a turn: on an event loop its writes would be answered before they are stored.
         void Answer(Task<T> ended)
         {
-            if (setup.IsStepped) OnEnd(Task.Delay(TimeSpan.FromMilliseconds(1), setup.Time, CancellationToken.None), _ => done.SetFromTask(ended));
-            else done.SetFromTask(ended);
+            ending.Unregister();
+            if (setup.IsStepped) OnEnd(Task.Delay(TimeSpan.FromMilliseconds(1), setup.Time, CancellationToken.None), _ => done.TrySetFromTask(ended));
+            else done.TrySetFromTask(ended);
         }
     }
 

@@ -54,7 +54,7 @@ public sealed partial class ReferenceTests
     {
         var value = Literal.Map.Of(("a", new Literal.Array(1, Literal.Map.Of(("b", Photo.ToLiteral())))), ("attachment", "none"));
         Assert.Equal([Photo, Small], Attachment.FindIn(value));
-        Assert.True(Attachment.MayBeIn(JsonText.Write(Photo.ToLiteral())));
+        Assert.True(Actors.Journal.NamingMarks.AreCalledFor(JsonText.Write(Photo.ToLiteral())));
         Assert.Empty(Attachment.FindIn(Photo.ToLiteral().ToString()));
     }
 

@@ -109,6 +109,9 @@ internal sealed class KeeperBench : IAttachmentHost, IAttachmentPeers
         return attachment;
     }
 
+    public void TakeFrom(KeeperBench other, ContentHash id) =>
+        Run(((IPersonHost)Peer).TakeAsync(id, other.Run(other.Peer.AskAsync<ObjectProtocol.Log>(id, new ObjectProtocol.GetLog(0, int.MaxValue))).Entries));
+
     public IReadOnlyList<Entry> LogOf(Attachment attachment) => _logs[attachment.Id];
 
     public static Attachment OfNothing(int number, long size = 100) => Attachment.Of(ContentHash.Of(BitConverter.GetBytes(number)), new byte[32], "x", size, null, null);

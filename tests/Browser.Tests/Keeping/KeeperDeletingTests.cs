@@ -98,15 +98,19 @@ public sealed class KeeperDeletingTests : IDisposable
     public void A_transaction_that_has_lost_names_its_photo_until_it_is_dismissed()
     {
         var photo = _bench.Add();
-        var space = new SpaceHandle(_bench.Run(_bench.Peer.CreateAsync(SpacePayloads.Create(new() { Seed = "shop", Creators = [_bench.Peer.Identity.PublicKey] }))), null);
+        var create = SpacePayloads.Create(new() { Seed = "shop", Creators = [_bench.Peer.Identity.PublicKey] });
+        var space = new SpaceHandle(_bench.Run(_bench.Peer.CreateAsync(create)), null);
         var stock = _bench.Run(space.AddCounterAsync("stock", 1));
         var picture = _bench.Run(space.AddRegisterAsync("picture"));
-        var seen = _bench.Run(space.Object.StatusAsync()).Frontier;
-        for (int i = 0; i < 2; i++)
+        var twin = new KeeperBench();
+        twin.Start(_bench.Peer.Identity);
+        twin.TakeFrom(_bench, space.Id);
+        foreach (var (bench, sale) in ((KeeperBench, int)[])[(_bench, 1), (twin, 2)])
         {
-            var value = photo.ToLiteral().With("sale", i);
-            _bench.Run(space.At(seen).TransactAsync(tx => tx.Require(stock.AtLeast(1)).Decrement(stock).Set(picture, value), OnConflict.Review));
+            var (at, value) = (new SpaceHandle(new(bench.Peer, space.Id), null), photo.ToLiteral().With("sale", sale));
+            bench.Run(at.TransactAsync(tx => tx.Require(stock.AtLeast(1)).Decrement(stock).Set(picture, value), OnConflict.Review));
         }
+        _bench.TakeFrom(twin, space.Id);
         _bench.Run(space.TransactAsync(tx => tx.Clear(picture)));
         _bench.Pass(days: 35);
         Assert.True(_bench.Has(photo));
@@ -222,7 +226,7 @@ public sealed class KeeperDeletingTests : IDisposable
         var (map, photo) = (_bench.NewMap(), _bench.Add());
         _bench.Put(map, "fern", photo);
         (_bench.MayBeDialled, _bench.FreeBytes) = (true, () => 0);
-        _bench.Peers.Add(new(default, IsRelay: true));
+        _bench.Peers.Add(new(KeyId.Parse(new string('+', 42) + "0="), IsRelay: true));   // the lowest key
         _bench.Pass(days: 3);
         Assert.True(_bench.Has(photo) && _bench.Peers[0].Has.Contains(photo.Id));
     }

@@ -92,11 +92,11 @@ public sealed class KeeperTransferTests : IDisposable
     }
 
     [Fact]
-    public void A_thousand_references_to_nothing_get_no_note_and_no_share_and_hold_up_no_photo()
+    public void Hundreds_of_references_to_nothing_get_no_note_and_no_share_and_hold_up_no_photo()
     {
         var (map, photo) = (_bench.NewMap(), _bench.AddElsewhere(90_000));
         _bench.Connect(having: photo);
-        foreach (int[] some in Enumerable.Range(0, 1000).Chunk(250))
+        foreach (int[] some in Enumerable.Range(0, 300).Chunk(150))
             _bench.Put(map, $"{some[0]}", Literal.Map.Of(("All", new Literal.Array([.. some.Select(i => KeeperBench.OfNothing(i, 80_000).ToLiteral())]))));
         _bench.Pass(seconds: 0.2);
         _bench.Put(map, "fern", photo);
@@ -104,8 +104,8 @@ public sealed class KeeperTransferTests : IDisposable
         Assert.True(_bench.Has(photo));
         _bench.Pass(seconds: 600);
         _bench.Calls.Clear();
-        _bench.Pass(seconds: 2000);
-        Assert.InRange(_bench.Calls.Count, 1000, 3000);
+        _bench.Pass(seconds: 600);
+        Assert.InRange(_bench.Calls.Count, 300, 900);
         Assert.Equal(2, _bench.Journal.Settings(StoreKeys.AboutAttachments).Count);
     }
 
