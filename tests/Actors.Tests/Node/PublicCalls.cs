@@ -32,6 +32,8 @@ internal sealed class PublicCalls
 
     public sealed record Item(int N);
 
+    public sealed record Shop(MapMember<Item> Items, ListMember<Item> Queue, LogMember<Item> Sales, CountersMember Stock);
+
     public sealed record Call(object? Target, MethodInfo Method, object?[] Arguments)
     {
         public Call With(int position, object? argument) => this with { Arguments = [.. Arguments[..position], argument, .. Arguments[(position + 1)..]] };
@@ -80,6 +82,7 @@ internal sealed class PublicCalls
         calls._targets.AddRange([(map, typeof(IReplicatedMap<Item>)), (items, typeof(IReplicatedList<Item>))]);
         calls._targets.AddRange([(null, typeof(HhsNode)), (null, typeof(Requirement))]);
         calls._targets.Add((await node.LogAsync<Item>("log"), typeof(IReplicatedLog<Item>)));
+        calls._targets.Add((await node.SpaceAsync<Shop>("shop"), typeof(IReplicatedSpace<Shop>)));
         calls._values.AddRange([.. members, .. handles, (await space.TransactAsync(tx => tx.Increment(counter))).Account, counter.AtLeast(0)]);
         await set.AddAsync("changed");
         calls._values.Add((await set.Object.HistoryAsync())[0]);
@@ -99,6 +102,9 @@ internal sealed class PublicCalls
             new SetOptions { Seed = "x" }, new SpaceOptions { Seed = "x", Creators = [node.PublicKey] }, new HhsSettings(),
             new Dictionary<string, string[]> { ["x"] = ["creator"] }, TypeRegistry.BuiltIn.Describe(SetType.Id)!.Operation("add")!,
             (Func<Item, Item>)(item => new(item.N + 1)), (Expression<Func<Item, int>>)(item => item.N),
+            (Func<Shop, MapMember<Item>>)(shop => shop.Items), (Func<Shop, ListMember<Item>>)(shop => shop.Queue),
+            (Func<Shop, LogMember<Item>>)(shop => shop.Sales), (Func<Shop, CountersMember>)(shop => shop.Stock),
+            (Func<Shop, SpaceSnapshot, Item>)((_, _) => new(1)), (Action<Shop, Transaction>)((shop, tx) => tx.Increment(shop.Stock, "x")),
             (Action<Transaction>)(tx => tx.Increment(_values.OfType<CounterMember>().First())),
         ]);
         Assert.True(ObjectInvitations.TryWrite(some.Id, "", node.KeyId.Hash, [], [], out byte[] invitation, out _));
@@ -108,8 +114,13 @@ internal sealed class PublicCalls
         _byName["part"] = "all";
     }
 
-    private static Type TypeFor(MethodInfo method, Type open) =>
-        open.Name == "TValue" ? typeof(int) : method.Name == nameof(SpaceHandle.MemberAsync) ? typeof(CounterMember) : typeof(Item);
+    private static Type TypeFor(MethodInfo method, Type open) => (method.Name, open.Name) switch
+    {
+        (_, "TValue") => typeof(int),
+        (nameof(SpaceHandle.MemberAsync), _) => typeof(CounterMember),
+        (nameof(HhsNode.SpaceAsync), _) => typeof(Shop),
+        _ => typeof(Item),
+    };
 
     private object? ArgumentFor(ParameterInfo parameter) => _byName.GetValueOrDefault(parameter.Name!) ?? ValueOf(parameter.ParameterType);
 
