@@ -16,9 +16,11 @@ internal static class TypedCells
         (CellKind.Text, Literal.String) or (CellKind.Character, Literal.String { Value.Length: 1 }) or (CellKind.Truth, Literal.Boolean) => value,
         (CellKind.List, Literal.Array) => value,
         (CellKind.Map, Literal.Map) => value.Equals(ItemJson.Null) ? null : value,
+        // The app and PostgreSQL read the digits: those of -2^63 are too many for a long, and 5.551115123125783e-17 has too many for a decimal.
+        (CellKind.Whole, Literal.Number { Value: var number }) when Math.Abs(number) >= PlainMax => ShowText(type, value.ToString()),
         (CellKind.Whole, Literal.Number { Value: var number }) =>
-            double.IsInteger(number) && number >= (double)type.Min!.Value && number < (double)type.Max!.Value + 1 ? value : null,
-        (CellKind.Decimal, Literal.Number { Value: var number }) => Math.Abs(number) < (double)decimal.MaxValue ? value : null,
+            double.IsInteger(number) && number >= (double)type.Min!.Value && number <= (double)type.Max!.Value ? value : null,
+        (CellKind.Decimal, Literal.Number { Value: var number }) => Math.Abs(number) is >= PlainMin and < PlainMax ? value : ShowText(type, value.ToString()),
         (CellKind.Single, Literal.Number { Value: var number }) => float.IsFinite((float)number) ? (Literal)(double)(float)number : null,
         (CellKind.Double, Literal.Number) => value,
         (CellKind.Enum or CellKind.Flags, Literal.Number { Value: var number }) => ShowText(type, number.ToString(Invariant)),
@@ -57,11 +59,12 @@ internal static class TypedCells
         CellKind.ZonedTime => TimeCells.InUtc(text) is { } time ? (Literal)$"{time}+00:00" : null,
         CellKind.TimeOfDay => TimeCells.AsTimeOfDay(text),
         CellKind.Duration => TimeCells.AsDuration(text),
-        CellKind.Guid => Guid.TryParseExact(text, "D", out _) ? (Literal)text.Trim().ToUpperInvariant() : null,
+        CellKind.Guid => Guid.TryParseExact(text, "D", out var id) ? (Literal)id.ToString().ToUpperInvariant() : null,   // it also takes 0x
         CellKind.Bytes => Base64.IsValid(text) ? (Literal)text : null,
         _ => null,
     };
 
     private const int CounterScale = 9;
+    private const double PlainMin = 1e-6, PlainMax = 1e15;   // between these a double has no exponent, and a whole one is its digits
     private static readonly CultureInfo Invariant = CultureInfo.InvariantCulture;
 }

@@ -11,6 +11,9 @@ internal static class SqliteCells
     public static object Write(TableColumn column, Literal value) => value switch
     {
         Literal.Boolean truth => truth.Value ? 1L : 0L,
+        // A long is stored as a double if that writes the same digits. Its value can be another.
+        Literal.Number { Value: >= WholeMax or <= -WholeMax } when column is { IsStrict: true, Type.Max: not null }
+            && long.TryParse(value.ToString(), CultureInfo.InvariantCulture, out long digits) => digits,
         Literal.Number { Value: var number } => number == Math.Floor(number) && Math.Abs(number) < WholeMax ? (object)(long)number : number,
         Literal.String { Value: var text } when column is { IsStrict: true, Type.Kind: CellKind.Bytes } => Convert.FromBase64String(text),
         Literal.String { Value: var text } when ShowsNumbers(column) && IsNumber(column, text) =>

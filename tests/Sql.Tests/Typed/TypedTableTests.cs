@@ -36,6 +36,8 @@ public sealed partial class TypedTableTests(Databases databases) : IClassFixture
         public Guid Token { get; init; } = Guid.NewGuid();
     }
 
+    private sealed record Payment(long Id, decimal Rest, Guid Number);
+
     private sealed record Person(string FullName, int Age);
 
     [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower), JsonSerializable(typeof(Person))]
@@ -74,6 +76,25 @@ public sealed partial class TypedTableTests(Databases databases) : IClassFixture
         await tables.WhenCurrentAsync();
         Assert.Equal(new("pen", 2, Kind.Normal, 3.3m, null), (await orders.GetAsync("a"))! with { Version = null });
         Assert.Equal(new("5", 0, Kind.Urgent, 0, null), (await orders.GetAsync("c"))! with { Version = null });
+        Assert.All(await tables.CheckAsync(false, default), table => Assert.Equal(0, table.Rows));
+    }
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData("sqlite"), InlineData("postgres")]
+    public async Task Numbers_are_shown_by_their_digits_and_no_spelling_stops_the_table(string kind)
+    {
+        var (database, payments) = (databases.New(kind), await _node.MapAsync<Payment>("payments"));
+        await payments.PutAsync("a", new(1_234_567_890_123_456_800, 0, Guid.Empty));   // a double has these digits, and another value
+        var odd = Literal.Map.Of(("Id", (double)long.MinValue), ("Rest", 0.1 + 0.2 - 0.3), ("Number", "0x00000a-0000-0000-0000-000000000000"));
+        await (await payments.RecordAsync()).SetAsync("b/", odd);
+        await using var tables = await _node.TablesAsync(database.Target, [TableChoice.Typed<Payment>("payments")]);
+        Assert.Equal(["1234567890123456800", "0"], database.Ask("select id from payments order by key"));
+        Assert.Equal(["b"], database.Ask("select key from payments where number = '0000000A-0000-0000-0000-000000000000'"));
+        using var connection = database.Open();
+        using var command = connection.Command("select rest from payments where key = 'b'");
+        using var rows = command.ExecuteReader();
+        Assert.True(rows.Read());
+        Assert.InRange(rows.GetDecimal(0), 5.5e-17m, 5.6e-17m);
         Assert.All(await tables.CheckAsync(false, default), table => Assert.Equal(0, table.Rows));
     }
 
