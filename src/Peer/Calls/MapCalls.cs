@@ -22,7 +22,8 @@ internal static class MapCalls
         Once("map.update", async call =>
         {
             if (await StoredAsync(call).ConfigureAwait(false) is not { } old) return false;
-            await WriteAsync(call, Item(call, call.Text("key")).InOwnSpelling(old), isWhole: false).ConfigureAwait(false);
+            var changes = Item(call, call.Text("key"));
+            await WriteAsync(call, changes.InOwnSpelling(old), isWhole: IsNull(old) || IsNull(changes)).ConfigureAwait(false);
             return true;
         }),
         Once("map.increment", IncrementAsync),
@@ -53,7 +54,7 @@ internal static class MapCalls
         catch (HhsException refused) when (refused.Why == AdditionMessages.NoSuchItem || refused.Why == MapMessages.NothingToDo)
         {
             // The answer tells of a missing item, and of one that stays as it was. It would not tell of this.
-            if (await StoredAsync(call).ConfigureAwait(false) is { Itself: not Literal.Boolean { Value: true } })
+            if (await StoredAsync(call).ConfigureAwait(false) is { } item && (item.Itself is not Literal.Boolean { Value: true } || IsNull(item)))
                 throw Call.Wrong(Reject.Excerpt(add.Key), "is a plain value: only properties add up, as in { count: 1 }");
         }
         return await GetAsync(call).ConfigureAwait(false);
@@ -95,6 +96,9 @@ internal static class MapCalls
 
     private static async Task<Literal> FindAsync(Call call) =>
         new PageItems(call).Tell((await call.AskAsync<FoundItems>(Find(call, isLive: false)).ConfigureAwait(false)).Items);
+
+    // Null is stored as an object with one property, which must not mix with others.
+    private static bool IsNull(StoredItem item) => item.Properties.Equals(ItemJson.Null);
 
     private static StoredItem Item(Call call, string key) => new PageItems(call).Given(key);
 

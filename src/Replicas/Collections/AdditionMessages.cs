@@ -22,9 +22,10 @@ internal static class AdditionMessages
             if (target is ReplicatedRecord record)
             {
                 if (StoredItem.AddedAs(record.View(at).Candidates(StoredItem.Field(Key, ""))) is null) return Refuse(NoSuchItem, out why);
-                // Other spellings of a property are known only once the items have been looked through.
+                // Other spellings of a property are known only once the items have been looked through. Null is stored as an object, and is none.
                 var fields = new ItemFields(record.View(at).Summed, Key, []);
-                if (Amounts.Any(each => fields.ValueOf(each.Property).Equals(ItemJson.Absent))) MapItems.At(record, at);
+                bool lacksOne = Amounts.Any(each => fields.ValueOf(each.Property).Equals(ItemJson.Absent));
+                if (lacksOne && ItemJson.Null.Equals(MapItems.At(record, at).Get(Key)?.Properties)) return Refuse(NoSuchItem, out why);
             }
             return new MapMessages.Put([item]) { OnlyIfDifferent = true }.Build(target, at, author, out why);
         }

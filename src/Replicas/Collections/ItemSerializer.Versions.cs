@@ -22,8 +22,9 @@ internal sealed partial class ItemSerializer<T>
     public IObjectDelta Versioned(IObjectDelta delta) => _version is null ? delta : new FormMessages.ChangesWithVersions(delta);
 
     /// <summary>An item of a log with its version, which is the entry that has appended it.</summary>
-    public Literal Versioned(LogRecord record) =>
-        _version is not null && record.Value is Literal.Map item ? item.With(_version.Name, ItemVersions.TextOf(record.Entry)) : record.Value;
+    public Literal Versioned(LogRecord record) => _version is not null && record.Value is Literal.Map item && !item.Equals(ItemJson.Null)
+        ? item.With(_version.Name, ItemVersions.TextOf(record.Entry))
+        : record.Value;
 
     /// <summary>This one, if the type suits a list of a space, which does not tell the entries of its items.</summary>
     /// <exception cref="HhsException">The type has a version.</exception>
@@ -46,5 +47,6 @@ internal sealed partial class ItemSerializer<T>
     /// <summary>The names that items have a property under, the present one first.</summary>
     public IEnumerable<string> NamesOf(string property) => [property, .. _formerNames.GetValueOrDefault(property, [])];
 
-    private ReadOnlySpan<byte> WithVersion(ReadOnlySpan<byte> item, string? version) => _version is null ? item : _version.Into(item, version);
+    private ReadOnlySpan<byte> WithVersion(ReadOnlySpan<byte> item, string? version) =>
+        _version is null || JsonMembers.IsNull(item) ? item : _version.Into(item, version);
 }

@@ -4,6 +4,7 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Model;
 using Hhs.Model.Json;
+using Hhs.Model.Types.Log;
 
 namespace Hhs.Actors.Tests.Collections;
 
@@ -235,6 +236,14 @@ public sealed partial class FormTests : TwoNodes
         Assert.Equal(new("Pen", 0, "v"), generated.Read(stored));
         Assert.Equal(["name", "price"], generated.Write("pen", new("Pen", 1, "v")).Properties.Entries.ToArray().Select(property => property.Key));
         Assert.Equal("v", new ItemSerializer<Plain>().Read(stored.With(Literal.Map.Empty).WithVersion("v")).Tag);
+    }
+
+    [Fact]
+    public void An_item_that_is_null_stays_unreadable_with_a_version()
+    {
+        var format = new ItemSerializer<Product>();
+        Assert.False(format.TryRead(new StoredItem("pen", true, (Literal.Map)ItemJson.Null).WithVersion("v"), out _, out _));
+        Assert.Equal(ItemJson.Null, format.Versioned(new LogRecord(default, null, ItemJson.Null)));
     }
 
     [Fact]

@@ -70,6 +70,7 @@ public sealed class CounterCallsTests
         await using var page = await PageMap.MakeAsync(versionIn: "_rev");
         await page.DoAsync("map.put", "{'key':'pen','item':{'name':'Pen','stock':10}}");
         await page.DoAsync("map.put", "{'key':'plain','item':5}");
+        await page.DoAsync("map.put", "{'key':'none','item':null}");
         string before = await page.DoAsync("map.all");
         (string Amounts, string Why)[] wrong =
         [
@@ -79,8 +80,21 @@ public sealed class CounterCallsTests
         ];
         foreach (var (amounts, why) in wrong)
             Assert.Contains(why, await page.RefusalAsync("map.increment", $"{{'key':'pen','amounts':{amounts}}}"), StringComparison.Ordinal);
-        Assert.Contains("is a plain value", await page.RefusalAsync("map.increment", "{'key':'plain','amounts':{'n':1}}"), StringComparison.Ordinal);
+        foreach (string key in (string[])["plain", "none"])
+            Assert.Contains("is a plain value", await page.RefusalAsync("map.increment", $"{{'key':'{key}','amounts':{{'n':1}}}}"), StringComparison.Ordinal);
         Assert.Equal(before, await page.DoAsync("map.all"));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task An_update_from_or_to_null_replaces_the_item()
+    {
+        await using var page = await PageMap.MakeAsync();
+        await page.DoAsync("map.put", "{'key':'pen','item':null}");
+        foreach (string item in (string[])["{'stock':1}", "null"])
+        {
+            await page.DoAsync("map.update", $"{{'key':'pen','item':{item}}}");
+            Assert.Equal(item, await page.DoAsync("map.get", "{'key':'pen'}"));
+        }
     }
 
     [Theory(Timeout = Hang.Test)]
