@@ -168,13 +168,13 @@ public sealed partial class QueryTests : TwoNodes
         // These changes make a query due, which is asked while nothing of Ann's map is here.
         await bob.PutAsync("ink", new("Ink", 1));
         await bob.RemoveAsync("ink");
-        Part();
+        await PartAsync();
         await bob.JoinAsync(await ann.InviteAsync());
         var next = NextAsync(low);
         await Assert.ThrowsAsync<ObjectNotHereException>(() => bob.Take(1).ToListAsync());
         Meet();
         await Eventually.Holds(() => IsThere(() => bob.Where(product => product.Stock == 10).AnyAsync()), "Bob has it");
-        Part();
+        await PartAsync();
         foreach (var shop in (IReplicatedMap<Product>[])[ann, bob]) await shop.UpdateAsync("pen", pen => pen with { Stock = pen.Stock - 1 });
         Meet();
         var form = Assert.Single(await next).Value;

@@ -24,6 +24,13 @@ public abstract class TwoNodes : IAsyncLifetime
 
     protected void Part() => _nodes[0].Block(_nodes[1].KeyId);
 
+    // A block takes a moment, in which a write can still get through.
+    protected async Task PartAsync()
+    {
+        Part();
+        foreach (var node in _nodes[..2]) await MeshNet.PeerCount(node, 0);
+    }
+
     protected void Meet() => _nodes[0].Unblock(_nodes[1].KeyId);
 
     // Nothing may be here yet.

@@ -19,7 +19,7 @@ public sealed class CounterPropertyTests : TwoNodes
         await using var changes = gent.ChangesAsync(withAll: true).GetAsyncEnumerator();
         await changes.MoveNextAsync();
 
-        Part();
+        await PartAsync();
         foreach (var shop in (IReplicatedMap<Product>[])[gent, rome]) await shop.UpdateAsync("pen", Sell);
         Meet();
         await BothShowAsync(new("Pen", 8, 2.20m));
@@ -27,7 +27,7 @@ public sealed class CounterPropertyTests : TwoNodes
         Assert.Equal(["pen"], (await gent.WhereAsync(pen => pen.Stock, 8)).Keys);
         while (await changes.MoveNextAsync() && changes.Current.Item?.Stock != 8) Assert.Equal(new("pen", new("Pen", 9, 1.10m), false), changes.Current);
 
-        Part();
+        await PartAsync();
         await gent.PutAsync("pen", new("Pen", 50, 2.20m));
         await gent.UpdateAsync("pen", Sell);
         await rome.PutAsync("pen", new("Pen", 70, 2.20m));
@@ -59,7 +59,7 @@ public sealed class CounterPropertyTests : TwoNodes
         if (isPrivate) await Eventually.Holds(async () => (await (await rome.RecordAsync()).Object.StatusAsync()).Access == MemberAccess.Write, "Rome may write");
         for (int left = 7; left > 0; left -= 3)
         {
-            Part();
+            await PartAsync();
             foreach (var shop in (IReplicatedMap<Product>[])[gent, rome, rome]) await shop.UpdateAsync("pen", Sell);
             Meet();
             await Eventually.Holds(async () => (await gent.GetAsync("pen"))!.Stock == left, $"{left} are left");
