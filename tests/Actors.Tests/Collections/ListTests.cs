@@ -38,7 +38,7 @@ public sealed class ListTests : TwoNodes
         string bake = await ann.AddAsync(new("bake"));
         await bob.JoinAsync(await ann.InviteAsync());
         await Eventually.Holds(() => IsThere(async () => (await bob.ToListAsync()).Count == 2), "bob has them");
-        Part();
+        await PartAsync();
         await ann.UpdateAsync(mix, step => step with { Text = "mix well" });
         await ann.InsertAsync(1, new("knead"));
         await ann.MoveAsync(mix, 1);
@@ -60,7 +60,7 @@ public sealed class ListTests : TwoNodes
         var bob = await (await StartAsync()).ListAsync<string>("songs");
         await bob.JoinAsync(await ann.InviteAsync());
         await (await bob.Items.RecordAsync()).WhenHereAsync();
-        Part();
+        await PartAsync();
         await ann.AddRangeAsync(["a1", "a2", "a3"]);
         await bob.AddRangeAsync(["b1", "b2", "b3"]);
         Meet();

@@ -39,7 +39,7 @@ public sealed class MapTests : TwoNodes
         var (ann, bob) = await SharedAsync();
         await ann.PutAsync("1", new("bread", false));
         await Eventually.Holds(async () => await bob.GetAsync("1") is not null, "bob has it");
-        Part();
+        await PartAsync();
         await ann.UpdateAsync("1", todo => todo with { Text = "two breads" });
         await bob.UpdateAsync("1", todo => todo with { Done = true });
         Meet();
@@ -53,7 +53,7 @@ public sealed class MapTests : TwoNodes
         var (ann, bob) = await SharedAsync();
         await ann.PutAsync("1", new("bread", false));
         await Eventually.Holds(async () => await bob.GetAsync("1") is not null, "bob has it");
-        Part();
+        await PartAsync();
         await ann.UpdateAsync("1", todo => todo with { Text = "rye" });
         await bob.UpdateAsync("1", todo => todo with { Text = "wheat" });
         Meet();
@@ -70,7 +70,7 @@ public sealed class MapTests : TwoNodes
         var (ann, bob) = await SharedAsync();
         await ann.PutAsync("1", new("bread", false));
         await Eventually.Holds(async () => await bob.GetAsync("1") is not null, "bob has it");
-        Part();
+        await PartAsync();
         await ann.RemoveAsync("1");
         await bob.UpdateAsync("1", todo => todo with { Done = true });
         Meet();

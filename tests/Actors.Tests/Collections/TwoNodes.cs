@@ -22,12 +22,10 @@ public abstract class TwoNodes : IAsyncLifetime
         return _nodes[^1];
     }
 
-    protected void Part() => _nodes[0].Block(_nodes[1].KeyId);
-
     // A block takes a moment, in which a write can still get through.
     protected async Task PartAsync()
     {
-        Part();
+        _nodes[0].Block(_nodes[1].KeyId);
         foreach (var node in _nodes[..2]) await MeshNet.PeerCount(node, 0);
     }
 
