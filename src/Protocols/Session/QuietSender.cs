@@ -1,4 +1,5 @@
 using Hhs.Model;
+using Hhs.Protocols.Channel;
 using Hhs.Protocols.Mux;
 
 namespace Hhs.Protocols.Session;
@@ -55,7 +56,15 @@ internal sealed class QuietSender(PeerSession session)
     /// <summary>The peer takes part in the topic no more.</summary>
     public void Drop(string topic)
     {
-        if (_waiting.Remove(topic, out var frames)) _waitingBytes -= frames.Sum(send => (long)CostOf(send.Frame.Length));
+        if (!_waiting.Remove(topic, out var frames)) return;
+        foreach (var (frame, messageBytes, from) in frames)
+        {
+            _waitingBytes -= CostOf(frame.Length);
+            // The sender counts a message until it has left, also when the peer comes back, and would send no more. So the last ping leaves in its place.
+            byte[] ping = MuxCodec.Write(new MuxFrame.Ping(_ping));
+            Array.Resize(ref ping, ping.Length + SecureChannel.Overhead);
+            session.SendInPlace(ping, messageBytes, from);
+        }
     }
 
     private void SendNext(TimeSpan now)
