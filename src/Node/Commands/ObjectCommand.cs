@@ -2,9 +2,7 @@ using System.CommandLine;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
 using Hhs.Actors.Parts;
-using Hhs.Actors.Private;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
@@ -152,9 +150,6 @@ internal sealed class ObjectNames(IJournal journal)
     public static CommandException BadId(string text) =>
         CommandException.BadInput($"'{Values.Excerpt(text)}' is not an object id: "
             + $"expected {ContentHash.TextLength} characters of Base64, as 'hhs list' shows them");
-
-    /// <summary>The objects that lists and counts for people leave out: homes and attachments.</summary>
-    public static HashSet<ContentHash> HiddenIn(IJournal journal) => [.. PrivateObjects.HomesIn(journal), .. QuietObjects.In(journal).Keys];
 
     /// <summary>The create payload of an object in the store.</summary>
     public static Literal.Map CreatePayload(IJournal journal, ContentHash id)
