@@ -48,41 +48,37 @@ public sealed class PhotosTests
         await Do(ann, "add", "films", "--file", file);
         await Do(ann, "export", "films", "--archive", archive, "--without-attachments");
         await Do(bob, "import", archive);
-        var serving = ann.Start("serve", "--listen", "ws://127.0.0.1:0", "--json");
-        string address = JsonElement.Parse(await serving.LineWithAsync("listening")).GetProperty("addresses")[0].GetString()!;
+        using var link = new MeteredLink();
+        string address = $"{await KeyId(ann)}@ws://127.0.0.1:{link.Port}";
+        var serving = await ServeAsync();
         var fetching = Fetch();
         try
         {
-            long here = 0;
             for (int kill = 1; kill <= Kills; kill++)
             {
-                await MoreAsync();
-                Assert.True(here < Size, $"all was here before kill {kill}");
+                await PassMoreAsync();
                 if (kill % 2 == 0)
                 {
                     await serving.DisposeAsync();
-                    serving = ann.Start("serve", "--listen", address.Split('@')[1]);
+                    serving = await ServeAsync();
                 }
                 else
                 {
+                    long here = await HereAsync();
                     await fetching.DisposeAsync();
-                    Assert.InRange(await HereAsync(), here, Size);
+                    Assert.InRange(await HereAsync(), here, Size - 1);
                     fetching = Fetch();
                 }
             }
-            await MoreAsync();
+            await PassMoreAsync();
             fetching.Signal("INT");
             Assert.Equal(ExitCode.Interrupted, await fetching.EndAsync());
             Assert.Contains("Repeat the command", fetching.Errors, StringComparison.Ordinal);
             await fetching.DisposeAsync();
+            Assert.InRange(await HereAsync(), 1, Size - 1);
             fetching = Fetch();
+            link.Allow(100L * Size);
             Assert.True(await fetching.EndAsync() == 0, fetching.Errors);
-
-            async Task MoreAsync()
-            {
-                long before = await HereAsync();
-                await Eventually.Holds(async () => (here = await HereAsync()) > before, "more has come");
-            }
         }
         finally
         {
@@ -91,6 +87,21 @@ public sealed class PhotosTests
         }
         Assert.Equal(HashOf(file), HashOf(Path.Combine(bob.Path, "storm.mp4")));
         await Do(bob, "verify");
+        TestContext.Current.TestOutputHelper!.WriteLine($"{link.Passed >> 20} MiB have passed");
+
+        async Task<HhsProcess> ServeAsync()
+        {
+            var started = ann.Start("serve", "--listen", "ws://127.0.0.1:0", "--json");
+            string listening = JsonElement.Parse(await started.LineWithAsync("listening")).GetProperty("addresses")[0].GetString()!;
+            link.To = new Uri(listening.Split('@')[1]).Port;
+            return started;
+        }
+
+        Task PassMoreAsync()
+        {
+            link.Allow(Size / (Kills + 2));
+            return Eventually.Holds(() => link.IsUsedUp, "the transfer goes on");
+        }
 
         HhsProcess Fetch() => bob.Start("fetch", "films", "storm.mp4", "--to", bob.Path, "--peer", address, "--timeout", $"{Hang.Wait.TotalSeconds}");
 
