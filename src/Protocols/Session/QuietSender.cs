@@ -8,7 +8,7 @@ namespace Hhs.Protocols.Session;
 /// <remarks>
 /// A ping follows each message, and its pong says that the message has arrived. So the window also covers what kernels, browsers, proxies and relays
 /// hoard, which no socket option does. It is 64 KiB more than has arrived in one and a half of the shortest round trips: enough to fill a long, fast line.
-/// Topics take turns, so that a preview does not wait for a film. Source: docs/protocol/topics.md#small-changes-first.
+/// Topics take turns, so that a preview does not wait for a film. Source: docs/protocol/quiet-topics.md#small-changes-first.
 /// </remarks>
 internal sealed class QuietSender(PeerSession session)
 {

@@ -4,7 +4,7 @@ using Hhs.Protocols.Wire;
 
 namespace Hhs.Protocols.Session;
 
-// Quiet topics, those of attachments: a peer is asked for one only during a visit. Source: docs/protocol/topics.md#quiet-topics.
+// Quiet topics, those of attachments: a peer is asked for one only during a visit. Source: docs/protocol/quiet-topics.md.
 internal sealed partial class SessionTopics
 {
     private readonly Dictionary<string, Stay> _stays = new(StringComparer.Ordinal);

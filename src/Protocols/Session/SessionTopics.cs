@@ -239,7 +239,8 @@ internal sealed partial class SessionTopics
 
     private void Ask(string topic)
     {
-        if (IsOpen(topic) && !IsQuiet(topic) && !_questions.Contains(topic)) _questions.Ask(topic);
+        if (IsQuiet(topic)) return;
+        if (IsOpen(topic) && !_questions.Contains(topic)) _questions.Ask(topic);
     }
 
     private bool IsWanted(string topic) => (WantsAll || _wanted.Contains(topic)) && !IsQuiet(topic);

@@ -6,7 +6,7 @@ namespace Hhs.Actors.Attachments;
 /// <summary>Transfers of attachments with connected peers. The caller decides when, and with whom.</summary>
 /// <remarks>
 /// Only peers whose hello says that they know attachments are listed or asked. Cancelling ends a transfer, and the pieces that have come stay.
-/// Source: docs/protocol/topics.md#quiet-topics.
+/// Source: docs/protocol/quiet-topics.md.
 /// </remarks>
 internal interface IAttachmentPeers
 {
