@@ -76,7 +76,7 @@ internal sealed partial class AttachmentKeeper
         FetchSoon();
         _failedLooks = failures.Count == 0 ? 0 : _failedLooks + 1;
         _daily.Set(failures.Count == 0 ? Day : AfterFailure * (1 << Math.Min(_failedLooks - 1, DoublingsMax)));
-        if (failures.Count > 0) _setup.Note(failures[0]);
+        if (failures.Count > 0 && !_turns.Ended.IsCancellationRequested) _setup.Note(failures[0]);   // a look that the end cuts short is no fault
 
         async Task TryAsync(Func<Task> step)
         {
