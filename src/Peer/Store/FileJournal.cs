@@ -26,7 +26,7 @@ internal sealed partial class FileJournal : IKeepsPhrase, IBlockJournal
     /// <exception cref="JournalException">The file cannot be read.</exception>
     public FileJournal(IStoreFile file, IStoreFile? pieces = null, long spareBytes = 0)
     {
-        (_file, _slots) = (file, pieces is null ? null : new(pieces, spareBytes));
+        (_file, _slots) = (file, pieces is null ? null : new(pieces, file, spareBytes));
         Guard(() => Load(file));
         Guard(HoldSlots);
         Opening = new(Version, null, [.. _quarantine]);

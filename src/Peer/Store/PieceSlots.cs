@@ -8,8 +8,9 @@ internal readonly record struct Slot(int Number, int Length);
 /// <summary>File of pieces: slots of one size, of which the lowest free one is used next. Only the journal's file says what is in them.</summary>
 /// <remarks>Errors: <see cref="IOException"/>.</remarks>
 /// <param name="file">The file.</param>
-/// <param name="spareBytes">Room that the file leaves to other objects when it grows.</param>
-internal sealed class PieceSlots(IStoreFile file, long spareBytes) : IDisposable
+/// <param name="records">The journal's file, which has the same quota.</param>
+/// <param name="spareBytes">Room that is left to the journal's file when this one grows.</param>
+internal sealed class PieceSlots(IStoreFile file, IStoreFile records, long spareBytes) : IDisposable
 {
     private readonly List<int> _holders = [];   // more than one only where the record of a deletion was damaged
     private int _firstFree;
@@ -91,12 +92,13 @@ internal sealed class PieceSlots(IStoreFile file, long spareBytes) : IDisposable
     }
 
     // A browser does not tell how much of its quota is left. So it is asked for more than is needed, once for many pieces.
+    // The journal's file asks, since Chromium keeps such room for the file that has asked.
     private void CheckRoom(long end)
     {
-        long length = file.Length;
-        if (spareBytes == 0 || end <= length || end <= _roomUpTo) return;
-        file.Write(end + (2 * spareBytes), [0]);
-        file.Truncate(length);
+        if (spareBytes == 0 || end <= _roomUpTo || end <= file.Length) return;
+        long length = records.Length;
+        records.Write(length + (2 * spareBytes), [0]);
+        records.Truncate(length);
         _roomUpTo = end + spareBytes;
     }
 

@@ -48,10 +48,11 @@ public sealed class PieceFileTests
     {
         JournalEntry[] photo = Photo(1, 100, 100, 100);
         var journal = new FileJournal(_records, _pieces, spareBytes: 10_000);
-        _pieces.Room = (2 * Pieces.SealedBytes) + 5_000;
         journal.Append(Id(photo), photo[..3]);
+        _records.Room = _records.Length + 5_000;
         Assert.Equal(JournalFault.Full, Assert.Throws<JournalException>(() => journal.Append(Id(photo), photo[3])).Fault);
-        Assert.Equal(3, Count(Open(), photo));
+        journal.PutSetting("other", new byte[4_000]);
+        Assert.Equal((3, 0), (Count(journal = Open(), photo), journal.Quarantine.Count));
     }
 
     [Fact]
