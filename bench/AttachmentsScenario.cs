@@ -93,9 +93,10 @@ internal static class AttachmentsScenario
     {
         node.AddPeer(from);
         await (await node.OpenAsync(id)).WhenSyncedAsync();
-        Attachment? large = (await node.Kept.ListAsync(id)) is [var only] ? only.Attachment : null;
+        var named = await node.Kept.ListAsync(id);
+        Attachment? large = named is [var only] ? only.Attachment : null;
         using var wish = large is null ? null : node.Kept.Want(large);
-        while ((await node.Kept.OwedAsync(id)).ToFetch > 0) await Task.Delay(200);
+        while ((await node.Kept.OwedAsync(id)).ToFetch > 0) await Task.Delay(200 + named.Count / 2);   // counting holds up the keeper
         if ((await node.Kept.ListAsync(id)).Any(kept => kept.Here < kept.Attachment.Size)) throw new InvalidOperationException("an attachment is missing");
     }
 

@@ -16,9 +16,13 @@ internal static class AttachmentWait
     {
         var silence = Stopwatch.StartNew();
         (AttachmentsOwed? Owed, long Moved) before = default;
-        for (; ; await Task.Delay(Often, cancel))
+        for (var pause = Often; ; await Task.Delay(pause, cancel))
         {
+            long asked = Stopwatch.GetTimestamp();
             var owed = await node.Kept.OwedAsync(id, cancel);
+            // The keeper begins no transfer while it counts, and with thousands of attachments that takes long.
+            pause = Often + 10 * Stopwatch.GetElapsedTime(asked);
+            if (pause > PauseMax) pause = PauseMax;
             if (owed != before.Owed || arrival.Moved - before.Moved >= BytesThatCount)
             {
                 before = (owed, arrival.Moved);
@@ -53,5 +57,6 @@ internal static class AttachmentWait
     private static int Missing(AttachmentsOwed owed) => owed.ToFetch - owed.WithoutRoom;
 
     private const int BytesThatCount = 16_384;   // more than pings and questions take
+    private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(4);   // after five, the keeper takes a question for a new wait
     private static readonly TimeSpan Often = TimeSpan.FromMilliseconds(200);
 }
