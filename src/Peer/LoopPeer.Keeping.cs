@@ -16,7 +16,8 @@ internal sealed partial class LoopPeer
     private AttachmentKeeper BeginToKeep(PeerEnvironment environment)
     {
         void Note(Exception failure) => Noted?.Invoke($"attachments are seen to later: {failure.Message}");
-        var kept = new AttachmentKeeper(new(Journal, Identity, Types, this, AttachmentPeers, environment.Time, work => Loop.Post(work), DropAttachmentAsync, Note)
+        void Post(Action work) => Loop.Post(work);
+        var kept = new AttachmentKeeper(new(Journal, Identity, Types, this, AttachmentPeers, environment.Time, Post, DropAttachmentAsync, Note)
         {
             Settings = environment.Attachments,
             FreeBytes = environment.FreeBytes,
