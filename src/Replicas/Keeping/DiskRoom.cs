@@ -17,7 +17,7 @@ internal sealed class DiskRoom(KeeperSetup setup, Turns turns, KeptRecords recor
     private Task _making = Task.CompletedTask;
 
     /// <summary>Tells whether a wanted attachment fits, beside the bytes that are on their way.</summary>
-    public Func<Want, bool> ForRule(long coming)
+    public Func<Wanted, bool> ForRule(long coming)
     {
         if (turns.Now < _pausedUntil) return _ => false;
         var free = new Lazy<long?>(setup.FreeBytes, LazyThreadSafetyMode.None);

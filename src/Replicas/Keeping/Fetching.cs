@@ -17,7 +17,7 @@ internal sealed class Fetching
     private readonly DiskRoom _room;
     private readonly Action<KeptRecord> _whole;
     private readonly Alarm _alarm;
-    private readonly List<Want> _running = [];
+    private readonly List<Wanted> _running = [];
     private readonly BoundedSet<KeyId> _silent = new(SilentMax);
     private bool _isPosted;
 
@@ -67,7 +67,7 @@ internal sealed class Fetching
         if (_wants.All.Any(want => want is { IsDue: true, Running: null } && _wants.IsWantedByRule(want))) _alarm.Set(DiskRoom.TryAgainAfter);
     }
 
-    private async Task RunAsync(Want want)
+    private async Task RunAsync(Wanted want)
     {
         try
         {
@@ -93,7 +93,7 @@ internal sealed class Fetching
         }
     }
 
-    private async Task AskNextAsync(Want want, CancellationToken cancel)
+    private async Task AskNextAsync(Wanted want, CancellationToken cancel)
     {
         if (IsOver(want, from: null)) return;
         want.HasNewPeer = false;
@@ -127,11 +127,11 @@ internal sealed class Fetching
         (want.Misses, want.Batch.Misses, want.HasNewPeer) = (want.Misses + 1, want.Batch.Misses + 1, true);
     }
 
-    private List<Want> WithPeersOf(Want want) =>
+    private List<Wanted> WithPeersOf(Wanted want) =>
         [.. _wants.All.Where(other => other is { IsDue: true, IsOpen: false, Running: null, By: [var only] } && only == want.By[0])];
 
     // A reader may have its reference from elsewhere than an object.
-    private async Task<List<KeyId>> PeersAsync(Want want, CancellationToken cancel)
+    private async Task<List<KeyId>> PeersAsync(Wanted want, CancellationToken cancel)
     {
         var peers = new List<KeyId>();
         foreach (var obj in want.By.ToList()) peers.AddRange(await _turns.Back(_setup.Peers.TakingPartAsync(obj.Id, cancel)));
@@ -140,7 +140,7 @@ internal sealed class Fetching
     }
 
     // Brings the note up to date. Whether it is whole is read from the store, whatever a transfer has said.
-    private bool IsOver(Want want, KeyId? from)
+    private bool IsOver(Wanted want, KeyId? from)
     {
         var old = _records.Find(want.Id);
         if (old is { Pieces: null }) return Over();   // it is being added here
@@ -165,7 +165,7 @@ internal sealed class Fetching
 
     // The first pauses are short: a peer that has just passed the reference on is still fetching the file itself.
     // With thousands missing, they grow so that about one question a second is left.
-    private void Rest(Want want, bool isAsked = false)
+    private void Rest(Wanted want, bool isAsked = false)
     {
         if (isAsked) want.HasNewPeer = false;
         if (want.RestsUntil is not null) return;
@@ -175,7 +175,7 @@ internal sealed class Fetching
         _alarm.Set(pause);
     }
 
-    private int MissingOf(Want want) => Math.Min(want.Batch.Misses, _wants.All.Count);
+    private int MissingOf(Wanted want) => Math.Min(want.Batch.Misses, _wants.All.Count);
 
     private void EndRests()
     {

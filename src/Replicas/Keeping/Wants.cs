@@ -9,12 +9,12 @@ namespace Hhs.Actors.Attachments;
 /// <param name="changed">Called when another one may be due.</param>
 internal sealed class Wants(KeeperSetup setup, Action changed)
 {
-    private readonly Dictionary<ContentHash, Want> _wants = [];
+    private readonly Dictionary<ContentHash, Wanted> _wants = [];
     private readonly Dictionary<ContentHash, int> _readers = [];
 
-    public IReadOnlyCollection<Want> All => _wants.Values;
+    public IReadOnlyCollection<Wanted> All => _wants.Values;
 
-    public Want? Find(ContentHash id) => _wants.GetValueOrDefault(id);
+    public Wanted? Find(ContentHash id) => _wants.GetValueOrDefault(id);
 
     public bool IsOpen(ContentHash id) => _readers.ContainsKey(id);
 
@@ -44,7 +44,7 @@ internal sealed class Wants(KeeperSetup setup, Action changed)
     public void Open(ContentHash id) => _readers[id] = _readers.GetValueOrDefault(id) + 1;
 
     /// <summary>One that is being read is not whole here: all peers are asked at once.</summary>
-    public Want Hurry(ContentHash id, long size)
+    public Wanted Hurry(ContentHash id, long size)
     {
         var want = Get(id, new());
         if (!want.IsOpen && want.Running is null) want.Asked.Clear();
@@ -88,9 +88,9 @@ internal sealed class Wants(KeeperSetup setup, Action changed)
     }
 
     /// <summary>The one to ask for next: one that is open, then one that has not failed, then the smallest.</summary>
-    public Want? Next(Func<Want, bool> hasRoom)
+    public Wanted? Next(Func<Wanted, bool> hasRoom)
     {
-        Want? next = null;
+        Wanted? next = null;
         foreach (var want in _wants.Values)
         {
             if (!want.IsDue || want.Running is not null || (next is not null && RankOf(want).CompareTo(RankOf(next)) >= 0)) continue;
@@ -98,19 +98,19 @@ internal sealed class Wants(KeeperSetup setup, Action changed)
         }
         return next;
 
-        static (bool, int, int, long) RankOf(Want want) => (!want.IsOpen, want.Batch.Misses, want.Misses, want.Size);
+        static (bool, int, int, long) RankOf(Wanted want) => (!want.IsOpen, want.Batch.Misses, want.Misses, want.Size);
     }
 
     /// <summary>Whether it is small enough, and an object that names it has not had its share. References to nothing take none of that.</summary>
-    public bool IsWantedByRule(Want want) => want.SmallSize is { } size && want.By.Exists(obj => obj.BytesHere + size <= setup.Settings.ObjectBytesMax);
+    public bool IsWantedByRule(Wanted want) => want.SmallSize is { } size && want.By.Exists(obj => obj.BytesHere + size <= setup.Settings.ObjectBytesMax);
 
     /// <summary>The bytes of an attachment that count towards an object's share.</summary>
     public long BytesByRule(KeptRecord? record, long size) =>
         record is null || size > setup.Settings.FetchMax ? 0 : Math.Min((long)record.Here * Pieces.Bytes, Pieces.PaddedLength(size));
 
-    private Want Get(ContentHash id, WantBatch batch) => _wants.TryGetValue(id, out var want) ? want : _wants[id] = new(id, batch);
+    private Wanted Get(ContentHash id, WantBatch batch) => _wants.TryGetValue(id, out var want) ? want : _wants[id] = new(id, batch);
 
-    private void Review(Want want)
+    private void Review(Wanted want)
     {
         if (want.Size == 0) want.Running?.Cancel();
         if (want is { IsOpen: false, By.Count: 0 }) _wants.Remove(want.Id);

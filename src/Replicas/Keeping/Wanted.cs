@@ -4,7 +4,7 @@ using Hhs.Model.Identity;
 namespace Hhs.Actors.Attachments;
 
 /// <summary>An attachment that is named or opened, and not whole here.</summary>
-internal sealed class Want(ContentHash id, WantBatch batch)
+internal sealed class Wanted(ContentHash id, WantBatch batch)
 {
     public ContentHash Id => id;
 
