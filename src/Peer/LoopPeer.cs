@@ -27,6 +27,7 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
     private readonly Connections _connections;
     private readonly Doors _doors;
     private readonly bool _isStepped;
+    private readonly TimeSpan? _answerAfter;
     private readonly AsyncLocal<CallWrites?> _call = new();   // of the call whose work is running
 
     /// <summary>Starts. Its identity is kept in the journal.</summary>
@@ -62,7 +63,7 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
             Keeper.Begin();
             Owed.Begin(failure => Noted?.Invoke($"maintenance has failed, and is tried again: {failure.Message}"));
         }
-        _isStepped = environment.IsStepped;
+        (_isStepped, _answerAfter) = (environment.IsStepped, environment.AnswerAfter);
     }
 
     public EventLoop Loop { get; }
@@ -339,7 +340,8 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
                 await Loop.DoAsync(() => stored = _objects.StoredAsync()).ConfigureAwait(false);
                 var why = await stored.ConfigureAwait(false);
                 if (why is not null && !writes.HasWritten) continue;   // it has seen what is not there any more
-                if (!Loop.IsSerial) await Task.Yield();   // off the loop, and one after the other
+                if (_answerAfter is { } pause) await Task.Delay(pause, Loop.Time).ConfigureAwait(false);
+                else if (!Loop.IsSerial) await Task.Yield();   // off the loop, and one after the other
                 if (writes.NotStored is { } refused && done.IsCompletedSuccessfully) answer.SetException(new HhsException(refused));
                 else answer.SetFromTask(done);
                 return;

@@ -27,6 +27,9 @@ internal sealed record PeerEnvironment(TimeProvider Time, IRandomSource Random, 
     /// <summary>Whether whoever posts a piece of work to the event loop does it, too. That starts no thread, and takes a commit for each write.</summary>
     public bool IsSerial { get; init; }
 
+    /// <summary>Pause on its clock before a caller is answered, in a simulation on one thread. Null: the thread pool answers.</summary>
+    public TimeSpan? AnswerAfter { get; init; }
+
     /// <summary>Who signs what is written; null for a key that the journal keeps.</summary>
     public SecretKey? Identity { get; init; }
 

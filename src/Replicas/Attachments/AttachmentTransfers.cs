@@ -145,7 +145,8 @@ internal abstract class AttachmentTransfers(IObjectHost objects, TimeProvider ti
         {
             var pause = TimeSpan.FromMilliseconds(Math.Clamp((int)(_paused.TotalMilliseconds / 8), 5, 500));
             _paused += pause;
-            return Task.Delay(pause, time, cancel);
+            // A cancelled delay goes on in the thread pool, and a simulator's seed would not replay.
+            return Task.Delay(pause, time, CancellationToken.None).WaitAsync(cancel);
         }
 
         public bool IsSilent(long progress)
