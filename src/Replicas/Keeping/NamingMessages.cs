@@ -1,9 +1,12 @@
+using System.Text;
 using Hhs.Actors.Attachments;
+using Hhs.Actors.Journal;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.States;
 using Hhs.Model.Types;
+using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Objects;
@@ -50,6 +53,7 @@ internal static class NamingMessages
                 var items = before is not null && collection is { TouchedSince: { } touched, Find: { } find }
                     ? touched(before).Select(find).OfType<StateItem>() : collection.Items();
                 bool areTransactions = collection.Name.EndsWith(StateNames.Open, StringComparison.Ordinal);
+                if (target is ReplicatedRecord record && collection.Name == StateNames.Fields) items = WithoutRemoved(items, record.View(at));
                 foreach (var item in items)
                 {
                     if (areTransactions && target.Scope.Log.TryIndex(EntryIn(item), out int entry)) finder.InPayload(target.Scope.TextOf(entry).Span);
@@ -57,6 +61,14 @@ internal static class NamingMessages
                 }
             }
         }
+
+        // A map's item leaves its changed properties in the state when it is removed, for a concurrent change that brings it back.
+        private static IEnumerable<StateItem> WithoutRemoved(IEnumerable<StateItem> fields, RecordView view) => fields.Where(field =>
+        {
+            if (!NamingMarks.AreCalledFor(field.Value.Span) || ItemLayout.Of(Encoding.UTF8.GetString(field.Key.Span)).Key is not { } key) return true;
+            var writes = view.Candidates(ItemLayout.Field(key, ""));
+            return writes.Count == 0 || writes.Any(write => write is not { Value: null, Child: null });
+        });
 
         private static void InLog(ReplicatedObject target, DagVersion? before, DagVersion at, ReferenceFinder finder)
         {
