@@ -29,7 +29,11 @@ internal sealed partial class LoopPeer
         _objects.MayName += kept.Notice;
         _objects.Refused += _ => kept.Refused();
         _objects.RefusedPieces += kept.Refused;
-        if (Journal is FileJournal file) file.CutOff += _objects.CutOff;
+        if (Journal is FileJournal file)
+        {
+            file.CutOff += _objects.CutOff;
+            file.CutOff += _ => kept.LostPieces();
+        }
         kept.Begin();
         return kept;
     }

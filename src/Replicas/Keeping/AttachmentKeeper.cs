@@ -74,6 +74,9 @@ internal sealed partial class AttachmentKeeper : IAttachmentKeeper
         if (_isAwake) _turns.Post(_fetching.Refused);
     }
 
+    /// <summary>The store has cut an attachment off before a damaged piece. The rest is fetched again now, and not after the daily look.</summary>
+    public void LostPieces() => _turns.Post(LookAgain);
+
     /// <summary>Changes the largest size that is fetched unasked.</summary>
     public void SetFetchMax(long bytes) => _turns.Post(() =>
     {
