@@ -11,7 +11,7 @@ internal sealed partial class LoopPeer : IAttachmentHost
 
     public AttachmentReader AttachmentReader => field ??= new(this);
 
-    IAttachmentKeeper IAttachmentHost.AttachmentKeeper => Kept;
+    IAttachmentKeeper IAttachmentHost.Kept => Kept;
 
     TimeProvider IAttachmentHost.Time => Loop.Time;
 

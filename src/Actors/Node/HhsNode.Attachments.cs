@@ -10,7 +10,7 @@ public sealed partial class HhsNode : IAttachmentHost
     /// <summary>Adds and reads photos, PDFs and other files that items refer to.</summary>
     public AttachmentStore Attachments => field ??= new(this);
 
-    IAttachmentKeeper IAttachmentHost.AttachmentKeeper => Kept;
+    IAttachmentKeeper IAttachmentHost.Kept => Kept;
 
     TimeProvider IAttachmentHost.Time => TimeProvider.System;
 

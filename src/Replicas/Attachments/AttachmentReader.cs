@@ -14,7 +14,7 @@ internal sealed class AttachmentReader(IAttachmentHost host)
 
     public async Task<AttachmentStatus> StatusAsync(Attachment attachment, CancellationToken cancel) => new(
         await HereAsync(attachment, cancel).ConfigureAwait(false),
-        attachment.Size == 0 || await host.AttachmentKeeper.IsElsewhereAsync(attachment, cancel).ConfigureAwait(false));
+        attachment.Size == 0 || await host.Kept.IsElsewhereAsync(attachment, cancel).ConfigureAwait(false));
 
     /// <summary>The file's bytes in a piece; null if the piece is not here.</summary>
     /// <exception cref="HhsException">The reference does not fit its object.</exception>
@@ -28,7 +28,7 @@ internal sealed class AttachmentReader(IAttachmentHost host)
     /// <remarks>So a web server hears of a missing or broken file before it has begun its answer.</remarks>
     public async Task<Stream> OpenAsync(Attachment attachment, CancellationToken cancel)
     {
-        var stream = new AttachmentStream(this, attachment, host.AttachmentKeeper.Want(attachment));
+        var stream = new AttachmentStream(this, attachment, host.Kept.Want(attachment));
         try
         {
             if (attachment.Size > 0) await stream.LoadAsync(cancel).ConfigureAwait(false);

@@ -43,16 +43,16 @@ internal sealed class AttachmentWriter(IAttachmentHost host, IRandomSource rando
         bool isOwn = source.Count > 0;
         try
         {
-            if (isOwn) await host.AttachmentKeeper.AddingAsync(attachment.Id).ConfigureAwait(false);
+            if (isOwn) await host.Kept.AddingAsync(attachment.Id).ConfigureAwait(false);
             // Writes are awaited to their end: one that is still under way could bring back what has been deleted.
             await host.CreateAsync(create, CancellationToken.None).ConfigureAwait(false);
             await StoreAsync(source, attachment.Id, hashes, progress, cancel).ConfigureAwait(false);
-            await host.AttachmentKeeper.AddedAsync(attachment).ConfigureAwait(false);
+            await host.Kept.AddedAsync(attachment).ConfigureAwait(false);
         }
         catch (Exception failure)
         {
             // If that fails too, the next start deletes it. The caller is to hear of the first failure.
-            if (isOwn) await host.AttachmentKeeper.AbandonAsync(attachment.Id).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (isOwn) await host.Kept.AbandonAsync(attachment.Id).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (failure is JournalException) throw new HhsException(new(RejectCode.NotStored, failure.Message));
             throw;
         }

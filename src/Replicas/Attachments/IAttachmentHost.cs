@@ -6,7 +6,7 @@ namespace Hhs.Actors.Attachments;
 /// <summary>A node or a peer, as adding and reading of attachments need it.</summary>
 internal interface IAttachmentHost
 {
-    IAttachmentKeeper AttachmentKeeper { get; }
+    IAttachmentKeeper Kept { get; }
 
     TimeProvider Time { get; }
 

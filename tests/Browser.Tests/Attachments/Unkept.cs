@@ -9,7 +9,7 @@ internal sealed class Unkept(IAttachmentHost device) : IAttachmentHost, IAttachm
 {
     public static AttachmentStore FilesOf(IAttachmentHost device) => new(new Unkept(device));
 
-    public IAttachmentKeeper AttachmentKeeper => this;
+    public IAttachmentKeeper Kept => this;
 
     public TimeProvider Time => device.Time;
 

@@ -50,7 +50,7 @@ internal sealed class KeeperBench : IAttachmentHost, IAttachmentPeers
 
     public bool MayBeDialled { get; set; }
 
-    IAttachmentKeeper IAttachmentHost.AttachmentKeeper => Keeper;
+    IAttachmentKeeper IAttachmentHost.Kept => Keeper;
 
     TimeProvider IAttachmentHost.Time => Clock;
 
