@@ -16,6 +16,7 @@ public sealed class KeptAttachmentsTests
         var record = await younger.CreateRecordAsync();
         var copy = new RecordHandle(await phone.OpenAsync(record.Id));
         await ExchangeAsync();
+        Assert.NotEqual(cluster[0].Kept.IsBegun, younger.Kept.IsBegun);
         await cluster.LeaveAsync(cluster[0]);
         await ExchangeAsync();
 

@@ -28,9 +28,7 @@ public sealed partial class HhsNode
             IsShared = _settings.Journal.IsShared || _settings.Singletons.IsShared,
         });
         _link.WhenStopped.Register(_kept.End);
-        if (_settings.IsOffline) return;
-        _ready.News.GoTo(_kept);
-        _kept.Begin();
+        if (!_settings.IsOffline) _ready.News.GoTo(_kept);
     }
 
     private void PostToKeeper(Action work)

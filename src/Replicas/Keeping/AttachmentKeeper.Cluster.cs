@@ -29,6 +29,9 @@ internal sealed partial class AttachmentKeeper
 {
     private readonly Dictionary<ContentHash, Action> _openElsewhere = [];   // stops the timer that closes it
 
+    /// <summary>Whether this keeper works by itself.</summary>
+    public bool IsBegun => _isBegun;
+
     /// <summary>Takes news from another process.</summary>
     /// <param name="what">The kind.</param>
     /// <param name="id">The object, attachment or peer.</param>
