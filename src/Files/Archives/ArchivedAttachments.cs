@@ -1,5 +1,7 @@
 using Hhs.Actors.Attachments;
+using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
 using Hhs.Model.Hashing;
 
 namespace Hhs.Files.Archives;
@@ -13,6 +15,8 @@ internal sealed record ArchivedAttachments(IReadOnlyList<ContentHash> Stored, in
 
     public static async Task<ArchivedAttachments> OfAsync(HhsNode node, IReadOnlyList<ContentHash> objects, CancellationToken cancel)
     {
+        // An archive is copied from the store. Without a reason no object is loaded for it.
+        if (QuietObjects.In(node.Journal).Count == 0) objects = [.. objects.Where(id => NamingMarks.Has(node.Journal, id))];
         var named = new List<KeptAttachment>();
         foreach (var id in objects) named.AddRange(await node.Kept.ListAsync(id, cancel).ConfigureAwait(false));
         var files = named.Where(kept => kept.Attachment.Size > 0).DistinctBy(kept => kept.Attachment.Id).ToList();

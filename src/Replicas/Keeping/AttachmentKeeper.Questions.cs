@@ -1,3 +1,5 @@
+using Hhs.Actors.Journal;
+using Hhs.Actors.Private;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Types.Attachments;
@@ -45,7 +47,7 @@ internal sealed partial class AttachmentKeeper
     /// <inheritdoc cref="ListAsync"/>
     public Task<AttachmentsOwed> OwedAsync(ContentHash? of, CancellationToken cancel = default) => _turns.RunAsync(async () =>
     {
-        var ids = await _turns.Back(ObjectsAsync(of));
+        var ids = (await _turns.Back(ObjectsAsync(of))).Where(MayName).ToList();
         await _turns.Back(_names.LookAtChangedAsync(ids, new(_turns, isAwaited: true)));
         var objects = ids.Select(_names.Find).OfType<NamingObject>().ToList();
         var named = objects.SelectMany(obj => obj.Named.Keys).Distinct().ToList();
@@ -73,6 +75,9 @@ internal sealed partial class AttachmentKeeper
         await _turns.Back(_search.CatchUpAsync(new(_turns, isAwaited: true)));
         return OwnMarked;
     }
+
+    // The state of a large object takes seconds to read. The key of a private one can come without an entry, and so without a mark.
+    private bool MayName(ContentHash id) => NamingMarks.Has(_setup.Journal, id) || PrivateObjects.Is(_setup.Journal, id);
 
     private AttachmentsOwed Count(AttachmentsOwed owed, ContentHash id, IReadOnlyList<KeyId> kept, bool isAwaited)
     {

@@ -23,6 +23,16 @@ public sealed class KeeperTransferTests : IDisposable
         Assert.Empty(_bench.Journal.Settings(StoreKeys.AboutAttachments));
     }
 
+    [Fact]
+    public void The_wait_for_attachments_reads_no_object_that_names_none()
+    {
+        var map = _bench.NewMap();
+        _bench.Put(map, "fern", Literal.Map.Of(("Name", "Fern")));
+        _bench.Start();
+        Assert.True(_bench.Run(_bench.Keeper.OwedAsync(map.Id)).IsDone);
+        Assert.Empty(_bench.Peer.Replicas.Open);
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

@@ -1,4 +1,7 @@
 using System.Text.Json;
+using Hhs.Actors.Node;
+using Hhs.Actors.Tests;
+using Hhs.Files;
 using Hhs.Node.Output;
 using static Hhs.Node.Tests.Commands.TypeCommandsTests;
 
@@ -114,18 +117,35 @@ public sealed class AttachmentCommandTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task An_archive_of_a_store_without_attachments_loads_no_object()
+    {
+        var id = Model.Hashing.ContentHash.Parse(await _ann.CreateSetAsync("album"));
+        await using var node = await HhsNode.StartAsync(new() { DataDirectory = _ann.Path });
+        Assert.Single((await node.ExportArchiveAsync([id], Path.Combine(_pictures.Path, "album.hhs"))).Objects);
+        await node.ObjectsAsync();   // their actor has started
+        Assert.Equal(["sleepers"], node.Actors("objects")!.Children.Select(child => child.Name));
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task Joining_brings_small_files_both_ways_and_fetching_the_large_ones()
     {
-        string id = await _ann.CreateSetAsync("album"), config = _bob.Write("small.conf", "hhs.attachments.fetch-max = 100000");
-        await using var serving = _ann.StartHere("serve", "--listen", "ws://127.0.0.1:0", "--json");
+        string id = await _ann.CreateSetAsync("album"), config = _bob.Write("small.conf", $$"""
+            hhs.attachments { fetch-max = 100000, free-min = 0 }   # the machine's disk may be nearly full
+            hhs.objects.fetch-timeout = {{Hang.Wait.TotalSeconds}}s
+            """);
+        await using var serving = _ann.StartHere("serve", "--listen", "ws://127.0.0.1:0", "--json", "--config", config);
         string address = JsonElement.Parse(await serving.LineWithAsync("listening")).GetProperty("addresses")[0].GetString()!;
         await Do(_ann, "add", "album", "--file", Path.GetRelativePath(".", Photo("fern.jpg", 70_000)), Photo("storm.mp4", 200_000));
 
         await Do(_bob, "join", id, "--name", "album", "--peer", address, "--until-synced", "--config", config);
         Assert.Equal(["fern.jpg 70000", "storm.mp4 0"], await ListedAsync(_bob));
-        await Do(_bob, "fetch", "album", "--all", "--to", _pictures.Path, "--timeout", $"{Hang.Wait.TotalSeconds}", "--config", config);
+        await Do(_bob, "fetch", "album", "--all", "--to", _pictures.Path, "--config", config);
         await Do(_bob, "add", "album", "--file", Photo("moss.jpg", 1_000));
-        await Do(_bob, "join", "album", "--until-synced");
+        await Eventually.Holds(async () =>
+        {
+            await Do(_bob, "join", "album", "--until-synced", "--config", config);   // waits only some seconds for a peer to begin
+            return (await ListedAsync(_ann)).Contains("moss.jpg 1000");
+        }, "Ann has Bob's file");
         await Do(_ann, "fetch", "album", "moss.jpg", "--to", _pictures.Path, "--timeout", "1");
         foreach (string name in (string[])["fern.jpg", "storm.mp4", "moss.jpg"]) AssertSaved(name);
     }
