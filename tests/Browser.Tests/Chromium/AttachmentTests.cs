@@ -37,7 +37,12 @@ public sealed class AttachmentTests(ChromiumFixture chromium) : IClassFixture<Ch
             }
             """, relay.Address().ToString());
 
-        const string Join = "window.h = await hhs.open({ fetchMax: 0 }); const { photo } = await (await h.map('plants', { invitation: link })).get('fern');";
+        const string Join = """
+            window.h = await hhs.open({ fetchMax: 0 });
+            const plants = await h.map('plants', { invitation: link });
+            await until(() => plants.get('fern'));   // the relay can have the photo before the item
+            const { photo } = await plants.get('fern');
+            """;
         await laptop.EvaluateFunctionAsync($$"""
             async link => {
               {{Join}}
