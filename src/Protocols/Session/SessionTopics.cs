@@ -84,7 +84,7 @@ internal sealed partial class SessionTopics
         foreach (string topic in _changed.TakeDue(now)) Ask(topic);
     }
 
-    // An original sends on every topic that it has, unasked. Whoever knows the id may have the object.
+    // An original sends on every topic that it has, unasked. Any peer that knows the id may have the object.
     private bool TryJoin(string topic)
     {
         if (_joined.Contains(topic)) return true;

@@ -4,7 +4,6 @@ using Hhs.Actors.Objects;
 using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Attachments;
 using Hhs.Model.Types.Sealed;
 

@@ -5,7 +5,7 @@ using Hhs.Model.Types.Text;
 
 namespace Hhs.Actors.Tests.Patches;
 
-/// <summary>What the oracle cannot tell, since it uses each character once: equal letters, long texts, and costs.</summary>
+/// <summary>Cases that the oracle cannot tell, since it uses each character once: equal letters, long texts, and costs.</summary>
 public sealed class TextPatchTests
 {
     private readonly Device _ann = Device.Of(TextPayloads.Create("notes"));
