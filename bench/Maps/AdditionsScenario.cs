@@ -8,11 +8,11 @@ namespace Hhs.Bench.Maps;
 /// <summary>An addition in the map of <see cref="MapsScenario"/>, beside an ordinary update. They take turns, so each meets the same disk.</summary>
 internal static class AdditionsScenario
 {
-    public static async Task MeasureAsync(TextWriter output, HhsNode node, string name, IReadOnlyList<string> keys)
+    public static async Task MeasureAsync(TextWriter output, HhsNode node, string name, IReadOnlyList<string> keys, int rounds)
     {
         var (plain, counted) = (await node.MapAsync<Todo>(name), await node.MapAsync<Counted>(name));
         List<double> updated = [], added = [];
-        for (int i = 0; i < Rounds; i++)
+        for (int i = 0; i < rounds; i++)
         {
             string key = keys[i % keys.Count];
             updated.Add(await Milliseconds(() => plain.UpdateAsync(key, todo => todo with { Done = !todo.Done })));
@@ -30,8 +30,6 @@ internal static class AdditionsScenario
     }
 
     private static double Median(List<double> times) => times.Order().ElementAt(times.Count / 2);
-
-    private const int Rounds = 1000;
 
     private sealed record Todo(string Text, bool Done, int Priority, DateTimeOffset Due, string Owner);
 

@@ -8,11 +8,11 @@ namespace Hhs.Bench.Maps;
 /// <summary>Saving a form in the map of <see cref="MapsScenario"/>, beside putting the item and reading it. They take turns, so each meets the same disk.</summary>
 internal static class FormsScenario
 {
-    public static async Task MeasureAsync(TextWriter output, HhsNode node, string name, IReadOnlyList<string> keys)
+    public static async Task MeasureAsync(TextWriter output, HhsNode node, string name, IReadOnlyList<string> keys, int rounds)
     {
         var (plain, forms) = (await node.MapAsync<Todo>(name), await node.MapAsync<Form>(name));
         List<double> put = [], saved = [], stale = [], conflicting = [];
-        for (int i = 0; i < Rounds; i++)
+        for (int i = 0; i < rounds; i++)
         {
             string key = keys[i % keys.Count];
             var todo = (await plain.GetAsync(key))!;
@@ -40,8 +40,6 @@ internal static class FormsScenario
     }
 
     private static double Median(List<double> times) => times.Order().ElementAt(times.Count / 2);
-
-    private const int Rounds = 500;
 
     private sealed record Todo(string Text, bool Done, int Priority, DateTimeOffset Due, string Owner);
 

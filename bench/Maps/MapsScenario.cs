@@ -62,7 +62,7 @@ internal static class MapsScenario
         output.WriteLine(Text($"one item by its key: {one[one.Length / 2]:F3} ms (p50), {one[one.Length * 99 / 100]:F3} ms (p99)"));
         output.WriteLine(Text($"all items: {again[5]:F0} ms, {again[5] / json:F1} x what System.Text.Json takes for them ({json:F0} ms); the {(await map.WhereAsync(todo => todo.Owner, "owner 1")).Count:N0} of one owner: {some[5]:F1} ms"));
 
-        await QueriesScenario.MeasureAsync(output, node, Name, ListName);
+        await QueriesScenario.MeasureAsync(output, node, Name, ListName, RoundsFor(count));
 
         double[] written = await Sorted(Changes, i => map.UpdateAsync(Key(i), todo => todo with { Done = !todo.Done }));
         await using var changes = map.ChangesAsync(true).GetAsyncEnumerator();
@@ -74,8 +74,8 @@ internal static class MapsScenario
             await write;
         });
         output.WriteLine(Text($"an update: {written[Changes / 2]:F1} ms; until a listener has heard of it: {told[Changes / 2]:F1} ms"));
-        await AdditionsScenario.MeasureAsync(output, node, Name, [.. Enumerable.Range(0, Math.Min(count, Changes)).Select(Key)]);
-        await FormsScenario.MeasureAsync(output, node, Name, [.. Enumerable.Range(0, Math.Min(count, Changes)).Select(Key)]);
+        await AdditionsScenario.MeasureAsync(output, node, Name, [.. Enumerable.Range(0, Math.Min(count, Changes)).Select(Key)], RoundsFor(count));
+        await FormsScenario.MeasureAsync(output, node, Name, [.. Enumerable.Range(0, Math.Min(count, Changes)).Select(Key)], RoundsFor(count));
         await ListAsync(output, await node.ListAsync<Todo>(ListName));
     }
 
@@ -141,6 +141,9 @@ internal static class MapsScenario
     private static Todo Item(int i) => new($"todo number {i}", i % 3 == 0, i % 5, new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero).AddMinutes(i), $"owner {i % 1000}");
 
     private static string Text(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);
+
+    // A small map is only a trial of the scenario.
+    private static int RoundsFor(int count) => Math.Clamp(count / 100, 10, 1000);
 
     private const string Name = "todos";
     private const string ListName = "list";

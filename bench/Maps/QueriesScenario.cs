@@ -13,7 +13,7 @@ internal static class QueriesScenario
     /// <param name="node">The node.</param>
     /// <param name="name">The map.</param>
     /// <param name="listName">A list of as many items, which gets no index.</param>
-    public static async Task MeasureAsync(TextWriter output, HhsNode node, string name, string listName)
+    public static async Task MeasureAsync(TextWriter output, HhsNode node, string name, string listName, int rounds)
     {
         var (map, plain) = (await node.MapAsync<Todo>(name), (await node.ListAsync<Todo>(listName)).Items);
         using var sqlite = Filled(await map.ToDictionaryAsync());
@@ -25,7 +25,7 @@ internal static class QueriesScenario
         using var select = sqlite.CreateCommand();
         select.CommandText = "select key, text, done, priority, due, owner from todos where owner = $owner and done = 0 order by due, key limit 20";
         var asked = select.Parameters.Add("$owner", SqliteType.Text);
-        var times = await TurnsAsync(Queries, i => Open(map, Owner(i)).ToListAsync(), i =>
+        var times = await TurnsAsync(10 * rounds, i => Open(map, Owner(i)).ToListAsync(), i =>
         {
             asked.Value = Owner(i);
             return Task.FromResult(Read(select));
@@ -34,10 +34,10 @@ internal static class QueriesScenario
         Write(output, $"20 open to-dos of one owner, by their dates: {p50:F3} ms (p50), {p50 / Median(times[1]):F1} x SQLite ({Median(times[1]):F3} ms); {p99:F3} ms (p99)");
         double counted = await ProcessorMilliseconds(() => map.Where(todo => todo.Priority == 1).OrderBy(todo => todo.Text).CountAsync());
         Write(output, $"counting a fifth of the items, with a new index: {counted:F0} ms of the processors");
-        await ChangesAsync(output, map, plain);
+        await ChangesAsync(output, map, plain, rounds);
     }
 
-    private static async Task ChangesAsync(TextWriter output, IReplicatedMap<Todo> map, IReplicatedMap<Todo> plain)
+    private static async Task ChangesAsync(TextWriter output, IReplicatedMap<Todo> map, IReplicatedMap<Todo> plain, int rounds)
     {
         MapQuery<Todo>[] kinds =
         [
@@ -46,7 +46,7 @@ internal static class QueriesScenario
         ];
         foreach (var kind in kinds) await kind.FirstOrDefaultAsync();
         string key = (await Open(map, Owner(1)).ToListAsync())[0].Key, other = (await plain.ToDictionaryAsync()).Keys.First();
-        var times = await TurnsAsync(Changes, _ => ChangeAsync(map, key), _ => ChangeAsync(plain, other));
+        var times = await TurnsAsync(rounds, _ => ChangeAsync(map, key), _ => ChangeAsync(plain, other));
         Write(output, $"an update with 8 indexes: {Median(times[0]):F2} ms, {Median(times[0]) / Median(times[1]):F2} x without ({Median(times[1]):F2} ms)");
 
         await using var answers = Open(map, Owner(1)).WatchAsync().GetAsyncEnumerator();
@@ -54,7 +54,7 @@ internal static class QueriesScenario
         await using var changes = plain.ChangesAsync(withAll: true).GetAsyncEnumerator();
         for (int left = await plain.CountAsync(); left > 0; left--) await changes.MoveNextAsync();
         times = await TurnsAsync(
-            Changes,
+            rounds,
             _ => Task.WhenAll(ChangeAsync(map, key), answers.MoveNextAsync().AsTask()),
             _ => Task.WhenAll(ChangeAsync(plain, other), changes.MoveNextAsync().AsTask()));
         Write(output, $"until a live query has its answer: {Median(times[0]):F2} ms, {Median(times[0]) / Median(times[1]):F2} x ChangesAsync ({Median(times[1]):F2} ms)");
@@ -129,9 +129,6 @@ internal static class QueriesScenario
     private static double Median(double[] sorted) => sorted[sorted.Length / 2];
 
     private static void Write(TextWriter output, FormattableString text) => output.WriteLine(text.ToString(CultureInfo.InvariantCulture));
-
-    private const int Queries = 10_000;
-    private const int Changes = 300;
 
     private sealed record Todo(string Text, bool Done, int Priority, DateTimeOffset Due, string Owner);
 }
