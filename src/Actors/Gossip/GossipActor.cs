@@ -33,7 +33,6 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
     private readonly HashSet<PeerId> _parts = [];   // who holds a part, or wants to
     private readonly List<ContentHash> _untold = [];   // of the entries that have spans, those that no peer has been told of
     private int _traced;   // entries of peers that have spans, since no more than a few were on their way
-    private int? _piecesMax;   // while it is looked for as an attachment, and by nobody as anything else
     private ObjectSync _sync;
     private TopicSync? _machine;   // from when the object is here
 
@@ -48,8 +47,7 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
     }
 
     /// <summary>Ask peers for the create entry. The object is told <see cref="ObjectProtocol.CreateWith"/> or <see cref="FetchFailed"/>.</summary>
-    /// <param name="PiecesMax">See <see cref="ObjectProtocol.Open.PiecesMax"/>.</param>
-    internal sealed record Fetch(int? PiecesMax = null)
+    internal sealed record Fetch
     {
         public static readonly Fetch Instance = new();
     }
@@ -111,31 +109,22 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
 
     private void Idle()
     {
-        Receive<Fetch>(StartFetching);
+        Receive<Fetch>(_ => StartFetching());
         ReceiveWhileNotHere();
     }
 
-    private void StartFetching(Fetch fetch)
+    private void StartFetching()
     {
-        _piecesMax = fetch.PiecesMax;
         Become(_note.Enter(Fetching));
         Carry(_sync.Seek(_setup.FetchTimeout, Now));
-        OpenTopic(Self);
+        _setup.Mesh.Tell(new MeshProtocol.OpenTopic(_replica.Id, Self));
     }
-
-    private void OpenTopic(IActorRef channel) =>
-        _setup.Mesh.Tell(new MeshProtocol.OpenTopic(_replica.Id, channel) { IsQuiet = _machine is null ? _piecesMax is not null : _replica.IsAttachment });
 
     private void Fetching()
     {
         ReceivePeers();
         ReceiveWhileNotHere();
-        Receive<Fetch>(fetch =>   // is under way
-        {
-            if (_piecesMax is null) return;
-            _piecesMax = fetch.PiecesMax;
-            if (_piecesMax is null) OpenTopic(Self);
-        });
+        Receive<Fetch>(_ => { });   // is under way
         Receive<ObjectProtocol.Refused>(_ => { });    // of the create entry; the object ends itself
         Receive<ObjectProtocol.Applied>(_ => { });
     }
@@ -161,7 +150,7 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
         Become(_note.Enter(Syncing));
         _machine = new TopicSync(_replica, _setup.Random, _setup.Sync, _setup.WaitingRoom);
         Carry(_sync.Start(_machine.Advance, Now));
-        OpenTopic(Self);
+        _setup.Mesh.Tell(new MeshProtocol.OpenTopic(_replica.Id, Self));
     }
 
     private void Syncing()
@@ -185,7 +174,7 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
         }
         Timers.CancelAll();
         Become(_note.Enter(Leaving));
-        OpenTopic(_setup.Sleepers);
+        _setup.Mesh.Tell(new MeshProtocol.OpenTopic(_replica.Id, _setup.Sleepers));
         LeaveIfAlone();
     }
 
@@ -295,7 +284,6 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
         {
             case SyncEffect.ArmTimer(var timer, var after): Timers.StartSingleTimer(timer, timer, after); break;
             case SyncEffect.CancelTimer(var timer): Timers.Cancel(timer); break;
-            case SyncEffect.Found(var create) when _piecesMax is { } most && !QuietObjects.Fits(create, most): OnGaveUp(QuietObjects.NoAttachment); break;
             case SyncEffect.Found(var create): Context.Parent.Tell(new ObjectProtocol.CreateWith(create)); break;
             case SyncEffect.GaveUp(var why): OnGaveUp(why); break;
             case SyncEffect.Issue(var what): _log.Warning("Object {0}: {1}", _replica.Id, what); break;

@@ -3,7 +3,6 @@ using Akka.Actor;
 using Hhs.Actors.Gossip;
 using Hhs.Actors.Journal;
 using Hhs.Model;
-using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Types;
 using Hhs.Protocols.Sync;
@@ -47,9 +46,6 @@ public sealed record ObjectServices(
     /// <summary>Time and name of what an asker writes now; null for neither.</summary>
     internal Func<object, Stamp>? StampFor { get; init; }
 
-    /// <inheritdoc cref="ReplicaSetup.MayName"/>
-    internal Action<ContentHash>? MayName { get; init; }
-
     /// <summary>Room for entries that wait, which all objects share.</summary>
     internal WaitingRoom WaitingRoom { get; } = new(Sync.WaitingBytesOfAllMax);
 
@@ -62,7 +58,7 @@ public sealed record ObjectServices(
     internal ReplicaSetup SetupWith(IForeignObjects observed)
     {
         long started = Stopwatch.GetTimestamp();
-        return new(observed, Identity, Random, () => Stopwatch.GetElapsedTime(started)) { IsAlone = IsOffline, StampFor = StampFor, MayName = MayName };
+        return new(observed, Identity, Random, () => Stopwatch.GetElapsedTime(started)) { IsAlone = IsOffline, StampFor = StampFor };
     }
 
     /// <summary>Refuses an asker after a moment: something that was written here may still be on its way, and answer it first.</summary>

@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Configuration;
-using Hhs.Actors.Attachments;
 using Hhs.Actors.Configuration;
 using Hhs.Actors.Discovery;
 using Hhs.Actors.Journal;
@@ -102,9 +101,6 @@ public sealed record HhsSettings
     /// <summary>Bounds of objects.</summary>
     public ObjectSettings Objects { get; init; } = new();
 
-    /// <summary>Rules for fetching and deleting attachments.</summary>
-    public AttachmentSettings Attachments { get; init; } = new();
-
     /// <summary>Bounds of connections.</summary>
     public ConnectionLimits Transport { get; init; } = new();
 
@@ -168,7 +164,6 @@ public sealed record HhsSettings
                 WakesPerPeerMax = read.Count("hhs.objects.wakes-per-peer-max"),
                 SleepingBytesMax = read.Bytes("hhs.objects.sleeping-bytes-max"),
             },
-            Attachments = read.Attachments(),
             Transport = new()
             {
                 FrameBytesMax = read.Bytes("hhs.transport.frame-bytes-max"),

@@ -1,5 +1,4 @@
 using Akka.Configuration;
-using Hhs.Actors.Attachments;
 using Hhs.Actors.Configuration;
 using Hhs.Actors.Discovery;
 using Hhs.Actors.Mesh;
@@ -45,14 +44,6 @@ internal sealed class SectionReader(Config config) : ConfigReader(config)
 
     public TrackerAddress Tracker(string text) =>
         TrackerAddress.TryParse(text, out var address, out string why) ? address : throw new ConfigurationException($"hhs.trackers: {why}");
-
-    public AttachmentSettings Attachments() => new()
-    {
-        FetchMax = LongBytesOrNone("hhs.attachments.fetch-max"),
-        ObjectBytesMax = LongBytes("hhs.attachments.object-bytes-max"),
-        FreeMin = LongBytesOrNone("hhs.attachments.free-min"),
-        KeepDays = Count("hhs.attachments.keep-days"),
-    };
 
     public TrackerClientSettings TrackerClient() => new()
     {
@@ -118,9 +109,9 @@ internal sealed class SectionReader(Config config) : ConfigReader(config)
         Quotas = new()
         {
             ObjectsMax = Count("hhs.relay.objects-max"),
-            ObjectsPerKeyGiven = OrAuto("hhs.relay.objects-per-key-max", Count),
+            ObjectsPerKeyMax = Count("hhs.relay.objects-per-key-max"),
             BytesMax = LongBytes("hhs.relay.bytes-max"),
-            BytesPerKeyGiven = OrAuto("hhs.relay.bytes-per-key-max", LongBytes),
+            BytesPerKeyMax = LongBytes("hhs.relay.bytes-per-key-max"),
             ObjectBytesMax = LongBytes("hhs.relay.object-bytes-max"),
             Retain = Time("hhs.relay.retain"),
         },

@@ -12,7 +12,7 @@ namespace Hhs.Protocols.Session;
 /// Telling all topics under a salted hash would be cheaper than asking for each, but shows how many there are, and lets a peer test for those it can guess.
 /// Source: docs/protocol/topics.md, docs/protocol/original.md#connections-and-topics.
 /// </remarks>
-internal sealed partial class SessionTopics
+internal sealed class SessionTopics
 {
     private readonly PeerSession _session;
     private readonly int _declinedMax;
@@ -28,7 +28,7 @@ internal sealed partial class SessionTopics
     public SessionTopics(PeerSession session, MeshSettings settings)
     {
         (_session, _declinedMax, _changed) = (session, settings.DeclinedTopicsMax, new(settings));
-        _questions = new(topic => _session.Send(new MuxFrame.Interest(topic)), topic => _joined.Contains(topic) || !IsOpen(topic) || IsQuiet(topic));
+        _questions = new(topic => _session.Send(new MuxFrame.Interest(topic)), topic => _joined.Contains(topic) || !IsOpen(topic));
     }
 
     /// <summary>Number of topics in which the peer takes part.</summary>
@@ -84,15 +84,15 @@ internal sealed partial class SessionTopics
         foreach (string topic in _changed.TakeDue(now)) Ask(topic);
     }
 
-    // An original sends on every topic that it has, unasked. Any peer that knows the id may have the object.
-    private bool TryJoin(string topic)
+    /// <summary>A message has come on the topic: whether the peer takes part in it.</summary>
+    /// <remarks>An original sends on every topic that it has, unasked. Whoever knows the id may have the object.</remarks>
+    public bool TryJoin(string topic)
     {
         if (_joined.Contains(topic)) return true;
         if (!IsOpen(topic)) return false;
         _joined.Add(topic);
         _changed.Remove(topic);
         ForgetNoRoom(topic);
-        if (IsQuiet(topic)) StayIn(topic);
         _session.Add(new SessionEffect.Joined(topic));
         return true;
     }
@@ -109,7 +109,7 @@ internal sealed partial class SessionTopics
     /// <summary>The peer shares the topic.</summary>
     public void OnAccept(string topic)
     {
-        if (JoinsOnAccept(topic)) TryJoin(topic);
+        TryJoin(topic);
         _questions.Answered(topic);
     }
 
@@ -118,7 +118,6 @@ internal sealed partial class SessionTopics
     {
         int left = _joined.Contains(topic) ? _left[topic] = _left.GetValueOrDefault(topic) + 1 : 0;
         Leave(topic);
-        OnVisitRejected(topic, wasJoined: left > 0);
         _awaited.Remove(topic);
         if (!_questions.Answered(topic)) return left <= LeftMax;
         bool isAll = !_hasDeclinedAll && _questions.Count == 0 && _joined.Count == 0;
@@ -130,17 +129,13 @@ internal sealed partial class SessionTopics
     /// <summary>The peer says that it has no room for the topic. It repeats that each time it is asked.</summary>
     public void OnNoRoom(string topic, RelayLimit limit)
     {
-        if (TryNoRoomForQuiet(topic) || (!_joined.Contains(topic) && !_questions.Contains(topic))) return;
+        if (!_joined.Contains(topic) && !_questions.Contains(topic)) return;
         if (!IsOpen(topic) || !_noRoom.Add(topic)) return;
         _session.Add(new SessionEffect.NoRoom(topic, limit));
     }
 
     /// <summary>Some time has passed: what the peer has left by now it may leave again.</summary>
-    public void TimePassed(TimeSpan passed)
-    {
-        _left.Clear();
-        EndIdleStays(passed);
-    }
+    public void TimePassed() => _left.Clear();
 
     /// <summary>Asks the relay, if there is one for this peer, for a topic that is not here.</summary>
     /// <param name="topic">The topic.</param>
@@ -176,7 +171,6 @@ internal sealed partial class SessionTopics
         if (_awaited.ContainsKey(topic)) OnRelayDone(topic);
         else if (_joined.Contains(topic))
         {
-            if (IsQuiet(topic)) StayIn(topic);   // a relay learns that from the first entry
             if (IsOpen(topic)) return;
             _declinedByUs.Add(topic);   // the peer knows of it: should it come back, it is offered again
             TellNoRoom(topic, null);
@@ -184,7 +178,6 @@ internal sealed partial class SessionTopics
         }
         // What the peer has named itself is no secret to it.
         else if (IsOpen(topic) && (_declinedByUs.Remove(topic) || IsWanted(topic))) Ask(topic);
-        AskIfVisited(topic);
     }
 
     /// <summary>Takes part in the topic with this peer no more, for now.</summary>
@@ -203,9 +196,7 @@ internal sealed partial class SessionTopics
 
     private void Leave(string topic)
     {
-        if (!_joined.Remove(topic)) return;
-        OnQuietLeft(topic);
-        _session.Add(new SessionEffect.Left(topic));
+        if (_joined.Remove(topic)) _session.Add(new SessionEffect.Left(topic));
     }
 
     // Said first: what we send as soon as the peer takes part must not come before it.
@@ -239,14 +230,12 @@ internal sealed partial class SessionTopics
 
     private void Ask(string topic)
     {
-        if (IsQuiet(topic)) return;
         if (IsOpen(topic) && !_questions.Contains(topic)) _questions.Ask(topic);
     }
 
-    private bool IsWanted(string topic) => (WantsAll || _wanted.Contains(topic)) && !IsQuiet(topic);
+    private bool IsWanted(string topic) => WantsAll || _wanted.Contains(topic);
 
-    // A released relay would count an attachment as a list.
-    private bool IsOpen(string topic) => _open?.Contains(topic) == true && (_session.Abilities.TakesAttachments || !IsQuiet(topic));
+    private bool IsOpen(string topic) => _open?.Contains(topic) == true;
 
     private const int LeftMax = 8;   // between two checks; whoever only visits a topic stays for half a minute
 }

@@ -86,7 +86,7 @@ internal sealed partial class Fetcher
             _headers.IsShared = walk.Bytes / walk.Received >= SharedBytesMin;
             peer.Speed.TooLate(walk.Received, walk.SentAt, context.Now);
             GiveUp(walk);
-            JudgeSpeed(peer, walk.LastHeard);
+            JudgeSpeed(peer);
         }
         else walk.IsLong = true;
     }

@@ -25,7 +25,6 @@ internal sealed class PartMachine : ReplicaMachine
         : base(setup, carryOut)
     {
         (_part, _sync, _carryOutSync) = (part, new(part.Id), carryOutSync);
-        part.MayName = setup.MayName;
         Sync = new(part, setup.Random, settings);
     }
 

@@ -4,7 +4,6 @@ using Hhs.Model.Json;
 using Hhs.Model.Tests.Dag;
 using Hhs.Model.Tests.Identity;
 using Hhs.Model.Tests.Json;
-using Hhs.Model.Tests.Types.Attachments;
 using Hhs.Model.Tests.Types.Capabilities;
 using Hhs.Model.Tests.Types.Conditions;
 using Hhs.Model.Tests.Types.Sealed;
@@ -121,7 +120,6 @@ public sealed class PayloadLimitTests
         ["ItemNumbers.RivalsMax"] = nameof(ItemNumberTests.Of_many_counts_the_64_highest_are_rivals),
         ["KeyKeeper.StrikesMax"] = nameof(PrivateAttackTests.Whoever_says_without_end_that_made_up_devices_are_lost_has_others_make_a_few_keys),
         ["LateTexts.RemovalsMax"] = nameof(GuestTests.The_late_texts_of_at_most_16_removals_come_back_at_once),
-        ["Pieces.FileBytesMax"] = nameof(AttachmentTypeTests.The_longest_file_has_the_most_pieces),
         ["Plaintext.TextBytesMax"] = nameof(PrivateLimitTests.The_longest_text_fits_into_an_entry),
         ["SealedEntry.ChangesMax"] = nameof(PrivateLimitTests.An_entry_has_at_most_64_changes_and_needs_at_most_16_keys),
         ["SealedEntry.NeedsMax"] = nameof(PrivateLimitTests.An_entry_has_at_most_64_changes_and_needs_at_most_16_keys),
@@ -147,7 +145,7 @@ public sealed class PayloadLimitTests
         // Where an undo splits its writes and ends a search; and presence, which is in no entry.
         "Patch.OperationBytesMax", "RunCopies.UnseenRunsMax", "PresenceKeys.JsonBytesMax", "PresenceKeys.ValueBytesMax",
 
-        // Bounds that a writer of additions derives from a record's limits, and how many sums a reader keeps.
+        // What a writer of additions derives from a record's limits, and how many sums a reader keeps.
         "ItemAddition.NameUnitsMax", "ItemAddition.PerOperationMax", "ItemNumbers.RememberedMax",
     ];
 }

@@ -50,7 +50,6 @@ internal sealed class Team
         }
         founder.Write(Guarded, new CapabilityMessages.AdvanceReference());
         if (plan.HasDiary) Diary = new(world, plan.Seed);
-        if (plan.HasAlbum) Album = new(world, plan.Seed);
         foreach (var peer in world.Honest) Follow(peer);
 
         ContentHash Create(Literal.Map create, RuleSet? follows)
@@ -75,10 +74,7 @@ internal sealed class Team
     /// <summary>The private object that they had before its owner's recovery phrase was stolen; null if that has not happened.</summary>
     public Diary? Stolen { get; private set; }
 
-    /// <summary>Their photos; null if they have none.</summary>
-    public Album? Album { get; }
-
-    public ContentHash[] All => [Capabilities, Guarded, Open, .. new[] { Diary, Stolen }.OfType<Diary>().Select(diary => diary.Id), .. Album?.Objects ?? []];
+    public ContentHash[] All => [Capabilities, Guarded, Open, .. new[] { Diary, Stolen }.OfType<Diary>().Select(diary => diary.Id)];
 
     /// <summary>Objects that a hostile peer has made, and all follow.</summary>
     public List<ContentHash> Shared { get; } = [];
