@@ -145,7 +145,7 @@ public sealed class PayloadLimitTests
         // Where an undo splits its writes and ends a search; and presence, which is in no entry.
         "Patch.OperationBytesMax", "RunCopies.UnseenRunsMax", "PresenceKeys.JsonBytesMax", "PresenceKeys.ValueBytesMax",
 
-        // What a writer of additions derives from a record's limits, and how many sums a reader keeps.
+        // Bounds that a writer of additions derives from a record's limits, and how many sums a reader keeps.
         "ItemAddition.NameUnitsMax", "ItemAddition.PerOperationMax", "ItemNumbers.RememberedMax",
     ];
 }
