@@ -21,6 +21,8 @@ string scenario = args.FirstOrDefault() ?? "";
 switch (scenario)
 {
     case "akka-journal": AkkaJournalScenario.Run(Console.Out); break;
+    case "attachments": await AttachmentsScenario.RunAsync(Console.Out, Number(1, 200), Number(2, 10_000)); break;
+    case "attachments-node": await AttachmentsScenario.ServeAsync(args[1]); break;
     case "cluster": await ClusterScenario.RunAsync(Console.Out); break;
     case "coverage": return CoverageScenario.Run(Console.Out, Number(1, 300), Number(2, 10));
     case "dag": DagScenario.Run(Console.Out); break;
@@ -84,7 +86,7 @@ switch (scenario)
         await MapsScenario.RunAsync(Console.Out, 1_000);
         return await SoakScenario.RunAsync(Console.Out, commands: 2_000, sessions: 200, objects: 2_000);
     default:
-        Console.Error.WriteLine($"unknown scenario '{scenario}': use one of akka-journal, cluster, coverage [SEEDS [MINUTES]], dag, doors [SECONDS], fetch, fuzz [ROW] [MINUTES], gossip, histories [COUNT [FIRST SEED]], import [ROWS], journal, late [PROJECT [MILLISECONDS]], live [CHANGES], load [SESSIONS [MINUTES]], maps [ITEMS], micro [FILTER], model, mutants [NAME [SEEDS]], nodes [ENTRIES BRANCHES], objects [COUNT], parts [KEYS], peers [ROW...], phrase [OBJECTS], privacy [ASKS], signed [ENTRIES], sim [COUNT [FIRST SEED]] or sim --seed SEED, sim-short [COUNT [FIRST SEED]], smoke, soak [COMMANDS SESSIONS OBJECTS], space [TRANSACTIONS], sync, tab [ENTRIES CHANGES], tab-find [ITEMS], tables [ITEMS], text, text-trace, typing [EDITS]");
+        Console.Error.WriteLine($"unknown scenario '{scenario}': use one of akka-journal, attachments [MIB COUNT], cluster, coverage [SEEDS [MINUTES]], dag, doors [SECONDS], fetch, fuzz [ROW] [MINUTES], gossip, histories [COUNT [FIRST SEED]], import [ROWS], journal, late [PROJECT [MILLISECONDS]], live [CHANGES], load [SESSIONS [MINUTES]], maps [ITEMS], micro [FILTER], model, mutants [NAME [SEEDS]], nodes [ENTRIES BRANCHES], objects [COUNT], parts [KEYS], peers [ROW...], phrase [OBJECTS], privacy [ASKS], signed [ENTRIES], sim [COUNT [FIRST SEED]] or sim --seed SEED, sim-short [COUNT [FIRST SEED]], smoke, soak [COMMANDS SESSIONS OBJECTS], space [TRANSACTIONS], sync, tab [ENTRIES CHANGES], tab-find [ITEMS], tables [ITEMS], text, text-trace, typing [EDITS]");
         return 2;
 }
 return 0;

@@ -1,3 +1,4 @@
+using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
 
 var builder = WebApplication.CreateBuilder(args);
@@ -18,7 +19,16 @@ app.MapPost("/join", async (string invitation, IReplicatedMap<Todo> todos, Cance
     await todos.JoinAsync(invitation, cancel);
     await (await todos.RecordAsync(cancel)).Object.WhenSyncedAsync(cancel);   // until the to-dos are here
 });
+app.MapPut("/photos/{key}/{name}", async (string key, string name, Stream body, IReplicatedMap<Todo> todos, AttachmentStore files, CancellationToken cancel) =>
+{
+    var photo = await files.AddAsync(body, name, cancel: cancel);
+    return await todos.UpdateAsync(key, todo => todo with { Photo = photo }, cancel) is null ? Results.NotFound() : Results.NoContent();
+});
+app.MapGet("/photos/{key}", async (string key, IReplicatedMap<Todo> todos, AttachmentStore files, CancellationToken cancel) =>
+    (await todos.GetAsync(key, cancel))?.Photo is { } photo
+        ? Results.Stream(await files.OpenAsync(photo, cancel), photo.SafeType, enableRangeProcessing: true)
+        : Results.NotFound());
 app.MapHealthChecks("/health");
 app.Run();
 
-record Todo(string Text, bool Done, [Version] string? Version = null);   // merges property by property
+record Todo(string Text, bool Done, Attachment? Photo = null, [Version] string? Version = null);   // merges property by property

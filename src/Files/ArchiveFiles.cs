@@ -10,7 +10,7 @@ namespace Hhs.Files;
 public static class ArchiveFiles
 {
     /// <summary>Writes all entries of some objects, and of those by which they are judged, into a file.</summary>
-    /// <remarks>It takes the place of one that is there once it is complete.</remarks>
+    /// <remarks>It takes the place of one that is there once it is complete. Their attachments go along, as far as they are here.</remarks>
     /// <param name="node">The node that has them.</param>
     /// <param name="objects">Their ids.</param>
     /// <param name="path">The file.</param>
@@ -24,8 +24,27 @@ public static class ArchiveFiles
         string path,
         IProgress<long>? progress = null,
         CancellationToken cancel = default) =>
-        Task.Run(() => WholeFile.WriteAsync(path, isSecret: true,
-            file => new ArchiveExport(node.Journal, file, progress, cancel).WriteAsync(Given.Items(objects))), cancel);
+        ExportArchiveAsync(node, objects, path, withAttachments: true, progress, cancel);
+
+    /// <summary>The same, with or without the attachments that the objects name.</summary>
+    /// <param name="node">The node that has them.</param>
+    /// <param name="objects">Their ids.</param>
+    /// <param name="path">The file.</param>
+    /// <param name="withAttachments">Whether attachments go along, as far as they are here.</param>
+    /// <param name="progress">Told how many entries are written.</param>
+    /// <param name="cancel">Ends it; no file is left.</param>
+    public static Task<ArchiveReport> ExportArchiveAsync(
+        this HhsNode node,
+        IReadOnlyList<ContentHash> objects,
+        string path,
+        bool withAttachments,
+        IProgress<long>? progress = null,
+        CancellationToken cancel = default) => Task.Run(() => WholeFile.WriteAsync(path, isSecret: true, file =>
+    {
+        var ids = Given.Items(objects);
+        return new ArchiveExport(node.Journal, file, progress, cancel)
+            .WriteAsync(ids, withAttachments ? () => ArchivedAttachments.OfAsync(node, ids, cancel) : null);
+    }), cancel);
 
     /// <summary>Takes the objects of an archive.</summary>
     /// <remarks>

@@ -55,6 +55,7 @@ public static class HhsServiceCollectionExtensions
         services.TryAddSingleton<INamedObjects>(provider => new NamedObjects(provider.GetRequiredService<HostedNode>().NodeAsync));
         // A constructor cannot wait otherwise. The container disposes of what it gives out, and the node is to end last.
         services.TryAddSingleton(provider => provider.GetRequiredService<HostedNode>().NodeAsync(CancellationToken.None).GetAwaiter().GetResult().Borrow());
+        services.TryAddSingleton(provider => provider.GetRequiredService<HhsNode>().Attachments);
         return new(services);
     }
 

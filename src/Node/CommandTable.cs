@@ -44,6 +44,8 @@ internal static class CommandTable
         ["drop"] = new(DropCommand.Make, StoreUse.Served, HelpGroup.Edit),
 
         ["import"] = new(ImportCommand.Make, StoreUse.Served, HelpGroup.Files) { EndsItself = true },
+        ["attachments"] = new(AttachmentsCommand.Make, StoreUse.Served, HelpGroup.Files),
+        ["fetch"] = new(() => FetchCommand.Make(Program.Served), StoreUse.Served, HelpGroup.Files) { EndsItself = true },
         ["tables"] = new(TablesCommand.Make, StoreUse.Served, HelpGroup.Files),
         ["backup"] = new(BackupCommands.Backup, StoreUse.Own, HelpGroup.Files),
         ["restore"] = new(BackupCommands.Restore, StoreUse.Own, HelpGroup.Files),

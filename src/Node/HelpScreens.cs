@@ -95,7 +95,7 @@ internal static class HelpScreens
     private static string TitleOf(HelpGroup group) => group switch
     {
         HelpGroup.Edit => "Edit counters, registers, records, texts and ordered lists, and resolve conflicts",
-        HelpGroup.Files => "Import files, mirror objects as SQL tables, and back up the store",
+        HelpGroup.Files => "Import files, get attachments ('hhs set ... --file'), mirror objects as SQL tables, and back up",
         HelpGroup.Private => "Keys, users and devices of end-to-end encrypted objects ('hhs create ... --private')",
         HelpGroup.Permissions => "Choose who may write, with a permissions object ('hhs create caps')",
         HelpGroup.Spaces => "Change several objects together in transactions, also offline ('hhs create space')",

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Hhs.Actors.Attachments;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
@@ -26,6 +27,7 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
     private readonly Connections _connections;
     private readonly Doors _doors;
     private readonly bool _isStepped;
+    private readonly TimeSpan? _answerAfter;
     private readonly AsyncLocal<CallWrites?> _call = new();   // of the call whose work is running
 
     /// <summary>Starts. Its identity is kept in the journal.</summary>
@@ -45,6 +47,8 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
         _connections = new(_objects, connect, environment.Dialling, clock, () => PeersChanged?.Invoke());
         _doors = new(Loop, Identity, _objects, _connections, connect, () => PeersChanged?.Invoke());
         Names = new(this);
+        AttachmentPeers = new LoopTransfers(this, _connections, environment.Time);
+        Kept = BeginToKeep(environment);
         if (!environment.IsAlone)
         {
             Names.DialKept();
@@ -59,7 +63,7 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
             Keeper.Begin();
             Owed.Begin(failure => Noted?.Invoke($"maintenance has failed, and is tried again: {failure.Message}"));
         }
-        _isStepped = environment.IsStepped;
+        (_isStepped, _answerAfter) = (environment.IsStepped, environment.AnswerAfter);
     }
 
     public EventLoop Loop { get; }
@@ -71,6 +75,9 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
 
     /// <summary>The types that it knows.</summary>
     public TypeRegistry Types { get; }
+
+    /// <summary>Transfers of attachments with its peers.</summary>
+    public IAttachmentPeers AttachmentPeers { get; }
 
     /// <summary>Objects by name, and by invitations.</summary>
     public LoopNames Names { get; }
@@ -141,7 +148,11 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
     /// <summary>Takes a connection that somebody else has made.</summary>
     /// <param name="frames">The connection.</param>
     /// <param name="dialled">Who must be there, for the side that begins; null for the other.</param>
-    public void Take(IFrames frames, KeyId? dialled) => Loop.Post(() => _connections.Take(frames, new(dialled)));
+    public void Take(IFrames frames, KeyId? dialled) => Loop.Post(() =>
+    {
+        _hasTakenCall |= dialled is null;
+        _connections.Take(frames, new(dialled));
+    });
 
     /// <summary>Cuts all connections off, or makes them again.</summary>
     public void SetOnline(bool isOnline) => Now(() =>
@@ -168,7 +179,7 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
         if (isPrivate) createPayload = new OwnPerson(Journal, Identity).Seal(createPayload);
         var create = Types.CreateEntry(createPayload, Types.RulesOf(createPayload, rules, _objects.Has));
         var message = new ObjectProtocol.CreateWith(create) { Rules = rules };
-        void Say(TaskCompletionSource<object> answer) => _objects.Follow(create.Hash).Say(message, answer);
+        void Say(TaskCompletionSource<object> answer) => _objects.Begin(create).Say(message, answer);
         await InOneGoAsync(() => SayAsync<ObjectProtocol.Applied>(create.Hash, Say, AnswerWithin, default)).ConfigureAwait(false);
         if (isPrivate) Keeper.Look();
         return new(this, create.Hash) { TypeId = typeId };
@@ -302,6 +313,7 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _closed.Cancel();
+        Kept.End();
         await Owed.EndAsync().ConfigureAwait(false);
         if (!_isStepped) await Keeper.EndAsync().ConfigureAwait(false);
         if (!_objects.AreAlone) SetOnline(false);
@@ -328,7 +340,8 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
                 await Loop.DoAsync(() => stored = _objects.StoredAsync()).ConfigureAwait(false);
                 var why = await stored.ConfigureAwait(false);
                 if (why is not null && !writes.HasWritten) continue;   // it has seen what is not there any more
-                if (!Loop.IsSerial) await Task.Yield();   // off the loop, and one after the other
+                if (_answerAfter is { } pause) await Task.Delay(pause, Loop.Time).ConfigureAwait(false);
+                else if (!Loop.IsSerial) await Task.Yield();   // off the loop, and one after the other
                 if (writes.NotStored is { } refused && done.IsCompletedSuccessfully) answer.SetException(new HhsException(refused));
                 else answer.SetFromTask(done);
                 return;

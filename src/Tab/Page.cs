@@ -5,6 +5,7 @@ using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Private;
 using Hhs.Model;
+using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Peer;
@@ -25,7 +26,7 @@ internal static partial class Page
     /// <summary>Reads the store's file. Without this call all is gone with the page.</summary>
     /// <returns>Whether a key file for the recovery phrase is to be made.</returns>
     [JSExport]
-    internal static bool Load() => new PersonSetting(_store = new(new WorkerFile())).NeedsKey;
+    internal static bool Load() => new PersonSetting(_store = new(WorkerFile.Records, WorkerFile.Pieces, SpareBytes)).NeedsKey;
 
     /// <summary>Starts the peer.</summary>
     /// <param name="hasKeyFile">Whether the key file could be read, or made.</param>
@@ -33,6 +34,7 @@ internal static partial class Page
     [JSExport]
     internal static string Open(bool hasKeyFile)
     {
+        HostCrypto.Installed = new ScriptCrypto();
         if (hasKeyFile) _store!.RecoveryKey = new WorkerKey();
         var journal = _store ?? (IJournal)new MemoryJournal();
         new PersonSetting(journal).Tidy(Note);
@@ -44,25 +46,7 @@ internal static partial class Page
 
     /// <summary>Does what the page asks for; answers JSON behind a '+', or why not behind a '-'.</summary>
     [JSExport]
-    internal static async Task<string> Call(string name, string arguments)
-    {
-        try
-        {
-            return "+" + Write(await CallTable.DoAsync(_peer!, name, Read(arguments)).ConfigureAwait(false));
-        }
-        catch (HhsException refused)
-        {
-            return $"-{refused.Why.Code} {refused.Message}";
-        }
-        catch (JournalException full)
-        {
-            return $"-{RejectCode.NotStored} {full.Message}";
-        }
-        catch (Exception failure)
-        {
-            return $"-Failed {failure.Message}";
-        }
-    }
+    internal static Task<string> Call(string name, string arguments) => AnswerAsync(() => CallTable.DoAsync(_peer!, name, Read(arguments)));
 
     /// <summary>Tells of each change in an object under a number, until <see cref="Ignore"/>.</summary>
     [JSExport]
@@ -104,11 +88,33 @@ internal static partial class Page
     [JSImport("tell", "worker")]
     private static partial void Tell(int number, string what);
 
+    private static async Task<string> AnswerAsync(Func<Task<Literal>> work)
+    {
+        try
+        {
+            return "+" + Write(await work().ConfigureAwait(false));
+        }
+        catch (HhsException refused)
+        {
+            return $"-{refused.Why.Code} {refused.Message}";
+        }
+        catch (JournalException full)
+        {
+            return $"-{RejectCode.NotStored} {full.Message}";
+        }
+        catch (Exception failure)
+        {
+            return $"-Failed {failure.Message}";
+        }
+    }
+
     private static async Task ListenAsync(int number, string arguments, CancellationToken cancel)
     {
         try
         {
-            await foreach (var change in Changes.Of(_peer!, Read(arguments), cancel).ConfigureAwait(false)) Tell(number, "+" + Write(change));
+            var asked = Read(arguments);
+            if (asked.Text("as") is "attach" or "bytes") await TransferAsync(number, asked, cancel).ConfigureAwait(false);
+            else await foreach (var change in Changes.Of(_peer!, asked, cancel).ConfigureAwait(false)) Tell(number, "+" + Write(change));
         }
         catch (OperationCanceledException)
         {
@@ -128,4 +134,5 @@ internal static partial class Page
     private static string Write(Literal literal) => Encoding.UTF8.GetString(JsonText.Write(literal));
 
     private const int PeersChanged = 0;
+    private const long SpareBytes = 2 << 20;   // of the browser's quota: attachments leave so much to lists
 }

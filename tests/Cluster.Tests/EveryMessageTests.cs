@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Reflection;
 using Akka.Actor;
+using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
@@ -117,12 +118,29 @@ public sealed class EveryMessageTests : IAsyncLifetime
     [Fact(Timeout = Hang.Test)]
     public async Task Questions_arrive_and_their_answers_come_back()
     {
+        // No command changes an attachment, so it is a target of questions alone.
+        _targets.Add(Of(await ElsewhereAsync(async () => await Here.OpenAsync((await Here.Attachments.AddAsync(new MemoryStream([1]), "file")).Id))));
         // A cluster has no presence, and keys are not for sending.
         foreach (var type in TypesOf<IObjectQuery>().Where(type => type != typeof(PresenceMessages.GetKeys)))
         {
             var answers = new List<object>();
             foreach (var target in _targets) answers.Add(await AskAsync(target, new ObjectProtocol.Ask((IObjectQuery)Make(type, target))));
             Assert.True(answers.Exists(answer => answer is ObjectProtocol.Answered { Value: not Reject }), $"{type}: {string.Join(", ", answers.Distinct())}");
+        }
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task The_pieces_of_an_attachment_go_to_the_other_node_and_come_back()
+    {
+        byte[] bytes = [.. Enumerable.Range(0, 1_200_000).Select(i => (byte)(i % 251))];
+        Attachment file = null!;
+        await ElsewhereAsync(async () => await Here.OpenAsync((file = await Here.Attachments.AddAsync(new MemoryStream(bytes), "file")).Id));
+        foreach (var node in (HhsNode[])[Here, _cluster[1]])
+        {
+            var read = new MemoryStream();
+            await using (var stream = await node.Attachments.OpenAsync(file)) await stream.CopyToAsync(read);
+            Assert.Equal(bytes, read.ToArray());
+            Assert.Equal(bytes.Length, (await node.Attachments.StatusAsync(file)).Here);
         }
     }
 

@@ -1,5 +1,6 @@
 using Hhs.Actors.Discovery;
 using Hhs.Actors.Node;
+using Hhs.Actors.Mesh;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Relay;
 using Hhs.Actors.Singletons;
@@ -11,6 +12,7 @@ using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Protocols;
 using Hhs.Protocols.Relay;
+using Hhs.Protocols.Session;
 
 namespace Hhs.Cluster.Tests;
 
@@ -22,7 +24,7 @@ internal static class MessageSamples
     /// <summary>About objects, and sessions of peers.</summary>
     public static readonly object[] OfNodes =
     [
-        new Carried(Id, true), new Carried(Other, false),
+        new Carried(Id, true), new Carried(Other, false), new Carried(Id, true, IsQuiet: true),
         new Charged(new("session-7"), new(RejectCode.Malformed, "what it sent ü"), 10),
         new Drained([(5, 3, 1 << 20), (long.MaxValue, 0, 0)]), new Drained([]),
         Ended.Instance,
@@ -37,7 +39,7 @@ internal static class MessageSamples
         new ToEntity(Id, new ObjectsProtocol.Create(Literal.Map.Of(("type", "hhs/x"))) { Rules = Model.Types.RuleSet.Newest }),
         new ToEntity(Id, new ObjectsProtocol.Drop(Id)),
         new ToEntity(Id, new ObjectsProtocol.Follow(Id, Other)), new ToEntity(Id, new ObjectsProtocol.Follow(Id)),
-        new ToEntity(Id, new ObjectsProtocol.Open(Id)),
+        new ToEntity(Id, new ObjectsProtocol.Open(Id)), new ToEntity(Id, new ObjectsProtocol.Open(Id) { PiecesMax = 16_384 }),
         new ToEntity(Id, new ObjectsProtocol.ToObject(Id, new ObjectProtocol.Apply(new SetMessages.Add(true, Barrier: true)))),
         new ToEntity(Id, new ObjectsProtocol.ToObject(Id, new ObjectProtocol.Ask(new SetMessages.Contains(Other), Model.Dag.Position.Of(Id, Other)))),
     ];
@@ -46,9 +48,13 @@ internal static class MessageSamples
     public static readonly ISingletonMessage[] OfSingletons =
     [
         new AnnouncerProtocol.Here(["ws://one.example:1", "wss://one.example"], ["wss://tracker.example"]),
+        new Actors.Node.AttachmentNews.Told(Actors.Attachments.KeeperNews.Open, Id, 1L << 30),
         new RelayDeskProtocol.Answered(Id, new(Other)), new RelayDeskProtocol.Asked(Id, new(Other)), new RelayDeskProtocol.Follow(Id, Other), new RelayDeskProtocol.Grew(Id, 1L << 40),
         new RelayDeskProtocol.Answered(Id, new(Other), RelayLimit.BytesPerKey),
         new RelayProtocol.Hosted([]) { Refused = [new(new(Id), RelayLimit.Objects, DateTimeOffset.UnixEpoch)] },
+        new VisitProtocol.EndVisit(Id, new(Other), VisitKind.Reminder), new VisitProtocol.Look(Id, new(Other), VisitKind.Transfer),
+        new VisitProtocol.GetSources(Id), new VisitProtocol.GetSources(null), new VisitProtocol.Sources([new(new(Id), true, TimeSpan.MaxValue)]),
+        new VisitProtocol.Seen(null), new VisitProtocol.Seen(new()), new VisitProtocol.Seen(new() { Answer = VisitAnswer.NoRoom, Told = Model.Dag.Position.Of(Id), SentBytes = 7 }),
         new RelayDeskProtocol.Hello(7), new RelayDeskProtocol.Hosting([(Id, TopicMode.Passive), (Other, TopicMode.Dormant)], 9), new RelayDeskProtocol.Hosts(Id, TopicMode.Active, 3),
         new RelayDeskProtocol.Users([(Id, 0), (Other, 300)], IsAll: true), new RelayDeskProtocol.Wanted(Id, Other), new RelayDeskProtocol.Welcome(-1), new RelayProtocol.Drop(Id), RelayProtocol.GetHosted.Instance,
         new RelayProtocol.Hosted([new(Id, new(Other), DateTimeOffset.UnixEpoch) { Bytes = 5, Users = 2 }, new(Other, new(Id), DateTimeOffset.UnixEpoch.AddDays(1)) { Stopped = RelayStop.KeyBytes }]),

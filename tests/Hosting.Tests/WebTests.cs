@@ -17,7 +17,7 @@ namespace Hhs.Hosting.Tests;
 public sealed class WebTests
 {
     [Fact(Timeout = Hang.Test)]
-    public async Task Two_apps_in_one_process_share_their_to_dos()
+    public async Task Two_apps_in_one_process_share_their_to_dos_and_photos()
     {
         await using var anns = new App();
         await using var bobs = new App();
@@ -29,6 +29,15 @@ public sealed class WebTests
         (await bob.PutAsJsonAsync($"/todos/{key}", new Todo("bread", true))).EnsureSuccessStatusCode();
         await Eventually.Holds(async () => (await TodosAsync(ann))[key].Done, "ann sees that he has done it");
         Assert.Equal("Healthy", await ann.GetStringAsync("/health"));
+
+        byte[] photo = System.Security.Cryptography.RandomNumberGenerator.GetBytes(70_000);
+        Assert.Equal(HttpStatusCode.NotFound, (await bob.GetAsync($"/photos/{key}")).StatusCode);
+        (await ann.PutAsync($"/photos/{key}/bread.jpg", new ByteArrayContent(photo))).EnsureSuccessStatusCode();
+        await Eventually.Holds(async () => (await bob.GetStringAsync("/todos")).Contains("bread.jpg", StringComparison.Ordinal), "bob has the reference");
+        Assert.Equal(photo, await bob.GetByteArrayAsync($"/photos/{key}"));
+        using var end = await bob.SendAsync(new(HttpMethod.Get, $"/photos/{key}") { Headers = { Range = new(65_000, null) } });
+        Assert.Equal((HttpStatusCode.PartialContent, "image/jpeg"), (end.StatusCode, end.Content.Headers.ContentType?.MediaType));
+        Assert.Equal(photo[65_000..], await end.Content.ReadAsByteArrayAsync());
     }
 
     [Fact(Timeout = Hang.Test)]

@@ -105,6 +105,7 @@ public sealed partial class ReferenceConfTests
     {
         _ when IsPath(key) => "\"elsewhere\"",
         "hhs.name" => "Ann",
+        "hhs.relay.objects-per-key-max" or "hhs.relay.bytes-per-key-max" => "7",
         "hhs.journal.provider" => "memory",
         "hhs.original" => OriginalVersion.Known.First(version => version != HhsSettings.Reference.GetString(key)),
         "hhs.journal.postgresql.connection-string" => "\"Host=db\"",
@@ -133,6 +134,7 @@ public sealed partial class ReferenceConfTests
         _ when key == "hhs.journal.postgresql.schema" => ["0", "-1", "Large", "\"two words\"", "\"\""],
         _ when key is "hhs.journal.akka-persistence.plugin" or "hhs.journal.akka-persistence.prefix" => ["\"a/b\"", "\"two words\"", "\"\""],
         _ when key == "hhs.transport.inbound-per-address-max" => ["nonsense", "-1", "99999999999999999999"],   // 0: no limit
+        _ when key is "hhs.attachments.fetch-max" or "hhs.attachments.free-min" => ["nonsense", "-1", "99999999999999999999"],   // 0: none
         _ => ["nonsense", "0", "-1", "99999999999999999999"],
     };
 

@@ -232,7 +232,9 @@ public sealed partial class TidyTests
         ["Model/Types/Rules"] = "tests/Model.Tests/Types",                // PayloadLimitTests
         ["Model/Types/Set"] = "tests/Model.Tests/Types",                  // one folder of vector suites for all types
         ["Protocols/Sync"] = "tests/Simulation.Tests",                    // a machine for two sides is tested as a swarm
+        ["Replicas/Attachments"] = "tests/Actors.Tests/Attachments",
         ["Replicas/Handles"] = "tests/Actors.Tests/Node",                 // a handle is tested over a node
+        ["Replicas/Keeping"] = "tests/Browser.Tests/Keeping",             // over an event loop, on a virtual clock
         ["Replicas/Names"] = "tests/Actors.Tests/Node",
         ["Replicas/Journal"] = "tests/Contracts",                         // JournalContract
         ["Replicas/Objects"] = "tests/Actors.Tests/Node",                 // seen through the handles

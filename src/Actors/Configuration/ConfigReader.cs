@@ -17,6 +17,12 @@ internal class ConfigReader(Config config)
     public long LongBytes(string key) => Read(key, "a size, such as 8 GiB", () => config.GetByteSize(key) ?? 0) is > 0 and <= LongBytesMax and var size
         ? size : throw new ConfigurationException($"{key} must be above zero and below 8 EiB");
 
+    /// <summary>A size on a disk that may be zero.</summary>
+    public long LongBytesOrNone(string key) => Read(key, "a size, such as 10 MiB", () => config.GetByteSize(key)) is 0 ? 0 : LongBytes(key);
+
+    /// <summary>Null for <c>auto</c>.</summary>
+    public T? OrAuto<T>(string key, Func<string, T> read) where T : struct => config.GetString(key) == "auto" ? null : read(key);
+
     public bool Flag(string key) => Read(key, "true or false", () => config.GetBoolean(key));
 
     /// <summary>One of an enum's names, in small letters.</summary>

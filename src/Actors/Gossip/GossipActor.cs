@@ -33,6 +33,7 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
     private readonly HashSet<PeerId> _parts = [];   // who holds a part, or wants to
     private readonly List<ContentHash> _untold = [];   // of the entries that have spans, those that no peer has been told of
     private int _traced;   // entries of peers that have spans, since no more than a few were on their way
+    private int? _piecesMax;   // while it is looked for as an attachment, and by nobody as anything else
     private ObjectSync _sync;
     private TopicSync? _machine;   // from when the object is here
 
@@ -47,7 +48,8 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
     }
 
     /// <summary>Ask peers for the create entry. The object is told <see cref="ObjectProtocol.CreateWith"/> or <see cref="FetchFailed"/>.</summary>
-    internal sealed record Fetch
+    /// <param name="PiecesMax">See <see cref="ObjectProtocol.Open.PiecesMax"/>.</param>
+    internal sealed record Fetch(int? PiecesMax = null)
     {
         public static readonly Fetch Instance = new();
     }
@@ -109,22 +111,31 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
 
     private void Idle()
     {
-        Receive<Fetch>(_ => StartFetching());
+        Receive<Fetch>(StartFetching);
         ReceiveWhileNotHere();
     }
 
-    private void StartFetching()
+    private void StartFetching(Fetch fetch)
     {
+        _piecesMax = fetch.PiecesMax;
         Become(_note.Enter(Fetching));
         Carry(_sync.Seek(_setup.FetchTimeout, Now));
-        _setup.Mesh.Tell(new MeshProtocol.OpenTopic(_replica.Id, Self));
+        OpenTopic(Self);
     }
+
+    private void OpenTopic(IActorRef channel) =>
+        _setup.Mesh.Tell(new MeshProtocol.OpenTopic(_replica.Id, channel) { IsQuiet = _machine is null ? _piecesMax is not null : _replica.IsAttachment });
 
     private void Fetching()
     {
         ReceivePeers();
         ReceiveWhileNotHere();
-        Receive<Fetch>(_ => { });   // is under way
+        Receive<Fetch>(fetch =>   // is under way
+        {
+            if (_piecesMax is null) return;
+            _piecesMax = fetch.PiecesMax;
+            if (_piecesMax is null) OpenTopic(Self);
+        });
         Receive<ObjectProtocol.Refused>(_ => { });    // of the create entry; the object ends itself
         Receive<ObjectProtocol.Applied>(_ => { });
     }
@@ -150,7 +161,7 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
         Become(_note.Enter(Syncing));
         _machine = new TopicSync(_replica, _setup.Random, _setup.Sync, _setup.WaitingRoom);
         Carry(_sync.Start(_machine.Advance, Now));
-        _setup.Mesh.Tell(new MeshProtocol.OpenTopic(_replica.Id, Self));
+        OpenTopic(Self);
     }
 
     private void Syncing()
@@ -174,7 +185,7 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
         }
         Timers.CancelAll();
         Become(_note.Enter(Leaving));
-        _setup.Mesh.Tell(new MeshProtocol.OpenTopic(_replica.Id, _setup.Sleepers));
+        OpenTopic(_setup.Sleepers);
         LeaveIfAlone();
     }
 
@@ -284,6 +295,7 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
         {
             case SyncEffect.ArmTimer(var timer, var after): Timers.StartSingleTimer(timer, timer, after); break;
             case SyncEffect.CancelTimer(var timer): Timers.Cancel(timer); break;
+            case SyncEffect.Found(var create) when _piecesMax is { } most && !QuietObjects.Fits(create, most): OnGaveUp(QuietObjects.NoAttachment); break;
             case SyncEffect.Found(var create): Context.Parent.Tell(new ObjectProtocol.CreateWith(create)); break;
             case SyncEffect.GaveUp(var why): OnGaveUp(why); break;
             case SyncEffect.Issue(var what): _log.Warning("Object {0}: {1}", _replica.Id, what); break;

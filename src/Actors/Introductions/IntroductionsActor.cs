@@ -171,6 +171,7 @@ internal sealed class IntroductionsActor : HandlerActor, IWithTimers
     private void OnLeft(MeshProtocol.TopicLeft left)
     {
         if (ContentHash.TryParse(left.Topic, out var id)) _introducer.Left(left.Peer, id, Now);
+        if (left.IsQuiet) _introducer.Forget(id);
         if (_introducer.Has(left.Peer)) return;
         _sessions.Remove(left.Peer);
         _firstWords.Done(left.Peer);

@@ -1,7 +1,9 @@
+using Hhs.Model.Types.Attachments;
 
 namespace Hhs.Actors.Journal;
 
 /// <summary>Large batches, which become blocks at once: that costs less than to write rows first. Others are folded later.</summary>
+/// <remarks>An attachment's batch counts as large however few its entries are: a block holds bytes where a row holds Base64, a third more.</remarks>
 public sealed partial class SqliteJournal
 {
     private sealed class LargeBatch
@@ -20,14 +22,15 @@ public sealed partial class SqliteJournal
         }
 
         /// <summary>Takes an object's rows back to go into the first block; null if the batch is small, or these rows cannot.</summary>
-        internal static LargeBatch? Of(SqliteJournal journal, ref StoredObject o, int entries)
+        internal static LargeBatch? Of(SqliteJournal journal, ref StoredObject o, IReadOnlyList<JournalEntry> entries)
         {
-            if (entries * 2 < journal._options.BlockEntries || o.Next - o.Folded >= journal._options.BlockEntries) return null;
+            bool isLarge = entries.Count * 2 >= journal._options.BlockEntries || AttachmentPayloads.IsText(entries[0].Payload.Span);
+            if (!isLarge || o.Next - o.Folded >= journal._options.BlockEntries) return null;
             var tail = journal.ReadRun(o, toTheEnd: true, out long next);
             if (next != o.Next || tail.Count != o.Next - o.Folded) return null;
             journal.DeleteRows(o, o.Folded, tail);
             for (int i = 0; i < tail.Count; i++) journal._recent[(o.Id, tail[i].Entry)] = o.Folded + i;   // until they are in their block
-            return new(journal, tail, entries);
+            return new(journal, tail, entries.Count);
         }
 
         internal void Add(StoredObject o, JournalEntry entry, ReadOnlySpan<byte> prev)

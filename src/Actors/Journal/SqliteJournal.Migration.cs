@@ -60,6 +60,7 @@ public sealed partial class SqliteJournal
         long free = _writer.Number("PRAGMA freelist_count") * pageBytes;
         long all = _writer.Number("PRAGMA page_count") * pageBytes;
         if (free < FreeBytesMin || free < all / 2) return;
+        if (all - free > _options.RewrittenBytesMax) return;
         long needed = 2 * (all - free);
         if (JournalFaults.RoomBeside(_path) is { } room && room < needed + FreeBytesMin)
         {

@@ -1,4 +1,5 @@
 using Hhs.Model.Hashing;
+using Hhs.Model.Types.Attachments;
 
 namespace Hhs.Actors.Journal;
 
@@ -115,6 +116,7 @@ public sealed partial class SqliteJournal
             return true;
         }
         if (!unpacked.TryRead(place, entry, out payload)) return false;
+        if (block.Count == 1 && AttachmentPayloads.IsText(payload.Span)) return true;   // a file would drive out all other blocks
         lock (_unpacked)
         {
             if (repairs != _repairs) return true;

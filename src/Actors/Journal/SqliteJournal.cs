@@ -213,7 +213,7 @@ public sealed partial class SqliteJournal : IBlockJournal, ILookedAfter, IAppend
         if (batch.Entries.Count == 0) return;
         if (!grown.TryGetValue(batch.ObjectId, out var o) && !_objects.TryGetValue(batch.ObjectId, out o)) o = NewObject(batch.ObjectId);
         var tips = o.Frontier is { } frontier ? new HashSet<ContentHash>(frontier) : null;
-        var large = LargeBatch.Of(this, ref o, batch.Entries.Count);
+        var large = LargeBatch.Of(this, ref o, batch.Entries);
         foreach (var entry in batch.Entries)
         {
             Span<byte> prev = new byte[entry.Header.PrevEntryHashes.Count * 5];

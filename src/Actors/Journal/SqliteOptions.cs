@@ -12,6 +12,9 @@ internal sealed record SqliteOptions
     /// <summary>Bytes of payloads, tags and predecessors that fill a block before that. A single entry may have more.</summary>
     internal int BlockBytes { get; init; } = 128 << 10;
 
+    /// <summary>Most bytes in use of a store that is written anew to give space back. With more, its opening would take minutes.</summary>
+    internal long RewrittenBytesMax { get; init; } = 1L << 30;
+
     /// <summary>Whether a file of 0 bytes is a store that was lost, and not a place for a new one.</summary>
     internal bool RefusesEmpty { get; init; }
 

@@ -24,7 +24,7 @@ public sealed partial class MeshActor : HandlerActor, IWithTimers
     private readonly Listeners _listeners = new();
     private readonly Dictionary<string, TopicPolicy> _policies = new(StringComparer.Ordinal);
     private readonly HashSet<string> _dormant = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, IActorRef> _channels = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, (IActorRef Actor, bool IsQuiet)> _channels = new(StringComparer.Ordinal);
     private CarriedTopics _topics = CarriedTopics.None;
     private readonly CancellationTokenSource _stopping = new();
     private readonly NetworkWatch _network;
@@ -47,6 +47,7 @@ public sealed partial class MeshActor : HandlerActor, IWithTimers
         _network = new(() => self.Tell(NetworkChanged.Instance));
         ReceiveTopics();
         ReceiveSessions();
+        ReceiveVisits();
         Receive<MeshProtocol.AddPeer>(OnAddPeer);
         Receive<MeshProtocol.Block>(block => _dialler.Block(block.KeyId));
         Receive<MeshProtocol.Unblock>(unblock => _dialler.Unblock(unblock.KeyId, Now));
@@ -64,17 +65,17 @@ public sealed partial class MeshActor : HandlerActor, IWithTimers
     {
         Receive<MeshProtocol.OpenTopic>(open =>
         {
-            _channels[open.Topic.ToString()] = open.Channel;
+            _channels[open.Topic.ToString()] = (open.Channel, open.IsQuiet);
             Update(open.Topic);
         });
         Receive<MeshProtocol.OpenTopics>(open =>
         {
-            foreach (var topic in open.Topics) _channels[topic.ToString()] = open.Channel;
+            foreach (var topic in open.Topics) _channels[topic.ToString()] = (open.Channel, open.Quiet?.Contains(topic) == true);
             Update([.. open.Topics]);
         });
         Receive<MeshProtocol.CloseTopic>(close =>
         {
-            bool isStillItsChannel = _channels.TryGetValue(close.Topic.ToString(), out var channel) && channel.Equals(close.Channel);
+            bool isStillItsChannel = _channels.TryGetValue(close.Topic.ToString(), out var channel) && channel.Actor.Equals(close.Channel);
             if (!isStillItsChannel) return;   // a successor has it
             _channels.Remove(close.Topic.ToString());
             Update(close.Topic);
@@ -95,7 +96,7 @@ public sealed partial class MeshActor : HandlerActor, IWithTimers
         Receive<MeshProtocol.Watch>(_ =>
         {
             _watcher = Sender;
-            _watcher.Tell(new MeshProtocol.TopicsOpened([.. _channels.Keys.Select(topic => ContentHash.Parse(topic))]));
+            _watcher.Tell(new MeshProtocol.TopicsOpened([.. _channels.Where(topic => !topic.Value.IsQuiet).Select(topic => ContentHash.Parse(topic.Key))]));
         });
     }
 
@@ -142,6 +143,7 @@ public sealed partial class MeshActor : HandlerActor, IWithTimers
         public IActorRef Actor => actor;
         public bool IsInbound => isInbound;
         public MeshProtocol.PeerInfo? Info { get; set; }
+        public long? Admission { get; set; }   // its number; null where the peer does not know attachments
         public Dictionary<ContentHash, MeshProtocol.RefusedObject> NoRoomFor { get; } = [];
     }
 
@@ -243,9 +245,9 @@ public sealed partial class MeshActor : HandlerActor, IWithTimers
             _topics.TryFind(topic, out var before);
             var now = Carried(topic, before);
             if (before == now || !changed.TryAdd(topic, now)) continue;
-            if (before is null) opened.Add(id);
-            if (now is null) closed.Add(id);
-            else isOffered |= now.Policy != before?.Policy;
+            bool wasHeardOf = before is { IsQuiet: false }, isHeardOf = now is { IsQuiet: false };
+            if (isHeardOf != wasHeardOf) (isHeardOf ? opened : closed).Add(id);
+            isOffered |= isHeardOf && (!wasHeardOf || now!.Policy != before!.Policy);
         }
         if (changed.Count == 0) return;
         _topics = _topics.With(changed.Select(c => (c.Key, c.Value)));
@@ -259,7 +261,7 @@ public sealed partial class MeshActor : HandlerActor, IWithTimers
     {
         if (!_channels.TryGetValue(topic, out var channel)) return null;
         var policy = _dormant.Contains(topic) ? TopicPolicy.Nobody : _policies.GetValueOrDefault(topic, TopicPolicy.Everyone);
-        return new(channel, policy, before?.Rank ?? ++_topicNumber);
+        return new(channel.Actor, policy, before?.Rank ?? ++_topicNumber) { IsQuiet = channel.IsQuiet };
     }
 
     private void TellSessions(object message)
@@ -330,6 +332,7 @@ public sealed partial class MeshActor : HandlerActor, IWithTimers
             TakesIntroductions = _setup.TakesIntroductions,
             TakesPresence = _setup.TakesPresence,
             Rooms = _rooms,
+            Joins = _setup.Joins,
             IsThroughDoor = isThroughDoor,
         };
         _sessions[id] = new(Context.ActorOf(PeerSessionActor.Props(setup), id.Text), isInbound: target is null);
@@ -339,6 +342,7 @@ public sealed partial class MeshActor : HandlerActor, IWithTimers
     {
         if (!_sessions.TryGetValue(SenderId, out var session)) return;
         session.Info = new(Sender.Path.Name, admit.KeyId, admit.Kind, admit.Remote, session.IsInbound, null);   // until it is closed
+        session.Admission = admit.TakesAttachments ? ++_admissions : null;
         _dialler.Identified(SenderId, admit.KeyId, admit.Instance, admit.IsThroughDoor, Now);
     }
 
@@ -373,4 +377,7 @@ public sealed record MeshSetup(HandshakeSettings Handshake, IRandomSource Random
 
     /// <summary>Whether peers are told that this node takes presence.</summary>
     internal bool TakesPresence { get; init; }
+
+    /// <summary>Told of peers that may have attachments.</summary>
+    internal PeerJoins Joins { get; init; } = new();
 }

@@ -69,10 +69,18 @@ public static class MeshProtocol
     // channels and owners of topics -> mesh
 
     /// <summary>This channel carries the topic from now on: peers that have or want it are to be joined to it.</summary>
-    internal sealed record OpenTopic(ContentHash Topic, IActorRef Channel);
+    internal sealed record OpenTopic(ContentHash Topic, IActorRef Channel)
+    {
+        /// <summary>See <see cref="CarriedTopic.IsQuiet"/>.</summary>
+        public bool IsQuiet { get; init; }
+    }
 
     /// <summary>The same for many topics at once. Peers are asked for them in this order.</summary>
-    internal sealed record OpenTopics(IReadOnlyList<ContentHash> Topics, IActorRef Channel);
+    internal sealed record OpenTopics(IReadOnlyList<ContentHash> Topics, IActorRef Channel)
+    {
+        /// <summary>Has those of them that are quiet.</summary>
+        public IReadOnlySet<ContentHash>? Quiet { get; init; }
+    }
 
     /// <summary>The topic is not carried any more.</summary>
     internal sealed record CloseTopic(ContentHash Topic, IActorRef Channel);
@@ -142,7 +150,11 @@ public static class MeshProtocol
         public bool TakesIntroductions { get; init; }
     }
 
-    internal sealed record TopicLeft(string Topic, PeerId Peer);
+    internal sealed record TopicLeft(string Topic, PeerId Peer)
+    {
+        /// <summary>Whether the topic has turned out to be quiet, so that its members are to be forgotten.</summary>
+        public bool IsQuiet { get; init; }
+    }
 
     internal sealed record TopicDeclined(string Topic, KeyId KeyId);
 
@@ -220,6 +232,9 @@ public static class MeshProtocol
     {
         /// <summary>See <see cref="PooledConnection.IsThroughDoor"/>.</summary>
         public bool IsThroughDoor { get; init; }
+
+        /// <summary>Whether the peer knows attachments.</summary>
+        public bool TakesAttachments { get; init; }
     }
 
     internal sealed record Admitted;

@@ -22,7 +22,7 @@ internal sealed partial class PeerSessionActor : HandlerActor, IWithTimers, IWit
     private readonly PeerId _self;
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly UnsentFrames _unsent = new();
-    private readonly Dictionary<string, (IActorRef Channel, TopicCredit Credit)> _joined = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, (IActorRef Channel, TopicCredit Credit, bool IsQuiet)> _joined = new(StringComparer.Ordinal);
     private readonly HashSet<string> _misfits = new(StringComparer.Ordinal);   // topics of which nothing can come with this peer
     private readonly long _started = Stopwatch.GetTimestamp();
     private CarriedTopics _carried;
@@ -43,7 +43,7 @@ internal sealed partial class PeerSessionActor : HandlerActor, IWithTimers, IWit
         _session = new(handshake, new(setup.Instance)
         {
             TakesEntries = true, TakesParts = true, TakesWide = true, TakesRfc8785 = true, TakesIntroductions = setup.TakesIntroductions,
-            TakesPresence = setup.TakesPresence,
+            TakesPresence = setup.TakesPresence, TakesAttachments = true,
         }, setup.Settings);
         if (setup.WantsAll) _session.Topics.WantAll();
         else _session.Topics.Want(setup.Wanted);
@@ -137,6 +137,11 @@ internal sealed partial class PeerSessionActor : HandlerActor, IWithTimers, IWit
             }
             _session.Topics.Want(offer.Topics);
         });
+        Receive<VisitProtocol.GetSources>(get =>
+            Sender.Tell(new VisitProtocol.Sources(_session.AsSource(get.TakingPartIn?.ToString(), _setup.IsThroughDoor) is { } peer ? [peer] : [])));
+        Receive<VisitProtocol.Look>(look =>
+            Sender.Tell(new VisitProtocol.Seen(_session.TakesVisits ? _session.Topics.Visit(look.Id.ToString(), look.Kind) : null)));
+        Receive<VisitProtocol.EndVisit>(end => _session.Topics.EndVisit(end.Id.ToString(), end.Kind));
         Receive<MeshProtocol.OfferAll>(_ => _session.Topics.WantAll());
         Receive<MeshProtocol.LeaveTopic>(leave => _session.Topics.Forgo(leave.Topic.ToString()));
         Receive<MeshProtocol.RelayDone>(done => _session.RelayDone(done.Topic, Now, done.Limit));
@@ -167,6 +172,8 @@ internal sealed partial class PeerSessionActor : HandlerActor, IWithTimers, IWit
     private void Closing()
     {
         Receive<ConnectionClosed>(_ => Context.Stop(Self));
+        Receive<VisitProtocol.GetSources>(_ => Sender.Tell(new VisitProtocol.Sources([])));
+        Receive<VisitProtocol.Look>(_ => Sender.Tell(new VisitProtocol.Seen(null)));
         ReceiveAny(_ => { });   // whatever is still under way comes too late
     }
 
@@ -184,6 +191,7 @@ internal sealed partial class PeerSessionActor : HandlerActor, IWithTimers, IWit
                 _setup.Mesh.Tell(new MeshProtocol.Admit(_session.Remote.KeyId, instance, _session.Remote.Kind, _connection.Remote)
                 {
                     IsThroughDoor = _setup.IsThroughDoor && _session.Abilities.TakesIntroductions,
+                    TakesAttachments = _session.Abilities.TakesAttachments,
                 });
                 break;
             case SessionEffect.ArmTimer(var timer, var after): Timers.StartSingleTimer(timer, timer, after); break;
@@ -199,6 +207,7 @@ internal sealed partial class PeerSessionActor : HandlerActor, IWithTimers, IWit
             case SessionEffect.Joined(var topic):
                 Join(topic);
                 JoinPresence(topic);
+                if (!_topics!.IsQuiet(topic)) RaiseJoined();
                 break;
             case SessionEffect.Left(var topic):
                 if (_misfits.Remove(topic) && _misfits.Count == 0) _setup.Mesh.Tell(new MeshProtocol.PeerNoted(null));
@@ -242,7 +251,7 @@ internal sealed partial class PeerSessionActor : HandlerActor, IWithTimers, IWit
             _connection.Consumed(message.FrameBytes);
             return;
         }
-        var (channel, credit) = _joined[message.Topic];
+        var (channel, credit, _) = _joined[message.Topic];
         credit.Passed(message.FrameBytes);
         channel.Tell(new MeshProtocol.TopicMessage(message.Topic, _self, message.Payload, () => credit.Processed(message.FrameBytes)));
     }
@@ -260,12 +269,18 @@ internal sealed partial class PeerSessionActor : HandlerActor, IWithTimers, IWit
         if (phase != SessionPhase.Open) return;
         _openSince = Now;
         SyncMetrics.SessionOpened();
+        RaiseJoined();
+    }
+
+    private void RaiseJoined()
+    {
+        if (_session.TakesVisits) _setup.Joins?.Raise(_session.Remote!.KeyId);
     }
 
     private void Join(string topic, IActorRef? before = null)
     {
         if (!_topics!.TryFind(topic, out var carried)) return;
-        _joined.Add(topic, (carried.Channel, new(_connection)));
+        _joined.Add(topic, (carried.Channel, new(_connection), carried.IsQuiet));
         _wasOfUse = true;
         var (remote, abilities) = (_session.Remote!, _session.Abilities);
         carried.Channel.Tell(new MeshProtocol.PeerJoined(topic, _self, remote.KeyId, remote.Kind, Self, before)
@@ -275,17 +290,19 @@ internal sealed partial class PeerSessionActor : HandlerActor, IWithTimers, IWit
             TakesWide = abilities.TakesWide,
             TakesRfc8785 = abilities.TakesRfc8785,
         });
-        TellWatchers(new MeshProtocol.TopicJoined(topic, _self, remote.KeyId)
-        {
-            Dialled = _setup.Dialled?.Endpoint.OriginalString, IsThroughDoor = _setup.IsThroughDoor, TakesIntroductions = abilities.TakesIntroductions,
-        });
+        TellWatchers(JoinedTo(topic), carried.IsQuiet);
     }
+
+    private MeshProtocol.TopicJoined JoinedTo(string topic) => new(topic, _self, _session.Remote!.KeyId)
+    {
+        Dialled = _setup.Dialled?.Endpoint.OriginalString, IsThroughDoor = _setup.IsThroughDoor, TakesIntroductions = _session.Abilities.TakesIntroductions,
+    };
 
     private void Leave(string topic, IActorRef? next = null)
     {
         if (!_joined.Remove(topic, out var left)) return;
         left.Channel.Tell(new MeshProtocol.PeerLeft(topic, _self, next), Self);
-        TellWatchers(new MeshProtocol.TopicLeft(topic, _self));
+        TellWatchers(new MeshProtocol.TopicLeft(topic, _self), left.IsQuiet);
         left.Credit.Abandon();
     }
 
@@ -294,14 +311,19 @@ internal sealed partial class PeerSessionActor : HandlerActor, IWithTimers, IWit
     {
         if (!_joined.TryGetValue(topic, out var joined)) return;
         if (!_topics!.TryFind(topic, out var now)) return;
+        if (now.IsQuiet != joined.IsQuiet)   // a relay learns that from the first entry
+        {
+            _joined[topic] = joined with { IsQuiet = now.IsQuiet };
+            _setup.Watcher.Tell(now.IsQuiet ? new MeshProtocol.TopicLeft(topic, _self) { IsQuiet = true } : JoinedTo(topic), Self);
+        }
         if (now.Channel.Equals(joined.Channel)) return;
         Leave(topic, now.Channel);
         Join(topic, joined.Channel);
     }
 
-    private void TellWatchers(object what)
+    private void TellWatchers(object what, bool isQuiet)
     {
-        _setup.Watcher.Tell(what, Self);
+        if (!isQuiet) _setup.Watcher.Tell(what, Self);
         _setup.Relay?.Actor.Tell(what, Self);
     }
 }

@@ -19,7 +19,8 @@ internal sealed class PeerTopics : IOpenTopics
         Change(topics, topics.ToSome.Keys);
     }
 
-    public IEnumerable<string> All => _topics.ToEveryone.Concat(_alsoOpen).OrderBy(topic => topic.Value.Rank).Select(topic => topic.Key);
+    public IEnumerable<string> All =>
+        _topics.ToEveryone.Concat(_alsoOpen).Where(topic => !topic.Value.IsQuiet).OrderBy(topic => topic.Value.Rank).Select(topic => topic.Key);
 
     public string? First
     {
@@ -35,6 +36,8 @@ internal sealed class PeerTopics : IOpenTopics
     public string? Asked { get; private set; }
 
     public bool Contains(string topic) => TryFind(topic, out _);
+
+    public bool IsQuiet(string topic) => TryFind(topic, out var carried) && carried.IsQuiet;
 
     public bool MayFetch(string topic) => MayUseRelay && !_topics.Contains(topic) && ContentHash.TryParse(topic, out _);
 

@@ -42,6 +42,9 @@ internal sealed record SessionSetup(
     /// <summary>The topics that have presence at the moment; null before there was any.</summary>
     public ImmutableHashSet<string>? Rooms { get; init; }
 
+    /// <summary>Told when the peer may have attachments that it did not have before.</summary>
+    public PeerJoins? Joins { get; init; }
+
     /// <summary>Whether a relay passes on what is said.</summary>
     public bool IsThroughDoor { get; init; }
 }

@@ -114,6 +114,7 @@ public sealed partial class HhsNode : IAsyncDisposable
         {
             object answer = await node.Ask(NodeProtocol.GetReady.Instance, cancel).ConfigureAwait(false);
             var started = answer is Status.Failure failure ? throw failure.Cause : new HhsNode(link, (NodeProtocol.Ready)answer, settings);
+            started.BeginToKeep();
             started.Keeper.Begin(link.WhenStopped);
             if (!settings.IsOffline) started.BeginOwedWork();
             if (!settings.IsOffline) _ = OwedJoins.ResumeAsync(started, started._named, link.WhenStopped);
@@ -364,6 +365,7 @@ public sealed partial class HhsNode : IAsyncDisposable
         await Owed.EndAsync().ConfigureAwait(false);
         await _link.FinishAsync().ConfigureAwait(false);
         (Journal as IServerStore)?.Outage.EndWaits();
+        await EndKeepingAsync().ConfigureAwait(false);
         await Keeper.EndAsync().ConfigureAwait(false);
         // A system that is one of several leaves them first, while the node still runs and can hand its objects over; the node's actors end with it.
         await (_ownsSystem ? _link.System.Terminate() : _link.StopNodeAsync()).ConfigureAwait(false);

@@ -39,6 +39,8 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
     private readonly List<PeerAddress> _doors = [];
     private readonly Dictionary<PeerAddress, DoorStanding> _doorTroubles = [];
     private readonly HashSet<KeyId> _blocked = [];
+    private readonly PeerJoins _joins = new();
+    private readonly AttachmentNews _news = new();
     private long _blockedChanges;
     private bool _isReadingBlocked, _isToReadAgain;
     private IJournal? _journal;
@@ -130,6 +132,7 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
         _mesh = Context.ActorOf(MeshActor.Props(new(
             Handshake, SystemRandom.Instance, _transports, _settings.Mesh) 
         {
+            Joins = _joins,
             TakesIntroductions = Introduces,
             TakesPresence = !_settings.Singletons.IsShared,   // the nodes of a cluster do not tell one another who is present
         }), "mesh");
@@ -145,7 +148,7 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
             _settings.Sync, _settings.Objects)
         {
             Relay = _relay, IsOffline = _settings.IsOffline, NamedPeers = [.. _settings.Peers.Select(peer => new KeyId(peer.KeyId))],
-            StampFor = _ => stamps.Now(clock),
+            StampFor = _ => stamps.Now(clock), MayName = _news.Notice,
         }), "objects");
         _awaited = Context.ActorOf(AwaitedActor.Props(_objects, _settings.Objects), "awaited");
         StartIntroductions(_journal);
@@ -271,6 +274,7 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
     {
         if (_listening.Count < _settings.Listen.Count) return;
         if (_settings.Singletons.IsShared) _announced = StartAnnouncer(_settings.Singletons);
+        if (_settings.Singletons.IsShared) _news.Share(_settings.Singletons, Context);
         foreach (var tracker in _settings.Trackers) AddTracker(tracker);   // they are told where we listen
         if (_settings.Lan) FindNeighbours(TimeSpan.Zero);
         _introductions.Tell(new IntroductionsActor.Listening([.. _listening], [.. _doors]));
@@ -325,7 +329,10 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
     {
         Receive<NodeProtocol.AddTracker>(add => AddTracker(add.Address));
         Receive<NodeProtocol.GetReady>(_ => Sender.Tell(
-            new NodeProtocol.Ready(_identity.KeyId, _identity.PublicKey, [.. _listening], _journal!) { Identity = _identity, Doors = [.. _doors] }));
+            new NodeProtocol.Ready(_identity.KeyId, _identity.PublicKey, [.. _listening], _journal!)
+            {
+                Identity = _identity, Doors = [.. _doors], News = _news, Joins = _joins,
+            }));
         Receive<NodeProtocol.GetSeed>(get =>
         {
             var signature = _identity.Sign(Encoding.UTF8.GetBytes($"hhs-actors/name {get.Name}"));
@@ -338,7 +345,11 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
             string? storeTrouble = _storeFailure ?? (_journal as ILookedAfter)?.WhyAway;
             Sender.Tell(new NodeProtocol.Readiness(storeTrouble ?? _settings.Singletons.WhyNotIn(Context.System)));
         });
-        Receive<JournalProtocol.JournalFailed>(failed => _storeFailure = failed.Reason);
+        Receive<JournalProtocol.JournalFailed>(failed =>
+        {
+            _storeFailure = failed.Reason;
+            _news.Refused();
+        });
         Receive<JournalProtocol.JournalWritesAgain>(_ => _storeFailure = null);
         Receive<MeshProtocol.AddPeer>(add =>
         {
@@ -375,7 +386,11 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
             _mesh.Forward(unblock);
             Context.System.EventStream.Publish(SharedSettings.Changed.Instance);
         });
-        Receive<SharedSettings.Read>(_ => ReadBlocked());
+        Receive<SharedSettings.Read>(_ =>
+        {
+            ReadBlocked();
+            if (!_settings.Singletons.IsShared) _news.CommandEnded();   // a cluster's nodes hear this every few seconds
+        });
         Receive<BlockedRead>(OnBlockedRead);
         Receive<NotRead>(failed =>
         {
@@ -411,6 +426,7 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
         Receive<AwaitedActor.Await>(_awaited.Forward);
         Receive<AwaitedActor.Forget>(_awaited.Forward);
         Receive<PresenceRequest>(_mesh.Forward);
+        Receive<VisitProtocol.IToMesh>(_mesh.Forward);
     }
 
     private void Fail(Exception cause)
@@ -493,5 +509,11 @@ public static class NodeProtocol
 
         /// <summary>The addresses at which relays pass callers on to it.</summary>
         internal IReadOnlyList<PeerAddress> Doors { get; init; } = [];
+
+        /// <summary>Tells of peers that may have attachments.</summary>
+        internal PeerJoins Joins { get; init; } = null!;
+
+        /// <summary>The way from its actors to the keeper of attachments.</summary>
+        internal AttachmentNews News { get; init; } = new();
     }
 }

@@ -64,8 +64,11 @@ public sealed partial class ObjectActor
             case ObjectEffect.Grew(var entries): OnGrown(entries); break;
             case ObjectEffect.RefuseSoon(IActorRef to, var refusal): ObjectServices.RefuseSoon(Context, to, refusal); break;
             case ObjectEffect.RetryDeferred: _gossip.Tell(GossipActor.Retry.Instance); break;
-            case ObjectEffect.Seek: _gossip.Tell(GossipActor.Fetch.Instance); break;
-            case ObjectEffect.Store(var mayBeAtOnce): StoreNext(mayBeAtOnce); break;
+            case ObjectEffect.Seek seek: _gossip.Tell(new GossipActor.Fetch(seek.PiecesMax)); break;
+            case ObjectEffect.Store(var mayBeAtOnce):
+                if (Durable.Count == 0) QuietObjects.Note(_services.Journal, Replica.Object);
+                StoreNext(mayBeAtOnce);
+                break;
             case ObjectEffect.Tell(IActorRef to, var change): to.Tell(new ObjectProtocol.Changed(_id, change)); break;
             case ObjectEffect.TellPart: _gossip.Tell(effect); break;
             case ObjectEffect.Warn(var what): Context.GetLogger().Warning("Object {0}: {1}", _id, what); break;

@@ -68,7 +68,7 @@ public sealed partial class ObjectActor
     {
         ObserveReferences();
         if (_storing is not null) return;
-        _storing = _machine.Local.TakeUnstored();
+        _storing = _machine.Local.TakeNextUnstored();
         bool isLone = mayBeAtOnce && _storing.Count == 1 && IsAlone;
         bool atOnce = isLone && _services.Relay.IsNobody();   // a relay is told by the journal's actor how much it hosts
         if (atOnce && _services.Journal is IAppendsAlone store && store.TryAppendAlone(new(_id, _storing, _epoch))) OnStored();

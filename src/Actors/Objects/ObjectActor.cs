@@ -93,6 +93,7 @@ public sealed partial class ObjectActor : HandlerActor, IWithTimers, IWithUnboun
         var epoch = _services.Journal.Acquire(_id);   // before reading: what is read then is all that there is until we write
         var replica = StoredReplica.Read(_id, _services.Journal, _payloads, _services.Types, _observed, _services.Random);
         _observed.Observe(replica.References);
+        QuietObjects.Note(_services.Journal, replica.Object);
         return new(epoch, replica);
     }
 

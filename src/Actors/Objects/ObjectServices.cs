@@ -3,6 +3,7 @@ using Akka.Actor;
 using Hhs.Actors.Gossip;
 using Hhs.Actors.Journal;
 using Hhs.Model;
+using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Types;
 using Hhs.Protocols.Sync;
@@ -46,6 +47,9 @@ public sealed record ObjectServices(
     /// <summary>Time and name of what an asker writes now; null for neither.</summary>
     internal Func<object, Stamp>? StampFor { get; init; }
 
+    /// <inheritdoc cref="ReplicaSetup.MayName"/>
+    internal Action<ContentHash>? MayName { get; init; }
+
     /// <summary>Room for entries that wait, which all objects share.</summary>
     internal WaitingRoom WaitingRoom { get; } = new(Sync.WaitingBytesOfAllMax);
 
@@ -58,7 +62,7 @@ public sealed record ObjectServices(
     internal ReplicaSetup SetupWith(IForeignObjects observed)
     {
         long started = Stopwatch.GetTimestamp();
-        return new(observed, Identity, Random, () => Stopwatch.GetElapsedTime(started)) { IsAlone = IsOffline, StampFor = StampFor };
+        return new(observed, Identity, Random, () => Stopwatch.GetElapsedTime(started)) { IsAlone = IsOffline, StampFor = StampFor, MayName = MayName };
     }
 
     /// <summary>Refuses an asker after a moment: something that was written here may still be on its way, and answer it first.</summary>

@@ -42,10 +42,13 @@ public sealed partial class ObjectsActor : HandlerActor, IWithTimers
         ActorNote.Begin(Context, "wakes objects, creates them, puts them to sleep");
         _services = services;
         Receive<ObjectsProtocol.Create>(OnCreate);
-        Receive<ObjectsProtocol.Open>(open => { if (!_drops.TryHold(open.Id, open, Sender)) Deliver(open.Id, ObjectProtocol.Open.Instance); });
+        Receive<ObjectsProtocol.Open>(open =>
+        {
+            if (!_drops.TryHold(open.Id, open, Sender)) Deliver(open.Id, new ObjectProtocol.Open { PiecesMax = open.PiecesMax });
+        });
         Receive<ObjectsProtocol.Follow>(OnFollow);
         Receive<ObjectsProtocol.Drop>(drop => OnDrop(drop.Id));
-        Receive<JournalProtocol.Dropped>(gone => OnDropEnded(gone.ObjectId, new ObjectsProtocol.Dropped(gone.ObjectId)));
+        Receive<JournalProtocol.Dropped>(gone => OnDropped(gone.ObjectId));
         Receive<JournalProtocol.DropFailed>(failed => OnDropEnded(failed.ObjectId, new ObjectsProtocol.DropFailed(failed.ObjectId, failed.Reason)));
         Receive<ObjectsProtocol.ToObject>(OnToObject);
         Receive<ObjectsProtocol.GetObjects>(_ => List(_services.Journal));
@@ -74,7 +77,9 @@ public sealed partial class ObjectsActor : HandlerActor, IWithTimers
         ObjectSummary[] stored = _services.IsShared ? [] : [.. _services.Journal.Objects.Where(o => o.EntryCount > 0)];
         _asleep.UnionWith(stored.Select(o => o.ObjectId));
         _services.Sleepers.Tell(new SleepersProtocol.Asleep(stored));
-        _services.Mesh.Tell(new MeshProtocol.OpenTopics([.. PrivateObjects.HomeAndSmallestFirst(stored, _services.Journal)], _services.Sleepers));
+        var quiet = stored.Length == 0 ? [] : QuietObjects.In(_services.Journal).Keys.ToHashSet();
+        var inOrder = PrivateObjects.HomeAndSmallestFirst(stored, _services.Journal);
+        _services.Mesh.Tell(new MeshProtocol.OpenTopics([.. inOrder], _services.Sleepers) { Quiet = quiet });
         BeginParts();
         BeginToTick();
     }
@@ -193,6 +198,18 @@ public sealed partial class ObjectsActor : HandlerActor, IWithTimers
         {
             Self.Tell(new JournalProtocol.DropFailed(id, away.Message));
         }
+    }
+
+    private void OnDropped(ContentHash id)
+    {
+        try
+        {
+            QuietObjects.Forget(_services.Journal, id);
+        }
+        catch (JournalException)   // the note stays true, should the attachment come again
+        {
+        }
+        OnDropEnded(id, new ObjectsProtocol.Dropped(id));
     }
 
     private void OnDropEnded(ContentHash id, object answer)

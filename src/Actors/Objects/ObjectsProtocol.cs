@@ -26,7 +26,11 @@ public static class ObjectsProtocol
 
     /// <summary>Have the object here: from the store, or fetched from peers.</summary>
     /// <remarks>Answered by <see cref="ObjectProtocol.Status"/> or <see cref="ObjectProtocol.Refused"/>.</remarks>
-    public sealed record Open(ContentHash Id);
+    public sealed record Open(ContentHash Id)
+    {
+        /// <inheritdoc cref="ObjectProtocol.Open.PiecesMax"/>
+        internal int? PiecesMax { get; init; }
+    }
 
     /// <summary>Have a part of the object here, and keep it up. Answered as <see cref="Open"/> is.</summary>
     internal sealed record TakePart(ContentHash Id, PartTerms Terms);

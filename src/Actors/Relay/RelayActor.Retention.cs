@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Akka.Actor;
 using Akka.Event;
+using Hhs.Actors.Attachments;
 using Hhs.Actors.Discovery;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Telemetry;
@@ -36,6 +37,7 @@ internal sealed partial class RelayActor
         else desks.Remove(desk);
         if (desks.Count == 0) _users.Remove(id);
         CountUsers(id);
+        LookAtDeclined(id);
     }
 
     // Whoever has it fetched uses it, too.
@@ -48,11 +50,18 @@ internal sealed partial class RelayActor
 
     private void OnGrew(ContentHash id, long bytes)
     {
+        bool isFirst = _book.Find(id) is { Bytes: 0 };
+        if (isFirst && QuietObjects.PiecesOf(_setup.Journal, id) is { } pieces) _book.IsAttachment(id, pieces);
         var stop = _book.Grew(id, bytes, Now);
         Count();
         if (stop is not { } bound) return;
         // What nobody uses makes room first.
         if (bound != RelayStop.ObjectBytes && Sweep()) return;
+        if (_book.Find(id) is { Pieces: not null } attachment)
+        {
+            Decline(attachment, bound);
+            return;
+        }
         var why = new Reject(RejectCode.OverLimit, $"{bytes} bytes of object {id} are stored: beyond {Setting(bound)}");
         RelayMetrics.Stopped(bound.ToString());
         _log.Warning("Object {0} is no longer synced: {1}", id, why);
@@ -80,12 +89,14 @@ internal sealed partial class RelayActor
     {
         var now = Now;
         foreach (var id in _users.Keys) _book.Used(id, now);
+        foreach (var own in new KeptRecords(_setup.Journal).All()) _book.Used(own.Id, now);   // attachments of the operator's own objects
         foreach (var id in _book.Due(now))
         {
             _book.Forget(id);
             Drop(id);
         }
         foreach (var id in _book.Resume()) Change(id, TopicMode.Passive);
+        foreach (var hosted in _book.Hosted) LookAtDeclined(hosted.Id);
         // One that nobody has answered for: its node may be gone. What is asked for again meanwhile is not to be dropped.
         var unanswered = _dropping.Where(d => _book.Find(d.Key) is null && Stopwatch.GetElapsedTime(d.Value) >= DropAgainAfter).ToArray();
         foreach (var (id, _) in unanswered) TellToDrop(id);

@@ -63,6 +63,7 @@ internal sealed partial class RelayActor : HandlerActor, IWithTimers
         Receive<RelayProtocol.GetHosted>(_ => Sender.Tell(new RelayProtocol.Hosted([.. _book.Hosted.OrderBy(o => o.Id)]) { Refused = _refusals.All }));
         Receive<RelayProtocol.Drop>(drop => OnDrop(drop.Id));
         Receive<FetchActor.Ended>(OnFetched);
+        Receive<DeclinedLooked>(OnDeclinedLooked);
         Receive<ObjectsProtocol.Dropped>(dropped => OnDropped(dropped.Id));
         Receive<ObjectsProtocol.DropFailed>(failed => _log.Error("Object {0} could not be dropped, which is tried again: {1}", failed.Id, failed.Why));
         Receive<Terminated>(gone => OnDeskGone(gone.ActorRef));
@@ -90,7 +91,7 @@ internal sealed partial class RelayActor : HandlerActor, IWithTimers
 
     /// <summary>How much a node is to do for a hosted object as long as nothing else is said.</summary>
     public static TopicMode ModeOf(HostedObject hosted, RelaySettings settings) =>
-        hosted.Bytes > settings.Quotas.ObjectBytesMax ? TopicMode.Dormant : TopicMode.Passive;
+        RelayBook.IsTooLarge(hosted, settings.Quotas) ? TopicMode.Dormant : TopicMode.Passive;
 
     /// <summary>To whom a hosted object is offered; null leaves its audience as it is. The operator's 'hhs offer' takes precedence.</summary>
     public static MeshProtocol.SetPolicy? PolicyOf(ContentHash id, IJournal journal, RelaySettings settings) =>
@@ -226,6 +227,7 @@ internal sealed partial class RelayActor : HandlerActor, IWithTimers
             Release(ended.Id);
         }
         foreach (var (desk, key) in fetch.Askers) desk.Tell(new RelayDeskProtocol.Answered(ended.Id, key));
+        LookAtDeclined(ended.Id);
         Count();
         StartFetches();
     }

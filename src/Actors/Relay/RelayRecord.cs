@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using Hhs.Actors.Journal;
+using Hhs.Actors.Objects;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Protocols.Relay;
@@ -14,14 +15,20 @@ internal static class RelayRecord
     public static IReadOnlyList<HostedObject> Load(IJournal journal)
     {
         var hosted = new List<HostedObject>();
-        foreach (var (name, text) in journal.Settings(StoreKeys.Relay)) if (TryRead(name, text, journal) is { } one) hosted.Add(one);
+        var attachments = QuietObjects.In(journal);
+        foreach (var (name, text) in journal.Settings(StoreKeys.Relay))
+        {
+            if (TryRead(name, text) is not { } one) continue;
+            if (attachments.TryGetValue(one.Id, out int pieces)) one = one with { Pieces = pieces };
+            hosted.Add(one.Taking(journal.BytesOf(one.Id)));
+        }
         return hosted;
     }
 
     /// <summary>Removes what is no record.</summary>
     public static void RemoveUnreadable(IJournal journal)
     {
-        foreach (var (name, text) in journal.Settings(StoreKeys.Relay)) if (TryRead(name, text, journal) is null) journal.PutSetting(name, null);
+        foreach (var (name, text) in journal.Settings(StoreKeys.Relay)) if (TryRead(name, text) is null) journal.PutSetting(name, null);
     }
 
     /// <summary>Whether the object is hosted, or being fetched.</summary>
@@ -35,13 +42,13 @@ internal static class RelayRecord
 
     public static void Remove(IJournal journal, ContentHash id) => journal.PutSetting(StoreKeys.Relay + id, null);
 
-    private static HostedObject? TryRead(string name, ReadOnlyMemory<byte> text, IJournal journal)
+    private static HostedObject? TryRead(string name, ReadOnlyMemory<byte> text)
     {
         if (!ContentHash.TryParse(name.AsSpan(StoreKeys.Relay.Length), out var id)) return null;
         if (Encoding.UTF8.GetString(text.Span).Split(' ') is not [var key, var seconds]) return null;
         if (!KeyId.TryParse(key, out var owner)) return null;
         if (!long.TryParse(seconds, CultureInfo.InvariantCulture, out long at) || at is < 0 or >= SecondsMax) return null;
-        return new(id, owner, DateTimeOffset.FromUnixTimeSeconds(at)) { Bytes = journal.BytesOf(id) };
+        return new(id, owner, DateTimeOffset.FromUnixTimeSeconds(at));
     }
 
     private const long SecondsMax = 253_402_300_799;   // the year 9999

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
+using Hhs.Actors.Attachments;
 using Hhs.Actors.Configuration;
 using Hhs.Actors.Discovery;
 using Hhs.Actors.Journal;
@@ -101,6 +102,9 @@ public sealed record HhsSettings
     /// <summary>Bounds of objects.</summary>
     public ObjectSettings Objects { get; init; } = new();
 
+    /// <summary>Rules for fetching and deleting attachments.</summary>
+    public AttachmentSettings Attachments { get; init; } = new();
+
     /// <summary>Bounds of connections.</summary>
     public ConnectionLimits Transport { get; init; } = new();
 
@@ -164,6 +168,7 @@ public sealed record HhsSettings
                 WakesPerPeerMax = read.Count("hhs.objects.wakes-per-peer-max"),
                 SleepingBytesMax = read.Bytes("hhs.objects.sleeping-bytes-max"),
             },
+            Attachments = read.Attachments(),
             Transport = new()
             {
                 FrameBytesMax = read.Bytes("hhs.transport.frame-bytes-max"),

@@ -1,4 +1,5 @@
 using Akka.Configuration;
+using Hhs.Actors.Attachments;
 using Hhs.Actors.Configuration;
 using Hhs.Actors.Discovery;
 using Hhs.Actors.Mesh;
@@ -44,6 +45,14 @@ internal sealed class SectionReader(Config config) : ConfigReader(config)
 
     public TrackerAddress Tracker(string text) =>
         TrackerAddress.TryParse(text, out var address, out string why) ? address : throw new ConfigurationException($"hhs.trackers: {why}");
+
+    public AttachmentSettings Attachments() => new()
+    {
+        FetchMax = LongBytesOrNone("hhs.attachments.fetch-max"),
+        ObjectBytesMax = LongBytes("hhs.attachments.object-bytes-max"),
+        FreeMin = LongBytesOrNone("hhs.attachments.free-min"),
+        KeepDays = Count("hhs.attachments.keep-days"),
+    };
 
     public TrackerClientSettings TrackerClient() => new()
     {
@@ -109,9 +118,9 @@ internal sealed class SectionReader(Config config) : ConfigReader(config)
         Quotas = new()
         {
             ObjectsMax = Count("hhs.relay.objects-max"),
-            ObjectsPerKeyMax = Count("hhs.relay.objects-per-key-max"),
+            ObjectsPerKeyGiven = OrAuto("hhs.relay.objects-per-key-max", Count),
             BytesMax = LongBytes("hhs.relay.bytes-max"),
-            BytesPerKeyMax = LongBytes("hhs.relay.bytes-per-key-max"),
+            BytesPerKeyGiven = OrAuto("hhs.relay.bytes-per-key-max", LongBytes),
             ObjectBytesMax = LongBytes("hhs.relay.object-bytes-max"),
             Retain = Time("hhs.relay.retain"),
         },

@@ -16,6 +16,9 @@ internal interface ISingletonHost
 
     /// <summary>Why this node is none of them for the moment; null if it is one.</summary>
     string? WhyNotIn(ActorSystem system);
+
+    /// <summary>The other nodes that can be reached.</summary>
+    IEnumerable<Address> Others(ActorSystem system) => [];
 }
 
 /// <summary>On a node by itself a singleton is an ordinary child.</summary>

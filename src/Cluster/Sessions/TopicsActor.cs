@@ -4,6 +4,7 @@ using Akka.Cluster.Tools.PublishSubscribe;
 using Akka.Event;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
+using Hhs.Actors.Objects;
 using Hhs.Actors.Telemetry;
 using Hhs.Cluster.Wire;
 using Hhs.Model.Hashing;
@@ -26,6 +27,7 @@ internal sealed class TopicsActor : ReceiveActor, IWithTimers
     private readonly Dictionary<ContentHash, IActorRef> _here = [];
     private readonly HashSet<ContentHash> _elsewhere = [];
     private readonly HashSet<ContentHash> _leaving = [];
+    private readonly HashSet<ContentHash> _quiet = [];   // here or elsewhere
     private long _highest, _looks;
     private bool _isLooking, _isToLookAgain;
     private IActorRef _remote = ActorRefs.Nobody, _mediator = ActorRefs.Nobody;
@@ -64,7 +66,11 @@ internal sealed class TopicsActor : ReceiveActor, IWithTimers
         public static readonly LookAgain Instance = new();
     }
 
-    private sealed record Stored(IReadOnlyList<NumberedObject> Objects);
+    private sealed record Stored(IReadOnlyList<NumberedObject> Objects)
+    {
+        /// <summary>The store's attachments; null where they were not read, since that is needed only if an object is new.</summary>
+        public IReadOnlySet<ContentHash>? Quiet { get; init; }
+    }
 
     public ITimerScheduler Timers { get; set; } = null!;
 
@@ -76,8 +82,8 @@ internal sealed class TopicsActor : ReceiveActor, IWithTimers
 
     private void Running()
     {
-        Receive<MeshProtocol.OpenTopic>(open => OnOpen(open.Topic, open.Channel));
-        Receive<MeshProtocol.OpenTopics>(open => { foreach (var id in open.Topics) OnOpen(id, open.Channel); });
+        Receive<MeshProtocol.OpenTopic>(open => OnOpen(open.Topic, open.Channel, open.IsQuiet));
+        Receive<MeshProtocol.OpenTopics>(open => { foreach (var id in open.Topics) OnOpen(id, open.Channel, open.Quiet?.Contains(id) == true); });
         Receive<MeshProtocol.CloseTopic>(close => OnClose(close.Topic, close.Channel));
         Receive<Leaving>(leaving => _leaving.Add(leaving.Id));
         Receive<Left>(left => _leaving.Remove(left.Id));
@@ -86,7 +92,7 @@ internal sealed class TopicsActor : ReceiveActor, IWithTimers
             foreach (var id in anew.Ids.Where(_elsewhere.Contains))
             {
                 _mesh.Tell(new MeshProtocol.CloseTopic(id, _remote));
-                _mesh.Tell(new MeshProtocol.OpenTopic(id, _remote));
+                Open(id, _remote);
             }
         });
         Receive<Carried>(OnCarried);
@@ -97,13 +103,7 @@ internal sealed class TopicsActor : ReceiveActor, IWithTimers
             Timers.StartSingleTimer(nameof(Soon), LookAgain.Instance, Soon);
             Timers.StartSingleTimer(nameof(Later), LookAgain.Instance, Later);
         });
-        Receive<Stored>(stored =>
-        {
-            ContentHash[] unknown = [.. stored.Objects.Select(o => o.ObjectId).Where(id => !_here.ContainsKey(id) && _elsewhere.Add(id))];
-            if (stored.Objects.Count > 0) _highest = Math.Max(_highest, stored.Objects[^1].Number);
-            if (unknown.Length > 0) _mesh.Tell(new MeshProtocol.OpenTopics(unknown, _remote));
-            OnLooked();
-        });
+        Receive<Stored>(OnStored);
         Receive<Status.Failure>(failure =>
         {
             Context.GetLogger().Warning(failure.Cause, "The store did not say what it has");   // looked at again later
@@ -112,14 +112,35 @@ internal sealed class TopicsActor : ReceiveActor, IWithTimers
         Receive<SubscribeAck>(_ => { });
     }
 
-    private void OnOpen(ContentHash id, IActorRef channel)
+    private void OnStored(Stored stored)
+    {
+        ContentHash[] unknown = [.. stored.Objects.Select(o => o.ObjectId).Where(id => !_here.ContainsKey(id) && !_elsewhere.Contains(id))];
+        if (unknown.Length > 0 && stored.Quiet is null)
+        {
+            var journal = _journal;
+            StoreThreads.AskAsync(Context.System, () => stored with { Quiet = QuietObjects.In(journal).Keys.ToHashSet() }).PipeTo(Self);
+            return;
+        }
+        _elsewhere.UnionWith(unknown);
+        _quiet.UnionWith(unknown.Where(id => stored.Quiet!.Contains(id)));
+        if (stored.Objects.Count > 0) _highest = Math.Max(_highest, stored.Objects[^1].Number);
+        if (unknown.Length > 0) _mesh.Tell(new MeshProtocol.OpenTopics(unknown, _remote) { Quiet = stored.Quiet });
+        OnLooked();
+    }
+
+    private void Open(ContentHash id, IActorRef channel) => _mesh.Tell(new MeshProtocol.OpenTopic(id, channel) { IsQuiet = _quiet.Contains(id) });
+
+    // True if that is a change.
+    private bool SetQuiet(ContentHash id, bool isQuiet) => isQuiet ? _quiet.Add(id) : _quiet.Remove(id);
+
+    private void OnOpen(ContentHash id, IActorRef channel, bool isQuiet)
     {
         if (_elsewhere.Remove(id)) _mesh.Tell(new MeshProtocol.CloseTopic(id, _remote));
-        bool isNew = !_here.ContainsKey(id);
+        bool isNews = SetQuiet(id, isQuiet) || !_here.ContainsKey(id);
         _here[id] = channel;
-        _mesh.Tell(new MeshProtocol.OpenTopic(id, channel));
+        Open(id, channel);
         _proxies.Tell(new SessionProxiesActor.ChannelIs(id, channel));
-        if (isNew) Tell(new(id, IsOpen: true));
+        if (isNews) Tell(new(id, IsOpen: true, isQuiet));
     }
 
     private void OnClose(ContentHash id, IActorRef channel)
@@ -130,17 +151,19 @@ internal sealed class TopicsActor : ReceiveActor, IWithTimers
         _proxies.Tell(new SessionProxiesActor.ChannelIs(id, null));
         if (!_leaving.Contains(id))
         {
+            _quiet.Remove(id);
             Tell(new(id, IsOpen: false));
             return;
         }
         _proxies.Tell(new SessionProxiesActor.Part(id));
-        if (_elsewhere.Add(id)) _mesh.Tell(new MeshProtocol.OpenTopic(id, _remote));
+        if (_elsewhere.Add(id)) Open(id, _remote);
     }
 
     private void OnCarried(Carried carried)
     {
         if (_here.ContainsKey(carried.Id)) return;   // our own message, or late
-        if (carried.IsOpen && _elsewhere.Add(carried.Id)) _mesh.Tell(new MeshProtocol.OpenTopic(carried.Id, _remote));
+        bool hasChanged = SetQuiet(carried.Id, carried.IsQuiet);
+        if (carried.IsOpen && (_elsewhere.Add(carried.Id) || hasChanged)) Open(carried.Id, _remote);
         else if (!carried.IsOpen && _elsewhere.Remove(carried.Id)) _mesh.Tell(new MeshProtocol.CloseTopic(carried.Id, _remote));
     }
 

@@ -32,6 +32,13 @@ internal sealed class ClusterSingletons : ISingletonHost
         return cluster.State.Members.Any(m => m.Status is MemberStatus.Up or MemberStatus.WeaklyUp && !m.UniqueAddress.Equals(cluster.SelfUniqueAddress));
     }
 
+    public IEnumerable<Address> Others(ActorSystem system)
+    {
+        var cluster = Akka.Cluster.Cluster.Get(system);
+        var up = cluster.State.Members.Except(cluster.State.Unreachable).Where(member => member.Status is MemberStatus.Up or MemberStatus.WeaklyUp);
+        return up.Select(member => member.Address).Where(address => address != cluster.SelfAddress);
+    }
+
     public string? WhyNotIn(ActorSystem system)
     {
         var self = Akka.Cluster.Cluster.Get(system).SelfMember.Status;

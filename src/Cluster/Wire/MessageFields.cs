@@ -35,6 +35,8 @@ internal static class MessageFields
         return all;
     }
 
+    public static bool HasMore(this BinaryReader from) => from.BaseStream.Position < from.BaseStream.Length;
+
     public static byte[] Rest(this BinaryReader from) => from.ReadBytes((int)(from.BaseStream.Length - from.BaseStream.Position));
 
     public static T Known<T>(this BinaryReader _, int number) where T : struct, Enum

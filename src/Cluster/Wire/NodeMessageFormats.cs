@@ -13,7 +13,9 @@ internal static class NodeMessageFormats
 {
     /// <param name="facade">Writes and reads what is said to an object.</param>
     public static MessageFormats With(FacadeSerializer facade) => new(
-        Of<Carried>("carried-1", (m, to) => { to.Put(m.Id); to.Write(m.IsOpen); }, from => new(from.Hash(), from.ReadBoolean())),
+        Of<Carried>("carried-1",   // only attachments have more, here and in "open-1": so older nodes go on reading all else
+            (m, to) => { to.Put(m.Id); to.Write(m.IsOpen); if (m.IsQuiet) to.Write(true); },
+            from => new(from.Hash(), from.ReadBoolean(), from.HasMore() && from.ReadBoolean())),
         Of<Charged>("charged-1",
             (m, to) => { to.Write(m.Peer.Text); to.Write((int)CodeOf(m.Why)); to.Write(m.Why.Detail ?? ""); to.Write(m.Points); },
             from => new(new(from.ReadString()), new(from.Known<RejectCode>(from.ReadInt32()), from.ReadString()), from.ReadInt32())),
@@ -67,7 +69,9 @@ internal static class NodeMessageFormats
         Of<ObjectsProtocol.Follow>("follow-1",
             (m, to) => { to.Put(m.Id); to.Write(m.By is not null); if (m.By is { } by) to.Put(by); },
             from => new(from.Hash(), from.ReadBoolean() ? from.Hash() : null)),
-        Of<ObjectsProtocol.Open>("open-1", (m, to) => to.Put(m.Id), from => new(from.Hash())),
+        Of<ObjectsProtocol.Open>("open-1",
+            (m, to) => { to.Put(m.Id); if (m.PiecesMax is { } most) to.Write(most); },
+            from => new(from.Hash()) { PiecesMax = from.HasMore() ? from.ReadInt32() : null }),
         Of<ObjectsProtocol.ToObject>("to-object-1",
             (m, to) =>
             {
@@ -83,7 +87,7 @@ internal static class NodeMessageFormats
     private static RejectCode CodeOf(Reject why) => why.Code == RejectCode.OtherVersion ? RejectCode.Unsupported : why.Code;
 
     private static object Question(BinaryReader from, object said) =>
-        from.BaseStream.Position == from.BaseStream.Length ? said : ObjectProtocol.Awaited.For(said, TimeSpan.FromMilliseconds(from.ReadInt32()));
+        from.HasMore() ? ObjectProtocol.Awaited.For(said, TimeSpan.FromMilliseconds(from.ReadInt32())) : said;
 
     private static RuleSet? RulesNamed(string name) =>
         name.Length == 0 || name == RuleSet.Ours.Name ? null

@@ -14,7 +14,7 @@ internal interface IRelayMessage;
 internal sealed record ToEntity(ContentHash Id, object Message) : IRelayMessage;
 
 /// <summary>Broadcast: the object can be asked for, or not any more.</summary>
-internal sealed record Carried(ContentHash Id, bool IsOpen) : IRelayMessage;
+internal sealed record Carried(ContentHash Id, bool IsOpen, bool IsQuiet = false) : IRelayMessage;
 
 /// <summary>Broadcast: the block list or an object's audience has changed in the store.</summary>
 internal sealed record SettingsChanged : IRelayMessage

@@ -1,7 +1,12 @@
+using Hhs.Actors.Attachments;
 using Hhs.Actors.Discovery;
+using Hhs.Actors.Node;
+using Hhs.Actors.Mesh;
 using Hhs.Actors.Relay;
 using Hhs.Actors.Tracker;
+using Hhs.Model.Dag;
 using Hhs.Protocols.Relay;
+using Hhs.Protocols.Session;
 using static Hhs.Cluster.Wire.MessageFormat;
 
 namespace Hhs.Cluster.Wire;
@@ -13,6 +18,9 @@ internal static class SingletonFormats
         Of<AnnouncerProtocol.Here>("here-1",
             (m, to) => { to.Put(m.Addresses, to.Write); to.Put(m.Trackers, to.Write); },
             from => new(from.List(from.ReadString), from.List(from.ReadString))),
+        Of<AttachmentNews.Told>("attachments-1",
+            (m, to) => { to.Write((byte)m.What); to.Put(m.Id); to.Write(m.Size); },
+            from => new(from.Known<KeeperNews>(from.ReadByte()), from.Hash(), from.ReadInt64())),
         Of<RelayDeskProtocol.Answered>("answered-2",
             (m, to) => { to.Put(m.Id); to.Put(m.Key.Hash); to.Write(m.Limit is { } limit ? (int)limit : None); },
             from => new(from.Hash(), new(from.Hash()), Limit(from))),
@@ -35,7 +43,34 @@ internal static class SingletonFormats
         Of("get-hosted-1", RelayProtocol.GetHosted.Instance),
         Of<RelayProtocol.Hosted>("hosted-2",
             (m, to) => { to.Put(m.Objects, one => Put(to, one)); to.Put(m.Refused, one => Put(to, one)); },
-            from => new(from.List(() => Hosted(from))) { Refused = from.List(() => Refused(from)) }));
+            from => new(from.List(() => Hosted(from))) { Refused = from.List(() => Refused(from)) }),
+        Of<VisitProtocol.EndVisit>("end-visit-1",
+            (m, to) => { to.Put(m.Id); to.Put(m.Peer.Hash); to.Write((byte)m.Kind); },
+            from => new(from.Hash(), new(from.Hash()), from.Known<VisitKind>(from.ReadByte()))),
+        Of<VisitProtocol.GetSources>("get-sources-1",
+            (m, to) => { if (m.TakingPartIn is { } id) to.Put(id); },
+            from => new(from.HasMore() ? from.Hash() : null)),
+        Of<VisitProtocol.Look>("look-1",
+            (m, to) => { to.Put(m.Id); to.Put(m.Peer.Hash); to.Write((byte)m.Kind); },
+            from => new(from.Hash(), new(from.Hash()), from.Known<VisitKind>(from.ReadByte()))),
+        Of<VisitProtocol.Seen>("seen-1", (m, to) => { if (m.Visit is { } visit) Put(to, visit); }, from => new(from.HasMore() ? Seen(from) : null)),
+        Of<VisitProtocol.Sources>("sources-1",
+            (m, to) => to.Put(m.Peers, one => { to.Put(one.Key.Hash); to.Write(one.IsThroughDoor); to.Write(one.RoundTrip.Ticks); }),
+            from => new(from.List(() => new NearPeer(new(from.Hash()), from.ReadBoolean(), new(from.ReadInt64()))))));
+
+    private static void Put(BinaryWriter to, Visit visit)
+    {
+        to.Write((byte)visit.Answer);
+        to.Write(visit.SentBytes);
+        if (visit.Told is { } told) to.Put([.. told], tip => to.Put(tip));
+    }
+
+    private static Visit Seen(BinaryReader from) => new()
+    {
+        Answer = from.Known<VisitAnswer>(from.ReadByte()),
+        SentBytes = from.ReadInt64(),
+        Told = from.HasMore() ? Position.Of([.. from.List(from.Hash)]) : null,
+    };
 
     private static void Put(BinaryWriter to, HostedObject hosted)
     {

@@ -20,9 +20,10 @@ internal sealed class ArchiveExport(IJournal journal, Stream to, IProgress<long>
     private readonly ILookup<ContentHash, string> _names = new LocalNames(journal).All.ToLookup(n => n.Id, n => n.Name);
     private long _entries;
 
-    public async Task<ArchiveReport> WriteAsync(IReadOnlyList<ContentHash> objects)
+    public async Task<ArchiveReport> WriteAsync(IReadOnlyList<ContentHash> objects, Func<Task<ArchivedAttachments>>? attachments = null)
     {
-        var written = new List<ArchivedObject>();
+        List<ArchivedObject> written = [], attached = [];
+        var files = ArchivedAttachments.None;
         var packed = new GZipStream(to, CompressionLevel.Optimal);
         await using (packed.ConfigureAwait(false))
         {
@@ -31,9 +32,12 @@ internal sealed class ArchiveExport(IJournal journal, Stream to, IProgress<long>
             bool isOld = all.All(one => one.Rules is null || one.Rules == RuleSet.D3c0937.Name);
             await WriteAsync(packed, Literal.Map.Of((Head, isOld ? VersionWithoutRules : Version))).ConfigureAwait(false);
             foreach (var (id, rules) in all) written.Add(await WriteAsync(packed, id, rules).ConfigureAwait(false));
+            // Last, so that an archive that is cut off has the objects.
+            if (attachments is not null) files = await attachments().ConfigureAwait(false);
+            foreach (var id in files.Stored.Except(objects)) attached.Add(await WriteAsync(packed, id, rules: null).ConfigureAwait(false));
             await WriteAsync(packed, Literal.Map.Of((End, _entries))).ConfigureAwait(false);
         }
-        return new(written);
+        return new(written) { Attachments = attached, IncompleteAttachments = files.Incomplete };
     }
 
     // Those first by which others are judged.

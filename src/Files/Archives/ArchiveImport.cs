@@ -7,6 +7,7 @@ using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
+using Hhs.Model.Types.Attachments;
 
 namespace Hhs.Files.Archives;
 
@@ -15,6 +16,7 @@ namespace Hhs.Files.Archives;
 internal sealed class ArchiveImport(HhsNode node, IJournal journal, Stream from, IProgress<long>? progress, CancellationToken cancel)
 {
     private readonly List<ArchivedObject> _objects = [];
+    private readonly HashSet<ContentHash> _attachments = [];
     private readonly List<Entry> _batch = [];
     private readonly LocalNames _names = new(journal);
     // The names from before the import: it names each object once.
@@ -28,17 +30,20 @@ internal sealed class ArchiveImport(HhsNode node, IJournal journal, Stream from,
         try
         {
             var packed = new GZipStream(from, CompressionMode.Decompress);
-            await using (packed.ConfigureAwait(false)) return new(_objects, await ReadAsync(new ArchiveLines(packed)).ConfigureAwait(false));
+            await using (packed.ConfigureAwait(false)) return Report(await ReadAsync(new ArchiveLines(packed)).ConfigureAwait(false));
         }
         catch (InvalidDataException damaged)
         {
-            return new(_objects, await StoreRestAsync().ConfigureAwait(false) ?? damaged);
+            return Report(await StoreRestAsync().ConfigureAwait(false) ?? damaged);
         }
         catch (Exception cause)   // whatever it is, somebody has to know what is stored
         {
-            return new(_objects, cause);
+            return Report(cause);
         }
     }
+
+    private ArchiveReport Report(Exception? stopped) =>
+        new([.. _objects.Where(o => !_attachments.Contains(o.Id))], stopped) { Attachments = [.. _objects.Where(o => _attachments.Contains(o.Id))] };
 
     // What stands before the damage is as good as ever.
     private async Task<Exception?> StoreRestAsync()
@@ -88,6 +93,7 @@ internal sealed class ArchiveImport(HhsNode node, IJournal journal, Stream from,
         if (entry.Hash.ToString() != name) throw lines.Damaged($"entry {Reject.Excerpt(name)} does not match its hash");
         var o = _objects[^1];
         _objects[^1] = o with { Entries = o.Entries + 1 };
+        if (entry.Hash == o.Id && (payload as Literal.Map)?.Text("type") == AttachmentType.Id) _attachments.Add(o.Id);
         if (++_entries % 1000 == 0) progress?.Report(_entries);
         if (journal.Contains(o.Id, entry.Hash)) return;
         _batch.Add(entry);

@@ -7,7 +7,14 @@ namespace Hhs.Files;
 /// <param name="Stopped">
 /// Why it did not go on to the end: the file is damaged or cut off, an entry was refused, somebody has stopped it. Null where all is done.
 /// </param>
-public sealed record ArchiveReport(IReadOnlyList<ArchivedObject> Objects, Exception? Stopped = null);
+public sealed record ArchiveReport(IReadOnlyList<ArchivedObject> Objects, Exception? Stopped = null)
+{
+    /// <summary>The attachments that it has beside the objects.</summary>
+    public IReadOnlyList<ArchivedObject> Attachments { get; init; } = [];
+
+    /// <summary>How many attachments an export lacks, wholly or in part, since they are not here.</summary>
+    public int IncompleteAttachments { get; init; }
+}
 
 /// <summary>An object of an archive.</summary>
 /// <param name="Id">Its id.</param>

@@ -174,7 +174,7 @@ public sealed partial class Replica
 
     private Judgement? WhyNot(Entry entry, DagVersion at)
     {
-        var verdict = Object!.Check(entry.Payload, at);
+        var verdict = Object!.CheckEntry(entry, at);
         if (verdict is Verdict.Waiting(var on)) return new Judgement.Waiting([on]);   // it may tell the rules then
         if (entry.WhyNotSpelledBy(Spelling) is { } spelled) return new Judgement.Refused(spelled);
         return verdict is Verdict.Refused(var why) ? new Judgement.Refused(why) : null;

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Hhs.Model.Hashing;
 using Org.BouncyCastle.Crypto;
 using Org.BouncyCastle.Crypto.Parameters;
 using Managed = Org.BouncyCastle.Crypto.Modes.ChaCha20Poly1305;
@@ -16,7 +17,8 @@ internal abstract class SealedBox : IDisposable
     public const int Overhead = 16;
 
     /// <summary>The best that this system has.</summary>
-    public static SealedBox Under(byte[] key) => ChaCha20Poly1305.IsSupported ? new OfTheSystem(key) : new OfBouncyCastle(key);
+    public static SealedBox Under(byte[] key) =>
+        ChaCha20Poly1305.IsSupported ? new OfTheSystem(key) : HostCrypto.Installed is { } host ? new OfTheHost(host, key) : new OfBouncyCastle(key);
 
     /// <summary>Seals a message into a box of its length and <see cref="Overhead"/>. Each nonce once.</summary>
     public abstract void Seal(ReadOnlySpan<byte> nonce, ReadOnlySpan<byte> message, Span<byte> box);
@@ -43,6 +45,27 @@ internal abstract class SealedBox : IDisposable
         }
 
         public override void Dispose() => _cipher.Dispose();
+    }
+
+    internal sealed class OfTheHost(HostCrypto host, byte[] key) : SealedBox
+    {
+        private readonly byte[] _key = [.. key];
+
+        private OfBouncyCastle Short => field ??= new(_key);
+
+        public override void Seal(ReadOnlySpan<byte> nonce, ReadOnlySpan<byte> message, Span<byte> box)
+        {
+            if (message.Length < HostCrypto.BytesMin) Short.Seal(nonce, message, box);
+            else host.Seal(_key, nonce, message, box);
+        }
+
+        public override bool TryOpen(ReadOnlySpan<byte> nonce, ReadOnlySpan<byte> box, Span<byte> message)
+        {
+            if (message.Length < HostCrypto.BytesMin) return Short.TryOpen(nonce, box, message);
+            if (host.TryOpen(_key, nonce, box, message)) return true;
+            message.Clear();
+            return false;
+        }
     }
 
     internal sealed class OfBouncyCastle(byte[] key) : SealedBox

@@ -30,6 +30,9 @@ public abstract class ReplicatedObject(ObjectScope scope)
     /// </remarks>
     public abstract Verdict Check(Literal payload, DagVersion at);
 
+    /// <summary>The same for a whole entry, whose header has the payload's hash already.</summary>
+    internal virtual Verdict CheckEntry(Entry entry, DagVersion at) => Check(entry.Payload, at);
+
     /// <summary>Whether a valid operation decides what counts of what others wrote concurrently: it is to stand on all that is known.</summary>
     internal virtual bool DecidesAboutOthers(Literal.Map payload)
     {

@@ -43,18 +43,25 @@ internal static class ObjectCommand
     /// <summary>Lets a command write one entry, and tells which.</summary>
     /// <param name="command">The command, with what else it takes.</param>
     /// <param name="write">Writes; answers the entry and what was done, for a person.</param>
-    public static Command Writing(Command command, Func<ParseResult, StoredObjects, ObjectHandle, Task<(ContentHash? Entry, string Done)>> write)
+    public static Command Writing(Command command, Func<ParseResult, StoredObjects, ObjectHandle, Task<(ContentHash? Entry, string Done)>> write) =>
+        Writing(command, isLong: _ => false, (parsed, store, handle, _) => write(parsed, store, handle));
+
+    /// <summary>The same for a command that can take long with some options, and then ends on Ctrl-C.</summary>
+    public static Command Writing(
+        Command command,
+        Func<ParseResult, bool> isLong,
+        Func<ParseResult, StoredObjects, ObjectHandle, CancellationToken, Task<(ContentHash? Entry, string Done)>> write)
     {
         var target = Target();
         var child = Child();
         command.Arguments.Insert(0, target);
         command.Options.Add(child);
-        command.SetAction(async (parsed, _) =>
+        command.SetAction(async (parsed, cancel) =>
         {
             var context = new CommandContext(parsed);
-            await using var store = await context.OpenStoredAsync(isSerial: true);
+            await using var store = await context.OpenStoredAsync(isSerial: !isLong(parsed));
             var handle = await OpenAsync(store, parsed.GetValue(target)!, parsed.GetValue(child));
-            var (entry, done) = await EndedAccess.WriteAsync(store, handle, () => write(parsed, store, handle));
+            var (entry, done) = await EndedAccess.WriteAsync(store, handle, () => write(parsed, store, handle, cancel));
             context.Report.Write(() => new JsonObject { ["done"] = done, ["entry"] = entry?.ToString() }, () => entry is null ? done : $"{done}  {entry}");
             return ExitCode.Ok;
         });
@@ -154,6 +161,6 @@ internal sealed class ObjectNames(IJournal journal)
             $"the first entry of object {id} is damaged. Run 'hhs verify', then download the object again with 'hhs join {id} --peer ...'");
     }
 
-    private const int PrefixLengthMin = 6;
+    public const int PrefixLengthMin = 6;
     private static readonly Lock Naming = new();   // a node carries out several commands at once
 }

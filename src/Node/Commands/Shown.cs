@@ -6,6 +6,7 @@ using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
+using Hhs.Model.Types.Attachments;
 using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.Log;
 using Hhs.Model.Types.Record;
@@ -27,6 +28,7 @@ internal sealed record Shown(JsonParts Json, IReadOnlyList<string> Columns, IEnu
 
     public static Task<Shown> ReadAsync(ObjectHandle handle, Position? at) => handle.TypeId switch
     {
+        AttachmentType.Id => Unread("the encrypted pieces of an attachment: 'hhs fetch OBJECT ID --to FOLDER' saves the file"),
         CounterType.Id => CounterAsync(new(handle), at),
         LogType.Id => LogAsync(new(handle), at),
         RecordType.Id => RecordAsync(new(handle), at),

@@ -1,3 +1,4 @@
+using Hhs.Actors.Attachments;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
@@ -27,6 +28,7 @@ internal sealed class StoredObjects : IAsyncDisposable
     public StoredObjects(IJournal journal, SecretKey identity, HhsSettings settings, bool isSerial)
     {
         var alone = PeerEnvironment.OfSystem with { Identity = identity, IsAlone = true, IsSerial = isSerial, Stamps = settings.Stamps };
+        alone = alone with { Attachments = settings.Attachments, IsStoreShared = settings.Journal.IsShared };
         _peer = new(journal, _ => throw new NotSupportedException("there is no network"), types: settings.TypesWithRules, environment: alone);
         (Journal, Identity) = (journal, identity);
     }
@@ -46,6 +48,12 @@ internal sealed class StoredObjects : IAsyncDisposable
 
     /// <summary>Keeps that home complete.</summary>
     public HomeKeeper Keeper => _node?.Keeper ?? _peer!.Keeper;
+
+    /// <summary>Adds and reads files.</summary>
+    public AttachmentStore Attachments => _node?.Attachments ?? new(_peer!);
+
+    /// <summary>Knows which files the objects name.</summary>
+    public AttachmentKeeper Kept => _node?.Kept ?? _peer!.Kept;
 
     /// <summary>The devices of a person.</summary>
     public OwnDevices Devices => new(Host, Home);

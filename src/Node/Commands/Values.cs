@@ -27,9 +27,15 @@ internal static class Values
         throw CommandException.BadInput($"{what} {fault}: {why.Detail}");
     }
 
-    /// <summary>A text as it is, anything else as JSON; harmless to a terminal.</summary>
-    public static string Text(Literal value) => Report.Visible(value is Literal.String text ? text.Value : value.ToString());
+    /// <summary>A text as it is, an attachment by its name, anything else as JSON; harmless to a terminal.</summary>
+    public static string Text(Literal value) => Report.Visible(Plain(value));
 
     /// <summary>The beginning of that, for a refusal.</summary>
-    public static string Excerpt(Literal value) => Report.Visible(Reject.Excerpt(value is Literal.String text ? text.Value : value.ToString()));
+    public static string Excerpt(Literal value) => Report.Visible(Reject.Excerpt(Plain(value)));
+
+    private static string Plain(Literal value)
+    {
+        var readable = value is Literal.Map or Literal.Array ? NamedFiles.Readable(value) : value;
+        return readable is Literal.String text ? text.Value : readable.ToString();
+    }
 }

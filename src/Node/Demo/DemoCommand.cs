@@ -13,7 +13,7 @@ internal static class DemoCommand
     public static Command Make()
     {
         var scenario = new Option<string>("--scenario") { Description = Scenarios, DefaultValueFactory = _ => "sync", HelpName = "NAME" };
-        scenario.AcceptOnlyFromAmong("sync", "permissions", "diary", "swarm", "box-office", "cluster", "archive");
+        scenario.AcceptOnlyFromAmong("sync", "permissions", "diary", "swarm", "box-office", "cluster", "archive", "photos");
         var entries = Number("--entries", "N", "Entries that each node writes offline (2000), or cards of the archive (1000000)", "2000", 10, 1_000_000);
         var nodes = Number("--nodes", "K", "Nodes, each a process with its own store (3, in the swarm 25)", "3", 2, 64);
         var objects = Number("--objects", "M", "Objects of the swarm (200) or the cluster (1000)", "200", 1, 10_000);
@@ -40,6 +40,7 @@ internal static class DemoCommand
                     "cluster" => ClusterDemo.RunAsync(stage, parsed.GetValue(objects) ?? 1000, chosenSeed),
                     "diary" => new DiaryDemo(stage).RunAsync(),
                     "permissions" => new PermissionsDemo(stage).RunAsync(),
+                    "photos" => new PhotosDemo(stage).RunAsync(),
                     "swarm" => SwarmDemo.RunAsync(stage, parsed.GetValue(nodes) ?? 25, parsed.GetValue(objects) ?? 200),
                     _ => new SyncDemo(stage, parsed.GetValue(nodes) ?? 3, parsed.GetValue(entries) ?? 2000).RunAsync(),
                 });
@@ -63,5 +64,6 @@ internal static class DemoCommand
         box-office: three offices sell the same seats offline; each seat gets one owner.
         cluster: three nodes on one PostgreSQL act as one peer; one is killed, one leaves.
         archive: a phone syncs 1 % of a million cards, and edits them offline.
+        photos: files go from a phone to a laptop, by a sync server that cannot read them.
         """;
 }

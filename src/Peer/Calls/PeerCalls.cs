@@ -1,6 +1,6 @@
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
-using Hhs.Actors.Private;
+using Hhs.Actors.Objects;
 using Hhs.Model;
 using Hhs.Model.Json;
 using Hhs.Peer.Sessions;
@@ -71,8 +71,8 @@ internal static class PeerCalls
     private static Literal Objects(Call call)
     {
         var names = call.Peer.Names.All.ToLookup(named => named.Id, named => named.Name);
-        var homes = PrivateObjects.HomesIn(call.Peer.Journal);
-        return Told.List(call.Peer.Objects.Where(stored => !homes.Contains(stored.ObjectId)).Select(stored => (Literal)Literal.Map.Of(
+        var unlisted = UnlistedObjects.In(call.Peer.Journal);
+        return Told.List(call.Peer.Objects.Where(stored => !unlisted.Contains(stored.ObjectId)).Select(stored => (Literal)Literal.Map.Of(
             ("id", Told.Of(stored.ObjectId)), ("entries", stored.EntryCount), ("name", Told.OrNothing(names[stored.ObjectId].FirstOrDefault())))));
     }
 

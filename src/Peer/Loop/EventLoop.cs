@@ -30,6 +30,9 @@ internal sealed class EventLoop
     /// <summary>The wall clock.</summary>
     public DateTimeOffset Date => _environment.Time.GetUtcNow();
 
+    /// <summary>The clock, for waits outside the loop.</summary>
+    public TimeProvider Time => _environment.Time;
+
     /// <summary>See <see cref="PeerEnvironment.IsSerial"/>.</summary>
     public bool IsSerial => _environment.IsSerial;
 

@@ -1,3 +1,4 @@
+using Hhs.Actors.Attachments;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Settings;
@@ -26,11 +27,23 @@ internal sealed record PeerEnvironment(TimeProvider Time, IRandomSource Random, 
     /// <summary>Whether whoever posts a piece of work to the event loop does it, too. That starts no thread, and takes a commit for each write.</summary>
     public bool IsSerial { get; init; }
 
+    /// <summary>Pause on its clock before a caller is answered, in a simulation on one thread. Null: the thread pool answers.</summary>
+    public TimeSpan? AnswerAfter { get; init; }
+
     /// <summary>Who signs what is written; null for a key that the journal keeps.</summary>
     public SecretKey? Identity { get; init; }
 
     /// <summary>Name and times of what is written, unless a call brings its own.</summary>
     public StampSettings Stamps { get; init; } = StampSettings.Default;
+
+    /// <summary>Rules for fetching and deleting attachments.</summary>
+    public AttachmentSettings Attachments { get; init; } = new();
+
+    /// <inheritdoc cref="KeeperSetup.FreeBytes"/>
+    public Func<long?> FreeBytes { get; init; } = () => null;
+
+    /// <inheritdoc cref="KeeperSetup.IsShared"/>
+    public bool IsStoreShared { get; init; }
 
     /// <summary>That of a page.</summary>
     public static readonly PeerEnvironment OfSystem = new(TimeProvider.System, SystemRandom.Instance) { Dialling = new MeshSettings().Dialling.ForPage() };

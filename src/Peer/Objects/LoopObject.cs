@@ -26,6 +26,7 @@ internal sealed class LoopObject : LoopReplica
         _sync = new(id);
         _intake = new(() => Object, () => Loop.Post(_intake!.Next), objects.Verify, VerifiedTogetherMin);
         _timers = new(Loop, Machine.TimerFired);
+        objects.NoteIfQuiet(this);
         if (IsHere) StartSyncing();
         else Seek();
         if (Machine.MayOweUpkeep) Loop.Post(Machine.LookForOwed);
@@ -42,6 +43,7 @@ internal sealed class LoopObject : LoopReplica
 
     public override void Say(object message, object asker)
     {
+        if (message is ObjectProtocol.Take) Objects.Wrote(this, [], asker);   // so the call hears when the store refuses them
         if (message is ObjectProtocol.ShareWith(var original)) Answer(asker, (object?)Objects.ShareWith(this, original) ?? new ObjectProtocol.Applied(Id));
         else base.Say(message, asker);
     }
@@ -81,7 +83,10 @@ internal sealed class LoopObject : LoopReplica
             case ObjectEffect.Grew: break;   // LoopObjects tells them when all objects have heard of the commit
             case ObjectEffect.RetryDeferred: Advance(new SyncInput.RetryDeferred(Loop.Now)); break;
             case ObjectEffect.Seek: Seek(); break;
-            case ObjectEffect.Store: Objects.ToStore(this); break;
+            case ObjectEffect.Store:
+                if (!IsHere) Objects.NoteIfQuiet(this);
+                Objects.ToStore(this);
+                break;
             case ObjectEffect.TellPart(var peer, var message, var took): Advance(new SyncInput.PartTold(peer, message, Loop.Now) { Took = took }); break;
             case ObjectEffect.Wrote([var first, ..], _) when first == Id:
                 _isMadeHere = true;
@@ -95,6 +100,7 @@ internal sealed class LoopObject : LoopReplica
     {
         switch (effect)
         {
+            case SyncEffect.Found(var create) when !Objects.IsAsExpected(create): Machine.CannotCome(QuietObjects.NoAttachment); break;
             case SyncEffect.Found(var create): Machine.Create(new(create), asker: null); break;
             case SyncEffect.GaveUp(var why): Machine.CannotCome(why); break;
             case SyncEffect.Offer offer: Offer(offer); break;

@@ -11,7 +11,7 @@ using Hhs.Protocols.Sync;
 namespace Hhs.Peer.Objects;
 
 /// <summary>The objects of a tab: opens them when they are first asked for, and stores what all of them have admitted as one commit.</summary>
-internal sealed class LoopObjects(
+internal sealed partial class LoopObjects(
     IJournal journal,
     SecretKey identity,
     TypeRegistry types,
@@ -54,6 +54,7 @@ internal sealed class LoopObjects(
     public ReplicaSetup Setup => field ??= new(this, identity, Random, () => loop.Now)
     {
         IsAlone = AreAlone,
+        MayName = id => MayName?.Invoke(id),
         StampFor = asker => (CallWrites.Of(asker)?.Stamps ?? environment.Stamps).Now(environment.Time),
         HasLeft = asker => asker is TaskCompletionSource<object> { Task.IsCompleted: true },
         HoldsAnswerBack = asker => CallWrites.Of(asker) is not null,
@@ -67,6 +68,9 @@ internal sealed class LoopObjects(
     /// <summary>The journal has refused something: whoever synced it has to begin anew, when there may be room again.</summary>
     public event Action<Reject>? Refused;
 
+    /// <inheritdoc cref="ReplicaSetup.MayName"/>
+    public event Action<ContentHash>? MayName;
+
     public void Note(string what) => note(what);
 
     /// <summary>Notes the exception of a call, with the stack trace that its caller does not get.</summary>
@@ -76,17 +80,23 @@ internal sealed class LoopObjects(
     public LoopReplica Follow(ContentHash id)
     {
         _forOthers.Remove(id);
+        EndExpecting(id);
         return Get(id);
     }
 
     /// <summary>The object; one of which nothing is here is looked for from then on.</summary>
     public LoopReplica Get(ContentHash id)
     {
-        if (_open.TryGetValue(id, out var known)) return known;
+        if (_open.TryGetValue(id, out var known))
+        {
+            known.WasUsed = true;
+            return known;
+        }
         LoopReplica made = new StoredPart(journal, id).Terms is { } terms ? new LoopPart(id, terms, this) : new LoopObject(id, this);
         _open.Add(id, made);
         offer(made);
         Observe(made);
+        if (IsQuiet(id)) CloseIdleSoon();
         return made;
     }
 
@@ -124,6 +134,13 @@ internal sealed class LoopObjects(
         Commit();   // what others have written may refer to it
         if (Dependents.FirstOf(id, journal) is { } other)
             return new(RejectCode.InvalidOperation, $"object {id} holds the permissions of object {other}, which is here: delete that one first");
+        return DropAnyway(id);
+    }
+
+    /// <summary>The same for an attachment, by which nothing is judged: the other objects are not looked into.</summary>
+    public Reject? DropAnyway(ContentHash id)
+    {
+        Commit();
         if (_open.Remove(id, out var open))
         {
             open.End(new(RejectCode.Declined, "the object was deleted"));
@@ -136,8 +153,12 @@ internal sealed class LoopObjects(
             StoredReplica.ForgetIndex(journal, id);
             StoredReplica.ForgetOriginal(journal, id);
             journal.Drop(id);
+            QuietObjects.Forget(journal, id);
+            Quiet.Remove(id);
         });
     }
+
+    private void Offer(LoopReplica changed) => offer(changed);
 
     private static Reject? TryStore(Action change)
     {
@@ -181,6 +202,7 @@ internal sealed class LoopObjects(
             }
             its.Add(observer);
             observer.Observed.Add(id);
+            EndExpecting(id);
             if (!_open.ContainsKey(id)) _forOthers.Add(id);
             Get(id);
         }
@@ -195,10 +217,11 @@ internal sealed class LoopObjects(
     /// <param name="by">The asker; null for upkeep.</param>
     public void Wrote(LoopReplica into, IReadOnlyList<ContentHash> entries, object? by)
     {
-        for (int i = 0; i < entries.Count; i++) Written.Add(entries[i]);
+        bool isAttachment = IsAttachment(into);
+        if (!isAttachment) for (int i = 0; i < entries.Count; i++) Written.Add(entries[i]);
         if (CallWrites.Of(by) is not { } call) return;
         call.Wrote();
-        if (into is LoopObject) _writers.Add(call);   // a part has stored them by now
+        if (into is LoopObject) (isAttachment ? _pieceWriters : _writers).Add(call);   // a part has stored them by now
     }
 
     /// <summary>Done when all is stored that has been admitted by now; answers why it could not be.</summary>
@@ -214,32 +237,19 @@ internal sealed class LoopObjects(
     /// <summary>Stores all that was admitted since the last time; null, or why it could not be.</summary>
     public Reject? Commit()
     {
-        while (_toStore.Count > 0)
+        while (_toStore.Count > 0 || _waiting.Count > 0)
         {
+            if (CommitAttachments()) continue;
             var waiting = _waiting.ToArray();
             _waiting.Clear();
             CallWrites[] writers = [.. _writers];
             _writers.Clear();
             LoopObject[] stored = [.. _toStore];
-            var batches = Array.ConvertAll(stored, grown => new ObjectBatch(grown.Id, grown.Local.TakeUnstored()));
             _toStore.Clear();
-            try
-            {
-                journal.Append(batches);
-            }
-            catch (JournalException failure)
-            {
-                var why = new Reject(RejectCode.NotStored, $"the store refused: {failure.Message}");
-                foreach (var call in writers) call.NotStored = why;
-                foreach (var lost in stored) ReadAgain(lost, why);
-                Refused?.Invoke(why);
-                foreach (var one in waiting) one.SetResult(why);
-                return why;
-            }
-            for (int i = 0; i < stored.Length; i++) stored[i].Stored(batches[i].Entries);
-            foreach (var grown in stored) Observe(grown);
-            TellObservers(stored);
-            foreach (var one in waiting) one.SetResult(null);
+            var why = stored.Length > 0 ? Store(stored, writers) : null;
+            if (why is { } refused) Refused?.Invoke(refused);
+            foreach (var one in waiting) one.SetResult(why);
+            if (why is not null) return why;
         }
         return null;
     }
@@ -250,6 +260,26 @@ internal sealed class LoopObjects(
         foreach (var one in _open.Values.ToArray()) one.End(why);
         _open.Clear();
         _toStore.Clear();
+    }
+
+    private Reject? Store(LoopObject[] stored, CallWrites[] writers)
+    {
+        var batches = Array.ConvertAll(stored, grown => new ObjectBatch(grown.Id, grown.Local.TakeUnstored()));
+        try
+        {
+            journal.Append(batches);
+        }
+        catch (JournalException failure)
+        {
+            var why = new Reject(RejectCode.NotStored, $"the store refused: {failure.Message}");
+            foreach (var call in writers) call.NotStored = why;
+            foreach (var lost in stored) ReadAgain(lost, why);
+            return why;
+        }
+        for (int i = 0; i < stored.Length; i++) stored[i].Stored(batches[i].Entries);
+        foreach (var grown in stored) Observe(grown);
+        TellObservers(stored);
+        return null;
     }
 
     private void TellObservers(LoopObject[] grown)

@@ -44,6 +44,11 @@ internal abstract class LoopReplica
 
     public bool IsHere => Local?.Durable.Count > 0;
 
+    public bool HasPeers => _peers.Count > 0;
+
+    /// <summary>Whether it was asked for since the last look for idle objects.</summary>
+    public bool WasUsed { get; set; } = true;
+
     /// <summary>Whether peers are asked for it. Nobody has what was made here and is not stored yet.</summary>
     public virtual bool IsSought => !IsHere;
 

@@ -1,6 +1,7 @@
 using Hhs.Actors.Mesh;
 using Hhs.Model;
 using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
 using Hhs.Peer.Objects;
 using Hhs.Protocols;
 using Hhs.Protocols.Doors;
@@ -42,6 +43,9 @@ internal sealed class Connections
         _dialler = NewDialler(Dial, id => _sessions.Find(session => session.Peer == id));
         if (clock is not null) Introductions = new(objects, clock, Call);
     }
+
+    /// <summary>See <see cref="Actors.Attachments.IAttachmentPeers.PeerJoined"/>.</summary>
+    public event Action<KeyId>? PeerJoined;
 
     public EventLoop Loop => _loop;
 
@@ -99,6 +103,12 @@ internal sealed class Connections
     public void Identified(Session made, NodeInstance? instance, bool takesIntroductions) =>
         _dialler.Do((dialler, now) => dialler.Identified(made.Peer, made.Remote!.KeyId, instance, made.Way.IsThroughDoor && takesIntroductions, now));
 
+    /// <summary>A session is open, or its peer takes part in one more object.</summary>
+    public void Joined(Session session)
+    {
+        if (session.TakesVisits) PeerJoined?.Invoke(session.Remote!.KeyId);
+    }
+
     public void Ended(Session session, SessionEnd end)
     {
         _sessions.Remove(session);
@@ -131,6 +141,7 @@ internal sealed class Connections
             bool isAskedForAll = session.Way.Wanted is null;
             if (!isAskedForAll && IsSought(id)) session.Want([id.ToString()]);
         }
+        if (_objects.IsQuiet(id)) return;
         Introductions?.Changed(id);
         _dialler.Do((dialler, now) => dialler.TopicsOpened(areFirst: false, now));
     }
@@ -152,7 +163,7 @@ internal sealed class Connections
     // Whichever side has dialled.
     private Session? SessionWith(DialTarget target) => _sessions.Find(session => session.IsOpen && session.Remote!.KeyId == target.Where.KeyId);
 
-    private bool IsSought(ContentHash id) => _objects.Open.Any(open => open.Id == id && open.IsSought);
+    private bool IsSought(ContentHash id) => !_objects.IsQuiet(id) && _objects.Open.Any(open => open.Id == id && open.IsSought);
 
     private void Change(Action<Dialler, TimeSpan> input)
     {

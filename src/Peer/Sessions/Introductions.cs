@@ -99,7 +99,8 @@ internal sealed class Introductions
     private void Look()
     {
         _lookAt = TimeSpan.MaxValue;
-        _introducer.Carry(_objects.Journal.Objects.Select(stored => stored.ObjectId).Concat(_objects.Open.Select(open => open.Id)), Now);
+        var here = _objects.Journal.Objects.Select(stored => stored.ObjectId).Concat(_objects.Open.Select(open => open.Id));
+        _introducer.Carry(here.Where(id => !_objects.IsQuiet(id)), Now);
         // A page does not know in which networks it is, so private addresses are not dialled.
         foreach (var dial in _introducer.Dial([], Now)) _call(dial);
         foreach (var peer in _introducer.ToTell(Now))

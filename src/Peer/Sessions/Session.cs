@@ -48,7 +48,7 @@ internal sealed class Session : ISyncLink, IOpenTopics, ILink
         _session = new(handshake, new(owner.Instance)
         {
             TakesEntries = true, TakesParts = true, TakesWide = true, TakesRfc8785 = true, TakesIntroductions = owner.Introductions is not null,
-            TakesPresence = true,
+            TakesPresence = true, TakesAttachments = true,
         }, new MeshSettings());
         if (way.Wanted is null) _session.Topics.WantAll();
         else _session.Topics.Want(way.Wanted);
@@ -67,6 +67,9 @@ internal sealed class Session : ISyncLink, IOpenTopics, ILink
     public int Charged => _session.Charged;
 
     public bool TakesPresence => _session.Abilities.TakesPresence;
+
+    /// <summary>See <see cref="PeerSession.TakesVisits"/>.</summary>
+    public bool TakesVisits => _session.TakesVisits;
 
     /// <summary>Whether the peer takes part in an object.</summary>
     public bool Has(string topic) => IsOpen && _joined.ContainsKey(topic);
@@ -129,6 +132,19 @@ internal sealed class Session : ISyncLink, IOpenTopics, ILink
     /// <summary>Asks for objects, now and again; null for all.</summary>
     public void Want(IReadOnlyCollection<string>? topics) => Do(topics is null ? _session.Topics.WantAll : () => _session.Topics.Want(topics));
 
+    /// <summary>See <see cref="PeerSession.AsSource"/>.</summary>
+    public NearPeer? AsSource(string? topic) => _session.AsSource(topic, Way.IsThroughDoor);
+
+    /// <summary>See <see cref="SessionTopics.Visit"/>.</summary>
+    public Visit Visit(string topic, VisitKind kind)
+    {
+        Visit visit = null!;
+        Do(() => visit = _session.Topics.Visit(topic, kind));
+        return visit;
+    }
+
+    public void EndVisit(string topic, VisitKind kind) => Do(() => _session.Topics.EndVisit(topic, kind));
+
     /// <summary>Tells the peer of a member, if he wants to know.</summary>
     public void Introduce(Introduction whom) => Do(() => _session.Introduce(whom));
 
@@ -141,7 +157,7 @@ internal sealed class Session : ISyncLink, IOpenTopics, ILink
         {
             var home = PrivateObjects.HomeIn(_objects.Journal);
             var stored = _objects.Journal.Objects.OrderBy(one => one.EntryCount).Select(one => one.ObjectId);
-            return _objects.Open.Select(open => open.Id).Concat(stored).Where(IsOffered).OrderBy(id => id != home).Select(id => id.ToString());
+            return _objects.Open.Select(open => open.Id).Concat(stored).Where(IsAskedFor).OrderBy(id => id != home).Select(id => id.ToString());
         }
     }
 
@@ -150,18 +166,22 @@ internal sealed class Session : ISyncLink, IOpenTopics, ILink
     {
         get
         {
-            var sought = _objects.Open.Where(open => open.IsSought && IsOffered(open.Id)).Select(open => open.Topic);
+            var sought = _objects.Open.Where(open => open.IsSought && IsAskedFor(open.Id)).Select(open => open.Topic);
             return _firstTopic = sought.Concat(((IOpenTopics)this).All).FirstOrDefault(topic => !_declined.Contains(topic));
         }
     }
 
     bool IOpenTopics.Contains(string topic) => ContentHash.TryParse(topic, out var id) && IsOffered(id) && _objects.Has(id);
 
+    bool IOpenTopics.IsQuiet(string topic) => ContentHash.TryParse(topic, out var id) && _objects.IsQuiet(id);
+
     bool IOpenTopics.MayFetch(string topic) => false;
 
     private bool IsReplaced(LoopReplica joined, string topic) => _objects.Find(ContentHash.Parse(topic)) is { } now && now != joined;
 
     private bool IsOffered(ContentHash id) => _objects.Audiences.Admits(Remote!.KeyId, id);
+
+    private bool IsAskedFor(ContentHash id) => !_objects.IsQuiet(id) && IsOffered(id);
 
     // What objects say while something is carried out has its turn after what is there already.
     private void Do(Action input)
@@ -189,6 +209,7 @@ internal sealed class Session : ISyncLink, IOpenTopics, ILink
             case SessionEffect.Entered(SessionPhase.Open):
                 _openSince = _loop.Now;
                 _owner.Changed();
+                _owner.Joined(this);
                 break;
             case SessionEffect.Joined(var topic): Join(topic); break;
             case SessionEffect.Introduced(var whom): _owner.Introductions?.Heard(this, whom); break;
@@ -207,6 +228,8 @@ internal sealed class Session : ISyncLink, IOpenTopics, ILink
         var joined = _joined[topic] = _objects.Get(ContentHash.Parse(topic));   // opens what is stored and was not needed yet
         _wasOfUse = true;
         joined.Joined(this);
+        if (_objects.IsQuiet(joined.Id)) return;
+        _owner.Joined(this);
         _owner.Introductions?.Joined(this, topic);
         _owner.Presence?.Joined(this, joined.Id);
     }

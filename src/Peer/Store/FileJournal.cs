@@ -1,5 +1,7 @@
 using Hhs.Actors.Journal;
+using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
+using Hhs.Model.Types.Attachments;
 
 namespace Hhs.Peer.Store;
 
@@ -7,8 +9,9 @@ namespace Hhs.Peer.Store;
 /// <remarks>
 /// All of it is in memory, too, which answers questions. Each commit is one record, so a crash leaves all of it or nothing. What is damaged is passed over at
 /// opening, with what builds on it, and comes again from a peer. What was forgotten stays in the file until it is more than half, and the file is written anew.
+/// Pieces of attachments have a second file.
 /// </remarks>
-internal sealed class FileJournal : IKeepsPhrase
+internal sealed partial class FileJournal : IKeepsPhrase, IBlockJournal
 {
     private readonly IStoreFile _file;
     private readonly MemoryJournal _memory = new();
@@ -17,11 +20,15 @@ internal sealed class FileJournal : IKeepsPhrase
     private long _end, _forgotten;
 
     /// <summary>Opens a store, or makes one in an empty file.</summary>
+    /// <param name="file">The file of records.</param>
+    /// <param name="pieces">The file for pieces of attachments; without one they are entries like all others.</param>
+    /// <param name="spareBytes">Room that pieces leave to other objects.</param>
     /// <exception cref="JournalException">The file cannot be read.</exception>
-    public FileJournal(IStoreFile file)
+    public FileJournal(IStoreFile file, IStoreFile? pieces = null, long spareBytes = 0)
     {
-        _file = file;
+        (_file, _slots) = (file, pieces is null ? null : new(pieces, file, spareBytes));
         Guard(() => Load(file));
+        Guard(HoldSlots);
         Opening = new(Version, null, [.. _quarantine]);
     }
 
@@ -29,7 +36,8 @@ internal sealed class FileJournal : IKeepsPhrase
     public JournalOpening Opening { get; }
 
     /// <inheritdoc/>
-    public IReadOnlyList<ObjectSummary> Objects => _memory.Objects;
+    public IReadOnlyList<ObjectSummary> Objects => _chains.Count == 0 ? _memory.Objects :
+        [.. _memory.Objects.Select(one => _chains.TryGetValue(one.ObjectId, out var its) ? new(its.Id, 1 + its.Slots.Count, Position.Of([its.Last])) : one)];
 
     /// <inheritdoc/>
     public IReadOnlyList<QuarantinedRecord> Quarantine => _quarantine;
@@ -38,17 +46,26 @@ internal sealed class FileJournal : IKeepsPhrase
     public void Append(IReadOnlyList<ObjectBatch> batches)
     {
         long before = _end;
-        Write(new StoredChange.Entries(batches));
+        var runs = new List<PieceRun>();
         try
         {
+            if (batches.Any(IsAttachment))
+            {
+                foreach (var its in batches.GroupBy(batch => batch.ObjectId).Where(its => its.Any(IsAttachment)))
+                    runs.Add(WritePieces(its.Key, its.SelectMany(batch => batch.Entries)));
+                batches = [.. batches.Where(batch => !runs.Exists(run => run.Id == batch.ObjectId))];
+            }
+            Write(new StoredChange.Entries(batches) { Runs = runs });
             _memory.Append(batches);
         }
         catch (JournalException)
         {
-            Guard(() => _file.Truncate(before));
+            if (_end > before) Guard(() => _file.Truncate(before));
             _end = before;
+            if (runs.Count > 0) _slots!.Free(runs.SelectMany(run => run.Slots));
             throw;
         }
+        foreach (var run in runs) Take(run);
     }
 
     /// <inheritdoc/>
@@ -58,6 +75,7 @@ internal sealed class FileJournal : IKeepsPhrase
         Write(new StoredChange.Dropped(objectId));
         _forgotten += _memory.BytesOf(objectId);
         _memory.Drop(objectId);
+        if (_chains.Remove(objectId, out var chain)) _slots!.Free(chain.Slots);
         ShrinkIfWorthIt();
     }
 
@@ -86,23 +104,27 @@ internal sealed class FileJournal : IKeepsPhrase
     public void ForgetQuarantine() => _quarantine.Clear();
 
     /// <inheritdoc/>
-    public JournalVerification VerifyAll(IProgress<long>? progress = null) => _memory.VerifyAll(progress);
+    public JournalVerification VerifyAll(IProgress<long>? progress = null) => VerifyPieces(_memory.VerifyAll(progress));
 
     /// <inheritdoc/>
     public IReadOnlyList<NumberedObject> ObjectsFrom(long number) => _memory.ObjectsFrom(number);
 
     /// <inheritdoc/>
-    public bool Contains(ContentHash objectId, ContentHash entry) => _memory.Contains(objectId, entry);
+    public bool Contains(ContentHash objectId, ContentHash entry) =>
+        _memory.Contains(objectId, entry) || _chains.GetValueOrDefault(objectId)?.NumberOf(entry) >= 0;
 
     /// <inheritdoc/>
-    public IEnumerable<IndexedEntry> ReadIndex(ContentHash objectId) => _memory.ReadIndex(objectId);
+    public IEnumerable<IndexedEntry> ReadIndex(ContentHash objectId) => _chains.TryGetValue(objectId, out var chain)
+        ? [.. _memory.ReadIndex(objectId), .. chain.Headers.Select(header => new IndexedEntry(header, default))]
+        : _memory.ReadIndex(objectId);
 
     /// <inheritdoc/>
     public bool TryReadPayload(ContentHash objectId, ContentHash entry, out ReadOnlyMemory<byte> payload) =>
-        _memory.TryReadPayload(objectId, entry, out payload);
+        _memory.TryReadPayload(objectId, entry, out payload)
+        || (_chains.TryGetValue(objectId, out var chain) && TryRead(chain, chain.NumberOf(entry), out payload));
 
     /// <inheritdoc/>
-    public long BytesOf(ContentHash objectId) => _memory.BytesOf(objectId);
+    public long BytesOf(ContentHash objectId) => _memory.BytesOf(objectId) + ((_chains.GetValueOrDefault(objectId)?.Slots.Count ?? 0L) * Pieces.SealedBytes);
 
     /// <inheritdoc/>
     public bool TryGetSetting(string name, out ReadOnlyMemory<byte> value) => _memory.TryGetSetting(name, out value);
@@ -111,7 +133,11 @@ internal sealed class FileJournal : IKeepsPhrase
     public IReadOnlyList<KeyValuePair<string, ReadOnlyMemory<byte>>> Settings(string prefix) => _memory.Settings(prefix);
 
     /// <inheritdoc/>
-    public void Dispose() => _file.Dispose();
+    public void Dispose()
+    {
+        _file.Dispose();
+        _slots?.Dispose();
+    }
 
     private void Write(StoredChange change) => Guard(() =>
     {
@@ -148,9 +174,15 @@ internal sealed class FileJournal : IKeepsPhrase
     {
         switch (change)
         {
-            case StoredChange.Entries(var batches): foreach (var batch in batches) Take(batch); break;
+            case StoredChange.Entries(var batches) { Runs: var runs }:
+                foreach (var batch in batches) if (!_chains.ContainsKey(batch.ObjectId)) Take(batch);
+                if (_slots is not null) foreach (var run in runs) Take(run);
+                break;
             case StoredChange.Setting(var name, var value): _memory.PutSetting(name, value); break;
-            case StoredChange.Dropped(var id): _memory.Drop(id); break;
+            case StoredChange.Dropped(var id):
+                _memory.Drop(id);
+                _chains.Remove(id);
+                break;
         }
     }
 
@@ -188,7 +220,7 @@ internal sealed class FileJournal : IKeepsPhrase
         if (_forgotten < ShrinkBytesMin || _forgotten < _end / 2) return;
         var live = new List<byte[]>();
         foreach (var (name, value) in _memory.Settings("")) live.Add(new StoredChange.Setting(name, value).ToRecord(_format));
-        foreach (var stored in _memory.Objects) live.Add(new StoredChange.Entries([new(stored.ObjectId, [.. EntriesOf(stored.ObjectId)])]).ToRecord(_format));
+        foreach (var stored in _memory.Objects) live.Add(AllOf(stored.ObjectId).ToRecord(_format));
         byte[] all = [.. live.SelectMany(record => record)];
         if (FileRecord.FileHeadBytes + all.Length > _end) return;   // it would reach into the copy behind
         _forgotten = 0;   // where there is no room for it, more has to be forgotten before the next attempt
@@ -205,6 +237,9 @@ internal sealed class FileJournal : IKeepsPhrase
             // The file stays as long as it is: what was to be stored is.
         }
     }
+
+    private StoredChange.Entries AllOf(ContentHash id) =>
+        _chains.TryGetValue(id, out var chain) ? new([]) { Runs = [chain.Whole] } : new([new(id, [.. EntriesOf(id)])]);
 
     private IEnumerable<JournalEntry> EntriesOf(ContentHash id)
     {

@@ -4,6 +4,7 @@ using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Packing;
+using Hhs.Model.Types.Attachments;
 
 namespace Hhs.Peer.Store;
 
@@ -13,7 +14,11 @@ internal abstract record StoredChange
     private StoredChange() { }   // closed: a change is one of those below
 
     /// <summary>Entries were stored by one commit.</summary>
-    public sealed record Entries(IReadOnlyList<ObjectBatch> Batches) : StoredChange;
+    public sealed record Entries(IReadOnlyList<ObjectBatch> Batches) : StoredChange
+    {
+        /// <summary>Those of attachments. They follow the batches, where earlier releases stop reading.</summary>
+        public IReadOnlyList<PieceRun> Runs { get; init; } = [];
+    }
 
     /// <summary>A setting was written; null: removed.</summary>
     public sealed record Setting(string Name, ReadOnlyMemory<byte>? Value) : StoredChange;
@@ -28,7 +33,7 @@ internal abstract record StoredChange
         to.Add(new byte[FileRecord.HeadBytes]);
         switch (this)
         {
-            case Entries(var batches):
+            case Entries(var batches) { Runs: var runs }:
                 to.Add(EntriesKind);
                 Varint.Write(batches.Count, to);
                 foreach (var batch in batches)
@@ -37,6 +42,7 @@ internal abstract record StoredChange
                     Varint.Write(batch.Entries.Count, to);
                     foreach (var entry in batch.Entries) Put(entry, to);
                 }
+                foreach (var run in runs) Put(run, to);
                 break;
             case Setting(var name, var value):
                 to.Add(value is null ? RemovedKind : SettingKind);
@@ -69,7 +75,9 @@ internal abstract record StoredChange
                     for (int k = 0; k < entries.Length; k++) entries[k] = reader.Entry();
                     batches[i] = new(id, entries);
                 }
-                return new Entries(batches);
+                var runs = new List<PieceRun>();
+                while (!reader.IsAtEnd) runs.Add(reader.Run());
+                return new Entries(batches) { Runs = runs };
             case SettingKind: return new Setting(Encoding.UTF8.GetString(reader.Bytes().Span), reader.Bytes());
             case RemovedKind: return new Setting(Encoding.UTF8.GetString(reader.Bytes().Span), null);
             case DroppedKind: return new Dropped(reader.Hash());
@@ -85,6 +93,22 @@ internal abstract record StoredChange
         foreach (var prev in entry.Header.PrevEntryHashes) Put(prev, to);
         Put(entry.Tags.Span, to);
         Put(entry.Payload.Span, to);
+    }
+
+    // The id; 1 and the create entry, or 0; the number of the first piece; how many, and the slot and length of each; the name of the last entry.
+    private static void Put(PieceRun run, JsonBuffer to)
+    {
+        Put(run.Id, to);
+        to.Add((byte)(run.Create is null ? 0 : 1));
+        if (run.Create is { } create) Put(create, to);
+        Varint.Write(run.First, to);
+        Varint.Write(run.Slots.Count, to);
+        foreach (var (number, length) in run.Slots)
+        {
+            Varint.Write(number, to);
+            Varint.Write(length, to);
+        }
+        Put(run.Last, to);
     }
 
     private static void Put(ContentHash hash, JsonBuffer to)
@@ -105,6 +129,8 @@ internal abstract record StoredChange
     private struct Reader(ReadOnlyMemory<byte> body)
     {
         private ReadOnlyMemory<byte> _rest = body;
+
+        public readonly bool IsAtEnd => _rest.IsEmpty;
 
         public byte Byte() => Take(1).Span[0];
 
@@ -130,6 +156,14 @@ internal abstract record StoredChange
             for (int i = 0; i < prev.Length; i++) prev[i] = Hash();
             var tags = Bytes();
             return new(new Header(payload, Position.Of(prev), name), Bytes(), tags);
+        }
+
+        public PieceRun Run()
+        {
+            var (id, create, first, slots) = (Hash(), Byte() == 0 ? null : Entry(), Number(), new Slot[Count()]);
+            for (int i = 0; i < slots.Length; i++) slots[i] = new(Number(), Number());
+            if (slots.Any(slot => slot.Length > Pieces.SealedBytes) || (create is not null && !PieceChain.IsCreate(id, create))) throw Wrong();
+            return new(id, create, first, slots, Hash());
         }
 
         private ReadOnlyMemory<byte> Take(int count)

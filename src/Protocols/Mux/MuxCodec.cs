@@ -117,6 +117,7 @@ public static class MuxCodec
             TakesEntries = (abilities & TakesEntries) != 0, TakesParts = (abilities & TakesParts) != 0,
             TakesWide = (abilities & TakesWide) != 0, TakesRfc8785 = (abilities & TakesRfc8785) != 0,
             TakesIntroductions = (abilities & TakesIntroductions) != 0, TakesPresence = (abilities & TakesPresence) != 0,
+            TakesAttachments = (abilities & TakesAttachments) != 0,
         };
     }
 
@@ -126,7 +127,8 @@ public static class MuxCodec
         | (hello.TakesWide ? TakesWide : 0)
         | (hello.TakesRfc8785 ? TakesRfc8785 : 0)
         | (hello.TakesIntroductions ? TakesIntroductions : 0)
-        | (hello.TakesPresence ? TakesPresence : 0));
+        | (hello.TakesPresence ? TakesPresence : 0)
+        | (hello.TakesAttachments ? TakesAttachments : 0));
 
     private static byte[] WriteControl(byte sub, string topic)
     {
@@ -158,6 +160,7 @@ public static class MuxCodec
     private const byte InterestSub = 1, AcceptSub = 2, RejectSub = 3, HelloSub = 0x10, PingSub = 0x11, PongSub = 0x12, IntroduceSub = 0x13, NoRoomSub = 0x14;
     private const byte PresenceSub = 0x15;
     private const byte TakesEntries = 1, TakesParts = 2, TakesWide = 4, TakesRfc8785 = 8, TakesIntroductions = 16, TakesPresence = 32;
+    private const byte TakesAttachments = 64;
 
     private static readonly MuxFrame.Dropped
         Empty = new("empty frame"), UnknownType = new("unknown frame type"),

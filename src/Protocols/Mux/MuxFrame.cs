@@ -39,6 +39,9 @@ public abstract record MuxFrame
 
         /// <summary>Whether the node reads presence, and passes it on.</summary>
         internal bool TakesPresence { get; init; }
+
+        /// <summary>Whether the node knows attachments, and their quiet topics.</summary>
+        internal bool TakesAttachments { get; init; }
     }
 
     /// <summary>The sender asks for a topic.</summary>

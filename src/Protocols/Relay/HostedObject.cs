@@ -17,6 +17,17 @@ public sealed record HostedObject(ContentHash Id, KeyId Owner, DateTimeOffset La
 
     /// <summary>Why it is not carried any more; null while it is.</summary>
     public RelayStop? Stopped { get; init; }
+
+    /// <summary>Number of pieces that it has when it is whole; null unless it is known to be an attachment.</summary>
+    internal int? Pieces { get; init; }
+
+    /// <summary>The same with so many bytes in the store. An attachment counts without its Base64, and as one piece at least.</summary>
+    internal HostedObject Taking(long stored) => this with { Bytes = Pieces is null || stored == 0 ? stored : Math.Max(PieceBytes, stored / 4 * 3) };
+
+    /// <summary>Bytes that an attachment is still to grow by, without its last piece, which may be short.</summary>
+    internal long BytesToCome => Math.Max(0, ((Pieces.GetValueOrDefault() - 1L) * PieceBytes) - Bytes);
+
+    private const int PieceBytes = Model.Types.Attachments.Pieces.SealedBytes;
 }
 
 /// <summary>Bound that an object has gone beyond by growing.</summary>

@@ -10,14 +10,17 @@ namespace Hhs.Protocols.Relay;
 /// so that a flood of invented ids is bounded like one of objects. No clock in here: times are arguments.
 /// The capability object that an object is judged by counts for the same key, or references would be a way around the quotas. Quotas are by key, and not by
 /// network as a tracker's are: a relay serves people whom it knows, and they move between networks (decision 030).
+/// Attachments count by bytes alone, and get four fifths of them: so photos never stop a list. Nothing is reserved for pieces that are to come.
 /// </remarks>
 /// <param name="allowed">Key ids that may have objects hosted; null for all.</param>
 /// <param name="quotas">The bounds.</param>
 public sealed class RelayBook(IReadOnlySet<KeyId>? allowed, RelayQuotaSettings quotas)
 {
     private readonly Dictionary<ContentHash, HostedObject> _hosted = [];
-    private readonly Dictionary<KeyId, (int Objects, long Bytes)> _shares = [];
+    private readonly Dictionary<KeyId, Share> _shares = [];
     private readonly HashSet<ContentHash> _homes = [];
+    private readonly RelayQuotaSettings _quotas = allowed is null ? quotas : quotas.ForKnownKeys();
+    private Share _all;
 
     /// <summary>Whether an object is a person's home. Asked only about objects that nobody has used for a long time.</summary>
     /// <remarks>A recovery phrase leads to its home alone, which is unused when all devices are lost. So a home stays while there is room.</remarks>
@@ -27,7 +30,7 @@ public sealed class RelayBook(IReadOnlySet<KeyId>? allowed, RelayQuotaSettings q
     public IReadOnlyCollection<HostedObject> Hosted => _hosted.Values;
 
     /// <summary>Stored bytes of all that is hosted.</summary>
-    public long Bytes { get; private set; }
+    public long Bytes => _all.Bytes;
 
     /// <summary>The hosted object; null when it is none.</summary>
     public HostedObject? Find(ContentHash id) => _hosted.GetValueOrDefault(id);
@@ -60,12 +63,12 @@ public sealed class RelayBook(IReadOnlySet<KeyId>? allowed, RelayQuotaSettings q
 
     /// <summary>The object is hosted since before a restart. Quotas that were lowered meanwhile drop nothing.</summary>
     public void Restore(HostedObject hosted) =>
-        Put(hosted with { Users = 0, Stopped = hosted.Bytes > quotas.ObjectBytesMax ? RelayStop.ObjectBytes : null });
+        Put(hosted with { Users = 0, Stopped = IsTooLarge(hosted, _quotas) ? RelayStop.ObjectBytes : null });
 
     /// <summary>The object is not hosted any more: it could not be fetched.</summary>
     public void Forget(ContentHash id)
     {
-        if (_hosted.Remove(id, out var gone)) Count(gone.Owner, -1, -gone.Bytes);
+        if (_hosted.Remove(id, out var gone)) Count(gone, -1);
         _homes.Remove(id);
     }
 
@@ -86,13 +89,26 @@ public sealed class RelayBook(IReadOnlySet<KeyId>? allowed, RelayQuotaSettings q
     public RelayStop? Grew(ContentHash id, long bytes, DateTimeOffset now)
     {
         if (!_hosted.TryGetValue(id, out var hosted)) return null;
-        Count(hosted.Owner, 0, bytes - hosted.Bytes);
-        hosted = hosted with { Bytes = bytes };
-        var stop = hosted.Stopped is null ? Beyond(hosted) : null;
+        bool isNew = hosted.Bytes == 0;
+        hosted = Replace(hosted, hosted.Taking(bytes));
+        bool isNearlyWhole = hosted is { Pieces: not null, BytesToCome: 0 } && !isNew;   // to stop it now would save nothing
+        var stop = hosted.Stopped is null && !isNearlyWhole ? Beyond(hosted) : null;
         _hosted[id] = hosted with { Stopped = hosted.Stopped ?? stop };
         Used(id, now);
         return stop;
     }
+
+    /// <summary>The object's first entry says that it is an attachment of so many pieces. Comes before <see cref="Grew"/>.</summary>
+    internal void IsAttachment(ContentHash id, int pieces)
+    {
+        if (_hosted.TryGetValue(id, out var hosted)) Replace(hosted, hosted with { Pieces = pieces });
+    }
+
+    /// <summary>Carries a stopped object again, whatever room there is.</summary>
+    internal void Resume(ContentHash id) => _hosted[id] = _hosted[id] with { Stopped = null };
+
+    /// <summary>Whether an object is beyond the bound for logs that grow.</summary>
+    internal static bool IsTooLarge(HostedObject hosted, RelayQuotaSettings quotas) => hosted.Pieces is null && hosted.Bytes > quotas.ObjectBytesMax;
 
     /// <summary>Objects that nobody has used for so long that they are to be dropped, oldest first; none that a connected peer takes part in.</summary>
     public IReadOnlyList<ContentHash> Due(DateTimeOffset now) => [.. Unused(now).Where(o => !IsSpared(o)).Select(o => o.Id)];
@@ -110,16 +126,16 @@ public sealed class RelayBook(IReadOnlySet<KeyId>? allowed, RelayQuotaSettings q
     public IReadOnlyList<ContentHash> Resume()
     {
         var resumed = _hosted.Values.Where(o => o.Stopped is RelayStop.AllBytes or RelayStop.KeyBytes && Beyond(o) is null).Select(o => o.Id).ToList();
-        foreach (var id in resumed) _hosted[id] = _hosted[id] with { Stopped = null };
+        foreach (var id in resumed) Resume(id);
         return resumed;
     }
 
     private IEnumerable<HostedObject> Unused(DateTimeOffset now) =>
-        _hosted.Values.Where(o => o.Users == 0 && now - o.LastUsed >= quotas.Retain).OrderBy(o => o.LastUsed).ThenBy(o => o.Id);
+        _hosted.Values.Where(o => o.Users == 0 && now - o.LastUsed >= _quotas.Retain).OrderBy(o => o.LastUsed).ThenBy(o => o.Id);
 
     private bool IsSpared(HostedObject hosted)
     {
-        if (hosted.Bytes > HomeBytesMax) return false;
+        if (hosted.Bytes > HomeBytesMax || hosted.Pieces is not null) return false;
         if (!_homes.Contains(hosted.Id) && IsHome(hosted.Id)) _homes.Add(hosted.Id);
         return _homes.Contains(hosted.Id);
     }
@@ -139,46 +155,63 @@ public sealed class RelayBook(IReadOnlySet<KeyId>? allowed, RelayQuotaSettings q
     }
 
     private RelayStop? Beyond(HostedObject hosted) =>
-        hosted.Bytes > quotas.ObjectBytesMax ? RelayStop.ObjectBytes
-        : _shares[hosted.Owner].Bytes > quotas.BytesPerKeyMax ? RelayStop.KeyBytes
-        : Bytes > quotas.BytesMax ? RelayStop.AllBytes
+        IsTooLarge(hosted, _quotas) ? RelayStop.ObjectBytes
+        : IsBeyond(hosted, _shares.GetValueOrDefault(hosted.Owner), _quotas.BytesPerKeyMax) ? RelayStop.KeyBytes
+        : IsBeyond(hosted, _all, _quotas.BytesMax) ? RelayStop.AllBytes
         : null;
+
+    private static bool IsBeyond(HostedObject hosted, Share share, long bytesMax) =>
+        share.Bytes + hosted.BytesToCome > bytesMax || (hosted.Pieces is not null && share.AttachmentBytes + hosted.BytesToCome > bytesMax / 5 * 4);
 
     private RelayLimit? Full(KeyId key)
     {
         if (ShareFull(key) is { } limit) return limit;
-        if (_hosted.Count >= quotas.ObjectsMax) return RelayLimit.Objects;
-        return Bytes >= quotas.BytesMax ? RelayLimit.Bytes : null;
+        if (_all.Objects >= _quotas.ObjectsMax) return RelayLimit.Objects;
+        return Bytes >= _quotas.BytesMax ? RelayLimit.Bytes : null;
     }
 
     private RelayLimit? ShareFull(KeyId key)
     {
-        var (objects, bytes) = _shares.GetValueOrDefault(key);
-        if (objects >= quotas.ObjectsPerKeyMax) return RelayLimit.ObjectsPerKey;
-        return bytes >= quotas.BytesPerKeyMax ? RelayLimit.BytesPerKey : null;
+        var (objects, bytes, _) = _shares.GetValueOrDefault(key);
+        if (objects >= _quotas.ObjectsPerKeyMax) return RelayLimit.ObjectsPerKey;
+        return bytes >= _quotas.BytesPerKeyMax ? RelayLimit.BytesPerKey : null;
     }
 
     private string Describe(RelayLimit limit, KeyId key) => limit switch
     {
         RelayLimit.ObjectsPerKey => $"the key has {_shares.GetValueOrDefault(key).Objects} objects hosted already",
         RelayLimit.BytesPerKey => $"the key has {_shares.GetValueOrDefault(key).Bytes} bytes hosted already",
-        RelayLimit.Objects => $"{_hosted.Count} objects are hosted already",
+        RelayLimit.Objects => $"{_all.Objects} objects are hosted already",
         _ => $"{Bytes} bytes are hosted already",
     };
 
     private void Put(HostedObject hosted)
     {
         _hosted.Add(hosted.Id, hosted);
-        Count(hosted.Owner, 1, hosted.Bytes);
+        Count(hosted, 1);
     }
 
-    private void Count(KeyId owner, int objects, long bytes)
+    private HostedObject Replace(HostedObject before, HostedObject now)
     {
-        var share = _shares.GetValueOrDefault(owner);
-        share = (share.Objects + objects, share.Bytes + bytes);
-        if (share.Objects == 0) _shares.Remove(owner);   // or keys that cost nothing would be remembered for ever
-        else _shares[owner] = share;
-        Bytes += bytes;
+        Count(before, -1);
+        Count(now, 1);
+        return _hosted[now.Id] = now;
+    }
+
+    private void Count(HostedObject hosted, int sign)
+    {
+        var share = _shares.GetValueOrDefault(hosted.Owner).With(hosted, sign);
+        if (share == default) _shares.Remove(hosted.Owner);   // or keys that cost nothing would be remembered for ever
+        else _shares[hosted.Owner] = share;
+        _all = _all.With(hosted, sign);
+    }
+
+    /// <summary>Use of the relay: objects other than attachments, the bytes of all, and those of attachments.</summary>
+    private readonly record struct Share(int Objects, long Bytes, long AttachmentBytes)
+    {
+        public Share With(HostedObject hosted, int sign) => hosted.Pieces is null
+            ? new(Objects + sign, Bytes + (sign * hosted.Bytes), AttachmentBytes)
+            : new(Objects, Bytes + (sign * hosted.Bytes), AttachmentBytes + (sign * hosted.Bytes));
     }
 
     private const long HomeBytesMax = 16 << 20;   // anybody can make an object look like a home

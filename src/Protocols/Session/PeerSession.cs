@@ -39,7 +39,7 @@ internal sealed class PeerSession : SecureLink
     public PeerSession(IHandshake handshake, MuxFrame.Hello own, MeshSettings settings) : base(handshake, settings.HandshakeTimeout)
     {
         (_settings, _own, _hasDialled) = (settings, own, handshake is InitiatorHandshake);
-        Topics = new(this, settings);
+        (Topics, Quiet) = (new(this, settings), new(this));
         _charges = new(settings.ChargesMax, settings.ChargesForgivenPerMinute);
         _keepAlive = new(settings.PingEvery, settings.PingTimeout);
     }
@@ -51,8 +51,20 @@ internal sealed class PeerSession : SecureLink
 
     public SessionTopics Topics { get; }
 
+    public QuietSender Quiet { get; }
+
+    /// <summary>Whether the peer can be asked for attachments now.</summary>
+    public bool TakesVisits => Phase == SessionPhase.Open && Abilities.TakesAttachments;
+
     /// <summary>Charges of the peer that are not forgiven yet.</summary>
     public int Charged => _charges.Points;
+
+    /// <summary>The peer, if it can be asked for attachments and takes part in a topic; without a topic, if this side keeps the connection.</summary>
+    public NearPeer? AsSource(string? topic, bool isThroughDoor)
+    {
+        bool isMeant = TakesVisits && (topic is null ? Topics.WantsAll : Topics.IsJoined(topic));
+        return isMeant ? new(Remote!.KeyId, isThroughDoor, Quiet.RoundTrip ?? TimeSpan.MaxValue) : null;
+    }
 
     /// <summary>A frame has come, whose memory is used.</summary>
     /// <returns>Whether it brought a <see cref="SessionEffect.Message"/> or presence, and is in use until that is dealt with.</returns>
@@ -70,7 +82,7 @@ internal sealed class PeerSession : SecureLink
         {
             case SessionPhase.Greeting: OnGreeting(opened); break;
             case SessionPhase.Negotiating: Carry(_negotiation.Advance(_negotiationState, new NegotiationInput.FrameArrived(opened))); break;
-            case SessionPhase.Open when opened is MuxFrame.TopicData(var topic, var payload) && Topics.TryJoin(topic):
+            case SessionPhase.Open when opened is MuxFrame.TopicData(var topic, var payload) && Topics.OnMessage(topic, payload):
                 Add(new SessionEffect.Message(topic, payload, frame.Length));
                 return true;
             case SessionPhase.Open when opened is MuxFrame.Presence(var said): return OnPresence(said, frame.Length);
@@ -143,7 +155,8 @@ internal sealed class PeerSession : SecureLink
         if (Phase != SessionPhase.Open || !Topics.IsJoined(topic)) return false;
         byte[] frame = new byte[MuxCodec.DataLength(topic, message.Length) + SecureChannel.Overhead];
         MuxCodec.WriteData(topic, message, frame);
-        SendInPlace(frame, message.Length, from);
+        if (Topics.OnSending(topic, message.Length)) Quiet.Send(topic, frame, message.Length, from, _now);
+        else SendInPlace(frame, message.Length, from);
         return true;
     }
 
@@ -236,7 +249,7 @@ internal sealed class PeerSession : SecureLink
         Abilities = hello with
         {
             TakesEntries = hello.TakesEntries && _own.TakesEntries, TakesIntroductions = hello.TakesIntroductions && _own.TakesIntroductions,
-            TakesPresence = hello.TakesPresence && _own.TakesPresence,
+            TakesPresence = hello.TakesPresence && _own.TakesPresence, TakesAttachments = hello.TakesAttachments && _own.TakesAttachments,
         };
         Admit(hello.Instance);
     }
@@ -307,9 +320,14 @@ internal sealed class PeerSession : SecureLink
                 break;
             case MuxFrame.Ping(var number) when Remote!.Kind == PeerKind.Native: Send(new MuxFrame.Pong(number)); break;
             case MuxFrame.Pong(var number):
+                if (Quiet.TryAnswered(number, _now)) break;
                 var before = _keepAlive.RoundTrip;
                 _keepAlive.Answered(number, _now);
-                if (_keepAlive.RoundTrip is { } measured && measured != before) Add(new SessionEffect.Measured(measured));
+                if (_keepAlive.RoundTrip is { } measured && measured != before)
+                {
+                    Quiet.Measured(measured);
+                    Add(new SessionEffect.Measured(measured));
+                }
                 ChargeUnanswered(_now);
                 break;
             case MuxFrame.Dropped(var reason): Add(new SessionEffect.Dropped(reason)); break;
@@ -340,7 +358,7 @@ internal sealed class PeerSession : SecureLink
             case KeepAliveStep.Dead: Close(new(RejectCode.TimedOut, "no answer to a ping")); return;
             case KeepAliveStep.Ping: Send(new MuxFrame.Ping(_keepAlive.Number)); break;
         }
-        Topics.TimePassed();
+        Topics.TimePassed(_settings.CheckEvery);
         if (Topics.Count > 0 || Topics.WantsAll) _idleSince = _now;
         else if (_now - _idleSince >= _settings.IdleTimeout)
         {

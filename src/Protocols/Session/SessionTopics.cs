@@ -12,7 +12,7 @@ namespace Hhs.Protocols.Session;
 /// Telling all topics under a salted hash would be cheaper than asking for each, but shows how many there are, and lets a peer test for those it can guess.
 /// Source: docs/protocol/topics.md, docs/protocol/original.md#connections-and-topics.
 /// </remarks>
-internal sealed class SessionTopics
+internal sealed partial class SessionTopics
 {
     private readonly PeerSession _session;
     private readonly int _declinedMax;
@@ -28,7 +28,7 @@ internal sealed class SessionTopics
     public SessionTopics(PeerSession session, MeshSettings settings)
     {
         (_session, _declinedMax, _changed) = (session, settings.DeclinedTopicsMax, new(settings));
-        _questions = new(topic => _session.Send(new MuxFrame.Interest(topic)), topic => _joined.Contains(topic) || !IsOpen(topic));
+        _questions = new(topic => _session.Send(new MuxFrame.Interest(topic)), topic => _joined.Contains(topic) || !IsOpen(topic) || IsQuiet(topic));
     }
 
     /// <summary>Number of topics in which the peer takes part.</summary>
@@ -84,15 +84,15 @@ internal sealed class SessionTopics
         foreach (string topic in _changed.TakeDue(now)) Ask(topic);
     }
 
-    /// <summary>A message has come on the topic: whether the peer takes part in it.</summary>
-    /// <remarks>An original sends on every topic that it has, unasked. Whoever knows the id may have the object.</remarks>
-    public bool TryJoin(string topic)
+    // An original sends on every topic that it has, unasked. Any peer that knows the id may have the object.
+    private bool TryJoin(string topic)
     {
         if (_joined.Contains(topic)) return true;
         if (!IsOpen(topic)) return false;
         _joined.Add(topic);
         _changed.Remove(topic);
         ForgetNoRoom(topic);
+        if (IsQuiet(topic)) StayIn(topic);
         _session.Add(new SessionEffect.Joined(topic));
         return true;
     }
@@ -109,7 +109,7 @@ internal sealed class SessionTopics
     /// <summary>The peer shares the topic.</summary>
     public void OnAccept(string topic)
     {
-        TryJoin(topic);
+        if (JoinsOnAccept(topic)) TryJoin(topic);
         _questions.Answered(topic);
     }
 
@@ -118,6 +118,7 @@ internal sealed class SessionTopics
     {
         int left = _joined.Contains(topic) ? _left[topic] = _left.GetValueOrDefault(topic) + 1 : 0;
         Leave(topic);
+        OnVisitRejected(topic, wasJoined: left > 0);
         _awaited.Remove(topic);
         if (!_questions.Answered(topic)) return left <= LeftMax;
         bool isAll = !_hasDeclinedAll && _questions.Count == 0 && _joined.Count == 0;
@@ -129,13 +130,17 @@ internal sealed class SessionTopics
     /// <summary>The peer says that it has no room for the topic. It repeats that each time it is asked.</summary>
     public void OnNoRoom(string topic, RelayLimit limit)
     {
-        if (!_joined.Contains(topic) && !_questions.Contains(topic)) return;
+        if (TryNoRoomForQuiet(topic) || (!_joined.Contains(topic) && !_questions.Contains(topic))) return;
         if (!IsOpen(topic) || !_noRoom.Add(topic)) return;
         _session.Add(new SessionEffect.NoRoom(topic, limit));
     }
 
     /// <summary>Some time has passed: what the peer has left by now it may leave again.</summary>
-    public void TimePassed() => _left.Clear();
+    public void TimePassed(TimeSpan passed)
+    {
+        _left.Clear();
+        EndIdleStays(passed);
+    }
 
     /// <summary>Asks the relay, if there is one for this peer, for a topic that is not here.</summary>
     /// <param name="topic">The topic.</param>
@@ -171,6 +176,7 @@ internal sealed class SessionTopics
         if (_awaited.ContainsKey(topic)) OnRelayDone(topic);
         else if (_joined.Contains(topic))
         {
+            if (IsQuiet(topic)) StayIn(topic);   // a relay learns that from the first entry
             if (IsOpen(topic)) return;
             _declinedByUs.Add(topic);   // the peer knows of it: should it come back, it is offered again
             TellNoRoom(topic, null);
@@ -178,6 +184,7 @@ internal sealed class SessionTopics
         }
         // What the peer has named itself is no secret to it.
         else if (IsOpen(topic) && (_declinedByUs.Remove(topic) || IsWanted(topic))) Ask(topic);
+        AskIfVisited(topic);
     }
 
     /// <summary>Takes part in the topic with this peer no more, for now.</summary>
@@ -196,7 +203,9 @@ internal sealed class SessionTopics
 
     private void Leave(string topic)
     {
-        if (_joined.Remove(topic)) _session.Add(new SessionEffect.Left(topic));
+        if (!_joined.Remove(topic)) return;
+        OnQuietLeft(topic);
+        _session.Add(new SessionEffect.Left(topic));
     }
 
     // Said first: what we send as soon as the peer takes part must not come before it.
@@ -230,12 +239,14 @@ internal sealed class SessionTopics
 
     private void Ask(string topic)
     {
+        if (IsQuiet(topic)) return;
         if (IsOpen(topic) && !_questions.Contains(topic)) _questions.Ask(topic);
     }
 
-    private bool IsWanted(string topic) => WantsAll || _wanted.Contains(topic);
+    private bool IsWanted(string topic) => (WantsAll || _wanted.Contains(topic)) && !IsQuiet(topic);
 
-    private bool IsOpen(string topic) => _open?.Contains(topic) == true;
+    // A released relay would count an attachment as a list.
+    private bool IsOpen(string topic) => _open?.Contains(topic) == true && (_session.Abilities.TakesAttachments || !IsQuiet(topic));
 
     private const int LeftMax = 8;   // between two checks; whoever only visits a topic stays for half a minute
 }

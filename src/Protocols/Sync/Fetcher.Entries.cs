@@ -86,7 +86,7 @@ internal sealed partial class Fetcher
             _headers.IsShared = walk.Bytes / walk.Received >= SharedBytesMin;
             peer.Speed.TooLate(walk.Received, walk.SentAt, context.Now);
             GiveUp(walk);
-            JudgeSpeed(peer);
+            JudgeSpeed(peer, walk.LastHeard);
         }
         else walk.IsLong = true;
     }

@@ -134,13 +134,13 @@ internal sealed partial class Fetcher(SyncContext context, PendingEntries pendin
     /// <summary>Gives up requests that have gone silent, and looks again at who may be asked.</summary>
     public void TimePassed()
     {
-        foreach (var walk in _headers.Walks.ToArray()) { if (_headers.Walks.Contains(walk) && context.Now >= DeadlineOf(walk)) FellSilent(walk.Peer); }
+        foreach (var walk in _headers.Walks.ToArray()) { if (_headers.Walks.Contains(walk) && context.Now >= DeadlineOf(walk)) FellSilent(walk); }
         foreach (var fetch in _payloads.Fetches.ToArray())
         {
             if (!_payloads.Fetches.Contains(fetch) || context.Now < DeadlineOf(fetch)) continue;
             if (fetch is { Auto: true, Announced: < 0 }) Ask(fetch);   // promised, and perhaps lost
             else if (_payloads.HasAlternative(fetch)) IsLate(fetch);
-            else FellSilent(fetch.Peer);
+            else FellSilent(fetch);
         }
         Announced();
     }
@@ -206,9 +206,10 @@ internal sealed partial class Fetcher(SyncContext context, PendingEntries pendin
     private void Fail(SyncPeer peer, string detail) => Fail(peer, new(RejectCode.UnexpectedMessage, detail), Charges.Unexpected);
 
     // An original loses ends of answers in good faith: for that it is let be, not charged.
-    private void FellSilent(SyncPeer peer)
+    private void FellSilent(Fetch fetch)
     {
-        if (peer.Kind == PeerKind.Native) context.Charge(peer, Silence, Charges.Silent);
+        var peer = fetch.Peer;
+        if (peer.Kind == PeerKind.Native && !MayBeOnItsWay(fetch.LastHeard)) context.Charge(peer, Silence, Charges.Silent);
         Abandon(peer, hasLeft: false);
         BackOff(peer);
     }
@@ -221,15 +222,18 @@ internal sealed partial class Fetcher(SyncContext context, PendingEntries pendin
         // Answers come in order, so what it is stuck at is the first of what is left: perhaps it has lost that one.
         if (late.Expected.Count > 0 && pending.Find(late.Expected.Last()) is { } stuck) stuck.Holders &= ~pending.BitOf(peer.Id);
         foreach (var fetch in _payloads.Fetches.Where(f => f.Peer == peer).ToArray()) Ask(fetch);
-        JudgeSpeed(peer);
+        JudgeSpeed(peer, late.LastHeard);
     }
 
-    private void JudgeSpeed(SyncPeer peer)
+    private void JudgeSpeed(SyncPeer peer, TimeSpan lastHeard)
     {
         if (peer.Kind == PeerKind.Original || peer.Speed.IsBehind) BackOff(peer);
-        if (peer.Kind == PeerKind.Original || peer.Speed.Strikes == 0) return;
+        if (peer.Kind == PeerKind.Original || peer.Speed.Strikes == 0 || MayBeOnItsWay(lastHeard)) return;
         context.Charge(peer, TooSlow, peer.Speed.Strikes < StrikesMax ? Charges.Silent : Charges.Useless);
     }
+
+    // Bytes count when their message is whole. On a slow line that is later than others take a piece over.
+    private bool MayBeOnItsWay(TimeSpan lastHeard) => context.Replica.IsAttachment && context.Now - lastHeard < _settings.RequestTimeout;
 
     private void BackOff(SyncPeer peer)
     {

@@ -49,6 +49,8 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
     {
         foreach (var peer in context.Peers.Values) peer.IsToldAgain |= peer.Kind == PeerKind.Original && entries.Any(peer.Missed.Contains);
         _partEvery = PartEveryMin;
+        // An offer lasts until its sender hears that the last piece is here, also if a receipt for the one before has just left.
+        if (context.Replica.IsAttachment) foreach (var peer in context.Peers.Values) peer.IsOwedReceipt = true;
         if (context.Peers.Values.Any(p => p.IsOwedReceipt)) context.WakeAt(Receipt, context.Now + ReceiptAfter);
         if (_lastAnnounced == TimeSpan.MinValue || context.Now - _lastAnnounced >= _settings.AnnounceEvery) Announce();
         else

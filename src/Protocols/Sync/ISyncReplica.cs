@@ -40,6 +40,9 @@ public interface ISyncReplica
     /// <summary>How payloads are spelled that the object takes; null for either.</summary>
     internal Spelling? Spelling => Model.Json.Spelling.Ours;
 
+    /// <summary>Whether the object is an attachment, whose entries take seconds each on a slow line.</summary>
+    internal bool IsAttachment => false;
+
     /// <summary>Numbers of the entries whose payloads earlier releases cannot check, as they are hashed in the spelling of RFC 8785. Ascending.</summary>
     internal ReadOnlySpan<int> Respelled => default;
 

@@ -1,3 +1,4 @@
+using Hhs.Actors.Attachments;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Record;
@@ -23,6 +24,14 @@ internal readonly struct ItemFields(Func<string, IReadOnlyList<ConflictCandidate
         foreach (var (name, _) in written.Properties.Entries) if (!seen.Has(name, ValueOf(name))) return false;
         foreach (var addition in written.Additions) if (!seen.Has(addition.Property, ValueOf(addition.Property))) return false;
         return true;
+    }
+
+    /// <summary>Refuses an item that is itself an attachment. Its fields would merge one by one, and nothing would name the file any more.</summary>
+    /// <exception cref="ArgumentException">It is one.</exception>
+    public static void RequireNoAttachment(StoredItem item)
+    {
+        if (!Attachment.TryRead(item.Properties, out _)) return;
+        throw new ArgumentException("an attachment cannot be a whole item of a map or list: make it a property of the item, such as 'photo'");
     }
 
     /// <summary>Adds the fields that make the item another one; answers whether it was not there, or was another value.</summary>

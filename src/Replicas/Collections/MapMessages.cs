@@ -27,6 +27,7 @@ internal static class MapMessages
             bool differs = !OnlyIfDifferent;
             foreach (var item in Items)
             {
+                ItemFields.RequireNoAttachment(item);
                 int before = fields.Count;
                 var now = new ItemFields(view.Summed, item.Key, known.ChangedOf(item.Key));
                 differs |= now.Write(item, fields);

@@ -127,6 +127,7 @@ public static class SpaceCollections
         public override IEnumerable<Literal.Map> Make(MemberState state)
         {
             if (state is not RecordState record) throw new ArgumentException("the member is of another type");
+            ItemFields.RequireNoAttachment(Item);
             string[] known = [.. PropertiesOf(record, Item.Key)];
             // A type names all its properties, a dictionary only those that are there.
             foreach (var part in ItemBatches.Of([IsWhole ? Item.WithoutOthers(known) : Item]))

@@ -4,8 +4,23 @@ namespace Hhs.Actors.Journal;
 /// <remarks>Those that end in a slash are prefixes. Stores of released versions have them: a key that is here never changes its meaning.</remarks>
 internal static class StoreKeys
 {
+    /// <summary>The beginning of the four keys about attachments.</summary>
+    public const string AboutAttachments = "attachment";
+
     /// <summary>By key: where a member may be dialled, and in what he takes part.</summary>
     public const string Acquaintance = "acquaintance/";
+
+    /// <summary>By attachment that is here: who names it, its looks without a name, and the answers of peers.</summary>
+    public const string Attachment = "attachment/";
+
+    /// <summary>How far the objects of earlier releases were searched for references to attachments.</summary>
+    public const string AttachmentSearch = "attachment-search";
+
+    /// <summary>By object: it may name attachments.</summary>
+    public const string AttachmentsIn = "attachments-in/";
+
+    /// <summary>By key: the day up to which a peer was told which attachments are still needed.</summary>
+    public const string AttachmentsReminded = "attachments-reminded/";
 
     /// <summary>By object: to whom it is offered.</summary>
     public const string Audience = "audience/";
@@ -90,6 +105,9 @@ internal static class StoreKeys
 
     /// <summary>To whom a device belongs, as its private objects know him.</summary>
     public const string Person = "person";
+
+    /// <summary>By object: it is an attachment of so many pieces.</summary>
+    public const string Quiet = "quiet/";
 
     /// <summary>By object: for whom it is hosted here.</summary>
     public const string Relay = "relay/";

@@ -3,6 +3,7 @@ using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
+using Hhs.Model.Types.Attachments;
 using Hhs.Protocols.Sync;
 
 namespace Hhs.Actors.Objects;
@@ -34,6 +35,9 @@ internal sealed class DurableReplica(Replica replica, PayloadStore payloads) : I
 
     /// <inheritdoc/>
     public Position Frontier => _frontier;
+
+    /// <inheritdoc/>
+    public bool IsAttachment => _count > 0 && replica.Object is AttachmentObject;
 
     /// <summary>The frontier as a version of the log. For the object's own use.</summary>
     public DagVersion Version

@@ -8,6 +8,7 @@ using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Parts;
 using Hhs.Model.Types;
+using Hhs.Model.Types.Attachments;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Opaque;
 using Hhs.Model.Types.Sealed;
@@ -253,6 +254,15 @@ internal sealed partial class LocalObject(Replica replica, PayloadStore payloads
         return taken;
     }
 
+    /// <summary>The same, but of an attachment about 1 MiB: other objects' commits go between. The rest is for after <see cref="Stored"/>.</summary>
+    public IReadOnlyList<JournalEntry> TakeNextUnstored()
+    {
+        if (replica.Object is not AttachmentObject || _unstored.Count <= PiecesTogetherMax) return TakeUnstored();
+        var taken = _unstored[..PiecesTogetherMax];
+        _unstored.RemoveRange(0, PiecesTogetherMax);
+        return taken;
+    }
+
     /// <summary>The journal has what was taken.</summary>
     public IReadOnlyList<ContentHash> Stored(IReadOnlyList<JournalEntry> entries)
     {
@@ -417,6 +427,7 @@ internal sealed partial class LocalObject(Replica replica, PayloadStore payloads
         new(RejectCode.InvalidOperation, "a change that affects the writes of others must be based on all that is known, not on an earlier version");
 
     private const int CachedTogetherMax = 256;   // of more that are stored together each would only drive out the one before
+    private const int PiecesTogetherMax = 16;
     private const int RoundsAtOnce = 8;   // others have their turn between them
 
     /// <summary>Outcome of commands: the entries that they made, the last of them or the one that was here already, and why the next was refused.</summary>

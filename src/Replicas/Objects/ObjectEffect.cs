@@ -48,6 +48,9 @@ internal abstract record ObjectEffect
     public sealed record Seek : ObjectEffect
     {
         public static readonly Seek Instance = new();
+
+        /// <summary>See <see cref="ObjectProtocol.Open.PiecesMax"/>.</summary>
+        public int? PiecesMax { get; init; }
     }
 
     /// <summary>A part stands on a new state, which may name other objects that it is judged by.</summary>

@@ -19,6 +19,7 @@ namespace Hhs.Actors.Objects;
 internal sealed class ObjectMachine(LocalObject local, ReplicaSetup setup, Action<ObjectEffect> carryOut) : ReplicaMachine(setup, carryOut)
 {
     private readonly List<(object To, ObjectProtocol.Applied Applied)> _acks = [];
+    private readonly ReferenceWatch _references = new(local, setup);
     private PartHolders? _partHolders;
     private GuestWarnings? _guests;
     private bool _isToTend, _isClosed;
@@ -89,6 +90,7 @@ internal sealed class ObjectMachine(LocalObject local, ReplicaSetup setup, Actio
         if (Durable.Count == entries.Count) AskAgain();   // it is here
         TellSubscribers();
         TendLater();
+        _references.Stored(isMember: _isToTend);
     }
 
     /// <summary>The search for the object is over without it.</summary>
@@ -152,7 +154,7 @@ internal sealed class ObjectMachine(LocalObject local, ReplicaSetup setup, Actio
         {
             case ObjectProtocol.CreateWith create: Create(create, request.Asker); break;
             case ObjectProtocol.GetLog get: Answer(request.Asker, local.Log(get)); break;
-            case ObjectProtocol.Open: OnOpen(request); break;
+            case ObjectProtocol.Open open: OnOpen(open, request); break;
             case ObjectProtocol.Take take: OnTake(take, request); break;
             default: return base.Handle(request);
         }
@@ -188,7 +190,7 @@ internal sealed class ObjectMachine(LocalObject local, ReplicaSetup setup, Actio
         return true;
     }
 
-    private void OnOpen(Request request)
+    private void OnOpen(ObjectProtocol.Open open, Request request)
     {
         if (Durable.Count > 0)
         {
@@ -196,7 +198,7 @@ internal sealed class ObjectMachine(LocalObject local, ReplicaSetup setup, Actio
             return;
         }
         Wait(request, ObjectProtocol.NotHere(Replica.Id));
-        if (Replica.Log.Count == 0) Do(ObjectEffect.Seek.Instance);
+        if (Replica.Log.Count == 0) Do(new ObjectEffect.Seek { PiecesMax = open.PiecesMax });
     }
 
     private void OnTake(ObjectProtocol.Take take, Request request)
@@ -248,7 +250,9 @@ internal sealed class ObjectMachine(LocalObject local, ReplicaSetup setup, Actio
 
     private void StoreNext(ObjectEffect.Store when)
     {
-        if (local.HasUnstored) Do(when);
+        if (!local.HasUnstored) return;
+        _references.Admitted();
+        Do(when);
     }
 
     // New entries may leave a member without a key, or a link without use.

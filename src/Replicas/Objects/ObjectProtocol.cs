@@ -79,6 +79,9 @@ public static class ObjectProtocol
         public static readonly Open AsWanted = new() { IsAsWanted = true };
 
         public bool IsAsWanted { get; private init; }
+
+        /// <summary>Where only an attachment of at most so many pieces will do: its topic is quiet from the start. Null for any object.</summary>
+        public int? PiecesMax { get; init; }
     }
 
     /// <summary>How the object stands. Answered by <see cref="Status"/>.</summary>

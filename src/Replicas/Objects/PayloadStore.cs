@@ -4,6 +4,7 @@ using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
+using Hhs.Model.Types.Attachments;
 
 namespace Hhs.Actors.Objects;
 
@@ -96,6 +97,8 @@ internal sealed class PayloadStore(ContentHash objectId, IJournal journal, int c
 
     private void Cache(ContentHash entry, ReadOnlyMemory<byte> json)
     {
+        // A file is read once, in order. Else each open attachment would fill a cache of its own.
+        if (AttachmentPayloads.IsText(json.Span)) return;
         lock (_lock)
         {
             if (_cached.ContainsKey(entry)) return;

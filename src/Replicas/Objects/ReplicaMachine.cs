@@ -29,6 +29,9 @@ internal abstract class ReplicaMachine
     /// <summary>Whether any question waits.</summary>
     public bool HasWaiting => _waiting.Count > 0;
 
+    /// <summary>Whether anybody listens for changes.</summary>
+    public bool HasSubscribers => _subscribers.Count > 0;
+
     /// <summary>Takes a question of <see cref="ObjectProtocol"/>, and answers it now or later; false if it is for the driver.</summary>
     /// <param name="message">The question, which may be in an <see cref="ObjectProtocol.Awaited"/>.</param>
     /// <param name="asker">Comes back in the effects.</param>
@@ -74,8 +77,6 @@ internal abstract class ReplicaMachine
     protected ReplicaSetup Setup { get; }
 
     protected Action<ObjectEffect> Do { get; }
-
-    protected bool HasSubscribers => _subscribers.Count > 0;
 
     /// <summary>Handles the questions that are the same for whole objects and parts; all but the first need <see cref="Local"/>.</summary>
     protected virtual bool Handle(Request request)

@@ -1,4 +1,5 @@
 using Hhs.Model;
+using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Types;
 
@@ -16,6 +17,9 @@ internal sealed record ReplicaSetup(IForeignObjects Foreign, SecretKey Identity,
 
     /// <summary>Time and name of what an asker writes now; null for neither.</summary>
     public Func<object, Stamp>? StampFor { get; init; }
+
+    /// <summary>Told of an object that has stored entries which may name attachments; null for nobody.</summary>
+    public Action<ContentHash>? MayName { get; init; }
 
     /// <summary>Whether an asker waits no more; null where the time of the question says so alone.</summary>
     public Predicate<object>? HasLeft { get; init; }

@@ -6,6 +6,7 @@ using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Packing;
 using Hhs.Model.Types;
+using Hhs.Model.Types.Attachments;
 
 namespace Hhs.Actors.Objects;
 
@@ -23,16 +24,21 @@ internal static class StoredReplica
         IRandomSource? random = null)
     {
         var stored = journal.ReadLog(id);
-        var log = new DagLog(stored.Start, (entry, prev) => Header.PayloadHashOf(payloads.PayloadOf(entry), prev, entry));
+        Replica? replica = null;
+        var log = new DagLog(stored.Start, (entry, prev) => ListedHash(replica, entry) ?? Header.PayloadHashOf(payloads.PayloadOf(entry), prev, entry));
         var keys = new TagCode.KeyPool();
         foreach (var entry in stored.Rest) log.Append(entry.Header, DecodeTags(id, entry.Header, entry.Tags, keys));
         payloads.Log = log;
-        var replica = Replica.Reopen(id, log, payloads, types, foreign, random);
+        replica = Replica.Reopen(id, log, payloads, types, foreign, random);
         if ((log.Count == 0 || !replica.AreRulesFound) && journal.TryGetSetting(StoreKeys.Original + id, out var version))
             replica.Assume(OriginalVersion.Find(Encoding.UTF8.GetString(version.Span)), isSaid: true);
         if (log.Count >= IndexedFrom && journal.TryGetSetting(StoreKeys.Index + id, out var packed)) TakeIndex(replica, packed);
         return replica;
     }
+
+    // Otherwise a peer's request for headers would read and hash the whole file.
+    private static ContentHash? ListedHash(Replica? replica, ContentHash entry) =>
+        replica?.Object is AttachmentObject file && replica.Log.TryIndex(entry, out int number) && number > 0 ? file.HashOf(number - 1) : null;
 
     /// <summary>Keeps which version of the TypeScript original an object is shared with, as long as its log does not tell.</summary>
     public static void KeepOriginal(IJournal journal, ContentHash id, string version) =>

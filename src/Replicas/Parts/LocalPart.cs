@@ -30,6 +30,9 @@ internal sealed class LocalPart(
     /// <inheritdoc cref="LocalObject.CallFailed"/>
     public Action<Exception>? CallFailed { get; init; }
 
+    /// <inheritdoc cref="StoredPart.MayName"/>
+    public Action<ContentHash>? MayName { get => _stored.MayName; set => _stored.MayName = value; }
+
     /// <summary>The object's create entry, once it is known.</summary>
     public Entry? Create => _create ?? _base?.Create;
 

@@ -25,6 +25,7 @@ internal sealed class PartMachine : ReplicaMachine
         : base(setup, carryOut)
     {
         (_part, _sync, _carryOutSync) = (part, new(part.Id), carryOutSync);
+        part.MayName = setup.MayName;
         Sync = new(part, setup.Random, settings);
     }
 

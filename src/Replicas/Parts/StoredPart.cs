@@ -50,6 +50,9 @@ internal sealed class StoredPart(IJournal journal, ContentHash id)
 {
     private int _next;
 
+    /// <summary>Told when something was stored that may name attachments.</summary>
+    public Action<ContentHash>? MayName { get; set; }
+
     /// <summary>The objects of which there are parts here.</summary>
     public static IReadOnlyList<ContentHash> All(IJournal journal)
     {
@@ -93,13 +96,14 @@ internal sealed class StoredPart(IJournal journal, ContentHash id)
     {
         var kept = new List<Literal> { entry.Payload, entry.Header.PrevEntryHashes.ToLiteral(), isOwn };
         if (entry.IsRespelled) kept.Add(true);
-        journal.PutSetting(EntryPrefix + _next++.ToString("d10", CultureInfo.InvariantCulture), JsonText.Write(new Literal.Array([.. kept])));
+        byte[] text = JsonText.Write(new Literal.Array([.. kept]));
+        Put(EntryPrefix + _next++.ToString("d10", CultureInfo.InvariantCulture), text, NamingMarks.AreCalledFor(text));
     }
 
     /// <summary>Takes another base, on which the entries before it mean nothing.</summary>
     public void Move(PartBase to)
     {
-        journal.PutSetting(StoreKeys.PartBase + id, Pack(to));
+        Put(StoreKeys.PartBase + id, Pack(to), to.Ranges.Any(range => range.Items.Any(item => NamingMarks.AreCalledFor(item.Value.Span))));
         Forget(EntryPrefix);
     }
 
@@ -109,6 +113,13 @@ internal sealed class StoredPart(IJournal journal, ContentHash id)
         journal.PutSetting(StoreKeys.Part + id, null);
         journal.PutSetting(StoreKeys.PartBase + id, null);
         Forget(EntryPrefix);
+    }
+
+    private void Put(string name, byte[] value, bool mayName)
+    {
+        if (mayName) NamingMarks.Set(journal, id);
+        journal.PutSetting(name, value);
+        if (mayName) MayName?.Invoke(id);
     }
 
     private void Forget(string prefix)

@@ -61,6 +61,9 @@ internal sealed class MemberSide
     /// <summary>The objects that this one goes on as, each with the device that says so; mostly none.</summary>
     public IReadOnlyList<(ContentHash To, string Author)> Moves => Followed().Moves;
 
+    /// <inheritdoc cref="Contents.AttachmentMentions"/>
+    public int AttachmentMentions => Followed().AttachmentMentions;
+
     /// <summary>How many changes are not shown, since a key for them, or for one that they build on, is not here.</summary>
     /// <param name="standing">How this device stands: one that may not read waits for no key.</param>
     public int WaitingForKeyAt(AccessWatch.Standing standing) => standing.Access >= MemberAccess.Read && Followed().Lacking.Count > 0 ? _contents.Waiting : 0;

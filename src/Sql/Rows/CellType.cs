@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
+using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
 using Hhs.Model.Json;
 
@@ -45,6 +46,7 @@ internal sealed record CellType(CellKind Kind)
         if (type is null) return null;
         if (Simple.TryGetValue(type, out var simple)) return simple;
         if (type.IsEnum) return new(type.IsDefined(typeof(FlagsAttribute), false) ? CellKind.Flags : CellKind.Enum) { Members = MembersOf(type, Json) };
+        if (type == typeof(Attachment)) return new(CellKind.Map) { NestedTexts = AttachmentTexts };
         if (InfoOf(type) is not { Kind: not JsonTypeInfoKind.None } info) return null;
         var texts = new SortedSet<string>(StringComparer.OrdinalIgnoreCase);
         FindTexts(type, "", texts, []);
@@ -111,6 +113,7 @@ internal sealed record CellType(CellKind Kind)
     private static void FindTexts(Type type, string name, SortedSet<string> texts, HashSet<(Type, string)> seen)
     {
         if (type == typeof(string) || type == typeof(object)) texts.Add(name);
+        if (type == typeof(Attachment)) texts.UnionWith(AttachmentTexts);
         if (!seen.Add((type, name)) || InfoOf(Nullable.GetUnderlyingType(type) ?? type) is not { } info) return;
         if (info.ElementType is { } element) FindTexts(element, info.Kind == JsonTypeInfoKind.Dictionary ? CellJson.AnyName : name, texts, seen);
         foreach (var property in info.Properties) FindTexts(property.PropertyType, property.Name, texts, seen);
@@ -133,6 +136,8 @@ internal sealed record CellType(CellKind Kind)
 
     /// <summary>The options by which items are written.</summary>
     public static readonly JsonSerializerOptions Json = ItemOptions.Of<object>(null).Options;
+
+    private static readonly string[] AttachmentTexts = ["attachment", "key", "name", "type"];
 
     private static readonly Dictionary<Type, CellType> Simple = new()
     {

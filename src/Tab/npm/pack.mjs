@@ -11,7 +11,7 @@ for (const old of ['artifacts/tab', staged]) rmSync(old, { recursive: true, forc
 run('dotnet publish src/Tab -c Release -o artifacts/tab');
 
 const isCompressed = file => /\.(br|gz)$/.test(file);   // servers do that, and npm
-const runtime = ['worker.js', 'store.js', 'offline.js', '.nojekyll', '_framework'];   // an app serves these; its bundler takes the other modules
+const runtime = ['worker.js', 'store.js', 'noble.js', 'offline.js', '.nojekyll', '_framework'];   // an app serves these; its bundler takes the other modules
 const isModule = file => /\.(js|d\.ts)$/.test(file) && file !== 'blank.js' && !runtime.includes(file);
 for (const file of readdirSync(site).filter(isModule)) cpSync(`${site}/${file}`, `${staged}/${file}`);
 for (const part of runtime) cpSync(`${site}/${part}`, `${staged}/runtime/${part}`, { recursive: true, filter: from => !isCompressed(from) });

@@ -1,5 +1,6 @@
 // Replicated data in a web page: kept by the browser, written offline, synced with peers that nobody has to trust. Types: hhs.d.ts.
 
+import { Attachments, setFetchMax } from './attachments.js';
 import { HhsError, OwnLink } from './link.js';
 import { ReplicatedMap } from './map.js';
 import { kinds, ReplicatedObject } from './objects.js';
@@ -10,7 +11,7 @@ export { live } from './live.js';
 export { HhsError, ReplicatedObject };
 
 /** Opens the store of this site, and starts a peer, or joins the one that another tab has started. */
-export async function open({ store, peers = [], via = [], keep = true, runtime, onLoading, name, times = true } = {}) {
+export async function open({ store, peers = [], via = [], keep = true, runtime, onLoading, name, times = true, fetchMax } = {}) {
   if (typeof (name ?? '') !== 'string' || typeof times !== 'boolean') throw new HhsError('InvalidOperation', "'name' is to be a text, and 'times' true or false");
   const from = folder(runtime), [why] = await Promise.all([whyNothingIsKept(keep), refresh(from)]);
   const link = why ? new OwnLink(from, why, onLoading) : new SharedLink(from, store ?? await defaultStore(from), onLoading);
@@ -21,6 +22,7 @@ export async function open({ store, peers = [], via = [], keep = true, runtime, 
   addEventListener('online', dial, { signal: link.ending });
   document.addEventListener('visibilitychange', () => document.hidden || dial(), { signal: link.ending });
   try {
+    if (fetchMax !== undefined) await setFetchMax(link, fetchMax);
     const hhs = new Hhs(link, await link.call('peer.id'), notKept);
     for (const address of peers) await hhs.connect(address);
     for (const address of via) await link.wish(`door ${address}`, 'peer.standBy', { address });
@@ -57,7 +59,7 @@ function folder(runtime) {
 }
 
 // The names of these files have no version, so a browser may take those of yesterday. Without a network they are as good as any.
-const refresh = runtime => Promise.all(['worker.js', 'store.js', '_framework/dotnet.js'].map(file =>
+const refresh = runtime => Promise.all(['worker.js', 'store.js', 'noble.js', '_framework/dotnet.js'].map(file =>
   fetch(new URL(file, runtime), { cache: 'no-cache', signal: AbortSignal.timeout(5000) }).then(answer => answer.blob()).catch(() => {})));
 
 async function whyNothingIsKept(keep) {
@@ -68,9 +70,11 @@ async function whyNothingIsKept(keep) {
 
 class Hhs {
   #link;
+  #attachments;
 
   constructor(link, { keyId, publicKey }, notKept) {
     this.#link = link;
+    this.#attachments = new Attachments(link);
     this.keyId = keyId;
     this.publicKey = publicKey;
     this.notKept = notKept || null;
@@ -101,6 +105,11 @@ class Hhs {
   async join(invitation, name, part) { return this.#object(await this.#link.call('peer.join', { invitation, name: normal(name), part })); }
   objects() { return this.#link.call('peer.objects'); }
   undo(...objects) { return stepsOf(this.#link).begin(objects); }
+
+  attach(file, options) { return this.#attachments.add(file, options); }
+  url(attachment, options) { return this.#attachments.url(attachment, options); }
+  blob(attachment, options) { return this.#attachments.blob(attachment, options); }
+  attachment(attachment) { return this.#attachments.status(attachment); }
 
   namePerson(keyId, name) { return this.#link.call('person.name', { key: keyId, name }); }
   card() { return this.#link.call('person.card'); }

@@ -56,11 +56,12 @@ export class Link {
 
   get wishes() { return [...this.#wishes]; }
 
-  listen(args, told, ended) {
+  /** `blob`: a file that is being added. */
+  listen(args, told, ended, blob) {
     this.#checkOpen();
-    const n = ++this.#last;
-    this.#listeners.set(n, { args, told, ended });
-    this.send({ n, listen: write(args) });
+    const n = ++this.#last, listen = write(args);
+    this.#listeners.set(n, { args, told, ended, blob });
+    this.send({ n, listen, blob });
     return () => { if (this.#listeners.delete(n)) this.send({ n, ignore: true }); };
   }
 
@@ -74,7 +75,7 @@ export class Link {
     return () => this.#onCleared.delete(told);
   }
 
-  take({ n, answer, change, heard }) {
+  take({ n, answer, change, heard, blob }) {
     const call = this.#calls.get(n), listener = this.#listeners.get(n);
     if (n === 0) this.#onPeers.forEach(told => told());
     else if (heard && call) call.isHeard = true;
@@ -85,7 +86,7 @@ export class Link {
     } else if (change !== undefined && listener) {
       if (change[0] === '+') {
         const told = read(change.slice(1));
-        listener.told({ ...(Array.isArray(told) ? { items: told } : told), ...(listener.isAnew && { isAnew: true }) });
+        listener.told({ ...(Array.isArray(told) ? { items: told } : told), ...(listener.isAnew && { isAnew: true }), ...(blob && { blob }) });
         listener.isAnew &&= told.length === 0;   // of a map without items the page hears nothing
       } else {
         this.#listeners.delete(n);
@@ -111,7 +112,7 @@ export class Link {
     if (isCleared) return this.#tellCleared();
     for (const [n, listener] of this.#listeners) {
       listener.isAnew = true;
-      this.send({ n, listen: write({ ...listener.args, all: true }) });
+      this.send({ n, listen: write({ ...listener.args, all: true }), blob: listener.blob });
     }
   }
 

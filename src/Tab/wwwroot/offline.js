@@ -2,7 +2,7 @@
 // With a network the newest files are taken; those whose names say their version are asked for once.
 const store = 'hhs offline';
 const hasVersion = url => /\/_framework\/.+\.\w{10}\.\w+$/.test(url);
-const unversioned = ['worker.js', 'store.js', '_framework/dotnet.js'];   // of the runtime; the last one names all others
+const unversioned = ['worker.js', 'store.js', 'noble.js', '_framework/dotnet.js'];   // of the runtime; the last one names all others
 const ofRuntime = url => unversioned.find(file => url.endsWith(`/${file}`));
 
 oninstall = () => skipWaiting();

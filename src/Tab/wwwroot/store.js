@@ -1,6 +1,7 @@
-// The file of a store, in the browser's own file system for this site (OPFS). Only a worker can write it at once.
+// The files of a store, in the browser's own file system for this site (OPFS). Only a worker can write it at once.
 
 let file = null, folder, name, locks, proof, key, keyName;
+let pieces = null, piecesBytes = 0, whyNoPieces;
 
 /**
  * Opens a store; answers why nothing can be kept, or nothing. Memory takes the place of a file only where the browser has none for this page: in that of a store
@@ -14,7 +15,8 @@ export async function open(store, { isKept, locks: its = [] }) {
     folder = null;
     try {
       folder = await navigator.storage.getDirectory();
-      await openNewest(`${encodeURIComponent(store)}.hhs`, waited > LetGoMs, `${encodeURIComponent(store)}.made`);
+      const unmark = () => folder.removeEntry(`${encodeURIComponent(store)}.made`).catch(() => {});   // the store was deleted on purpose
+      [file, name] = await openNewest(`${encodeURIComponent(store)}.hhs`, waited > LetGoMs, unmark);
       break;
     } catch (failure) {
       // In its private windows Safari says the same as of a fault that passes.
@@ -22,9 +24,30 @@ export async function open(store, { isKept, locks: its = [] }) {
       if (waited > GiveUpMs) throw new Error(`the store '${store}' does not open, its data is not touched: ${failure.name}, ${failure.message}`);
     }
   }
-  if (file.getSize() > 0 || !await has(`${encodeURIComponent(store)}.made`)) return '';
+  if (file.getSize() > 0 || !await has(`${encodeURIComponent(store)}.made`)) return openPieces(`${encodeURIComponent(store)}.pieces`).then(() => '');
   file.close();
   throw new Error(`the store '${store}' has 0 bytes, so all that it held is gone. Delete this site's data in the browser to start empty`);
+}
+
+// After the records: a copy then has all pieces that these name. Earlier releases would take NAME.hhs.pieces for a copy of NAME.hhs.
+// Without room for a copy all else goes on, and attachments wait until the suspended tab lets go.
+async function openPieces(first) {
+  const attempt = async isCopied => {
+    const [opened] = await openNewest(first, isCopied);
+    try {
+      if (opened.getSize() < PiecesHead.length) put(opened, PiecesHead, 0);
+    } catch (full) {
+      opened.close();
+      throw full;
+    }
+    pieces = opened;
+  };
+  const pause = ms => new Promise(next => setTimeout(next, ms)), note = failure => { whyNoPieces = failure; };
+  for (const end = performance.now() + LetGoMs; !pieces && performance.now() < end;) await attempt(false).catch(() => pause(50));
+  if (!pieces) await attempt(true).catch(note);
+  if (pieces) return;
+  for await (const [one, found] of folder) if (one.startsWith(first)) piecesBytes = Math.max(piecesBytes, (await found.getFile()).size);
+  (async () => { while (!pieces) await pause(LetGoMs).then(() => attempt(false)).catch(() => {}); })();
 }
 
 /** Marks the store as made. A tab that is closed while it first starts leaves an empty file, too, but no such mark. */
@@ -85,14 +108,15 @@ async function writeKey(bytes) {
 }
 
 // Nobody else can open a file that is open, and a tab that is suspended does not let go of it. Then its store goes on in a copy: NAME.hhs.2, .3 and so on.
-async function openNewest(first, isCopied, mark) {
+// Answers the open file and its name.
+async function openNewest(first, isCopied, onMissing) {
   const nameOf = number => number > 1 ? `${first}.${number}` : first, numbers = [1];
   for await (const one of folder.keys()) if (one.startsWith(`${first}.`) && +one.slice(first.length + 1) > 1) numbers.push(+one.slice(first.length + 1));
   numbers.sort((a, b) => a - b);
   let whole = numbers.length - 1;
   while (whole > 0 && await isCutOff(nameOf(numbers[whole]))) whole--;
-  name = nameOf(numbers[whole]);
-  if (!await has(name)) await folder.removeEntry(mark).catch(() => {});   // the store was deleted on purpose
+  let name = nameOf(numbers[whole]), file;
+  if (!await has(name)) await onMissing?.();
   try {
     for (const cutOff of numbers.slice(whole + 1)) await folder.removeEntry(nameOf(cutOff));
     file = await (await folder.getFileHandle(name, { create: true })).createSyncAccessHandle();
@@ -103,6 +127,7 @@ async function openNewest(first, isCopied, mark) {
     file = await copy(from, name);
   }
   for (const other of numbers.map(nameOf)) if (other !== name) folder.removeEntry(other).catch(() => {});   // in use still: next time
+  return [file, name];
 }
 
 // The first byte of a copy comes last.
@@ -111,13 +136,15 @@ const isCutOff = async copied => new Uint8Array(await (await (await folder.getFi
 async function copy(from, to) {
   const source = await folder.getFileHandle(from), made = await (await folder.getFileHandle(to, { create: true })).createSyncAccessHandle();
   try {
-    const before = await source.getFile(), bytes = new Uint8Array(await before.arrayBuffer()), after = await source.getFile();
-    if (after.lastModified !== before.lastModified || after.size !== bytes.length) throw new Error('another tab still writes to it');
-    put(made, bytes.subarray(1), 1);
-    put(made, bytes.subarray(0, 1), 0);
+    const before = await source.getFile(), read = async (at, count) => new Uint8Array(await before.slice(at, at + count).arrayBuffer());
+    for (let at = 1; at < before.size; at += CopyBytes) put(made, await read(at, CopyBytes), at);
+    const firstByte = await read(0, 1), after = await source.getFile();
+    if (after.lastModified !== before.lastModified || after.size !== before.size) throw new Error('another tab still writes to it');
+    put(made, firstByte, 0);
     return made;
   } catch (failure) {
     made.close();
+    await folder.removeEntry(to).catch(() => {});   // it may have taken all the room
     throw failure;
   }
 }
@@ -131,15 +158,23 @@ const guarded = what => (...args) => {
   try { what(...args); return ''; } catch (failure) { return `${failure.name}: ${failure.message}`; }
 };
 
-/** What the runtime calls. */
+function fileOf(number) {
+  if (number === 1 && !pieces) throw new Error(`the file of attachments does not open (${whyNoPieces.name}): close the other tabs of this site`);
+  return [file, pieces][number];
+}
+
+const startOf = number => number * PiecesHead.length;
+
+/** What the runtime calls. File 0 has the records, and file 1 the pieces, behind a head that the runtime does not see. */
 export const calls = {
-  size: () => file.getSize(),
-  read: guarded((view, at) => { const bytes = new Uint8Array(view.byteLength); file.read(bytes, { at }); view.set(bytes); }),
-  write: guarded((view, at) => { proof = null; put(file, view.slice(), at); }),
-  cut: guarded(length => { file.truncate(length); file.flush(); }),
-  close: () => file.close(),
+  size: n => Math.max(0, (n === 1 && !pieces ? piecesBytes : fileOf(n).getSize()) - startOf(n)),
+  read: guarded((n, view, at) => { const bytes = new Uint8Array(view.byteLength); fileOf(n).read(bytes, { at: startOf(n) + at }); view.set(bytes); }),
+  write: guarded((n, view, at) => { proof = null; put(fileOf(n), view.slice(), startOf(n) + at); }),
+  cut: guarded((n, length) => { fileOf(n).truncate(startOf(n) + length); fileOf(n).flush(); }),
+  close: n => [file, pieces][n]?.close(),
   key: () => key,
   eraseKey,
 };
 
-const FirstByte = 'H'.charCodeAt(), KeyBytes = 32, LetGoMs = 1000, GiveUpMs = 15_000;
+const FirstByte = 'H'.charCodeAt(), KeyBytes = 32, LetGoMs = 1000, GiveUpMs = 15_000, CopyBytes = 4 << 20;
+const PiecesHead = new TextEncoder().encode('HHPIECE1');

@@ -1,5 +1,6 @@
 // The peer itself: judges, stores and syncs. A worker, so that the page stays quick, and so that the browser's file system answers at once.
 import { dotnet } from './_framework/dotnet.js';
+import { chacha20poly1305, sha256 } from './noble.js';
 import { calls as fileCalls, erasure, isOurs, isThere, markAsMade, open, openKey } from './store.js';
 
 const ports = new Map(), listeners = new Map();
@@ -21,7 +22,7 @@ onmessage = async ({ data }) => {
       postMessage(await isOurs() ? { tab, n, answer } : { lost: true });
     }
     else if (data.listen) {
-      listeners.set(++last, { tab, n });
+      listeners.set(++last, { tab, n, blob: data.blob });
       page.Listen(last, data.listen);
     }
     else if (data.ignore) ignore(its => its.tab === tab && its.n === n);
@@ -45,10 +46,38 @@ function ignore(isMeant) {
   }
 }
 
-function tell(number, change) {
+function tell(number, change, blob) {
+  const its = listeners.get(number);
   if (number === 0) postMessage({ n: 0 });   // connections
-  else if (listeners.has(number)) postMessage({ ...listeners.get(number), change });
+  else if (its) postMessage({ tab: its.tab, n: its.n, change, blob });
 }
+
+// Transfers of attachments, by the numbers of their listeners.
+const blobCalls = {
+  size: number => listeners.get(number)?.blob.size ?? 0,
+  read: async (number, at, view) => {
+    try {
+      view.set(new Uint8Array(await listeners.get(number).blob.slice(at, at + view.length).arrayBuffer()));
+      return '';
+    } catch (failure) {
+      return `${failure.name}: ${failure.message}`;
+    } finally {
+      view.dispose();
+    }
+  },
+  collect: (number, bytes) => {
+    const its = listeners.get(number), { port1, port2 } = new MessageChannel();
+    if (its) (its.parts ??= []).push(bytes);
+    port2.postMessage(null);   // comes behind the page's calls, and sooner than a timer
+    return new Promise(next => { port1.onmessage = () => next(port1.close()); });
+  },
+  finish: async (number, answer) => {
+    if (!await isOurs()) return postMessage({ lost: true });
+    const its = listeners.get(number);
+    tell(number, answer, new Blob(answer[0] === '+' && its?.parts || []));
+    ignore(other => other === its);
+  },
+};
 
 // Ahead of its turn, while there is a network. Nothing runs yet.
 async function load() {
@@ -78,7 +107,8 @@ async function start({ store, notKept, isWatched, ...how }) {
   const [runtime, why] = await Promise.race([Promise.all([made, notKept ?? open(store, how)]), broken]);
   runtime.setModuleImports('worker', { tell, note: what => console.info(`hhs: ${what}`) });
   runtime.setModuleImports('file', fileCalls);
-  runtime.setModuleImports('crypto', { verify });
+  runtime.setModuleImports('crypto', { verify, ...longInputs });
+  runtime.setModuleImports('blobs', blobCalls);
   runtime.setModuleImports('ports', portCalls);
   page = (await runtime.getAssemblyExports('Hhs.Tab.dll')).Hhs.Tab.Page;
   const hasKeyFile = why === '' && await openKey(store, page.Load());
@@ -106,6 +136,16 @@ async function verify(keys, signatures, messages, lengths) {
     return '';   // no Ed25519 here: the peer verifies itself
   }
 }
+
+// Each takes views of the runtime's memory, and writes into the last one.
+const longInputs = {
+  hash: (bytes, digest) => digest.set(sha256(bytes.slice())),
+  seal: (key, nonce, message, box) => box.set(chacha20poly1305(key.slice(), nonce.slice()).encrypt(message.slice())),
+  open: (key, nonce, box, message) => {
+    try { message.set(chacha20poly1305(key.slice(), nonce.slice()).decrypt(box.slice())); } catch { return false; }
+    return true;
+  },
+};
 
 // Connections, by number: WebSockets, and ports to other peers in the same page.
 let numbers = 0;

@@ -40,6 +40,13 @@ public sealed class SqliteMigrationTests : IDisposable
     }
 
     [Fact]
+    public void A_store_that_holds_much_keeps_its_free_space_and_opens_at_once()
+    {
+        using (var journal = SqliteJournal.Open(_store.Path, new SqliteOptions { RewrittenBytesMax = 4096 })) AssertIntact(journal);
+        Assert.True(_store.Ask("PRAGMA freelist_count") > _store.Ask("PRAGMA page_count") / 2);
+    }
+
+    [Fact]
     public void A_migration_that_was_ended_by_force_goes_on_where_it_was()
     {
         // A copy of file and log is what a kill leaves.

@@ -4,6 +4,7 @@ using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Akka.Actor;
+using Hhs.Actors.Attachments;
 using Hhs.Actors.Audiences;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
@@ -92,6 +93,7 @@ public sealed class ResultsAsJsonTests
         new MemberUndo([Id], [new(Key.KeyId, MemberRight.Write, [Key.KeyId])], [], [Id], [Id]),
         new HistoryChange([Id], [Id], DateTimeOffset.UnixEpoch, null, [new("Ann", Key.KeyId), new(null, null)], 2, Id),
         new Authorship("Ann", Key.KeyId, DateTimeOffset.UnixEpoch), new TextAuthorship(3, null, null, null),
+        Attachment.Of(Id, new byte[32], "fern.jpg", 5, "image/jpeg", null), new AttachmentStatus(5, true),
         new PresentPerson("000102030405060708090a0b0c0d0e0f", true, Literal.Map.Of(("name", "Ann"))),
         new ObjectLink(Key.KeyId, MemberRight.Write, 3, 1, Key.KeyId), new OwnDevice(Key.KeyId, "phone", true, true), new ObjectMove(Id, Key.KeyId),
         new NewWordsOutcome(Id, "diary") { NewWordsOpen = true, OldWordsOpen = false, MovedTo = Id, LeftOut = [Key.KeyId], LateChanges = 1, Problem = "none" },
@@ -101,7 +103,7 @@ public sealed class ResultsAsJsonTests
     private static readonly Type[] OfTheSystem = [typeof(BigInteger), typeof((ContentHash, long)), typeof((ContentHash, ContentHash))];
 
     // What is used, and not looked at.
-    private static readonly Type[] NoData = [typeof(HhsNode), typeof(ActorSystem), typeof(Props), typeof(IJournal), typeof(ObjectHandle), typeof(CapabilitiesHandle), typeof(SetHandle), typeof(TextTyping), typeof(SequenceTyping), typeof(ObjectPresence)];
+    private static readonly Type[] NoData = [typeof(HhsNode), typeof(ActorSystem), typeof(Props), typeof(IJournal), typeof(ObjectHandle), typeof(CapabilitiesHandle), typeof(SetHandle), typeof(TextTyping), typeof(SequenceTyping), typeof(ObjectPresence), typeof(AttachmentStore)];
 
     // Views of a space that is here: written, and not read.
     private static readonly Type[] Views = [typeof(SpaceCreate), typeof(SpaceSnapshot), typeof(TransactionOutcome)];
@@ -225,6 +227,6 @@ public sealed class ResultsAsJsonTests
 [JsonSerializable(typeof(SharedOriginal)), JsonSerializable(typeof(ObjectMember)), JsonSerializable(typeof(MemberUndo)), JsonSerializable(typeof(ObjectLink))]
 [JsonSerializable(typeof(OwnDevice)), JsonSerializable(typeof(NewWordsOutcome))]
 [JsonSerializable(typeof(TextEdit)), JsonSerializable(typeof(HistoryChange)), JsonSerializable(typeof(Authorship)), JsonSerializable(typeof(TextAuthorship))]
-[JsonSerializable(typeof(PresentPerson))]
+[JsonSerializable(typeof(PresentPerson)), JsonSerializable(typeof(Attachment)), JsonSerializable(typeof(AttachmentStatus))]
 [JsonSerializable(typeof(SpaceCreate)), JsonSerializable(typeof(SpaceSnapshot)), JsonSerializable(typeof(TransactionOutcome))]
 internal sealed partial class ResultsContext : JsonSerializerContext;

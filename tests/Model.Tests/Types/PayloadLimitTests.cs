@@ -4,6 +4,7 @@ using Hhs.Model.Json;
 using Hhs.Model.Tests.Dag;
 using Hhs.Model.Tests.Identity;
 using Hhs.Model.Tests.Json;
+using Hhs.Model.Tests.Types.Attachments;
 using Hhs.Model.Tests.Types.Capabilities;
 using Hhs.Model.Tests.Types.Conditions;
 using Hhs.Model.Tests.Types.Sealed;
@@ -120,6 +121,7 @@ public sealed class PayloadLimitTests
         ["ItemNumbers.RivalsMax"] = nameof(ItemNumberTests.Of_many_counts_the_64_highest_are_rivals),
         ["KeyKeeper.StrikesMax"] = nameof(PrivateAttackTests.Whoever_says_without_end_that_made_up_devices_are_lost_has_others_make_a_few_keys),
         ["LateTexts.RemovalsMax"] = nameof(GuestTests.The_late_texts_of_at_most_16_removals_come_back_at_once),
+        ["Pieces.FileBytesMax"] = nameof(AttachmentTypeTests.The_longest_file_has_the_most_pieces),
         ["Plaintext.TextBytesMax"] = nameof(PrivateLimitTests.The_longest_text_fits_into_an_entry),
         ["SealedEntry.ChangesMax"] = nameof(PrivateLimitTests.An_entry_has_at_most_64_changes_and_needs_at_most_16_keys),
         ["SealedEntry.NeedsMax"] = nameof(PrivateLimitTests.An_entry_has_at_most_64_changes_and_needs_at_most_16_keys),

@@ -5,6 +5,7 @@ using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Tests.Types.Capabilities;
 using Hhs.Model.Types;
+using Hhs.Model.Types.Attachments;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Capabilities;
 using Hhs.Model.Types.Counter;
@@ -106,6 +107,8 @@ internal static class PayloadLimits
         Beyond("set: units of a signature", 8192, n => Guarded(SetPayloads.Add(1).With("author", "a").With("signature", Units(n)))),
         Beyond("ref-advance: units of the id", 256, n => Guarded(Advance.With("refId", Units(n)))),
         new("ref-advance: hashes", Limits.PrevEntryHashesMax, "Limits.PrevEntryHashesMax", RejectCode.OverLimit, n => Guarded(SignedPayload.Sign(CapabilityPayloads.RefAdvance(Caps.Object.Id, Position.Of(Hashes(n))), Creator)), null),
+        Type("attachment: pieces", Pieces.CountMax, n => Begin(AttachmentPayloads.Create(new byte[n * ContentHash.SizeBytes]))),
+        Type("attachment: bytes of a piece", Pieces.SealedBytes, n => OnlyPiece(AttachmentPayloads.Piece(new byte[n]))),
         new("signature: bytes", Limits.SignatureBytesMax, "Limits.SignatureBytesMax", RejectCode.Malformed, Signature, "too long"),
     ];
 
@@ -137,6 +140,8 @@ internal static class PayloadLimits
         var replica = MemoryReplica.Of(create, Types, foreign);
         return WhyNot(replica, Entry.Make(operation, replica.Log.Frontier));
     }
+
+    private static Reject? OnlyPiece(Literal.Map piece) => Operate(AttachmentPayloads.Create(CanonicalJson.Hash(piece).ToBytes()), piece);
 
     private static Reject? Guarded(Literal.Map operation) => Operate(
         Set().With("capabilityRef", Caps.Object.Id.ToString()).With("capRequirements", Literal.Map.Of(("add", "write"))), operation, ForeignObjects.Of(Caps.Replica));

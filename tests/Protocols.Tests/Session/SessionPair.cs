@@ -18,13 +18,15 @@ internal sealed class SessionPair
     /// <param name="kind">Whether both are ours, or one is an original.</param>
     /// <param name="settings">Of both.</param>
     /// <param name="listenerAdmits">Whether the other end decides at once that the connection is kept.</param>
-    /// <param name="listenerIsNew">Whether the other end takes introductions and presence, as the one that dials does.</param>
-    public SessionPair(IEnumerable<string> dialler, IEnumerable<string> listener, PeerKind kind = PeerKind.Native, MeshSettings? settings = null, bool listenerAdmits = true, bool listenerIsNew = false)
+    /// <param name="listenerIsNew">Whether the other end takes introductions, presence and attachments, as the one that dials does.</param>
+    /// <param name="quiet">The topics that are quiet.</param>
+    public SessionPair(IEnumerable<string> dialler, IEnumerable<string> listener, PeerKind kind = PeerKind.Native, MeshSettings? settings = null, bool listenerAdmits = true, bool listenerIsNew = false, string[]? quiet = null)
     {
         KeyAgreement[] agreements = [kind == PeerKind.Native ? KeyAgreement.Native : KeyAgreement.Original];
         SecretKey alice = ProtocolVectors.Key("alice"), bob = ProtocolVectors.Key("bob");
         Dialler = new(new InitiatorHandshake(new(alice, agreements), new TestRandom(1), bob.KeyId), 1, dialler, settings ?? new(), admits: true);
         Listener = new(new ResponderHandshake(new(bob, agreements), new TestRandom(2)), 2, listener, settings ?? new(), listenerAdmits, listenerIsNew);
+        foreach (var end in Ends) end.Quiet.UnionWith(quiet ?? []);
         Dialler.Session.Topics.WantAll();
         foreach (var end in Ends) end.Session.Start();
         Settle();
@@ -76,7 +78,7 @@ internal sealed class SessionEnd : IOpenTopics
 
     public SessionEnd(IHandshake handshake, int number, IEnumerable<string> topics, MeshSettings settings, bool admits, bool takesIntroductions = false)
     {
-        Session = new(handshake, new(new NodeInstance(0, (ulong)number)) { TakesEntries = number == 1, TakesParts = true, TakesWide = true, TakesIntroductions = number == 1 || takesIntroductions, TakesPresence = number == 1 || takesIntroductions }, settings);
+        Session = new(handshake, new(new NodeInstance(0, (ulong)number)) { TakesEntries = number == 1, TakesParts = true, TakesWide = true, TakesIntroductions = number == 1 || takesIntroductions, TakesPresence = number == 1 || takesIntroductions, TakesAttachments = number == 1 || takesIntroductions }, settings);
         Topics = [.. topics];
         _admits = admits;
     }
@@ -85,6 +87,8 @@ internal sealed class SessionEnd : IOpenTopics
 
     /// <summary>Those that are here and open to the other end.</summary>
     public List<string> Topics { get; }
+
+    public HashSet<string> Quiet { get; } = [];
 
     /// <summary>Those that a relay could fetch.</summary>
     public HashSet<string> Fetchable { get; } = [];
@@ -143,6 +147,8 @@ internal sealed class SessionEnd : IOpenTopics
     string? IOpenTopics.First => Topics.FirstOrDefault();
 
     bool IOpenTopics.Contains(string topic) => Topics.Contains(topic);
+
+    bool IOpenTopics.IsQuiet(string topic) => Quiet.Contains(topic) && Topics.Contains(topic);
 
     bool IOpenTopics.MayFetch(string topic) => Fetchable.Contains(topic) && !Topics.Contains(topic);
 }

@@ -133,6 +133,26 @@ public class ManySourcesTests
     }
 
     [Fact]
+    public void A_phone_whose_first_piece_takes_longer_than_three_requests_is_not_charged()
+    {
+        var (host, slow, copy) = PeerCopy.Told(700);
+        host.Replica.IsAttachment = true;
+        var good = host.Join("z");
+        host.Sent(good);
+        Begin(host, slow, copy);
+        host.Hear(good, copy.Frontier());
+        int requests = 0;
+        for (int seconds = 0; seconds < 12; seconds++)
+        {
+            requests += host.Sent(slow).OfType<SyncMessage.PayloadRequest>().Count();
+            host.Pass(SyncSettings.Default.Patience / 2);
+            foreach (var asked in host.Sent(good).OfType<SyncMessage.PayloadRequest>()) host.Answer(good, copy, asked);
+        }
+        Assert.InRange(requests, 3, 12);
+        Assert.Empty(host.Charges);
+    }
+
+    [Fact]
     public void One_that_has_lost_some_payloads_is_not_blamed_when_another_has_them()
     {
         var (host, first, copy) = PeerCopy.Told(300);

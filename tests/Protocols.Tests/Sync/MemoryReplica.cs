@@ -19,6 +19,8 @@ internal sealed class MemoryReplica(ContentHash id) : ISyncReplica
 
     public static Header CreateHeader { get; } = new(CanonicalJson.Hash(CreatePayload), Position.Empty);
 
+    public bool IsAttachment { get; set; }
+
     /// <summary>A copy that holds the create entry and nothing else.</summary>
     public static MemoryReplica Fresh(Spelling spelling = Spelling.Ours)
     {

@@ -79,5 +79,19 @@ public class ProgressTests
         Assert.Empty(host.Sent(peer));
     }
 
+    [Theory]
+    [InlineData(false, 0)]
+    [InlineData(true, 1)]
+    public void A_peer_that_offers_an_attachment_hears_soon_that_it_is_here_though_it_is_owed_no_receipt(bool isAttachment, int receipts)
+    {
+        var (host, peer, copy) = PeerCopy.Told(1);
+        host.Replica.IsAttachment = isAttachment;
+        var other = host.Join("other");
+        host.Hear(other, copy.Frontier());
+        host.Answer(peer, copy);
+        host.Pass(Gossip.ReceiptAfter);
+        Assert.Equal(receipts, host.Sent(other).OfType<SyncMessage.NewFrontier>().Count(told => told.Frontier.Equals(copy.Frontier)));
+    }
+
     private static SyncProgress At(Host host) => host.Sync.ProgressAt(host.Now);
 }

@@ -36,22 +36,23 @@ internal static class Deeds
             case "flipped-bit":
                 if (!world.IsElsewhere(peer, team)) break;
                 peer.Die();
-                peer.Disk.Flip(peer.KeyBytes);
+                if (peer.PieceDisk != peer.Disk && random.Next(2) == 0) peer.PieceDisk.Flip(0);
+                else peer.Disk.Flip(peer.KeyBytes);
                 break;
             case "old-store":
-                byte[] old = peer.Disk.Copy();
+                var old = peer.Disks.ToDictionary(disk => disk, disk => disk.Copy());
                 After(() =>
                 {
                     if (world.IsCalm || !world.IsElsewhere(peer, team)) return;
                     peer.Die();
-                    peer.Disk.PutBack(old);
+                    foreach (var (disk, copy) in old) disk.PutBack(copy);
                     peer.Restart(team);
                 });
                 break;
             case "crash-in-write":
-                peer.Disk.IsToCrash = true;
+                peer.Disk.WritesBeforeCrash = 0;
                 team.Write(peer, random);
-                peer.Disk.IsToCrash = false;
+                peer.Disk.WritesBeforeCrash = null;
                 break;
             case "full-disk":
                 peer.Disk.Room = peer.Disk.Length + random.Next(2000);
@@ -94,6 +95,7 @@ internal static class Deeds
                 After(() => world.IsTampered = false);
                 break;
             case FamilyDeeds.OwedKey: break;
+            case var deed when AlbumDeeds.All.Contains(deed): new AlbumDeeds(world, team, random).Do(deed, peer); break;
             default: new FamilyDeeds(world, team, random).Do(step.What); break;
         }
         if (!peer.IsUp) After(() => peer.Restart(team));
@@ -111,7 +113,8 @@ internal static class Deeds
         foreach (var wire in world.Wires.Where(wire => wire.One.IsSilent || wire.Other.IsSilent).ToArray()) wire.Break();
         foreach (var peer in world.Honest)
         {
-            (peer.Disk.Room, peer.Disk.IsToCrash, peer.Time.LateMs, peer.IsSuspended) = (long.MaxValue, false, 0, false);
+            foreach (var disk in peer.Disks) (disk.Room, disk.WritesBeforeCrash) = (long.MaxValue, null);
+            (peer.Time.LateMs, peer.IsSuspended) = (0, false);
             peer.Restart(team);
         }
     }

@@ -33,6 +33,7 @@ internal sealed class HonestPeer : IListener
     {
         (_world, Name, _seed, _types) = (world, name, seed, types);
         Disk = new(new Random(seed));
+        PieceDisk = world.HasAlbum && seed % 7 < 4 ? new(new Random(~seed)) : Disk;
         Time = new(world.World);
         Subscribers = new(name);
     }
@@ -40,6 +41,11 @@ internal sealed class HonestPeer : IListener
     public string Name { get; }
 
     public VirtualDisk Disk { get; }
+
+    /// <summary>The file with the pieces of attachments: a second one as in a page, or <see cref="Disk"/> as in a node.</summary>
+    public VirtualDisk PieceDisk { get; }
+
+    public VirtualDisk[] Disks => PieceDisk == Disk ? [Disk] : [Disk, PieceDisk];
 
     public VirtualTime Time { get; }
 
@@ -80,7 +86,8 @@ internal sealed class HonestPeer : IListener
             Sync = _seed % 3 == 0 ? Bounds with { PendingPayloadBytesMax = 64 << 10 } : Bounds,
         };
         if (_seed % 5 < 2) environment = environment with { Dialling = environment.Dialling.ForPage() };
-        Tab = new(new FileJournal(Disk.Open()), address => _world.ConnectAsync(Name, address), _seed % 2 == 0 ? Verify : null, _types, environment);
+        if (_world.HasAlbum) environment = environment with { Attachments = Album.Rules, FreeBytes = FreeBytes, AnswerAfter = TimeSpan.FromMilliseconds(1) };
+        Tab = new(OpenJournal(), address => _world.ConnectAsync(Name, address), _seed % 2 == 0 ? Verify : null, _types, environment);
         Tab.Noted += OnNoted;
         if (_life == 1) KeyBytes = Disk.Length;
         MostOpen = 0;
@@ -117,11 +124,11 @@ internal sealed class HonestPeer : IListener
     public bool Step()
     {
         if (!IsUp || IsSuspended || !Tab.Loop.HasWork) return false;   // reading a thread's clock is a system call
-        long before = GC.GetAllocatedBytesForCurrentThread() - Disk.Allocated;
+        long before = GC.GetAllocatedBytesForCurrentThread() - AllocatedByDisks;
         var work = ThreadTime.Start();
         bool did = Tab.Loop.Step();
         MostOpen = Math.Max(MostOpen, Tab.Replicas.Open.Count);
-        AllocatedAtOnce = GC.GetAllocatedBytesForCurrentThread() - Disk.Allocated - before;
+        AllocatedAtOnce = GC.GetAllocatedBytesForCurrentThread() - AllocatedByDisks - before;
         Allocated += AllocatedAtOnce;
         long second = (long)_world.World.Now.TotalSeconds;
         if (second != _second) (_second, AllocatedOfLate, WorkedOfLate) = (second, 0, TimeSpan.Zero);
@@ -208,7 +215,10 @@ internal sealed class HonestPeer : IListener
     }
 
     /// <summary>Writes, and notes what is acknowledged: that is when the disk has it.</summary>
-    public void Write(ContentHash id, IObjectCommand command)
+    /// <param name="id">The object.</param>
+    /// <param name="command">The write.</param>
+    /// <param name="made">Told the entry, before it is stored.</param>
+    public void Write(ContentHash id, IObjectCommand command, Action<ContentHash>? made = null)
     {
         if (!IsUp) return;
         Tab.Loop.Post(() =>
@@ -218,6 +228,7 @@ internal sealed class HonestPeer : IListener
             open.Say(new ObjectProtocol.Apply(command), answer);
             if (EntryOf(answer.Task, open.Local?.Replica.Log, before) is not { } entry) return;
             _world.Wrote?.Invoke(this, id, entry);
+            made?.Invoke(entry);
             // A caller of a node takes the object's word, and a call of a page that of the commit. Both have to be true.
             _ = AcknowledgeAsync(answer.Task, id);
             _ = AcknowledgeAsync(Tab.Replicas.StoredAsync(), id, entry);
@@ -227,6 +238,25 @@ internal sealed class HonestPeer : IListener
 
     /// <summary>What it has of an object; null if nothing.</summary>
     public LocalObject? Find(ContentHash id) => Tab.Replicas.Open.FirstOrDefault(open => open.Id == id)?.Local;
+
+    private long AllocatedByDisks => Disk.Allocated + (PieceDisk == Disk ? 0 : PieceDisk.Allocated);
+
+    // A browser does not tell.
+    private long? FreeBytes() => _seed % 7 < 2 ? null : PieceDisk.Room - PieceDisk.Length;
+
+    private FileJournal OpenJournal()
+    {
+        var files = Array.ConvertAll(Disks, disk => disk.Open());
+        // The keeper of attachments catches all exceptions. A process that dies in one file writes no more to the other.
+        foreach (var disk in _world.HasAlbum ? Disks : []) disk.Crashed = Crash;
+        return files is [var file, var pieces] ? new(file, pieces) : new(files[0]);
+
+        void Crash()
+        {
+            foreach (var open in files) open.Dispose();
+            Die();
+        }
+    }
 
     // The answer comes with the commit, and the world has to know of the entry before.
     private static ContentHash? EntryOf(Task<object> answer, DagLog? log, int? countBefore)
@@ -251,7 +281,10 @@ internal sealed class HonestPeer : IListener
     private void OnNoted(string what)
     {
         _world.World.Trace($"{Name}: {what.Split('\n')[0]}");   // a stack is not always the same
+        if (_world.HasAlbum && !IsUp) return;
         if (what.Contains(nameof(CrashException), StringComparison.Ordinal)) Die();
+        else if (what.StartsWith("attachments are seen to later", StringComparison.Ordinal) && !what.Contains("the disk is full", StringComparison.Ordinal))
+            _world.Found(new("keeper", $"{Name}: {what}"));
         else if (what.StartsWith("a step failed", StringComparison.Ordinal) || what.StartsWith("a call failed", StringComparison.Ordinal))
             throw new InvalidOperationException($"{Name}: {what}");
     }

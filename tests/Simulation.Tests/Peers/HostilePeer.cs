@@ -206,7 +206,11 @@ internal abstract class HostilePeer(PeerWorld world, string name, int seed, Team
         public Call(HostilePeer owner, IFrames frames, IHandshake handshake, Action ended)
         {
             (_owner, _frames, _ended) = (owner, frames, ended);
-            _session = new(handshake, new(NodeInstance.Make(new SeededRandom(owner.Random.Next()))) { TakesEntries = owner.TakesEntries, TakesParts = true, TakesWide = true }, new MeshSettings());
+            var hello = new MuxFrame.Hello(NodeInstance.Make(new SeededRandom(owner.Random.Next())))
+            {
+                TakesEntries = owner.TakesEntries, TakesParts = true, TakesWide = true, TakesAttachments = owner.World.HasAlbum,
+            };
+            _session = new(handshake, hello, new MeshSettings());
             _session.Topics.WantAll();
         }
 

@@ -16,7 +16,7 @@ internal sealed class HostileRun
     private readonly PeerWorld _world;
     private readonly List<HostilePeer> _hostile = [];
 
-    private HostileRun(Plan plan) => (_plan, _world) = (plan, new(plan.Seed));
+    private HostileRun(Plan plan) => (_plan, _world) = (plan, new(plan.Seed) { HasAlbum = plan.HasAlbum });
 
     /// <summary>Runs a plan; null if nothing is wrong.</summary>
     public static Violation? Of(Plan plan, out string history)
@@ -68,6 +68,8 @@ internal sealed class HostileRun
         _world.Pass(11);
         if (!_world.Until(CalmSeconds, () => Checks.HasArrived(_world))) return _world.Unfair ?? Checks.Missing(_world);
         if (PartCheck.Of(_world) is { } unlike) return unlike;
+        var album = team.Album is null ? null : new AlbumCheck(_world, team, _plan);
+        if (album?.NewOneArrives() is { } heldUp) return heldUp;
         foreach (var hostile in _hostile) hostile.Leave();
         _world.Honest[0].Tab.DialNow();   // somebody's device wakes up: who only seems to be connected has to show it
         _world.Pass(AfterSeconds - QuietSeconds - (2 * LastSeconds));
@@ -85,8 +87,9 @@ internal sealed class HostileRun
         // Where nobody is in the way, news passes from peer to peer at once.
         _world.Honest[^1].Write(team.Open, new Team.Anything(random));
         if (!_world.Until(DelaySeconds, () => Checks.HasArrived(_world)) && Checks.Missing(_world) is { Checker: "progress" } late) return late with { Checker = "delay" };
-        return _world.Unfair ?? restless ?? Checks.AtRest(_world, team)
-            ?? (busy.Name is null ? OfFamily(team) : new("idle", $"{busy.Name} still talks, {busy.Bytes} bytes a minute and not {busy.Most}, though all agree"));
+        if ((_world.Unfair ?? restless ?? Checks.AtRest(_world, team)) is { } wrong) return wrong;
+        if (album is not null) return album.AtEnd();   // it measures the quiet when all transfers are over
+        return busy.Name is null ? OfFamily(team) : new("idle", $"{busy.Name} still talks, {busy.Bytes} bytes a minute and not {busy.Most}, though all agree");
     }
 
     private Violation? OfFamily(Team team)
@@ -113,5 +116,5 @@ internal sealed class HostileRun
     public static readonly SecretKey[] Members = [SecretKey.Generate(new SeededRandom(-1)), SecretKey.Generate(new SeededRandom(-2))];
 
     private const double SettlingSeconds = 3, CalmSeconds = 120, AfterSeconds = 120, QuietSeconds = 60, LastSeconds = 5, DelaySeconds = 0.4;
-    private const long QuietBytesMax = 2_500;   // pings of one connection
+    public const long QuietBytesMax = 2_500;   // pings of one connection
 }

@@ -79,12 +79,18 @@ public static class HostileScenario
     }
 
     /// <summary>The first of some seeds that fails, and with what; null if none does.</summary>
-    /// <param name="count">How many, from 0 on.</param>
+    /// <param name="count">How many, from 0 on; from <see cref="Plan.FirstWithAlbum"/> on if <paramref name="with"/> has a deed with photos.</param>
     /// <param name="with">Roles, faults and types; plans that have them come first, those with few peers before others.</param>
     /// <param name="without">Seeds that are left out.</param>
     /// <param name="tried">How many are run at most.</param>
-    public static (int Seed, string Found)? First(int count, string with = "", IEnumerable<int>? without = null, int tried = int.MaxValue) => First([.. Enumerable.Range(0, count).Except(without ?? []).Select(Plan.Draw)
-        .OrderBy(plan => with.Split(' ').Count(word => !plan.ToString().Contains(word, StringComparison.Ordinal))).ThenBy(plan => plan.Honest).Take(tried)]);
+    public static (int Seed, string Found)? First(int count, string with = "", IEnumerable<int>? without = null, int tried = int.MaxValue)
+    {
+        string[] words = with.Split(' ');
+        var plans = Enumerable.Range(words.Intersect(AlbumDeeds.All).Any() ? Plan.FirstWithAlbum : 0, count).Except(without ?? []).Select(Plan.Draw);
+        return First([.. plans.OrderBy(Lacking).ThenBy(plan => plan.Honest).Take(tried)]);
+
+        int Lacking(Plan plan) => words.Count(word => !plan.ToString().Contains(word, StringComparison.Ordinal));
+    }
 
     /// <summary>What a seed fails with; null if it does not.</summary>
     public static string? FoundBy(int seed) => First([Plan.Draw(seed)])?.Found;

@@ -33,6 +33,9 @@ internal sealed class PeerWorld
 
     public int ConnectionsOf(HonestPeer peer) => Wires.Count(wire => wire.One.Owner == peer.Name || wire.Other.Owner == peer.Name);
 
+    /// <summary>Whether peers have disks and rules for attachments.</summary>
+    public bool HasAlbum { get; init; }
+
     /// <summary>Whether faults are over.</summary>
     public bool IsCalm { get; set; }
 
@@ -118,8 +121,11 @@ internal sealed class PeerWorld
     }
 
     /// <summary>Whether all that a peer has stored of the team's objects is with others, too, so that it can be lost there.</summary>
-    public bool IsElsewhere(HonestPeer loser, Team team) => team.All.All(id => loser.Tab.Journal.ReadIndex(id)
-        .All(entry => _honest.Exists(other => other != loser && other.IsUp && other.Tab.Journal.Contains(id, entry.Header.Hash))));
+    public bool IsElsewhere(HonestPeer loser, Team team) => team.All.Concat(team.Album?.Photos.Select(photo => photo.Id) ?? [])
+        .All(id => loser.Tab.Journal.ReadIndex(id)
+            .All(entry => _honest.Exists(other => other != loser && other.IsUp && other.Tab.Journal.Contains(id, entry.Header.Hash))));
+
+    public void Found(Violation wrong) => Unfair ??= wrong;
 
     public void Listen(string name, IListener listener) => _listeners[name] = listener;
 
@@ -171,6 +177,7 @@ internal sealed class PeerWorld
         _isPumping = true;
         try
         {
+            int steps = 0;
             for (bool any = true; any;)
             {
                 any = false;
@@ -179,6 +186,7 @@ internal sealed class PeerWorld
                     if (!peer.Step()) continue;
                     any = true;
                     LookAt(peer);
+                    if (++steps > StepsAtOnceMax) throw new InvalidOperationException($"{peer.Name} never runs out of work, though no time passes");
                 }
             }
         }
@@ -187,6 +195,8 @@ internal sealed class PeerWorld
             _isPumping = false;
         }
     }
+
+    private const int StepsAtOnceMax = 100_000;
 }
 
 /// <summary>Whoever takes connections.</summary>

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Hhs.Model.Types.Log;
 
 namespace Hhs.Simulation.Tests.Peers;
 
@@ -34,16 +35,21 @@ internal sealed record Plan(int Seed, int Honest, string Guarded, string Open, I
     /// <summary>The first seed that has <see cref="FamilyDeeds"/>, their roles and <see cref="FamilyCheck"/> as well.</summary>
     public const int FirstWithFamily = 300_000_000;
 
+    /// <summary>The first seed whose runs are about attachments: see <see cref="Album"/>.</summary>
+    public const int FirstWithAlbum = 400_000_000;
+
     /// <summary>Draws two to six honest peers, which faults happen at all, up to three hostile roles, and how much is written.</summary>
     public static Plan Draw(int seed)
     {
+        if (seed >= FirstWithAlbum) return DrawWithAlbum(seed);
         var random = new Random(seed);
         int honest = random.Next(2, 7);
         string guarded = TeamTypes.Guarded[random.Next(TeamTypes.Guarded.Length)], open = TeamTypes.Open[random.Next(TeamTypes.Open.Length)];
         var steps = new List<Step>();
         foreach (string fault in Deeds.Faults.Where(_ => random.Next(2) == 0)) Add(fault, random.Next(1, 4));
         foreach (string guest in Deeds.Guests.Where(_ => random.Next(5) == 0)) Add(guest, 1);
-        foreach (string role in HostileRoles.All.Keys.Except([.. Latest, .. OfDiary, .. OfFamily, Flapper]).OrderBy(_ => random.Next()).Take(random.Next(4)).ToArray()) Add(role, 1);
+        var roles = HostileRoles.All.Keys.Except([.. Latest, .. OfDiary, .. OfFamily, .. OfAlbum, Flapper]);
+        foreach (string role in roles.OrderBy(_ => random.Next()).Take(random.Next(4)).ToArray()) Add(role, 1);
         if (random.Next(2) == 0) Add("misspeller", 1);   // there are many ways to be refused
         Add("write", random.Next(10, 80));
         Add("decide", random.Next(0, 8));
@@ -69,11 +75,35 @@ internal sealed record Plan(int Seed, int Honest, string Guarded, string Open, I
         if (random.Next(3) == 0) Add(Deeds.DialBack, 1);
         return new(seed, honest, guarded, open, [.. steps.OrderBy(step => step.At)]);
 
-        void Add(string what, int times)
-        {
-            for (; times > 0; times--) steps.Add(new(Math.Round(random.NextDouble() * StormSeconds, 2), what, random.Next()));
-        }
+        void Add(string what, int times) => steps.AddRange(Drawn(what, times, random));
     }
+
+    // Few other writes and roles, so that a run is cheap.
+    private static Plan DrawWithAlbum(int seed)
+    {
+        var random = new Random(seed);
+        var steps = new List<Step>();
+        foreach (string fault in Deeds.Faults.Where(_ => random.Next(3) == 0)) Add(fault, random.Next(1, 4));
+        foreach (string role in OfAlbum.Where(role => random.Next(role == "litterer" ? 25 : 4) == 0)) Add(role, 1);
+        foreach (string role in ForAnyTopic.Where(_ => random.Next(20) == 0)) Add(role, 1);
+        Add("write", random.Next(6));
+        Add("photo", random.Next(2, 10));
+        foreach (string deed in (string[])["photo-conflict", "photo-copied", "photo-crash", "photo-read", "photo-removed"]) Add(deed, random.Next(3));
+        if (random.Next(3) == 0) Add(AlbumDeeds.TightDisk, random.Next(1, 4));
+        if (random.Next(3) == 0) Add(Deeds.DialBack, 1);
+        if (random.Next(3) == 0)
+        {
+            Add(AlbumDeeds.Days, 1);
+            Add(AlbumDeeds.LockedOut, random.Next(2));
+        }
+        int honest = steps.Exists(step => step.What == "litterer") ? 2 : random.Next(2, 5);   // each asks all others for each reference
+        return new(seed, honest, LogType.Id, LogType.Id, [.. steps.OrderBy(step => step.At)]);
+
+        void Add(string what, int times) => steps.AddRange(Drawn(what, times, random));
+    }
+
+    private static IEnumerable<Step> Drawn(string what, int times, Random random) =>
+        Enumerable.Range(0, times).Select(_ => new Step(Math.Round(random.NextDouble() * StormSeconds, 2), what, random.Next()));
 
     // Drawn last, so that seeds keep what they had before these came.
     private static readonly string[] Latest = ["creator", "handshake-liar", "tamper", "header-liar", "refuser", "text-liar", "phone", "part-liar"];
@@ -83,6 +113,15 @@ internal sealed record Plan(int Seed, int Honest, string Guarded, string Open, I
     private static readonly string[] OfDiary = ["dredger", "ex-manager", "ex-member", "false-giver", "thief", "withholder"];
 
     private static readonly string[] OfFamily = ["false-noter", "phrase-thief"];
+
+    private static readonly string[] OfAlbum = ["glutton", "litterer", "piece-forger", "promiser"];
+
+    private static readonly string[] ForAnyTopic = ["asker", "dripper", "garbler", "header-liar"];
+
+    /// <summary>Whether the team has photos.</summary>
+    public bool HasAlbum => Seed >= FirstWithAlbum;
+
+    public bool Has(string what) => Steps.Any(step => step.What == what);
 
     /// <summary>Whether the team has a private object.</summary>
     public bool HasDiary => Steps.Select(step => step.What).Intersect(["diary", FamilyDeeds.OwedKey, .. FamilyDeeds.All, .. OfDiary, .. OfFamily]).Any();

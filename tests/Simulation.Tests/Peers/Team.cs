@@ -50,6 +50,7 @@ internal sealed class Team
         }
         founder.Write(Guarded, new CapabilityMessages.AdvanceReference());
         if (plan.HasDiary) Diary = new(world, plan.Seed);
+        if (plan.HasAlbum) Album = new(world, plan.Seed);
         foreach (var peer in world.Honest) Follow(peer);
 
         ContentHash Create(Literal.Map create, RuleSet? follows)
@@ -74,7 +75,10 @@ internal sealed class Team
     /// <summary>The private object that they had before its owner's recovery phrase was stolen; null if that has not happened.</summary>
     public Diary? Stolen { get; private set; }
 
-    public ContentHash[] All => [Capabilities, Guarded, Open, .. new[] { Diary, Stolen }.OfType<Diary>().Select(diary => diary.Id)];
+    /// <summary>Their photos; null if they have none.</summary>
+    public Album? Album { get; }
+
+    public ContentHash[] All => [Capabilities, Guarded, Open, .. new[] { Diary, Stolen }.OfType<Diary>().Select(diary => diary.Id), .. Album?.Objects ?? []];
 
     /// <summary>Objects that a hostile peer has made, and all follow.</summary>
     public List<ContentHash> Shared { get; } = [];

@@ -13,8 +13,11 @@ internal sealed class VirtualDisk(Random random)
     /// <summary>Most bytes that there is room for.</summary>
     public long Room { get; set; } = long.MaxValue;
 
-    /// <summary>Whether the peer dies in the middle of its next write.</summary>
-    public bool IsToCrash { get; set; }
+    /// <summary>The peer dies in the middle of a write, after so many whole ones; null for never.</summary>
+    public int? WritesBeforeCrash { get; set; }
+
+    /// <summary>Told of that, whoever catches the exception.</summary>
+    public Action? Crashed { get; set; }
 
     public long Length => _length;
 
@@ -60,7 +63,7 @@ internal sealed class VirtualDisk(Random random)
             if (_isGone) throw new IOException("the process is dead");
             if (at + bytes.Length > disk.Room) throw new IOException("the disk is full");
             if (at + bytes.Length > disk._length) disk.Resize(at + bytes.Length);
-            if (!disk.IsToCrash)
+            if (disk.WritesBeforeCrash-- != 0)
             {
                 bytes.CopyTo(disk._bytes.AsSpan((int)at));
                 return;
@@ -71,7 +74,8 @@ internal sealed class VirtualDisk(Random random)
                 if (disk.Random.Next(2) == 0) bytes[from..end].CopyTo(disk._bytes.AsSpan((int)at + from));
                 from = end;
             }
-            (disk.IsToCrash, _isGone) = (false, true);
+            (disk.WritesBeforeCrash, _isGone) = (null, true);
+            disk.Crashed?.Invoke();
             throw new CrashException();
         }
 

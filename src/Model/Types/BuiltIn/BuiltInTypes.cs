@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Hhs.Model.Types.Attachments;
 using Hhs.Model.Types.Capabilities;
 using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.GrowSet;
@@ -21,7 +22,7 @@ public sealed partial class TypeRegistry
     public static TypeRegistry BuiltIn { get; } = new(
         new SetType(), CapabilityType.Original, CapabilityType.Ours,
         new CounterType(), new GrowSetType(), new LogType(), new NativeSetType(), new RecordType(), new RegisterType(), new SealedType(), new SequenceType(),
-            new SpaceType(), new TextType());
+            new SpaceType(), new TextType(), new AttachmentType());
 }
 
 [JsonDerivedType(typeof(CapabilityDelta), "capabilities")]

@@ -37,6 +37,9 @@ internal sealed class Contents : IPayloadSource, IOutsideJudge
     /// <summary>How many entries wait for a key, or for a newer release.</summary>
     public int Waiting => _waiting.Count;
 
+    /// <summary>How many of the opened operations may have a reference to an attachment. Counted here, so that none is opened twice.</summary>
+    public int AttachmentMentions { get; private set; }
+
     /// <summary>Epochs whose keys are not here, of contents that wait for them.</summary>
     public IReadOnlyList<ContentHash> Lacking => Waiting == 0 ? [] : [.. _shut.Where(epoch => _keys.SeedOf(epoch) is null)];
 
@@ -157,10 +160,22 @@ internal sealed class Contents : IPayloadSource, IOutsideJudge
         }
         var hash = log.HashOf(entry);
         if (TagsOf(operation, hash, Log.VersionOf(below), entry) is not { } tags) return true;
+        if (MentionsAttachment(operation)) AttachmentMentions++;
         int here = Log.Append(new(hash, Log.PositionOf(below), hash), tags);
         _outer.Add(entry);
         _seen[entry] = Highest([.. SeenBefore(entry), here]);
         return true;
+    }
+
+    private static bool MentionsAttachment(Literal value)
+    {
+        if (value is Literal.Array array)
+        {
+            foreach (var item in array.Items) if (MentionsAttachment(item)) return true;
+        }
+        if (value is not Literal.Map map) return false;
+        foreach (var (name, inner) in map.Entries) if (name == "attachment" || MentionsAttachment(inner)) return true;
+        return false;
     }
 
     private Dictionary<int, ContentHash> NotesBy(string author) => _notes.TryGetValue(author, out var notes) ? notes : _notes[author] = [];

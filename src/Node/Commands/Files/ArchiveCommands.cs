@@ -17,19 +17,36 @@ internal static class ArchiveCommands
         await using var node = await context.StartOfflineAsync();
         var report = await node.ImportArchiveAsync(path, Caller.Progress<long>(parsed, "entries"), cancel);
         foreach (var o in report.Objects) Tell(context.Report, o, $"{o.New} new entries of {o.Entries}");
+        Tell(context.Report, report.Attachments, $", {report.Attachments.Count(file => file.New > 0)} with new pieces");
         if (report.Stopped is not { } cause) return ExitCode.Ok;
         var (code, message) = cause is InvalidDataException ? (ExitCode.Failed, cause.Message) : Failure.Of(cause);
         throw new CommandException(code, $"{message}. The listed entries are stored. Import the archive again, or an intact copy, to add the rest");
     }
 
-    public static async Task<int> ExportAsync(ParseResult parsed, CommandContext context, string path, IReadOnlyList<string> objects, CancellationToken cancel)
+    public static async Task<int> ExportAsync(
+        ParseResult parsed, CommandContext context, string path, IReadOnlyList<string> objects, bool withAttachments, CancellationToken cancel)
     {
         await using var node = await context.OpenOfflineAsync();
         var names = new ObjectNames(node.Journal);
         ContentHash[] ids = [.. objects.Select(names.Resolve)];
-        var report = await node.ExportArchiveAsync(ids, path, Caller.Progress<long>(parsed, "entries"), cancel);
+        var report = await node.ExportArchiveAsync(ids, path, withAttachments, Caller.Progress<long>(parsed, "entries"), cancel);
         foreach (var o in report.Objects) Tell(context.Report, o, $"{o.Entries} entries in {Path.GetFileName(path)}");
+        Tell(context.Report, report.Attachments, $" in {Path.GetFileName(path)}");
+        if (report.IncompleteAttachments is > 0 and var lacking)
+        {
+            Failure.Warn(Console.Error, context.Report.Json,
+                $"the archive lacks {NamedFiles.Count(lacking)}, wholly or in part: run 'hhs fetch OBJECT --all' first");
+        }
         return ExitCode.Ok;
+    }
+
+    // One line for all: there can be thousands, and they have no names of their own.
+    private static void Tell(Report output, IReadOnlyList<ArchivedObject> files, string said)
+    {
+        if (files.Count == 0) return;
+        output.Write(
+            () => new JsonObject { ["attachments"] = files.Count, ["new"] = files.Count(file => file.New > 0) },
+            () => NamedFiles.Count(files.Count) + said);
     }
 
     private static void Tell(Report output, ArchivedObject o, FormattableString said) => output.Write(

@@ -18,11 +18,14 @@ internal static class Caller
     /// <summary>Adds it to the arguments.</summary>
     public static PreparedArguments Add(string[] arguments, KeptInput? input = null)
     {
-        List<string> options = [$"{Folder.Name}={Environment.CurrentDirectory}"];
+        List<string> options = [In(Environment.CurrentDirectory)];
         if (input is not null) options.Add($"{Input.Name}={input.Path}");
         if (!Console.IsErrorRedirected) options.Add(Terminal.Name);
         return new(PreparedCommand.With(arguments, [.. options]), input);
     }
+
+    /// <summary>The argument that names the folder in which a command was typed.</summary>
+    public static string In(string folder) => $"{Folder.Name}={folder}";
 
     /// <summary>The preparation of a command that needs the caller's folder and terminal, and no input.</summary>
     public static Task<PreparedArguments> Prepare(ParseResult parsed, string[] arguments, CancellationToken cancel) => Task.FromResult(Add(arguments));
@@ -33,9 +36,12 @@ internal static class Caller
     /// <summary>The file that has standard input.</summary>
     public static string? InputOf(ParseResult parsed) => parsed.GetValue(Input);
 
+    /// <summary>Whether a person looks at standard error.</summary>
+    public static bool HasTerminal(ParseResult parsed) => parsed.GetValue(Terminal);
+
     /// <summary>Shows how far a command is, where a person looks at it.</summary>
     public static IProgress<T>? Progress<T>(ParseResult parsed, string what) where T : struct =>
-        parsed.GetValue(Terminal) ? new Shown<T>(Console.Error, what) : null;
+        HasTerminal(parsed) ? new Shown<T>(Console.Error, what) : null;
 
     // System.Progress would report on other threads, late and out of order.
     private sealed class Shown<T>(TextWriter to, string what) : IProgress<T>

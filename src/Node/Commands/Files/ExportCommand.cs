@@ -23,20 +23,23 @@ internal static class ExportCommand
             HelpName = "FILE",
             CustomParser = Paths.Parse,
         };
+        var without = new Option<bool>("--without-attachments") { Description = "Leave attached files out of the archive" };
         var format = ImportCommand.Choice<FileFormat>("--format", "The format, if the file's name does not tell. Default: csv");
         format.HelpName = format.HelpName!.Replace("|xlsx", "", StringComparison.Ordinal);   // workbooks are only read
         var separator = ImportCommand.SeparatorOption("Separator between cells");
         var mark = ImportCommand.Choice<DecimalMark>("--decimal", "Decimal mark of numbers. Some spreadsheets need a comma");
         var command = new PreparedCommand("export", "Export an object as CSV, TSV, JSON or text, or objects as an archive", Caller.Prepare)
         {
-            objects, to, archive, format, separator, mark,
+            objects, to, archive, without, format, separator, mark,
         };
         Caller.AddTo(command);
         command.SetAction((parsed, cancel) =>
         {
             string[] named = parsed.GetValue(objects)!;
             if (parsed.GetValue(archive) == "-") throw CommandException.BadInput("an archive cannot be written to standard output: name a file");
-            if (parsed.GetValue(archive) is { } whole) return ArchiveCommands.ExportAsync(parsed, new(parsed), Caller.PathOf(parsed, whole), named, cancel);
+            if (parsed.GetValue(archive) is { } whole)
+                return ArchiveCommands.ExportAsync(parsed, new(parsed), Caller.PathOf(parsed, whole), named, !parsed.GetValue(without), cancel);
+            if (parsed.GetValue(without)) throw CommandException.BadInput("--without-attachments is for --archive FILE: a table has only the references");
             if (named.Length > 1) throw CommandException.BadInput("one object makes one table: name one, or use --archive FILE");
             var options = new ExportOptions
             {

@@ -39,8 +39,9 @@ internal static class ShownMap
 
     private static Literal Whole(StoredItem item) => item.Itself!.Equals(Literal.Boolean.True) && item.Properties.Count > 0 ? item.Properties : item.Itself;
 
-    private static string Text(Literal value) =>
-        value is Literal.Map or Literal.Array ? Values.Text(Encoding.UTF8.GetString(ItemJson.Write(JsonText.Write(value)))) : Values.Text(value);
+    private static string Text(Literal value) => NamedFiles.Readable(value) is (Literal.Map or Literal.Array) and var nested
+        ? Values.Text(Encoding.UTF8.GetString(ItemJson.Write(JsonText.Write(nested))))
+        : Values.Text(value);
 
     private static string Cell(Literal? value) => value is null || value.Equals(ItemJson.Null) ? "" : Text(value);
 

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using System.Globalization;
+using Hhs.Actors.Attachments;
 using Hhs.Actors.Node;
 using Hhs.Actors.Telemetry;
 using Hhs.Node.Output;
@@ -14,7 +15,7 @@ internal sealed class ArrivalLine : IDisposable
     private readonly Report _report;
     private readonly MeterListener _listener = new();
     private readonly Stopwatch _sinceTold = Stopwatch.StartNew();
-    private long _received;
+    private long _received, _sent;
     private bool _isOpen;
 
     public ArrivalLine(Report report)
@@ -22,11 +23,14 @@ internal sealed class ArrivalLine : IDisposable
         _report = report;
         _listener.InstrumentPublished = (instrument, listener) =>
         {
-            if (instrument.Meter.Name == HhsMeter.Name && instrument.Name == "hhs.transport.bytes_received") listener.EnableMeasurementEvents(instrument);
+            if (instrument.Meter.Name == HhsMeter.Name && instrument.Name is BytesReceived or BytesSent) listener.EnableMeasurementEvents(instrument);
         };
-        _listener.SetMeasurementEventCallback<long>((_, bytes, _, _) => Interlocked.Add(ref _received, bytes));
+        _listener.SetMeasurementEventCallback<long>((of, bytes, _, _) => Interlocked.Add(ref of.Name == BytesSent ? ref _sent : ref _received, bytes));
         _listener.Start();
     }
+
+    /// <summary>Bytes that this process has sent and received since.</summary>
+    public long Moved => Interlocked.Read(ref _received) + Interlocked.Read(ref _sent);
 
     /// <summary>Writes the line anew, if it is time for that.</summary>
     public async Task TellAsync(ObjectHandle handle, SyncProgress progress)
@@ -35,7 +39,20 @@ internal sealed class ArrivalLine : IDisposable
         _sinceTold.Restart();
         string waiting = progress.Waiting > 0 ? string.Create(CultureInfo.InvariantCulture, $", {progress.Waiting} more on their way") : "";
         int entries = (await handle.StatusAsync()).Entries;
-        string text = string.Create(CultureInfo.InvariantCulture, $"{entries} entries are here{waiting}; {Received} received");
+        Write(string.Create(CultureInfo.InvariantCulture, $"{entries} entries are here{waiting}; {Received} received"));
+    }
+
+    /// <summary>The same while attachments are waited for.</summary>
+    public void Tell(AttachmentsOwed owed)
+    {
+        if (!_report.Terminal || _sinceTold.Elapsed < Often || owed.IsDone) return;
+        _sinceTold.Restart();
+        string sent = Sizes.Text(Interlocked.Read(ref _sent));
+        Write($"attachments: {owed.ToFetch} to download ({Sizes.Text(owed.BytesToFetch)}), {owed.ToOffer} to send; {sent} sent");
+    }
+
+    private void Write(string text)
+    {
         Console.Out.Write($"\r{text.PadRight(70)}");
         _isOpen = true;
     }
@@ -61,5 +78,6 @@ internal sealed class ArrivalLine : IDisposable
 
     public void Dispose() => _listener.Dispose();
 
+    private const string BytesReceived = "hhs.transport.bytes_received", BytesSent = "hhs.transport.bytes_sent";
     private static readonly TimeSpan Often = TimeSpan.FromMilliseconds(500);
 }

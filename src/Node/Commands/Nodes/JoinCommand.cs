@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
+using Hhs.Actors.Attachments;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Neighbours;
@@ -37,7 +38,10 @@ internal static class JoinCommand
         };
         var tracker = Trackers.Option();
         var name = new Option<string?>("--name") { Description = "Name for the object on this device" };
-        var until = new Option<bool>("--until-synced") { Description = "Exit once you have all changes of the connected peers, and a peer has yours" };
+        var until = new Option<bool>("--until-synced")
+        {
+            Description = "Exit once you have all changes of the connected peers, and a peer has yours. It also waits for attachments",
+        };
         var timeout = new Option<int?>("--timeout")
         {
             Description = "Seconds to find the object, and with --until-synced to sync it. "
@@ -171,17 +175,20 @@ internal static class JoinCommand
             return ExitCode.Ok;
         }
         ObjectProtocol.Status status;
+        AttachmentsOwed owed;
         try
         {
             status = await SyncAsync(node, settings, handle, trouble, time, arrival, context.Report, cancel);
             // What a node that runs on writes by itself a little later.
             if (status.IsPrivate && await LinkEntrance.TendAsync(node, handle, link))
                 status = await SyncAsync(node, settings, handle, trouble, time, arrival, context.Report, cancel);
+            owed = await AttachmentWait.UntilDoneAsync(node, id, settings.Objects.FetchTimeout, arrival, cancel);
         }
         finally
         {
             arrival.End();
         }
+        AttachmentWait.Warn(context.Report, owed);
         await node.HandOverAsync([]);
         if (isNew) await node.WhenIntroducedAsync(cancel);   // the inviter may be off when this device is next on
         var ended = await EndedAccess.OfAsync(node.Keeper.Home, status);
@@ -193,6 +200,7 @@ internal static class JoinCommand
                 ["frontier"] = Output.JsonLine.Array(status.Frontier, h => h.ToString()),
             };
             if (ended is not null) json["ended"] = ended.Json();
+            if (AttachmentWait.Json(owed) is { } left) json["attachments"] = left;
             return json;
         }, () => $"synced: {status.Entries} entries{(ended is null ? "" : $"\n{ended.Text(NameHere())}")}");
         if (status is { IsPrivate: true, Access: MemberAccess.None })
@@ -344,5 +352,5 @@ internal static class JoinCommand
     }
 
     private static readonly TimeSpan Often = TimeSpan.FromMilliseconds(100);
-    private const int TimeoutSecondsMax = 86_400;
+    public const int TimeoutSecondsMax = 86_400;
 }

@@ -81,11 +81,12 @@ internal static class RelayCommand
             var (relay, quotas) = (settings.Relay, settings.Relay.Quotas);
             quotas = quotas with
             {
-                ObjectsMax = parsed.GetValue(objects) ?? quotas.ObjectsMax, ObjectsPerKeyMax = parsed.GetValue(objectsPerKey) ?? quotas.ObjectsPerKeyMax,
-                BytesMax = Sizes.Read(bytes, parsed) ?? quotas.BytesMax, BytesPerKeyMax = Sizes.Read(bytesPerKey, parsed) ?? quotas.BytesPerKeyMax,
+                ObjectsMax = parsed.GetValue(objects) ?? quotas.ObjectsMax, BytesMax = Sizes.Read(bytes, parsed) ?? quotas.BytesMax,
                 ObjectBytesMax = Sizes.Read(objectBytes, parsed) ?? quotas.ObjectBytesMax,
                 Retain = parsed.GetValue(retain) is { } days ? TimeSpan.FromDays(days) : quotas.Retain,
             };
+            if (parsed.GetValue(objectsPerKey) is { } objectsOfOne) quotas = quotas with { ObjectsPerKeyMax = objectsOfOne };
+            if (Sizes.Read(bytesPerKey, parsed) is { } bytesOfOne) quotas = quotas with { BytesPerKeyMax = bytesOfOne };
             settings = settings with
             {
                 Peers = [.. settings.Peers, .. Peers.Parse(parsed.GetValue(peer)!)],

@@ -4,7 +4,7 @@ using System.Text.Json.Nodes;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Neighbours;
 using Hhs.Actors.Node;
-using Hhs.Actors.Private;
+using Hhs.Actors.Objects;
 using Hhs.Actors.Settings;
 using Hhs.Node.Clustering;
 using Hhs.Node.Control;
@@ -182,8 +182,8 @@ internal static class ServeCommand
     {
         try
         {
-            var homes = await Task.Run(() => PrivateObjects.HomesIn(node.Journal), cancel).WaitAsync(cancel);
-            var objects = (await node.ObjectsAsync(cancel)).Where(o => !homes.Contains(o.Id)).ToList();
+            var hidden = await Task.Run(() => UnlistedObjects.In(node.Journal), cancel).WaitAsync(cancel);
+            var objects = (await node.ObjectsAsync(cancel)).Where(o => !hidden.Contains(o.Id)).ToList();
             int parts = isInCluster ? 0 : (await node.PartsAsync(cancel)).ExceptBy(objects.Select(o => o.Id), part => part.Id).Count();
             line.Tell(objects.Count, parts, objects.Sum(o => o.Entries), (await node.PeersAsync(cancel)).Count);
             return true;

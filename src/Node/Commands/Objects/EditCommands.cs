@@ -9,6 +9,7 @@ using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Register;
 using Hhs.Model.Types.Sequence;
 using Hhs.Model.Types.Text;
+using Hhs.Node.Commands.Files;
 using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Objects;
@@ -41,12 +42,24 @@ internal static class EditCommands
     {
         var words = new Argument<string[]>("[FIELD] VALUE")
         {
-            Description = "The value. For a record: FIELD VALUE. For a row of a map: KEY COLUMN VALUE", Arity = new ArgumentArity(1, 3),
+            Description = "The value. For a record: FIELD VALUE. For a row of a map: KEY COLUMN VALUE", Arity = new ArgumentArity(0, 3),
         };
         var json = Values.JsonOption();
-        return ObjectCommand.Writing(new Command("set", "Set a register, a record's field or a map's cell") { words, json }, async (parsed, _, handle) =>
+        var file = new FileOption("Attach this file in the place of VALUE");
+        var command = new PreparedCommand("set", "Set a register, a record's field or a map's cell", (parsed, arguments, _) =>
+        {
+            if (parsed.GetValue(words) is [] && file.CountIn(parsed) == 0) throw CommandException.BadInput("there is nothing to set: give a VALUE, or --file");
+            if (file.CountIn(parsed) > 1) throw CommandException.BadInput("a value is one file: name one, and write --file after the arguments");
+            return Task.FromResult(file.Prepare(parsed, arguments, json.Name));
+        })
+        {
+            words, json,
+        };
+        file.AddTo(command);
+        return ObjectCommand.Writing(command, isLong: parsed => file.CountIn(parsed) > 0, async (parsed, store, handle, cancel) =>
         {
             string[] given = parsed.GetValue(words)!;
+            if (file.CountIn(parsed) > 0) return await file.WriteAsync(parsed, store, handle, await FileWriterAsync(handle, given), cancel);
             bool asJson = parsed.GetValue(json);
             var value = Values.Parse(given[^1], asJson);
             switch (handle.TypeId, given)
@@ -58,6 +71,23 @@ internal static class EditCommands
                 default: throw Kinds.Wrong(handle, "set", "register or record");
             }
         });
+    }
+
+    // The place is checked first: adding a file can take a minute.
+    private static async Task<Func<Literal[], Task<(ContentHash?, string)>>> FileWriterAsync(ObjectHandle handle, string[] place)
+    {
+        switch (handle.TypeId, place)
+        {
+            case (RegisterType.Id, []): return async files => (await new RegisterHandle(handle).SetAsync(files[0]), $"set {Values.Text(files[0])}");
+            case (RecordType.Id, [_] or [_, _]): break;
+            case (RegisterType.Id, _): throw CommandException.BadInput("a register has no fields: hhs set REGISTER --file FILE");
+            case (RecordType.Id, _): throw CommandException.BadInput("write hhs set RECORD FIELD --file FILE, or hhs set MAP KEY COLUMN --file FILE");
+            default: throw Kinds.Wrong(handle, "set", "register or record");
+        }
+        var fields = await NamedFields.AroundAsync(handle, place[0], place.ElementAtOrDefault(1), beginsMap: place.Length == 2);
+        string name = place is [var key, var column] ? fields.Cell(key, column) : place[0];
+        _ = fields.Set(name, "");
+        return async files => (await handle.ApplyAsync(fields.Set(name, files[0])), $"set {name}: {Values.Text(files[0])}");
     }
 
     private static async Task<(ContentHash?, string)> SetFieldAsync(ObjectHandle record, string[] given, Literal? json)

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
 using System.Threading.Channels;
+using Hhs.Actors.Attachments;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Model.Hashing;
@@ -8,6 +9,7 @@ using Hhs.Model.Json;
 using Hhs.Model.Types.Log;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Set;
+using Hhs.Node.Commands.Files;
 using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Objects;
@@ -15,9 +17,10 @@ namespace Hhs.Node.Commands.Objects;
 /// <summary><c>hhs add</c> and <c>hhs remove</c>.</summary>
 internal static class ElementCommands
 {
-    public static Command Add() => Make("add", "Add elements to a set or growset, records to a log, or nested objects to a record", "added", Adding);
+    public static Command Add() => Make(
+        "add", "Add elements to a set or growset, records to a log, or nested objects to a record", "added", Adding, new("Attach these files as elements"));
 
-    public static Command Remove() => Make("remove", "Remove elements from a set, or fields or rows from a record", "removed", Removing);
+    public static Command Remove() => Make("remove", "Remove elements from a set, or fields or rows from a record", "removed", Removing, files: null);
 
     private static Func<Literal, IObjectCommand> Adding(ObjectHandle handle, Target target) => handle.TypeId switch
     {
@@ -64,36 +67,58 @@ internal static class ElementCommands
     }
 
     // Many writes are under way at once, each told when it is durable.
-    private static Command Make(string name, string description, string verb, Func<ObjectHandle, Target, Func<Literal, IObjectCommand>> operations)
+    private static Command Make(
+        string name, string description, string verb, Func<ObjectHandle, Target, Func<Literal, IObjectCommand>> operations, FileOption? files)
     {
         var elements = new Elements();
+        var attached = new Option<string[]>("--attachment") { Description = "A file in a set, by its name or id; repeat for more", HelpName = "NAME" };
         var command = new PreparedCommand(name, description, (parsed, arguments, _) =>
         {
             string[] named = parsed.GetValue(elements.Stdin) ? RepeatableWrites.Named(parsed, arguments) : arguments;
-            return Task.FromResult(new PreparedArguments(named));
+            return Task.FromResult(files?.Prepare(parsed, named, elements.Stdin.Name, "--import") ?? new(named));
         });
         elements.AddTo(command);
         RepeatableWrites.AddTo(command);
+        if (files is null) command.Options.Add(attached);
+        else files.AddTo(command);
         command.SetAction(async (parsed, cancel) =>
         {
             var context = new CommandContext(parsed);
             bool isLog = false;
-            var all = elements.Of(parsed, keepsEmptyLines: () => isLog);
-            await using var store = await context.OpenStoredAsync(isLong: parsed.GetValue(elements.Stdin), isSerial: all is Literal[] { Length: 1 });
+            string[] removed = parsed.GetValue(attached) ?? [];
+            bool hasFiles = removed.Length > 0 || files?.CountIn(parsed) > 0;
+            var all = elements.Of(parsed, keepsEmptyLines: () => isLog, mayBeNone: hasFiles);
+            bool isSerial = all is Literal[] { Length: 1 } && !hasFiles;
+            await using var store = await context.OpenStoredAsync(isLong: parsed.GetValue(elements.Stdin), isSerial);
             string? child = parsed.GetValue(elements.Child);
             var handle = await ObjectCommand.OpenAsync(store, parsed.GetValue(elements.Object)!, child);
             isLog = handle.TypeId == LogType.Id;
             bool nested = child is null && ObjectNames.CreatePayload(store.Journal, handle.Id).Has("contentType");
             var fields = handle.TypeId == RecordType.Id ? await NamedFields.OfAsync(handle) : null;
+            if (hasFiles && (nested || fields is not null))
+                throw CommandException.BadInput("files are elements of a set or log. For a field of a record, write hhs set RECORD FIELD --file FILE");
             var operation = operations(handle, new(nested, parsed.GetValue(elements.Barrier), fields, context.Report.Json));
             var writes = await RepeatableWrites.OpenAsync(parsed, store, handle, cancel);
-            return await EndedAccess.WriteAsync(store, handle, async () =>
+            return await EndedAccess.WriteAsync(store, handle, async () => files is null
+                ? await RunAsync(await ReferencesAsync(handle, removed))
+                : await files.WriteAsync(parsed, store, handle, RunAsync, cancel));
+
+            async Task<int> RunAsync(Literal[] references)
             {
-                await new Run(context.Report, verb, writes, operation).RunAsync(all, cancel);
+                await new Run(context.Report, verb, writes, operation).RunAsync(hasFiles ? references.Concat(all) : all, cancel);
                 return ExitCode.Ok;
-            });
+            }
         });
         return command;
+    }
+
+    // Nobody types a reference, and plain output does not show it.
+    private static async Task<Literal[]> ReferencesAsync(ObjectHandle set, string[] names)
+    {
+        if (names.Length == 0) return [];
+        var contents = await set.AskAsync<SetContents>(new SetMessages.Contents());
+        Attachment[] files = [.. contents.Elements.Select(each => Attachment.TryRead(each.Element, out var file) ? file : null).OfType<Attachment>()];
+        return [.. names.Select(name => NamedFiles.Find(files, name).ToLiteral())];
     }
 
     // Where elements are written to, and how.
@@ -222,12 +247,14 @@ internal sealed class Elements
     /// <summary>The elements in the order given: texts, then JSON, then standard input. What is bad is refused before anything is written.</summary>
     /// <param name="parsed">What was given.</param>
     /// <param name="keepsEmptyLines">Asked when standard input is read: a blank line in a list is no element, in a log it is a line like others.</param>
-    public IEnumerable<Literal> Of(ParseResult parsed, Func<bool> keepsEmptyLines)
+    /// <param name="mayBeNone">Whether the command has other elements: files.</param>
+    public IEnumerable<Literal> Of(ParseResult parsed, Func<bool> keepsEmptyLines, bool mayBeNone)
     {
         string[] texts = parsed.GetValue(Texts)!;
         Literal[] given = [.. texts.Select(t => (Literal)t), .. parsed.GetValue(Jsons)!.Select(json => Values.Json(json, $"--json-element '{json}'"))];
         bool stdin = parsed.GetValue(Stdin);
-        if (given.Length == 0 && !stdin) throw CommandException.BadInput("no element is given: name at least one, or use --json-element or --stdin");
+        if (given.Length == 0 && !stdin && !mayBeNone)
+            throw CommandException.BadInput("no element is given: name at least one, or use --json-element or --stdin");
         return stdin ? given.Concat(Lines().Where(line => line.Length > 0 || keepsEmptyLines()).Select(line => (Literal)line)) : given;
     }
 

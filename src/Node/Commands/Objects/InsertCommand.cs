@@ -6,6 +6,7 @@ using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Sequence;
 using Hhs.Model.Types.Text;
+using Hhs.Node.Commands.Files;
 using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Objects;
@@ -17,6 +18,8 @@ internal static class InsertCommand
 
     // What has been read of it: a node that carries the command out gets that in one piece.
     private static readonly Option<string?> Input = new("--input") { Hidden = true };
+
+    private static readonly FileOption Attached = new("Attach these files as items of a list");
 
     public static Command Make()
     {
@@ -31,10 +34,13 @@ internal static class InsertCommand
         var seen = ObjectCommand.CountedAt();
         var command = new PreparedCommand("insert", "Insert into a text or list", PrepareAsync) { target, index, values, json, Stdin, Input, child, seen };
         RepeatableWrites.AddTo(command);
+        Attached.AddTo(command);
         command.SetAction(async (parsed, cancel) =>
         {
             var (given, input) = (parsed.GetValue(values)!, parsed.GetValue(Input));
-            if (given.Length == 0 && input is null) throw CommandException.BadInput("there is nothing to insert: give a VALUE, or --stdin");
+            bool hasFiles = Attached.CountIn(parsed) > 0;
+            if (given.Length == 0 && input is null && !hasFiles) throw CommandException.BadInput("there is nothing to insert: give a VALUE, --file or --stdin");
+            if (given.Length > 0 && hasFiles) throw CommandException.BadInput("a VALUE and --file exclude each other");
             if (given.Length > 0 && input is not null) throw CommandException.BadInput("a VALUE and --stdin exclude each other");
             var context = new CommandContext(parsed);
             await using var store = await context.OpenStoredAsync();
@@ -44,6 +50,9 @@ internal static class InsertCommand
             int at = parsed.GetValue(index);
             var (entry, done) = handle.TypeId switch
             {
+                SequenceType.Id when hasFiles =>
+                    await Attached.WriteAsync(parsed, store, handle, files => IntoListAsync(new(handle), at, files, writes, cancel), cancel),
+                _ when hasFiles => throw Kinds.Wrong(handle, "insert --file", "list"),
                 TextType.Id when given.Length > 1 => throw CommandException.BadInput("a text takes one VALUE: put it in quotes"),
                 TextType.Id => await IntoTextAsync(new(handle), at, input ?? given[0], writes, cancel),
                 SequenceType.Id => await IntoListAsync(new(handle), at, Items(), writes, cancel),
@@ -60,6 +69,7 @@ internal static class InsertCommand
     // What standard input has takes the place of --stdin.
     private static async Task<PreparedArguments> PrepareAsync(ParseResult parsed, string[] arguments, CancellationToken cancel)
     {
+        if (Attached.CountIn(parsed) > 0) return Attached.Prepare(parsed, arguments, Stdin.Name, "--json-value", "--import");
         if (!parsed.GetValue(Stdin)) return new(arguments);
         string text = await Task.Run(Console.In.ReadToEnd, cancel).WaitAsync(cancel);
         if (text.Length == 0) throw CommandException.BadInput("standard input is empty: there is nothing to insert");

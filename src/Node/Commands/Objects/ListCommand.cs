@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Journal;
+using Hhs.Actors.Objects;
 using Hhs.Actors.Parts;
 using Hhs.Actors.Private;
 using Hhs.Model.Hashing;
@@ -40,8 +41,8 @@ internal static class ListCommand
         // An object that was joined by its state has a log beside that, which is being fetched.
         var closed = PrivateObjects.In(journal).ToHashSet();
         var parts = StoredPart.All(journal).ToDictionary(id => id, id => new StoredPart(journal, id));
-        var homes = PrivateObjects.HomesIn(journal);
-        var whole = journal.Objects.Where(o => !homes.Contains(o.ObjectId) && !parts.ContainsKey(o.ObjectId));
+        var hidden = UnlistedObjects.In(journal);
+        var whole = journal.Objects.Where(o => !hidden.Contains(o.ObjectId) && !parts.ContainsKey(o.ObjectId));
         Listed[] all = [.. whole.Select(o => new Listed(o.ObjectId, o.EntryCount, null)),
             .. parts.Select(part => new Listed(part.Key, part.Value.Head?.Claim.Head.Entries ?? 0, part.Value.Head?.Holds ?? "nothing yet"))];
         if (context.Report.Json)

@@ -63,11 +63,13 @@ internal static class LogCommand
                 if (said is not null) json["says"] = JsonLine.From(said);
                 return json;
             }, () => graph
-                ? $"{lanes.Draw(entry)}  {entry.Hash.Short}  {by}{Report.Visible((said ?? entry.Payload).ToString())}"
-                : $"{entry.Hash}  {by}{Report.Visible((said ?? entry.Payload).ToString())}");
+                ? $"{lanes.Draw(entry)}  {entry.Hash.Short}  {by}{Text(said ?? entry.Payload)}"
+                : $"{entry.Hash}  {by}{Text(said ?? entry.Payload)}");
         }
         return ExitCode.Ok;
     }
+
+    private static string Text(Literal payload) => Report.Visible(NamedFiles.Readable(payload).ToString());
 
     // A key id, or whatever a peer wrote there in an object of a type that is not known.
     private static string? AuthorOf(Entry entry) =>

@@ -1,3 +1,4 @@
+using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
@@ -35,13 +36,15 @@ internal sealed class NamedFields
     /// <param name="record">The record.</param>
     /// <param name="name">What was typed for the field, or for the key of the row.</param>
     /// <param name="column">The column; null where none was typed.</param>
-    public static async Task<NamedFields> AroundAsync(ObjectHandle record, string name, string? column)
+    /// <param name="beginsMap">Whether an empty record is taken for a map.</param>
+    public static async Task<NamedFields> AroundAsync(ObjectHandle record, string name, string? column, bool beginsMap = false)
     {
         var (key, property) = StoredItem.Of(name);
         var sample = await OfAsync(record, await record.AskAsync<IReadOnlyList<RecordField>>(new MapMessages.Sample([name, key ?? name])));
         string sought = column?.Replace('/', '-') ?? property;
         // A column that the first rows lack can have its numbers further down.
-        return sample.ValuesOf(sought).Any() ? sample : await OfAsync(record);
+        var all = sample.ValuesOf(sought).Any() ? sample : await OfAsync(record);
+        return beginsMap && all is { _fields.Count: 0, _part: null } ? new([], null, hadItems: true) : all;
     }
 
     private static async Task<NamedFields> OfAsync(ObjectHandle record, IReadOnlyList<RecordField> fields) =>
@@ -91,16 +94,16 @@ internal sealed class NamedFields
         if (isNoCell && !_items.ContainsKey(name) && HasColumns) return WholeRow(name, value);
         if (_fields.Contains(name) || !_items.TryGetValue(name, out var item)) return new RecordMessages.Set((name, value));
         string[] properties = [.. item.Properties.Entries.ToArray().Select(each => each.Key)];
-        if (value is not Literal.Map && properties.Length > 0)
+        if (Row(value) is null && properties.Length > 0)
             throw CommandException.BadInput($"'{name}' is an item of a map: name a property, too, such as '{StoredItem.Field(name, properties[0])}'");
-        return Put(value is Literal.Map all ? Item(name, all) : new(name, value, Literal.Map.Empty), properties);
+        return Put(Row(value) is { } all ? Item(name, all) : new(name, value, Literal.Map.Empty), properties);
     }
 
     // A plain field would make the map a record for everybody, and a plain value would take the place of a whole row.
     private MapMessages.Put WholeRow(string name, Literal value)
     {
         string key = name.EndsWith('/') ? name[..^1] : name;
-        if (value is not Literal.Map all) throw CommandException.BadInput($"'{Values.Excerpt(name)}' is not a cell of this map: {SetCell}");
+        if (Row(value) is not { } all) throw CommandException.BadInput($"'{Values.Excerpt(name)}' is not a cell of this map: {SetCell}");
         if (StoredItem.WhyNoKey(key) is { } why) throw CommandException.BadInput(why);
         return Put(Item(key, all), _items.TryGetValue(key, out var old) ? old.Properties.Entries.ToArray().Select(each => each.Key) : Left(key));
     }
@@ -121,6 +124,9 @@ internal sealed class NamedFields
 
     private IEnumerable<Literal> ValuesOf(string property) => _items.Values.SelectMany(item => item.Properties.Entries.ToArray())
         .Where(other => other.Key.Equals(property, StringComparison.OrdinalIgnoreCase)).Select(other => other.Value);
+
+    // A reference that is split into cells names no file.
+    private static Literal.Map? Row(Literal value) => Attachment.TryRead(value, out _) ? null : value as Literal.Map;
 
     private static StoredItem Item(string key, Literal.Map properties) => new(key, true, properties);
 

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Text.Json;
 using Hhs.Actors.Settings;
 using Hhs.Model.Hashing;
+using Hhs.Node.Commands.Files;
 using Hhs.Node.Control;
 using Hhs.Node.Output;
 
@@ -108,6 +109,13 @@ internal sealed class DemoNode(string name, string folder, string start, Cancell
     /// <summary>Shows and runs a command that must succeed.</summary>
     public async Task<CommandReply> DoAsync(string command, string? input = null) => (await TryAsync(command, input)).Required();
 
+    /// <summary>The same for a command whose paths are meant in the node's folder.</summary>
+    public async Task<CommandReply> DoInFolderAsync(string command)
+    {
+        Screen?.Typed(name, $"hhs {command}");
+        return (await RunAsync(command, more: [Caller.In(folder)])).Required();
+    }
+
     /// <summary>Runs a command that must succeed, without showing it: one that is repeated until something has happened.</summary>
     public async Task<CommandReply> LookAsync(string command) => (await RunAsync(command)).Required();
 
@@ -143,13 +151,14 @@ internal sealed class DemoNode(string name, string folder, string start, Cancell
     }
 
     /// <summary>Runs a command as <see cref="TryAsync"/> does, without showing it.</summary>
-    public async Task<CommandReply> RunAsync(string command, string? input = null, Action<JsonElement>? heard = null, TimeSpan? patience = null)
+    public async Task<CommandReply> RunAsync(
+        string command, string? input = null, Action<JsonElement>? heard = null, TimeSpan? patience = null, string[]? more = null)
     {
         var (output, errors) = (new JsonLines(heard), new StringWriter());
         using var interrupt = new CancellationTokenSource(patience ?? Timeout.InfiniteTimeSpan);
         try
         {
-            string[] words = [.. TypedLine.Words(command), "--json"];
+            string[] words = [.. TypedLine.Words(command), .. more ?? [], "--json"];
             int? code = await ControlClient.TryRunAsync(folder, words, output, errors, interrupt.Token, new StringReader(input ?? "")).WaitAsync(cancel);
             return new($"{name}: hhs {command}", code, output.Lines, code is null ? "the node does not run" : errors.ToString());
         }

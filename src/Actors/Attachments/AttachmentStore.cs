@@ -1,0 +1,165 @@
+using Hhs.Actors.Configuration;
+using Hhs.Actors.Journal;
+using Hhs.Actors.Node;
+using Hhs.Actors.Settings;
+using Hhs.Model;
+using Hhs.Model.Types.Attachments;
+
+namespace Hhs.Actors.Attachments;
+
+/// <summary>Attachments of a node: photos, PDFs and other files of up to 1 GiB, which items refer to.</summary>
+/// <remarks>Files are always encrypted, and are never in memory as a whole. Safe for use by many threads. Source: docs/attachments.md.</remarks>
+public sealed class AttachmentStore
+{
+    private readonly AttachmentWriter _writer;
+    private readonly AttachmentReader _reader;
+
+    internal AttachmentStore(IAttachmentHost host) => (_writer, _reader) = (new(host, SystemRandom.Instance), new(host));
+
+    /// <summary>Adds a file, and answers its reference when all is stored. Put that into an item: a file that nothing names is deleted in time.</summary>
+    /// <param name="path">The file; <c>~</c> is the home folder.</param>
+    /// <param name="type">Its media type; null to go by its name.</param>
+    /// <param name="preview">A smaller picture that was added before. Other devices fetch it first.</param>
+    /// <param name="progress">Told numbers that grow up to the file's size.</param>
+    /// <param name="cancel">Ends it. Nothing of the file stays.</param>
+    /// <exception cref="HhsException">The file has more than 1 GiB, or has changed while it was read, or the store is full.</exception>
+    /// <exception cref="IOException">The file cannot be read.</exception>
+    public async Task<Attachment> AddAsync(
+        string path, string? type = null, Attachment? preview = null, IProgress<long>? progress = null, CancellationToken cancel = default)
+    {
+        path = Resolved(Given.NotNull(path));
+        if (Directory.Exists(path)) throw new IOException($"{path} is a folder: name a file in it");
+        var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0);
+        await using (file.ConfigureAwait(false)) return await AddAsync(file, Path.GetFileName(path), type, preview, progress, cancel).ConfigureAwait(false);
+    }
+
+    /// <summary>Adds the rest of a stream, and answers its reference when all is stored. The stream stays open.</summary>
+    /// <param name="content">The bytes. A stream that cannot seek, such as an upload, is copied to a temporary file first.</param>
+    /// <param name="name">The file's name. Of a path the last part is kept.</param>
+    /// <param name="type">Its media type; null to go by its name.</param>
+    /// <param name="preview">A smaller picture that was added before. Other devices fetch it first.</param>
+    /// <param name="progress">Told numbers that grow up to the file's size.</param>
+    /// <param name="cancel">Ends it. Nothing of the file stays.</param>
+    /// <exception cref="HhsException">The stream has more than 1 GiB, or has changed while it was read, or the store is full.</exception>
+    public async Task<Attachment> AddAsync(
+        Stream content, string name, string? type = null, Attachment? preview = null, IProgress<long>? progress = null, CancellationToken cancel = default)
+    {
+        ArgumentNullException.ThrowIfNull(content);
+        (name, type) = AttachmentWriter.Described(Given.NotNull(name), type);
+        // On another thread: a stream in memory never waits, and the caller may be an app's window.
+        if (content.CanSeek) return await Task.Run(() => _writer.AddAsync(content, name, type, preview, progress, cancel), cancel).ConfigureAwait(false);
+        var copy = await SpoolAsync(content, name, cancel).ConfigureAwait(false);
+        await using (copy.ConfigureAwait(false)) return await AddAsync(copy, name, type, preview, progress, cancel).ConfigureAwait(false);
+    }
+
+    /// <summary>Opens a file as a stream that can seek. A file that is not here is fetched, and reading waits for what is still coming.</summary>
+    /// <exception cref="HhsException">
+    /// No peer has sent a piece for <c>hhs.objects.fetch-timeout</c> (<see cref="RejectCode.TimedOut"/>), or the reference does not fit the file
+    /// (<see cref="RejectCode.BadCiphertext"/>). Reading the stream can throw the same.
+    /// </exception>
+    public Task<Stream> OpenAsync(Attachment attachment, CancellationToken cancel = default) => _reader.OpenAsync(Given.NotNull(attachment), cancel);
+
+    /// <summary>Saves a file in a folder under its <see cref="Attachment.SafeName"/>, and answers the path. It appears whole, or not at all.</summary>
+    /// <remarks>No file is replaced: beside <c>fern.jpg</c> it becomes <c>fern (2).jpg</c>.</remarks>
+    /// <param name="attachment">The file.</param>
+    /// <param name="folder">A folder that exists; <c>~</c> is the home folder.</param>
+    /// <param name="progress">Told the number of bytes that are written.</param>
+    /// <param name="cancel">Ends it. Pieces that have come stay in the store.</param>
+    /// <exception cref="HhsException">As for <see cref="OpenAsync"/>.</exception>
+    /// <exception cref="IOException">The folder is missing, or cannot be written.</exception>
+    public async Task<string> SaveAsync(Attachment attachment, string folder, IProgress<long>? progress = null, CancellationToken cancel = default)
+    {
+        ArgumentNullException.ThrowIfNull(attachment);
+        folder = Resolved(Given.NotNull(folder));
+        if (!Directory.Exists(folder)) throw new DirectoryNotFoundException($"there is no folder {folder}: make it first, or name another one");
+        var content = await OpenAsync(attachment, cancel).ConfigureAwait(false);
+        string draft = DraftFile.Beside(Path.Join(folder, "attachment"));
+        try
+        {
+            var file = new FileStream(draft, FileMode.CreateNew, FileAccess.Write, FileShare.None, bufferSize: 0);
+            await using (file.ConfigureAwait(false))
+            {
+                await CopyAsync(content, file, bytes => progress?.Report(bytes), cancel).ConfigureAwait(false);
+                file.Flush(flushToDisk: true);
+            }
+            return MoveToFreeName(draft, folder, attachment.SafeName);
+        }
+        finally
+        {
+            await content.DisposeAsync().ConfigureAwait(false);
+            if (File.Exists(draft)) File.Delete(draft);
+        }
+    }
+
+    /// <summary>How much of a file is here, and whether another device has all of it. It fetches nothing.</summary>
+    /// <exception cref="HhsException">The reference does not fit the file.</exception>
+    public Task<AttachmentStatus> StatusAsync(Attachment attachment, CancellationToken cancel = default) =>
+        _reader.StatusAsync(Given.NotNull(attachment), cancel);
+
+    /// <summary>The path of the first, second or a later file of one name.</summary>
+    internal static string PathIn(string folder, string name, int number) =>
+        Path.Join(folder, number == 1 ? name : $"{Path.GetFileNameWithoutExtension(name)} ({number}){Path.GetExtension(name)}");
+
+    private static string Resolved(string path) =>
+        HomeFolder.Resolve(path) ?? throw new DirectoryNotFoundException($"there is no home folder for {path}: give the whole path");
+
+    private static async Task<FileStream> SpoolAsync(Stream content, string name, CancellationToken cancel)
+    {
+        string path = DraftFile.Beside(Path.Join(Path.GetTempPath(), "hhs-attachment"));
+        var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.ReadWrite, BufferSize = 0 };
+        if (OperatingSystem.IsWindows()) options.Options = FileOptions.DeleteOnClose;
+        else options.UnixCreateMode = DraftFile.OwnerOnly;
+        var copy = new FileStream(path, options);
+        try
+        {
+            // Without a name, nothing of it stays when the process is killed.
+            if (!OperatingSystem.IsWindows()) File.Delete(path);
+            await CopyAsync(content, copy, bytes => AttachmentWriter.RequireRoom(name, bytes, isAll: false), cancel).ConfigureAwait(false);
+            copy.Position = 0;
+            return copy;
+        }
+        catch
+        {
+            await copy.DisposeAsync().ConfigureAwait(false);
+            throw;
+        }
+    }
+
+    private static async Task CopyAsync(Stream from, Stream to, Action<long> copied, CancellationToken cancel)
+    {
+        var buffer = new byte[Pieces.Bytes];
+        long bytes = 0;
+        for (int read; (read = await from.ReadAsync(buffer, cancel).ConfigureAwait(false)) > 0;)
+        {
+            await to.WriteAsync(buffer.AsMemory(0, read), cancel).ConfigureAwait(false);
+            copied(bytes += read);
+        }
+    }
+
+    private static string MoveToFreeName(string draft, string folder, string name)
+    {
+        for (int number = 1; ; number++)
+        {
+            string path = PathIn(folder, name, number);
+            if (TryReserve(path))
+            {
+                File.Move(draft, path, overwrite: true);
+                return path;
+            }
+        }
+    }
+
+    // A move that must not overwrite looks first and renames then, so two at once could take one name.
+    private static bool TryReserve(string path)
+    {
+        try
+        {
+            new FileStream(path, FileMode.CreateNew, FileAccess.Write).Dispose();
+            return true;
+        }
+        catch (Exception taken) when (taken is IOException or UnauthorizedAccessException && Path.Exists(path))
+        {
+            return false;
+        }
+    }
+}

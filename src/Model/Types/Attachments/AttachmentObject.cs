@@ -1,0 +1,51 @@
+using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
+using Hhs.Model.Json;
+using Hhs.Model.Types.Opaque;
+
+namespace Hhs.Model.Types.Attachments;
+
+/// <summary>One attachment. Its create entry names every piece, so all replicas have beginnings of one chain: piece k is entry k + 1.</summary>
+/// <remarks>Source: docs/protocol/attachments.md#the-object.</remarks>
+internal sealed class AttachmentObject(ObjectScope scope, Literal.Map create) : ReplicatedObject(scope)
+{
+    private readonly byte[] _hashes = Convert.FromBase64String(create.Text("pieces")!);
+
+    /// <inheritdoc/>
+    public override string TypeId => AttachmentType.Id;
+
+    /// <summary>Number of pieces that it has when it is whole.</summary>
+    public int Pieces => _hashes.Length / ContentHash.SizeBytes;
+
+    /// <summary>The payload hash of a piece. Safe on any thread.</summary>
+    public ContentHash HashOf(int piece) => ContentHash.FromDigest(_hashes.AsSpan(piece * ContentHash.SizeBytes, ContentHash.SizeBytes));
+
+    /// <inheritdoc/>
+    public override Verdict Check(Literal payload, DagVersion at) => Check(payload, CanonicalJson.Hash(payload), at.Tips.Length, at);
+
+    /// <summary>Counts of entries: without the key nothing more can be said.</summary>
+    public override OpaqueDelta Delta(DagVersion start, DagVersion end) => new(
+        Scope.Log.EntriesBetween(start, end).Count, Scope.Log.EntriesBetween(end, start).Count, ObjectDelta.BoundOf(Scope.Log, start, end));
+
+    /// <inheritdoc/>
+    public override IEnumerable<Tag> Describe(Literal.Map payload, ContentHash entry) => [];
+
+    internal override bool TellsState => false;
+
+    internal override Verdict CheckEntry(Entry entry, DagVersion at) => Check(entry.Payload, entry.Header.PayloadHash, entry.Header.PrevEntryHashes.Count, at);
+
+    /// <inheritdoc/>
+    protected override IEnumerable<Tag> DescribeCreate() => [AttachmentType.Mark];
+
+    private Verdict Check(Literal payload, ContentHash hash, int predecessors, DagVersion at)
+    {
+        if (predecessors != 1) return Invalid("a piece of an attachment has one predecessor");
+        int piece = at.Tips[0];
+        if (piece >= Pieces) return Invalid($"the attachment has {Pieces} pieces, and nothing can be added to it");
+        if (hash != HashOf(piece)) return Invalid($"this is not piece {piece} of the attachment");
+        if (AttachmentPayloads.IsPiece(payload)) return Verdict.Valid;
+        return Invalid($"a piece of an attachment has at most {Attachments.Pieces.SealedBytes:N0} bytes in 'bytes', and nothing else");
+    }
+
+    private static Reject Invalid(string why) => new(RejectCode.InvalidOperation, why);
+}

@@ -1,0 +1,79 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using Hhs.Actors.Attachments;
+using Hhs.Model.Hashing;
+using Hhs.Model.Types.Sealed;
+using Hhs.Node.Output;
+
+namespace Hhs.Node.Commands.Files;
+
+/// <summary><c>hhs attachments</c>: the files that objects name, and where they are.</summary>
+internal static class AttachmentsCommand
+{
+    public static Command Make()
+    {
+        var target = new Argument<string?>("OBJECT")
+        {
+            Description = "Name, id, or the first 6 or more characters of an id. Default: all your objects", Arity = ArgumentArity.ZeroOrOne,
+        };
+        var free = new Option<bool>("--free") { Description = "Delete the files that no object here names now. Undo does not bring them back" };
+        var command = new Command("attachments", "List attached files, how much of each is here, and whether a peer has it") { target, free };
+        command.SetAction(async (parsed, cancel) =>
+        {
+            string? name = parsed.GetValue(target);
+            if (parsed.GetValue(free) && name is not null) throw CommandException.BadInput("--free deletes the files that no object names: leave OBJECT out");
+            var context = new CommandContext(parsed);
+            await using var store = await context.OpenStoredAsync();
+            if (parsed.GetValue(free)) Tell(context.Report, await store.Kept.FreeAsync(cancel));
+            else Tell(context.Report, await store.Kept.ListAsync(name is null ? null : await ResolveAsync(context.Report, store, name, "listed"), cancel));
+            return ExitCode.Ok;
+        });
+        return command;
+    }
+
+    /// <summary>The object whose attachments are meant. Warns if it can have more than this device reads.</summary>
+    public static async Task<ContentHash> ResolveAsync(Report report, StoredObjects store, string name, string done)
+    {
+        var handle = await ObjectCommand.OpenAsync(store, name, child: null);
+        if (handle.TypeId == SealedType.Id)
+            throw new CommandException(ExitCode.Refused, $"'{name}' is end-to-end encrypted, and this device has no access, or no key yet");
+        await MissingData.WarnAsync(report, store.Home, await handle.StatusAsync(), name, done);
+        return handle.Id;
+    }
+
+    /// <summary>An attachment for scripts, without its key.</summary>
+    public static JsonObject Json(Attachment file) => new() { ["id"] = file.Id.ToString(), ["name"] = file.Name, ["size"] = file.Size, ["type"] = file.Type };
+
+    private static void Tell(Report report, IReadOnlyList<KeptAttachment> all)
+    {
+        if (report.Json)
+        {
+            foreach (var kept in all) report.Write(() => Json(kept), () => "");
+            return;
+        }
+        if (all.Count > 0) report.Table(["name", "size", "here", "at a peer", "id"], all.Select(Row));
+        long here = all.Sum(kept => kept.Here), size = all.Sum(kept => kept.Attachment.Size);
+        Console.Out.WriteLine($"{NamedFiles.Count(all.Count)}; {Sizes.Text(here)} of {Sizes.Text(size)} here");
+    }
+
+    private static JsonObject Json(KeptAttachment kept)
+    {
+        var json = Json(kept.Attachment);
+        (json["here"], json["isElsewhere"], json["isPreview"]) = (kept.Here, kept.IsElsewhere, kept.IsPreview);
+        return json;
+    }
+
+    private static string[] Row(KeptAttachment kept) =>
+    [
+        kept.Attachment.SafeName + (kept.IsPreview ? " (preview)" : ""),
+        Sizes.Text(kept.Attachment.Size),
+        kept.Here == kept.Attachment.Size ? "all" : $"{100 * kept.Here / kept.Attachment.Size} %",
+        kept.IsElsewhere ? "yes" : "not known",
+        kept.Attachment.Id.ToString(),
+    ];
+
+    private static void Tell(Report report, FreedAttachments freed) => report.Write(
+        () => new JsonObject { ["freed"] = freed.Count, ["bytes"] = freed.Bytes, ["inDoubt"] = freed.InDoubt },
+        () => $"deleted {NamedFiles.Count(freed.Count)}, {Sizes.Text(freed.Bytes)}"
+            + (freed.InDoubt == 0 ? "" : $"; kept {freed.InDoubt} that an object may name which this device cannot read whole"));
+}

@@ -1,0 +1,85 @@
+using System.CommandLine;
+using System.CommandLine.Parsing;
+using Hhs.Actors.Attachments;
+using Hhs.Actors.Configuration;
+using Hhs.Actors.Node;
+using Hhs.Files;
+using Hhs.Model.Json;
+using Hhs.Node.Output;
+
+namespace Hhs.Node.Commands.Files;
+
+/// <summary>The option <c>--file</c> of <c>hhs set</c>, <c>add</c> and <c>insert</c>: files become attachments, and their references the values.</summary>
+internal sealed class FileOption
+{
+    // It takes several, or the second file of "--file *.jpg" would be written as a text.
+    private readonly Option<string[]> _files = new("--file")
+    {
+        HelpName = "FILE", AllowMultipleArgumentsPerToken = true, Arity = ArgumentArity.OneOrMore, CustomParser = Parse,
+    };
+
+    public FileOption(string description) => _files.Description = $"{description}. Write this option after the arguments";
+
+    public void AddTo(Command command)
+    {
+        command.Options.Add(_files);
+        Caller.AddTo(command);
+    }
+
+    /// <summary>How many files are named.</summary>
+    public int CountIn(ParseResult parsed) => parsed.GetValue(_files)?.Length ?? 0;
+
+    /// <summary>Refuses what is no file, and tells a running node where the command was typed.</summary>
+    /// <param name="parsed">The command.</param>
+    /// <param name="arguments">Its arguments.</param>
+    /// <param name="excluded">Names of options that do not go with files.</param>
+    public PreparedArguments Prepare(ParseResult parsed, string[] arguments, params string[] excluded)
+    {
+        if (CountIn(parsed) == 0) return new(arguments);
+        if (excluded.FirstOrDefault(name => parsed.GetResult(name) is OptionResult { Implicit: false }) is { } other)
+            throw CommandException.BadInput($"{_files.Name} and {other} exclude each other");
+        foreach (string name in parsed.GetValue(_files)!)
+        {
+            string path = Caller.PathOf(parsed, name);
+            // A running node has other files by these names.
+            if (name == "-" || WholeFile.IsDevice(path)) throw CommandException.BadInput($"{name} is a pipe or a device: save it as a file first");
+            if (Directory.Exists(path)) throw CommandException.BadInput($"{path} is a folder: name files in it");
+            if (!File.Exists(path)) throw CommandException.NotFound($"there is no file {path}");
+        }
+        return Caller.Add(arguments);
+    }
+
+    /// <summary>Adds the files, and has their references written. The files of a refused write are deleted again.</summary>
+    public async Task<T> WriteAsync<T>(ParseResult parsed, StoredObjects store, ObjectHandle handle, Func<Literal[], Task<T>> write, CancellationToken cancel)
+    {
+        var added = new List<Attachment>();
+        bool isWriting = false;
+        try
+        {
+            foreach (string name in parsed.GetValue(_files) ?? []) added.Add(await AddAsync(parsed, store, Caller.PathOf(parsed, name), cancel));
+            isWriting = true;
+            return await write([.. added.Select(file => file.ToLiteral())]);
+        }
+        // After any other failure the write can still be stored.
+        catch (Exception failure) when (added.Count > 0 && (!isWriting || Failure.Of(failure).Code is ExitCode.Refused or ExitCode.BadInput))
+        {
+            var named = isWriting ? await store.Kept.ListAsync(handle.Root, CancellationToken.None) : [];
+            var unnamed = added.Where(file => file.Size > 0).Select(file => file.Id).Except(named.Select(kept => kept.Attachment.Id));
+            foreach (var id in unnamed) await store.Kept.AbandonAsync(id);
+            throw;
+        }
+    }
+
+    private static async Task<Attachment> AddAsync(ParseResult parsed, StoredObjects store, string path, CancellationToken cancel)
+    {
+        using var bar = new TransferBar(parsed);
+        return await store.Attachments.AddAsync(path, progress: bar.Of(Path.GetFileName(path), new FileInfo(path).Length), cancel: cancel);
+    }
+
+    private static string[] Parse(ArgumentResult result)
+    {
+        string[] paths = [.. result.Tokens.Select(token => HomeFolder.Resolve(token.Value) ?? token.Value)];
+        if (paths.Contains("")) result.AddError("--file must be a path, and is empty.");
+        return paths;
+    }
+}

@@ -1,0 +1,35 @@
+using Hhs.Actors.Attachments;
+
+namespace Hhs.Node.Commands.Files;
+
+/// <summary>The folder of <c>hhs fetch --to</c>. A file that it has already is not saved again, so a repeated command makes no copies.</summary>
+internal sealed class SavedFiles(string folder)
+{
+    /// <summary>Saves an attachment that is here; answers its path, and whether the file is new.</summary>
+    public async Task<(string Path, bool IsNew)> SaveAsync(AttachmentStore store, Attachment file, IProgress<long> progress, CancellationToken cancel)
+    {
+        var names = Enumerable.Range(1, int.MaxValue - 1).Select(number => AttachmentStore.PathIn(folder, file.SafeName, number));
+        foreach (string path in names.TakeWhile(Path.Exists))
+        {
+            if (await IsSameAsync(store, file, new(path), cancel)) return (path, false);
+        }
+        return (await store.SaveAsync(file, folder, progress, cancel), true);
+    }
+
+    private static async Task<bool> IsSameAsync(AttachmentStore store, Attachment file, FileInfo there, CancellationToken cancel)
+    {
+        if (!there.Exists || there.Length != file.Size || there.LinkTarget is not null) return false;
+        if (file.Size == 0) return true;
+        await using var saved = there.OpenRead();
+        await using var stored = await store.OpenAsync(file, cancel);
+        byte[] ours = new byte[BytesAtOnce], theirs = new byte[BytesAtOnce];
+        for (int count; (count = await stored.ReadAsync(ours, cancel)) > 0;)
+        {
+            int read = await saved.ReadAtLeastAsync(theirs.AsMemory(0, count), count, throwOnEndOfStream: false, cancel);
+            if (!ours.AsSpan(0, count).SequenceEqual(theirs.AsSpan(0, read))) return false;
+        }
+        return true;
+    }
+
+    private const int BytesAtOnce = 65_536;
+}

@@ -1,0 +1,53 @@
+using System.CommandLine;
+using Hhs.Node.Output;
+
+namespace Hhs.Node.Commands.Files;
+
+/// <summary>Progress bar of files: one line of standard error that is written over, where the caller has a terminal.</summary>
+internal sealed class TransferBar(ParseResult parsed) : IDisposable
+{
+    private readonly TextWriter? _to = Caller.HasTerminal(parsed) && !parsed.GetValue(GlobalOptions.Json) ? Console.Error : null;
+    private long _shownAt = Environment.TickCount64;
+    private int _length;
+
+    /// <summary>Draws it anew, if it is time for that.</summary>
+    public void Show(string what, long done, long all)
+    {
+        if (_to is null || Environment.TickCount64 - _shownAt < EveryMilliseconds) return;
+        _shownAt = Environment.TickCount64;
+        string line = Line(what, done, all);
+        _to.Write($"\r{line.PadRight(_length)}");
+        _length = line.Length;
+    }
+
+    /// <summary>Draws what a call reports of one file.</summary>
+    public IProgress<long> Of(string what, long all) => new Reported(done => Show(what, done, all));
+
+    /// <summary>Makes room for other output.</summary>
+    public void Clear()
+    {
+        if (_length > 0) Report.Try(() => _to!.Write($"\r{new string(' ', _length)}\r"));
+        _length = 0;
+    }
+
+    public void Dispose() => Clear();
+
+    // A line that wraps cannot be written over.
+    private static string Line(string what, long done, long all)
+    {
+        int filled = all > 0 ? (int)(Cells * Math.Min(done, all) / all) : 0;
+        string name = Report.Visible(what);
+        if (name.Length > NameColumnsMax) name = $"{name[..NameColumnsMax]}...";
+        return $"[{new string('#', filled).PadRight(Cells)}] {Sizes.Text(done)} of {Sizes.Text(all)}  {name}";
+    }
+
+    // System.Progress would report on other threads, late and out of order.
+    private sealed class Reported(Action<long> show) : IProgress<long>
+    {
+        public void Report(long value) => show(value);
+    }
+
+    private const int Cells = 20;
+    private const int NameColumnsMax = 28;
+    private const int EveryMilliseconds = 200;
+}

@@ -1,0 +1,96 @@
+using System.Buffers;
+using Hhs.Actors.Attachments;
+using Hhs.Actors.Journal;
+using Hhs.Actors.Node;
+using Hhs.Model;
+using Hhs.Model.Json;
+using Hhs.Model.Types.Attachments;
+using static Hhs.Peer.Calls.PageCall;
+
+namespace Hhs.Peer.Calls;
+
+/// <summary>Attachments in a page. Adding and reading are no calls of the table: they take long, tell their progress, and can be cancelled.</summary>
+/// <remarks>Errors: <see cref="HhsException"/>.</remarks>
+internal static class AttachmentCalls
+{
+    public static readonly IReadOnlyList<PageCall> All = [Idempotent("attachment.status", StatusAsync), Idempotent("attachment.fetchMax", SetFetchMax)];
+
+    /// <summary>Adds a file under the call's <c>name</c> and <c>type</c>; answers its reference.</summary>
+    /// <param name="call">The arguments.</param>
+    /// <param name="file">The file.</param>
+    /// <param name="tell">Told how much is done, from 0 to 1.</param>
+    /// <param name="cancel">Ends it, and deletes what was stored.</param>
+    public static async Task<Literal> AddAsync(Call call, Stream file, Action<double> tell, CancellationToken cancel)
+    {
+        var (name, type) = (call.Text("name"), call.TextOrNothing("type"));
+        if (SafeNames.LastPart(name).Length == 0) throw Call.Wrong("name", "is to be that of a file, such as photo.jpg");
+        if (type?.Length > Attachment.TypeUnitsMax) throw Call.Wrong("type", $"has more than {Attachment.TypeUnitsMax} characters");
+        var writer = new AttachmentWriter(call.Peer, call.Peer.Replicas.Random) { PiecesAtOnce = PiecesAtOnce };
+        var added = await writer.AddAsync(file, name, type, preview: null, new Percents(file.Length, tell), cancel).ConfigureAwait(false);
+        return Literal.Map.Of(("attachment", added.ToLiteral()));
+    }
+
+    /// <summary>Reads all of the call's <c>attachment</c>, and waits for what is still coming; answers its safe name and type.</summary>
+    /// <param name="call">The arguments.</param>
+    /// <param name="take">Given the bytes, in order. It must copy them.</param>
+    /// <param name="tell">Told how much is done, from 0 to 1.</param>
+    /// <param name="cancel">Ends it.</param>
+    public static async Task<Literal> ReadAsync(Call call, Func<Memory<byte>, Task> take, Action<double> tell, CancellationToken cancel)
+    {
+        var attachment = AttachmentOf(call);
+        if (attachment.Size > BlobBytesMax)
+            throw new HhsException(new(RejectCode.OverLimit, $"the attachment has {attachment.Size:N0} bytes, and a page reads at most {BlobBytesMax:N0}"));
+        var progress = new Percents(attachment.Size, tell);
+        using var buffer = MemoryPool<byte>.Shared.Rent(Pieces.Bytes);
+        for (long done = 0, damagedAt = -1; done < attachment.Size;)
+        {
+            try
+            {
+                using var stream = await call.Peer.AttachmentReader.OpenAsync(attachment, cancel).ConfigureAwait(false);
+                for (stream.Position = done; await stream.ReadAsync(buffer.Memory, cancel).ConfigureAwait(false) is > 0 and var count;)
+                {
+                    await take(buffer.Memory[..count]).ConfigureAwait(false);
+                    progress.Report(done += count);
+                }
+            }
+            catch (JournalException damage) when (damage.Fault == JournalFault.DamagedRecord && done > damagedAt)
+            {
+                damagedAt = done;   // the store has let go of the piece, so opening again fetches it
+            }
+        }
+        return Literal.Map.Of(("name", attachment.SafeName), ("type", attachment.SafeType));
+    }
+
+    private static async Task<Literal> StatusAsync(Call call)
+    {
+        var (here, isElsewhere) = await call.Peer.AttachmentReader.StatusAsync(AttachmentOf(call), default).ConfigureAwait(false);
+        return Literal.Map.Of(("here", here), ("isElsewhere", isElsewhere));
+    }
+
+    private static Task<Literal> SetFetchMax(Call call)
+    {
+        if (call.Value("fetchMax") is not Literal.Number { Value: >= 0 and var bytes }) throw Call.Wrong("fetchMax", "is to be a number of bytes, 0 or more");
+        call.Peer.Kept.SetFetchMax((long)Math.Min(bytes, Pieces.FileBytesMax));
+        return Task.FromResult(Told.Nothing);
+    }
+
+    private static Attachment AttachmentOf(Call call) => Attachment.TryRead(call.Value("attachment"), out var attachment)
+        ? attachment
+        : throw Call.Wrong("attachment", "is no reference to an attachment, as hhs.attach answers it");
+
+    // At most 99 reports, at once and in order. The page reports the end itself.
+    private sealed class Percents(long size, Action<double> tell) : IProgress<long>
+    {
+        private long _told;
+
+        public void Report(long value)
+        {
+            if (value >= size || value * 100 / size == _told) return;
+            _told = value * 100 / size;
+            tell(_told / 100.0);
+        }
+    }
+
+    private const int PiecesAtOnce = 2;   // other calls wait while they are judged and stored
+    private const long BlobBytesMax = 64 << 20;
+}

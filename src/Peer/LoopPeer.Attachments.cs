@@ -1,0 +1,23 @@
+using Hhs.Actors.Attachments;
+using Hhs.Model.Json;
+
+namespace Hhs.Peer;
+
+// Files in items. Source: docs/attachments.md.
+internal sealed partial class LoopPeer : IAttachmentHost
+{
+    /// <summary>Adds attachments. Call it outside <see cref="InOneGoAsync{T}(Func{Task{T}})"/>, which would keep all pieces for one commit.</summary>
+    public AttachmentWriter AttachmentWriter => field ??= new(this, _objects.Random);
+
+    public AttachmentReader AttachmentReader => field ??= new(this);
+
+    IAttachmentKeeper IAttachmentHost.Kept => Kept;
+
+    TimeProvider IAttachmentHost.Time => Loop.Time;
+
+    TimeSpan IAttachmentHost.FetchTimeout => _objects.AreAlone ? TimeSpan.Zero : PieceWithin;
+
+    Task IAttachmentHost.CreateAsync(Literal.Map create, CancellationToken cancel) => CreateAsync(create);
+
+    private static readonly TimeSpan PieceWithin = TimeSpan.FromSeconds(30);
+}

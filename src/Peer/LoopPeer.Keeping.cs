@@ -1,0 +1,46 @@
+using Hhs.Actors.Attachments;
+using Hhs.Actors.Node;
+using Hhs.Model.Hashing;
+using Hhs.Peer.Store;
+
+namespace Hhs.Peer;
+
+// Attachments are fetched, offered and deleted while the page is open. Source: docs/attachments-storage.md.
+internal sealed partial class LoopPeer
+{
+    private bool _hasTakenCall;
+
+    /// <summary>The keeper of attachments.</summary>
+    public AttachmentKeeper Kept { get; }
+
+    private AttachmentKeeper BeginToKeep(PeerEnvironment environment)
+    {
+        void Note(Exception failure) => Noted?.Invoke($"attachments are seen to later: {failure.Message}");
+        void Post(Action work) => Loop.Post(work);
+        var kept = new AttachmentKeeper(new(Journal, Identity, Types, this, AttachmentPeers, environment.Time, Post, DropAttachmentAsync, Note)
+        {
+            Settings = environment.Attachments,
+            FreeBytes = environment.FreeBytes,
+            MayBeDialled = () => _hasTakenCall || _doors.States.Count > 0,
+            IsStepped = environment.IsStepped,
+            IsShared = environment.IsStoreShared,
+        });
+        if (environment.IsAlone) return kept;
+        _objects.MayName += kept.Notice;
+        _objects.Refused += _ => kept.Refused();
+        _objects.RefusedPieces += kept.Refused;
+        if (Journal is FileJournal file)
+        {
+            file.CutOff += _objects.CutOff;
+            file.CutOff += _ => kept.LostPieces();
+        }
+        kept.Begin();
+        return kept;
+    }
+
+    private Task DropAttachmentAsync(ContentHash id) => Loop.DoAsync(() =>
+    {
+        if (_objects.DropAnyway(id) is { } why) throw new HhsException(why);
+        _connections.Offer(id);   // it is not here any more: sessions leave it
+    });
+}

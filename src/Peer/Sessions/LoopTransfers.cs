@@ -1,0 +1,47 @@
+using Hhs.Actors.Attachments;
+using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
+using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
+using Hhs.Protocols.Session;
+
+namespace Hhs.Peer.Sessions;
+
+/// <summary>Transfers of attachments by the sessions of an event loop.</summary>
+internal sealed class LoopTransfers(IObjectHost objects, Connections connections, TimeProvider time) : AttachmentTransfers(objects, time)
+{
+    public override event Action<KeyId>? PeerJoined
+    {
+        add => connections.PeerJoined += value;
+        remove => connections.PeerJoined -= value;
+    }
+
+    protected override Task<IReadOnlyList<NearPeer>> PeersAsync(ContentHash? takingPartIn, CancellationToken cancel) =>
+        OnLoopAsync<IReadOnlyList<NearPeer>>(() => [.. connections.Sessions.Select(session => session.AsSource(takingPartIn?.ToString())).OfType<NearPeer>()]);
+
+    protected override Task<Visit?> VisitAsync(ContentHash id, KeyId peer, VisitKind kind, CancellationToken cancel) =>
+        OnLoopAsync(() => SessionsWith(peer).FirstOrDefault()?.Visit(id.ToString(), kind));
+
+    protected override void EndVisit(ContentHash id, KeyId peer, VisitKind kind) => connections.Loop.Post(() =>
+    {
+        foreach (var session in SessionsWith(peer)) session.EndVisit(id.ToString(), kind);
+        if (kind == VisitKind.Transfer) connections.Objects.EndExpecting(id);
+    });
+
+    protected override async Task<object> SeekAsync(ContentHash id, int piecesMax, CancellationToken cancel)
+    {
+        var answer = new TaskCompletionSource<object>();
+        using var givenUp = cancel.Register(() => answer.TrySetCanceled(cancel));
+        await connections.Loop.DoAsync(() => connections.Objects.Expect(id, piecesMax).Say(ObjectProtocol.Open.Instance, answer)).ConfigureAwait(false);
+        return await answer.Task.ConfigureAwait(false);
+    }
+
+    private Session[] SessionsWith(KeyId peer) => [.. connections.Sessions.Where(session => session.TakesVisits && session.Remote!.KeyId == peer)];
+
+    private async Task<T> OnLoopAsync<T>(Func<T> read)
+    {
+        T answer = default!;
+        await connections.Loop.DoAsync(() => answer = read()).ConfigureAwait(false);
+        return answer;
+    }
+}

@@ -1,0 +1,6 @@
+namespace Hhs.Actors.Attachments;
+
+/// <summary>Whereabouts of an attachment's file.</summary>
+/// <param name="Here">Bytes that this device has. It has the whole file when they are <see cref="Attachment.Size"/>.</param>
+/// <param name="IsElsewhere">Whether another device has shown that it has the whole file.</param>
+public sealed record AttachmentStatus(long Here, bool IsElsewhere);

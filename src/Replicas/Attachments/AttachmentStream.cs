@@ -1,0 +1,92 @@
+using Hhs.Model.Types.Attachments;
+
+namespace Hhs.Actors.Attachments;
+
+/// <summary>Stream of an attachment's file. It can seek, holds one piece, and waits for pieces that are still coming.</summary>
+/// <param name="reader">Reads the pieces.</param>
+/// <param name="attachment">The file.</param>
+/// <param name="wanted">Has the file fetched until it is disposed of.</param>
+internal sealed class AttachmentStream(AttachmentReader reader, Attachment attachment, IDisposable wanted) : Stream
+{
+    private ReadOnlyMemory<byte> _piece;
+    private int _number = -1;
+    private long _position;
+    private bool _isClosed;
+
+    public override bool CanRead => !_isClosed;
+
+    public override bool CanSeek => !_isClosed;
+
+    public override bool CanWrite => false;
+
+    public override long Length => attachment.Size;
+
+    public override long Position
+    {
+        get => _position;
+        set
+        {
+            ArgumentOutOfRangeException.ThrowIfNegative(value);
+            Seek(value, SeekOrigin.Begin);
+        }
+    }
+
+    /// <summary>Gets the piece at the position, which is before the end.</summary>
+    public async ValueTask LoadAsync(CancellationToken cancel)
+    {
+        int number = (int)(_position / Pieces.Bytes);
+        if (number != _number) (_piece, _number) = (await reader.ReadAsync(attachment, number, cancel).ConfigureAwait(false), number);
+    }
+
+    public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
+    {
+        ObjectDisposedException.ThrowIf(_isClosed, this);
+        cancellationToken.ThrowIfCancellationRequested();
+        if (_position >= Length || buffer.IsEmpty) return 0;
+        await LoadAsync(cancellationToken).ConfigureAwait(false);
+        var rest = _piece[(int)(_position % Pieces.Bytes)..];
+        int count = Math.Min(rest.Length, buffer.Length);
+        rest[..count].CopyTo(buffer);
+        _position += count;
+        return count;
+    }
+
+    public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken)
+    {
+        ValidateBufferArguments(buffer, offset, count);
+        return ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
+    }
+
+    // Decoders of pictures read without awaiting.
+    public override int Read(byte[] buffer, int offset, int count) => ReadAsync(buffer, offset, count, CancellationToken.None).GetAwaiter().GetResult();
+
+    public override long Seek(long offset, SeekOrigin origin)
+    {
+        ObjectDisposedException.ThrowIf(_isClosed, this);
+        long position = offset + origin switch
+        {
+            SeekOrigin.Begin => 0,
+            SeekOrigin.Current => _position,
+            SeekOrigin.End => Length,
+            _ => throw new ArgumentOutOfRangeException(nameof(origin)),
+        };
+        return _position = position >= 0 ? position : throw new IOException("the position would be before the beginning of the attachment");
+    }
+
+    public override void Flush()
+    {
+    }
+
+    public override void SetLength(long value) => throw new NotSupportedException(NeverChanges);
+
+    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException(NeverChanges);
+
+    protected override void Dispose(bool disposing)
+    {
+        if (disposing && !_isClosed) wanted.Dispose();
+        (_isClosed, _piece) = (true, default);
+        base.Dispose(disposing);
+    }
+
+    private const string NeverChanges = "an attachment never changes: add a new one";
+}

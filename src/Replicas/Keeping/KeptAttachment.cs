@@ -1,0 +1,30 @@
+namespace Hhs.Actors.Attachments;
+
+/// <summary>An attachment that an object names.</summary>
+/// <param name="Attachment">The reference.</param>
+/// <param name="Here">Bytes of the file that are here.</param>
+/// <param name="IsElsewhere">Whether a peer has shown to have all of it.</param>
+internal sealed record KeptAttachment(Attachment Attachment, long Here, bool IsElsewhere)
+{
+    /// <summary>Whether it is the preview of another one.</summary>
+    public bool IsPreview { get; init; }
+}
+
+/// <summary>Transfers that are left for some objects.</summary>
+/// <param name="ToFetch">Attachments that are wanted and not whole here.</param>
+/// <param name="BytesToFetch">Their missing bytes.</param>
+/// <param name="Missing">Those of them that no connected peer has given.</param>
+/// <param name="ToOffer">Attachments that a connected peer is still to get.</param>
+/// <param name="Declined">Attachments for which a relay has no room.</param>
+/// <param name="WithoutRoom">Those to fetch for which this device has no room.</param>
+internal sealed record AttachmentsOwed(int ToFetch, long BytesToFetch, int Missing, int ToOffer, int Declined, int WithoutRoom)
+{
+    /// <summary>Whether nothing more can be done with the peers that are connected.</summary>
+    public bool IsDone => ToFetch == Missing + WithoutRoom && ToOffer == 0;
+}
+
+/// <summary>Result of deleting the attachments that nothing names.</summary>
+/// <param name="Count">How many were deleted.</param>
+/// <param name="Bytes">About the bytes that they took.</param>
+/// <param name="InDoubt">How many stay, since an object that may name them cannot be read whole.</param>
+internal sealed record FreedAttachments(int Count, long Bytes, int InDoubt);

@@ -1,0 +1,50 @@
+using Hhs.Actors.Journal;
+using Hhs.Actors.Objects;
+using Hhs.Model.Hashing;
+using Hhs.Model.Json;
+using Hhs.Model.Types.Attachments;
+
+namespace Hhs.Actors.Attachments;
+
+/// <summary>The keeper's notes in a store. None stays in memory: other processes may write them, too.</summary>
+internal sealed class KeptRecords(IJournal journal)
+{
+    /// <summary>The attachments that the store has, with a note or without.</summary>
+    public IReadOnlySet<ContentHash> Stored => QuietObjects.In(journal).Keys.ToHashSet();
+
+    public KeptRecord? Find(ContentHash id) => journal.TryGetSetting(StoreKeys.Attachment + id, out var bytes) ? KeptRecord.Read(id, bytes.Span) : null;
+
+    public IReadOnlyList<KeptRecord> All() =>
+    [
+        .. journal.Settings(StoreKeys.Attachment)
+            .Select(kept => KeptRecord.Read(ContentHash.Parse(kept.Key.AsSpan(StoreKeys.Attachment.Length)), kept.Value.Span)).OfType<KeptRecord>(),
+    ];
+
+    public void Put(KeptRecord record) => journal.PutSetting(StoreKeys.Attachment + record.Id, record.ToBytes());
+
+    public void Forget(ContentHash id) => journal.PutSetting(StoreKeys.Attachment + id, null);
+
+    /// <summary>Changes a note, if there is one and it differs then.</summary>
+    public void Change(ContentHash id, Func<KeptRecord, KeptRecord> change)
+    {
+        if (Find(id) is { } old && change(old) is var changed && changed != old) Put(changed);
+    }
+
+    /// <summary>The note as the log would have it, not stored yet. Null if the object is not here, or is no attachment.</summary>
+    public KeptRecord? AsStored(ContentHash id, KeptRecord? old)
+    {
+        if (!journal.Contains(id, id) || (old?.Pieces ?? PiecesOf(id)) is not { } pieces) return null;
+        int entries = journal.ReadIndex(id).Count();
+        return entries == 0 ? null : (old ?? new(id)) with { Pieces = pieces, Here = entries - 1 };
+    }
+
+    /// <summary>Whether an object is here that is no attachment. Anybody can write its id into a reference.</summary>
+    public bool IsOtherObject(ContentHash id) => journal.Contains(id, id) && PiecesOf(id) is null;
+
+    private int? PiecesOf(ContentHash id)
+    {
+        if (QuietObjects.PiecesOf(journal, id) is { } noted) return noted;
+        if (!journal.TryReadPayload(id, id, out var create)) return null;
+        return LiteralReader.TryRead(create.Span, out var payload, out _) ? AttachmentPayloads.PiecesOf(payload) : null;
+    }
+}

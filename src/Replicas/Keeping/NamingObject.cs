@@ -1,0 +1,25 @@
+using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
+
+namespace Hhs.Actors.Attachments;
+
+/// <summary>An object that may name attachments, as it was at the last look.</summary>
+internal sealed class NamingObject(ContentHash id)
+{
+    public ContentHash Id => id;
+
+    /// <summary>The attachments that it names, with the size that it claims for each.</summary>
+    public Dictionary<ContentHash, long> Named { get; set; } = [];
+
+    /// <summary>The version that was read; null to read all the next time.</summary>
+    public Position? Version { get; set; }
+
+    /// <summary>Entries that the store had when all of it was read; null if it has to be read again.</summary>
+    public long? Entries { get; set; }
+
+    /// <summary>Whether all could be read: no key is missing, and it is no part.</summary>
+    public bool IsWhole { get; set; }
+
+    /// <summary>Bytes that are here of the attachments that it has fetched unasked.</summary>
+    public long BytesHere { get; set; }
+}

@@ -1,0 +1,115 @@
+using Hhs.Actors.Journal;
+using Hhs.Actors.Objects;
+using Hhs.Actors.Parts;
+using Hhs.Actors.Private;
+using Hhs.Model.Hashing;
+using Hhs.Model.Types.Sealed;
+
+namespace Hhs.Actors.Attachments;
+
+/// <summary>Search of the whole store for objects that lack their mark, as those that an earlier release has written. It wakes no object.</summary>
+/// <remarks>It runs once in a store's life, and before each deletion.</remarks>
+internal sealed class StoreSearch(KeeperSetup setup, Turns turns, KeptRecords records)
+{
+    private IJournal Journal => setup.Journal;
+
+    /// <summary>Whether the search has never come to its end in this store.</summary>
+    public bool IsOwed => Next != Done;
+
+    // Number of the first object that was not searched: an app may never run long enough for all.
+    private long Next
+    {
+        get => Journal.TryGetSetting(StoreKeys.AttachmentSearch, out var next) && next.Length == sizeof(long) ? BitConverter.ToInt64(next.Span) : 0;
+        set => Journal.PutSetting(StoreKeys.AttachmentSearch, BitConverter.GetBytes(value));
+    }
+
+    /// <summary>Does what is left of the first search. It passes over the objects that a relay hosts.</summary>
+    public async Task CatchUpAsync(LookPace pace)
+    {
+        if (!IsOwed) return;
+        var (attachments, saved) = (records.Stored, turns.Now);
+        foreach (var (number, id) in Journal.ObjectsFrom(Next))
+        {
+            await pace.After(ObjectWork);
+            if (attachments.Contains(id) || setup.IsOfOthers(id)) continue;
+            await turns.Back(MarkAsync(id, new([]), pace));
+            if (turns.Now - saved < SaveEvery) continue;
+            (Next, saved) = (Math.Max(Next, number + 1), turns.Now);
+        }
+        MarkParts();
+        Next = Done;
+    }
+
+    /// <summary>Marks each object whose history has a reference, or one of some ids. False if a damaged one may have.</summary>
+    public async Task<bool> MarkAllAsync(IReadOnlyList<ContentHash> sought, LookPace pace)
+    {
+        var (attachments, finder, isWhole) = (records.Stored, new ReferenceFinder(sought), true);
+        foreach (var id in Journal.Objects.Select(stored => stored.ObjectId).Where(id => !attachments.Contains(id)))
+        {
+            await pace.After(ObjectWork);
+            isWhole &= await turns.Back(MarkAsync(id, finder, pace));
+        }
+        MarkParts();
+        return isWhole;
+    }
+
+    /// <summary>Reads all payloads of an object whose type is not known here.</summary>
+    public static async Task InLogAsync(IJournal journal, ContentHash id, ReferenceFinder finder, LookPace pace)
+    {
+        foreach (var payload in PayloadsOf(journal, id))
+        {
+            finder.InPayload(payload.Span);
+            await pace.After(1);
+        }
+    }
+
+    // Parts are few, and small.
+    private void MarkParts()
+    {
+        foreach (var id in StoredPart.All(Journal)) NamingMarks.Set(Journal, id);
+    }
+
+    private async Task<bool> MarkAsync(ContentHash id, ReferenceFinder finder, LookPace pace)
+    {
+        if (NamingMarks.Has(Journal, id)) return true;
+        try
+        {
+            foreach (var payload in PrivateObjects.Is(Journal, id) ? Decrypted(id) : PayloadsOf(Journal, id))
+            {
+                if (finder.MayHaveAny(payload.Span))
+                {
+                    NamingMarks.Set(Journal, id);
+                    break;
+                }
+                await pace.After(1);
+            }
+            return true;
+        }
+        catch (Exception damage) when (damage is JournalException { Fault: JournalFault.DamagedRecord } or InvalidDataException)
+        {
+            return false;
+        }
+    }
+
+    private static IEnumerable<ReadOnlyMemory<byte>> PayloadsOf(IJournal journal, ContentHash id)
+    {
+        ContentHash[] entries = [.. journal.ReadIndex(id).Select(entry => entry.Header.Hash)];
+        for (int number = 0; number < entries.Length; number++)
+        {
+            if (journal.TryReadPayload(id, entries[number], number, out var payload)) yield return payload;
+        }
+    }
+
+    private IEnumerable<ReadOnlyMemory<byte>> Decrypted(ContentHash id)
+    {
+        if (!Journal.TryGetSetting(StoreKeys.Person, out _) && setup.IsHosted(id)) yield break;   // a relay's, and it is a member of nothing
+        var replica = StoredReplica.Read(id, Journal, new(id, Journal, 0), setup.Types);
+        if (replica.Object is not SealedObject obj) yield break;
+        if (new MemberSide(obj, new MemberKeys(Journal, setup.Identity)).At(replica.Log.FrontierVersion) is not var (inner, _)) yield break;
+        for (int entry = 0; entry < inner.Scope.Log.Count && Journal.Contains(id, id); entry++) yield return inner.Scope.TextOf(entry);
+    }
+
+    private const long Done = long.MaxValue;
+    private const int ObjectWork = 16;   // as much as so many entries
+    private static readonly TimeSpan SaveEvery = TimeSpan.FromSeconds(10);
+}

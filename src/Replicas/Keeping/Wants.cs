@@ -1,0 +1,118 @@
+using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
+using Hhs.Model.Types.Attachments;
+
+namespace Hhs.Actors.Attachments;
+
+/// <summary>The attachments that are missing here, and the order in which they are fetched.</summary>
+/// <param name="setup">The surroundings.</param>
+/// <param name="changed">Called when another one may be due.</param>
+internal sealed class Wants(KeeperSetup setup, Action changed)
+{
+    private readonly Dictionary<ContentHash, Wanted> _wants = [];
+    private readonly Dictionary<ContentHash, int> _readers = [];
+
+    public IReadOnlyCollection<Wanted> All => _wants.Values;
+
+    public Wanted? Find(ContentHash id) => _wants.GetValueOrDefault(id);
+
+    public bool IsOpen(ContentHash id) => _readers.ContainsKey(id);
+
+    /// <summary>An object names one that is not whole here.</summary>
+    public void Name(NamingObject by, ContentHash id, long size, WantBatch batch)
+    {
+        if (size == 0) return;   // an empty file needs no object
+        var want = Get(id, batch);
+        if (size <= setup.Settings.FetchMax) want.SmallSize = Math.Max(want.SmallSize ?? 0, size);
+        if (!want.By.Contains(by))
+        {
+            want.By.Add(by);
+            want.HasNewPeer = true;
+        }
+        changed();
+    }
+
+    public void Unname(NamingObject by, ContentHash id)
+    {
+        if (Find(id) is not { } want) return;
+        want.By.Remove(by);
+        if (want.By.Count == 0) want.SmallSize = null;
+        Review(want);
+    }
+
+    /// <summary>Somebody begins to read one.</summary>
+    public void Open(ContentHash id) => _readers[id] = _readers.GetValueOrDefault(id) + 1;
+
+    /// <summary>One that is being read is not whole here: all peers are asked at once.</summary>
+    public Wanted Hurry(ContentHash id, long size)
+    {
+        var want = Get(id, new());
+        if (!want.IsOpen && want.Running is null) want.Asked.Clear();
+        if (!want.IsOpen) (want.RestsUntil, want.Rounds) = (null, 0);
+        want.OpenSize = Math.Max(want.OpenSize ?? 0, size);
+        changed();
+        return want;
+    }
+
+    public void Close(ContentHash id)
+    {
+        if (--_readers[id] > 0) return;
+        _readers.Remove(id);
+        if (Find(id) is not { } want) return;
+        want.OpenSize = null;
+        Review(want);
+    }
+
+    /// <summary>It is whole here, or no attachment.</summary>
+    public void Remove(ContentHash id) => _wants.Remove(id);
+
+    /// <summary>A peer has joined: it is asked for each, whatever it said before.</summary>
+    public void AskAgain(IReadOnlyCollection<KeyId> peers)
+    {
+        foreach (var want in _wants.Values)
+        {
+            want.Asked.RemoveAll(peers.Contains);
+            want.HasNewPeer = true;
+        }
+        changed();
+    }
+
+    /// <summary>The largest size that is fetched unasked has fallen, or risen. The next look names each again.</summary>
+    public void TakeFetchMax()
+    {
+        foreach (var want in _wants.Values.Where(want => want.SmallSize > setup.Settings.FetchMax).ToList())
+        {
+            want.SmallSize = null;
+            Review(want);
+        }
+    }
+
+    /// <summary>The one to ask for next: one that is open, then one that has not failed, then the smallest.</summary>
+    public Wanted? Next(Func<Wanted, bool> hasRoom)
+    {
+        Wanted? next = null;
+        foreach (var want in _wants.Values)
+        {
+            if (!want.IsDue || want.Running is not null || (next is not null && RankOf(want).CompareTo(RankOf(next)) >= 0)) continue;
+            if (want.IsOpen || (IsWantedByRule(want) && hasRoom(want))) next = want;
+        }
+        return next;
+
+        static (bool, int, int, long) RankOf(Wanted want) => (!want.IsOpen, want.Batch.Misses, want.Misses, want.Size);
+    }
+
+    /// <summary>Whether it is small enough, and an object that names it has not had its share. References to nothing take none of that.</summary>
+    public bool IsWantedByRule(Wanted want) => want.SmallSize is { } size && want.By.Exists(obj => obj.BytesHere + size <= setup.Settings.ObjectBytesMax);
+
+    /// <summary>The bytes of an attachment that count towards an object's share.</summary>
+    public long BytesByRule(KeptRecord? record, long size) =>
+        record is null || size > setup.Settings.FetchMax ? 0 : Math.Min((long)record.Here * Pieces.Bytes, Pieces.PaddedLength(size));
+
+    private Wanted Get(ContentHash id, WantBatch batch) => _wants.TryGetValue(id, out var want) ? want : _wants[id] = new(id, batch);
+
+    private void Review(Wanted want)
+    {
+        if (want.Size == 0) want.Running?.Cancel();
+        if (want is { IsOpen: false, By.Count: 0 }) _wants.Remove(want.Id);
+    }
+}

@@ -1,0 +1,182 @@
+using System.Collections.Concurrent;
+using Akka.Actor;
+using Hhs.Actors.Attachments;
+using Hhs.Actors.Discovery;
+using Hhs.Actors.Journal;
+using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
+using Hhs.Actors.Settings;
+using Hhs.Actors.Tests;
+using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
+using Hhs.Model.Types.Attachments;
+using Hhs.Peer;
+using Hhs.Protocols.Relay;
+
+namespace Hhs.Browser.Tests.Attachments;
+
+/// <summary>Transfers of a node and of a page.</summary>
+public sealed class TransferTests : IAsyncDisposable
+{
+    private static readonly Transfer Whole = new(TransferOutcome.Whole, PeerHasAll: true), No = new(TransferOutcome.No);
+
+    private readonly Stack<IAsyncDisposable> _running = [];
+    private readonly HandClock _clock = new();
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_device_fetches_what_a_peer_has_and_nothing_else_under_that_name(bool isPage)
+    {
+        var ann = await NodeAsync(new());
+        var heard = new ConcurrentQueue<DiscoveryProtocol.Carried>();
+        ann.AddDiscovery(ann.System.ActorOf(Props.Create(() => new Source(heard))), priority: 1);
+        var (photo, other) = (await AddAsync(Unkept.FilesOf(ann), 3), await AddAsync(Unkept.FilesOf(ann), 2));
+        var (list, unasked) = (await ann.CreateLogAsync("list"), await ann.CreateLogAsync("unasked"));
+        var bob = await DeviceAsync(isPage, ann);
+        var joins = new ConcurrentQueue<KeyId>();
+        bob.Peers.PeerJoined += joins.Enqueue;
+        Assert.Empty(await bob.Peers.TakingPartAsync(list.Id, Cancel));
+        await bob.Follow(list.Id);
+        await Eventually.Holds(async () => joins.Contains(ann.KeyId) && await bob.Peers.TakingPartAsync(list.Id, Cancel) is [_], "Ann takes part");
+
+        Assert.Equal(No, await bob.Peers.FetchAsync(ContentHash.Of("nothing"u8), 1, ann.KeyId, Cancel));
+        Assert.Equal(No, await bob.Peers.FetchAsync(unasked.Id, 1, ann.KeyId, Cancel));
+        Assert.Equal(No, await bob.Peers.FetchAsync(other.Id, 1, ann.KeyId, Cancel));
+        Assert.Equal(new(TransferOutcome.Silent), await bob.Peers.FetchAsync(photo.Id, 3, new(list.Id), Cancel));
+        Assert.Equal(Whole, await bob.Peers.FetchAsync(photo.Id, 3, ann.KeyId, Cancel));
+        Assert.Equal(Whole, await bob.Peers.FetchAsync(photo.Id, 3, ann.KeyId, Cancel));
+        Assert.Equal(Whole, await bob.Peers.OfferAsync(photo.Id, ann.KeyId, Cancel));
+        Assert.Equal(No, await bob.Peers.OfferAsync((await AddAsync(bob.Files, 1)).Id, ann.KeyId, Cancel));   // Ann is no relay
+
+        Assert.Equal(photo.Size, (await bob.Files.StatusAsync(photo, Cancel)).Here);
+        Assert.DoesNotContain(bob.Journal.Objects, one => one.EntryCount > 0 && (one.ObjectId == unasked.Id || one.ObjectId == other.Id));
+        await Eventually.Holds(async () => await ann.AttachmentPeers.TakingPartAsync(photo.Id, Cancel) is [], "Bob has left");
+        await Eventually.Holds(() => heard.Any(carried => carried.Topics.Contains(unasked.Id)), "discovery has heard of the lists");
+        Assert.DoesNotContain(photo.Id, heard.SelectMany(carried => carried.Topics));
+    }
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_relay_takes_what_is_offered_and_fits_and_keeps_what_is_still_needed(bool isPage)
+    {
+        var quotas = new RelayQuotaSettings { BytesPerKeyMax = 20 * Pieces.Bytes, ObjectBytesMax = Pieces.Bytes, ObjectsPerKeyMax = 2 };
+        var relay = await NodeAsync(new() { Relay = new() { Enabled = true, Quotas = quotas, SweepEvery = TimeSpan.FromMilliseconds(50) }, Clock = _clock });
+        var (ann, bob) = (await DeviceAsync(isPage, relay), await DeviceAsync(isPage, relay));
+        var (needed, replaced, film) = (await AddAsync(ann.Files, 3), await AddAsync(ann.Files, 1), await AddAsync(ann.Files, 40));
+        Assert.Equal(Whole, await ann.Peers.OfferAsync(needed.Id, relay.KeyId, Cancel));
+        await HostsAsync(needed);
+        Assert.Equal(Whole, await ann.Peers.OfferAsync(replaced.Id, relay.KeyId, Cancel));
+        await HostsAsync(needed, replaced);
+        Assert.Equal(new(TransferOutcome.Declined), await ann.Peers.OfferAsync(film.Id, relay.KeyId, Cancel));
+        await HostsAsync(needed, replaced);
+
+        _clock.Pass(days: 60);
+        Assert.True(await bob.Peers.RemindAsync(needed.Id, relay.KeyId, Cancel));
+        await Eventually.Holds(async () => (await relay.HostedAsync()).Any(one => one.LastUsed == _clock.GetUtcNow()), "the relay has counted the use");
+        Assert.Equal(0, bob.Journal.BytesOf(needed.Id));
+        _clock.Pass(days: 60);
+        await HostsAsync(needed);
+        Assert.Equal(Whole, await bob.Peers.FetchAsync(needed.Id, 3, relay.KeyId, Cancel));
+
+        Task HostsAsync(params Attachment[] all) => Eventually.Holds(async () =>
+        {
+            var left = (await relay.HostedAsync()).Select(one => one.Users == 0 ? one.Id : default).ToHashSet();
+            return left.SetEquals(all.Select(one => one.Id)) && left.SetEquals(QuietObjects.In(relay.Journal).Keys);
+        }, $"the relay has {all.Length} attachments, and everybody has left them");
+    }
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_fetch_and_an_offer_that_cross_both_end_whole(bool isPage)
+    {
+        var ann = await NodeAsync(new());
+        var bob = await DeviceAsync(isPage, ann);
+        var photo = await AddAsync(bob.Files, 4);
+        var fetch = ann.AttachmentPeers.FetchAsync(photo.Id, 4, bob.Key, Cancel);
+        await Eventually.Holds(() => ann.Journal.BytesOf(photo.Id) > 0, "it has begun");
+        Assert.Equal(Whole, await bob.Peers.OfferAsync(photo.Id, ann.KeyId, Cancel));
+        Assert.Equal(Whole, await fetch);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task After_a_restart_no_attachment_is_loaded_or_asked_for()
+    {
+        var folder = Directory.CreateTempSubdirectory("hhs-quiet");
+        try
+        {
+            var relay = await NodeAsync(new() { Relay = new() { Enabled = true } });
+            Attachment photo;
+            await using (var before = await HhsNode.StartAsync(new() { DataDirectory = folder.FullName })) photo = await AddAsync(Unkept.FilesOf(before), 1);
+            await using var ann = await HhsNode.StartAsync(new() { DataDirectory = folder.FullName, Peers = [relay.Address()] });
+            await Eventually.Holds(async () => await ann.AttachmentPeers.KeptAsync(Cancel) is [_], "Ann is connected");
+            var list = await ann.CreateLogAsync("list");   // asked for after all that was stored
+            await Eventually.Holds(() => relay.Journal.BytesOf(list.Id) > 0, "the relay has the list");
+            Assert.Equal(list.Id, Assert.Single(await relay.HostedAsync()).Id);
+            Assert.DoesNotContain(ObjectsActor.ActorName(photo.Id), ann.Actors("objects")!.Children.Select(child => child.Name));
+            Assert.Equal(Whole, await ann.AttachmentPeers.OfferAsync(photo.Id, relay.KeyId, Cancel));
+        }
+        finally
+        {
+            folder.Delete(recursive: true);
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var one in _running) await one.DisposeAsync();
+    }
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    private static Task<Attachment> AddAsync(AttachmentStore to, int pieces) => to.AddAsync(new MemoryStream(new byte[pieces * Pieces.Bytes]), "photo.jpg");
+
+    private async Task<HhsNode> NodeAsync(HhsSettings settings)
+    {
+        var node = await HhsNode.StartAsync(settings with { Listen = [new("ws://127.0.0.1:0")], Introduce = false, Objects = new() { FetchTimeout = Hang.Wait } });
+        _running.Push(node);
+        return node;
+    }
+
+    private async Task<Device> DeviceAsync(bool isPage, HhsNode peer)
+    {
+        Device device;
+        if (isPage)
+        {
+            var page = new LoopPeer(new MemoryJournal(), WebSocketFrames.ConnectAsync);
+            _running.Push(page);
+            page.AddPeer(peer.Address());
+            device = new(page.Identity.KeyId, page.AttachmentPeers, Unkept.FilesOf(page), page.Journal, page.FollowAsync);
+        }
+        else
+        {
+            var node = await NodeAsync(new() { Peers = [peer.Address()] });
+            device = new(node.KeyId, node.AttachmentPeers, Unkept.FilesOf(node), node.Journal, id => node.FollowAsync(id));
+        }
+        await Eventually.Holds(async () => (await device.Peers.KeptAsync(Cancel)).Contains(peer.KeyId), "it is connected");
+        await Eventually.Holds(async () => (await peer.PeersAsync()).Any(one => one.KeyId == device.Key), "the peer knows so");
+        return device;
+    }
+
+    private sealed record Device(KeyId Key, IAttachmentPeers Peers, AttachmentStore Files, IJournal Journal, Func<ContentHash, Task> Follow);
+
+    private sealed class Source : ReceiveActor
+    {
+        public Source(ConcurrentQueue<DiscoveryProtocol.Carried> heard)
+        {
+            Receive<DiscoveryProtocol.Carried>(heard.Enqueue);
+            ReceiveAny(_ => { });
+        }
+    }
+
+    private sealed class HandClock : TimeProvider
+    {
+        private long _days;
+
+        public void Pass(int days) => Interlocked.Add(ref _days, days);
+
+        public override DateTimeOffset GetUtcNow() => DateTimeOffset.UnixEpoch + TimeSpan.FromDays(20_000 + Interlocked.Read(ref _days));
+    }
+}

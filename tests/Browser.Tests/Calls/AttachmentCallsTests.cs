@@ -1,0 +1,68 @@
+using Hhs.Actors.Node;
+using Hhs.Actors.Tests;
+using Hhs.Browser.Tests.Store;
+using Hhs.Model;
+using Hhs.Model.Json;
+using Hhs.Model.Types.Attachments;
+using Hhs.Peer;
+using Hhs.Peer.Calls;
+using Hhs.Peer.Store;
+
+namespace Hhs.Browser.Tests.Calls;
+
+/// <summary>Attachments in the peer of a page, with its two files.</summary>
+public sealed class AttachmentCallsTests
+{
+    private readonly MemoryFile _records = new(), _pieces = new();
+    private static readonly byte[] Photo = new Random(1).GetItems<byte>([1, 2, 3, 250], 200_000);
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_file_without_room_is_refused_leaves_nothing_and_disturbs_no_other_object()
+    {
+        await using var tab = NewTab();
+        bool isOtherRefused = false;
+        tab.Replicas.Refused += _ => isOtherRefused = true;
+        _pieces.Room = 3 * Pieces.SealedBytes;   // all but the last commit fit
+        Assert.Equal(RejectCode.NotStored, (await Assert.ThrowsAsync<HhsException>(() => AddAsync(tab, Photo))).Why.Code);
+        Assert.Equal((false, 0, 0L), (isOtherRefused, tab.Journal.Objects.Count, _pieces.Length));
+        Assert.Equal(Photo[..100], await ReadAsync(tab, await AddAsync(tab, Photo[..100])));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Attachments_that_nobody_reads_are_closed_and_open_again()
+    {
+        await using var tab = NewTab();
+        var added = new List<Literal>();
+        for (int i = 1; i <= 20; i++) added.Add(await AddAsync(tab, Photo[..i]));
+        await Eventually.Holds(() => tab.InOneGoAsync(() => Task.FromResult(tab.Replicas.Open.Count <= 16)), "most are closed");
+        Assert.Equal(Photo[..1], await ReadAsync(tab, added[0]));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_reader_gets_a_damaged_piece_from_a_peer()
+    {
+        await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
+        var photo = (await node.Attachments.AddAsync(new MemoryStream(Photo), "fern.jpg")).ToLiteral();
+        var album = await node.CreateLogAsync();
+        await album.AppendAsync(photo);
+        await using var tab = NewTab();
+        tab.AddPeer(node.Address());
+        await (await tab.FollowAsync(album.Id)).WhenHereAsync();
+        Assert.Equal(Photo, await ReadAsync(tab, photo));
+        await tab.Loop.DoAsync(() => _pieces.Write(Pieces.SealedBytes + 7, "wrong"u8));
+        Assert.Equal(Photo, await ReadAsync(tab, photo));
+        Assert.Single(tab.Journal.Quarantine);
+    }
+
+    private LoopPeer NewTab() => new(new FileJournal(_records, _pieces), WebSocketFrames.ConnectAsync);
+
+    private static async Task<Literal> AddAsync(LoopPeer tab, byte[] bytes) =>
+        ((Literal.Map)await AttachmentCalls.AddAsync(new(tab, Literal.Map.Of(("name", "fern.jpg"))), new MemoryStream(bytes), _ => { }, default))["attachment"]!;
+
+    private static async Task<byte[]> ReadAsync(LoopPeer tab, Literal attachment)
+    {
+        using var read = new MemoryStream();
+        await AttachmentCalls.ReadAsync(new(tab, Literal.Map.Of(("attachment", attachment))), bytes => read.WriteAsync(bytes).AsTask(), _ => { }, default);
+        return read.ToArray();
+    }
+}

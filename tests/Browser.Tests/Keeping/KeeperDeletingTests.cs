@@ -1,0 +1,233 @@
+using Hhs.Actors.Attachments;
+using Hhs.Actors.Collections;
+using Hhs.Actors.Journal;
+using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
+using Hhs.Actors.Settings;
+using Hhs.Actors.Spaces;
+using Hhs.Model.Dag;
+using Hhs.Model.Identity;
+using Hhs.Model.Json;
+using Hhs.Model.Types.Log;
+using Hhs.Model.Types.Register;
+using Hhs.Model.Types.Space;
+
+namespace Hhs.Browser.Tests.Keeping;
+
+/// <summary>When an attachment is deleted, and above all when it is not.</summary>
+public sealed class KeeperDeletingTests : IDisposable
+{
+    private readonly KeeperBench _bench = new();
+
+    public void Dispose() => Assert.Empty(_bench.Failures);
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_replaced_photo_goes_with_the_thirtieth_look_and_its_successor_stays(bool isPrivate)
+    {
+        var (map, first, second) = (_bench.NewMap(isPrivate), _bench.Add(), _bench.Add());
+        _bench.Put(map, "fern", first);
+        _bench.Put(map, "fern", second);
+        _bench.Pass(days: 29.5);
+        Assert.True(_bench.Has(first));
+        _bench.Pass(days: 1);
+        Assert.Equal((false, true), (_bench.Has(first), _bench.Has(second)));
+        Assert.Single(_bench.Journal.Settings(StoreKeys.Attachment));
+    }
+
+    [Fact]
+    public void Restarts_and_a_clock_that_leaps_count_no_more_looks_than_there_were_days()
+    {
+        var photo = _bench.Add();
+        for (int start = 0; start < 40; start++)
+        {
+            _bench.Start();
+            _bench.Pass(seconds: 3600);
+        }
+        _bench.Clock.Offset = TimeSpan.FromDays(400);
+        _bench.Pass(days: 2);
+        Assert.True(_bench.Has(photo));
+    }
+
+    [Fact]
+    public void A_name_or_a_reader_begins_the_count_again()
+    {
+        var (map, named, read) = (_bench.NewMap(), _bench.Add(), _bench.Add());
+        _bench.Pass(days: 29.5);
+        _bench.Put(map, "fern", named);
+        _bench.Keeper.Want(read).Dispose();
+        _bench.Pass(seconds: 1);
+        _bench.Write(map, new MapMessages.Remove("fern"));
+        _bench.Pass(days: 28);
+        Assert.True(_bench.Has(named) && _bench.Has(read));
+    }
+
+    [Theory]
+    [InlineData("changed")]
+    [InlineData("added")]
+    public void Both_sides_of_a_conflict_name_their_photos(string key)
+    {
+        var (map, one, other) = (_bench.NewMap(), _bench.Add(), _bench.Add());
+        var seen = Position.Of(_bench.Put(map, "changed", Literal.Map.Of(("Name", "Fern"))));
+        foreach (var photo in (Attachment[])[one, other])
+            _bench.Write(map, new ObjectMessages.At(seen, new MapMessages.Put([new(key, true, Literal.Map.Of(("Photo", photo.ToLiteral())))])));
+        _bench.Pass(days: 35);
+        Assert.True(_bench.Has(one) && _bench.Has(other));
+    }
+
+    [Fact]
+    public void Every_place_of_a_reference_keeps_its_file()
+    {
+        Attachment[] photos = [.. Enumerable.Range(0, 7).Select(_ => _bench.Add())];
+        var map = _bench.NewMap();
+        _bench.Run(_bench.Peer.CreateAsync(RegisterPayloads.Create("first value", new Literal.Array("line\nbreak", photos[0].ToLiteral()))));
+        _bench.Run(new LogHandle(_bench.Run(_bench.Peer.CreateAsync(LogPayloads.Create("log")))).AppendAsync(photos[1].ToLiteral()));
+        var nested = _bench.Run(new RecordHandle(_bench.NewMap()).AddNestedAsync("inner", RegisterPayloads.Create("inner")));
+        _bench.Run(new RegisterHandle(nested).SetAsync(photos[2].ToLiteral().With("preview", photos[3].ToLiteral())));
+        _bench.Put(map, "removed", photos[4]);
+        _bench.Write(map, new MapMessages.Remove("removed"));
+        _bench.Put(map, "in a list", Literal.Map.Of(("Photos", new Literal.Array(photos[5].ToLiteral()))));
+        _bench.Put(_bench.NewMap(isPrivate: true), "as text", Literal.Map.Of(("Json", photos[6].ToLiteral().ToString())));
+        Assert.Equal([photos[5]], _bench.Run(_bench.Keeper.ListAsync(map.Id)).Select(kept => kept.Attachment));
+        _bench.Pass(days: 65);
+        Assert.Equal([true, true, true, true, false, true, true], photos.Select(_bench.Has));
+    }
+
+    [Fact]
+    public void A_transaction_that_has_lost_names_its_photo_until_it_is_dismissed()
+    {
+        var photo = _bench.Add();
+        var create = SpacePayloads.Create(new() { Seed = "shop", Creators = [_bench.Peer.Identity.PublicKey] });
+        var space = new SpaceHandle(_bench.Run(_bench.Peer.CreateAsync(create)), null);
+        var stock = _bench.Run(space.AddCounterAsync("stock", 1));
+        var picture = _bench.Run(space.AddRegisterAsync("picture"));
+        var twin = new KeeperBench();
+        twin.Start(_bench.Peer.Identity);
+        twin.TakeFrom(_bench, space.Id);
+        foreach (var (bench, sale) in ((KeeperBench, int)[])[(_bench, 1), (twin, 2)])
+        {
+            var (at, value) = (new SpaceHandle(new(bench.Peer, space.Id), null), photo.ToLiteral().With("sale", sale));
+            bench.Run(at.TransactAsync(tx => tx.Require(stock.AtLeast(1)).Decrement(stock).Set(picture, value), OnConflict.Review));
+        }
+        _bench.TakeFrom(twin, space.Id);
+        _bench.Run(space.TransactAsync(tx => tx.Clear(picture)));
+        _bench.Pass(days: 35);
+        Assert.True(_bench.Has(photo));
+        _bench.Run(space.DismissAsync(Assert.Single(_bench.Run(space.ReviewAsync())).Entry));
+        _bench.Pass(days: 31);
+        Assert.False(_bench.Has(photo));
+    }
+
+    [Fact]
+    public void No_look_counts_while_the_object_that_named_it_cannot_be_read()
+    {
+        var (photo, unseen) = (_bench.Add(), _bench.Add());
+        var map = _bench.NewMap(isPrivate: true);
+        _bench.Put(map, "fern", photo);
+        _bench.Pass(seconds: 1);
+        _bench.Start(isKept: false);
+        _bench.Put(map, "ivy", unseen);
+        _bench.Start(SecretKey.Generate(SystemRandom.Instance));
+        _bench.Pass(days: 35);
+        Assert.Equal(new(0, 0, InDoubt: 2), _bench.Run(_bench.Keeper.FreeAsync()));
+        Assert.True(_bench.Has(photo) && _bench.Has(unseen));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_reference_that_an_earlier_release_has_stored_is_found_before_the_deletion(bool isPrivate)
+    {
+        var (map, photo) = (_bench.NewMap(isPrivate), _bench.Add());
+        _bench.Start(isKept: false);
+        _bench.Put(map, "fern", photo);
+        NamingMarks.Forget(_bench.Journal, map.Id);
+        _bench.Start();
+        _bench.Pass(days: 35);
+        Assert.True(_bench.Has(photo));
+    }
+
+    [Fact]
+    public void The_next_start_deletes_what_was_being_added_unless_all_of_it_is_there()
+    {
+        var (broken, whole) = (_bench.AddElsewhere(70_000), _bench.AddElsewhere());
+        foreach (var photo in (Attachment[])[broken, whole])
+        {
+            _bench.Run(_bench.Keeper.AddingAsync(photo.Id));
+            _bench.Run(((IPersonHost)_bench.Peer).TakeAsync(photo.Id, [.. _bench.LogOf(photo).Take(2)]));
+        }
+        _bench.Add();
+        _bench.Pass(days: 2);
+        Assert.True(_bench.Journal.Contains(broken.Id, broken.Id));
+        _bench.Start();
+        _bench.Pass(seconds: 1);
+        Assert.Equal((false, true), (_bench.Journal.Contains(broken.Id, broken.Id), _bench.Has(whole)));
+    }
+
+    [Fact]
+    public void Freeing_deletes_at_once_but_spares_what_an_app_is_about_to_name()
+    {
+        var (map, replaced, named, fresh) = (_bench.NewMap(), _bench.Add(), _bench.Add(), _bench.Add());
+        _bench.Put(map, "fern", replaced);
+        _bench.Pass(seconds: 1);
+        _bench.Put(map, "fern", named);
+        Assert.Equal(1, _bench.Run(_bench.Keeper.FreeAsync()).Count);
+        Assert.Equal([false, true, true], new[] { replaced, named, fresh }.Select(_bench.Has));
+        _bench.Start(isKept: false);
+        Assert.Equal(1, _bench.Run(_bench.Keeper.FreeAsync()).Count);
+        _bench.Run(_bench.Peer.DropAsync(map.Id));
+        Assert.Equal(1, _bench.Run(_bench.Keeper.FreeAsync()).Count);
+        Assert.Empty(_bench.Journal.Objects);
+        Assert.Empty(_bench.Journal.Settings(StoreKeys.AboutAttachments));
+    }
+
+    [Fact]
+    public void A_list_whose_id_stands_in_a_reference_is_neither_asked_for_nor_deleted()
+    {
+        var (map, list) = (_bench.NewMap(), _bench.NewMap());
+        _bench.Connect(isRelay: true);
+        _bench.Put(map, "trap", Attachment.Of(list.Id, new byte[32], "x", 100, null, null));
+        _bench.Pass(seconds: 1);
+        _bench.Write(map, new MapMessages.Remove("trap"));
+        _bench.Pass(days: 35);
+        Assert.True(_bench.Journal.Contains(list.Id, list.Id));
+        Assert.Empty(_bench.Ids("fetch"));
+    }
+
+    [Fact]
+    public void Room_is_made_of_what_a_relay_shows_now_and_was_opened_longest_ago()
+    {
+        var (map, relay) = (_bench.NewMap(), _bench.Connect(isRelay: true));
+        Attachment[] photos = [.. Enumerable.Range(0, 4).Select(_ => _bench.Add())];
+        foreach (var photo in photos)
+        {
+            _bench.Put(map, photo.Id.Short, photo);
+            _bench.Pass(seconds: 1000);
+            _bench.Keeper.Want(photo).Dispose();
+        }
+        relay.IsFull = true;
+        relay.Has.Remove(photos[0].Id);
+        using var reading = _bench.Keeper.Want(photos[1]);
+        _bench.FreeBytes = () => _bench.Settings.FreeMin / 2 + 3 - photos.Count(_bench.Has);
+        _bench.Pass(days: 3);
+        Assert.Equal([true, true, false, true], photos.Select(_bench.Has));
+        Assert.False(_bench.Run(_bench.Keeper.IsElsewhereAsync(photos[0], default)));
+        _bench.FreeBytes = () => 0;
+        _bench.Peers.Clear();
+        _bench.Keeper.Refused();
+        _bench.Pass(days: 3);
+        Assert.Equal([true, true, false, true], photos.Select(_bench.Has));
+    }
+
+    [Fact]
+    public void Of_two_full_devices_that_dial_each_other_only_one_gives_way()
+    {
+        var (map, photo) = (_bench.NewMap(), _bench.Add());
+        _bench.Put(map, "fern", photo);
+        (_bench.MayBeDialled, _bench.FreeBytes) = (true, () => 0);
+        _bench.Peers.Add(new(KeyId.Parse(new string('+', 42) + "0="), IsRelay: true));   // the lowest key
+        _bench.Pass(days: 3);
+        Assert.True(_bench.Has(photo) && _bench.Peers[0].Has.Contains(photo.Id));
+    }
+}

@@ -1,0 +1,210 @@
+using Hhs.Actors.Attachments;
+using Hhs.Actors.Collections;
+using Hhs.Actors.Journal;
+using Hhs.Model.Json;
+
+namespace Hhs.Browser.Tests.Keeping;
+
+/// <summary>When a device asks for attachments, and when it offers them.</summary>
+public sealed class KeeperTransferTests : IDisposable
+{
+    private readonly KeeperBench _bench = new(new() { FetchMax = 100_000, ObjectBytesMax = 250_000 });
+
+    public void Dispose() => Assert.Empty(_bench.Failures);
+
+    [Fact]
+    public void A_store_without_attachments_gets_no_timer_and_no_note()
+    {
+        foreach (bool isPrivate in (bool[])[false, true]) _bench.Put(_bench.NewMap(isPrivate), "fern", Literal.Map.Of(("Name", "attachment")));
+        _bench.Connect(isRelay: true);
+        _bench.Start();
+        Assert.Equal(0, _bench.Clock.Timers);
+        Assert.Empty(_bench.Peer.Replicas.Open);
+        Assert.Empty(_bench.Journal.Settings(StoreKeys.AboutAttachments));
+    }
+
+    [Fact]
+    public void The_wait_for_attachments_reads_no_object_that_names_none()
+    {
+        var map = _bench.NewMap();
+        _bench.Put(map, "fern", Literal.Map.Of(("Name", "Fern")));
+        _bench.Start();
+        Assert.True(_bench.Run(_bench.Keeper.OwedAsync(map.Id)).IsDone);
+        Assert.Empty(_bench.Peer.Replicas.Open);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Small_ones_come_unasked_the_smallest_first_and_a_large_one_when_it_is_opened(bool isPrivate)
+    {
+        Attachment[] photos = [.. new[] { 500, 400, 300, 200, 100, 100_001 }.Select(_bench.AddElsewhere)];
+        var map = _bench.NewMap(isPrivate);
+        foreach (var photo in photos)
+        {
+            _bench.Put(map, photo.Id.Short, photo);
+            _bench.Pass(seconds: 1);
+        }
+        _bench.Pass(days: 0.3);
+        _bench.Connect(having: photos);
+        _bench.Pass(seconds: 1);
+        Assert.Equal(photos[..5].Reverse().Select(photo => photo.Id), _bench.Ids("fetch"));
+        using (_bench.Keeper.Want(photos[5])) _bench.Pass(seconds: 1);
+        Assert.All(photos, photo => Assert.True(_bench.Has(photo) && _bench.Run(_bench.Keeper.IsElsewhereAsync(photo, default))));
+        _bench.Start();
+        _bench.Pass(days: 0.5);
+        Assert.Equal(6, _bench.Calls.Count);
+    }
+
+    [Fact]
+    public void The_next_start_fetches_what_a_short_command_has_named_and_not_what_it_has_replaced()
+    {
+        var (map, replaced, photo) = (_bench.NewMap(), _bench.AddElsewhere(), _bench.AddElsewhere());
+        _bench.Connect(having: [replaced, photo]);
+        _bench.Start(isKept: false);
+        _bench.Put(map, "fern", replaced);
+        _bench.Put(map, "fern", photo);
+        _bench.Pass(days: 1);
+        Assert.Empty(_bench.Calls);
+        _bench.Start();
+        _bench.Pass(seconds: 1);
+        Assert.Equal([photo.Id], _bench.Ids("fetch"));
+    }
+
+    [Fact]
+    public void After_a_no_or_silence_the_next_peer_is_asked_and_a_silent_one_comes_last_from_then_on()
+    {
+        var (map, first, second) = (_bench.NewMap(), _bench.AddElsewhere(), _bench.AddElsewhere());
+        var (silent, without, with) = (_bench.Connect(), _bench.Connect(), _bench.Connect(having: [first, second]));
+        silent.IsSilent = true;
+        foreach (var photo in (Attachment[])[first, second])
+        {
+            _bench.Put(map, photo.Id.Short, photo);
+            _bench.Pass(seconds: 31);
+        }
+        Assert.Equal([silent, without, with, without, with], _bench.Calls.Select(call => call.Peer));
+    }
+
+    [Fact]
+    public void One_that_nobody_has_is_asked_for_every_ten_minutes_until_its_name_is_gone()
+    {
+        var map = _bench.NewMap();
+        _bench.Connect();
+        _bench.Put(map, "fern", KeeperBench.OfNothing(1));
+        _bench.Pass(seconds: 3600);
+        Assert.InRange(_bench.Calls.Count, 9, 12);
+        Assert.Equal(new(1, 100, Missing: 1, 0, 0, 0), _bench.Run(_bench.Keeper.OwedAsync(map.Id)));
+        _bench.Write(map, new MapMessages.Remove("fern"));
+        _bench.Pass(days: 1);
+        _bench.Calls.Clear();
+        _bench.Pass(days: 1);
+        Assert.Empty(_bench.Calls);
+    }
+
+    [Fact]
+    public void Hundreds_of_references_to_nothing_get_no_note_and_no_share_and_hold_up_no_photo()
+    {
+        var (map, photo) = (_bench.NewMap(), _bench.AddElsewhere(90_000));
+        _bench.Connect(having: photo);
+        foreach (int[] some in Enumerable.Range(0, 300).Chunk(150))
+            _bench.Put(map, $"{some[0]}", Literal.Map.Of(("All", new Literal.Array([.. some.Select(i => KeeperBench.OfNothing(i, 80_000).ToLiteral())]))));
+        _bench.Pass(seconds: 0.2);
+        _bench.Put(map, "fern", photo);
+        _bench.Pass(seconds: 1);
+        Assert.True(_bench.Has(photo));
+        _bench.Pass(seconds: 600);
+        _bench.Calls.Clear();
+        _bench.Pass(seconds: 600);
+        Assert.InRange(_bench.Calls.Count, 300, 900);
+        Assert.Equal(2, _bench.Journal.Settings(StoreKeys.AboutAttachments).Count);
+    }
+
+    [Fact]
+    public void An_opened_one_takes_the_place_of_one_that_was_not()
+    {
+        var (map, photo) = (_bench.NewMap(), _bench.AddElsewhere(100_001));
+        var peer = _bench.Connect(having: photo);
+        peer.IsSilent = true;
+        for (int i = 0; i < 5; i++) _bench.Put(map, $"{i}", KeeperBench.OfNothing(i));
+        _bench.Put(map, "film", photo);
+        _bench.Pass(seconds: 1);
+        Assert.Equal(3, _bench.Calls.Count);
+        peer.IsSilent = false;
+        using (_bench.Keeper.Want(photo)) _bench.Pass(seconds: 1);
+        Assert.True(_bench.Has(photo));
+    }
+
+    [Fact]
+    public void A_false_size_brings_no_large_file_and_keeps_no_small_one_away()
+    {
+        var (map, large, small) = (_bench.NewMap(), _bench.AddElsewhere(140_000), _bench.AddElsewhere(70_000));
+        _bench.Connect(having: [large, small]);
+        foreach (var (photo, size) in ((Attachment, int)[])[(large, 1), (small, 1), (small, 1 << 30), (small, 70_000)])
+        {
+            _bench.Put(map, $"{photo.Id.Short}{size}", Literal.Map.Of(("Photo", photo.ToLiteral().With("size", size))));
+            _bench.Pass(seconds: 10);
+        }
+        _bench.Pass(seconds: 600);
+        Assert.Equal((false, true), (_bench.Has(large), _bench.Has(small)));
+    }
+
+    [Fact]
+    public void Fetching_unasked_waits_for_room_and_ends_with_the_objects_share()
+    {
+        Attachment[] photos = [.. Enumerable.Range(0, 3).Select(_ => _bench.AddElsewhere(100_000))];
+        var map = _bench.NewMap();
+        _bench.Connect(having: photos);
+        _bench.FreeBytes = () => _bench.Settings.FreeMin + 99_999;
+        foreach (var photo in photos) _bench.Put(map, photo.Id.Short, photo);
+        _bench.Pass(seconds: 100);
+        Assert.Equal(new(3, 300_000, 0, 0, 0, WithoutRoom: 3), _bench.Run(_bench.Keeper.OwedAsync(null)));
+        _bench.FreeBytes = () => _bench.Settings.FreeMin + 100_000;
+        _bench.Pass(seconds: 100);
+        Assert.Equal(2, photos.Count(_bench.Has));
+        _bench.Start();
+        _bench.Pass(days: 2);
+        Assert.Equal(2, photos.Count(_bench.Has));
+    }
+
+    [Fact]
+    public void A_relay_is_offered_a_photo_at_once_and_then_on_its_day_of_each_month_only()
+    {
+        var (map, relay, photo, film) = (_bench.NewMap(), _bench.Connect(isRelay: true), _bench.Add(), KeeperBench.OfNothing(1, 1 << 20));
+        _bench.Put(map, "fern", photo);
+        _bench.Put(map, "film", film);
+        _bench.Pass(seconds: 1);
+        Assert.True(relay.Has.Contains(photo.Id) && _bench.Run(_bench.Keeper.OwedAsync(map.Id)).IsDone);
+        _bench.Start();
+        _bench.Join(relay);
+        _bench.Pass(seconds: 600);
+        Assert.Single(_bench.Calls);
+        _bench.Pass(days: 90);
+        Assert.Equal([photo.Id, photo.Id, photo.Id, photo.Id], _bench.Ids("offer"));
+        Assert.Equal([film.Id, film.Id, film.Id], _bench.Ids("remind"));
+    }
+
+    [Fact]
+    public void A_full_relay_is_asked_after_1_2_4_8_16_and_30_days()
+    {
+        var (map, days) = (_bench.NewMap(), new List<int>());
+        _bench.Connect(isRelay: true).IsFull = true;
+        _bench.Put(map, "fern", _bench.Add());
+        _bench.Pass(days: 0.5);
+        Assert.Equal(new(0, 0, 0, 0, Declined: 1, 0), _bench.Run(_bench.Keeper.OwedAsync(map.Id)));
+        for (int day = 0; day < 100; day++, _bench.Calls.Clear(), _bench.Pass(days: 1)) days.AddRange(_bench.Calls.Select(_ => day));
+        Assert.Equal([0, 1, 3, 7, 15, 31, 61, 91], days);
+    }
+
+    [Fact]
+    public void A_photo_is_elsewhere_once_a_peer_that_has_fetched_it_shows_that()
+    {
+        var (map, peer, photo) = (_bench.NewMap(), _bench.Connect(), _bench.Add());
+        _bench.Put(map, "fern", photo);
+        Assert.Equal(1, _bench.Run(_bench.Keeper.OwedAsync(map.Id)).ToOffer);
+        Assert.False(_bench.Run(_bench.Keeper.IsElsewhereAsync(photo, default)));
+        peer.Has.Add(photo.Id);
+        _bench.Pass(seconds: 1);
+        Assert.Equal([new KeptAttachment(photo, 100, IsElsewhere: true)], _bench.Run(_bench.Keeper.ListAsync(null)));
+        Assert.True(_bench.Run(_bench.Keeper.OwedAsync(map.Id)).IsDone);
+    }
+}

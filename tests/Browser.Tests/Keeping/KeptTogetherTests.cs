@@ -1,0 +1,119 @@
+using Hhs.Actors.Attachments;
+using Hhs.Actors.Journal;
+using Hhs.Actors.Node;
+using Hhs.Actors.Settings;
+using Hhs.Actors.Tests;
+using Hhs.Model.Types.Log;
+using Hhs.Model.Types.Record;
+using Hhs.Peer;
+
+namespace Hhs.Browser.Tests.Keeping;
+
+/// <summary>Nodes and pages get attachments by themselves, over real sockets.</summary>
+public sealed class KeptTogetherTests
+{
+    private static readonly byte[] Bytes = [.. Enumerable.Range(0, 70_000).Select(i => (byte)(i % 251))];
+    private static readonly HhsSettings Listening = new() { Listen = [new("ws://127.0.0.1:0")] };
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Two_nodes_get_each_others_photos_and_know_that_the_other_has_them()
+    {
+        await using var ann = await HhsNode.StartAsync(Listening);
+        await using var bob = await HhsNode.StartAsync(new() { Peers = [ann.Address()], Attachments = new() { FetchMax = 1000 } });
+        var hers = await ann.CreateRecordAsync();
+        var preview = await ann.Attachments.AddAsync(new MemoryStream(Bytes[..1000]), "small.jpg");
+        var fern = await ann.Attachments.AddAsync(new MemoryStream(Bytes), "fern.jpg", preview: preview);
+        await hers.SetAsync("fern", fern.ToLiteral());
+        var his = new RecordHandle(await bob.OpenAsync(hers.Id));
+        var ivy = await bob.Attachments.AddAsync(new MemoryStream(Bytes), "ivy.jpg");
+        await his.SetAsync("ivy", ivy.ToLiteral());
+
+        await Eventually.Holds(async () => await bob.Attachments.StatusAsync(preview) == new AttachmentStatus(1000, true), "the preview has come");
+        await Eventually.Holds(async () => (await bob.Attachments.StatusAsync(ivy)).IsElsewhere, "Ann has Bob's photo");
+        Assert.Equal(0, (await bob.Attachments.StatusAsync(fern)).Here);
+        Assert.Equal(Bytes, await ReadAsync(bob.Attachments, fern));
+        await Eventually.Holds(async () => (await ann.Attachments.StatusAsync(fern)).IsElsewhere, "Ann knows that Bob has hers");
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_page_hands_a_photo_to_a_relay_and_leaves_and_a_page_with_a_part_gets_it()
+    {
+        await using var relay = await HhsNode.StartAsync(Listening with { Relay = new() { Enabled = true } });
+        Attachment photo;
+        ObjectHandle log;
+        await using (var phone = new LoopPeer(new MemoryJournal(), WebSocketFrames.ConnectAsync))
+        {
+            log = await phone.CreateAsync(LogPayloads.Create("photos"));
+            photo = await phone.AttachmentWriter.AddAsync(new MemoryStream(Bytes), "fern.jpg", null, null, null, Cancel);
+            await new LogHandle(log).AppendAsync(photo.ToLiteral());
+            phone.AddPeer(relay.Address());
+            await Eventually.Holds(async () => (await phone.AttachmentReader.StatusAsync(photo, Cancel)).IsElsewhere, "the relay has the photo");
+            await Eventually.Holds(() => relay.Journal.ReadIndex(log.Id).Count() == 2, "the relay has the log");
+        }
+        await using LoopPeer laptop = new(new MemoryJournal(), WebSocketFrames.ConnectAsync), kiosk = new(new MemoryJournal(), WebSocketFrames.ConnectAsync);
+        await laptop.FollowAsync(log.Id);
+        await kiosk.TakePartAsync(log.Id, new([Actors.Parts.PartSelection.All], [relay.KeyId]));
+        foreach (var page in (LoopPeer[])[laptop, kiosk])
+        {
+            page.AddPeer(relay.Address());
+            await Eventually.Holds(async () => await page.AttachmentReader.HereAsync(photo, Cancel) == Bytes.Length, "the photo has come unasked");
+            Assert.Equal(Bytes, await ReadAsync(new(page), photo));
+        }
+        Assert.Equal(0, (await relay.Kept.FreeAsync(Cancel)).Count);
+        Assert.Empty(relay.Journal.Settings(StoreKeys.Attachment));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_relay_drops_no_attachment_that_its_operators_own_object_names()
+    {
+        var clock = new LeapingClock();
+        var hosting = new Actors.Relay.RelaySettings { Enabled = true, SweepEvery = TimeSpan.FromMilliseconds(20) };
+        await using var relay = await HhsNode.StartAsync(Listening with { Relay = hosting, Clock = clock });
+        var photos = new Attachment[2];
+        await using (var phone = await HhsNode.StartAsync(new() { Peers = [relay.Address()] }))
+        {
+            for (int i = 0; i < photos.Length; i++) photos[i] = await phone.Attachments.AddAsync(new MemoryStream(Bytes[..100]), "fern.jpg");
+            foreach (var photo in photos) await Eventually.Holds(async () => (await phone.Attachments.StatusAsync(photo)).IsElsewhere, "the relay has it");
+        }
+        await (await relay.CreateRecordAsync()).SetAsync("fern", photos[0].ToLiteral());
+        await Eventually.Holds(() => relay.Journal.Settings(StoreKeys.Attachment).Count == 1, "it is noted as the operator's");
+        await Eventually.Holds(() => clock.Leap() && !relay.Journal.Contains(photos[1].Id, photos[1].Id), "the other one is dropped");
+        Assert.Contains(await relay.HostedAsync(), hosted => hosted.Id == photos[0].Id);
+        Assert.Equal(Bytes[..100], await ReadAsync(relay.Attachments, photos[0]));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_photo_that_an_earlier_release_has_named_comes_when_it_is_opened()
+    {
+        await using var ann = await HhsNode.StartAsync(Listening);
+        var (store, photo) = (new MemoryJournal(), await ann.Attachments.AddAsync(new MemoryStream(Bytes), "fern.jpg"));
+        var old = new LoopPeer(store, WebSocketFrames.ConnectAsync, environment: PeerEnvironment.OfSystem with { IsAlone = true });
+        var create = RecordPayloads.Create("plants", Model.Json.Literal.Map.Of(("fern", photo.ToLiteral())));
+        NamingMarks.Forget(store, (await old.CreateAsync(create)).Id);
+        await old.DisposeAsync();
+        await using var bob = new LoopPeer(store, WebSocketFrames.ConnectAsync);
+        using var reading = bob.Kept.Want(photo);
+        await Eventually.Holds(() => NamingMarks.In(store).Count == 1, "the object is found");
+        bob.AddPeer(ann.Address());
+        await Eventually.Holds(async () => await bob.AttachmentReader.HereAsync(photo, Cancel) == Bytes.Length, "the photo has come");
+    }
+
+    private static async Task<byte[]> ReadAsync(AttachmentStore from, Attachment attachment)
+    {
+        await using var stream = await from.OpenAsync(attachment);
+        var all = new MemoryStream();
+        await stream.CopyToAsync(all);
+        return all.ToArray();
+    }
+
+    private sealed class LeapingClock : TimeProvider
+    {
+        private int _days;
+
+        public bool Leap() => Interlocked.Add(ref _days, 100) > 0;
+
+        public override DateTimeOffset GetUtcNow() => base.GetUtcNow().AddDays(Volatile.Read(ref _days));
+    }
+}

@@ -1,0 +1,37 @@
+using Hhs.Actors.Node;
+using Hhs.Actors.Tests;
+
+namespace Hhs.Cluster.Tests;
+
+/// <summary>One node of a cluster keeps the attachments of all.</summary>
+[Trait("Category", "Long")]
+public sealed class KeptAttachmentsTests
+{
+    [Fact(Timeout = Hang.Test)]
+    public async Task Photos_come_and_go_through_a_node_that_is_not_the_keepers_also_after_that_one_has_left()
+    {
+        await using var cluster = await TestCluster.OfAsync(2, settings => settings with { Attachments = new() { FetchMax = 1000 } });
+        var younger = cluster[1];
+        await using var phone = await HhsNode.StartAsync(new() { Peers = [younger.Address()] });
+        var record = await younger.CreateRecordAsync();
+        var copy = new RecordHandle(await phone.OpenAsync(record.Id));
+        await ExchangeAsync();
+        Assert.NotEqual(cluster[0].Kept.IsBegun, younger.Kept.IsBegun);
+        await cluster.LeaveAsync(cluster[0]);
+        await ExchangeAsync();
+
+        async Task ExchangeAsync()
+        {
+            var small = await phone.Attachments.AddAsync(new MemoryStream(new byte[1000]), "small.jpg");
+            var large = await phone.Attachments.AddAsync(new MemoryStream(new byte[1001]), "large.jpg", preview: small);
+            await copy.SetAsync("of the phone", large.ToLiteral());
+            await Eventually.Holds(async () => (await younger.Attachments.StatusAsync(small)).Here == small.Size, "the small one has come unasked");
+            using (younger.Kept.Want(large))
+                await Eventually.Holds(async () => (await younger.Attachments.StatusAsync(large)).Here == large.Size, "the large one has come");
+            var own = await younger.Attachments.AddAsync(new MemoryStream(new byte[10]), "own.jpg");
+            await record.SetAsync("of the cluster", own.ToLiteral());
+            await Eventually.Holds(async () => (await younger.Attachments.StatusAsync(own)).IsElsewhere, "the phone has the cluster's");
+            Assert.Equal([large, own, small], (await younger.Kept.ListAsync(record.Id)).Select(kept => kept.Attachment));
+        }
+    }
+}

@@ -1,0 +1,95 @@
+using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
+using Hhs.Model.Json;
+using Hhs.Model.Types;
+using Hhs.Model.Types.Attachments;
+using Hhs.Model.Types.Record;
+
+namespace Hhs.Model.Tests.Types.Attachments;
+
+public sealed class AttachmentTypeTests
+{
+    private static readonly Literal.Map First = AttachmentPayloads.Piece([1]), Second = AttachmentPayloads.Piece([2]);
+
+    [Fact]
+    public void Files_are_padded_sealed_and_named_as_the_vectors_say()
+    {
+        var vectors = Vector.File("attachments.json");
+        foreach (var one in vectors.GetProperty("padded").EnumerateArray())
+        {
+            long size = one.GetProperty("size").GetInt64();
+            Assert.Equal((one.GetProperty("length").GetInt64(), one.GetProperty("pieces").GetInt32()), (Pieces.PaddedLength(size), Pieces.CountOf(size)));
+        }
+        foreach (var one in vectors.GetProperty("files").EnumerateArray())
+        {
+            var reference = one.GetProperty("reference");
+            (byte[] key, int size) = (reference.GetProperty("key").GetBytesFromBase64(), reference.GetProperty("size").GetInt32());
+            byte[] file = [.. Enumerable.Range(0, (int)Pieces.PaddedLength(size)).Select(i => (byte)(i < size ? i % 251 : 0))];
+            Literal.Map[] pieces = [.. file.Chunk(Pieces.Bytes).Select((piece, k) => AttachmentPayloads.Piece(Pieces.Seal(key, k, piece)))];
+            Assert.Equal(one.GetProperty("create").AsLiteral(), Listing(pieces));
+            var replica = MemoryReplica.Of(Listing(pieces));
+            Assert.Equal(reference.Text("attachment"), replica.Replica.Id.ToString());
+            Assert.Equal(one.Texts("entries"), pieces.Select(piece => replica.Append(piece).ToString()).ToArray());
+        }
+    }
+
+    [Fact]
+    public void The_longest_file_has_the_most_pieces() =>
+        Assert.Equal((Pieces.CountMax, Pieces.CountMax + 512), (Pieces.CountOf(Pieces.FileBytesMax), Pieces.CountOf(Pieces.FileBytesMax + 1)));
+
+    [Fact]
+    public void A_piece_opens_under_its_own_key_and_number_alone()
+    {
+        byte[] key = new byte[32], box = Pieces.Seal(key, 3, [7]);
+        Assert.Equal([7], Pieces.Open(key, 3, box));
+        Assert.Null(Pieces.Open(key, 4, box));
+        Assert.Null(Pieces.Open([.. key[1..], 1], 3, box));
+        Assert.Null(Pieces.Open(key, 3, box.AsSpan(0, 15)));
+    }
+
+    [Fact]
+    public void The_log_takes_the_listed_pieces_in_their_order_and_nothing_else()
+    {
+        var replica = MemoryReplica.Of(Listing(First, Second));
+        var id = replica.Replica.Id;
+        AssertRefused(replica, Second, id);
+        AssertRefused(replica, First.With("nonce", "n"), id);
+        AssertRefused(replica, First);
+        var first = replica.Append(First);
+        replica = replica.Reopen();
+        AssertRefused(replica, Second, id);
+        AssertRefused(replica, Second, id, first);
+        AssertRefused(replica, First, first);
+        var second = replica.Append(Second);
+        AssertRefused(replica, Second, second);
+        Assert.Equal([AttachmentType.Mark], replica.Log.TagsOf(0));
+        Assert.Empty(replica.Log.TagsOf(2));
+    }
+
+    [Theory]
+    [InlineData("AQ==", true), InlineData("AQI=", true), InlineData("AQID", true)]
+    [InlineData("", false), InlineData("AQ", false), InlineData("AR==", false), InlineData("AQJ=", false), InlineData("A===", false)]
+    [InlineData("====", false), InlineData("AQ==AQ==", false), InlineData("AQID    ", false), InlineData("    AQID", false), InlineData("AQ-_", false)]
+    public void A_listed_piece_has_bytes_in_their_one_spelling(string text, bool isValid)
+    {
+        var piece = First.With("bytes", text);
+        var replica = MemoryReplica.Of(Listing(piece));
+        Assert.Equal(isValid, replica.Admit(Entry.Make(piece, replica.Log.Frontier)) is Judgement.Admitted);
+        Assert.Equal(isValid, AttachmentPayloads.TryReadPiece(JsonText.Write(piece), out byte[]? box));
+        if (isValid) Assert.Equal(JsonText.Write(piece), AttachmentPayloads.PieceText(box));
+    }
+
+    [Fact]
+    public void A_create_payload_has_whole_hashes_and_no_other_field_and_is_never_nested()
+    {
+        foreach (var create in (Literal.Map[])[AttachmentPayloads.Create(new byte[33]), Listing().With("seed", "s"), Listing().With("pieces", 0)])
+            AssertRefused(new(Entry.Make(create, Position.Empty).Hash), create);
+        var record = MemoryReplica.Of(RecordPayloads.Create("r"));
+        AssertRefused(record, RecordPayloads.Add("file", Listing()), record.Replica.Id);
+    }
+
+    private static Literal.Map Listing(params Literal.Map[] pieces) => AttachmentPayloads.Create([.. pieces.SelectMany(piece => CanonicalJson.Hash(piece).ToBytes())]);
+
+    private static void AssertRefused(MemoryReplica replica, Literal.Map payload, params ContentHash[] on) =>
+        Assert.Equal(RejectCode.InvalidOperation, Assert.IsType<Judgement.Refused>(replica.Admit(Entry.Make(payload, Position.Of(on)))).Why.Code);
+}

@@ -1,0 +1,58 @@
+using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
+using Hhs.Protocols.Relay;
+
+namespace Hhs.Protocols.Tests.Relay;
+
+public sealed class RelayAttachmentsTests
+{
+    private const int Piece = 65_552;
+    private static readonly KeyId Ann = new(Id(-1));
+    private static readonly DateTimeOffset Now = DateTimeOffset.UnixEpoch;
+
+    [Theory]
+    [InlineData(false, 818, null)]
+    [InlineData(false, 820, RelayStop.KeyBytes)]
+    [InlineData(true, 1024, null)]
+    public void By_default_a_file_over_819_MiB_is_declined_after_its_first_entry_unless_its_key_is_allowed(bool isAllowed, int mebibytes, RelayStop? stop)
+    {
+        var book = new RelayBook(isAllowed ? new HashSet<KeyId> { Ann } : null, new());
+        Assert.Equal(stop, Begin(book, 0, mebibytes * 16));
+        if (stop is null) Assert.Null(book.Grew(Id(0), mebibytes * 16L * 87_800, Now));
+    }
+
+    [Fact]
+    public void A_bound_for_each_key_that_was_set_holds_for_allowed_keys_too() =>
+        Assert.Equal(RelayStop.KeyBytes, Begin(new(new HashSet<KeyId> { Ann }, new() { BytesPerKeyMax = 1L << 30 }), 0, 16_384));
+
+    [Fact]
+    public void Small_attachments_count_a_piece_each_take_no_place_and_leave_a_fifth_to_lists()
+    {
+        var book = new RelayBook(null, new() { BytesMax = 10 * Piece, ObjectsMax = 2, ObjectsPerKeyMax = 2 });
+        for (int i = 0; i < 8; i++) Assert.Null(Begin(book, i, pieces: 1));
+        Assert.Equal(8 * Piece, book.Bytes);
+        Assert.Equal(RelayStop.AllBytes, Begin(book, 8, pieces: 1));
+        book.Forget(Id(8));
+        Assert.IsType<RelayVerdict.Accepted>(book.Ask(Id(9), Ann, Now));
+        Assert.Null(book.Grew(Id(9), 2 * Piece, Now));
+    }
+
+    [Fact]
+    public void Nothing_is_reserved_so_of_two_that_fit_alone_the_later_one_stops()
+    {
+        var book = new RelayBook(null, new() { BytesMax = 100 * Piece });
+        Assert.Null(Begin(book, 0, pieces: 60));
+        Assert.Null(Begin(book, 1, pieces: 60));
+        Assert.Null(book.Grew(Id(0), 60 * 87_800, Now));
+        Assert.Equal(RelayStop.AllBytes, book.Grew(Id(1), 2 * 87_800, Now));
+    }
+
+    private static RelayStop? Begin(RelayBook book, int number, int pieces)
+    {
+        Assert.IsType<RelayVerdict.Accepted>(book.Ask(Id(number), Ann, Now));
+        book.IsAttachment(Id(number), pieces);
+        return book.Grew(Id(number), 400 + (43 * pieces), Now);
+    }
+
+    private static ContentHash Id(int number) => ContentHash.Of([(byte)number]);
+}

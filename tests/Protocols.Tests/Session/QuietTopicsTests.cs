@@ -1,0 +1,137 @@
+using Hhs.Model;
+using Hhs.Protocols.Mux;
+using Hhs.Protocols.Pool;
+using Hhs.Protocols.Relay;
+using Hhs.Protocols.Session;
+
+namespace Hhs.Protocols.Tests.Session;
+
+public sealed class QuietTopicsTests
+{
+    private const int Piece = 65_552;
+    private static readonly string List = SessionPair.Topic(0), Photo = SessionPair.Topic(1), Film = SessionPair.Topic(2);
+
+    [Fact]
+    public void The_hello_says_it_by_the_bit_0x40() => Assert.Equal(0x40, MuxCodec.Write(new MuxFrame.Hello(default(NodeInstance)) { TakesAttachments = true })[^1]);
+
+    [Fact]
+    public void Quiet_topics_cost_a_connection_no_byte()
+    {
+        SessionPair with = Pair(), without = new([List], [List], listenerIsNew: true);
+        with.Pass(3600);
+        without.Pass(3600);
+        Assert.Equal([List], with.Listener.Joined);
+        Assert.Equal(BytesOf(without.Dialler), BytesOf(with.Dialler));
+    }
+
+    [Fact]
+    public void A_released_peer_is_never_asked_and_is_not_given_one_that_it_asks_for()
+    {
+        var pair = Pair(listenerIsNew: false);
+        pair.Listener.Quiet.Clear();
+        Assert.Null(pair.Dialler.Session.AsSource(List, isThroughDoor: false));
+        long before = BytesOf(pair.Dialler);
+        pair.Dialler.Session.Topics.Visit(Photo, VisitKind.Transfer);
+        pair.Settle();
+        Assert.Equal(before, BytesOf(pair.Dialler));
+        pair.Listener.Session.Topics.Want([Photo]);
+        pair.Settle();
+        Assert.Equal([List], pair.Listener.Joined);
+    }
+
+    [Fact]
+    public void A_message_that_crosses_the_end_of_a_visit_brings_nobody_back()
+    {
+        var pair = Pair();
+        Visit(pair, Photo);
+        Assert.True(pair.Listener.Session.TrySend(Photo, new byte[Piece], null));
+        pair.Dialler.Session.Topics.EndVisit(Photo, VisitKind.Transfer);
+        pair.Settle();
+        Assert.Equal([List], pair.Dialler.Joined.Union(pair.Listener.Joined));
+    }
+
+    [Fact]
+    public void A_visit_that_ends_before_its_answer_or_is_forgotten_is_left_by_both()
+    {
+        var pair = Pair();
+        pair.Dialler.Session.Topics.Visit(Photo, VisitKind.Transfer);
+        pair.Dialler.Session.Topics.EndVisit(Photo, VisitKind.Transfer);
+        Visit(pair, Film);
+        Assert.Equal([List, Film], pair.Dialler.Joined.Union(pair.Listener.Joined));
+        pair.Pass(600);
+        Assert.Equal([List], pair.Dialler.Joined.Union(pair.Listener.Joined));
+    }
+
+    [Fact]
+    public void No_room_for_an_attachment_is_told_to_its_visit_alone()
+    {
+        var pair = Pair();
+        pair.Listener.Topics.Remove(Photo);
+        pair.Listener.Fetchable.Add(Photo);
+        Assert.Equal(VisitAnswer.None, Visit(pair, Photo));
+        pair.Listener.Session.RelayDone(Photo, pair.Now, RelayLimit.Bytes);
+        Assert.Equal(VisitAnswer.NoRoom, Visit(pair, Photo));
+        Assert.Empty(pair.Dialler.All<SessionEffect.NoRoom>());
+    }
+
+    [Fact]
+    public void A_change_waits_for_one_piece_on_an_idle_line_and_topics_take_turns()
+    {
+        var pair = Pair();
+        Visit(pair, Photo);
+        Visit(pair, Film);
+        foreach (string topic in (string[])[Film, Film, Film, Film, Photo]) pair.Dialler.Session.TrySend(topic, new byte[Piece], null);
+        pair.Dialler.Session.TrySend(List, "change"u8, null);
+        pair.Settle();
+        Assert.Equal([Film, List, Film, Photo, Film, Film], pair.Listener.All<SessionEffect.Message>().Select(message => message.Topic));
+    }
+
+    // The line carries a piece in 500 ms or in 1 ms, and a round trip takes 50 ms more.
+    [Theory]
+    [InlineData(500, 2, 3)]
+    [InlineData(1, 50, 85)]
+    public void The_window_fills_the_line_and_little_more(int millisecondsEach, int piecesMin, int piecesMax)
+    {
+        var pair = Pair();
+        var sender = new QuietSender(pair.Dialler.Session);
+        var (roundTrip, each) = (TimeSpan.FromMilliseconds(50), TimeSpan.FromMilliseconds(millisecondsEach));
+        sender.Measured(roundTrip);
+        byte[] frame = new byte[Piece];
+        for (int i = 0; i < 400; i++) sender.Send(Film, frame, Piece, null, default);
+        var (pongs, now, lineFreeAt, ping, most) = (new Queue<TimeSpan>(), TimeSpan.Zero, TimeSpan.Zero, 1UL << 63, 0);
+        while (true)
+        {
+            while (pair.Dialler.Session.TryTake(out var effect))
+            {
+                if (effect is SessionEffect.Send { MessageBytes: > 0 }) pongs.Enqueue((lineFreeAt = (now > lineFreeAt ? now : lineFreeAt) + each) + roundTrip);
+            }
+            most = Math.Max(most, pongs.Count);
+            if (!pongs.TryDequeue(out now)) break;
+            sender.TryAnswered(++ping, now);
+        }
+        Assert.InRange(most, piecesMin, piecesMax);
+    }
+
+    [Fact]
+    public void A_peer_that_lets_64_MiB_wait_is_disconnected()
+    {
+        var pair = Pair();
+        byte[] frame = new byte[1 << 20];
+        for (int i = 0; i < 66; i++) pair.Dialler.Session.Quiet.Send(Film, frame, frame.Length, null, pair.Now);
+        pair.IsConnected = false;
+        pair.Settle();
+        Assert.Equal(RejectCode.OverLimit, pair.Dialler.Ending?.Code);
+    }
+
+    private static SessionPair Pair(bool listenerIsNew = true) =>
+        new([List, Photo, Film], [List, Photo, Film], listenerIsNew: listenerIsNew, quiet: [Photo, Film]);
+
+    private static VisitAnswer Visit(SessionPair pair, string topic)
+    {
+        pair.Dialler.Session.Topics.Visit(topic, VisitKind.Transfer);
+        pair.Settle();
+        return pair.Dialler.Session.Topics.Visit(topic, VisitKind.Transfer).Answer;
+    }
+
+    private static long BytesOf(SessionEnd end) => end.All<SessionEffect.Send>().Sum(send => (long)send.Frame.Length);
+}

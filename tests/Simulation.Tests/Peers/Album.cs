@@ -1,0 +1,191 @@
+using Hhs.Actors.Attachments;
+using Hhs.Actors.Collections;
+using Hhs.Actors.Journal;
+using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
+using Hhs.Model;
+using Hhs.Model.Hashing;
+using Hhs.Model.Json;
+using Hhs.Model.Types.Attachments;
+using Hhs.Model.Types.Record;
+using Hhs.Model.Types.Register;
+using Hhs.Model.Types.Sealed;
+using Hhs.Peer;
+
+namespace Hhs.Simulation.Tests.Peers;
+
+/// <summary>The team's photos, and the two objects that name them: an open map, and a private map or register.</summary>
+/// <remarks>It knows from the order of the writes which photos are named, and reads no state for that.</remarks>
+internal sealed class Album
+{
+    private readonly PeerWorld _world;
+    private readonly Dictionary<HonestPeer, Card> _cards = [];
+    private readonly List<Naming> _namings = [];
+    private readonly bool _isRegister;
+    private readonly string _lastPerson;
+    private int _added;
+
+    /// <summary>A write to an item; without a photo it is a removal.</summary>
+    private sealed record Naming(ContentHash Object, string Key, ContentHash Entry, Photo? Photo);
+
+    /// <summary>Has the first peer make both objects, and let others into the private one.</summary>
+    public Album(PeerWorld world, int seed)
+    {
+        var random = new Random(seed);
+        (_world, _isRegister) = (world, random.Next(3) == 0);
+        Members = [.. world.Honest.Where((_, i) => i < 2 || random.Next(2) == 0)];
+        var people = Members.Select(_ => Household.NewSecret(random)).ToArray();
+        foreach (var (peer, person) in Members.Zip(people)) _cards.Add(peer, Card.Make(person, Household.KeysOf(peer)[0]));
+        _lastPerson = people[^1].Id;
+        byte[] salt = new byte[32];
+        random.NextBytes(salt);
+        Open = Founder.Create(RecordPayloads.Create("album"));
+        var inner = _isRegister ? RegisterPayloads.Create("album") : RecordPayloads.Create("album");
+        Private = Founder.Create(SealedWriter.Create(inner, Household.KeysOf(Founder)[0], [Owner.Make(people[0])], _cards[Founder], salt));
+        foreach (var peer in Members.Skip(1)) LetIn(peer);
+    }
+
+    /// <summary>Rules of all peers. Files of more than three pieces come only when they are opened.</summary>
+    public static readonly AttachmentSettings Rules = new() { FetchMax = 3 * Pieces.Bytes, FreeMin = 4 * Pieces.Bytes };
+
+    public ContentHash Open { get; }
+
+    public ContentHash Private { get; }
+
+    public ContentHash[] Objects => [Open, Private];
+
+    /// <summary>The peer that all others dial.</summary>
+    public HonestPeer Founder => _world.Honest[0];
+
+    /// <summary>The peers that read the private object.</summary>
+    public IReadOnlyList<HonestPeer> Members { get; }
+
+    public List<Photo> Photos { get; } = [];
+
+    /// <summary>Keys of the items that hostile peers have put into the open map.</summary>
+    public List<string> Litter { get; } = [];
+
+    /// <summary>The first wrong thing that a caller was told; null if there was none.</summary>
+    public Violation? Wrong { get; private set; }
+
+    /// <summary>The objects that a peer can read.</summary>
+    public ContentHash[] ReadBy(HonestPeer peer) => Members.Contains(peer) ? Objects : [Open];
+
+    public void LetIn(HonestPeer member) => Founder.Write(Private, new MemberMessages.LetIn(_cards[member], Right.Write));
+
+    public void RemoveLastMember() => Founder.Write(Private, new MemberMessages.Decide(new Change.Takes(_lastPerson, Right.Read)));
+
+    /// <summary>Adds a file of random bytes. The callback is left out if the disk is full, or the peer dies.</summary>
+    public void Add(HonestPeer peer, int size, Random random, Photo? preview, Action<Photo> then)
+    {
+        if (!peer.IsUp) return;
+        byte[] bytes = new byte[size];
+        random.NextBytes(bytes);
+        var tab = peer.Tab;
+        Call(peer, RejectCode.NotStored, async () =>
+        {
+            using var file = new MemoryStream(bytes);
+            var reference = await tab.AttachmentWriter.AddAsync(file, $"{_added++}.jpg", null, preview?.Reference, null, default).ConfigureAwait(false);
+            if (!peer.IsUp || peer.Tab != tab) return;
+            var photo = new Photo(reference, bytes);
+            Photos.Add(photo);
+            _world.World.Trace($"{peer.Name} has added {photo}, {size} bytes");
+            _world.World.After(TimeSpan.Zero, () => then(photo));
+        });
+    }
+
+    /// <summary>Gives an item a photo, or removes the item.</summary>
+    public void Name(HonestPeer peer, ContentHash id, string key, Photo? photo)
+    {
+        bool isRegister = _isRegister && id == Private;
+        var item = photo is null ? null : Literal.Map.Of(("photo", photo.Reference.ToLiteral()));
+        IObjectCommand command = (isRegister, item) switch
+        {
+            (true, null) => new RegisterMessages.Clear(),
+            (true, _) => new RegisterMessages.Set(item),
+            (false, null) => new MapMessages.Remove(key),
+            (false, _) => new MapMessages.Put([new(key, true, item)]) { OnlyIfDifferent = true },
+        };
+        peer.Write(id, command, entry =>
+        {
+            _namings.Add(new(id, isRegister ? "" : key, entry, photo));
+            _world.World.Trace($"{peer.Name} gives {key} of the {(id == Open ? "open" : "private")} album {photo?.ToString() ?? "no photo"}");
+        });
+    }
+
+    /// <summary>Reads a whole file as an app does, and compares it. The callback is left out if no peer sends it in time.</summary>
+    public void Read(HonestPeer peer, Photo photo, Action? then = null)
+    {
+        if (!peer.IsUp) return;
+        var tab = peer.Tab;
+        Call(peer, RejectCode.TimedOut, async () =>
+        {
+            byte[] read = await ReadAsync(tab, photo).ConfigureAwait(false);
+            if (!read.AsSpan().SequenceEqual(photo.Bytes)) Wrong ??= new("bytes", $"{peer.Name} has read other bytes of {photo} than were added");
+            then?.Invoke();
+        });
+    }
+
+    /// <summary>The photos of those writes that no later one has replaced, with their previews. So a value that lost a conflict counts.</summary>
+    public IReadOnlyList<Photo> NamedIn(params ContentHash[] objects) => WithPreviews(objects.SelectMany(Latest).Select(one => one.Photo));
+
+    /// <summary>These, and the earlier photos of items with a conflict. A map's state has both first values of an item that two have added.</summary>
+    public IReadOnlyList<Photo> MayBeKeptFor(params ContentHash[] objects)
+    {
+        var disputed = objects.SelectMany(Latest).CountBy(one => (one.Object, one.Key)).Where(item => item.Value > 1).Select(item => item.Key).ToList();
+        return [.. NamedIn(objects).Union(WithPreviews(_namings.Where(one => disputed.Contains((one.Object, one.Key))).Select(one => one.Photo)))];
+    }
+
+    // As a page does: it opens the file again when the store has cut off a damaged piece.
+    private static async Task<byte[]> ReadAsync(LoopPeer tab, Photo photo)
+    {
+        for (int damages = 0; ; damages++)
+        {
+            try
+            {
+                using var stream = await tab.AttachmentReader.OpenAsync(photo.Reference, default).ConfigureAwait(false);
+                byte[] read = new byte[photo.Bytes.Length + 1];
+                return read[..await stream.ReadAtLeastAsync(read, read.Length, throwOnEndOfStream: false).ConfigureAwait(false)];
+            }
+            catch (JournalException damage) when (damage.Fault == JournalFault.DamagedRecord && damages < photo.Entries.Count)
+            {
+                // Each piece may be damaged once.
+            }
+        }
+    }
+
+    private IEnumerable<Naming> Latest(ContentHash id)
+    {
+        var log = Founder.Tab.Replicas.Get(id).Object!.Scope.Log;
+        var stored = _namings.Where(one => one.Object == id && log.Contains(one.Entry)).ToList();
+        return stored.Where(one => !stored.Exists(later => later.Key == one.Key && later.Entry != one.Entry && log.Precedes(NumberOf(one), NumberOf(later))));
+
+        int NumberOf(Naming one) => log.TryIndex(one.Entry, out int number) ? number : -1;
+    }
+
+    private List<Photo> WithPreviews(IEnumerable<Photo?> photos)
+    {
+        var ids = photos.OfType<Photo>().SelectMany(photo => Attachment.FindIn(photo.Reference.ToLiteral())).Select(one => one.Id).ToHashSet();
+        return [.. Photos.Where(photo => ids.Contains(photo.Id))];
+    }
+
+    private void Call(HonestPeer peer, RejectCode allowed, Func<Task> call)
+    {
+        var tab = peer.Tab;
+        _ = CallAsync();
+        _world.Pump();
+
+        async Task CallAsync()
+        {
+            try
+            {
+                await call().ConfigureAwait(false);
+            }
+            catch (Exception failure)   // the callers of a dead process hear nothing
+            {
+                _world.World.Trace($"a caller at {peer.Name} hears: {failure.Message}");
+                if (peer.IsUp && peer.Tab == tab && (failure as HhsException)?.Why.Code != allowed) Wrong ??= new("caller", $"at {peer.Name}: {failure}");
+            }
+        }
+    }
+}

@@ -1,0 +1,30 @@
+namespace Hhs.Simulation.Tests.Peers;
+
+/// <summary>Attachments in the hostile world. <see cref="AlbumCheck"/> says what has to hold.</summary>
+public class AlbumTests
+{
+    [Theory]
+    [InlineData("photo photo-conflict photo-crash tight-disk photo-removed locked-out forty-days")]
+    [InlineData("piece-forger promiser glutton photo photo photo-read")]
+    public void Named_photos_get_to_all_and_the_others_go(string deeds)
+    {
+        var steps = deeds.Split(' ').Select((deed, i) => new Step(2 * i, deed, i));
+        var plan = new Plan(Plan.FirstWithAlbum, 2, "hhs-actors/log_v1", "hhs-actors/log_v1", [.. steps]);
+        var found = HostileRun.Of(plan, out string history);
+        Assert.True(found is null, $"{found}\n{history}");
+    }
+
+    [Theory]
+    [InlineData(0)]
+    public void A_seed_with_photos_always_gives_the_same_run(int number)
+    {
+        var plan = Plan.Draw(Plan.FirstWithAlbum + number);
+        var found = HostileRun.Of(plan, out string one);
+        Assert.True(found is null, $"seed {plan.Seed}: {found}");
+        HostileRun.Of(plan, out string other);
+        Assert.Equal(one, other);
+    }
+
+    [Fact, Trait("Category", "Long"), Trait("Category", "Release")]
+    public void So_do_twenty_more() => Parallel.For(100, 120, A_seed_with_photos_always_gives_the_same_run);
+}
