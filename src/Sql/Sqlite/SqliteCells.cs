@@ -12,7 +12,7 @@ internal static class SqliteCells
     {
         Literal.Boolean truth => truth.Value ? 1L : 0L,
         // A long is stored as a double if that writes the same digits. Its value can be another.
-        Literal.Number { Value: >= WholeMax or <= -WholeMax } when column is { IsStrict: true, Type.Max: not null }
+        Literal.Number { Value: >= WholeMax or <= -WholeMax } when column.Type?.Kind is not (CellKind.Single or CellKind.Double)
             && long.TryParse(value.ToString(), CultureInfo.InvariantCulture, out long digits) => digits,
         Literal.Number { Value: var number } => number == Math.Floor(number) && Math.Abs(number) < WholeMax ? (object)(long)number : number,
         Literal.String { Value: var text } when column is { IsStrict: true, Type.Kind: CellKind.Bytes } => Convert.FromBase64String(text),
@@ -30,7 +30,7 @@ internal static class SqliteCells
     public static CellValue Read(TableColumn column, object value) => value switch
     {
         DBNull => CellValue.Of(column, ItemJson.Absent),
-        long whole => CellValue.Of(column, whole is >= -WholeMax and <= WholeMax ? (Literal)whole : whole.ToString(CultureInfo.InvariantCulture)),
+        long whole => CellValue.Of(column, NumberCells.Of(whole)),
         // SQLite computes 0.1 + 0.2 as 0.30000000000000004. The conversion keeps 15 digits.
         double number when column is { IsStrict: true, Type.Kind: CellKind.Decimal } && Math.Abs(number) < (double)decimal.MaxValue =>
             CellValue.Of(column, ((decimal)number).ToString(CultureInfo.InvariantCulture)),
