@@ -18,7 +18,7 @@ public static class NodeTables
     /// </remarks>
     /// <param name="node">The node.</param>
     /// <param name="target">A SQLite file, which is made if there is none, or an address of PostgreSQL: <c>postgresql://user@host/database</c>.</param>
-    /// <param name="objects">The objects, by their names here; <see cref="TableChoice.Typed{T}"/> makes a table for EF Core and Dapper.</param>
+    /// <param name="objects">The objects, by their names here or their ids; <see cref="TableChoice.Typed{T}"/> makes a table for EF Core and Dapper.</param>
     /// <param name="takeEdits">Whether what programs write to the tables is written to the objects, in the name of this node. It can be undone there.</param>
     /// <param name="cancel">Ends the wait.</param>
     /// <returns>The tables, filled.</returns>
@@ -38,7 +38,7 @@ public static class NodeTables
                 await tables.ChooseAsync(choice, takeEdits, cancel).ConfigureAwait(false);
             }
             tables.Begin();
-            await tables.WhenCurrentAsync(cancel).ConfigureAwait(false);
+            await tables.WhenFilledAsync(cancel).ConfigureAwait(false);
             return tables;
         }
         catch

@@ -22,7 +22,7 @@ public sealed partial class ObjectTables
         if (found is not { } id)
         {
             var (_, space, member) = await MemberRows.FindAsync(_node, SqlText.NameOf(choice.Name), cancel).ConfigureAwait(false)
-                ?? throw new HhsException(new(RejectCode.InvalidOperation, $"no object here has the name '{choice.Name}'"));
+                ?? throw new HhsException(new(RejectCode.InvalidOperation, $"no object here has the name '{choice.Name}'. {SqlNames.Advice}"));
             return [await AddAsync(choice, space, member, isWritten, cancel).ConfigureAwait(false)];
         }
         var source = await _node.OpenAsync(id, cancel).ConfigureAwait(false);
@@ -57,7 +57,7 @@ public sealed partial class ObjectTables
         string first = _database.NameOf(choice.Name), name = first;
         // Members can have the same name.
         for (int i = 2; part is not null && Notes.Any(note => note.Name == name && note.Object == id && note.Part != part); i++) name = $"{first}_{i}";
-        if (choice.TypedColumns is not null) await MoveIfEmptyAsync(name, id, part, cancel).ConfigureAwait(false);
+        if (choice.TypedColumns is not null) await MoveAsync(name, id, part, cancel).ConfigureAwait(false);
         // The columns of an earlier release get their roles in a round.
         if (Known() is { Kind: null, Version: not null }) await RoundAsync(areAll: true, cancel).ConfigureAwait(false);
         var references = choice.References.Where(each => each.Table is null || _database.NameOf(each.Table) == name);

@@ -34,7 +34,10 @@ public sealed partial class ObjectTables
     }
 
     // Answers whether another round can do more.
-    private async Task<bool> RoundAsync(bool areAll, CancellationToken cancel)
+    private Task<bool> RoundAsync(bool areAll, CancellationToken cancel) => RoundAsync(areAll, null, null, cancel);
+
+    // The same, with a first and a last step in its transaction.
+    private async Task<bool> RoundAsync(bool areAll, Action? first, Action? last, CancellationToken cancel)
     {
         bool goesOn = false;
         _database.Settled.Clear();
@@ -42,6 +45,7 @@ public sealed partial class ObjectTables
         {
             _database.Stepped?.Invoke(RoundStep.Locked);
             RequireKeeper();
+            first?.Invoke();
             var before = Notes;
             TableNote[] unguarded = [.. before.Where(note => note.Owed == Owed.Nothing && !_database.IsGuarded(note))];
             foreach (var note in unguarded) (note with { Owed = Owed.Rows }).Write(_database.Connection);
@@ -52,6 +56,7 @@ public sealed partial class ObjectTables
             {
                 await TryAsync(notes, async () =>
                 {
+                    if (notes.Any(HasLostName)) throw EditPlanner.Refusal(LostName);
                     var kept = await KeptAsync(notes, cancel).ConfigureAwait(false);
                     await kept.TakeAsync(unguarded.Select(note => note.Name).ToHashSet(), cancel).ConfigureAwait(false);
                     taken.Add((notes, kept));
@@ -63,6 +68,7 @@ public sealed partial class ObjectTables
                 _database.Stepped?.Invoke(RoundStep.Shown);
             }
             _database.ShowDangling(Dangling.In(before));
+            last?.Invoke();
             var after = Remember();
             // A foreign key can stop a row until the table after it is written.
             bool hasNewTrouble = taken.Count > 1 && after.Zip(before).Any(note => note is ({ Trouble: not null }, { Trouble: null }));

@@ -49,9 +49,17 @@ public sealed partial class ObjectTables : IAsyncDisposable
     /// <exception cref="HhsException">A table cannot follow its object; the message says why. The others have.</exception>
     public async Task WhenCurrentAsync(CancellationToken cancel = default)
     {
-        await FollowNamesAsync(cancel).ConfigureAwait(false);
+        await FollowNamesAsync(waitsForPeers: true, cancel).ConfigureAwait(false);
+        await RequireCurrentAsync(_ => true, cancel).ConfigureAwait(false);
+    }
+
+    /// <summary>The same at the start, which waits for no peer: a table whose joined object has not come yet follows later.</summary>
+    internal Task WhenFilledAsync(CancellationToken cancel) => RequireCurrentAsync(table => table.Trouble != LostName, cancel);
+
+    private async Task RequireCurrentAsync(Func<TableStatus, bool> counts, CancellationToken cancel)
+    {
         await FollowAsync(cancel).ConfigureAwait(false);
-        if ((await StatusAsync(cancel).ConfigureAwait(false)).FirstOrDefault(table => table.Trouble is not null) is { } behind)
+        if ((await StatusAsync(cancel).ConfigureAwait(false)).Where(counts).FirstOrDefault(table => table.Trouble is not null) is { } behind)
             throw new HhsException(new(RejectCode.Declined, $"table {behind.Name}: {behind.Trouble}"));
     }
 
@@ -90,6 +98,7 @@ public sealed partial class ObjectTables : IAsyncDisposable
     public async Task TransactAsync(Func<DbConnection, Task> write, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(write);
+        await TryFollowNamesAsync(cancel).ConfigureAwait(false);
         string together = "";
         try
         {

@@ -5,6 +5,7 @@ using Hhs.Actors.Collections;
 namespace Hhs.Sql;
 
 /// <summary>Choice of an object that is to be a table, by its name here. A text is one, too.</summary>
+/// <remarks>An object's id as a text stands for its name. A space that this node has created can be chosen by its seed, too.</remarks>
 public sealed class TableChoice
 {
     private TableChoice(string name) => Name = name;
@@ -22,7 +23,10 @@ public sealed class TableChoice
     internal IReadOnlyList<(string? Table, string Column, string Target)> References { get; private init; } = [];
 
     /// <summary>A map or list whose table has a column for each property of a type, also before there are items.</summary>
-    /// <remarks>An edit is taken as the type of its property, or refused. A table that is there gets columns for new properties.</remarks>
+    /// <remarks>
+    /// An edit is taken as the type of its property, or refused. A table that is there gets columns for new properties.
+    /// Cells are as they are stored, so EF Core and Dapper do not find an enum, a Guid or a time by them: use <see cref="Typed{T}"/> there.
+    /// </remarks>
     /// <typeparam name="T">The type of the items.</typeparam>
     /// <param name="name">The object's name.</param>
     public static TableChoice Of<T>(string name) where T : notnull => new(name) { Columns = ColumnsOf(new ItemSerializer<T>()) };
@@ -60,6 +64,9 @@ public sealed class TableChoice
 
     internal TableChoice Refers(string? of, string column, string target) =>
         new(Name) { Columns = Columns, TypedColumns = TypedColumns, References = [.. References, (of, column, target)] };
+
+    /// <summary>The same choice by another name.</summary>
+    internal TableChoice Called(string name) => new(name) { Columns = Columns, TypedColumns = TypedColumns, References = References };
 
     /// <summary>The choice of a member of the space that is chosen.</summary>
     internal TableChoice For(string member) => new(member) { References = References };

@@ -50,6 +50,8 @@ public sealed partial class HhsNode
                 foreach (string name in given) names.Give(name, id);
                 throw;
             }
+            var seeds = LocalNames.OfSeeds(Journal);
+            foreach (var (seed, _) in seeds.All.Where(seed => seed.Id == id)) seeds.Take(seed);
             new Inviters(Journal).Forget(id);
             new MetPeers(Journal).Forget(id);
             _link.Node.Tell(new IntroductionsActor.Forget(id));

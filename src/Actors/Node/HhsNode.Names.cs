@@ -1,3 +1,4 @@
+using Hhs.Actors.Journal;
 using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Node;
@@ -22,5 +23,19 @@ public sealed partial class HhsNode
         ArgumentNullException.ThrowIfNull(name);
         ThrowIfStopped();
         return Task.Run(() => new LocalNames(Journal).TryFind(name, out var id) ? id : (ContentHash?)null, cancel);   // a store can take its time
+    }
+
+    // Only a seed from this node's own code counts: a stranger chooses that of a space which comes by sync.
+    private void KeepSeed(string seed, ContentHash space)
+    {
+        if (LocalNames.WhyNot(seed) is not null) return;
+        try
+        {
+            var seeds = LocalNames.OfSeeds(Journal);
+            if (!seeds.TryFind(seed, out var first) || !Journal.Contains(first, first)) seeds.Give(seed, space);
+        }
+        catch (JournalException)   // a space that is there opens on a full disk, too
+        {
+        }
     }
 }

@@ -313,21 +313,25 @@ public sealed partial class HhsNode
         new(await FollowAsync(id, CapabilityType.Ours.TypeId, cancel).ConfigureAwait(false));
 
     /// <summary>Creates a new space without capabilities, with this node's identity as its creator, who alone may seal.</summary>
-    public Task<SpaceHandle> CreateSpaceAsync(CancellationToken cancel = default) => CreateSpaceAsync(NewSeed(), cancel);
+    public Task<SpaceHandle> CreateSpaceAsync(CancellationToken cancel = default) => MakeSpaceAsync(new() { Seed = NewSeed(), Creators = [PublicKey] }, cancel);
 
     /// <summary>Creates a space without capabilities, or opens the one that this node has made by this seed.</summary>
     /// <remarks>This node's identity is its creator, and only the creator may seal.</remarks>
-    /// <param name="seed">Tells spaces of one creator apart.</param>
+    /// <param name="seed">Tells spaces of one creator apart. SQL and tables at this node find the space by it, if no object has that name.</param>
     /// <param name="cancel">Ends the wait.</param>
     public Task<SpaceHandle> CreateSpaceAsync(string seed, CancellationToken cancel = default) =>
         CreateSpaceAsync(new SpaceOptions { Seed = seed, Creators = [PublicKey] }, cancel);
 
     /// <summary>Creates a space.</summary>
+    /// <remarks>SQL and tables at this node find the first space of a seed by that seed, if no object has that name.</remarks>
     /// <param name="options">Its creators, capabilities, and who may seal.</param>
     /// <param name="cancel">Ends the wait.</param>
-    public async Task<SpaceHandle> CreateSpaceAsync(SpaceOptions options, CancellationToken cancel = default) =>
-        await ReadAsync(await CreateAsync(SpacePayloads.Create(Given.NotNull(options)), cancel).ConfigureAwait(false), CancellationToken.None)
-            .ConfigureAwait(false);
+    public async Task<SpaceHandle> CreateSpaceAsync(SpaceOptions options, CancellationToken cancel = default)
+    {
+        var space = await MakeSpaceAsync(Given.NotNull(options), cancel).ConfigureAwait(false);
+        KeepSeed(options.Seed, space.Id);
+        return space;
+    }
 
     /// <inheritdoc cref="OpenAsync(ContentHash, CancellationToken)"/>
     public Task<SpaceHandle> OpenSpaceAsync(ContentHash id) => OpenSpaceAsync(id, CancellationToken.None);
@@ -342,6 +346,9 @@ public sealed partial class HhsNode
         var handle = await FollowAsync(id, SpaceType.Id, cancel).ConfigureAwait(false);
         return handle.TypeId.Length > 0 ? await ReadAsync(handle, cancel).ConfigureAwait(false) : new(handle, null);
     }
+
+    private async Task<SpaceHandle> MakeSpaceAsync(SpaceOptions options, CancellationToken cancel) =>
+        await ReadAsync(await CreateAsync(SpacePayloads.Create(options), cancel).ConfigureAwait(false), CancellationToken.None).ConfigureAwait(false);
 
     private static async Task<SpaceHandle> ReadAsync(ObjectHandle handle, CancellationToken cancel) =>
         new(handle, await handle.AskAsync<SpaceCreate>(new SpaceMessages.GetCreate(), null, cancel).ConfigureAwait(false));

@@ -112,6 +112,9 @@ internal static class StoreKeys
     /// <summary>By object: for whom it is hosted here.</summary>
     public const string Relay = "relay/";
 
+    /// <summary>By seed: the space that this node has created by it first.</summary>
+    public const string Seed = "seed/";
+
     /// <summary>By object and number: a change that was written on a false state, and does not stand on the true one.</summary>
     public const string SetAside = "set-aside/";
 

@@ -6,31 +6,34 @@ using Hhs.Model.Hashing;
 namespace Hhs.Actors.Node;
 
 /// <summary>The names that objects have at this node, kept in its store as settings <c>name/NAME</c>.</summary>
-internal sealed class LocalNames(IJournal journal)
+internal sealed class LocalNames(IJournal journal, string prefix = StoreKeys.Name)
 {
+    /// <summary>The seeds of the spaces that this node has created. SQL takes them for names, but they keep no other object from having that name.</summary>
+    public static LocalNames OfSeeds(IJournal journal) => new(journal, StoreKeys.Seed);
+
     /// <summary>All of them, in ordinal order.</summary>
     public IReadOnlyList<(string Name, ContentHash Id)> All =>
     [
-        .. journal.Settings(StoreKeys.Name)
+        .. journal.Settings(prefix)
             .Where(s => ContentHash.TryParse(s.Value.Span, out _))
-            .Select(s => (s.Key[StoreKeys.Name.Length..], ContentHash.Parse(Encoding.ASCII.GetString(s.Value.Span)))),
+            .Select(s => (s.Key[prefix.Length..], ContentHash.Parse(Encoding.ASCII.GetString(s.Value.Span)))),
     ];
 
     public bool TryFind(string name, out ContentHash id)
     {
         foreach (string spelling in Accents.Spellings(name))
         {
-            if (journal.TryGetSetting(StoreKeys.Name + spelling, out var value) && ContentHash.TryParse(value.Span, out id)) return true;
+            if (journal.TryGetSetting(prefix + spelling, out var value) && ContentHash.TryParse(value.Span, out id)) return true;
         }
         id = default;
         return false;
     }
 
     /// <summary>Gives an object a name, durably, whatever had it before.</summary>
-    public void Give(string name, ContentHash id) => journal.PutSetting(StoreKeys.Name + Accents.Seen(name), Encoding.ASCII.GetBytes(id.ToString()));
+    public void Give(string name, ContentHash id) => journal.PutSetting(prefix + Accents.Seen(name), Encoding.ASCII.GetBytes(id.ToString()));
 
     /// <summary>Takes a name away, durably.</summary>
-    public void Take(string name) => journal.PutSetting(StoreKeys.Name + name, null);
+    public void Take(string name) => journal.PutSetting(prefix + name, null);
 
     /// <summary>Why something cannot be a name; null if it can.</summary>
     public static string? WhyNot(string name)

@@ -114,6 +114,25 @@ internal static class Edits
         database.Execute("delete from hhs_edits where source = @p0 and number <= @p1", table, last);
     }
 
+    /// <summary>Refuses the waiting edits of a table, except those of rows that waiting edits have inserted, if these are to stay.</summary>
+    public static void Refuse(TablesDatabase database, TableNote table, bool keepsNewRows, string why)
+    {
+        var inserted = new HashSet<string>(StringComparer.Ordinal);
+        for (long read = 0; After(database, table, read) is [.., var last] some; read = last.Number)
+        {
+            var refused = new List<Fate>();
+            foreach (var edit in some)
+            {
+                if (edit.What == "insert") inserted.Add(edit.Key);
+                if (keepsNewRows && inserted.Contains(edit.Key)) continue;
+                database.Connection.Execute("delete from hhs_cells where edit = @p0", edit.Number);
+                database.Connection.Execute("delete from hhs_edits where number = @p0", edit.Number);
+                refused.Add(edit.Settled(why));
+            }
+            Settle(database, refused);
+        }
+    }
+
     /// <summary>Notes what became of some. The last thousand that were not taken are kept in <c>hhs_refused</c>.</summary>
     public static void Settle(TablesDatabase database, IReadOnlyList<Fate> fates)
     {

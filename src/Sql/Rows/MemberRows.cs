@@ -86,9 +86,9 @@ internal sealed class MemberRows : IObjectRows
     /// <summary>The member that a table of its space's name and its own shows; null if there is none.</summary>
     public static async Task<(string Name, ContentHash Space, SpaceMember Member)?> FindAsync(HhsNode node, string table, CancellationToken cancel)
     {
-        foreach (var (name, id) in new LocalNames(node.Journal).All)
+        foreach (var (name, id) in SqlNames.In(node.Journal))
         {
-            if (!table.StartsWith(TableOf(name, ""), StringComparison.OrdinalIgnoreCase)) continue;
+            if (!CanBeIn(table, name)) continue;
             if ((await node.OpenAsync(id, cancel).ConfigureAwait(false)).TypeId != SpaceType.Id) continue;
             var members = await (await node.OpenSpaceAsync(id, cancel).ConfigureAwait(false)).MembersAsync(cancel).ConfigureAwait(false);
             var found = members.FirstOrDefault(member => TableOf(name, member.Name).Equals(table, StringComparison.OrdinalIgnoreCase));
@@ -96,6 +96,9 @@ internal sealed class MemberRows : IObjectRows
         }
         return null;
     }
+
+    /// <summary>Whether a table is called as the members of a space are.</summary>
+    public static bool CanBeIn(string table, string space) => table.StartsWith(TableOf(space, ""), StringComparison.OrdinalIgnoreCase);
 
     /// <summary>What the table of a member is called.</summary>
     public static string TableOf(string space, string member) => SqlText.NameOf($"{space}_{member}");

@@ -29,7 +29,7 @@ internal sealed class MemoryTables : IAsyncDisposable
     private MemoryTables(HhsNode node)
     {
         _node = node;
-        _objects = new LocalNames(node.Journal).All.ToLookup(named => SqlText.NameOf(named.Name), StringComparer.OrdinalIgnoreCase);
+        _objects = SqlNames.In(node.Journal).ToLookup(named => SqlText.NameOf(named.Name), StringComparer.OrdinalIgnoreCase);
     }
 
     public static async Task<MemoryTables> OpenAsync(HhsNode node)
@@ -154,7 +154,7 @@ internal sealed class MemoryTables : IAsyncDisposable
         {
             string[] there = [.. Tables.Take(TablesTold).Select(each => each.Table)];
             string others = there.Length == 0 ? "none is a table yet" : $"there are {string.Join(", ", [.. there, ObjectRows.Values])}";
-            throw Refused($"no object here has the name '{table}': {others}");
+            throw Refused($"no object here has the name '{table}': {others}. {SqlNames.Advice}");
         }
         var source = await _node.OpenAsync(found[0]).WaitAsync(cancel).ConfigureAwait(false);
         if (source.TypeId == SpaceType.Id)
@@ -212,7 +212,9 @@ internal sealed class MemoryTables : IAsyncDisposable
             _database.Execute($"insert or replace into {ObjectRows.Values} values (@p0, @p1)", name, isNull ? null : SqliteCells.Write(column, value!));
         }
 
-        foreach (var (name, id) in _objects.SelectMany(named => named))
+        // The last row of a name stays, and a given name wins over a seed.
+        var given = new LocalNames(_node.Journal).All.ToHashSet();
+        foreach (var (name, id) in _objects.SelectMany(named => named).OrderBy(given.Contains))
         {
             if (await ReadableAsync(id, cancel).ConfigureAwait(false) is not { } source) continue;
             if (source.TypeId == SpaceType.Id)

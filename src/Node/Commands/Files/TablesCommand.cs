@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Data.Common;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Node;
+using Hhs.Model.Hashing;
 using Hhs.Node.Output;
 using Hhs.Sql;
 using Hhs.Sql.Postgres;
@@ -173,7 +174,8 @@ internal static class TablesCommand
         await using var node = await context.OpenOfflineAsync();
         var names = new ObjectNames(node.Journal);
         // What is no object can be a member of a space: theatre_seats.
-        var chosen = objects.Select(name => (Name: name, Id: names.Find(name) ?? (name.Contains('_') ? null : names.Resolve(name)))).ToList();
+        ContentHash? IdOf(string name) => names.Find(name) ?? SqlNames.Find(node.Journal, name) ?? (name.Contains('_') ? null : names.Resolve(name));
+        var chosen = objects.Select(name => (Name: name, Id: IdOf(name))).ToList();
         foreach (var (name, id) in chosen)
         {
             if (!isSure && id is { } found && (await (await node.OpenAsync(found, cancel)).StatusAsync(cancel)).IsPrivate)

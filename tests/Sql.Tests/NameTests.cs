@@ -1,0 +1,76 @@
+using Hhs.Actors.Node;
+using Hhs.Actors.Spaces;
+using Hhs.Model.Types.Space;
+using Hhs.Sql.Tests.Typed;
+
+namespace Hhs.Sql.Tests;
+
+/// <summary>Objects that were made in code, and have no name.</summary>
+public sealed class NameTests(Databases databases) : IClassFixture<Databases>, IAsyncLifetime
+{
+    private HhsNode _node = null!;
+
+    public async ValueTask InitializeAsync() => _node = await HhsNode.StartAsync(new());
+
+    public ValueTask DisposeAsync() => _node.DisposeAsync();
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_space_is_chosen_by_its_seed_or_its_id_and_another_with_that_seed_takes_nothing_over()
+    {
+        var (database, theatre) = (databases.New("sqlite"), await _node.CreateSpaceAsync("theatre"));
+        await theatre.AddRecordAsync("seats");
+        await theatre.AddCounterAsync("stock", initial: 300);
+        var second = await _node.CreateSpaceAsync(new SpaceOptions { Seed = "theatre", Creators = [_node.PublicKey], HasNoSealAuthority = true });
+        await second.AddRecordAsync("seats");
+        foreach (var (name, seat) in new[] { (theatre.Id.ToString(), 12), ("theatre", 13), ("theatre_seats", 14) })
+        {
+            await using var tables = await _node.TablesAsync(database.Target, [name], takeEdits: true);
+            await tables.TransactAsync(sql => sql.Execute($"insert into theatre_seats values ('{seat}', 'ann')"));
+        }
+        Assert.Equal(["3 300"], await AskAsync("select count(*), (select value from hhs_values where name = 'theatre_stock') from theatre_seats"));
+        await RefusedAsync("NameAsync", () => _node.TablesAsync(database.Target, [second.Id.ToString()]));
+
+        await _node.DropAsync(theatre.Id);
+        await RefusedAsync("no object here", () => AskAsync("select * from theatre_seats"));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_name_wins_over_a_seed_whichever_came_first()
+    {
+        await (await _node.MapAsync<int>("before")).PutAsync("a", 1);
+        await (await _node.CreateSpaceAsync("Before")).AddRecordAsync("seats");
+        await (await _node.CreateSpaceAsync("after")).AddRecordAsync("seats");
+        await (await _node.MapAsync<int>("after")).PutAsync("a", 2);
+        await (await _node.CreateSpaceAsync("shop")).AddCounterAsync("stock", initial: 9);
+        await _node.NameAsync((await _node.CreateCounterAsync("stock", 3)).Id, "shop_stock");
+        await _node.CreateSpaceAsync("-\n");
+        Assert.Equal(["1 2 3"], await AskAsync("select b.value, a.value, v.value from \"before\" b, \"after\" a, hhs_values v"));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task An_object_without_a_name_is_refused_with_the_call_that_gives_it_one()
+    {
+        await using var stranger = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
+        var foreign = await stranger.CreateSpaceAsync(new SpaceOptions { Seed = "theatre", Creators = [stranger.PublicKey, _node.PublicKey] });
+        await foreign.AddRecordAsync("seats");
+        await (await _node.JoinAsync(await NamedObjects.InviteAsync(stranger, foreign.Id, null, default))).WhenSyncedAsync();
+        var (file, tags) = (databases.New("sqlite").Target, await _node.CreateSetAsync());
+        foreach (string name in (string[])["theatre", "theatre_seats", "tags", foreign.Id.ToString(), tags.Id.ToString()])
+            await RefusedAsync("NameAsync", () => _node.TablesAsync(file, [name]));
+        await RefusedAsync("NameAsync", () => AskAsync("select * from theatre_seats"));
+        await RefusedAsync("NameAsync", () => AskAsync("select * from tags"));
+
+        await _node.NameAsync(tags.Id, "tags");
+        await using var tables = await _node.TablesAsync(file, [tags.Id.ToString()]);
+        Assert.Equal("tags", (await tables.StatusAsync()).Single().Name);
+    }
+
+    private async Task<List<string>> AskAsync(string sql)
+    {
+        await using var rows = await _node.QueryRawAsync(sql);
+        return TextRows.Of(rows);
+    }
+
+    private static async Task RefusedAsync(string words, Func<Task> call) =>
+        Assert.Contains(words, (await Assert.ThrowsAsync<HhsException>(call)).Message, StringComparison.Ordinal);
+}

@@ -1,0 +1,121 @@
+using Hhs.Actors.Collections;
+using Hhs.Actors.Node;
+using Hhs.Actors.Spaces;
+using Hhs.Model;
+
+namespace Hhs.Sql.Tests.Typed;
+
+/// <summary>Typed tables whose object's name goes to another object.</summary>
+public sealed class MovedNameTests(Databases databases) : IClassFixture<Databases>, IAsyncLifetime
+{
+    private const string All = "select key, stock from products order by key";
+    private HhsNode _node = null!;
+    private IReplicatedMap<Product> _old = null!, _next = null!;
+
+    private sealed record Product([Counter] int Stock);
+
+    private sealed record Shop(MapMember<Article> Articles);
+
+    private sealed record Article(int Price);
+
+    public async ValueTask InitializeAsync()
+    {
+        _node = await HhsNode.StartAsync(new());
+        (_old, _next) = (await _node.MapAsync<Product>("old"), await _node.MapAsync<Product>("next"));
+        await _old.PutAsync([new("pen", new(10)), new("ink", new(1))]);
+        await _next.PutAsync("pen", new(50));
+        await MoveAsync("products", "old");
+    }
+
+    public ValueTask DisposeAsync() => _node.DisposeAsync();
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData("sqlite"), InlineData("postgres")]
+    public async Task A_table_with_rows_follows_takes_new_rows_along_and_refuses_edits_of_old_ones(string kind)
+    {
+        var database = databases.New(kind);
+        await using var tables = NodeTables.Open(_node, database.Target);   // not begun, so the edits wait
+        await tables.ChooseAsync(TableChoice.Typed<Product>("products"), isWritten: true, default);
+        await tables.WhenCurrentAsync();
+        await MoveAsync("products", "next");
+        database.Ask("update products set stock = stock - 1 where key = 'pen'; insert into products (key, stock) values ('tea', 3); "
+            + "update products set stock = 4 where key = 'tea'");
+        await tables.FollowAsync(default);
+        await tables.WhenCurrentAsync();
+        Assert.Equal(["pen 50", "tea 4"], database.Ask(All));
+        Assert.Equal(["pen update"], database.Ask("select key, what from hhs_refused"));
+        Assert.Equal([1, 10], (await _old.ToDictionaryAsync()).Values.Select(product => product.Stock).Order());
+
+        await _node.DropAsync((await _next.RecordAsync()).Id);
+        await (await _node.MapAsync<Product>("products")).PutAsync("pad", new(7));
+        await tables.TransactAsync(sql => sql.Execute("update products set stock = stock + 1"));
+        Assert.Equal(["pad 8"], database.Ask(All));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task At_a_start_waiting_edits_go_to_the_old_object_and_rows_that_the_store_lacks_stay()
+    {
+        var database = databases.New("sqlite");
+        await (await OpenAsync(_node, database)).DisposeAsync();
+        database.Ask("update products set stock = stock - 1");
+        await MoveAsync("products", "next");
+        await (await OpenAsync(_node, database)).DisposeAsync();
+        Assert.Equal(new(9), await _old.GetAsync("pen"));
+        Assert.Equal(["pen 50"], database.Ask(All));
+
+        await using var other = await HhsNode.StartAsync(new());
+        await other.MapAsync<Product>("products");
+        Assert.Contains("shows another object", (await Assert.ThrowsAsync<HhsException>(() => OpenAsync(other, database))).Message, StringComparison.Ordinal);
+        Assert.Equal(["pen 50"], database.Ask(All));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_table_that_cannot_be_filled_anew_stays_as_it_is_until_it_can()
+    {
+        var database = databases.New("sqlite");
+        await using var tables = await OpenAsync(_node, database);
+        database.Ask("create trigger keep before delete on products begin select raise(abort, 'ink stays'); end");
+        await MoveAsync("products", "next");
+        Assert.Contains("ink stays", (await Assert.ThrowsAsync<HhsException>(() => tables.WhenCurrentAsync())).Message, StringComparison.Ordinal);
+        var waits = await Assert.ThrowsAsync<HhsException>(() => tables.TransactAsync(sql => sql.Execute("update products set stock = 9 where key = 'pen'")));
+        Assert.Equal(RejectCode.TimedOut, waits.Why.Code);
+        database.Ask("drop trigger keep");
+        await tables.WhenCurrentAsync();
+        Assert.Equal(["pen 50"], database.Ask(All));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_start_does_not_wait_for_a_joined_map_that_has_not_come_and_new_rows_wait_for_it()
+    {
+        await using var ann = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
+        var (database, anns) = (databases.New("sqlite"), await ann.MapAsync<Product>("products"));
+        await anns.PutAsync("pad", new(7));
+        await (await OpenAsync(_node, database)).DisposeAsync();
+        new LocalNames(_node.Journal).Give("products", (await anns.RecordAsync()).Id);
+        await using var tables = await OpenAsync(_node, database);
+        database.Ask("insert into products (key, stock) values ('tea', 3)");
+        await tables.FollowAsync(default);
+        await (await _node.JoinAsync(await anns.InviteAsync())).WhenSyncedAsync();
+        await tables.WhenCurrentAsync();
+        Assert.Equal(["pad 7", "tea 3"], database.Ask(All));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task The_table_of_a_member_follows_the_name_of_its_space()
+    {
+        var (database, one, other) = (databases.New("sqlite"), await _node.SpaceAsync<Shop>("one"), await _node.SpaceAsync<Shop>("other"));
+        await one.TransactAsync((shop, tx) => tx.Put(shop.Articles, "pen", new(1)));
+        await other.TransactAsync((shop, tx) => tx.Put(shop.Articles, "ink", new(2)));
+        await MoveAsync("shop", "one");
+        await using var tables = await _node.TablesAsync(database.Target, [TableChoice.Typed<Article>("shop_articles")], takeEdits: true);
+        await MoveAsync("shop", "other");
+        await tables.TransactAsync(sql => sql.Execute("update shop_articles set price = price + 1"));
+        Assert.Equal(["ink 3"], database.Ask("select key, price from shop_articles"));
+    }
+
+    private static Task<ObjectTables> OpenAsync(HhsNode node, Database database) =>
+        node.TablesAsync(database.Target, [TableChoice.Typed<Product>("products")], takeEdits: true);
+
+    // As 'hhs name' does, or the move of a private object.
+    private async Task MoveAsync(string name, string to) => new LocalNames(_node.Journal).Give(name, (await _node.IdOfAsync(to))!.Value);
+}
