@@ -2,15 +2,13 @@
 using System.ComponentModel.DataAnnotations;
 using System.ComponentModel.DataAnnotations.Schema;
 using Hhs.Actors.Collections;
-using Hhs.Actors.Node;
 using Hhs.Sql;
 using Microsoft.EntityFrameworkCore;
 
 var builder = WebApplication.CreateBuilder(args);
 string file = Path.Combine(builder.Environment.ContentRootPath, builder.Configuration["Hhs:data-directory"]!, "report.db");
 builder.Services.AddHhs(builder.Configuration.GetSection("Hhs")).AddMap<Product>("products");
-builder.Services.AddSingleton(services => new Tables(services, file));
-builder.Services.AddHostedService(services => services.GetRequiredService<Tables>());
+builder.Services.AddTables(file, [TableChoice.Typed<Product>("products")]);
 builder.Services.AddDbContext<Reports>(options => options.UseSqlite($"Data Source={file}"));
 builder.Services.AddProblemDetails();
 var app = builder.Build();
@@ -31,7 +29,7 @@ app.MapPost("/products/{key}/stock", async (string key, int amount, IReplicatedM
 app.MapGet("/lowest", (IReplicatedMap<Product> products, CancellationToken cancel) =>
     TypedResults.ServerSentEvents(products.OrderBy(product => product.Stock).Take(20).WatchAsync(cancel)));
 
-app.MapGet("/report", async (Reports reports, Tables tables) =>
+app.MapGet("/report", async (Reports reports, ObjectTables tables) =>
 {
     await tables.WhenCurrentAsync();
     return await reports.Products.GroupBy(row => row.Kind).OrderBy(rows => rows.Key)
@@ -59,17 +57,4 @@ record ProductRow([property: Key] string Key, Kind Kind, decimal Price, long Sto
 class Reports(DbContextOptions<Reports> options) : DbContext(options)
 {
     public DbSet<ProductRow> Products => Set<ProductRow>();
-}
-
-// Fills the table before the first request, and keeps it current until the app stops.
-class Tables(IServiceProvider services, string file) : IHostedService
-{
-    private ObjectTables? _tables;
-
-    public async Task StartAsync(CancellationToken cancellationToken) => _tables = await services.GetRequiredService<HhsNode>()
-        .TablesAsync(file, [TableChoice.Typed<Product>("products")], takeEdits: false, cancellationToken);
-
-    public Task WhenCurrentAsync() => _tables!.WhenCurrentAsync();
-
-    public Task StopAsync(CancellationToken cancellationToken) => _tables?.DisposeAsync().AsTask() ?? Task.CompletedTask;
 }

@@ -134,8 +134,5 @@ public sealed class HhsBuilder
     private static readonly Type[] Collections = [typeof(IReplicatedMap<>), typeof(IReplicatedList<>), typeof(IReplicatedLog<>), typeof(IReplicatedSpace<>)];
 }
 
-/// <summary>A collection that is opened with the host: otherwise one that others share would sync only from its first use on.</summary>
-internal sealed record OpenedCollection(Func<CancellationToken, Task> OpenAsync);
-
 /// <summary>Readers of a collection: members, or whoever knows its id.</summary>
 internal sealed record CollectionReaders(string Name, bool IsPrivate);

@@ -3,12 +3,10 @@ using System.ComponentModel.DataAnnotations.Schema;
 using System.Net.Http.Json;
 using Dapper;
 using Hhs.Actors.Collections;
-using Hhs.Actors.Node;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Data.Sqlite;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 
 namespace Hhs.Sql.Tests.Samples;
 
@@ -34,7 +32,7 @@ public sealed class EfCoreSample
             var shop = scope.ServiceProvider.GetRequiredService<Shop>();
             (await shop.Products.SingleAsync(row => row.Key == "pen" && row.Added == pen.Added && row.Price == 1.10m)).Added = pen.Added.AddDays(1);
             await shop.SaveChangesAsync();
-            await app.Services.GetRequiredService<Tables>().WhenCurrentAsync();
+            await app.Services.GetRequiredService<ObjectTables>().WhenCurrentAsync();
             var stored = await app.Services.GetRequiredService<IReplicatedMap<Product>>().GetAsync("pen");
             Assert.Equal((pen with { Stock = 9, Added = pen.Added.AddDays(1) }, DateTimeKind.Utc), (stored, stored!.Added.Kind));
 
@@ -53,15 +51,14 @@ public sealed class EfCoreSample
         var builder = WebApplication.CreateBuilder(args);
         string file = Path.Combine(builder.Environment.ContentRootPath, builder.Configuration["Tables"] ?? "shop.db");
         builder.Services.AddHhs(builder.Configuration.GetSection("Hhs")).AddMap<Product>("products");
-        builder.Services.AddSingleton(services => new Tables(services, file));
-        builder.Services.AddHostedService(services => services.GetRequiredService<Tables>());
+        builder.Services.AddTables(file, [TableChoice.Typed<Product>("products")], takeEdits: true);
         builder.Services.AddDbContext<Shop>(options => options.UseSqlite($"Data Source={file}"));
         var app = builder.Build();
 
         app.MapGet("/products", (Shop shop) => shop.Products.Where(row => row.Kind == Kind.Office).OrderBy(row => row.Price).Take(20).ToListAsync());
         app.MapPost("/products/{key}/sales", (string key, Shop shop) =>
             shop.Products.Where(row => row.Key == key).ExecuteUpdateAsync(set => set.SetProperty(row => row.Stock, row => row.Stock - 1)));
-        app.MapPut("/products/{key}", async (string key, Product product, IReplicatedMap<Product> products, Tables tables) =>
+        app.MapPut("/products/{key}", async (string key, Product product, IReplicatedMap<Product> products, ObjectTables tables) =>
         {
             await products.PutAsync(key, product);
             await tables.WhenCurrentAsync();   // the next query sees it
@@ -87,18 +84,5 @@ public sealed class EfCoreSample
     internal sealed class Shop(DbContextOptions<Shop> options) : DbContext(options)
     {
         public DbSet<ProductRow> Products => Set<ProductRow>();
-    }
-
-    // Fills the tables before the first request, and keeps them current until the app stops.
-    internal sealed class Tables(IServiceProvider services, string target) : IHostedService
-    {
-        private ObjectTables? _tables;
-
-        public async Task StartAsync(CancellationToken cancellationToken) => _tables = await services.GetRequiredService<HhsNode>()
-            .TablesAsync(target, [TableChoice.Typed<Product>("products")], takeEdits: true, cancellationToken);
-
-        public Task WhenCurrentAsync() => _tables!.WhenCurrentAsync();
-
-        public Task StopAsync(CancellationToken cancellationToken) => _tables?.DisposeAsync().AsTask() ?? Task.CompletedTask;
     }
 }
