@@ -4,6 +4,7 @@ using Hhs.Actors.Objects;
 using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Json;
+using Hhs.Model.Types.Log;
 using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Collections;
@@ -63,8 +64,13 @@ internal sealed class NamedObject(string name, string typeId, Func<string, Liter
         if (isOther && await CountAsync(count, cancel).ConfigureAwait(false) is > 0 and var own)
         {
             var (items, them) = own == 1 ? ("item", "it") : ("items", "them");
+            // A host has its names from its start, so another name is the last resort. Nothing can be removed from a log.
+            string otherwise = typeId == LogType.Id
+                ? "join with a new log, which takes a new name in LogAsync or AddLog"
+                : $"remove {them}, join, and add {them} again";
             string why = Hidden?.Invoke(own)
-                ?? $"'{name}' has {own} {items} of its own, which joining would hide: join under another name, or remove {them} first";
+                ?? $"'{name}' has {own} {items} of its own, which joining would hide. Two collections never merge: "
+                + $"let the other node join this one, or {otherwise}";
             throw new HhsException(new(RejectCode.InvalidOperation, why));
         }
         await objects.JoinAsync(name, invitation, part, cancel).ConfigureAwait(false);
