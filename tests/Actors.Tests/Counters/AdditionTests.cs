@@ -221,6 +221,25 @@ public sealed class AdditionTests
     }
 
     [Fact]
+    public void An_undo_of_a_count_keeps_the_sales_beside_and_after_it_and_leaves_a_later_count()
+    {
+        var bob = _ann.Another();
+        var mistyped = _ann.Count(200);
+        bob.Add(-1);
+        _ann.Pull(bob);
+        _ann.Add(-2);
+        var undo = _ann.Undo([mistyped]);
+        Assert.Equal(7, _ann.Stock());
+        Assert.Empty(_ann.Undo([mistyped]));
+        _ann.Add(-1);
+        var redo = _ann.Undo(undo);
+        Assert.Equal(196, _ann.Stock());
+        _ann.Count(50);
+        _ann.Add(-1);
+        Assert.Empty(_ann.Undo(redo));
+    }
+
+    [Fact]
     public void A_restore_is_a_count_so_two_come_to_one_and_a_sale_beside_them_stays()
     {
         SellApart(2);

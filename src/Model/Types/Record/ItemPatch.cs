@@ -71,10 +71,11 @@ internal sealed class ItemPatch
         else if (from is not null && to is not null && from.Itself.Equals(to.Itself))
         {
             if (!now.Itself.Equals(from.Itself)) return true;
-            string[] names = [.. Differing(from, to).Where(name => !IsSpared(from, name) && ValueOf(now, name).Equals(ValueOf(from, name)))];
-            string[] counted = [.. names.Where(name => !IsOnlyAddedTo(now.Key, name))];
-            Write(now, counted, to, writes);
-            TakeBackAdditions(now, counted, writes);
+            var counted = new List<(string Name, Literal Value)>();
+            foreach (string name in Differing(from, to).Where(name => !IsSpared(from, name) && !IsOnlyAddedTo(now.Key, name)))
+                if (Patched(from, to, now, name) is { } value) counted.Add((name, value));
+            Write(now, counted, writes);
+            TakeBackAdditions(now, [.. counted.Select(each => each.Name)], writes);
         }
         else if (from is not null && now.Itself.Equals(from.Itself) && !Differing(from, now).Any())
         {
@@ -87,6 +88,18 @@ internal sealed class ItemPatch
             TakeBackAdditions(now, [], writes);
         }
         return true;
+    }
+
+    // Null where somebody has written the property since. Additions to a count are no such writes: they go on top of the old number.
+    private Literal? Patched(Item from, Item to, Item now, string name)
+    {
+        var (was, wanted, shown) = (ValueOf(from, name), ValueOf(to, name), ValueOf(now, name));
+        if (shown.Equals(was)) return wanted;
+        string field = ItemLayout.Field(now.Key, name);
+        var since = _now.Log.EntriesBetween(_from.At, _now.At, TagFilter.Of(_record.FieldTag(field))).Where(_now.Has);
+        if (!_record.HasAmounts(field) || since.Any(entry => _record.AdditionIn(entry, field) is null)) return null;
+        if (!ItemNumber.TryRead(was, out decimal count) || !ItemNumber.TryRead(shown, out decimal sum)) return null;
+        return ItemNumber.TryRead(wanted, out decimal old) && ItemNumber.Fits(old + sum - count) ? ItemNumber.ToLiteral(old + sum - count) : null;
     }
 
     // A restore writes a count: two people who restore one version while they are apart have its number, and not twice the difference.
@@ -128,9 +141,10 @@ internal sealed class ItemPatch
         writes.Set([.. PropertiesOf(item, Differing(item, item with { Sight = _now })), (ItemLayout.Field(item.Key, ""), item.Added)]);
 
     // With the field of the item itself, as every change: a concurrent removal does not win.
-    private void Write(Item now, IEnumerable<string> names, Item to, FieldWrites writes)
+    private static void Write(Item now, List<(string Name, Literal Value)> properties, FieldWrites writes)
     {
-        if (PropertiesOf(to, names) is [_, ..] properties) writes.Set([.. properties, (ItemLayout.Field(now.Key, ""), now.Added)]);
+        if (properties.Count == 0) return;
+        writes.Set([.. properties.Select(each => (ItemLayout.Field(now.Key, each.Name), each.Value)), (ItemLayout.Field(now.Key, ""), now.Added)]);
     }
 
     private (string, Literal)[] PropertiesOf(Item item, IEnumerable<string> names) =>
