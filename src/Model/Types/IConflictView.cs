@@ -1,3 +1,4 @@
+using System.Text;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
@@ -23,7 +24,7 @@ public interface IConflictView
 /// <param name="Candidates">At least two, in ascending order of the hashes; the last one is shown meanwhile.</param>
 public sealed record Conflict(string Subject, IReadOnlyList<ConflictCandidate> Candidates)
 {
-    /// <summary>Whether writes that stand beside one another disagree: equal ones leave nothing to settle.</summary>
+    /// <summary>Whether writes that stand beside one another have different values. Equal ones mostly agree: see <see cref="Hint"/>.</summary>
     public static bool IsAmong(IReadOnlyList<ConflictCandidate> candidates) =>
         candidates.Any(candidate => candidate.Child != candidates[0].Child || !Equals(candidate.Value, candidates[0].Value));
 
@@ -35,6 +36,19 @@ public sealed record Conflict(string Subject, IReadOnlyList<ConflictCandidate> C
 
     /// <summary>Ids of the nested objects that it is in, outermost first; empty for the object's own.</summary>
     public IReadOnlyList<ContentHash> Path { get; init; } = [];
+
+    /// <summary>For people: why equal values are a conflict, as when two shops each change a stock from 10 to 9. Null where the values differ.</summary>
+    public string? Hint { get; init; }
+
+    // A list would print the name of its type.
+    private bool PrintMembers(StringBuilder text)
+    {
+        var values = Candidates.Select(each => each.Value?.ToString() ?? each.Child?.ToString() ?? "(removed)");
+        text.Append("Subject = ").Append(Subject).Append(", Values = ").AppendJoin(" | ", values);
+        if (Path.Count > 0) text.Append(", Path = ").AppendJoin('/', Path);
+        if (Hint is not null) text.Append(", Hint = ").Append(Hint);
+        return true;
+    }
 
     /// <summary>The conflicts of a nested object as its container lists them; none if its type has none.</summary>
     internal static IEnumerable<Conflict> Within(ReplicatedObject child, DagVersion at, DagVersion from) => child is not IConflictView view ? []

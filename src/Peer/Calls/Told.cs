@@ -29,7 +29,8 @@ internal static class Told
         ("entry", Of(candidate.Entry)), ("author", OrNothing(candidate.Author)), ("value", OrNothing(candidate.Value)), ("child", OrNothing(candidate.Child)));
 
     public static Literal Conflict(Conflict conflict) => Literal.Map.Of(
-        ("subject", conflict.Subject), ("path", List(conflict.Path.Select(Of))), ("candidates", List(conflict.Candidates.Select(Candidate))));
+        ("subject", conflict.Subject), ("path", List(conflict.Path.Select(Of))), ("candidates", List(conflict.Candidates.Select(Candidate))),
+        ("hint", OrNothing(conflict.Hint)));
 
     public static async Task<Literal> DoneAsync(Task done)
     {

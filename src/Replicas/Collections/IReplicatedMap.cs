@@ -86,6 +86,7 @@ public interface IReplicatedMap<T> where T : notnull
     IAsyncEnumerable<ItemChange<T>> ChangesAsync(bool withAll, CancellationToken cancel = default);
 
     /// <summary>The properties about which people who wrote at the same time disagree; the last value of each is shown meanwhile.</summary>
+    /// <remarks>Also a number that they changed to the same value, since a sale may be lost in that. See <see cref="CounterAttribute"/>.</remarks>
     Task<IReadOnlyList<ItemConflict>> ConflictsAsync(CancellationToken cancel = default);
 
     /// <summary>Settles a conflict.</summary>

@@ -210,11 +210,9 @@ internal static class MapMessages
             var (view, known) = (target.View(at), MapItems.At(target, at));
             return (IReadOnlyList<Conflict>)[.. from key in Keys
                 from property in known.ChangedOf(key).Prepend("")
-                let field = StoredItem.Field(key, property)
-                where view.Entries(field).Count > 1
-                let candidates = view.Summed(field)
-                where Conflict.IsAmong(candidates)
-                select new Conflict(field, candidates)];
+                let conflict = view.ConflictIn(StoredItem.Field(key, property))
+                where conflict is not null
+                select conflict];
         }
     }
 

@@ -33,10 +33,16 @@ public static class RecordMessages
 
         internal static IReadOnlyList<RecordField> Among(IEnumerable<string> names, RecordView view) =>
         [
-            .. names.Select(field => new RecordField(field, view.Summed(field)))
+            .. names.Select(field => FieldOf(field, view))
                 .Where(field => Conflict.ShownAmong(field.Candidates) is { Value: not null } or { Child: not null })
                 .OrderBy(field => field.Name, StringComparer.Ordinal),
         ];
+
+        private static RecordField FieldOf(string name, RecordView view)
+        {
+            var candidates = view.Summed(name);
+            return new(name, candidates) { HasEqualChanges = candidates.Count > 1 && view.ConflictAmong(name, candidates) is { Hint: not null } };
+        }
     }
 }
 
@@ -53,7 +59,10 @@ public sealed record RecordField(string Name, IReadOnlyList<ConflictCandidate> C
     public Model.Hashing.ContentHash? Child => Shown.Child;
 
     /// <summary>Whether concurrent writes disagree about the field.</summary>
-    public bool IsDisputed => Conflict.IsAmong(Candidates);
+    public bool IsDisputed => HasEqualChanges || Conflict.IsAmong(Candidates);
+
+    /// <summary>Whether it is a conflict of equal numbers, see <see cref="Conflict.Hint"/>.</summary>
+    internal bool HasEqualChanges { get; init; }
 
     /// <summary>The write that the field shows.</summary>
     internal ConflictCandidate Shown => Candidates[Conflict.Shown];

@@ -2,6 +2,7 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Tests;
 using Hhs.Model.Json;
+using Hhs.Peer.Calls;
 
 namespace Hhs.Browser.Tests.Calls;
 
@@ -47,6 +48,21 @@ public sealed class CounterCallsTests
             Assert.Equal((step, $"{{'stock':{expected}}}"), (step, await pages[who].DoAsync("map.get", "{'key':'pen'}")));
         }
         foreach (var page in pages) Assert.Equal("[]", await page.DoAsync("object.conflicts"));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Two_pages_that_update_a_number_to_the_same_value_have_a_conflict_with_a_hint()
+    {
+        await using var ann = await PageMap.MakeAsync();
+        await ann.DoAsync("map.put", "{'key':'pen','item':{'stock':10,'sold':false}}");
+        await using var bob = await ann.GuestAsync();
+        foreach (var page in (PageMap[])[ann, bob]) await page.DoAsync("map.update", "{'key':'pen','item':{'stock':9,'sold':true}}");
+        await ann.MeetAsync(bob);
+        var conflict = (Literal.Map)Assert.Single(((Literal.Array)await ann.AskAsync("object.conflicts")).Items.ToArray());
+        Assert.Contains("counter", conflict.Text("hint"), StringComparison.Ordinal);
+        var entries = Told.List(((Literal.Array)conflict["candidates"]!).Items.ToArray().Select(each => ((Literal.Map)each)["entry"]!));
+        await ann.DoAsync("object.resolve", $"{{'subject':'pen/stock','entries':{PageMap.Text(entries)},'choice':0}}");
+        Assert.Equal("[]", await ann.DoAsync("object.conflicts"));
     }
 
     [Fact(Timeout = Hang.Test)]

@@ -28,6 +28,15 @@ public sealed class IncCommandTests
         await Do(gent, "set", "products", "pen", "Stock", "20");
         Assert.Equal("key,Stock\npen,20\n", await OutputAsync("export", "products"));
 
+        // Sales from an ordinary number count as one, and the conflict says so.
+        await Do(gent, "set", "products", "pen", "Boxes", "10", "--json-value");
+        await CarryAsync(gent, rome);
+        foreach (var shop in (DataFolder[])[gent, rome]) await Do(shop, "set", "products", "pen", "Boxes", "9", "--json-value");
+        await CarryAsync(rome, gent);
+        Assert.Matches("\npen/Boxes: Concurrent writes changed this number to the same value", await OutputAsync("conflicts", "products"));
+        await Do(gent, "resolve", "products", "1");
+        Assert.Equal("nothing is in conflict\n", await OutputAsync("conflicts", "products"));
+
         async Task<string> OutputAsync(params string[] command) => (await gent.HhsAsync(command)).Output.ReplaceLineEndings("\n");
 
         async Task CarryAsync(DataFolder from, DataFolder to)

@@ -13,6 +13,8 @@ public sealed class RecordView
 
     internal RecordView(ReplicatedRecord record, DagVersion at, DagVersion from) => (_record, _at, _counts) = (record, at, record.Counts(from));
 
+    private RecordView(RecordView later, DagVersion at) => (_record, _at, _counts) = (later._record, at, later._counts);
+
     /// <summary>The fields that hold something, in ordinal order.</summary>
     public IReadOnlyList<string> Fields() =>
         [.. _record.FieldsEver.Where(field => Winner(field) is { Value: not null } or { Child: not null }).Order(StringComparer.Ordinal)];
@@ -36,6 +38,19 @@ public sealed class RecordView
         var last = Entries(field);
         return Numbers.Candidates(field, last) ?? ObjectScope.ReadEach(last, entry => _record.CandidateOf(entry, field));
     }
+
+    /// <summary>The conflict in a field; null if it has none.</summary>
+    internal Conflict? ConflictIn(string field) => Entries(field).Count > 1 ? ConflictAmong(field, Summed(field)) : null;
+
+    /// <summary>The same for a caller that has <see cref="Summed"/> already.</summary>
+    internal Conflict? ConflictAmong(string field, IReadOnlyList<ConflictCandidate> candidates)
+    {
+        if (Conflict.IsAmong(candidates)) return new(field, candidates);
+        return EqualNumbers.HideAChange(_record, this, field, candidates) ? new(field, candidates) { Hint = EqualNumbers.Hint } : null;
+    }
+
+    /// <summary>The record at an earlier version, judged as in this view.</summary>
+    internal RecordView Earlier(DagVersion at) => new(this, at);
 
     internal ItemNumbers Numbers => field ??= new(_record, _at, _counts);
 

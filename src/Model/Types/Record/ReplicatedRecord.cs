@@ -76,8 +76,7 @@ public sealed partial class ReplicatedRecord : GuardedObject, IConflictView
     public IReadOnlyList<Conflict> Conflicts(DagVersion at, DagVersion from)
     {
         var view = View(at, from);
-        var own = FieldsEver.Where(field => view.Entries(field).Count > 1).Order(StringComparer.Ordinal)
-            .Select(field => new Conflict(field, view.Summed(field))).Where(conflict => Conflict.IsAmong(conflict.Candidates));
+        var own = FieldsEver.Select(view.ConflictIn).OfType<Conflict>().OrderBy(conflict => conflict.Subject, StringComparer.Ordinal);
         if (!Scope.TagsWithKey(MadeKey).Any()) return [.. own];
         var nested = FieldsEver
             .Select(field => (Name: field, Child: view.Child(field)))

@@ -106,6 +106,8 @@ internal static class ConflictCommands
         }
         if (conflicts.Count == 0) Console.Out.WriteLine("nothing is in conflict");
         else context.Report.Table(["subject", "choice", "value", "author", "entry"], [.. conflicts.SelectMany(RowsOf)]);
+        foreach (var alike in conflicts.Where(conflict => conflict.Hint is not null).GroupBy(conflict => conflict.Hint))
+            Console.Out.WriteLine($"{Report.Visible(Subject(alike.First()))}{(alike.Skip(1).Any() ? $" and {alike.Count() - 1} more" : "")}: {alike.Key}");
         return ExitCode.Ok;
     }
 
@@ -117,7 +119,7 @@ internal static class ConflictCommands
     }
 
     private static JsonObject Json(Conflict conflict) =>
-        new() { ["subject"] = Subject(conflict), ["candidates"] = JsonLine.Array(conflict.Candidates, ShownCandidate.Json) };
+        new() { ["subject"] = Subject(conflict), ["candidates"] = JsonLine.Array(conflict.Candidates, ShownCandidate.Json), ["hint"] = conflict.Hint };
 
     private static IEnumerable<string[]> RowsOf(Conflict conflict)
     {

@@ -1,0 +1,109 @@
+using Hhs.Actors.Collections;
+using Hhs.Actors.Objects;
+using Hhs.Actors.Tests.Patches;
+using Hhs.Model.Json;
+using Hhs.Model.Types;
+
+namespace Hhs.Actors.Tests.Counters;
+
+/// <summary>Ordinary numbers that several writers change to the same value while they are apart.</summary>
+public sealed class EqualNumberTests
+{
+    private readonly Device _ann = Shops.Open();
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Two_sales_that_count_as_one_are_a_conflict_until_it_is_resolved_also_by_both(bool isPrivate)
+    {
+        var ann = Shops.Open(isPrivate);
+        var bob = Apart(ann, shop => shop.Count(9));
+        ann.Restart();
+        var conflict = Assert.Single(ann.Conflicts());
+        Assert.Matches("Subject = pen/Stock, Values = 9 [|] 9, Hint = .*docs/counters.md", conflict.ToString());
+        Assert.Equal(conflict.Candidates, Assert.Single(bob.Ask<IReadOnlyList<Conflict>>(new MapMessages.Apart(["pen"]))).Candidates);
+        Assert.Equal("pen/Stock", Assert.Single(ann.Ask<IReadOnlyList<RecordField>>(new RecordMessages.GetFields()), field => field.IsDisputed).Name);
+
+        ann.Write(new ObjectMessages.Resolve(conflict, 0));
+        bob.Write(new ObjectMessages.Resolve(conflict, 1));
+        Device.Sync(ann, bob);
+        Assert.Empty(ann.Conflicts());
+        Apart(ann, shop => shop.Count(8));
+        Assert.Single(ann.Conflicts());
+    }
+
+    [Fact]
+    public void A_third_sale_that_arrives_after_the_conflict_was_resolved_is_listed_too()
+    {
+        var cleo = _ann.Another();
+        cleo.Count(9);
+        Apart(_ann, shop => shop.Count(9));
+        _ann.Write(new ObjectMessages.Resolve(_ann.Conflicts()[0], 0));
+        _ann.Pull(cleo);
+        Assert.Single(_ann.Conflicts());
+        _ann.Write(new MapMessages.Remove("pen"));
+        Assert.Empty(_ann.Conflicts());
+    }
+
+    [Fact]
+    public void Two_who_choose_the_same_of_different_numbers_agree()
+    {
+        int sold = 0;
+        Apart(_ann, shop => shop.Count(10 - ++sold));
+        Apart(_ann, shop => shop.Write(new ObjectMessages.Resolve(shop.Conflicts()[0], 0)));
+        Assert.Empty(_ann.Conflicts());
+    }
+
+    [Theory]
+    [InlineData("1.5", "0.5", true)]
+    [InlineData("\"10.00\"", "\"9.50\"", true)]   // as a decimal is stored
+    [InlineData("10", "\"9.50\"", true)]
+    [InlineData("\"10\"", "\"9\"", false)]
+    [InlineData("\"01067\"", "\"01069\"", false)]
+    [InlineData("\"red\"", "\"blue\"", false)]
+    [InlineData("false", "true", false)]
+    [InlineData("[10]", "[9]", false)]
+    [InlineData("{\"null\": true}", "9", false)]
+    [InlineData("10", "{\"null\": true}", false)]
+    public void Only_a_number_that_replaces_a_number_is_listed(string before, string after, bool isListed)
+    {
+        _ann.Count(Read(before));
+        Apart(_ann, shop => shop.Count(Read(after)));
+        Assert.Equal(isListed ? 1 : 0, _ann.Conflicts().Count);
+
+        static Literal Read(string json) =>
+            LiteralReader.TryRead(System.Text.Encoding.UTF8.GetBytes(json), out var read, out var why) ? read : throw new ArgumentException(why.Detail);
+    }
+
+    [Fact]
+    public void An_item_that_is_a_number_is_listed_when_it_is_changed_and_not_when_it_is_added()
+    {
+        Apart(_ann, shop => shop.Write(new MapMessages.Put([new("ink", 10, Literal.Map.Empty)])));
+        Assert.Empty(_ann.Conflicts());
+        Apart(_ann, shop => shop.Write(new MapMessages.Put([new("ink", 9, Literal.Map.Empty)])));
+        Assert.Equal("ink/", Assert.Single(_ann.Conflicts()).Subject);
+    }
+
+    [Fact]
+    public void Counters_new_properties_items_that_are_added_again_and_plain_fields_are_not_listed()
+    {
+        Apart(_ann, shop => shop.Add(-1));
+        Assert.Empty(_ann.Conflicts());
+        Apart(_ann, shop => shop.Count(50));
+        Assert.Empty(_ann.Conflicts());
+        Apart(_ann, shop => shop.Write(Shops.Put(Literal.Map.Of(("Price", 2)))));
+        Assert.Empty(_ann.Conflicts());
+        _ann.Write(new MapMessages.Remove("pen"), new RecordMessages.Set(("width", 1), ("km/h", 1)));
+        Apart(_ann, shop => shop.Write(Shops.Put(Literal.Map.Of(("Price", 3))), new RecordMessages.Set(("width", 2), ("km/h", 2))));
+        Assert.Empty(_ann.Conflicts());
+    }
+
+    private static Device Apart(Device one, Action<Device> write)
+    {
+        var other = one.Another();
+        write(one);
+        write(other);
+        Device.Sync(one, other);
+        return other;
+    }
+}
