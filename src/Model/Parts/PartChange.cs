@@ -30,7 +30,7 @@ internal sealed class PartChange : IPayloadSource
         if (!of.Scope.Types.TryGet(of.TypeId, out var type)) throw new UnreachableException("the type of an open object");
         Object = type.Open(new(of.Id, _log, this, of.Scope.Types, of.Scope.Foreign)
         {
-            Held = new HeldPart(ranges, "a part"), Rules = of.Scope.Rules, AreRulesFound = of.Scope.AreRulesFound,
+            Held = new HeldPart(ranges, "a part"), Rules = of.Scope.Rules, AreRulesFound = of.Scope.AreRulesFound, Compared = of,
         }, create);
         _isAuthored = PartLog.AuthorityOf(Object) is not null;
         _payloads.Add(of.Id, create);

@@ -80,6 +80,9 @@ public sealed class ObjectScope
     /// <summary>What is here of an object of which only a part is; null for a whole one.</summary>
     internal IHeldPart? Held { get; init; }
 
+    /// <summary>Of the log that compares two snapshots of a part, whose entries are made up: the part as it is now. Null for any other.</summary>
+    internal ReplicatedObject? Compared { get; init; }
+
     /// <summary>Signatures that were found good before their entries are judged.</summary>
     internal ProvenSignatures Proven { get; private init; }
 

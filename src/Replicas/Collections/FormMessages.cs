@@ -23,8 +23,12 @@ internal static class FormMessages
     public sealed record ChangesWithVersions(IObjectDelta Delta) : IObjectDelta
     {
         /// <inheritdoc/>
-        public object? Between(ReplicatedObject target, DagVersion before, DagVersion after) =>
-            Delta.Between(target, before, after) is { } told ? Filled(told, target, after) : null;
+        public object? Between(ReplicatedObject target, DagVersion before, DagVersion after)
+        {
+            if (Delta.Between(target, before, after) is not { } told) return null;
+            // A part with a new snapshot is compared with its past in a log whose hashes nobody else has.
+            return target.Scope.Compared is { } part ? Filled(told, part, part.Scope.Log.FrontierVersion) : Filled(told, target, after);
+        }
     }
 
     /// <summary>An item as it was when a form was opened; answers a list, which is empty if the version is none of that item.</summary>

@@ -38,11 +38,26 @@ internal sealed partial class ItemSerializer<T>
         {
             if (!ItemNumber.TryRead(written.Properties[name], out decimal now) || !ItemNumber.TryRead(before.Properties[name], out decimal was)) continue;
             var had = seen.Properties;
-            // An item under a former name keeps it, or additions from before and after the renaming would not meet.
-            string[] stored = [.. _formerNames.GetValueOrDefault(name, []).Prepend(name).SelectMany(each => SpellingsOf(each, had))];
+            string[] stored = StoredNamesOf(name, had);
             string? shown = stored.FirstOrDefault(each => ItemNumber.TryRead(had[each], out decimal number) && number == was);
             if (shown is null && stored.Length > 0) continue;   // the type has made another number of what is stored
             written = written.With(written.Properties.Without(name)).Adding(shown ?? name, now - was, start: was);
+        }
+        return UnderStoredNames(seen, written);
+    }
+
+    /// <summary>Whether an item can have a counter under a former name.</summary>
+    public bool HasRenamedCounters => Counters.Any(name => _formerNames.GetValueOrDefault(name) is [_, ..]);
+
+    /// <summary>A change of an item in which each count has the name that its counter is stored under.</summary>
+    /// <param name="seen">The item as it is stored; null if there is none.</param>
+    /// <param name="written">The properties to be written.</param>
+    public StoredItem UnderStoredNames(StoredItem? seen, StoredItem written)
+    {
+        foreach (string name in Counters)
+        {
+            if (seen is null || written.Properties[name] is not { } count || StoredNamesOf(name, seen.Properties) is not [var stored, ..]) continue;
+            if (!stored.Equals(name, StringComparison.OrdinalIgnoreCase)) written = written.With(written.Properties.Without(name).With(stored, count));
         }
         return written;
     }
@@ -60,6 +75,10 @@ internal sealed partial class ItemSerializer<T>
         }
         return item;
     }
+
+    // A counter keeps its former name, or counts and additions from before and after the renaming would not meet. Another property may have that name now.
+    private string[] StoredNamesOf(string name, Literal.Map had) =>
+        [.. _formerNames.GetValueOrDefault(name, []).Except(Names).Prepend(name).SelectMany(each => SpellingsOf(each, had))];
 
     private IEnumerable<string> SpellingsOf(string name, Literal.Map had) => had.Entries.ToArray()
         .Select(property => property.Key)

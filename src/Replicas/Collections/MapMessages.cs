@@ -196,7 +196,8 @@ internal static class MapMessages
             if (target is not ReplicatedRecord record) return null;
             var changed = MapItems.KeysOf(record.FieldsBetween(before, after));
             if (changed.Count == 0) return null;
-            var now = MapItems.At(record, after);
+            // The part itself has the history since its snapshot, by which additions are summed.
+            var now = record.Scope.Compared is ReplicatedRecord part ? MapItems.At(part, part.Scope.Log.FrontierVersion) : MapItems.At(record, after);
             return (IReadOnlyList<StoredItem>)[.. changed.Select(key => now.Get(key) ?? new(key, null, Literal.Map.Empty))];
         }
     }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Linq.Expressions;
 using System.Runtime.CompilerServices;
 using Hhs.Actors.Node;
@@ -12,6 +13,9 @@ namespace Hhs.Actors.Collections;
 internal sealed partial class ReplicatedMap<T>(NamedObject record, ItemSerializer<T> format) : IReplicatedMap<T> where T : notnull
 {
     private readonly SemaphoreSlim _sending = new(1, 1);
+
+    // The latest put of each item that is on its way to the disk. Reads do not show it yet, but a change that is called after it has to.
+    private readonly ConcurrentDictionary<string, Task> _putting = new(StringComparer.Ordinal);
 
     // Updates of one item take turns: each has to see what the one before wrote.
     private readonly SemaphoreSlim[] _turns = [.. Enumerable.Range(0, TurnsCount).Select(_ => new SemaphoreSlim(1, 1))];
@@ -33,12 +37,26 @@ internal sealed partial class ReplicatedMap<T>(NamedObject record, ItemSerialize
 
     public async Task PutAsync(string key, T item, CancellationToken cancel = default)
     {
-        StoredItem[] one = [format.Write(key, item)];
+        var put = PutOneAsync([format.Write(key, item)], cancel);
+        _putting[key] = put;
+        try
+        {
+            await put.ConfigureAwait(false);
+        }
+        finally
+        {
+            _putting.TryRemove(new(key, put));
+        }
+    }
+
+    private async Task PutOneAsync(IReadOnlyList<StoredItem> one, CancellationToken cancel)
+    {
         Task stored;
         // Sent in the order of the calls, also where nobody waits for one before the next.
         await _sending.WaitAsync(cancel).ConfigureAwait(false);
         try
         {
+            one = await UnderStoredNamesAsync(one, cancel).ConfigureAwait(false);
             var changed = await NewAsync(one, cancel).ConfigureAwait(false);
             // Where the disk has it already, what is on its way there can still be something else.
             stored = changed.Count == 0 ? record.TryApplyAsync(new MapMessages.Put(one) { OnlyIfDifferent = true }, MapMessages.NothingToDo, cancel)
@@ -64,7 +82,7 @@ internal sealed partial class ReplicatedMap<T>(NamedObject record, ItemSerialize
             // Of a key that comes again the last item counts, and is compared with the one before.
             var last = some.Reverse().DistinctBy(item => item.Key).Reverse().ToList();
             if (last.Count(item => !seen.Add(item.Key)) > 0) await Task.WhenAll(underWay).ConfigureAwait(false);
-            var changed = await NewAsync(last, cancel).ConfigureAwait(false);
+            var changed = await NewAsync(await UnderStoredNamesAsync(last, cancel).ConfigureAwait(false), cancel).ConfigureAwait(false);
             count += changed.Count;
             foreach (var batch in ItemBatches.Of(changed))
             {
@@ -81,9 +99,11 @@ internal sealed partial class ReplicatedMap<T>(NamedObject record, ItemSerialize
         ArgumentNullException.ThrowIfNull(key);
         ArgumentNullException.ThrowIfNull(change);
         var turn = _turns[(uint)key.GetHashCode(StringComparison.Ordinal) % TurnsCount];
+        var earlier = EarlierPutAsync(key, cancel);
         await turn.WaitAsync(cancel).ConfigureAwait(false);
         try
         {
+            await earlier.ConfigureAwait(false);
             while (true)
             {
                 if (await FindAsync(key, cancel).ConfigureAwait(false) is not { } seen) return default;
@@ -106,6 +126,7 @@ internal sealed partial class ReplicatedMap<T>(NamedObject record, ItemSerialize
 
     public async Task<bool> RemoveAsync(string key, CancellationToken cancel = default)
     {
+        await EarlierPutAsync(Given.NotNull(key), cancel).ConfigureAwait(false);
         if (await FindAsync(key, cancel).ConfigureAwait(false) is null) return false;
         return await record.TryApplyAsync(new MapMessages.RemoveIfThere(key), MapMessages.NothingToDo, cancel).ConfigureAwait(false);
     }
@@ -176,11 +197,16 @@ internal sealed partial class ReplicatedMap<T>(NamedObject record, ItemSerialize
 
     public async Task<RecordHandle> RecordAsync(CancellationToken cancel = default) => new(await record.OpenAsync(cancel).ConfigureAwait(false));
 
-
     internal ItemChange<T> Change(StoredItem item)
     {
         if (item.Itself is null) return new(item.Key, default, true);
         return format.TryRead(item, out var value, out string why) ? new(item.Key, value, false) : new(item.Key, default, false) { Problem = why };
+    }
+
+    // Its failure is for its own caller. A cancellation shows at the next step.
+    private async Task EarlierPutAsync(string key, CancellationToken cancel)
+    {
+        if (_putting.TryGetValue(key, out var put)) await put.WaitAsync(cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     private async Task<StoredItem?> FindAsync(string key, CancellationToken cancel) =>
@@ -200,6 +226,14 @@ internal sealed partial class ReplicatedMap<T>(NamedObject record, ItemSerialize
             else unreadable.Add(item.Key, why);
         }
         return (items, unreadable);
+    }
+
+    private async ValueTask<IReadOnlyList<StoredItem>> UnderStoredNamesAsync(IReadOnlyList<StoredItem> items, CancellationToken cancel)
+    {
+        if (!format.HasRenamedCounters) return items;
+        var found = await record.AskAsync<IReadOnlyList<StoredItem>>(new MapMessages.Get([.. items.Select(item => item.Key)]), cancel).ConfigureAwait(false);
+        var stored = found.ToDictionary(item => item.Key, StringComparer.Ordinal);
+        return [.. items.Select(item => format.UnderStoredNames(stored.GetValueOrDefault(item.Key), item))];
     }
 
     private Task<IReadOnlyList<StoredItem>> NewAsync(IReadOnlyList<StoredItem> items, CancellationToken cancel) =>

@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
 using Hhs.Model;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Log;
@@ -81,6 +82,37 @@ public sealed partial class FormTests : TwoNodes
         Assert.Equal(19, (await stocks.SaveAsync("pen", form with { Stock = 20 })).Stock);
         Assert.Empty(await stocks.ConflictsAsync());
         await Assert.ThrowsAsync<HhsException>(() => stocks.SaveAsync("pen", form with { Stock = long.MaxValue }));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_count_of_a_renamed_counter_is_written_where_the_additions_are()
+    {
+        var stocks = await (await StartAsync()).MapAsync<Renamed>("stocks");
+        var record = await stocks.RecordAsync();
+        await record.SetAsync("pen/", Literal.Map.Of(("count", 10)));
+        var form = (await stocks.GetAsync("pen"))!;
+        await stocks.UpdateAsync("pen", pen => pen with { Stock = pen.Stock - 1 });
+        Assert.Equal(19, (await stocks.SaveAsync("pen", form with { Stock = 20 })).Stock);
+
+        await SellBesideAsync(() => stocks.PutAsync("pen", new(30)), 29);
+        await SellBesideAsync(() => stocks.PutAsync([KeyValuePair.Create("pen", new Renamed(40))]), 39);
+        await stocks.UpdateAsync("pen", pen => pen with { Stock = null });
+        await stocks.UpdateAsync("pen", pen => pen with { Stock = 5 });
+        Assert.Equal(["pen/", "pen/count"], (await record.FieldsAsync()).Select(field => field.Name));
+
+        // An earlier release writes the present name, which hides the former one from then on.
+        form = (await stocks.GetAsync("pen"))!;
+        await record.SetAsync("pen/Stock", 6);
+        await stocks.SaveAsync("pen", form with { Stock = 7 });
+        Assert.Equal("Stock", Assert.Single(await stocks.ConflictsAsync()).Property);
+
+        async Task SellBesideAsync(Func<Task> count, int left)
+        {
+            var before = (await record.Object.StatusAsync()).Frontier;
+            await count();
+            await record.Object.ApplyAsync(new ObjectMessages.At(before, new AdditionMessages.Add("pen", [("count", -1)])));
+            Assert.Equal(left, (await stocks.GetAsync("pen"))!.Stock);
+        }
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -217,6 +249,27 @@ public sealed partial class FormTests : TwoNodes
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task The_changes_of_a_part_have_the_versions_that_it_reads_also_after_a_new_snapshot()
+    {
+        var (whole, part) = (await (await StartAsync()).MapAsync<Product>("products"), await (await StartAsync()).MapAsync<Product>("products"));
+        await whole.PutAsync("pen", new("Pen", 1));
+        await whole.PutAsync("pen", new("Blue pen", 2));
+        await whole.PutAsync("ink", new("Ink", 3));
+        await part.JoinPartAsync(await whole.InviteAsync(), "item pen");
+        await using var changes = part.ChangesAsync(withAll: true).GetAsyncEnumerator();
+        await changes.MoveNextAsync();
+
+        // A write beside the part's snapshot reaches it only in the next one.
+        var record = (await whole.RecordAsync()).Object;
+        var first = await record.LogAsync().Skip(1).FirstAsync();
+        await record.ApplyAsync(new ObjectMessages.At([first.Hash], new MapMessages.Put([new("pen", true, Literal.Map.Of(("Price", 5)))])));
+        await changes.MoveNextAsync();
+        var form = changes.Current.Item!;
+        Assert.Equal(await part.GetAsync("pen"), form);
+        Assert.Equal("Red pen", (await part.SaveAsync("pen", form with { Name = "Red pen" })).Name);
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task A_form_without_a_type_removes_what_it_lacks_and_leaves_what_others_added()
     {
         var notes = await (await StartAsync()).MapAsync<Dictionary<string, int>>("notes");
@@ -260,6 +313,8 @@ public sealed partial class FormTests : TwoNodes
     private sealed record Product(string Name, decimal Price, [Version] string? Version = null);
 
     private sealed record Stocked(string Name, [Counter] long Stock, [Version] string? Version = null);
+
+    private sealed record Renamed([Counter][FormerNames("Count")] int? Stock, [Version] string? Version = null);
 
     private sealed record Wide([Version] string? Version)
     {

@@ -45,6 +45,16 @@ public sealed class CounterPropertyTests : TwoNodes
         }
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_sale_or_removal_finds_an_item_whose_put_was_not_awaited()
+    {
+        var products = await (await StartAsync()).MapAsync<Product>("products");
+        await Task.WhenAll(products.PutAsync("pen", new("Pen", 10)), products.UpdateAsync("pen", Sell));
+        Assert.Equal(9, (await products.GetAsync("pen"))!.Stock);
+        await Task.WhenAll(products.PutAsync("ink", new("Ink", 10)), products.RemoveAsync("ink"));
+        Assert.Null(await products.GetAsync("ink"));
+    }
+
     [Theory(Timeout = Hang.Test)]
     [InlineData(false)]
     [InlineData(true)]
