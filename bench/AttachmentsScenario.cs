@@ -58,7 +58,8 @@ internal static class AttachmentsScenario
         double sending = last.Ann.Seconds - first.Ann.Seconds, fetching = last.Bob.Seconds - first.Bob.Seconds;
         output.WriteLine(Text($"{mebibytes} MiB, processor seconds: SHA-256 {hashing:F2}, adding {adding:F1}, sending {sending:F1}, fetching {fetching:F1}"));
         output.WriteLine(Text($"  both nodes: {(sending + fetching) / hashing:F0} times SHA-256 (aim: 20), in {clock.Elapsed.TotalSeconds:F1} s"));
-        output.WriteLine(Text($"  peak of memory, MiB more: sender {last.Ann.Peak - first.Ann.Peak:F0}, receiver {last.Bob.Peak - first.Bob.Peak:F0} (aim: 64)"));
+        output.WriteLine(Text($"  peak of memory, MiB more: sender {last.Ann.Peak - first.Ann.Peak:F0}, ")
+            + Text($"receiver {last.Bob.Peak - first.Bob.Peak:F0} (aim: 64)"));
     }
 
     // Bob fetches them, and both start again: then nothing is left to send.
@@ -76,7 +77,8 @@ internal static class AttachmentsScenario
             await Task.Delay(Quiet);
             output.WriteLine(run == 0
                 ? Text($"{count:N0} attachments of 100 bytes: fetched in {seconds:F1} s")
-                : Text($"  again: start {bob.StartSeconds:F2} s, heap {(await bob.AskAsync("heap")).Heap:F1} MiB, {line.Bytes:N0} bytes on the new connection"));
+                : Text($"  again: start {bob.StartSeconds:F2} s, heap {(await bob.AskAsync("heap")).Heap:F1} MiB, ")
+                    + Text($"{line.Bytes:N0} bytes on the new connection"));
         }
     }
 

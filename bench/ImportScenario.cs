@@ -31,9 +31,16 @@ internal static class ImportScenario
         try
         {
             string file = Path.Combine(directory, "rows.csv");
-            File.WriteAllLines(file, Enumerable.Range(0, rows).Select(i => string.Create(CultureInfo.InvariantCulture, $"{i},Person {i},{Towns[i % Towns.Length]},{i % 1000 / 8.0},{2000 + (i % 25)}-{1 + (i % 12):00}-{1 + (i % 28):00}")).Prepend("id,name,town,price,due"));
+            var lines = Enumerable.Range(0, rows).Select(i => string.Create(CultureInfo.InvariantCulture,
+                $"{i},Person {i},{Towns[i % Towns.Length]},{i % 1000 / 8.0},{2000 + (i % 25)}-{1 + (i % 12):00}-{1 + (i % 28):00}"));
+            File.WriteAllLines(file, lines.Prepend("id,name,town,price,due"));
             await using var node = await HhsNode.StartAsync(new() { DataDirectory = directory });
-            var into = kind switch { "set" => (await node.CreateSetAsync()).Object, "log" => (await node.CreateLogAsync()).Object, _ => (await node.CreateRecordAsync()).Object };
+            var into = kind switch
+            {
+                "set" => (await node.CreateSetAsync()).Object,
+                "log" => (await node.CreateLogAsync()).Object,
+                _ => (await node.CreateRecordAsync()).Object,
+            };
             var options = new ImportOptions { DryRun = kind == "nothing" };
             using var self = Process.GetCurrentProcess();
             var (clock, before) = (Stopwatch.StartNew(), self.TotalProcessorTime);
@@ -42,8 +49,10 @@ internal static class ImportScenario
             self.Refresh();
             double processor = (self.TotalProcessorTime - before).TotalSeconds, peak = self.PeakWorkingSet64 / 1048576.0;
             clock.Restart();
-            if (!options.DryRun && (await into.ImportAsync(file, options)).Unchanged != rows) throw new InvalidOperationException("the second import is not the first");
-            output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{kind,-8}{rows,8}{seconds,11:F2}{processor,19:F2}{peak,10:F0}{clock.Elapsed.TotalSeconds,16:F2}"));
+            if (!options.DryRun && (await into.ImportAsync(file, options)).Unchanged != rows)
+                throw new InvalidOperationException("the second import is not the first");
+            output.WriteLine(string.Create(CultureInfo.InvariantCulture,
+                $"{kind,-8}{rows,8}{seconds,11:F2}{processor,19:F2}{peak,10:F0}{clock.Elapsed.TotalSeconds,16:F2}"));
         }
         finally
         {

@@ -34,7 +34,8 @@ public static class JournalScenario
             foreach (var (perCommit, entries) in new[] { (1, 2_000), (10, 20_000), (100, 100_000), (1000, 200_000) })
             {
                 var (journal, raw) = Measure(perCommit, entries, directory.FullName);
-                to.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{perCommit,14}   {journal,17:F0}   {raw,20:F0}   {journal / raw,5:F2}   {MeasurePostgres(server, perCommit, entries),28:F0}"));
+                to.WriteLine(string.Create(CultureInfo.InvariantCulture,
+                    $"{perCommit,14}   {journal,17:F0}   {raw,20:F0}   {journal / raw,5:F2}   {MeasurePostgres(server, perCommit, entries),28:F0}"));
             }
             string large = Path.Combine(directory.FullName, "journal-1000.db");
             using (var journal = SqliteJournal.Open(large))
@@ -43,7 +44,8 @@ public static class JournalScenario
                 WriteReopening("SQLite", journal);
             }
             if (server is null) return;
-            using (var journal = PostgresJournal.Open(new() { ConnectionString = server.ConnectionString, Schema = "bench" })) WriteReopening("PostgreSQL", journal);
+            using (var journal = PostgresJournal.Open(new() { ConnectionString = server.ConnectionString, Schema = "bench" }))
+                WriteReopening("PostgreSQL", journal);
         }
         finally
         {
@@ -53,7 +55,8 @@ public static class JournalScenario
         void WriteReopening(string store, IJournal journal)
         {
             var (index, verified) = Reopen(journal);
-            to.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{store}: reopening reads {index:F0} index records/s; full verification {verified:F0} entries/s"));
+            to.WriteLine(string.Create(CultureInfo.InvariantCulture,
+                $"{store}: reopening reads {index:F0} index records/s; full verification {verified:F0} entries/s"));
         }
     }
 
@@ -63,7 +66,8 @@ public static class JournalScenario
         var (id, count) = (journal.Objects[0].ObjectId, journal.Objects[0].EntryCount);
         StoredLog log = StoredLog.Empty;
         double first = Milliseconds(() => log = ((IJournal)journal).ReadLog(id)), again = Milliseconds(() => ((IJournal)journal).ReadLog(id));
-        Print($"{(double)fileBytes / count:F1} bytes an entry. Processor time: {first:F1} ms to read a log of {count} entries in {log.Start.Blocks.Count} blocks, {again:F1} once more");
+        to.Write(string.Create(CultureInfo.InvariantCulture, $"{(double)fileBytes / count:F1} bytes an entry. "));
+        Print($"Processor time: {first:F1} ms to read a log of {count} entries in {log.Start.Blocks.Count} blocks, {again:F1} once more");
         Print($"{Milliseconds(() => journal.Contains(id, Unknown(0))):F1} ms for the first name that the object does not have");
         Print($"{Milliseconds(() => { for (int i = 1; i <= NamesAsked; i++) journal.Contains(id, Unknown(i)); }) * 1000 / NamesAsked:F1} us for each other");
         Print($"{Milliseconds(() => ReadPayloads(journal, id, log)) * 1000 / count:F2} us for each payload, in their order");

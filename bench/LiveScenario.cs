@@ -141,7 +141,8 @@ internal static class LiveScenario
         {
             _milliseconds.Sort();
             return string.Create(CultureInfo.InvariantCulture,
-                $"{_milliseconds[_milliseconds.Count / 2],7:0.00} {_milliseconds[_milliseconds.Count * 99 / 100],7:0.00} {_used.TotalMilliseconds / _milliseconds.Count,13:0.00}");
+                $"{_milliseconds[_milliseconds.Count / 2],7:0.00} {_milliseconds[_milliseconds.Count * 99 / 100],7:0.00} "
+                + $"{_used.TotalMilliseconds / _milliseconds.Count,13:0.00}");
         }
     }
 

@@ -86,7 +86,8 @@ internal static class ModelScenario
         var bob = HandshakeSettings.For(SecretKey.Generate(SystemRandom.Instance));
         void Both()
         {
-            IHandshake initiator = new InitiatorHandshake(alice, SystemRandom.Instance, bob.Own.KeyId), responder = new ResponderHandshake(bob, SystemRandom.Instance);
+            IHandshake initiator = new InitiatorHandshake(alice, SystemRandom.Instance, bob.Own.KeyId);
+            IHandshake responder = new ResponderHandshake(bob, SystemRandom.Instance);
             HandshakeStep mine = initiator.Start(), theirs = responder.Start();
             theirs = responder.Advance(theirs.Next, Frame(mine));
             mine = initiator.Advance(mine.Next, Frame(theirs));

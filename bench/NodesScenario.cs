@@ -37,7 +37,8 @@ internal static class NodesScenario
             var copy = await client.OpenSetAsync(history[0].Hash);
             while ((await copy.Object.StatusAsync()).Entries < history.Count)
             {
-                if (Stopwatch.GetElapsedTime(started) > TimeSpan.FromSeconds(120)) throw new TimeoutException($"{(await copy.Object.StatusAsync()).Entries} of {history.Count} entries after 120 s");
+                if (Stopwatch.GetElapsedTime(started) > TimeSpan.FromSeconds(120))
+                    throw new TimeoutException($"{(await copy.Object.StatusAsync()).Entries} of {history.Count} entries after 120 s");
                 await Task.Delay(5);
             }
             return Stopwatch.GetElapsedTime(started).TotalSeconds;

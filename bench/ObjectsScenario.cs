@@ -81,7 +81,8 @@ internal static class ObjectsScenario
         var entries = new List<Entry> { Create(number) };
         for (int i = 0; i < Adds; i++) entries.Add(Entry.Make(SetPayloads.Add($"element {i}"), [entries[^1].Hash]));
         var replica = Replica.Empty(entries[0].Hash, Histories.Payloads(entries), TypeRegistry.BuiltIn);
-        return new(entries[0].Hash, [.. entries.Select(e => new JournalEntry(e.Header, JsonText.Write(e.Payload), TagCode.Encode(((Judgement.Admitted)replica.Admit(e)).Tags)))]);
+        return new(entries[0].Hash, [.. entries.Select(e =>
+            new JournalEntry(e.Header, JsonText.Write(e.Payload), TagCode.Encode(((Judgement.Admitted)replica.Admit(e)).Tags)))]);
     }
 
     private static void Memory(TextWriter output, string when)

@@ -26,9 +26,11 @@ internal static class PrivateScenario
         var written = MemoryReplica.Of(create);
         var entries = Write(written, device, count);
 
-        var caps = MemoryReplica.Of(CapabilityPayloads.Create(CapabilityType.Ours, "bench", [device.Signing.PublicKey], new Dictionary<string, string[]> { ["write"] = ["creator"] }));
+        var caps = MemoryReplica.Of(CapabilityPayloads.Create(
+            CapabilityType.Ours, "bench", [device.Signing.PublicKey], new Dictionary<string, string[]> { ["write"] = ["creator"] }));
         var open = LogPayloads.Create("bench");
-        open = new AuthorityRules(caps.Replica.Id.ToString(), new Dictionary<string, string> { ["append"] = "write" }, [], RefAdvanceCreators: true).WriteTo(open);
+        open = new AuthorityRules(caps.Replica.Id.ToString(), new Dictionary<string, string> { ["append"] = "write" }, [], RefAdvanceCreators: true)
+            .WriteTo(open);
         var signed = MemoryReplica.Of(open, foreign: new One(caps));
         var beside = new List<Entry>();
         for (int i = 0; i < count; i++)
@@ -44,11 +46,16 @@ internal static class PrivateScenario
             double plain = Admit(MemoryReplica.Of(open, foreign: new One(caps)), beside, null);
             double carried = Admit(MemoryReplica.Of(create), entries, null);
             double read = Admit(MemoryReplica.Of(create), entries, device);
-            if (round > 0) output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{plain,16:0.0} {carried,9:0.0} {read,6:0.0}   ratios {carried / plain:0.00}, {read / plain:0.00}"));
+            if (round > 0)
+            {
+                output.WriteLine(string.Create(CultureInfo.InvariantCulture,
+                    $"{plain,16:0.0} {carried,9:0.0} {read,6:0.0}   ratios {carried / plain:0.00}, {read / plain:0.00}"));
+            }
         }
         long started = Stopwatch.GetTimestamp();
         new MemberSide((SealedObject)written.Replica.Object!, device).At(written.Log.FrontierVersion);
-        output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"opened anew: {count} entries in {Stopwatch.GetElapsedTime(started).TotalMilliseconds:0} ms"));
+        output.WriteLine(string.Create(CultureInfo.InvariantCulture,
+            $"opened anew: {count} entries in {Stopwatch.GetElapsedTime(started).TotalMilliseconds:0} ms"));
         RemoveOne(output, written, person, device);
     }
 
@@ -58,7 +65,8 @@ internal static class PrivateScenario
         var side = new MemberSide((SealedObject)of.Replica.Object!, device);
         Member[] members = [.. Enumerable.Range(0, Members).Select(i => new Member(new(Key(1_000 + i)), new(Key(100_000 + i))))];
         foreach (var some in members.Chunk(SealedEntry.ChangesMax / 2))
-            Decide([.. some.SelectMany(one => new Change[] { new Change.Gives(one.Person.Id, Right.Write), new Change.Brings(Card.Make(one.Person, one.Device)) })]);
+            Decide([.. some.SelectMany(one =>
+                new Change[] { new Change.Gives(one.Person.Id, Right.Write), new Change.Brings(Card.Make(one.Person, one.Device)) })]);
         for (int i = 0; i < Removed; i++)
         {
             Tell($"one of {Members} removed", new Change.Takes(members[i].Person.Id, Right.Read));

@@ -35,12 +35,12 @@ switch (scenario)
     case "fuzz": return FuzzScenario.Run(Console.Out, args[1..]);
     case "fuzz-node": return FuzzNode.Run(Console.Out, args[1], args[2], double.Parse(args[3], CultureInfo.InvariantCulture));
     case "gossip": GossipScenario.Run(Console.Out); break;
-    case "histories": return HistoriesScenario.Run(Console.Out, args.Length > 1 ? int.Parse(args[1]) : 100_000, args.Length > 2 ? int.Parse(args[2]) : 1_000_000);
+    case "histories": return HistoriesScenario.Run(Console.Out, Number(1, 100_000), Number(2, 1_000_000));
     case "import": await ImportScenario.RunAsync(Console.Out, Number(1, 100_000)); break;
     case "import-node": await ImportScenario.MeasureAsync(Console.Out, args[1], Number(2, 0)); break;
     case "journal": JournalScenario.Run(Console.Out); break;
     case "live": await LiveScenario.RunAsync(Console.Out, Number(1, 400)); break;
-    case "load": await LoadScenario.RunAsync(Console.Out, args.Length > 1 ? int.Parse(args[1]) : 1000, args.Length > 2 ? double.Parse(args[2], CultureInfo.InvariantCulture) : 0); break;
+    case "load": await LoadScenario.RunAsync(Console.Out, Number(1, 1000), args.Length > 2 ? double.Parse(args[2], CultureInfo.InvariantCulture) : 0); break;
     case "load-node": await LoadNode.RunAsync(int.Parse(args[1]), int.Parse(args[2]), int.Parse(args[3])); break;
     case "maps": await MapsScenario.RunAsync(Console.Out, Number(1, 100_000)); break;
     case "maps-node": await MapsScenario.MeasureAsync(Console.Out, args[1], Number(2, 0)); break;
@@ -63,9 +63,13 @@ switch (scenario)
     case "mutants": return MutantsScenario.Run(args.ElementAtOrDefault(1) ?? "", Number(2, 300));
     case "mutants-world": return MutantsScenario.RunHere(Console.Out, args[1], Number(2, 300));
     case "nodes" when args.Length == 3: await NodesScenario.RunAsync(Console.Out, (int.Parse(args[1]), int.Parse(args[2]))); break;
-    case "nodes": await NodesScenario.RunAsync(Console.Out, (2_000, 1), (10_000, 1), (50_000, 1), (100_000, 1), (10_000, 64), (50_000, 64), (100_000, 64)); break;
+    case "nodes":
+        await NodesScenario.RunAsync(Console.Out, (2_000, 1), (10_000, 1), (50_000, 1), (100_000, 1), (10_000, 64), (50_000, 64), (100_000, 64));
+        break;
     case "sim" when args is [_, "--plan", var file]: return HostileScenario.RunPlan(Console.Out, File.ReadAllText(file));
-    case "sim": return args is [_, "--seed", var seed] ? HostileScenario.Run(Console.Out, 1, int.Parse(seed)) : HostileScenario.Run(Console.Out, Number(1, 1_000), Number(2, 100_000));
+    case "sim": return args is [_, "--seed", var seed]
+        ? HostileScenario.Run(Console.Out, 1, int.Parse(seed))
+        : HostileScenario.Run(Console.Out, Number(1, 1_000), Number(2, 100_000));
     case "sim-all": HostileScenario.RunAll(Console.Out, Number(1, 300), TimeSpan.FromMinutes(Number(2, 10))); break;
     case "sim-short": return HostileScenario.RunShort(Console.Out, Number(1, 1_000), Number(2, 300_000_000));
     case "sim-first": return HostileScenario.RunToFirst(Console.Out, Number(1, 300));
@@ -86,7 +90,12 @@ switch (scenario)
         await MapsScenario.RunAsync(Console.Out, 1_000);
         return await SoakScenario.RunAsync(Console.Out, commands: 2_000, sessions: 200, objects: 2_000);
     default:
-        Console.Error.WriteLine($"unknown scenario '{scenario}': use one of akka-journal, attachments [MIB COUNT], cluster, coverage [SEEDS [MINUTES]], dag, doors [SECONDS], fetch, fuzz [ROW] [MINUTES], gossip, histories [COUNT [FIRST SEED]], import [ROWS], journal, late [PROJECT [MILLISECONDS]], live [CHANGES], load [SESSIONS [MINUTES]], maps [ITEMS], micro [FILTER], model, mutants [NAME [SEEDS]], nodes [ENTRIES BRANCHES], objects [COUNT], parts [KEYS], peers [ROW...], phrase [OBJECTS], privacy [ASKS], signed [ENTRIES], sim [COUNT [FIRST SEED]] or sim --seed SEED, sim-short [COUNT [FIRST SEED]], smoke, soak [COMMANDS SESSIONS OBJECTS], space [TRANSACTIONS], sync, tab [ENTRIES CHANGES], tab-find [ITEMS], tables [ITEMS], text, text-trace, typing [EDITS]");
+        Console.Error.WriteLine($"unknown scenario '{scenario}': use one of akka-journal, attachments [MIB COUNT], cluster, coverage [SEEDS [MINUTES]], "
+            + "dag, doors [SECONDS], fetch, fuzz [ROW] [MINUTES], gossip, histories [COUNT [FIRST SEED]], import [ROWS], journal, "
+            + "late [PROJECT [MILLISECONDS]], live [CHANGES], load [SESSIONS [MINUTES]], maps [ITEMS], micro [FILTER], "
+            + "model, mutants [NAME [SEEDS]], nodes [ENTRIES BRANCHES], objects [COUNT], parts [KEYS], peers [ROW...], phrase [OBJECTS], privacy [ASKS], "
+            + "signed [ENTRIES], sim [COUNT [FIRST SEED]] or sim --seed SEED, sim-short [COUNT [FIRST SEED]], smoke, soak [COMMANDS SESSIONS OBJECTS], "
+            + "space [TRANSACTIONS], sync, tab [ENTRIES CHANGES], tab-find [ITEMS], tables [ITEMS], text, text-trace, typing [EDITS]");
         return 2;
 }
 return 0;

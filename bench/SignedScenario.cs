@@ -29,14 +29,17 @@ internal static class SignedScenario
             Directory.CreateDirectory(served);
             var id = Build(Path.Combine(served, NodeActor.StoreName), count);
             using var server = Start("signed-node", served, id.ToString());
-            var address = PeerAddress.TryParse((await server.StandardOutput.ReadLineAsync())!, out var from, out string why) ? from : throw new InvalidOperationException(why);
+            var address = PeerAddress.TryParse((await server.StandardOutput.ReadLineAsync())!, out var from, out string why)
+                ? from
+                : throw new InvalidOperationException(why);
             output.WriteLine("    bare/s  received/s  ratio   bare us  receiver us  ratio   (us of processor time a signature, an entry)");
             for (int round = 0; round <= Rounds; round++)
             {
                 var (alone, received) = (VerifyOnAllCores(), await ReceiveAsync(Path.Combine(root, $"copy-{round}"), address, id, count));
                 if (round == 0) continue;   // warms up
                 output.WriteLine(string.Create(CultureInfo.InvariantCulture,
-                    $"{alone.ASecond,10:0} {received.ASecond,11:0} {received.ASecond / alone.ASecond,6:0.00} {alone.Processor,9:0.0} {received.Processor,12:0.0} {alone.Processor / received.Processor,6:0.00}"));
+                    $"{alone.ASecond,10:0} {received.ASecond,11:0} {received.ASecond / alone.ASecond,6:0.00} "
+                    + $"{alone.Processor,9:0.0} {received.Processor,12:0.0} {alone.Processor / received.Processor,6:0.00}"));
             }
             server.StandardInput.Close();
             await server.WaitForExitAsync();
@@ -74,7 +77,8 @@ internal static class SignedScenario
         var clock = Rate.Begin();
         Parallel.For(0, Environment.ProcessorCount, _ =>
         {
-            for (int i = 0; i < BareCount; i++) if (!key.PublicKey.TryVerify(message, signature, out var why)) throw new InvalidOperationException(why.ToString());
+            for (int i = 0; i < BareCount; i++)
+                if (!key.PublicKey.TryVerify(message, signature, out var why)) throw new InvalidOperationException(why.ToString());
         });
         return clock.After(BareCount * Environment.ProcessorCount);
     }
@@ -84,7 +88,8 @@ internal static class SignedScenario
     {
         var authors = Enumerable.Range(1, 8).Select(i => SecretKey.FromSeed([.. Enumerable.Repeat((byte)i, SecretKey.SeedBytes)])).ToArray();
         using var journal = SqliteJournal.Open(path);
-        var caps = new Written(CapabilityPayloads.Create(CapabilityType.Ours, "bench", [.. authors.Select(a => a.PublicKey)], new Dictionary<string, string[]> { ["write"] = ["creator"] }), null);
+        var managers = new Dictionary<string, string[]> { ["write"] = ["creator"] };
+        var caps = new Written(CapabilityPayloads.Create(CapabilityType.Ours, "bench", [.. authors.Select(a => a.PublicKey)], managers), null);
         var rules = new AuthorityRules(caps.Replica.Id.ToString(), new Dictionary<string, string> { ["add"] = "write" }, [], RefAdvanceCreators: true);
         var set = new Written(SetPayloads.Create(new() { Seed = "bench", Authority = rules }, forOriginals: false), caps);
         for (int i = 0; i < count; i++) set.Add(SetPayloads.Add($"element number {i} of the bench"), authors[i % authors.Length]);
@@ -147,7 +152,8 @@ internal static class SignedScenario
 
         public readonly record struct Clock(long Started, TimeSpan Used)
         {
-            public Rate After(int count) => new(count / Stopwatch.GetElapsedTime(Started).TotalSeconds, (Environment.CpuUsage.TotalTime - Used).TotalMicroseconds / count);
+            public Rate After(int count) =>
+                new(count / Stopwatch.GetElapsedTime(Started).TotalSeconds, (Environment.CpuUsage.TotalTime - Used).TotalMicroseconds / count);
         }
     }
 

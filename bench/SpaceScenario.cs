@@ -48,7 +48,8 @@ internal sealed class SpaceScenario : IPayloadSource
             var bench = new SpaceScenario();
             long before = GC.GetTotalMemory(true);
             double line = bench.Line(history);
-            output.WriteLine($"  each of them admitted and the space settled with it: {line:0} us; kept in memory: {(GC.GetTotalMemory(true) - before) / history} bytes each");
+            output.WriteLine($"  each of them admitted and the space settled with it: {line:0} us; "
+                + $"kept in memory: {(GC.GetTotalMemory(true) - before) / history} bytes each");
             bench.Branches(output);
             bench.Spam(output, 10_000);
             bench.Reopened(output);
@@ -87,7 +88,8 @@ internal sealed class SpaceScenario : IPayloadSource
                 worst = Math.Max(worst, settled);
             }
         }
-        output.WriteLine($"  50 branches of 1 to 10: admit {Microseconds(admit) / 500:0} us, settle {Microseconds(settle) / 500:0} us on average, {Microseconds(worst):0} us at most");
+        output.WriteLine($"  50 branches of 1 to 10: admit {Microseconds(admit) / 500:0} us, "
+            + $"settle {Microseconds(settle) / 500:0} us on average, {Microseconds(worst):0} us at most");
         var merged = Make(Offices[1], Sale(), _replica.Log.Frontier);
         long both = Timed(() => Admit(merged)), after = Timed(Settle);
         output.WriteLine($"  the one that has heard of all 50: admit {Microseconds(both):0} us, settle {Microseconds(after):0} us");
@@ -115,8 +117,10 @@ internal sealed class SpaceScenario : IPayloadSource
         long one = Timed(() => Admit(sale)), again = Timed(Settle);
         var seen = Make(Offices[0], Sale(), _replica.Log.Frontier);
         long last = Timed(() => Admit(seen)), after = Timed(Settle);
-        output.WriteLine($"  a concurrent branch of {count:N0}: admit {Microseconds(admit) / count:0} us each, settle once {Microseconds(settle) / 1000:0.0} ms");
-        output.WriteLine($"  a sale beside it: admit {Microseconds(one):0} us, settle {Microseconds(again) / 1000:0.0} ms; one on top of all: admit {Microseconds(last):0} us, settle {Microseconds(after):0} us");
+        output.WriteLine($"  a concurrent branch of {count:N0}: admit {Microseconds(admit) / count:0} us each, "
+            + $"settle once {Microseconds(settle) / 1000:0.0} ms");
+        output.WriteLine($"  a sale beside it: admit {Microseconds(one):0} us, settle {Microseconds(again) / 1000:0.0} ms; "
+            + $"one on top of all: admit {Microseconds(last):0} us, settle {Microseconds(after):0} us");
     }
 
     private void Reopened(TextWriter output)

@@ -56,7 +56,8 @@ internal sealed class StartupProfile : EventListener
 
     private static async Task UntilAsync(ObjectHandle o, int entries)
     {
-        await foreach (object _ in o.ChangesAsync<object>(new ObjectMessages.Something(), Position.Empty)) if ((await o.StatusAsync()).Entries >= entries) return;
+        await foreach (object _ in o.ChangesAsync<object>(new ObjectMessages.Something(), Position.Empty))
+            if ((await o.StatusAsync()).Entries >= entries) return;
     }
 
     protected override void OnEventSourceCreated(EventSource source)

@@ -23,8 +23,10 @@ public static class SyncScenario
                 {
                     Pull(entries / 10, branches, packed);   // warm
                     var (elapsed, bytes, allocated) = Pull(entries, branches, packed);
-                    to.WriteLine($"sync {entries,6} entries, {branches,2} branches, {(packed ? "packed" : "as with an older node")}: {elapsed.TotalMilliseconds,7:F0} ms, {entries / elapsed.TotalSeconds,8:F0} entries/s, "
-                        + $"{elapsed.TotalMicroseconds / entries,5:F1} us an entry for both sides, {bytes / entries} bytes sent and {allocated / entries} allocated an entry");
+                    to.WriteLine($"sync {entries,6} entries, {branches,2} branches, {(packed ? "packed" : "as with an older node")}: "
+                        + $"{elapsed.TotalMilliseconds,7:F0} ms, {entries / elapsed.TotalSeconds,8:F0} entries/s, "
+                        + $"{elapsed.TotalMicroseconds / entries,5:F1} us an entry for both sides, "
+                        + $"{bytes / entries} bytes sent and {allocated / entries} allocated an entry");
                 }
             }
         }

@@ -72,7 +72,8 @@ public static class TextScenario
 
         void Print(string line) => to.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{line}"));
         void Rate(string what, Stopwatch time, int count) => to.WriteLine(string.Create(CultureInfo.InvariantCulture,
-            $"{what,-52} {time.Elapsed.TotalMilliseconds,9:F0} ms {time.Elapsed.TotalMicroseconds / count,8:F2} us an edit {count / time.Elapsed.TotalSeconds,10:F0} edits/s"));
+            $"{what,-52} {time.Elapsed.TotalMilliseconds,9:F0} ms {time.Elapsed.TotalMicroseconds / count,8:F2} us an edit "
+            + $"{count / time.Elapsed.TotalSeconds,10:F0} edits/s"));
     }
 
     private static void Stored(List<Entry> entries, string final, Action<string> print)
@@ -83,14 +84,16 @@ public static class TextScenario
             string path = Path.Combine(directory.FullName, "journal.db");
             using (var journal = SqliteJournal.Open(path)) Histories.Store(entries, journal);
             long payloads = entries.Sum(e => (long)JsonText.Write(e.Payload).Length);
-            print(string.Create(CultureInfo.InvariantCulture, $"stored: {new FileInfo(path).Length >> 10} KiB of SQLite, of which payloads {payloads >> 10} KiB"));
+            print(string.Create(CultureInfo.InvariantCulture,
+                $"stored: {new FileInfo(path).Length >> 10} KiB of SQLite, of which payloads {payloads >> 10} KiB"));
             var watch = Stopwatch.StartNew();
             using var stored = SqliteJournal.Open(path);
             var id = entries[0].Hash;
             var loaded = StoredReplica.Read(id, stored, new PayloadStore(id, stored, CachedBytesMax), TypeRegistry.BuiltIn);
             var indexed = watch.Elapsed;
             if (TextOf(loaded) != final) throw new InvalidOperationException("the stored text differs");
-            print(string.Create(CultureInfo.InvariantCulture, $"load from SQLite: {watch.Elapsed.TotalMilliseconds:F0} ms, of which the index {indexed.TotalMilliseconds:F0} ms"));
+            print(string.Create(CultureInfo.InvariantCulture,
+                $"load from SQLite: {watch.Elapsed.TotalMilliseconds:F0} ms, of which the index {indexed.TotalMilliseconds:F0} ms"));
         }
         finally
         {
@@ -111,7 +114,8 @@ public static class TextScenario
             if (atOnce) writer.Delete(0, length);
             else while (writer.Length > 0) writer.Delete(0, 1);
             if (writer.Length != 0) throw new InvalidOperationException("something is left");
-            print(string.Create(CultureInfo.InvariantCulture, $"all {length} characters deleted {(atOnce ? "at once" : "one by one")}: {watch.Elapsed.TotalMilliseconds:F0} ms"));
+            print(string.Create(CultureInfo.InvariantCulture,
+                $"all {length} characters deleted {(atOnce ? "at once" : "one by one")}: {watch.Elapsed.TotalMilliseconds:F0} ms"));
         }
     }
 
@@ -131,9 +135,12 @@ public static class TextScenario
             if (i % 3 == 0) writer.Delete(random.Next(length - 5), 5);
             else writer.Insert(random.Next(length + 1), "edit");
         }
-        print(string.Create(CultureInfo.InvariantCulture, $"100,000 characters, {edits} edits at random places: {watch.Elapsed.TotalMicroseconds / edits:F2} us an edit, {writer.Length} characters after"));
+        print(string.Create(CultureInfo.InvariantCulture,
+            $"100,000 characters, {edits} edits at random places: {watch.Elapsed.TotalMicroseconds / edits:F2} us an edit, {writer.Length} characters after"));
         watch.Restart();
-        var fresh = Replica.Reopen(writer.Replica.Id, Enumerable.Range(0, writer.Replica.Log.Count).Select(i => (writer.Replica.Log.HeaderOf(i), writer.Replica.Log.TagsOf(i))), store, TypeRegistry.BuiltIn);
+        var fresh = Replica.Reopen(writer.Replica.Id,
+            Enumerable.Range(0, writer.Replica.Log.Count).Select(i => (writer.Replica.Log.HeaderOf(i), writer.Replica.Log.TagsOf(i))),
+            store, TypeRegistry.BuiltIn);
         if (TextOf(fresh) != TextOf(writer.Replica)) throw new InvalidOperationException("the loaded text differs");
         print(string.Create(CultureInfo.InvariantCulture, $"loaded again in {watch.Elapsed.TotalMilliseconds:F0} ms"));
     }

@@ -5,7 +5,9 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Bench;
 
-/// <summary>The trace of <see cref="TextScenario"/> as an editor would give it to a node: what is typed in one go is written as one entry, and all of it is on disk.</summary>
+/// <summary>
+/// The trace of <see cref="TextScenario"/> as an editor would give it to a node: what is typed in one go is written as one entry, and all of it is on disk.
+/// </summary>
 public static class TypingScenario
 {
     /// <summary>Runs it and prints what it took and takes.</summary>

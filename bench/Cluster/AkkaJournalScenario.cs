@@ -18,7 +18,8 @@ internal static class AkkaJournalScenario
         {
             (string Name, IJournal Journal)[] journals =
             [
-                ("SQLite", SqliteJournal.Open(Path.Combine(folder, "store.db"))), ("Akka on SQLite", Akka($"Data Source={Path.Combine(folder, "akka.db")}", "SQLite.MS")),
+                ("SQLite", SqliteJournal.Open(Path.Combine(folder, "store.db"))),
+                ("Akka on SQLite", Akka($"Data Source={Path.Combine(folder, "akka.db")}", "SQLite.MS")),
                 .. server is null ? [] : new (string, IJournal)[]
                 {
                     ("PostgreSQL", PostgresJournal.Open(new() { ConnectionString = server.ConnectionString, Schema = "bench" })),
@@ -32,7 +33,8 @@ internal static class AkkaJournalScenario
                 {
                     Rate(journal, together, Rounds);   // code is compiled, tables are warm
                     double[] rates = [.. Enumerable.Range(0, Rounds).Select(round => Rate(journal, together, round)).Order()];
-                    output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{together,5} a commit  {name,-20} {rates[Rounds / 2],9:F0} entries/s (median of {Rounds}; {rates[0]:F0} to {rates[^1]:F0})"));
+                    output.WriteLine(string.Create(CultureInfo.InvariantCulture,
+                        $"{together,5} a commit  {name,-20} {rates[Rounds / 2],9:F0} entries/s (median of {Rounds}; {rates[0]:F0} to {rates[^1]:F0})"));
                 }
             }
             foreach (var (name, journal) in journals)

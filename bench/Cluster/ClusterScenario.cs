@@ -18,14 +18,18 @@ using Hhs.Model.Types.Set;
 namespace Hhs.Bench.Cluster;
 
 /// <summary>The same work on a node by itself, on a cluster of one, and on a cluster of three, all on this machine: what being spread costs.</summary>
-/// <remarks>All nodes are in this process, each with its actor system and a port; what they say to one another goes over TCP. Two cores show the cost of the hop; not how it scales.</remarks>
+/// <remarks>
+/// All nodes are in this process, each with its actor system and a port; what they say to one another goes over TCP. Two cores show the cost of the hop; not
+/// how it scales.
+/// </remarks>
 internal static class ClusterScenario
 {
     public static async Task RunAsync(TextWriter output)
     {
         output.WriteLine(Text($"baseline: SHA-256 of 300 bytes {NodesScenario.ShaMicroseconds():0.00} us; {Environment.ProcessorCount} cores"));
         await using (var warmUp = await Nodes.StartAsync(3, new SharedStore().Open)) await MeasureAsync(TextWriter.Null, "", warmUp, 300);   // code is compiled
-        output.WriteLine("store       nodes      one write, us: here p50/p99/cpu   over the hop p50/p99/cpu   64 at once: writes/s, cpu us   peer gets entries/s   peer's entries/s stored");
+        output.WriteLine("store       nodes      one write, us: here p50/p99/cpu   over the hop p50/p99/cpu"
+            + "   64 at once: writes/s, cpu us   peer gets entries/s   peer's entries/s stored");
         foreach (int count in (int[])[0, 1, 3])
         {
             await using var nodes = await Nodes.StartAsync(count, new SharedStore().Open);
@@ -40,7 +44,8 @@ internal static class ClusterScenario
         using var server = PostgresServer.Start();
         foreach (int count in (int[])[0, 1, 3])
         {
-            await using var nodes = await Nodes.StartAsync(count, () => PostgresJournal.Open(new() { ConnectionString = server.ConnectionString, Schema = $"bench_{count}" }));
+            await using var nodes = await Nodes.StartAsync(count,
+                () => PostgresJournal.Open(new() { ConnectionString = server.ConnectionString, Schema = $"bench_{count}" }));
             await MeasureAsync(output, "postgresql", nodes, 1000);
         }
     }
@@ -48,7 +53,8 @@ internal static class ClusterScenario
     private static async Task MeasureAsync(TextWriter output, string store, Nodes nodes, int writes)
     {
         var sets = new List<SetHandle>();
-        while (sets.Count < Objects || (nodes.All.Count > 1 && await FirstAsync(nodes, sets, here: false) is null) || await FirstAsync(nodes, sets, here: true) is null)
+        while (sets.Count < Objects || (nodes.All.Count > 1 && await FirstAsync(nodes, sets, here: false) is null)
+            || await FirstAsync(nodes, sets, here: true) is null)
             sets.Add(await nodes.All[0].CreateSetAsync(new SetOptions { Seed = $"bench {sets.Count}" }));
         string here = await OneAtATimeAsync((await FirstAsync(nodes, sets, here: true))!, writes);
         string hop = await FirstAsync(nodes, sets, here: false) is { } far ? await OneAtATimeAsync(far, writes) : "-";
@@ -104,7 +110,8 @@ internal static class ClusterScenario
         var id = Model.Hashing.ContentHash.Of("an object"u8);
         var ask = new ToEntity(id, new ObjectsProtocol.ToObject(id, new ObjectProtocol.Apply(new Hhs.Actors.Objects.SetMessages.Add((Literal)"one 1000"))));
         var answer = new ObjectProtocol.Applied(id);
-        output.WriteLine(Text($"over the hop, a write: 2 messages, {system.Serialization.FindSerializerFor(ask).ToBinary(ask).Length} and {system.Serialization.FindSerializerFor(answer).ToBinary(answer).Length} bytes"));
+        output.WriteLine(Text($"over the hop, a write: 2 messages, {system.Serialization.FindSerializerFor(ask).ToBinary(ask).Length} ")
+            + Text($"and {system.Serialization.FindSerializerFor(answer).ToBinary(answer).Length} bytes"));
         foreach (object message in (object[])[ask, answer])
         {
             var serializer = (Akka.Serialization.SerializerWithStringManifest)system.Serialization.FindSerializerFor(message);
@@ -116,7 +123,8 @@ internal static class ClusterScenario
                 double writing = Stopwatch.GetElapsedTime(started).TotalMicroseconds / 20_000;
                 started = Stopwatch.GetTimestamp();
                 for (int i = 0; i < 20_000; i++) serializer.FromBinary(bytes, serializer.Manifest(message));
-                if (round == 1) output.WriteLine(Text($"  {message.GetType().Name}: written in {writing:0.0} us, read in {Stopwatch.GetElapsedTime(started).TotalMicroseconds / 20_000:0.0} us"));
+                double reading = Stopwatch.GetElapsedTime(started).TotalMicroseconds / 20_000;
+                if (round == 1) output.WriteLine(Text($"  {message.GetType().Name}: written in {writing:0.0} us, read in {reading:0.0} us"));
             }
         }
     }
@@ -164,13 +172,15 @@ internal static class ClusterScenario
                 nodes.All.Add(count == 0 ? await HhsNode.StartAsync(settings) : await ClusterNode.StartAsync(settings, OnLoopback));
                 if (count == 0) break;
                 await Akka.Cluster.Cluster.Get(nodes.All[i].System).JoinAsync(Akka.Cluster.Cluster.Get(nodes.All[0].System).SelfAddress);
-                while (nodes.All.Any(n => Akka.Cluster.Cluster.Get(n.System).State.Members.Count(m => m.Status == Akka.Cluster.MemberStatus.Up) != i + 1)) await Task.Delay(20);
+                while (nodes.All.Any(n => Akka.Cluster.Cluster.Get(n.System).State.Members.Count(m => m.Status == Akka.Cluster.MemberStatus.Up) != i + 1))
+                    await Task.Delay(20);
             }
             return nodes;
         }
 
         public async Task<bool> IsAtFirstAsync(SetHandle set) => Name == "by itself" || (await All[0].System
-            .ActorSelection($"/user/hhs/objects/registry/{Hhs.Cluster.Placement.ObjectMessageExtractor.NameOf(set.Id)}").Ask<ActorIdentity>(new Identify(null), TimeSpan.FromSeconds(10))).Subject is not null;
+            .ActorSelection($"/user/hhs/objects/registry/{Hhs.Cluster.Placement.ObjectMessageExtractor.NameOf(set.Id)}")
+            .Ask<ActorIdentity>(new Identify(null), TimeSpan.FromSeconds(10))).Subject is not null;
 
         public async ValueTask DisposeAsync()
         {
@@ -183,7 +193,8 @@ internal static class ClusterScenario
             akka.loglevel = OFF
             akka.stdout-loglevel = OFF
             akka.remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0 }
-            akka.cluster { gossip-interval = 200ms, leader-actions-interval = 200ms, periodic-tasks-initial-delay = 100ms, failure-detector.acceptable-heartbeat-pause = 30s }
+            akka.cluster { gossip-interval = 200ms, leader-actions-interval = 200ms, periodic-tasks-initial-delay = 100ms }
+            akka.cluster.failure-detector.acceptable-heartbeat-pause = 30s
             akka.cluster.sharding.rebalance-interval = 1h
             hhs.cluster.look-again = 1s
             """);

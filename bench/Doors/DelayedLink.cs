@@ -3,7 +3,9 @@ using System.Net.Sockets;
 
 namespace Hhs.Bench.Doors;
 
-/// <summary>Way to a port of this machine that is as long as one around the world: what is sent takes half of a round trip, and a connection a whole one before that.</summary>
+/// <summary>
+/// Way to a port of this machine that is as long as one around the world: what is sent takes half of a round trip, and a connection a whole one before that.
+/// </summary>
 internal sealed class DelayedLink : IDisposable
 {
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);

@@ -10,7 +10,10 @@ using Hhs.Protocols.Doors;
 
 namespace Hhs.Bench.Doors;
 
-/// <summary>Costs of calls through a relay: round trips, memory of a node that stands by, and the processor's time of what is passed on. The relay is a process of its own.</summary>
+/// <summary>
+/// Costs of calls through a relay: round trips, memory of a node that stands by, and the processor's time of what is passed on. The relay is a process of its
+/// own.
+/// </summary>
 internal static class DoorCosts
 {
     public static async Task RunAsync(TextWriter output, int seconds)
@@ -46,7 +49,8 @@ internal static class DoorCosts
         while (await Console.In.ReadLineAsync() is not null)
         {
             using var self = Process.GetCurrentProcess();
-            Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{GC.GetTotalMemory(forceFullCollection: true)} {self.WorkingSet64} {self.TotalProcessorTime.TotalSeconds:R}"));
+            Console.WriteLine(string.Create(CultureInfo.InvariantCulture,
+                $"{GC.GetTotalMemory(forceFullCollection: true)} {self.WorkingSet64} {self.TotalProcessorTime.TotalSeconds:R}"));
         }
     }
 
@@ -66,7 +70,8 @@ internal static class DoorCosts
             await node.CallAsync(cancel);
             through.Add(Stopwatch.GetElapsedTime(started) / RoundTrip);
         }
-        output.WriteLine($"a connection is open after {direct.Min():0.0} round trips of {RoundTrip.TotalMilliseconds:0} ms, and after {through.Min():0.0} through a door");
+        output.WriteLine($"a connection is open after {direct.Min():0.0} round trips of {RoundTrip.TotalMilliseconds:0} ms, "
+            + $"and after {through.Min():0.0} through a door");
     }
 
     private static async Task PassAsync(TextWriter output, Process relay, KeyId key, Uri at, int seconds, CancellationToken cancel)
@@ -81,7 +86,8 @@ internal static class DoorCosts
         await Task.Delay(TimeSpan.FromSeconds(seconds), cancel);
         var after = await MeasureAsync(relay);
         double megabytes = (pair.Swallowed - swallowed) / 1e6;
-        output.WriteLine($"without a bound one connection gets {megabytes / Stopwatch.GetElapsedTime(started).TotalSeconds:0} MB/s through, and {megabytes / (after.Processor - before.Processor):0} MB for each second of the relay's processor time");
+        output.WriteLine($"without a bound one connection gets {megabytes / Stopwatch.GetElapsedTime(started).TotalSeconds:0} MB/s through, "
+            + $"and {megabytes / (after.Processor - before.Processor):0} MB for each second of the relay's processor time");
         await ending.CancelAsync();
         await sending;
     }
@@ -90,16 +96,19 @@ internal static class DoorCosts
     {
         var before = await MeasureAsync(relay);
         var nodes = new List<StandingNode>();
-        foreach (var some in Enumerable.Range(0, Waiting).Chunk(20)) nodes.AddRange(await Task.WhenAll(some.Select(_ => StandingNode.StandAsync(key, at, cancel))));
+        foreach (var some in Enumerable.Range(0, Waiting).Chunk(20))
+            nodes.AddRange(await Task.WhenAll(some.Select(_ => StandingNode.StandAsync(key, at, cancel))));
         var after = await MeasureAsync(relay);
-        output.WriteLine($"{Waiting} nodes stand by: {(after.Resident - before.Resident) / 1024 / Waiting:0} KiB resident and {(after.Heap - before.Heap) / 1024 / Waiting:0} KiB of managed heap each");
+        output.WriteLine($"{Waiting} nodes stand by: {(after.Resident - before.Resident) / 1024 / Waiting:0} KiB resident "
+            + $"and {(after.Heap - before.Heap) / 1024 / Waiting:0} KiB of managed heap each");
         foreach (var node in nodes) node.Dispose();
     }
 
     private static async Task<(double Heap, double Resident, double Processor)> MeasureAsync(Process relay)
     {
         await relay.StandardInput.WriteLineAsync("memory");
-        double[] said = [.. (await relay.StandardOutput.ReadLineAsync() ?? throw new InvalidOperationException("the relay has ended")).Split(' ').Select(text => double.Parse(text, CultureInfo.InvariantCulture))];
+        string line = await relay.StandardOutput.ReadLineAsync() ?? throw new InvalidOperationException("the relay has ended");
+        double[] said = [.. line.Split(' ').Select(text => double.Parse(text, CultureInfo.InvariantCulture))];
         return (said[0], said[1], said[2]);
     }
 

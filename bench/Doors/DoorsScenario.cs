@@ -27,7 +27,8 @@ internal static class DoorsScenario
             double rate = (busy.Swallowed - before) / Stopwatch.GetElapsedTime(started).TotalSeconds / (1 << 20);
             await ending.CancelAsync();
             await sending;
-            output.WriteLine($"round {round + 1}: 99 of 100 answers come within {alone[^1]:0.0} ms, and within {beside[^1]:0.0} ms beside a connection that gets {rate:0.0} MiB/s through");
+            output.WriteLine($"round {round + 1}: 99 of 100 answers come within {alone[^1]:0.0} ms, "
+                + $"and within {beside[^1]:0.0} ms beside a connection that gets {rate:0.0} MiB/s through");
         }
         output.WriteLine($"median: {Median(alone):0.0} ms alone, {Median(beside):0.0} ms beside it: {Median(beside) / Median(alone):0.0} times as long");
     }

@@ -16,7 +16,8 @@ internal static class FuzzNode
         using var last = file.CreateViewAccessor();
         var edges = new Edges();
         int seed = Environment.ProcessId;
-        (Parser Parser, Fuzzing Fuzzing)[] rows = [.. Parsers.All.Where(parser => row.Length == 0 || parser.Name == row).Select(parser => (parser, new Fuzzing(parser, seed)
+        var chosen = Parsers.All.Where(parser => row.Length == 0 || parser.Name == row);
+        (Parser Parser, Fuzzing Fuzzing)[] rows = [.. chosen.Select(parser => (parser, new Fuzzing(parser, seed)
         {
             Covers = edges.Take,
             Trying = input =>
@@ -50,7 +51,11 @@ internal static class FuzzNode
                 KeptInputs.Write(kept, parser.Name, fuzzing.Kept);
             }
         }
-        foreach (var (parser, fuzzing) in rows) to.WriteLine($"{parser.Name,-24} {fuzzing.Tried,12:n0} inputs {fuzzing.Taken,12:n0} read {fuzzing.Kept.Count(),6:n0} kept {fuzzing.Places,6:n0} reasons and shapes");
+        foreach (var (parser, fuzzing) in rows)
+        {
+            to.WriteLine($"{parser.Name,-24} {fuzzing.Tried,12:n0} inputs {fuzzing.Taken,12:n0} read "
+                + $"{fuzzing.Kept.Count(),6:n0} kept {fuzzing.Places,6:n0} reasons and shapes");
+        }
         to.WriteLine($"{edges.Count:n0} edges, {found.Count} findings");
         return found.Count > 0 ? 1 : 0;
 
@@ -68,7 +73,8 @@ internal static class FuzzNode
     {
         byte[] all = File.ReadAllBytes(Path.Join(program, LastInput));
         int length = Math.Min(BitConverter.ToInt32(all), LastInputBytes - 200);
-        return new Finding(Parsers.Named(System.Text.Encoding.UTF8.GetString(all.AsSpan(LastInputBytes - 100)).TrimEnd('\0')), all[sizeof(int)..(sizeof(int) + length)], "the process ended, or did not go on for half a minute").ToString();
+        var parser = Parsers.Named(System.Text.Encoding.UTF8.GetString(all.AsSpan(LastInputBytes - 100)).TrimEnd('\0'));
+        return new Finding(parser, all[sizeof(int)..(sizeof(int) + length)], "the process ended, or did not go on for half a minute").ToString();
     }
 
     private static void Say(Parser parser, MemoryMappedViewAccessor last)

@@ -13,7 +13,8 @@ internal static class FuzzScenario
     /// <returns>1 if something was found.</returns>
     public static int Run(TextWriter to, string[] arguments)
     {
-        string row = arguments.FirstOrDefault(argument => !char.IsAsciiDigit(argument[0])) ?? "", minutes = arguments.FirstOrDefault(argument => char.IsAsciiDigit(argument[0])) ?? "1";
+        string row = arguments.FirstOrDefault(argument => !char.IsAsciiDigit(argument[0])) ?? "";
+        string minutes = arguments.FirstOrDefault(argument => char.IsAsciiDigit(argument[0])) ?? "1";
         if (row.Length > 0 && Parsers.All.All(parser => parser.Name != row))
         {
             to.WriteLine($"'{row}' is none of {string.Join(", ", Parsers.All)}");
@@ -25,7 +26,8 @@ internal static class FuzzScenario
         {
             Copy(AppContext.BaseDirectory, program);
             foreach (string name in Instrumented) Fuzzer.Instrument(Path.Join(program, name + ".dll"), _ => true, Options.Value);
-            using var node = Process.Start(new ProcessStartInfo("dotnet", [Path.Join(program, "Hhs.Bench.dll"), "fuzz-node", kept, row, double.Parse(minutes, CultureInfo.InvariantCulture).ToString(CultureInfo.InvariantCulture)]))!;
+            string duration = double.Parse(minutes, CultureInfo.InvariantCulture).ToString(CultureInfo.InvariantCulture);
+            using var node = Process.Start(new ProcessStartInfo("dotnet", [Path.Join(program, "Hhs.Bench.dll"), "fuzz-node", kept, row, duration]))!;
             node.WaitForExit();
             if (node.ExitCode is 0 or 1) return node.ExitCode;
             to.WriteLine(FuzzNode.Last(program));
@@ -39,8 +41,10 @@ internal static class FuzzScenario
 
     private static void Copy(string from, string to)
     {
-        foreach (string folder in Directory.EnumerateDirectories(from, "*", SearchOption.AllDirectories)) Directory.CreateDirectory(Path.Join(to, Path.GetRelativePath(from, folder)));
-        foreach (string file in Directory.EnumerateFiles(from, "*", SearchOption.AllDirectories)) File.Copy(file, Path.Join(to, Path.GetRelativePath(from, file)));
+        foreach (string folder in Directory.EnumerateDirectories(from, "*", SearchOption.AllDirectories))
+            Directory.CreateDirectory(Path.Join(to, Path.GetRelativePath(from, folder)));
+        foreach (string file in Directory.EnumerateFiles(from, "*", SearchOption.AllDirectories))
+            File.Copy(file, Path.Join(to, Path.GetRelativePath(from, file)));
     }
 
     private static readonly string[] Instrumented = ["Hhs.Model", "Hhs.Protocols", "Hhs.Replicas", "Hhs.Peer", "Hhs.Files", "Hhs.Actors", "Hhs.Cluster", "hhs"];

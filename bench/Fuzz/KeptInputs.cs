@@ -6,7 +6,9 @@ namespace Hhs.Bench.Fuzz;
 internal static class KeptInputs
 {
     public static IEnumerable<byte[]> Read(string folder, string row) =>
-        Directory.Exists(Path.Join(folder, row)) ? [.. Directory.EnumerateFiles(Path.Join(folder, row)).Order(StringComparer.Ordinal).Select(File.ReadAllBytes)] : [];
+        Directory.Exists(Path.Join(folder, row))
+            ? [.. Directory.EnumerateFiles(Path.Join(folder, row)).Order(StringComparer.Ordinal).Select(File.ReadAllBytes)]
+            : [];
 
     public static void Write(string folder, string row, IEnumerable<byte[]> inputs)
     {

@@ -52,7 +52,8 @@ internal sealed class Crowd(Uri node, KeyId expected, IReadOnlyList<Entry> objec
         using var often = new PeriodicTimer(TimeSpan.FromMilliseconds(20));
         for (var waited = Stopwatch.StartNew(); arrivals.Count < _peers.Count; await often.WaitForNextTickAsync())
         {
-            if (waited.Elapsed > TimeSpan.FromMinutes(1)) throw new TimeoutException($"a change reached {arrivals.Count} of {_peers.Count} peers in a minute; lost: {string.Join("; ", _lost)}");
+            if (waited.Elapsed > TimeSpan.FromMinutes(1))
+                throw new TimeoutException($"a change reached {arrivals.Count} of {_peers.Count} peers in a minute; lost: {string.Join("; ", _lost)}");
         }
         _arrivals.TryRemove(entry, out _);
         return [.. arrivals.Select(at => Stopwatch.GetElapsedTime(since, at).TotalMilliseconds).Order()];

@@ -40,7 +40,8 @@ internal static class LoadNode
                 if (line == "memory")
                 {
                     using var self = Process.GetCurrentProcess();
-                    Console.WriteLine($"{self.WorkingSet64} {GC.GetTotalMemory(forceFullCollection: true)} {self.TotalProcessorTime.TotalSeconds:R} {self.Threads.Count}");
+                    Console.WriteLine(
+                        $"{self.WorkingSet64} {GC.GetTotalMemory(forceFullCollection: true)} {self.TotalProcessorTime.TotalSeconds:R} {self.Threads.Count}");
                     continue;
                 }
                 var set = sets[int.Parse(line)];

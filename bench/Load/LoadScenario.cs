@@ -45,8 +45,11 @@ internal static class LoadScenario
         await crowd.UntilAllHaveAsync(Entries);
         double synced = clock.Elapsed.TotalSeconds;
         var after = await MeasureAsync(node);
-        output.WriteLine($"{sessions} sessions: connected in {connected:0.0} s ({sessions / connected:0} handshakes/s), all {Objects} objects of {Entries} entries synced after {synced:0.0} s");
-        output.WriteLine($"node: {after.Processor - before.Processor:0.0} s of processor time, {(after.Resident - before.Resident) / 1024.0 / sessions:0} KiB resident and {(after.Heap - before.Heap) / 1024.0 / sessions:0} KiB of managed heap a session, {after.Threads} threads");
+        output.WriteLine($"{sessions} sessions: connected in {connected:0.0} s ({sessions / connected:0} handshakes/s), "
+            + $"all {Objects} objects of {Entries} entries synced after {synced:0.0} s");
+        output.WriteLine($"node: {after.Processor - before.Processor:0.0} s of processor time, "
+            + $"{(after.Resident - before.Resident) / 1024.0 / sessions:0} KiB resident "
+            + $"and {(after.Heap - before.Heap) / 1024.0 / sessions:0} KiB of managed heap a session, {after.Threads} threads");
     }
 
     private static async Task ChangesAsync(TextWriter output, Process node, Crowd crowd, int changes)
@@ -62,7 +65,8 @@ internal static class LoadScenario
         }
         var after = await MeasureAsync(node);
         all.Sort();
-        output.WriteLine($"one change to {crowd.Size} peers, {changes} times: reaches a peer after {At(all, 0.5):0} ms (p50), {At(all, 0.99):0} ms (p99); all after {last.Max():0} ms at most; node {(after.Processor - before.Processor) / changes * 1000:0} ms of processor time a change");
+        output.WriteLine($"one change to {crowd.Size} peers, {changes} times: reaches a peer after {At(all, 0.5):0} ms (p50), {At(all, 0.99):0} ms (p99); "
+            + $"all after {last.Max():0} ms at most; node {(after.Processor - before.Processor) / changes * 1000:0} ms of processor time a change");
     }
 
     // A change a second: what grows without bound shows in the heap after a collection.
@@ -85,7 +89,9 @@ internal static class LoadScenario
             var after = await MeasureAsync(node);
             arrivals.Sort();
             heaps.Add(after.Heap / Mebi);
-            output.WriteLine($"{clock.Elapsed.TotalMinutes,7:0.0} {after.Resident / Mebi,13:0.0} {heaps[^1],9:0.0} {(after.Processor - before.Processor) / window.Elapsed.TotalSeconds * 100,12:0} {At(arrivals, 0.5),7:0} {At(arrivals, 0.99),7:0} {arrivals[^1],7:0}");
+            output.WriteLine($"{clock.Elapsed.TotalMinutes,7:0.0} {after.Resident / Mebi,13:0.0} {heaps[^1],9:0.0} "
+                + $"{(after.Processor - before.Processor) / window.Elapsed.TotalSeconds * 100,12:0} "
+                + $"{At(arrivals, 0.5),7:0} {At(arrivals, 0.99),7:0} {arrivals[^1],7:0}");
         }
         output.WriteLine($"heap after a collection: {heaps[0]:0.0} MiB at first, {heaps[^1]:0.0} MiB at the end, {crowd.Size} sessions");
     }
@@ -102,7 +108,8 @@ internal static class LoadScenario
     {
         await node.StandardInput.WriteLineAsync("memory");
         string[] said = (await node.StandardOutput.ReadLineAsync() ?? throw new InvalidOperationException("the node has ended")).Split(' ');
-        return (double.Parse(said[0], CultureInfo.InvariantCulture), double.Parse(said[1], CultureInfo.InvariantCulture), double.Parse(said[2], CultureInfo.InvariantCulture), int.Parse(said[3], CultureInfo.InvariantCulture));
+        return (double.Parse(said[0], CultureInfo.InvariantCulture), double.Parse(said[1], CultureInfo.InvariantCulture),
+            double.Parse(said[2], CultureInfo.InvariantCulture), int.Parse(said[3], CultureInfo.InvariantCulture));
     }
 
     private static double At(List<double> sorted, double part) => sorted[(int)(part * (sorted.Count - 1))];

@@ -37,7 +37,8 @@ internal sealed class SecureSocket : IDisposable
         for (int length = 0; ;)
         {
             var received = await _socket.ReceiveAsync(buffer.AsMemory(length), cancel);
-            if (received.MessageType == WebSocketMessageType.Close) throw new InvalidOperationException($"the node closed the connection: {_socket.CloseStatusDescription}");
+            if (received.MessageType == WebSocketMessageType.Close)
+                throw new InvalidOperationException($"the node closed the connection: {_socket.CloseStatusDescription}");
             length += received.Count;
             if (received.EndOfMessage) return buffer[..length];
             if (length == buffer.Length) Array.Resize(ref buffer, 2 * length);

@@ -5,7 +5,9 @@ using Hhs.Actors.Node;
 
 namespace Hhs.Bench.Maps;
 
-/// <summary>Saving a form in the map of <see cref="MapsScenario"/>, beside putting the item and reading it. They take turns, so each meets the same disk.</summary>
+/// <summary>
+/// Saving a form in the map of <see cref="MapsScenario"/>, beside putting the item and reading it. They take turns, so each meets the same disk.
+/// </summary>
 internal static class FormsScenario
 {
     public static async Task MeasureAsync(TextWriter output, HhsNode node, string name, IReadOnlyList<string> keys, int rounds)
@@ -27,7 +29,9 @@ internal static class FormsScenario
             conflicting.Add(await Milliseconds(() => forms.SaveAsync(key, form with { Priority = form.Priority + 2 })));
         }
         double beside = Median(put);
-        output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"SaveAsync: {Median(saved):F2} ms, {Median(saved) / beside:F2} x PutAsync and GetAsync ({beside:F2} ms); of a stale form {Median(stale) / beside:F2} x, with a conflict {Median(conflicting) / beside:F2} x"));
+        output.WriteLine(string.Create(CultureInfo.InvariantCulture,
+            $"SaveAsync: {Median(saved):F2} ms, {Median(saved) / beside:F2} x PutAsync and GetAsync ({beside:F2} ms); "
+            + $"of a stale form {Median(stale) / beside:F2} x, with a conflict {Median(conflicting) / beside:F2} x"));
         double without = await Milliseconds(() => plain.ToDictionaryAsync()), with = await Milliseconds(() => forms.ToDictionaryAsync());
         output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"all items with their versions: {with:F0} ms, {with / without:F1} x without"));
     }

@@ -21,7 +21,8 @@ internal static class MapsScenario
                 await map.PutAsync("first", Item(0));
                 var clock = Stopwatch.StartNew();
                 await map.PutAsync(Enumerable.Range(0, count).Select(i => KeyValuePair.Create(Key(i), Item(i))));
-                output.WriteLine(Text($"{count:N0} items of 5 properties, written in {clock.Elapsed.TotalSeconds:F1} s, as {(await (await map.RecordAsync()).Object.StatusAsync()).Entries:N0} entries"));
+                output.WriteLine(Text($"{count:N0} items of 5 properties, written in {clock.Elapsed.TotalSeconds:F1} s, ")
+                    + Text($"as {(await (await map.RecordAsync()).Object.StatusAsync()).Entries:N0} entries"));
                 await (await node.ListAsync<Todo>(ListName)).AddRangeAsync(Enumerable.Range(0, count).Select(Item));
             }
             var start = new ProcessStartInfo(Environment.ProcessPath!);
@@ -51,16 +52,19 @@ internal static class MapsScenario
         var before = Processor;
         double all = await Milliseconds(() => map.ToDictionaryAsync());
         double used = (Processor - before).TotalMilliseconds;
-        output.WriteLine(Text($"after a start: the map is opened in {opened:F0} ms; then the first item in {first:F2} ms, all for the first time in {all:F0} ms ({used:F0} ms of the processors)"));
+        output.WriteLine(Text($"after a start: the map is opened in {opened:F0} ms; then the first item in {first:F2} ms, ")
+            + Text($"all for the first time in {all:F0} ms ({used:F0} ms of the processors)"));
         long after = await HeapAsync();
-        output.WriteLine(Text($"managed heap: {(record - empty) >> 20} MiB for the map as it is opened, {(after - empty) >> 20} once all items have been asked for"));
+        output.WriteLine(Text($"managed heap: {(record - empty) >> 20} MiB for the map as it is opened, ")
+            + Text($"{(after - empty) >> 20} once all items have been asked for"));
 
         double[] one = await Sorted(Questions, i => map.GetAsync(Key(i * 7919 % count)));
         double[] again = await Sorted(10, _ => map.ToDictionaryAsync());
         double[] some = await Sorted(10, i => map.WhereAsync(todo => todo.Owner, $"owner {i}"));
         double json = Json(count);
         output.WriteLine(Text($"one item by its key: {one[one.Length / 2]:F3} ms (p50), {one[one.Length * 99 / 100]:F3} ms (p99)"));
-        output.WriteLine(Text($"all items: {again[5]:F0} ms, {again[5] / json:F1} x what System.Text.Json takes for them ({json:F0} ms); the {(await map.WhereAsync(todo => todo.Owner, "owner 1")).Count:N0} of one owner: {some[5]:F1} ms"));
+        output.WriteLine(Text($"all items: {again[5]:F0} ms, {again[5] / json:F1} x what System.Text.Json takes for them ({json:F0} ms); ")
+            + Text($"the {(await map.WhereAsync(todo => todo.Owner, "owner 1")).Count:N0} of one owner: {some[5]:F1} ms"));
 
         await QueriesScenario.MeasureAsync(output, node, Name, ListName, RoundsFor(count));
 
@@ -87,7 +91,8 @@ internal static class MapsScenario
         double[] inserted = await Sorted(Changes, i => list.InsertAsync(i, Item(i)));
         string key = (await list.ToListAsync())[^1].Key;
         double[] moved = await Sorted(Changes, i => list.MoveAsync(key, i));
-        output.WriteLine(Text($"a list of them: all {all[5]:F0} ms, add at the end {added[Changes / 2]:F1} ms, insert {inserted[Changes / 2]:F1} ms, move {moved[Changes / 2]:F1} ms"));
+        output.WriteLine(Text($"a list of them: all {all[5]:F0} ms, add at the end {added[Changes / 2]:F1} ms, ")
+            + Text($"insert {inserted[Changes / 2]:F1} ms, move {moved[Changes / 2]:F1} ms"));
     }
 
     private static TimeSpan Processor
@@ -138,7 +143,8 @@ internal static class MapsScenario
 
     private static string Key(int i) => $"{unchecked((uint)i * 2654435761u):x8}";
 
-    private static Todo Item(int i) => new($"todo number {i}", i % 3 == 0, i % 5, new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero).AddMinutes(i), $"owner {i % 1000}");
+    private static Todo Item(int i) =>
+        new($"todo number {i}", i % 3 == 0, i % 5, new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero).AddMinutes(i), $"owner {i % 1000}");
 
     private static string Text(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);
 

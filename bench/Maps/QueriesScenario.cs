@@ -6,7 +6,9 @@ using Microsoft.Data.Sqlite;
 
 namespace Hhs.Bench.Maps;
 
-/// <summary>Queries over the map of <see cref="MapsScenario"/>, beside SQLite in memory with the right index. Rivals take turns, so each meets the same machine.</summary>
+/// <summary>
+/// Queries over the map of <see cref="MapsScenario"/>, beside SQLite in memory with the right index. Rivals take turns, so each meets the same machine.
+/// </summary>
 internal static class QueriesScenario
 {
     /// <param name="output">For the figures.</param>
@@ -20,7 +22,8 @@ internal static class QueriesScenario
         double cold = await ProcessorMilliseconds(() => map.Where(todo => todo.Priority == 1).OrderBy(todo => todo.Text).Take(20).ToListAsync());
         double first = await ProcessorMilliseconds(() => Open(map, "owner 1").ToListAsync());
         double created = await ProcessorMilliseconds(() => Task.FromResult(Run(sqlite, "create index open on todos (owner, done, due, key)")));
-        Write(output, $"the first query of its kind: {first:F0} ms of the processors, {first / created:F1} x SQLite's create index ({created:F0} ms); the first of all: {cold:F0} ms");
+        output.Write(string.Create(CultureInfo.InvariantCulture, $"the first query of its kind: {first:F0} ms of the processors, "));
+        Write(output, $"{first / created:F1} x SQLite's create index ({created:F0} ms); the first of all: {cold:F0} ms");
 
         using var select = sqlite.CreateCommand();
         select.CommandText = "select key, text, done, priority, due, owner from todos where owner = $owner and done = 0 order by due, key limit 20";
@@ -31,7 +34,8 @@ internal static class QueriesScenario
             return Task.FromResult(Read(select));
         });
         double p50 = Median(times[0]), p99 = times[0][times[0].Length * 99 / 100];
-        Write(output, $"20 open to-dos of one owner, by their dates: {p50:F3} ms (p50), {p50 / Median(times[1]):F1} x SQLite ({Median(times[1]):F3} ms); {p99:F3} ms (p99)");
+        double rival = Median(times[1]);
+        Write(output, $"20 open to-dos of one owner, by their dates: {p50:F3} ms (p50), {p50 / rival:F1} x SQLite ({rival:F3} ms); {p99:F3} ms (p99)");
         double counted = await ProcessorMilliseconds(() => map.Where(todo => todo.Priority == 1).OrderBy(todo => todo.Text).CountAsync());
         Write(output, $"counting a fifth of the items, with a new index: {counted:F0} ms of the processors");
         await ChangesAsync(output, map, plain, rounds);
@@ -57,13 +61,15 @@ internal static class QueriesScenario
             rounds,
             _ => Task.WhenAll(ChangeAsync(map, key), answers.MoveNextAsync().AsTask()),
             _ => Task.WhenAll(ChangeAsync(plain, other), changes.MoveNextAsync().AsTask()));
-        Write(output, $"until a live query has its answer: {Median(times[0]):F2} ms, {Median(times[0]) / Median(times[1]):F2} x ChangesAsync ({Median(times[1]):F2} ms)");
+        var (answered, told) = (Median(times[0]), Median(times[1]));
+        Write(output, $"until a live query has its answer: {answered:F2} ms, {answered / told:F2} x ChangesAsync ({told:F2} ms)");
     }
 
     private static MapQuery<Todo> Open(IReplicatedMap<Todo> todos, string owner) =>
         todos.Where(todo => todo.Owner == owner && !todo.Done).OrderBy(todo => todo.Due).Take(20);
 
-    private static Task<Todo?> ChangeAsync(IReplicatedMap<Todo> todos, string key) => todos.UpdateAsync(key, todo => todo with { Due = todo.Due.AddSeconds(-1) });
+    private static Task<Todo?> ChangeAsync(IReplicatedMap<Todo> todos, string key) =>
+        todos.UpdateAsync(key, todo => todo with { Due = todo.Due.AddSeconds(-1) });
 
     private static string Owner(int i) => $"owner {i * 7919 % 1000}";
 
@@ -96,7 +102,8 @@ internal static class QueriesScenario
     {
         var todos = new List<KeyValuePair<string, Todo>>();
         using var row = select.ExecuteReader();
-        while (row.Read()) todos.Add(new(row.GetString(0), new(row.GetString(1), row.GetBoolean(2), row.GetInt32(3), row.GetDateTimeOffset(4), row.GetString(5))));
+        while (row.Read())
+            todos.Add(new(row.GetString(0), new(row.GetString(1), row.GetBoolean(2), row.GetInt32(3), row.GetDateTimeOffset(4), row.GetString(5))));
         return todos;
     }
 

@@ -55,14 +55,16 @@ internal static partial class CoverageScenario
 
     // Where a peer's bytes come to in a page. Elsewhere callers on this machine are refused, or it is for nodes and originals.
     private static readonly string[] Hostile =
-        ["src/Model/", "src/Protocols/Channel/", "src/Protocols/Handshake/", "src/Protocols/Parts/", "src/Protocols/Session/", "src/Protocols/Sync/", "src/Protocols/Wire/"];
+        ["src/Model/", "src/Protocols/Channel/", "src/Protocols/Handshake/", "src/Protocols/Parts/",
+            "src/Protocols/Session/", "src/Protocols/Sync/", "src/Protocols/Wire/"];
 
     private const string Counter = """
         namespace Hhs.Model;
         public static class Reached
         {
             private static readonly System.Collections.Concurrent.ConcurrentDictionary<string, long> Places = new();
-            static Reached() => AppDomain.CurrentDomain.ProcessExit += (_, _) => { foreach (var (place, times) in Places) Console.WriteLine($"reached\t{place}\t{times}"); };
+            static Reached() => AppDomain.CurrentDomain.ProcessExit += (_, _) =>
+                { foreach (var (place, times) in Places) Console.WriteLine($"reached\t{place}\t{times}"); };
             public static string At(string place) { Places.AddOrUpdate(place, 1, (_, times) => times + 1); return ""; }
         }
         """;

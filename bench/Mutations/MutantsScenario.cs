@@ -13,7 +13,8 @@ internal static class MutantsScenario
     public static int Run(string names, int tried)
     {
         var copy = new SourceCopy("mutants");
-        var changed = Mutation.Read(copy.Read(Table)).GroupBy(one => one.File).ToDictionary(some => some.Key, some => some.Aggregate(copy.Read(some.Key), (text, one) => one.Apply(text)));
+        var changed = Mutation.Read(copy.Read(Table)).GroupBy(one => one.File)
+            .ToDictionary(some => some.Key, some => some.Aggregate(copy.Read(some.Key), (text, one) => one.Apply(text)));
         copy.Restore([.. changed, new("src/Model/Fault.cs", Switch), new(Table, copy.Read(Table))]);
         copy.Build(SourceCopy.Projects[^1]);
         return copy.Run("mutants-world", names, $"{tried}");
@@ -26,7 +27,8 @@ internal static class MutantsScenario
     /// <returns>How many were missed.</returns>
     public static int RunHere(TextWriter to, string names, int tried)
     {
-        var faults = Mutation.Read(File.ReadAllText(Table)).Where(one => names.Split(',').Any(name => one.Name.StartsWith(name, StringComparison.Ordinal))).ToArray();
+        var faults = Mutation.Read(File.ReadAllText(Table))
+            .Where(one => names.Split(',').Any(name => one.Name.StartsWith(name, StringComparison.Ordinal))).ToArray();
         var fault = Type.GetType("Hhs.Model.Fault, Hhs.Model", throwOnError: true)!;
         var (isOn, isReached) = (fault.GetField("On")!, fault.GetField("IsReached")!);
         var failing = new HashSet<int>();   // without any fault
@@ -43,7 +45,8 @@ internal static class MutantsScenario
             }
             while (first is { } found && HostileScenario.FoundBy(found.Seed) is not null && failing.Add(found.Seed));
             if (first is null) missed++;
-            to.WriteLine($"{one.Name,-28} {(first is { } noticed ? $"seed {noticed.Seed}: {noticed.Found}" : $"MISSED in {tried} seeds{(isReached.GetValue(null) is true ? "" : ", never reached")}")}");
+            string unreached = isReached.GetValue(null) is true ? "" : ", never reached";
+            to.WriteLine($"{one.Name,-28} {(first is { } noticed ? $"seed {noticed.Seed}: {noticed.Found}" : $"MISSED in {tried} seeds{unreached}")}");
         }
         to.WriteLine($"{faults.Length - missed} of {faults.Length} noticed");
         return missed;

@@ -22,12 +22,14 @@ internal sealed record Mutation(string Name, string Checker, string? Step, strin
     public string Apply(string text)
     {
         int at = text.IndexOf(Old, StringComparison.Ordinal);
-        if (at < 0 || text.IndexOf(Old, at + 1, StringComparison.Ordinal) >= 0) throw new InvalidDataException($"{Name}: {File} has {(at < 0 ? "no" : "more than one")} '{Old}'");
+        if (at < 0 || text.IndexOf(Old, at + 1, StringComparison.Ordinal) >= 0)
+            throw new InvalidDataException($"{Name}: {File} has {(at < 0 ? "no" : "more than one")} '{Old}'");
         string isOn = $"global::Hhs.Model.Fault.IsOn(\"{Name}\")";
         string either = Old[^1] == ';' ? $"{{ if ({isOn}) {{ {New} }} else {{ {Old} }} }}" : $"({isOn} ? ({New}) : ({Old}))";
         return $"{text[..at]}{either}{text[(at + Old.Length)..]}";
     }
 
-    private static Mutation Of(string[] lines) => lines is [var head, var file, ['-', ' ', .. var old], ['+', .. var now]] && head.Split([": ", " by "], StringSplitOptions.None) is [var name, var checker, .. var step]
+    private static Mutation Of(string[] lines) => lines is [var head, var file, ['-', ' ', .. var old], ['+', .. var now]]
+        && head.Split([": ", " by "], StringSplitOptions.None) is [var name, var checker, .. var step]
         ? new(name, checker, step.FirstOrDefault(), file, old, now.TrimStart()) : throw new InvalidDataException($"not a fault: {string.Join(" / ", lines)}");
 }

@@ -12,10 +12,12 @@ internal sealed class SourceCopy
     public SourceCopy(string name)
     {
         _root = Directory.GetCurrentDirectory();
-        while (!File.Exists(Path.Combine(_root, "Hhs.Actors.sln"))) _root = Path.GetDirectoryName(_root) ?? throw new InvalidOperationException("to be called within the repository");
+        while (!File.Exists(Path.Combine(_root, "Hhs.Actors.sln")))
+            _root = Path.GetDirectoryName(_root) ?? throw new InvalidOperationException("to be called within the repository");
         _copy = Path.Combine(_root, "artifacts", name);
         _world = Path.Combine(_copy, "world");
-        foreach (string file in Directory.EnumerateFiles(AppContext.BaseDirectory, "*", SearchOption.AllDirectories)) Write(Path.Combine(_world, Path.GetRelativePath(AppContext.BaseDirectory, file)), File.ReadAllBytes(file));
+        foreach (string file in Directory.EnumerateFiles(AppContext.BaseDirectory, "*", SearchOption.AllDirectories))
+            Write(Path.Combine(_world, Path.GetRelativePath(AppContext.BaseDirectory, file)), File.ReadAllBytes(file));
     }
 
     /// <summary>The projects that the world runs, each behind those that it builds on.</summary>
@@ -27,7 +29,9 @@ internal sealed class SourceCopy
     /// <summary>C# files of a project.</summary>
     public IEnumerable<string> FilesOf(string project) => Sources(_root, project).Where(file => file.EndsWith(".cs", StringComparison.Ordinal));
 
-    /// <summary>Makes all files as they are in the repository, but for some. Only those that differ are written, so that only what has changed is built again.</summary>
+    /// <summary>
+    /// Makes all files as they are in the repository, but for some. Only those that differ are written, so that only what has changed is built again.
+    /// </summary>
     /// <param name="changed">The texts of these.</param>
     public void Restore(IEnumerable<KeyValuePair<string, string>> changed)
     {
@@ -63,7 +67,8 @@ internal sealed class SourceCopy
 
     private static IEnumerable<string> Sources(string root, string folder) => !Directory.Exists(Path.Combine(root, folder)) ? []
         : Directory.EnumerateFiles(Path.Combine(root, folder), "*", SearchOption.AllDirectories)
-            .Select(file => Path.GetRelativePath(root, file)).Where(file => !file.Split(Path.DirectorySeparatorChar).Any(part => part is "bin" or "obj" or "node_modules"));
+            .Select(file => Path.GetRelativePath(root, file))
+            .Where(file => !file.Split(Path.DirectorySeparatorChar).Any(part => part is "bin" or "obj" or "node_modules"));
 
     private static void Write(string to, byte[] bytes)
     {
@@ -87,5 +92,6 @@ internal sealed class SourceCopy
         return output;
     }
 
-    private Process Start(string[] arguments, bool isRead) => Process.Start(new ProcessStartInfo("dotnet", arguments) { WorkingDirectory = _copy, RedirectStandardOutput = isRead })!;
+    private Process Start(string[] arguments, bool isRead) =>
+        Process.Start(new ProcessStartInfo("dotnet", arguments) { WorkingDirectory = _copy, RedirectStandardOutput = isRead })!;
 }

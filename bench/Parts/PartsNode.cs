@@ -22,7 +22,9 @@ internal sealed class PartsNode : IDisposable
         var start = OwnProcess.Of("Hhs.Bench", "parts-node", folder);
         start.RedirectStandardInput = true;
         var process = Process.Start(start)!;
-        return PeerAddress.TryParse((await process.StandardOutput.ReadLineAsync())!, out var address, out string why) ? new(process, address) : throw new InvalidOperationException(why);
+        return PeerAddress.TryParse((await process.StandardOutput.ReadLineAsync())!, out var address, out string why)
+            ? new(process, address)
+            : throw new InvalidOperationException(why);
     }
 
     /// <summary>Has it open an object, as one is that peers take part in.</summary>
@@ -52,7 +54,8 @@ internal sealed class PartsNode : IDisposable
         {
             string[] words = line.Split(' ');
             var handle = await node.OpenAsync(ContentHash.Parse(words[1]));
-            double used = words[0] == "write" ? await WriteAsync(handle, int.Parse(words[2], CultureInfo.InvariantCulture), int.Parse(words[3], CultureInfo.InvariantCulture), bool.Parse(words[4]), int.Parse(words[5], CultureInfo.InvariantCulture)) : 0;
+            int Number(int word) => int.Parse(words[word], CultureInfo.InvariantCulture);
+            double used = words[0] == "write" ? await WriteAsync(handle, Number(2), Number(3), bool.Parse(words[4]), Number(5)) : 0;
             Console.WriteLine(used.ToString(CultureInfo.InvariantCulture));
         }
     }
@@ -60,14 +63,16 @@ internal sealed class PartsNode : IDisposable
     private async Task<double> AskAsync(string question)
     {
         await _process.StandardInput.WriteLineAsync(question);
-        return double.Parse(await _process.StandardOutput.ReadLineAsync() ?? throw new InvalidOperationException("the node has ended"), CultureInfo.InvariantCulture);
+        return double.Parse(
+            await _process.StandardOutput.ReadLineAsync() ?? throw new InvalidOperationException("the node has ended"), CultureInfo.InvariantCulture);
     }
 
     private static async Task<double> WriteAsync(ObjectHandle record, int keys, int count, bool isInside, int round)
     {
         var chosen = Enumerable.Range(0, keys).Where(i => PartsData.IsInPart(i) == isInside).Take(count);
         var before = Environment.CpuUsage.TotalTime;
-        foreach (int[] some in chosen.Chunk(AtOnce)) await record.ApplyAllAsync([.. some.Select(i => new RecordMessages.Set([(PartsData.Key(i), PartsData.Changed(i, round))]))]);
+        foreach (int[] some in chosen.Chunk(AtOnce))
+            await record.ApplyAllAsync([.. some.Select(i => new RecordMessages.Set([(PartsData.Key(i), PartsData.Changed(i, round))]))]);
         await Task.Delay(QuietMs);   // peers are told of the last ones
         return (Environment.CpuUsage.TotalTime - before).TotalMicroseconds / count;
     }

@@ -109,7 +109,8 @@ internal sealed class PartsScenario
                 whole.Add(await WriteAsync());
             });
         }
-        Row(Text($"who has all admits an entry while somebody follows, us of its processors (while nobody does: {alone.Median:F0})"), part.Median, whole.Median, "110 %");
+        Row(Text($"who has all admits an entry while somebody follows, us of its processors (while nobody does: {alone.Median:F0})"),
+            part.Median, whole.Median, "110 %");
 
         Task<double> WriteAsync()
         {
@@ -145,7 +146,8 @@ internal sealed class PartsScenario
         for (int round = 0; round < 2; round++)   // in the first, code is compiled
         {
             using var relay = new ByteRelay(served["port"]!.GetValue<int>());
-            var answer = await client.AskAsync("range", ("port", relay.Port), ("name", served["name"]), ("upTo", PartsData.PartEnd), ("folder", _bench.NewFolder()));
+            var answer = await client.AskAsync("range",
+                ("port", relay.Port), ("name", served["name"]), ("upTo", PartsData.PartEnd), ("folder", _bench.NewFolder()));
             if (round == 0) continue;
             await _output.WriteLineAsync(Text($"| Hyperbee, the same range of the same record: s | {answer["ms"]!.GetValue<double>() / 1000:G3} | | | |"));
             await _output.WriteLineAsync(Text($"| the same: kB | {relay.Bytes / 1000.0:G3} | | | |"));

@@ -33,7 +33,8 @@ internal static class ColdNode
         while (delays.Count < count && await changes.MoveNextAsync())
         {
             long now = Stopwatch.GetTimestamp();
-            foreach (var added in changes.Current.Added) delays.Add(Stopwatch.GetElapsedTime(long.Parse(((Literal.String)added).Value, CultureInfo.InvariantCulture), now).TotalMilliseconds);
+            foreach (var added in changes.Current.Added)
+                delays.Add(Stopwatch.GetElapsedTime(long.Parse(((Literal.String)added).Value, CultureInfo.InvariantCulture), now).TotalMilliseconds);
         }
         delays.Sort();
         await EndAsync(output, delays[count / 2], delays[count * 99 / 100]);

@@ -34,7 +34,8 @@ internal static class ColdRows
                     {
                         using (library)
                         {
-                            theirs.Add((await library.AskAsync("sync", ("port", served!["port"]), ("count", count), ("folder", bench.NewFolder())))["ms"]!.GetValue<double>() / 1000);
+                            theirs.Add((await library.AskAsync(
+                                "sync", ("port", served!["port"]), ("count", count), ("folder", bench.NewFolder())))["ms"]!.GetValue<double>() / 1000);
                             usedThere.Add(Used(library));
                         }
                     }

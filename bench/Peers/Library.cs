@@ -68,7 +68,9 @@ internal sealed class Library : IDisposable
         string error = await process.StandardError.ReadToEndAsync();
         await output;
         await process.WaitForExitAsync();
-        return process.ExitCode == 0 ? null : $"{program} {arguments[0]}: {error.Split('\n').FirstOrDefault(l => l.Length > 0) ?? process.ExitCode.ToString(CultureInfo.InvariantCulture)}";
+        return process.ExitCode == 0
+            ? null
+            : $"{program} {arguments[0]}: {error.Split('\n').FirstOrDefault(l => l.Length > 0) ?? process.ExitCode.ToString(CultureInfo.InvariantCulture)}";
     }
 
     public static readonly string Folder = Path.Combine(AppContext.BaseDirectory, "Peers");

@@ -33,7 +33,8 @@ internal static class LiveRows
                 {
                     await clients[i].Library.AskAsync("write", ("port", served[i]["port"]), ("name", served[i]["name"]), ("count", Changes), ("wait", WaitMs));
                     var delays = new List<double>();
-                    while (delays.Count < Changes) delays.AddRange((await servers[i].Library.AskAsync("heard"))["delays"]!.AsArray().Select(d => d!.GetValue<double>()));
+                    while (delays.Count < Changes)
+                        delays.AddRange((await servers[i].Library.AskAsync("heard"))["delays"]!.AsArray().Select(d => d!.GetValue<double>()));
                     Take([.. delays], theirs[i].P50, theirs[i].P99);
                 }
 

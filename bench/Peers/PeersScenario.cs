@@ -1,7 +1,9 @@
 namespace Hhs.Bench.Peers;
 
 /// <summary>What a log that everybody checks costs beside libraries that check less: the same data, in one run on one machine, by turns.</summary>
-/// <remarks>The libraries are npm packages of exact versions (package.json beside this file). Where they cannot be installed, our side is measured alone.</remarks>
+/// <remarks>
+/// The libraries are npm packages of exact versions (package.json beside this file). Where they cannot be installed, our side is measured alone.
+/// </remarks>
 internal static class PeersScenario
 {
     public static async Task<int> RunAsync(TextWriter output, params string[] rows)

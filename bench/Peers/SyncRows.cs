@@ -36,7 +36,9 @@ internal static class SyncRows
         var start = OwnProcess.Of("Hhs.Bench", "signed-node", data, id.ToString());
         start.RedirectStandardInput = true;
         using var server = Process.Start(start)!;
-        var address = PeerAddress.TryParse((await server.StandardOutput.ReadLineAsync())!, out var from, out string why) ? from : throw new InvalidOperationException(why);
+        var address = PeerAddress.TryParse((await server.StandardOutput.ReadLineAsync())!, out var from, out string why)
+            ? from
+            : throw new InvalidOperationException(why);
         var ours = new Figures();
         var theirs = names.Select(n => (n, new Figures())).ToArray();
         var servers = bench.Start(names);
@@ -49,14 +51,16 @@ internal static class SyncRows
             {
                 using (var relay = counted ? new ByteRelay(address.Endpoint.Port) : null)
                 {
-                    double seconds = await FetchAsync(bench.NewFolder(), relay is null ? address : address with { Endpoint = new($"ws://127.0.0.1:{relay.Port}") }, id, count);
+                    double seconds = await FetchAsync(
+                        bench.NewFolder(), relay is null ? address : address with { Endpoint = new($"ws://127.0.0.1:{relay.Port}") }, id, count);
                     if (round > 0) ours.Add(relay is null ? seconds : (double)relay.Bytes / count);
                 }
                 for (int i = 0; i < clients.Count; i++)
                 {
                     int port = served[i]["port"]!.GetValue<int>();
                     using var relay = counted ? new ByteRelay(port) : null;
-                    var answer = await clients[i].Library.AskAsync("sync", ("port", relay?.Port ?? port), ("name", served[i]["name"]), ("count", count), ("folder", bench.NewFolder()));
+                    var answer = await clients[i].Library.AskAsync("sync",
+                        ("port", relay?.Port ?? port), ("name", served[i]["name"]), ("count", count), ("folder", bench.NewFolder()));
                     if (answer["count"]!.GetValue<int>() != count) throw new InvalidOperationException($"{names[i]} has {answer["count"]} of {count}");
                     if (round > 0) theirs[i].Item2.Add(relay is null ? answer["ms"]!.GetValue<double>() / 1000 : (double)relay.Bytes / count);
                 }

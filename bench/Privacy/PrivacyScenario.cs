@@ -23,7 +23,13 @@ internal static class PrivacyScenario
     public static async Task RunAsync(TextWriter output, int asksOfEach)
     {
         await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] }, "akka.loglevel = OFF\nakka.stdout-loglevel = OFF");
-        var topics = new Dictionary<string, string[]> { ["unknown"] = Invented("unknown"), ["unknown, others"] = Invented("others"), ["forbidden"] = new string[TopicsOfEach], ["dormant"] = new string[TopicsOfEach] };
+        var topics = new Dictionary<string, string[]>
+        {
+            ["unknown"] = Invented("unknown"),
+            ["unknown, others"] = Invented("others"),
+            ["forbidden"] = new string[TopicsOfEach],
+            ["dormant"] = new string[TopicsOfEach],
+        };
         var audience = new Audience.Keys([.. Enumerable.Range(0, 100).Select(_ => SecretKey.Generate(SystemRandom.Instance).KeyId)]);
         for (int i = 0; i < TopicsOfEach; i++)
         {
@@ -44,15 +50,18 @@ internal static class PrivacyScenario
         output.WriteLine("| topic | p50, us | p90, us | p99, us | AUC against unknown |");
         output.WriteLine("|---|---|---|---|---|");
         foreach (var (kind, sorted) in times)
-            output.WriteLine($"| {kind} | {At(sorted, 0.5):0.0} | {At(sorted, 0.9):0.0} | {At(sorted, 0.99):0.0} | {(kind == "unknown" ? "" : $"{Auc(times["unknown"], sorted):0.000}")} |");
+            output.WriteLine($"| {kind} | {At(sorted, 0.5):0.0} | {At(sorted, 0.9):0.0} | {At(sorted, 0.99):0.0} | "
+                + $"{(kind == "unknown" ? "" : $"{Auc(times["unknown"], sorted):0.000}")} |");
         socket.Channel.Dispose();
     }
 
     private static async Task<ContentHash> NewSetAsync(HhsNode node, string seed) => (await node.CreateSetAsync(new SetOptions { Seed = seed })).Id;
 
-    private static string[] Invented(string kind) => [.. Enumerable.Range(0, TopicsOfEach).Select(i => ContentHash.Of(System.Text.Encoding.UTF8.GetBytes($"{kind} {i}")).ToString())];
+    private static string[] Invented(string kind) =>
+        [.. Enumerable.Range(0, TopicsOfEach).Select(i => ContentHash.Of(System.Text.Encoding.UTF8.GetBytes($"{kind} {i}")).ToString())];
 
-    private static async Task<Dictionary<string, double[]>> MeasureAsync(SecureSocket socket, Dictionary<string, string[]> topics, int asksOfEach, CancellationToken cancel)
+    private static async Task<Dictionary<string, double[]>> MeasureAsync(
+        SecureSocket socket, Dictionary<string, string[]> topics, int asksOfEach, CancellationToken cancel)
     {
         string[] order = [.. topics.Keys.SelectMany(kind => Enumerable.Repeat(kind, asksOfEach))];
         var random = new Random(1);
@@ -69,13 +78,15 @@ internal static class PrivacyScenario
         return times.ToDictionary(t => t.Key, t => t.Value.Order().ToArray());
     }
 
-    private static ValueTask SendAsync(SecureSocket socket, MuxFrame frame, CancellationToken cancel) => socket.SendAsync(socket.Channel.Seal(MuxCodec.Write(frame)), cancel);
+    private static ValueTask SendAsync(SecureSocket socket, MuxFrame frame, CancellationToken cancel) =>
+        socket.SendAsync(socket.Channel.Seal(MuxCodec.Write(frame)), cancel);
 
     private static async Task AnswerAsync(SecureSocket socket, string topic, CancellationToken cancel)
     {
         while (true)
         {
-            if (!socket.Channel.TryOpenInPlace(await socket.ReceiveAsync(cancel), out var message, out var why)) throw new InvalidOperationException(why.ToString());
+            if (!socket.Channel.TryOpenInPlace(await socket.ReceiveAsync(cancel), out var message, out var why))
+                throw new InvalidOperationException(why.ToString());
             switch (MuxCodec.Read(message))
             {
                 case MuxFrame.Ping(var number): await SendAsync(socket, new MuxFrame.Pong(number), cancel); break;

@@ -20,9 +20,13 @@ internal static class SoakNode
     public static async Task RunAsync(string folder)
     {
         ThreadPool.SetMinThreads(Environment.ProcessorCount, Environment.ProcessorCount);   // as hhs has it; this program has more
-        var settings = new HhsSettings { DataDirectory = folder, Listen = [new("ws://127.0.0.1:0")], Objects = new() { PassivateAfter = TimeSpan.FromSeconds(1) } };
+        var settings = new HhsSettings
+        {
+            DataDirectory = folder, Listen = [new("ws://127.0.0.1:0")], Objects = new() { PassivateAfter = TimeSpan.FromSeconds(1) },
+        };
         await using var node = await HhsNode.StartAsync(settings);
-        await using var control = ControlServer.Start(node, settings, Hhs.Node.Program.Served) ?? throw new InvalidOperationException($"no control socket can be in {folder}");
+        await using var control = ControlServer.Start(node, settings, Hhs.Node.Program.Served)
+            ?? throw new InvalidOperationException($"no control socket can be in {folder}");
         Console.WriteLine($"{node.KeyId} {node.Listening[0]}");
         while (await Console.In.ReadLineAsync() is { } question)
         {

@@ -9,7 +9,9 @@ using Hhs.Node.Control;
 
 namespace Hhs.Bench.Soak;
 
-/// <summary>A day's work in minutes on one running node: commands over its control socket, each for another object, and peers that come, sync something and go.</summary>
+/// <summary>
+/// A day's work in minutes on one running node: commands over its control socket, each for another object, and peers that come, sync something and go.
+/// </summary>
 /// <remarks>
 /// What grows with uptime shows in the last tenths: it fails if they cost much more processor time or memory than early ones. Code is still being
 /// compiled in the first, which does not count. The objects are in the store from the start, so what memory they take is taken from the start, too.
@@ -40,10 +42,12 @@ internal static class SoakScenario
                 await MeetAsync(uri, key, i * sessions / Tenths, (i + 1) * sessions / Tenths, objects);
                 double after = await ProcessorAsync(node);
                 double seconds = clock.Elapsed.TotalSeconds;
-                var tenth = new Tenth((between - before) * 1e6 * Tenths / commands, (after - between) * 1e6 * Tenths / sessions, SoakFigures.FromLine(await AskAsync(node, SoakNode.AtRest)));
+                var tenth = new Tenth((between - before) * 1e6 * Tenths / commands, (after - between) * 1e6 * Tenths / sessions,
+                    SoakFigures.FromLine(await AskAsync(node, SoakNode.AtRest)));
                 tenths.Add(tenth);
                 output.WriteLine(string.Create(CultureInfo.InvariantCulture,
-                    $"{seconds,6:0.0} {tenth.PerCommand,11:0} {tenth.PerSession,11:0} {tenth.AtRest.Heap / Mebi,9:0.0} {tenth.AtRest.Resident / Mebi,13:0.0} {tenth.AtRest.Threads,8} {tenth.AtRest.Files,6} {tenth.AtRest.Actors,7}"));
+                    $"{seconds,6:0.0} {tenth.PerCommand,11:0} {tenth.PerSession,11:0} {tenth.AtRest.Heap / Mebi,9:0.0} {tenth.AtRest.Resident / Mebi,13:0.0} "
+                    + $"{tenth.AtRest.Threads,8} {tenth.AtRest.Files,6} {tenth.AtRest.Actors,7}"));
             }
             string[] grown = [.. Grown(tenths[1..4], tenths[^3..])];
             output.WriteLine(grown.Length == 0 ? "the last tenths cost what the early ones did" : $"GROWN: {string.Join(", ", grown)}");
@@ -82,7 +86,8 @@ internal static class SoakScenario
     }
 
     // As hhs sends them.
-    private static Task CommandAsync(string folder, int from, int to, int objects) => Parallel.ForEachAsync(Enumerable.Range(from, to - from), SomeAtOnce, async (i, cancel) =>
+    private static Task CommandAsync(string folder, int from, int to, int objects) => Parallel.ForEachAsync(
+        Enumerable.Range(from, to - from), SomeAtOnce, async (i, cancel) =>
     {
         string id = ObjectsScenario.Create(i % objects).Hash.ToString();
         string[] command = (i % 4) switch { 0 => ["add", id, $"element of {i}"], 1 => ["show", id], 2 => ["remove", id, "element 1"], _ => ["log", id] };
@@ -92,7 +97,8 @@ internal static class SoakScenario
     });
 
     // Each peer is somebody new, and wants one object.
-    private static Task MeetAsync(Uri node, KeyId key, int from, int to, int objects) => Parallel.ForEachAsync(Enumerable.Range(from, to - from), SomeAtOnce, async (i, cancel) =>
+    private static Task MeetAsync(Uri node, KeyId key, int from, int to, int objects) => Parallel.ForEachAsync(
+        Enumerable.Range(from, to - from), SomeAtOnce, async (i, cancel) =>
     {
         using var crowd = new Crowd(node, key, [ObjectsScenario.Create((int)(i * 7919L % objects))]);
         await crowd.ConnectAsync(1);

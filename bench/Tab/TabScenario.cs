@@ -22,10 +22,14 @@ internal static class TabScenario
         {
             await using var site = await Site.StartAsync();
             await using var node = await HhsNode.StartAsync(
-                new HhsSettings { DataDirectory = Path.Combine(root, "node"), Listen = [new("ws://127.0.0.1:0")], Transport = new() { Origins = [site.Origin] } });
+                new HhsSettings
+                {
+                    DataDirectory = Path.Combine(root, "node"), Listen = [new("ws://127.0.0.1:0")], Transport = new() { Origins = [site.Origin] },
+                });
             var set = await node.CreateSetAsync();
             await Task.WhenAll(Enumerable.Range(0, entries).Select(i => set.AddAsync($"element {i}")));
-            long bytes = Directory.EnumerateFiles(Path.Combine(files, "_framework"), "*.br").Concat(Directory.EnumerateFiles(files, "*.js.br")).Sum(file => new FileInfo(file).Length);
+            long bytes = Directory.EnumerateFiles(Path.Combine(files, "_framework"), "*.br").Concat(Directory.EnumerateFiles(files, "*.js.br"))
+                .Sum(file => new FileInfo(file).Length);
             output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"compressed: {bytes / 1e6:0.00} MB"));
             output.WriteLine("ready first s  again s  fetched s  processor s  there and back p50 ms  p99 ms  runtime MB");
             for (int round = 0; round < Rounds; round++) await MeasureAsync(output, site, set, $"{node.Address()}", entries, changes);
@@ -50,7 +54,8 @@ internal static class TabScenario
         ExecutablePath = Chromium,
         ProtocolTimeout = (int)TimeSpan.FromMinutes(20).TotalMilliseconds,   // Dexie takes minutes to store many items
         // It visits this machine alone, and says nothing to anybody else.
-        Args = ["--no-sandbox", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking", "--disable-component-update", "--disable-sync"],
+        Args = ["--no-sandbox", "--disable-gpu", "--disable-quic", "--no-first-run",
+            "--disable-background-networking", "--disable-component-update", "--disable-sync"],
     });
 
     // Each round has a browser that has never been there.
@@ -76,7 +81,9 @@ internal static class TabScenario
 
         // The page answers each element with another.
         await page.EvaluateFunctionAsync("""
-            () => { (async () => { for await (const { added } of set.changes()) for (const one of added) if (String(one).startsWith('there ')) await set.add(`back ${one}`); })(); }
+            () => { (async () => {
+              for await (const { added } of set.changes()) for (const one of added) if (String(one).startsWith('there ')) await set.add(`back ${one}`);
+            })(); }
             """);
         var there = new List<double>();
         await using var heard = set.ChangesAsync().GetAsyncEnumerator();
@@ -93,7 +100,8 @@ internal static class TabScenario
         there.Sort();
         double memory = await page.Workers[0].EvaluateExpressionAsync<double>("getDotnetRuntime(0).localHeapViewU8().length");
         output.WriteLine(string.Create(CultureInfo.InvariantCulture,
-            $"{first,13:0.00} {again,8:0.00} {fetched,10:0.00} {used,12:0.00} {there[there.Count / 2],22:0} {there[there.Count * 99 / 100],7:0} {memory / (1 << 20),11:0}"));
+            $"{first,13:0.00} {again,8:0.00} {fetched,10:0.00} {used,12:0.00} "
+            + $"{there[there.Count / 2],22:0} {there[there.Count * 99 / 100],7:0} {memory / (1 << 20),11:0}"));
     }
 
     // From the address to a peer that answers.

@@ -70,9 +70,11 @@ public sealed partial class TidyTests
         NoneOf(found, $"more than {LinesMax} lines: split it by idea");
     }
 
-    [Fact]
-    public void No_line_of_the_sources_is_too_long() =>
-        NoneOf(SourceLines(line => line.Length > ColumnsMax), $"more than {ColumnsMax} columns: write one decision a line");
+    [Theory]
+    [InlineData("src")]
+    [InlineData("bench")]
+    public void No_line_of_the_sources_is_too_long(string folder) =>
+        NoneOf(SourceLines(line => line.Length > ColumnsMax, folder), $"more than {ColumnsMax} columns: write one decision a line");
 
     [Fact]
     public void Every_summary_of_a_type_begins_with_a_noun() =>
@@ -183,10 +185,11 @@ public sealed partial class TidyTests
         }
     }
 
-    private static IEnumerable<string> SourceLines(Func<string, bool> isWrong) => Repository.Sources("src").SelectMany(file => File.ReadLines(Repository.At(file))
-        .Select((text, index) => (text, index))
-        .Where(line => isWrong(line.text))
-        .Select(line => $"{file}:{line.index + 1}"));
+    private static IEnumerable<string> SourceLines(Func<string, bool> isWrong, string folder = "src") =>
+        Repository.Sources(folder).SelectMany(file => File.ReadLines(Repository.At(file))
+            .Select((text, index) => (text, index))
+            .Where(line => isWrong(line.text))
+            .Select(line => $"{file}:{line.index + 1}"));
 
     private static IEnumerable<string> Code() => Repository.Files.Where(f => f.EndsWith(".cs", StringComparison.Ordinal));
 
