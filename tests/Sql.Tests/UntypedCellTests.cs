@@ -54,4 +54,21 @@ public sealed class UntypedCellTests(Databases databases) : IClassFixture<Databa
         var visit = new Visit(time.AddTicks(1_234_567), new(time, TimeSpan.FromHours(2)), DateTime.MinValue, new(2026, 1, 3), new(3, 4, 5, 500), new(26, 0, 0));
         Assert.Equal([visit, visit], (await visits.ToDictionaryAsync()).Values);
     }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_number_that_two_have_changed_to_the_same_value_is_a_conflict_until_it_is_written_again()
+    {
+        var payments = await _node.MapAsync<Payment>("payments");
+        await payments.PutAsync("a", new(10));
+        Database[] both = [databases.New("sqlite"), databases.New("sqlite")];
+        async Task FollowAsync(Database database) => await (await _node.TablesAsync(database.Target, ["payments"], takeEdits: true)).DisposeAsync();
+
+        foreach (var database in both) await FollowAsync(database);
+        foreach (var database in both) database.Ask("update payments set id = id - 1");
+        foreach (var database in both) await FollowAsync(database);
+        Assert.Equal(["a Id 9 9"], both[1].Ask("select key, field, shown, other from hhs_conflicts"));
+        both[1].Ask("update payments set id = 8");
+        await FollowAsync(both[1]);
+        Assert.Empty(both[1].Ask("select key from hhs_conflicts"));
+    }
 }

@@ -63,7 +63,7 @@ internal sealed record Disputed(string Key, string Property, string? Shown, stri
         where field.Key is not null
         let shown = conflict.Candidates[Conflict.Shown]
         from other in conflict.Candidates
-        where !Equals(other.Value, shown.Value)
+        where conflict.Hint is null ? !Equals(other.Value, shown.Value) : other.Entry != shown.Entry   // equal numbers can hide a sale
         select new Disputed(field.Key!, field.Property, TextOf(shown.Value), TextOf(other.Value), other.Author)];
 
     private static string? TextOf(Literal? value) => value is null || value.Equals(ItemJson.Absent) ? null
