@@ -225,6 +225,8 @@ export class PeerWorker {
   /** What it says. */
   take = () => {};
   isAlive = true;
+  /** After `load`: the promise of whether all files have come. */
+  isLoaded;
   #worker;
   #opened;
   #loaded;
@@ -251,7 +253,7 @@ export class PeerWorker {
         }
         else if (data.failed) fail(data.failed);
         else if (data.closed) this.end();
-        else if ('loaded' in data) this.#loaded();
+        else if ('loaded' in data) this.#loaded(!data.loaded);   // it has the reason of a failure
         else if ('come' in data) onLoading(data.come);
         else if (this.isAlive) this.take(data);
       };
@@ -264,7 +266,7 @@ export class PeerWorker {
   /** Fetches the runtime ahead of its turn. Done when no network is needed any more, or there is none. */
   load() {
     this.send({ load: true });
-    return Promise.race([this.over, new Promise(loaded => { this.#loaded = loaded; })]);
+    return this.isLoaded = Promise.race([this.over, new Promise(loaded => { this.#loaded = loaded; })]);
   }
 
   open(how) {

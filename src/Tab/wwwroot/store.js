@@ -50,6 +50,15 @@ async function openPieces(first) {
   (async () => { while (!pieces) await pause(LetGoMs).then(() => attempt(false)).catch(() => {}); })();
 }
 
+const opening = new Set();
+
+// Chromium never answers createSyncAccessHandle if the file's handle is garbage-collected meanwhile. The runtime's start makes a collection likely.
+async function openToWrite(one) {
+  const handle = await folder.getFileHandle(one, { create: true });
+  opening.add(handle);
+  return handle.createSyncAccessHandle().finally(() => opening.delete(handle));
+}
+
 /** Marks the store as made. A tab that is closed while it first starts leaves an empty file, too, but no such mark. */
 export const markAsMade = store => folder.getFileHandle(`${encodeURIComponent(store)}.made`, { create: true }).catch(() => {});
 
@@ -98,7 +107,7 @@ function eraseKey() {
 }
 
 async function writeKey(bytes) {
-  const to = await (await folder.getFileHandle(keyName, { create: true })).createSyncAccessHandle();
+  const to = await openToWrite(keyName);
   try {
     to.truncate(bytes.length);
     put(to, bytes, 0);
@@ -119,7 +128,7 @@ async function openNewest(first, isCopied, onMissing) {
   if (!await has(name)) await onMissing?.();
   try {
     for (const cutOff of numbers.slice(whole + 1)) await folder.removeEntry(nameOf(cutOff));
-    file = await (await folder.getFileHandle(name, { create: true })).createSyncAccessHandle();
+    file = await openToWrite(name);
   } catch (inUse) {
     if (!isCopied || !['NoModificationAllowedError', 'InvalidStateError'].includes(inUse.name)) throw inUse;   // what Chromium calls it, and what Safari does
     const from = name;
@@ -134,7 +143,7 @@ async function openNewest(first, isCopied, onMissing) {
 const isCutOff = async copied => new Uint8Array(await (await (await folder.getFileHandle(copied)).getFile()).slice(0, 1).arrayBuffer())[0] !== FirstByte;
 
 async function copy(from, to) {
-  const source = await folder.getFileHandle(from), made = await (await folder.getFileHandle(to, { create: true })).createSyncAccessHandle();
+  const source = await folder.getFileHandle(from), made = await openToWrite(to);
   try {
     const before = await source.getFile(), read = async (at, count) => new Uint8Array(await before.slice(at, at + count).arrayBuffer());
     for (let at = 1; at < before.size; at += CopyBytes) put(made, await read(at, CopyBytes), at);

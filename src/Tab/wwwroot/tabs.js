@@ -145,6 +145,7 @@ export class SharedLink extends Link {
     const peer = this.#spare?.isAlive ? this.#spare : new PeerWorker(this.#runtime, this.#onLoading);
     const turn = this.#turn = new Turn(peer, this.#locks, [`hhs ${this.#store}`, tabLock(this.#id)], (tab, message) => this.#tell(tab, message));
     peer.take = message => this.#pass(message);
+    if (peer === this.#spare) this.#replaceIfStuck(peer, turn);
     [this.#spare, this.#leader, this.#unanswered] = [null, null, 0];
     this.#announce();
     let identity;
@@ -162,6 +163,15 @@ export class SharedLink extends Link {
     if (this.#turn === turn) this.#turn = null;
   }
 
+  // A worker that was loaded ahead may have failed or got stuck unnoticed. Then this tab queues again, and takes a new one.
+  async #replaceIfStuck(spare, turn) {
+    const patience = pause(StuckMs);
+    if (await Promise.race([spare.isLoaded, patience])) await patience;
+    if (this.#turn !== turn || turn.hasOpened) return;
+    console.info('hhs: the worker that was loaded ahead does not start, so a new one is made');
+    this.#lose();
+  }
+
   #lose() {
     this.#turn?.end();
     this.#turn = null;
@@ -175,7 +185,7 @@ export class SharedLink extends Link {
       this.end(why);
     } else {
       this.refuse(why);
-      await new Promise(next => setTimeout(next, LookMs));
+      await pause(LookMs);
     }
   }
 
@@ -213,8 +223,7 @@ export class SharedLink extends Link {
     this.beginAnew(identity);
     if (this.#spare?.isAlive) return;
     this.#spare = new PeerWorker(this.#runtime);
-    const patience = new Promise(next => setTimeout(next, LoadMs));
-    Promise.race([this.#spare.load(), patience]).then(() => this.#settle.done({ notKept }));
+    Promise.race([this.#spare.load(), pause(LoadMs)]).then(() => this.#settle.done({ notKept }));
   }
 
   #tell(tab, message) {
@@ -237,6 +246,7 @@ export class SharedLink extends Link {
 class Turn {
   id = crypto.randomUUID();
   isOpen = false;
+  hasOpened = false;
   #peer;
   #manager;
   #locks;   // of the store, and of this tab: the same holder has both
@@ -249,7 +259,7 @@ class Turn {
 
   async open(store, isKept) {
     const { notKept, idempotent, identity } = await this.#peer.open({ store, isKept, locks: this.#locks });
-    this.isOpen = true;
+    this.isOpen = this.hasOpened = true;
     return [notKept, idempotent, identity];
   }
 
@@ -260,6 +270,7 @@ class Turn {
 
   /** Has something done. A tab that was suspended may have lost the store: what it is asked then, it does not hear, and the next one is asked. */
   do(tab, message) {
+    if (!this.isOpen) return;   // it is sent again when the store is open, and would be done twice
     this.#sure ??= this.isOurs().finally(() => { this.#sure = null; });
     this.#sure.then(isOurs => {
       if (!this.isOpen || !isOurs) return;
@@ -290,7 +301,8 @@ class Turn {
   }
 }
 
+const pause = ms => new Promise(next => setTimeout(next, ms));
 const tabLock = id => `hhs tab ${id}`;
 const Suspended = 'the tab that has the store does not answer';
 const Shared = 'hhs', FirstApp = '.first-app';   // an empty file, whose name has the folder of that app's runtime
-const LookMs = 1000, LoadMs = 5000;
+const LookMs = 1000, LoadMs = 5000, StuckMs = 30_000;

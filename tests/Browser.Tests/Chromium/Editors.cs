@@ -11,11 +11,12 @@ internal static class Editors
     /// </summary>
     public static readonly string Helpers = $$"""
         () => {
-          let gate = null, holds, open, answered = 0;
+          let gate = null, holds, open, asked, answered = 0;
           Object.assign(window, { edits: [], isHeld: false });
           window.until = async isSo => {
             for (const began = Date.now(); !await isSo(); await new Promise(next => setTimeout(next, 5))) {
-              if (Date.now() - began > {{Hang.Wait.TotalMilliseconds}}) throw new Error(`not in time: ${isSo}, with ${JSON.stringify(shown())}`);
+              if (Date.now() - began <= {{Hang.Wait.TotalMilliseconds}}) continue;
+              throw new Error(`not in time: ${isSo}, with ${JSON.stringify([shown(), asked, await navigator.locks.query()])}`);
             }
           };
           window.hold = (which = () => true) => {
@@ -35,7 +36,10 @@ internal static class Editors
           window.watched = text => {
             const edit = text.edit.bind(text);
             text.edit = async call => {
+              const again = asked && asked.stamp === call.stamp ? asked.again + 1 : 0;
+              asked = { ...call, again };
               const then = shown(), answer = await edit(call);
+              asked = null;
               if (call.at.length > 0) edits.push({ shown: then, written: answer.written });
               isHeld = gate !== null && holds(answer);
               if (isHeld) await gate;

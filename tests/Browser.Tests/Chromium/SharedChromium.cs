@@ -21,7 +21,11 @@ public sealed class SharedChromium : IAsyncDisposable
     {
         ExecutablePath = Executable, UserDataDir = profile, Timeout = (int)Hang.Wait.TotalMilliseconds, ProtocolTimeout = Hang.Test,
         // It visits this machine alone, and says nothing to anybody else.
-        Args = ["--no-sandbox", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking", "--disable-component-update", "--disable-sync"],
+        Args =
+        [
+            "--no-sandbox", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking", "--disable-component-update",
+            "--disable-sync", "--js-flags=--expose-gc",
+        ],
     });
 
     public async ValueTask DisposeAsync()

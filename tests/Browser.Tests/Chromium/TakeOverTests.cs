@@ -63,6 +63,53 @@ public sealed class TakeOverTests(ChromiumFixture chromium) : IClassFixture<Chro
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task A_store_opens_when_garbage_is_collected_while_its_files_open()
+    {
+        // The collection has a task of its own, so no stack holds the handle. It is queued before the browser is asked.
+        const string Collect = """
+            const { createSyncAccessHandle } = FileSystemFileHandle.prototype;
+            FileSystemFileHandle.prototype.createSyncAccessHandle = function () {
+              gc({ type: 'major', execution: 'async' });
+              return createSyncAccessHandle.call(this);
+            };
+
+            """;
+        var page = await ChromiumFixture.NewPageAsync(await chromium.StartAsync());
+        await using var site = await Site.StartAsync(Collect);
+        await page.GoToAsync(new Uri(site.Address, "blank.html").ToString());
+        await page.EvaluateFunctionAsync(Open).WaitAsync(Hang.Wait, TestContext.Current.CancellationToken);
+        Assert.Null(await page.EvaluateExpressionAsync<string?>("h.notKept"));
+    }
+
+    [Fact(Timeout = Hang.Test), Trait("Category", "Release")]
+    public async Task A_tab_takes_over_when_the_worker_that_it_loaded_ahead_is_stuck_and_a_write_from_meanwhile_counts_once()
+    {
+        var browser = await chromium.StartAsync();
+        var (first, second) = (await OpenAsync(browser), await chromium.OpenAsync(browser));
+        await second.EvaluateFunctionAsync("""
+            async () => {
+              const { postMessage } = Worker.prototype, { query } = LockManager.prototype, later = setTimeout;
+              let stuck, ready, write;
+              window.written = new Promise(done => { write = () => done(counter.add(1)); });
+              window.setTimeout = (work, ms) => later(work, ms >= 5000 ? 0 : ms);   // no patience
+              LockManager.prototype.query = async function () { await ready; return query.call(this); };
+              Worker.prototype.postMessage = function (message, ...rest) {
+                if (message.load) stuck ??= this;
+                if (this === stuck) return;
+                postMessage.call(this, message, ...rest);
+                if (!message.start) return;
+                // The question whether the store is ours is answered only after the store has opened.
+                ready = new Promise(done => this.addEventListener('message', ({ data }) => data.ready && later(done)));
+                write();
+              };
+              window.counter = await (await hhs.open()).counter('visits');
+            }
+            """);
+        await first.CloseAsync();
+        Assert.Equal(1, await second.EvaluateFunctionAsync<int>("async () => { await written; return Number(await counter.all()); }"));
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task Nothing_is_acknowledged_once_the_browser_has_deleted_the_data_of_the_site()
     {
         var page = await OpenAsync(await chromium.StartAsync());
