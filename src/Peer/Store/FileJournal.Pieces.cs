@@ -73,6 +73,7 @@ internal sealed partial class FileJournal
         foreach (var chain in _chains.Values) chain.Slots.ForEach(_slots.Hold);
         foreach (var chain in _chains.Values) if (chain.Slots.FindIndex(slot => !isThere(slot)) is >= 0 and var missing) Cut(chain, missing);
         _slots.Free([]);   // what a crash has left at the end
+        foreach (var chain in _chains.Values.Where(chain => chain.IsWhole != HasCopiedPlaces(chain.Id))) CopyPlaces(chain);
     }
 
     // The hash is checked each time: a peer would charge us for a damaged piece.
@@ -97,21 +98,29 @@ internal sealed partial class FileJournal
     private QuarantinedRecord Cut(PieceChain chain, int count)
     {
         var (run, lost) = (chain.CutTo(count), chain.Slots[count..]);
-        try
-        {
-            Write(new StoredChange.Entries([]) { Runs = [run] });
-        }
-        catch (JournalException)
-        {
-            // Without room for the record, the damage is found again after the next start.
-        }
+        IfThereIsRoom(() => Write(RecordOf(run)));   // otherwise the damage is found again after the next start
         Take(run);
         _slots!.Free(lost);
+        CopyPlaces(chain);
         var damage = new QuarantinedRecord(chain.Id, null, $"piece {count} of attachment {chain.Id.Short} is damaged: it comes again from a peer that has it");
         _quarantine.RemoveAll(earlier => earlier.ObjectId == chain.Id);
         _quarantine.Add(damage);
         CutOff?.Invoke(chain.Id);
         return damage;
+    }
+
+    private static StoredChange.Entries RecordOf(PieceRun run) => new([]) { Runs = [run] };
+
+    private static void IfThereIsRoom(Action write)
+    {
+        try
+        {
+            write();
+        }
+        catch (JournalException)
+        {
+            // The next start tries again.
+        }
     }
 
     private JournalVerification VerifyPieces(JournalVerification others)

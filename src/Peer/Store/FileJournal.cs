@@ -28,6 +28,7 @@ internal sealed partial class FileJournal : IKeepsPhrase, IBlockJournal
     {
         (_file, _slots) = (file, pieces is null ? null : new(pieces, file, spareBytes));
         Guard(() => Load(file));
+        TakeCopiedPlaces();
         Guard(HoldSlots);
         Opening = new(Version, null, [.. _quarantine]);
     }
@@ -66,12 +67,14 @@ internal sealed partial class FileJournal : IKeepsPhrase, IBlockJournal
             throw;
         }
         foreach (var run in runs) Take(run);
+        foreach (var run in runs) CopyPlaces(_chains[run.Id]);
     }
 
     /// <inheritdoc/>
     public void Drop(ContentHash objectId)
     {
         if (!_memory.Contains(objectId, objectId) && _memory.BytesOf(objectId) == 0) return;
+        ForgetCopiedPlaces(objectId);
         Write(new StoredChange.Dropped(objectId));
         _forgotten += _memory.BytesOf(objectId);
         _memory.Drop(objectId);
@@ -239,7 +242,7 @@ internal sealed partial class FileJournal : IKeepsPhrase, IBlockJournal
     }
 
     private StoredChange.Entries AllOf(ContentHash id) =>
-        _chains.TryGetValue(id, out var chain) ? new([]) { Runs = [chain.Whole] } : new([new(id, [.. EntriesOf(id)])]);
+        _chains.TryGetValue(id, out var chain) ? RecordOf(chain.Whole) : new([new(id, [.. EntriesOf(id)])]);
 
     private IEnumerable<JournalEntry> EntriesOf(ContentHash id)
     {

@@ -27,6 +27,9 @@ internal sealed class PieceChain(JournalEntry create)
     /// <summary>Name of the last entry that is here.</summary>
     public ContentHash Last { get; set; } = create.Entry;
 
+    /// <summary>Whether all pieces are here.</summary>
+    public bool IsWhole => Slots.Count == Digits.Length / 4 * 3 / ContentHash.SizeBytes;
+
     /// <summary>All of it as one change.</summary>
     public PieceRun Whole => new(Id, create, 0, Slots, Last);
 
@@ -59,11 +62,13 @@ internal sealed class PieceChain(JournalEntry create)
     public ContentHash HashOf(int number)
     {
         var (group, skipped) = Math.DivRem(number * ContentHash.SizeBytes, 3);
-        var digits = create.Payload.Span[(Opening.Length + (4 * group))..^Closing.Length];
+        var digits = Digits[(4 * group)..];
         Span<byte> bytes = stackalloc byte[36];
         Base64.DecodeFromUtf8(digits[..Math.Min(48, digits.Length)], bytes, out _, out _);
         return ContentHash.FromDigest(bytes.Slice(skipped, ContentHash.SizeBytes));
     }
+
+    private ReadOnlySpan<byte> Digits => create.Payload.Span[Opening.Length..^Closing.Length];
 
     private static ReadOnlySpan<byte> Opening => "{\"action\":\"create\",\"pieces\":\""u8;
 

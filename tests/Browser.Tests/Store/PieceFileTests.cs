@@ -28,7 +28,7 @@ public sealed class PieceFileTests
             Assert.False(store.TryReadPayload(Id(photo), other[1].Entry, out _));
             Assert.Equal(8, store.VerifyAll().Entries);
         }
-        Assert.InRange(_records.Length, 1, 1500);
+        Assert.InRange(_records.Length, 1, 2000);
     }
 
     [Fact]
@@ -103,7 +103,7 @@ public sealed class PieceFileTests
             before = after;
         }
         Assert.InRange(crashes, 25, 100);
-        Assert.InRange(_records.Length, 1, 1500);
+        Assert.InRange(_records.Length, 1, 2000);
     }
 
     [Fact]
@@ -145,6 +145,25 @@ public sealed class PieceFileTests
         Open().Append([new(Id(photo), photo), new(list[0].Entry, list)]);
         Assert.Equal(list[0].Entry, Assert.Single(new FileJournal(_records).Objects).ObjectId);
         Assert.Equal(2, Count(Open(), photo));
+    }
+
+    [Fact]
+    public void Whole_attachments_outlast_a_compaction_by_a_release_that_knows_no_pieces()
+    {
+        JournalEntry[] whole = Photo(1, 100, 100), begun = Photo(2, 100, 100), dropped = Photo(3, 100), damaged = Photo(4, 100, 100);
+        var journal = Open();
+        journal.Append([new(Id(whole), whole), new(Id(begun), begun[..2]), new(Id(dropped), dropped), new(Id(damaged), damaged)]);
+        journal.Drop(Id(dropped));
+        _pieces.Write(_pieces.Length - 7, "wrong"u8);
+        journal.VerifyAll();
+        var earlier = new FileJournal(_records);
+        earlier.PutSetting("long", new byte[1 << 20]);
+        earlier.PutSetting("long", null);
+        Assert.Equal((3, 0, 0, 0), (Count(journal = Open(), whole), Count(journal, begun), Count(journal, dropped), Count(journal, damaged)));
+
+        _pieces.Write(Pieces.SealedBytes + 7, "wrong"u8);
+        journal.VerifyAll();
+        Assert.Equal(2, Count(Open(), whole));
     }
 
     private FileJournal Open() => new(_records, _pieces);
