@@ -15,9 +15,7 @@ internal sealed partial class LoopPeer : IAttachmentHost
 
     TimeProvider IAttachmentHost.Time => Loop.Time;
 
-    TimeSpan IAttachmentHost.FetchTimeout => _objects.AreAlone ? TimeSpan.Zero : PieceWithin;
+    TimeSpan IAttachmentHost.FetchTimeout => _objects.PieceWithin;
 
     Task IAttachmentHost.CreateAsync(Literal.Map create, CancellationToken cancel) => CreateAsync(create);
-
-    private static readonly TimeSpan PieceWithin = TimeSpan.FromSeconds(30);
 }

@@ -29,13 +29,16 @@ internal sealed partial class LoopPeer
         _objects.MayName += kept.Notice;
         _objects.Refused += _ => kept.Refused();
         _objects.RefusedPieces += kept.Refused;
-        if (Journal is FileJournal file)
-        {
-            file.CutOff += _objects.CutOff;
-            file.CutOff += _ => kept.LostPieces();
-        }
+        if (Journal is FileJournal file) file.CutOff += id => Loop.Post(() => OnCutOff(id));
         kept.Begin();
         return kept;
+    }
+
+    private void OnCutOff(ContentHash id)
+    {
+        _objects.CutOff(id);
+        foreach (var session in Sessions.ToArray()) if (session.Has(id.ToString())) session.Reopen(id.ToString());
+        Kept.LostPieces();
     }
 
     private Task DropAttachmentAsync(ContentHash id) => Loop.DoAsync(() =>

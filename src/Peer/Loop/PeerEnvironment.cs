@@ -39,6 +39,9 @@ internal sealed record PeerEnvironment(TimeProvider Time, IRandomSource Random, 
     /// <summary>Rules for fetching and deleting attachments.</summary>
     public AttachmentSettings Attachments { get; init; } = new();
 
+    /// <summary>How long the reader of an attachment waits for the next piece.</summary>
+    public TimeSpan PieceWithin { get; init; } = TimeSpan.FromSeconds(30);
+
     /// <inheritdoc cref="KeeperSetup.FreeBytes"/>
     public Func<long?> FreeBytes { get; init; } = () => null;
 

@@ -13,14 +13,16 @@ internal sealed partial class LoopObjects
     /// <summary>The journal has refused pieces. Other objects and connections go on.</summary>
     public event Action? RefusedPieces;
 
+    /// <inheritdoc cref="PeerEnvironment.PieceWithin"/>
+    public TimeSpan PieceWithin => AreAlone ? TimeSpan.Zero : environment.PieceWithin;
+
     /// <summary>The journal has lost the last pieces of an attachment.</summary>
-    public void CutOff(ContentHash id) => Loop.Post(() =>
+    public void CutOff(ContentHash id)
     {
         if (!_open.TryGetValue(id, out var open)) return;
         if (open is LoopObject grown) _toStore.Remove(grown);   // these build on what is lost
         ReadAgain(open, new(RejectCode.NotStored, "a piece of the attachment is damaged"));
-        Get(id);   // peers that take part hear what is missing
-    });
+    }
 
     // False if none has grown.
     private bool CommitAttachments()

@@ -51,5 +51,6 @@ internal sealed partial class LoopObjects
         if (one.Object is not AttachmentObject) return;
         Quiet.Add(one.Id);
         QuietObjects.Note(Journal, one.Object);
+        CloseIdleSoon();
     }
 }

@@ -30,7 +30,7 @@ internal sealed class Session : ISyncLink, IOpenTopics, ILink
     private readonly Dictionary<string, LoopReplica> _joined = new(StringComparer.Ordinal);
     private readonly Dictionary<SessionTimer, IDisposable> _timers = [];
     private readonly Dictionary<string, RelayLimit> _noRoom = new(StringComparer.Ordinal);
-    private string? _misfit, _firstTopic;
+    private string? _misfit, _firstTopic, _hiddenTopic;
     private TimeSpan? _openSince;
     private bool _isCarryingOut, _wasOfUse;
 
@@ -95,6 +95,15 @@ internal sealed class Session : ISyncLink, IOpenTopics, ILink
             Join(topic);
         }
         Do(() => _session.TopicsChanged([topic], _loop.Now));
+    }
+
+    /// <summary>Leaves a topic and opens it again. A peer that stayed would think that all it has sent is still here.</summary>
+    public void Reopen(string topic)
+    {
+        _hiddenTopic = topic;
+        Do(() => _session.TopicsChanged([topic], _loop.Now));
+        _hiddenTopic = null;
+        Offer(topic);
     }
 
     public SyncInput.PeerJoined JoinedAt(TimeSpan now)
@@ -171,7 +180,7 @@ internal sealed class Session : ISyncLink, IOpenTopics, ILink
         }
     }
 
-    bool IOpenTopics.Contains(string topic) => ContentHash.TryParse(topic, out var id) && IsOffered(id) && _objects.Has(id);
+    bool IOpenTopics.Contains(string topic) => topic != _hiddenTopic && ContentHash.TryParse(topic, out var id) && IsOffered(id) && _objects.Has(id);
 
     bool IOpenTopics.IsQuiet(string topic) => ContentHash.TryParse(topic, out var id) && _objects.IsQuiet(id);
 

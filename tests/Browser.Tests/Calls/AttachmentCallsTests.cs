@@ -54,7 +54,8 @@ public sealed class AttachmentCallsTests
         Assert.Single(tab.Journal.Quarantine);
     }
 
-    private LoopPeer NewTab() => new(new FileJournal(_records, _pieces), WebSocketFrames.ConnectAsync);
+    private LoopPeer NewTab() =>
+        new(new FileJournal(_records, _pieces), WebSocketFrames.ConnectAsync, environment: PeerEnvironment.OfSystem with { PieceWithin = Hang.Wait });
 
     private static async Task<Literal> AddAsync(LoopPeer tab, byte[] bytes) =>
         ((Literal.Map)await AttachmentCalls.AddAsync(new(tab, Literal.Map.Of(("name", "fern.jpg"))), new MemoryStream(bytes), _ => { }, default))["attachment"]!;

@@ -1,0 +1,93 @@
+using System.Threading.Channels;
+using Hhs.Actors.Attachments;
+using Hhs.Actors.Journal;
+using Hhs.Actors.Node;
+using Hhs.Actors.Settings;
+using Hhs.Browser.Tests.Keeping;
+using Hhs.Browser.Tests.Store;
+using Hhs.Model.Json;
+using Hhs.Model.Types.Attachments;
+using Hhs.Model.Types.Log;
+using Hhs.Peer;
+using Hhs.Peer.Calls;
+using Hhs.Peer.Sessions;
+using Hhs.Peer.Store;
+
+namespace Hhs.Browser.Tests.Attachments;
+
+/// <summary>A page finds a damaged piece, and gets it again. Both peers run on one thread and a virtual clock.</summary>
+public sealed class DamageTests
+{
+    private static readonly byte[] Bytes = new Random(1).GetItems<byte>([1, 2, 3, 250], 140_000);
+
+    private readonly SteppedClock _clock = new();
+    private readonly MemoryFile _pieces = new();
+    private readonly LoopPeer _phone, _tab;
+    private readonly Attachment _photo;
+
+    public DamageTests()
+    {
+        (_phone, _tab) = (NewPeer(new MemoryJournal()), NewPeer(new FileJournal(new MemoryFile(), _pieces)));
+        _photo = Run(_phone.AttachmentWriter.AddAsync(new MemoryStream(Bytes), "fern.jpg", null, null, null, default));
+        var album = Run(_phone.CreateAsync(LogPayloads.Create("album")));
+        Run(new LogHandle(album).AppendAsync(_photo.ToLiteral()));
+        Run(_tab.FollowAsync(album.Id));
+        Channel<byte[]> there = Pipe.New(), back = Pipe.New();
+        _phone.Take(new Pipe(there, back), null);
+        _tab.Take(new Pipe(back, there), _phone.Identity.KeyId);
+    }
+
+    [Theory]
+    [InlineData(0)]   // the transfer has not ended yet, and the peer has heard that all is here
+    [InlineData(1000)]
+    public void A_reader_gets_a_damaged_piece_from_a_peer_at_once(int millisecondsLater)
+    {
+        using var reading = _tab.Kept.Want(_photo);
+        Until(() => IsWhole);
+        Run(Task.WhenAny(Task.Delay(TimeSpan.FromMilliseconds(millisecondsLater), _clock, TestContext.Current.CancellationToken)));
+        _pieces.Write(Pieces.SealedBytes + 7, "wrong"u8);
+        Assert.Single(_tab.Journal.VerifyAll().NewlyQuarantined);
+        long since = _clock.GetTimestamp();
+        using var read = new MemoryStream();
+        var call = new Call(_tab, Literal.Map.Of(("attachment", _photo.ToLiteral())));
+        Run(AttachmentCalls.ReadAsync(call, bytes => read.WriteAsync(bytes).AsTask(), _ => { }, default));
+        Assert.Equal(Bytes, read.ToArray());
+        Assert.InRange(_clock.GetElapsedTime(since).TotalSeconds, 0, 3);
+        Assert.Equal(0, Assert.Single(_phone.Sessions).Charged);
+    }
+
+    private bool IsWhole => _tab.Journal.ReadIndex(_photo.Id).Count() > _photo.PieceCount;
+
+    private LoopPeer NewPeer(IJournal journal) => new(journal, _ => throw new NotSupportedException(), environment:
+        new(_clock, SystemRandom.Instance, IsStepped: true) { AnswerAfter = TimeSpan.FromMilliseconds(1), Attachments = new() { FetchMax = 0 } });
+
+    private T Run<T>(Task<T> task)
+    {
+        Until(() => task.IsCompleted);
+        return task.GetAwaiter().GetResult();
+    }
+
+    private void Until(Func<bool> holds)
+    {
+        for (var end = _clock.GetUtcNow().AddMinutes(1); ; Assert.True(_clock.FireNext() && _clock.GetUtcNow() < end, "the wait does not end"))
+        {
+            while (_phone.Loop.HasWork || _tab.Loop.HasWork)
+            {
+                _phone.Loop.Step();
+                _tab.Loop.Step();
+            }
+            if (holds()) return;
+        }
+    }
+
+    private sealed class Pipe(Channel<byte[]> from, Channel<byte[]> to) : IFrames
+    {
+        public static Channel<byte[]> New() => Channel.CreateUnbounded<byte[]>(new() { AllowSynchronousContinuations = true });
+
+        public Task SendAsync(ReadOnlyMemory<byte> frame) => to.Writer.WriteAsync(frame.ToArray()).AsTask();
+
+        public async Task<byte[]?> ReceiveAsync() => await from.Reader.ReadAsync().ConfigureAwait(false);
+
+        public void Close(string why) => to.Writer.TryComplete();
+    }
+}
