@@ -33,6 +33,8 @@ public sealed class AttachmentTests(ChromiumFixture chromium) : IClassFixture<Ch
               same([parts.length > 5, parts.at(-1), parts], [true, 1, parts.toSorted()]);
               await plants.put('fern', { photo });
               await until(async () => (await h.attachment(photo)).isElsewhere);
+              same(await h.blob({ ...photo, key: photo.preview.key }).catch(refused => refused.message.split(': ')[1]), 'its key does not open the file');
+              await plants.whenSynced();   // an invitation waits only seconds for a peer that has the map
               return plants.invite();
             }
             """, relay.Address().ToString());
@@ -89,6 +91,36 @@ public sealed class AttachmentTests(ChromiumFixture chromium) : IClassFixture<Ch
         await other.EvaluateFunctionAsync($"async () => {{ {Both} }}");
         await suspended.CloseAsync();
         await other.EvaluateFunctionAsync($"async () => {{ await h.close(); window.h = await hhs.open(); {Both} }}");
+    }
+
+    [Fact(Timeout = Hang.Test), Trait("Category", "Release")]
+    public async Task A_long_frame_with_a_changed_tag_ends_its_connection()
+    {
+        var page = await OpenAsync(await chromium.StartAsync());
+        await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")], Transport = new() { Origins = [chromium.Origin] } });
+        var (log, text) = (await node.CreateLogAsync(), Convert.ToBase64String(RandomNumberGenerator.GetBytes(20_000)));
+        await log.AppendAsync(text);
+        await page.EvaluateFunctionAsync("async () => { window.h = await hhs.open(); }");
+        await page.Workers.Single().EvaluateFunctionAsync("""
+            () => {
+              const { get } = Object.getOwnPropertyDescriptor(MessageEvent.prototype, 'data');
+              Object.defineProperty(MessageEvent.prototype, 'data', { get() {
+                const data = get.call(this);
+                if (data?.byteLength > 10_000) new Uint8Array(data)[data.byteLength - 1] ^= 1;
+                return data;
+              } });
+            }
+            """);
+        string trouble = await page.EvaluateFunctionAsync<string>("""
+            async (node, id) => {
+              const log = await h.open(id);
+              let trouble;
+              await h.connect(node);
+              await until(async () => (trouble = (await h.peers())[0].trouble) || (await log.status().catch(() => ({}))).entries > 1);
+              return trouble ?? 'the frame was taken';
+            }
+            """, node.Address().ToString(), log.Id.ToString());
+        Assert.EndsWith("of the channel does not open", trouble, StringComparison.Ordinal);
     }
 
     [Fact(Timeout = Hang.Test), Trait("Category", "Release")]
