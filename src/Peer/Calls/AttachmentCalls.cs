@@ -3,6 +3,7 @@ using Hhs.Actors.Attachments;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Model;
+using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Attachments;
 using static Hhs.Peer.Calls.PageCall;
@@ -40,13 +41,32 @@ internal static class AttachmentCalls
         var attachment = AttachmentOf(call);
         if (attachment.Size > BlobBytesMax)
             throw new HhsException(new(RejectCode.OverLimit, $"the attachment has {attachment.Size:N0} bytes, and a page reads at most {BlobBytesMax:N0}"));
-        var progress = new Percents(attachment.Size, tell);
+        call.Peer.Replicas.LostPieces += WantAgain;
+        try
+        {
+            await ReadAsync(call.Peer, attachment, take, new(attachment.Size, tell), cancel).ConfigureAwait(false);
+        }
+        finally
+        {
+            call.Peer.Replicas.LostPieces -= WantAgain;
+        }
+        return Literal.Map.Of(("name", attachment.SafeName), ("type", attachment.SafeType));
+
+        // The keeper looks for missing pieces only when a reader comes. A peer's request may find damage later.
+        void WantAgain(ContentHash id)
+        {
+            if (id == attachment.Id) call.Peer.Kept.Want(attachment).Dispose();
+        }
+    }
+
+    private static async Task ReadAsync(LoopPeer peer, Attachment attachment, Func<Memory<byte>, Task> take, Percents progress, CancellationToken cancel)
+    {
         using var buffer = MemoryPool<byte>.Shared.Rent(Pieces.Bytes);
         for (long done = 0, damagedAt = -1; done < attachment.Size;)
         {
             try
             {
-                using var stream = await call.Peer.AttachmentReader.OpenAsync(attachment, cancel).ConfigureAwait(false);
+                using var stream = await peer.AttachmentReader.OpenAsync(attachment, cancel).ConfigureAwait(false);
                 for (stream.Position = done; await stream.ReadAsync(buffer.Memory, cancel).ConfigureAwait(false) is > 0 and var count;)
                 {
                     await take(buffer.Memory[..count]).ConfigureAwait(false);
@@ -58,7 +78,6 @@ internal static class AttachmentCalls
                 damagedAt = done;   // the store has let go of the piece, so opening again fetches it
             }
         }
-        return Literal.Map.Of(("name", attachment.SafeName), ("type", attachment.SafeType));
     }
 
     private static async Task<Literal> StatusAsync(Call call)

@@ -13,12 +13,16 @@ internal sealed partial class LoopObjects
     /// <summary>The journal has refused pieces. Other objects and connections go on.</summary>
     public event Action? RefusedPieces;
 
+    /// <summary>See <see cref="CutOff"/>.</summary>
+    public event Action<ContentHash>? LostPieces;
+
     /// <inheritdoc cref="PeerEnvironment.PieceWithin"/>
     public TimeSpan PieceWithin => AreAlone ? TimeSpan.Zero : environment.PieceWithin;
 
     /// <summary>The journal has lost the last pieces of an attachment.</summary>
     public void CutOff(ContentHash id)
     {
+        LostPieces?.Invoke(id);
         if (!_open.TryGetValue(id, out var open)) return;
         if (open is LoopObject grown) _toStore.Remove(grown);   // these build on what is lost
         ReadAgain(open, new(RejectCode.NotStored, "a piece of the attachment is damaged"));

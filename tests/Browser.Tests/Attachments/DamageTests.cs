@@ -44,17 +44,43 @@ public sealed class DamageTests
     {
         using var reading = _tab.Kept.Want(_photo);
         Until(() => IsWhole);
-        Run(Task.WhenAny(Task.Delay(TimeSpan.FromMilliseconds(millisecondsLater), _clock, TestContext.Current.CancellationToken)));
+        Pass(millisecondsLater);
+        FindDamage();
+        ReadsAtOnce(midway: () => { });
+    }
+
+    [Fact]
+    public void So_does_a_reader_that_has_begun_when_somebody_else_finds_the_damage()
+    {
+        ReadsAtOnce(midway: () => { });
+        Pass(1000);
+        ReadsAtOnce(midway: FindDamage);
+    }
+
+    private void FindDamage()
+    {
         _pieces.Write(Pieces.SealedBytes + 7, "wrong"u8);
         Assert.Single(_tab.Journal.VerifyAll().NewlyQuarantined);
+    }
+
+    private void ReadsAtOnce(Action midway)
+    {
         long since = _clock.GetTimestamp();
         using var read = new MemoryStream();
-        var call = new Call(_tab, Literal.Map.Of(("attachment", _photo.ToLiteral())));
-        Run(AttachmentCalls.ReadAsync(call, bytes => read.WriteAsync(bytes).AsTask(), _ => { }, default));
+        Run(AttachmentCalls.ReadAsync(new(_tab, Literal.Map.Of(("attachment", _photo.ToLiteral()))), Take, _ => { }, default));
         Assert.Equal(Bytes, read.ToArray());
         Assert.InRange(_clock.GetElapsedTime(since).TotalSeconds, 0, 3);
         Assert.Equal(0, Assert.Single(_phone.Sessions).Charged);
+
+        Task Take(Memory<byte> bytes)
+        {
+            if (read.Length == 0) midway();
+            read.Write(bytes.Span);
+            return Task.CompletedTask;
+        }
     }
+
+    private void Pass(int milliseconds) => Run(Task.WhenAny(Task.Delay(TimeSpan.FromMilliseconds(milliseconds), _clock, CancellationToken.None)));
 
     private bool IsWhole => _tab.Journal.ReadIndex(_photo.Id).Count() > _photo.PieceCount;
 
