@@ -20,11 +20,13 @@ public sealed class SharedChromium : IAsyncDisposable
     internal static Task<IBrowser> LaunchAsync(string? profile) => Puppeteer.LaunchAsync(new LaunchOptions
     {
         ExecutablePath = Executable, UserDataDir = profile, Timeout = (int)Hang.Wait.TotalMilliseconds, ProtocolTimeout = Hang.Test,
-        // It visits this machine alone, and says nothing to anybody else.
         Args =
         [
+            // It visits this machine alone, and says nothing to anybody else.
             "--no-sandbox", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking", "--disable-component-update",
-            "--disable-sync", "--js-flags=--expose-gc",
+            "--disable-sync",
+            // A page lives for seconds here. To optimize its WebAssembly, paint a large window and keep a process ready costs more than it saves.
+            "--js-flags=--expose-gc --liftoff-only", "--window-size=400,300", "--disable-features=SpareRendererForSitePerProcess",
         ],
     });
 
