@@ -80,7 +80,11 @@ public sealed class DamageTests
         }
     }
 
-    private void Pass(int milliseconds) => Run(Task.WhenAny(Task.Delay(TimeSpan.FromMilliseconds(milliseconds), _clock, CancellationToken.None)));
+    private void Pass(int milliseconds)
+    {
+        var end = _clock.GetUtcNow().AddMilliseconds(milliseconds);
+        Until(() => _clock.GetUtcNow() >= end);
+    }
 
     private bool IsWhole => _tab.Journal.ReadIndex(_photo.Id).Count() > _photo.PieceCount;
 
