@@ -49,7 +49,7 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
     {
         foreach (var peer in context.Peers.Values) peer.IsToldAgain |= peer.Kind == PeerKind.Original && entries.Any(peer.Missed.Contains);
         _partEvery = PartEveryMin;
-        // An offer lasts until its sender hears that the last piece is here, also if a receipt for the one before has just left.
+        // An offer lasts until its sender hears that the last piece is here, also if that piece came from another peer.
         if (context.Replica.IsAttachment) foreach (var peer in context.Peers.Values) peer.IsOwedReceipt = true;
         if (context.Peers.Values.Any(p => p.IsOwedReceipt)) context.WakeAt(Receipt, context.Now + ReceiptAfter);
         if (_lastAnnounced == TimeSpan.MinValue || context.Now - _lastAnnounced >= _settings.AnnounceEvery) Announce();
@@ -295,7 +295,7 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
     {
         // A peer that is still fetching the create entry drops this one, and then asks by telling its own.
         peer.ToldUnheard = peer.Announced is null;
-        if (peer.Announced is { } told && told.All(context.Replica.Contains)) peer.IsOwedReceipt = false;
+        if (peer.IsOwedReceipt && IsReceipt(peer, target)) peer.IsOwedReceipt = false;
         peer.IsToldAgain = false;
         peer.Repeats = target.Equals(peer.LastSent) ? peer.Repeats + 1 : 0;
         peer.LastSent = target;
@@ -304,6 +304,10 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
         foreach (var tip in target.Hashes) peer.Common.Add(tip);
         if (target.Count == WireLimits.HashesMax) context.WakeAt(Part, context.Now + _partEvery);
     }
+
+    // The log grows on another thread, so it can have entries that the target was read too early for.
+    private bool IsReceipt(SyncPeer peer, Position target) =>
+        peer.Announced is { } told && told.All(context.Replica.Contains) && NewestOf(told) <= NewestOf(target);
 
     private static readonly SyncTimer KeepAlive = new(SyncTimerKind.KeepAlive);
     private static readonly SyncTimer Part = new(SyncTimerKind.Part);

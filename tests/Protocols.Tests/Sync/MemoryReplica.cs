@@ -42,7 +42,10 @@ internal sealed class MemoryReplica(ContentHash id) : ISyncReplica
 
     public int Count => _headers.Count;
 
-    public Position Frontier => _frontier ??= Position.Of([.. _tips]);
+    /// <summary>A frontier from before the latest entries, as one is that was read while another thread appended.</summary>
+    public Position? EarlierFrontier { get; set; }
+
+    public Position Frontier => EarlierFrontier ?? (_frontier ??= Position.Of([.. _tips]));
 
     public IEnumerable<ContentHash> Entries => _headers.Select(h => h.Hash);
 

@@ -79,6 +79,25 @@ public class ProgressTests
         Assert.Empty(host.Sent(peer));
     }
 
+    [Fact]
+    public void A_frontier_that_was_read_just_before_an_entry_was_stored_is_no_receipt_for_it()
+    {
+        var (host, peer, copy) = PeerCopy.Told(2);
+        host.Judge = _ => null;
+        host.Answer(peer, copy);
+        host.Admit(host.Offered[0]);
+        var entry = host.Offered[1];
+        host.Replica.EarlierFrontier = host.Replica.Frontier;
+        host.Replica.Add(entry.Header, entry.Payload);
+        host.Sent(peer);
+        host.Pass(Gossip.ReceiptAfter);
+        Assert.Equal(host.Replica.EarlierFrontier, host.Sent<SyncMessage.NewFrontier>(peer).Frontier);
+        host.Replica.EarlierFrontier = null;
+        host.Do(new SyncInput.EntriesAdmitted([entry.Hash], host.Now));
+        host.Pass(Gossip.ReceiptAfter);
+        Assert.Equal(copy.Frontier, host.Sent<SyncMessage.NewFrontier>(peer).Frontier);
+    }
+
     [Theory]
     [InlineData(false, 0)]
     [InlineData(true, 1)]
