@@ -102,7 +102,7 @@ internal sealed class SqliteBlock
         byte[] names = new byte[records.Count * ContentHash.SizeBytes];
         var links = new LinksWriter(tagBytes + (4 * records.Count));
         var packer = new TextPacker(records.Count) { Earlier = earlier };
-        packer.Reserve(textBytes + records.Count);
+        if (records.Count > 1) packer.Reserve(textBytes + records.Count);
         for (int i = 0; i < records.Count; i++)
         {
             var record = records[i];
@@ -142,6 +142,7 @@ internal sealed class SqliteBlock
     {
         if (!IsIntact || !TextUnpacker.TryOpen(_texts, _textBytes, out var texts, out _)) return null;
         texts.Earlier = new SqliteMentions(_session, Place).NameOf;
+        if (Count == 1) return texts.TryNext(out var only, out _) ? new(Place, _names, only, [only.Length]) : null;   // such as a piece of a file
         var all = new byte[_textBytes];
         int[] ends = new int[Count];
         for (int i = 0, at = 0; i < Count; i++)
@@ -230,20 +231,20 @@ internal sealed class SqliteBlock
 internal readonly record struct LooseRecord(ContentHash Entry, ReadOnlyMemory<byte> Prev, ReadOnlyMemory<byte> Tags, ReadOnlyMemory<byte> Payload);
 
 /// <summary>The payloads of a block, one behind the other.</summary>
-internal sealed class UnpackedBlock(long place, byte[] names, byte[] texts, int[] ends)
+internal sealed class UnpackedBlock(long place, byte[] names, ReadOnlyMemory<byte> texts, int[] ends)
 {
     internal int Bytes => names.Length + texts.Length + (ends.Length * sizeof(int));
 
     internal bool Has(long wanted) => wanted >= place && wanted < place + ends.Length;
 
-    /// <summary>A copy of the payload at a place, which is of this block; false if another entry is there.</summary>
+    /// <summary>The payload at a place of this block, which keeps no other payload alive; false if another entry is there.</summary>
     internal bool TryRead(long wanted, ContentHash entry, out ReadOnlyMemory<byte> payload)
     {
         int index = (int)(wanted - place);
         payload = default;
         if (ContentHash.FromDigest(names.AsSpan(index * ContentHash.SizeBytes, ContentHash.SizeBytes)) != entry) return false;
         int from = index == 0 ? 0 : ends[index - 1];
-        payload = texts[from..ends[index]];
+        payload = ends.Length == 1 ? texts : texts[from..ends[index]].ToArray();
         return true;
     }
 }

@@ -15,7 +15,7 @@ namespace Hhs.Model.Packing;
 /// <param name="names">How many names it will be told, if that is known.</param>
 internal sealed class TextPacker(int names = 0)
 {
-    private readonly JsonBuffer _text = new(), _raw = new(), _spelled = new();
+    private readonly JsonBuffer _text = new(), _raw = new();
     private readonly Dictionary<ContentHash, int> _mentioned = new(names);   // by what is mentioned: when it was last
     private int _mentions;
 
@@ -44,7 +44,7 @@ internal sealed class TextPacker(int names = 0)
             AddPlain(json[..(quote + 1)]);
             json = json[(quote + 1)..];
             int length = json.IndexOf((byte)'"');
-            if (length >= MarkedDigitsMin && length % 4 == 0 && !json[..length].ContainsAnyExcept(Digits) && TryMark(json[..length])) json = json[length..];
+            if (length >= MarkedDigitsMin && length % 4 == 0 && TryMark(json[..length])) json = json[length..];
         }
         AddPlain(json);
         _text.Add((byte)TextMark.End);
@@ -61,8 +61,7 @@ internal sealed class TextPacker(int names = 0)
         Varint.Write(_text.Length, packed);
         Varint.Write(isSmaller ? deflated.Length : 0, packed);
         packed.Add(isSmaller ? deflated : _text.Written);
-        packed.Add(_raw.Written);
-        return packed.Written.ToArray();
+        return [.. packed.Written, .. _raw.Written];
     }
 
     private void AddPlain(ReadOnlySpan<byte> json)
@@ -79,6 +78,8 @@ internal sealed class TextPacker(int names = 0)
 
     private bool TryMark(ReadOnlySpan<byte> digits)
     {
+        var first = digits[..Math.Min(digits.Length, LookedAtMax)];
+        if (first.ContainsAnyExcept(Digits)) return false;
         if (ContentHash.TryParse(digits, out var hash))
         {
             int ago = -1;
@@ -98,14 +99,10 @@ internal sealed class TextPacker(int names = 0)
             Know(hash);   // again, so that an author who is named in each text is always equally far back
             return true;
         }
-        if (!LooksRandom(digits)) return false;
+        if (!LooksRandom(first)) return false;
         var bytes = _raw.Room(digits.Length / 4 * 3);
         if (Base64.DecodeFromUtf8(digits, bytes, out _, out int length) != OperationStatus.Done) return false;
-        // Some bytes have several spellings, and only one comes back.
-        _spelled.Clear();
-        Base64.EncodeToUtf8(bytes[..length], _spelled.Room(digits.Length), out _, out int spelled);
-        _spelled.Advance(spelled);
-        if (!_spelled.Written.SequenceEqual(digits)) return false;
+        if (!Base64Spelling.IsCanonical(digits, bytes[..length])) return false;   // only that one comes back
         _raw.Advance(length);
         _text.Add((byte)TextMark.Bytes);
         Varint.Write(length, _text);
@@ -113,12 +110,10 @@ internal sealed class TextPacker(int names = 0)
     }
 
     // A word is better left to compression. Any answer is right.
-    private static bool LooksRandom(ReadOnlySpan<byte> digits)
-    {
-        digits = digits[..Math.Min(digits.Length, 64)];
-        return digits.ContainsAnyInRange((byte)'A', (byte)'Z') && digits.ContainsAnyInRange((byte)'a', (byte)'z') && digits.ContainsAny("+/0123456789"u8);
-    }
+    private static bool LooksRandom(ReadOnlySpan<byte> digits) =>
+        digits.ContainsAnyInRange((byte)'A', (byte)'Z') && digits.ContainsAnyInRange((byte)'a', (byte)'z') && digits.ContainsAny("+/0123456789"u8);
 
+    private const int LookedAtMax = 64;   // the decoder checks the rest
     private const int MarkedDigitsMin = 16;   // a nonce
     private const int WorthDeflating = 256;   // bytes
 

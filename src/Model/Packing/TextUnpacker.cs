@@ -90,7 +90,7 @@ internal sealed class TextUnpacker
         }
         _at = _text.Length - text.Length;
         _taken++;
-        json = _json.Written.ToArray();
+        json = _taken == Count ? _json.WrittenMemory : _json.Written.ToArray();   // nothing overwrites the last
         why = default;
         return true;
     }
@@ -109,7 +109,7 @@ internal sealed class TextUnpacker
                 _raw = _raw[ContentHash.SizeBytes..];
                 return Mention(hash);
             case TextMark.Bytes when Varint.TryTake(ref text, out int length) && length <= _raw.Length:
-                Base64.EncodeToUtf8(_raw.Span[..length], _json.Room(Base64.GetMaxEncodedToUtf8Length(length)), out _, out int written);
+                Base64.EncodeToUtf8(_raw.Span[..length], _json.Room(Base64.GetMaxEncodedToUtf8Length(length) + SpareBytes), out _, out int written);
                 _json.Advance(written);
                 _raw = _raw[length..];
                 return true;
@@ -127,6 +127,7 @@ internal sealed class TextUnpacker
         return true;
     }
 
+    private const int SpareBytes = 64;   // for what follows long bytes, which would else double the buffer
     private const int BelievedNames = 1_024;   // room for so many is made before they come
 
     private static Reject TooLong(int max) => new(RejectCode.OverLimit, $"packed texts of more than {max} bytes");

@@ -92,7 +92,8 @@ internal static class EntriesWriter
     {
         if (entries.Count == 0) return;
         var texts = new TextPacker(outside.Count + entries.Count);
-        texts.Reserve(entries.Sum(entry => entry.Json.Length + 2));   // with its marks; growing by steps would allocate twice as much
+        // With their marks; growing by steps would allocate twice as much. An attachment's piece comes alone, and needs none of it.
+        if (entries.Count > 1) texts.Reserve(entries.Sum(entry => entry.Json.Length + 2));
         foreach (var name in outside) texts.Know(name);
         foreach (var entry in entries)
         {

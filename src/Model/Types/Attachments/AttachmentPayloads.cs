@@ -43,10 +43,7 @@ internal static class AttachmentPayloads
         if (text.Length % 4 != 0 || length is <= 0 or > Pieces.SealedBytes) return false;
         var bytes = new byte[length];
         if (Base64.DecodeFromUtf8(text, bytes, out _, out int written) != OperationStatus.Done || written != length) return false;
-        // The decoder skips white space, and need not look at spare bits.
-        Span<byte> last = stackalloc byte[4];
-        Base64.EncodeToUtf8(bytes.AsSpan((length - 1) / 3 * 3), last, out _, out _);
-        if (Base64.GetMaxEncodedToUtf8Length(length) == text.Length && text.EndsWith(last)) box = bytes;
+        if (Base64Spelling.IsCanonical(text, bytes)) box = bytes;
         return box is not null;
     }
 
