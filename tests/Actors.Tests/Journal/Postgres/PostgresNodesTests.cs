@@ -1,6 +1,7 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
+using Hhs.Actors.Tests.Attachments;
 
 namespace Hhs.Actors.Tests.Journal.Postgres;
 
@@ -10,7 +11,33 @@ public sealed class PostgresNodesTests(SharedPostgres shared)
 {
     private readonly string _schema = SharedPostgres.NewSchema();
 
-    private Task<HhsNode> Start() => HhsNode.StartAsync(new HhsSettings { Journal = new() { Provider = JournalProvider.PostgreSql, PostgreSql = shared.Settings(_schema) } });
+    private Task<HhsNode> Start(HhsSettings? settings = null) =>
+        HhsNode.StartAsync((settings ?? new()) with { Journal = new() { Provider = JournalProvider.PostgreSql, PostgreSql = shared.Settings(_schema) } });
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Attachments_are_added_read_after_a_restart_fetched_both_ways_and_deleted()
+    {
+        byte[] bytes = SampleFiles.Bytes(70_000);
+        var patient = new HhsSettings { Objects = new() { FetchTimeout = Hang.Wait } };
+        await using var phone = await HhsNode.StartAsync(patient with { Listen = [new("ws://127.0.0.1:0")] });
+        var (plants, ivy) = (await phone.CreateRecordAsync(), await phone.Attachments.AddAsync(new MemoryStream(bytes), "ivy.jpg"));
+        await plants.SetAsync("ivy", ivy.ToLiteral());
+        Actors.Attachments.Attachment fern;
+        await using (var before = await Start()) fern = await before.Attachments.AddAsync(new MemoryStream(bytes), "fern.jpg");
+
+        await using var server = await Start(patient with { Peers = [phone.Address()] });
+        Assert.Equal(bytes, await server.ReadAsync(fern));
+        var copy = new RecordHandle(await server.OpenAsync(plants.Id));
+        await copy.SetAsync("fern", fern.ToLiteral());
+        await Eventually.Holds(async () => (await phone.Attachments.StatusAsync(fern)).Here == fern.Size, "the phone has the server's");
+        await Eventually.Holds(async () => await server.Kept.OwedAsync(null) is { IsDone: true } && server.Journal.Contains(ivy.Id, ivy.Id), "and the reverse");
+        Assert.Equal(bytes, await phone.ReadAsync(fern));
+        Assert.Equal(bytes, await server.ReadAsync(ivy));
+
+        await copy.SetAsync("ivy", "gone");
+        await Eventually.Holds(async () => (await server.Kept.FreeAsync()).Count == 1, "its reader has let go of it");
+        Assert.Equal((false, true), (server.Journal.Contains(ivy.Id, ivy.Id), server.Journal.Contains(fern.Id, fern.Id)));
+    }
 
     [Fact(Timeout = Hang.Test)]
     public async Task Two_nodes_write_their_own_objects_side_by_side_and_a_third_finds_them()
