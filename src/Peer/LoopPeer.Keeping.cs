@@ -8,8 +8,6 @@ namespace Hhs.Peer;
 // Attachments are fetched, offered and deleted while the page is open. Source: docs/attachments-storage.md.
 internal sealed partial class LoopPeer
 {
-    private bool _hasTakenCall;
-
     /// <summary>The keeper of attachments.</summary>
     public AttachmentKeeper Kept { get; }
 
@@ -21,7 +19,6 @@ internal sealed partial class LoopPeer
         {
             Settings = environment.Attachments,
             FreeBytes = environment.FreeBytes,
-            MayBeDialled = () => _hasTakenCall || _doors.States.Count > 0,
             IsStepped = environment.IsStepped,
             IsShared = environment.IsStoreShared,
         });

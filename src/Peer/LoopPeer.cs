@@ -148,11 +148,7 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
     /// <summary>Takes a connection that somebody else has made.</summary>
     /// <param name="frames">The connection.</param>
     /// <param name="dialled">Who must be there, for the side that begins; null for the other.</param>
-    public void Take(IFrames frames, KeyId? dialled) => Loop.Post(() =>
-    {
-        _hasTakenCall |= dialled is null;
-        _connections.Take(frames, new(dialled));
-    });
+    public void Take(IFrames frames, KeyId? dialled) => Loop.Post(() => _connections.Take(frames, new(dialled)));
 
     /// <summary>Cuts all connections off, or makes them again.</summary>
     public void SetOnline(bool isOnline) => Now(() =>

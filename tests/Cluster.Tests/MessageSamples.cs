@@ -11,6 +11,7 @@ using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Protocols;
+using Hhs.Protocols.Mux;
 using Hhs.Protocols.Relay;
 using Hhs.Protocols.Session;
 
@@ -53,7 +54,7 @@ internal static class MessageSamples
         new RelayDeskProtocol.Answered(Id, new(Other), RelayLimit.BytesPerKey),
         new RelayProtocol.Hosted([]) { Refused = [new(new(Id), RelayLimit.Objects, DateTimeOffset.UnixEpoch)] },
         new VisitProtocol.EndVisit(Id, new(Other), VisitKind.Reminder), new VisitProtocol.Look(Id, new(Other), VisitKind.Transfer),
-        new VisitProtocol.GetSources(Id), new VisitProtocol.GetSources(null), new VisitProtocol.Sources([new(new(Id), true, TimeSpan.MaxValue)]),
+        new VisitProtocol.GetSources(Id), new VisitProtocol.GetSources(null), new VisitProtocol.Sources([new(new(Id), true, TimeSpan.MaxValue, CopyRank.Relay)]),
         new VisitProtocol.Seen(null), new VisitProtocol.Seen(new()), new VisitProtocol.Seen(new() { Answer = VisitAnswer.NoRoom, Told = Model.Dag.Position.Of(Id), SentBytes = 7 }),
         new RelayDeskProtocol.Hello(7), new RelayDeskProtocol.Hosting([(Id, TopicMode.Passive), (Other, TopicMode.Dormant)], 9), new RelayDeskProtocol.Hosts(Id, TopicMode.Active, 3),
         new RelayDeskProtocol.Users([(Id, 0), (Other, 300)], IsAll: true), new RelayDeskProtocol.Wanted(Id, Other), new RelayDeskProtocol.Welcome(-1), new RelayProtocol.Drop(Id), RelayProtocol.GetHosted.Instance,

@@ -79,8 +79,11 @@ public sealed partial class DocumentTests
         Assert.Equal(Enumerable.Range(0, 256).Where(first => IsKnown([(byte)first, 1, .. new byte[257]])), Taken("frames"));
         Assert.Equal(Enumerable.Range(0, 256).Where(second => IsKnown([2, (byte)second, .. new byte[17]])), Taken("control frames"));
         // A node says again what it knows of what another one has said.
-        byte known = MuxCodec.Write(MuxCodec.Read((byte[])[2, 0x10, .. new byte[16], 0xff]))[^1];
-        Assert.Equal(Enumerable.Range(0, 8).Select(bit => 1 << bit).Where(bit => (known & bit) != 0), Taken("the hello's byte of bits"));
+        byte[] known = MuxCodec.Write(MuxCodec.Read((byte[])[2, 0x10, .. new byte[16], 0xff, 0xff]));
+        Assert.Equal(BitsOf(known[^2]), Taken("the hello's byte of bits"));
+        Assert.Equal(BitsOf(known[^1]), Taken("the hello's further byte"));
+
+        static IEnumerable<int> BitsOf(byte bits) => Enumerable.Range(0, 8).Select(bit => 1 << bit).Where(bit => (bits & bit) != 0);
 
         static bool IsKnown(byte[] frame) => MuxCodec.Read(frame) is not MuxFrame.Dropped;
 
@@ -89,7 +92,7 @@ public sealed partial class DocumentTests
         {
             int first = Array.FindIndex(table, row => Bracket().Replace(row[1], "$1").Split(',')[0] == group);
             var rows = table.Skip(first).Take(1).Concat(table.Skip(first + 1).TakeWhile(row => row[1].Length == 0)).Select(row => Number(row[2])).ToArray();
-            Assert.DoesNotContain(Number(table[first][4]), rows);
+            if (table[first][4] != "none") Assert.DoesNotContain(Number(table[first][4]), rows);
             return rows;
         }
 

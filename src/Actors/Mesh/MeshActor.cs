@@ -8,6 +8,7 @@ using Hhs.Model.Hashing;
 using Hhs.Protocols;
 using Hhs.Protocols.Doors;
 using Hhs.Protocols.Handshake;
+using Hhs.Protocols.Mux;
 using Hhs.Protocols.Pool;
 
 namespace Hhs.Actors.Mesh;
@@ -331,6 +332,7 @@ public sealed partial class MeshActor : HandlerActor, IWithTimers
             Declined = [.. target?.Declined ?? []],
             TakesIntroductions = _setup.TakesIntroductions,
             TakesPresence = _setup.TakesPresence,
+            Rank = _setup.Rank,
             Rooms = _rooms,
             Joins = _setup.Joins,
             IsThroughDoor = isThroughDoor,
@@ -377,6 +379,9 @@ public sealed record MeshSetup(HandshakeSettings Handshake, IRandomSource Random
 
     /// <summary>Whether peers are told that this node takes presence.</summary>
     internal bool TakesPresence { get; init; }
+
+    /// <summary>Rank of this node's copies of attachments, which peers are told.</summary>
+    internal CopyRank Rank { get; init; }
 
     /// <summary>Told of peers that may have attachments.</summary>
     internal PeerJoins Joins { get; init; } = new();

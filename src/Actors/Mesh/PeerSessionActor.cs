@@ -43,7 +43,7 @@ internal sealed partial class PeerSessionActor : HandlerActor, IWithTimers, IWit
         _session = new(handshake, new(setup.Instance)
         {
             TakesEntries = true, TakesParts = true, TakesWide = true, TakesRfc8785 = true, TakesIntroductions = setup.TakesIntroductions,
-            TakesPresence = setup.TakesPresence, TakesAttachments = true,
+            TakesPresence = setup.TakesPresence, TakesAttachments = true, Rank = setup.Rank,
         }, setup.Settings);
         if (setup.WantsAll) _session.Topics.WantAll();
         else _session.Topics.Want(setup.Wanted);

@@ -3,6 +3,7 @@ using Akka.Actor;
 using Hhs.Actors.Transport;
 using Hhs.Model;
 using Hhs.Protocols.Handshake;
+using Hhs.Protocols.Mux;
 using Hhs.Protocols.Pool;
 
 namespace Hhs.Actors.Mesh;
@@ -38,6 +39,9 @@ internal sealed record SessionSetup(
 
     /// <summary>Whether this node takes presence.</summary>
     public bool TakesPresence { get; init; }
+
+    /// <summary>Rank of this node's copies of attachments.</summary>
+    public CopyRank Rank { get; init; }
 
     /// <summary>The topics that have presence at the moment; null before there was any.</summary>
     public ImmutableHashSet<string>? Rooms { get; init; }

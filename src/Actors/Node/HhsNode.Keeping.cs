@@ -2,7 +2,9 @@ using Akka.Event;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
+using Hhs.Actors.Settings;
 using Hhs.Model.Hashing;
+using Hhs.Protocols.Mux;
 
 namespace Hhs.Actors.Node;
 
@@ -16,6 +18,13 @@ public sealed partial class HhsNode
     /// <summary>The keeper of attachments: one for all who share the node.</summary>
     internal AttachmentKeeper Kept => _link.Facade!._kept!;
 
+    // The nodes of a cluster have one store, so they must not differ by which of them listen.
+    internal static CopyRank RankBy(HhsSettings settings)
+    {
+        if (settings.Relay.Enabled) return CopyRank.Relay;
+        return settings.Listen.Count + settings.Via.Count > 0 || settings.Singletons.IsShared ? CopyRank.Listening : CopyRank.Dialling;
+    }
+
     private void BeginToKeep()
     {
         Task Drop(ContentHash id) => _link.AskAsync<ObjectsProtocol.Dropped>(new ObjectsProtocol.Drop(id));
@@ -23,7 +32,7 @@ public sealed partial class HhsNode
         {
             Settings = _settings.Attachments,
             FreeBytes = () => (Journal as SqliteJournal)?.FreeBytes,
-            MayBeDialled = () => Listening.Count + Doors.Count > 0,
+            Rank = RankBy(_settings),
             PassOn = _ready.News.PassOn,
             IsShared = _settings.Journal.IsShared || _settings.Singletons.IsShared,
         });

@@ -5,6 +5,7 @@ using Hhs.Actors.Mesh;
 using Hhs.Actors.Relay;
 using Hhs.Actors.Tracker;
 using Hhs.Model.Dag;
+using Hhs.Protocols.Mux;
 using Hhs.Protocols.Relay;
 using Hhs.Protocols.Session;
 using static Hhs.Cluster.Wire.MessageFormat;
@@ -55,8 +56,8 @@ internal static class SingletonFormats
             from => new(from.Hash(), new(from.Hash()), from.Known<VisitKind>(from.ReadByte()))),
         Of<VisitProtocol.Seen>("seen-1", (m, to) => { if (m.Visit is { } visit) Put(to, visit); }, from => new(from.HasMore() ? Seen(from) : null)),
         Of<VisitProtocol.Sources>("sources-1",
-            (m, to) => to.Put(m.Peers, one => { to.Put(one.Key.Hash); to.Write(one.IsThroughDoor); to.Write(one.RoundTrip.Ticks); }),
-            from => new(from.List(() => new NearPeer(new(from.Hash()), from.ReadBoolean(), new(from.ReadInt64()))))));
+            (m, to) => to.Put(m.Peers, one => { to.Put(one.Key.Hash); to.Write(one.IsThroughDoor); to.Write(one.RoundTrip.Ticks); to.Write((byte)one.Rank); }),
+            from => new(from.List(() => new NearPeer(new(from.Hash()), from.ReadBoolean(), new(from.ReadInt64()), (CopyRank)from.ReadByte())))));
 
     private static void Put(BinaryWriter to, Visit visit)
     {

@@ -47,7 +47,7 @@ public static class MuxCodec
             case MuxFrame.Hello m:
                 byte[] hello = [ControlType, HelloSub, .. new byte[NodeInstance.Length], AbilitiesOf(m)];
                 m.Instance.Write(hello.AsSpan(2));
-                return hello;
+                return m.Rank == default ? hello : [.. hello, (byte)m.Rank];
             case MuxFrame.Introduce(var said): return [ControlType, IntroduceSub, .. said.Span];
             case MuxFrame.Interest(var topic): return WriteControl(InterestSub, topic);
             case MuxFrame.NoRoom(var topic, var limit): return [ControlType, NoRoomSub, (byte)limit, .. Encoding.UTF8.GetBytes(topic)];
@@ -118,6 +118,7 @@ public static class MuxCodec
             TakesWide = (abilities & TakesWide) != 0, TakesRfc8785 = (abilities & TakesRfc8785) != 0,
             TakesIntroductions = (abilities & TakesIntroductions) != 0, TakesPresence = (abilities & TakesPresence) != 0,
             TakesAttachments = (abilities & TakesAttachments) != 0,
+            Rank = (abilities & HasRank) != 0 && hello.Length > NodeInstance.Length + 1 ? (CopyRank)(hello[NodeInstance.Length + 1] & RankBits) : default,
         };
     }
 
@@ -128,7 +129,8 @@ public static class MuxCodec
         | (hello.TakesRfc8785 ? TakesRfc8785 : 0)
         | (hello.TakesIntroductions ? TakesIntroductions : 0)
         | (hello.TakesPresence ? TakesPresence : 0)
-        | (hello.TakesAttachments ? TakesAttachments : 0));
+        | (hello.TakesAttachments ? TakesAttachments : 0)
+        | (hello.Rank != default ? HasRank : 0));
 
     private static byte[] WriteControl(byte sub, string topic)
     {
@@ -160,7 +162,7 @@ public static class MuxCodec
     private const byte InterestSub = 1, AcceptSub = 2, RejectSub = 3, HelloSub = 0x10, PingSub = 0x11, PongSub = 0x12, IntroduceSub = 0x13, NoRoomSub = 0x14;
     private const byte PresenceSub = 0x15;
     private const byte TakesEntries = 1, TakesParts = 2, TakesWide = 4, TakesRfc8785 = 8, TakesIntroductions = 16, TakesPresence = 32;
-    private const byte TakesAttachments = 64;
+    private const byte TakesAttachments = 64, HasRank = 128, RankBits = 3;
 
     private static readonly MuxFrame.Dropped
         Empty = new("empty frame"), UnknownType = new("unknown frame type"),

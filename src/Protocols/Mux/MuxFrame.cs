@@ -42,6 +42,9 @@ public abstract record MuxFrame
 
         /// <summary>Whether the node knows attachments, and their quiet topics.</summary>
         internal bool TakesAttachments { get; init; }
+
+        /// <summary>Rank of the node's copies of attachments.</summary>
+        internal CopyRank Rank { get; init; }
     }
 
     /// <summary>The sender asks for a topic.</summary>

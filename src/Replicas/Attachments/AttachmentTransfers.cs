@@ -4,6 +4,7 @@ using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Types.Attachments;
+using Hhs.Protocols.Mux;
 using Hhs.Protocols.Session;
 
 namespace Hhs.Actors.Attachments;
@@ -23,6 +24,9 @@ internal abstract class AttachmentTransfers(IObjectHost objects, TimeProvider ti
         NearestFirst(await PeersAsync(id, cancel).ConfigureAwait(false));
 
     public async Task<IReadOnlyList<KeyId>> KeptAsync(CancellationToken cancel) => NearestFirst(await PeersAsync(null, cancel).ConfigureAwait(false));
+
+    public async Task<IReadOnlyList<(CopyRank Rank, KeyId Key)>> RanksAsync(CancellationToken cancel) =>
+        [.. (await PeersAsync(null, cancel).ConfigureAwait(false)).Select(peer => (peer.Rank, peer.Key)).Distinct()];
 
     public async Task<Transfer> FetchAsync(ContentHash attachment, int piecesMax, KeyId from, CancellationToken cancel)
     {

@@ -44,7 +44,7 @@ internal sealed partial class AttachmentKeeper
             case KeeperNews.Added when _records.Find(id) is { } record: Added(record); break;
             case KeeperNews.Open: OpenElsewhere(id, size); break;
             case KeeperNews.Joined: Joined(new(id)); break;
-            case KeeperNews.Asked when _records.Find(id) is { } record: _ = _probing.ProbeAsync(record); break;
+            case KeeperNews.Asked when _records.Find(id) is { } record: _ = _probing.ProbeAsync(record, _setup.Today); break;
             case KeeperNews.Written when _isAwake: _daily.Set(TimeSpan.Zero); break;
             case KeeperNews.Written when HasAny: Wake(); break;
         }

@@ -66,6 +66,7 @@ internal sealed partial class AttachmentKeeper
         await _turns.Back(Task.WhenAny(before));
         var (pace, failures) = (new LookPace(_turns, isAwaited: false), new List<Exception>());
         _offering.PlanAll(TimeSpan.Zero);
+        _records.ForgetShares();
         // A full store refuses notes, and one object may be broken. Fetching and offering go on for all others.
         await _turns.Back(TryAsync(_room.LookAsync));
         await _turns.Back(TryAsync(() => MendNotesAsync(pace)));

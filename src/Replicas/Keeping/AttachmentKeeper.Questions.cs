@@ -14,9 +14,9 @@ internal sealed partial class AttachmentKeeper
     /// <inheritdoc/>
     public Task<bool> IsElsewhereAsync(Attachment attachment, CancellationToken cancel) => _turns.RunAsync(async () =>
     {
-        if (_records.Find(attachment.Id) is { IsElsewhere: false } record && !TryPassOn(KeeperNews.Asked, record.Id) && _isBegun)
-            await _turns.AtMost(ProbeWithin, _probing.ProbeAsync(record));
-        return attachment.Size == 0 || _records.Find(attachment.Id) is { IsElsewhere: true };
+        if (_records.Find(attachment.Id) is { } record && !record.IsElsewhereSince(_setup.Today) && !TryPassOn(KeeperNews.Asked, record.Id) && _isBegun)
+            await _turns.AtMost(ProbeWithin, _probing.ProbeAsync(record, _setup.Today));
+        return IsElsewhere(attachment);
     }, cancel);
 
     /// <summary>The attachments that an object names, each once, in the order of their names.</summary>
@@ -31,7 +31,8 @@ internal sealed partial class AttachmentKeeper
             var previews = found.Select(one => one.Preview?.Id).ToHashSet();
             var all = found.DistinctBy(one => one.Id).OrderBy(one => one.Name, StringComparer.Ordinal).ThenBy(one => one.Id).ToList();
             var records = all.Select(one => _records.Find(one.Id)).OfType<KeptRecord>();
-            if (_isBegun) await _turns.AtMost(ProbeWithin, Task.WhenAll(records.Select(_probing.ProbeAsync).ToList()));
+            // A list can have thousands, so it asks only for those that no peer is believed to have.
+            if (_isBegun) await _turns.AtMost(ProbeWithin, Task.WhenAll(records.Select(one => _probing.ProbeAsync(one, _probing.BelievedSince)).ToList()));
             var counts = _setup.Journal.Objects.ToDictionary(stored => stored.ObjectId, stored => stored.EntryCount);
             var attachments = _records.Stored;
             return [.. all.Select(Of)];
@@ -39,7 +40,7 @@ internal sealed partial class AttachmentKeeper
             KeptAttachment Of(Attachment one)
             {
                 long here = attachments.Contains(one.Id) ? one.BytesIn(counts.GetValueOrDefault(one.Id)) : 0;
-                return new(one, here, one.Size == 0 || _records.Find(one.Id) is { IsElsewhere: true }) { IsPreview = previews.Contains(one.Id) };
+                return new(one, here, IsElsewhere(one)) { IsPreview = previews.Contains(one.Id) };
             }
         }, cancel);
 
@@ -68,6 +69,8 @@ internal sealed partial class AttachmentKeeper
         await _turns.Back(_names.LookAtChangedAsync(OwnMarked, pace));
         return await _turns.Back(_cleaning.FreeAsync(pace));
     }, cancel);
+
+    private bool IsElsewhere(Attachment one) => one.Size == 0 || _records.Find(one.Id)?.IsElsewhereSince(_probing.BelievedSince) == true;
 
     private async Task<IReadOnlyList<ContentHash>> ObjectsAsync(ContentHash? of)
     {
@@ -108,9 +111,9 @@ internal sealed partial class AttachmentKeeper
             if ((await _turns.Back(_setup.Peers.TakingPartAsync(obj.Id, _turns.Ended))).Count == 0) continue;
             foreach (var (id, size) in obj.Named.ToList())
             {
-                if (size > UsualFetchMax || _records.Find(id) is not { IsWhole: true, IsElsewhere: false } record) continue;
-                if (record.Peers.Any(answer => answer.IsFull)) continue;
-                if (isPatient) _ = _probing.ProbeAsync(record);
+                if (size > UsualFetchMax || _records.Find(id) is not { IsWhole: true } record) continue;
+                if (record.Pieces == 0 || record.Peers.Any(answer => answer.HasAll || answer.IsFull)) continue;
+                if (isPatient) _ = _probing.ProbeAsync(record, _setup.Today);
                 if (isPatient || _probing.IsRunning(id)) awaited.Add(id);
             }
         }

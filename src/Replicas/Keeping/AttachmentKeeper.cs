@@ -35,7 +35,7 @@ internal sealed partial class AttachmentKeeper : IAttachmentKeeper
     public AttachmentKeeper(KeeperSetup setup)
     {
         (_setup, _turns, _records) = (setup, new(setup), new(setup.Journal));
-        _wants = new(setup, FetchSoon);
+        _wants = new(setup, _records, FetchSoon);
         _names = new(setup, _turns, _records, _wants);
         _search = new(setup, _turns, _records);
         _room = new(setup, _turns, _records, _wants, LookAgain);

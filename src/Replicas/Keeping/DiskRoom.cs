@@ -1,6 +1,7 @@
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Types.Attachments;
+using Hhs.Protocols.Mux;
 
 namespace Hhs.Actors.Attachments;
 
@@ -48,7 +49,7 @@ internal sealed class DiskRoom(KeeperSetup setup, Turns turns, KeptRecords recor
     {
         await turns.Back(Task.WhenAny(before));
         long left = lacking(), lacked = left;
-        var peers = (await turns.Back(setup.Peers.KeptAsync(turns.Ended))).Where(IsCountedOn).ToList();
+        var peers = (await turns.Back(setup.Peers.RanksAsync(turns.Ended))).Where(IsAbove).Select(peer => peer.Key).ToList();
         foreach (var record in records.All().Where(record => record is { IsWhole: true, Here: > 0 }).OrderBy(record => record.Used))
         {
             if (left <= 0 || peers.Count == 0) break;
@@ -61,10 +62,12 @@ internal sealed class DiskRoom(KeeperSetup setup, Turns turns, KeptRecords recor
         if (left < lacked) gone();
     }
 
-    // An earlier answer is not enough: the peer shows it now.
+    // An earlier answer is not enough: the peer shows it now. One that has no object that names the file is about to delete it.
     private async Task<bool> IsAtAsync(KeptRecord record, List<KeyId> peers)
     {
-        foreach (var peer in peers.Where(peer => record.AnswerOf(peer) is { HasAll: true } && !wants.IsOpen(record.Id)).ToList())
+        var takingPart = new List<KeyId>();
+        foreach (var obj in record.By) takingPart.AddRange(await turns.Back(setup.Peers.TakingPartAsync(obj, turns.Ended)));
+        foreach (var peer in peers.Intersect(takingPart).Where(peer => record.AnswerOf(peer) is { HasAll: true } && !wants.IsOpen(record.Id)).ToList())
         {
             var transfer = await turns.Back(setup.Peers.OfferAsync(record.Id, peer, turns.Ended));
             if (transfer.PeerHasAll) return true;
@@ -74,8 +77,8 @@ internal sealed class DiskRoom(KeeperSetup setup, Turns turns, KeptRecords recor
         return false;
     }
 
-    // Two full devices that dial each other could each delete a copy for the other's sake, at the same moment. The order of keys has no circles.
-    private bool IsCountedOn(KeyId peer) => !setup.MayBeDialled() || peer > setup.Identity.KeyId;
+    // Two full devices that dial each other could each delete a copy for the other's sake, at the same moment. This order has no circles.
+    private bool IsAbove((CopyRank Rank, KeyId Key) peer) => peer.Rank == setup.Rank ? peer.Key > setup.Identity.KeyId : peer.Rank > setup.Rank;
 
     /// <summary>Pause of fetching without room.</summary>
     public static readonly TimeSpan TryAgainAfter = TimeSpan.FromMinutes(1);

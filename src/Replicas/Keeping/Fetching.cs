@@ -1,6 +1,7 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Model;
+using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Types.Attachments;
 using Hhs.Protocols.Sync;
@@ -95,7 +96,8 @@ internal sealed class Fetching
 
     private async Task AskNextAsync(Wanted want, CancellationToken cancel)
     {
-        if (IsOver(want, from: null)) return;
+        var by = want.By.ConvertAll(obj => obj.Id);   // an object that takes its reference back midway has caused the download all the same
+        if (IsOver(want, by, from: null)) return;
         want.HasNewPeer = false;
         var peers = await _turns.Back(PeersAsync(want, cancel));
         // One that let a transfer stand still would cost each attachment half a minute.
@@ -118,10 +120,10 @@ internal sealed class Fetching
         catch (OperationCanceledException)
         {
             want.Asked.Remove(peer);
-            IsOver(want, from: null);
+            IsOver(want, by, from: null);
             throw;
         }
-        if (IsOver(want, transfer.PeerHasAll ? peer : null)) return;
+        if (IsOver(want, by, transfer.PeerHasAll ? peer : null)) return;
         if (transfer.Outcome == TransferOutcome.Silent) _silent.Add(peer);
         if (Pieces.CountOf(want.Size) > pieces) want.Asked.Remove(peer);   // a reader has come who knows a larger size
         (want.Misses, want.Batch.Misses, want.HasNewPeer) = (want.Misses + 1, want.Batch.Misses + 1, true);
@@ -140,16 +142,17 @@ internal sealed class Fetching
     }
 
     // Brings the note up to date. Whether it is whole is read from the store, whatever a transfer has said.
-    private bool IsOver(Wanted want, KeyId? from)
+    private bool IsOver(Wanted want, List<ContentHash> by, KeyId? from)
     {
         var old = _records.Find(want.Id);
         if (old is { Pieces: null }) return Over();   // it is being added here
         if (_records.AsStored(want.Id, old) is not { } record) return _records.IsOtherObject(want.Id) && Over();
         if (from is { } peer && record.IsWhole) record = record.With(new(peer, _setup.Today));
-        if (want.By.Exists(obj => !record.By.Contains(obj.Id))) record = record with { Looks = 0, By = [.. record.By.Union(want.By.Select(obj => obj.Id))] };
+        var namers = record.By.Union(by).Union(want.By.Select(obj => obj.Id)).ToList();
+        if (namers.Count > record.By.Count) record = record with { Looks = 0, By = namers };
+        if (record.Pieces <= Pieces.CountOf(Math.Min(_setup.Settings.FetchMax, Pieces.FileBytesMax))) record = record with { Fetched = BytesOf(record) };
         if (want.IsOpen && old is null) record = record with { Used = _setup.Time.GetUtcNow().ToUnixTimeSeconds() };
         if (record != old) _records.Put(record);
-        foreach (var obj in want.By) obj.BytesHere += _wants.BytesByRule(record, want.Size) - _wants.BytesByRule(old, want.Size);
         if (record.Here > (old?.Here ?? 0)) want.Rounds = 0;
         if (!record.IsWhole) return false;
         want.Batch.Misses = 0;
@@ -162,6 +165,9 @@ internal sealed class Fetching
             return true;
         }
     }
+
+    // A reference's size is a claim. A store counts Base64, which is a third more than the bytes.
+    private long BytesOf(KeptRecord record) => _setup.Journal.BytesOf(record.Id) / 4 * 3;
 
     // The first pauses are short: a peer that has just passed the reference on is still fetching the file itself.
     // With thousands missing, they grow so that about one question a second is left.

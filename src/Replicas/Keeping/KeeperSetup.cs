@@ -3,6 +3,7 @@ using Hhs.Actors.Node;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Types;
+using Hhs.Protocols.Mux;
 
 namespace Hhs.Actors.Attachments;
 
@@ -33,8 +34,8 @@ internal sealed record KeeperSetup(
     /// <summary>Bytes by which the store can still grow; null where nobody knows.</summary>
     public Func<long?> FreeBytes { get; init; } = () => null;
 
-    /// <summary>Whether peers can dial this device, so that one may count on its copies.</summary>
-    public Func<bool> MayBeDialled { get; init; } = () => true;
+    /// <summary>The rank that this device says in its hello.</summary>
+    public CopyRank Rank { get; init; }
 
     /// <summary>Whether a simulator runs it: then it starts no thread, and no earlier release has written its store.</summary>
     public bool IsStepped { get; init; }

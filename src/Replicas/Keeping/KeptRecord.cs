@@ -14,6 +14,9 @@ internal sealed record KeptRecord(ContentHash Id)
     /// <summary>Pieces that are here.</summary>
     public int Here { get; init; }
 
+    /// <summary>Bytes that have been fetched, if it is small enough to come unasked. They count towards the share of each object in <see cref="By"/>.</summary>
+    public long Fetched { get; init; }
+
     /// <summary>When it was added or opened last, in seconds since 1970; 0 for never.</summary>
     public long Used { get; init; }
 
@@ -31,7 +34,8 @@ internal sealed record KeptRecord(ContentHash Id)
 
     public bool IsWhole => Here >= Pieces;
 
-    public bool IsElsewhere => Pieces == 0 || Peers.Any(peer => peer.HasAll);
+    /// <summary>Whether a peer has shown to have all of it, on some day or later, and has not denied it since.</summary>
+    public bool IsElsewhereSince(int day) => Pieces == 0 || Peers.Any(peer => peer.HasAll && peer.Day >= day);
 
     public PeerAnswer? AnswerOf(KeyId peer) => Peers.FirstOrDefault(answer => answer.Peer == peer);
 
@@ -39,6 +43,7 @@ internal sealed record KeptRecord(ContentHash Id)
 
     public byte[] ToBytes() => JsonText.Write(Literal.Map.Of(
         ("by", new Literal.Array([.. By.Select(id => (Literal)id.ToString())])),
+        ("fetched", Fetched),
         ("here", Here),
         ("looked", Looked),
         ("looks", Looks),
@@ -62,6 +67,7 @@ internal sealed record KeptRecord(ContentHash Id)
         {
             Pieces = pieces.Value < 0 ? null : (int)pieces.Value,
             Here = (int)Number("here"),
+            Fetched = Number("fetched"),
             Used = Number("used"),
             Looks = (int)Number("looks"),
             Looked = Number("looked"),
@@ -98,5 +104,6 @@ internal sealed record PeerAnswer(KeyId Peer, int Day, int Noes = 0, bool IsFull
         return (upTo + own) / Period > (after + own) / Period;
     }
 
-    private const int Period = 30;
+    /// <summary>Most days between two questions to a peer.</summary>
+    public const int Period = 30;
 }

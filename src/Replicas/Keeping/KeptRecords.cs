@@ -9,6 +9,8 @@ namespace Hhs.Actors.Attachments;
 /// <summary>The keeper's notes in a store. None stays in memory: other processes may write them, too.</summary>
 internal sealed class KeptRecords(IJournal journal)
 {
+    private Dictionary<ContentHash, long>? _shares;   // by object; null until one is asked for
+
     /// <summary>The attachments that the store has, with a note or without.</summary>
     public IReadOnlySet<ContentHash> Stored => QuietObjects.In(journal).Keys.ToHashSet();
 
@@ -20,9 +22,22 @@ internal sealed class KeptRecords(IJournal journal)
             .Select(kept => KeptRecord.Read(ContentHash.Parse(kept.Key.AsSpan(StoreKeys.Attachment.Length)), kept.Value.Span)).OfType<KeptRecord>(),
     ];
 
-    public void Put(KeptRecord record) => journal.PutSetting(StoreKeys.Attachment + record.Id, record.ToBytes());
+    public void Put(KeptRecord record) => Write(record.Id, record);
 
-    public void Forget(ContentHash id) => journal.PutSetting(StoreKeys.Attachment + id, null);
+    public void Forget(ContentHash id) => Write(id, null);
+
+    /// <summary>Bytes that were fetched for an object and are still here, also if it names them no more.</summary>
+    public long ShareOf(ContentHash obj)
+    {
+        if (_shares is not null) return _shares.GetValueOrDefault(obj);
+        var all = All();
+        _shares = [];
+        foreach (var record in all) Count(record, 1);
+        return ShareOf(obj);
+    }
+
+    /// <summary>Other processes may have changed notes.</summary>
+    public void ForgetShares() => _shares = null;
 
     /// <summary>Changes a note, if there is one and it differs then.</summary>
     public void Change(ContentHash id, Func<KeptRecord, KeptRecord> change)
@@ -34,12 +49,28 @@ internal sealed class KeptRecords(IJournal journal)
     public KeptRecord? AsStored(ContentHash id, KeptRecord? old)
     {
         if (!journal.Contains(id, id) || (old?.Pieces ?? PiecesOf(id)) is not { } pieces) return null;
-        int entries = journal.ReadIndex(id).Count();
+        var log = journal.ReadLog(id);   // its index would hash every piece
+        int entries = log.Start.Count + log.Rest.Count();
         return entries == 0 ? null : (old ?? new(id)) with { Pieces = pieces, Here = entries - 1 };
     }
 
     /// <summary>Whether an object is here that is no attachment. Anybody can write its id into a reference.</summary>
     public bool IsOtherObject(ContentHash id) => journal.Contains(id, id) && PiecesOf(id) is null;
+
+    private void Write(ContentHash id, KeptRecord? record)
+    {
+        var old = _shares is null ? null : Find(id);
+        if (record is null) journal.PutSetting(StoreKeys.Attachment + id, null);
+        else journal.PutSetting(StoreKeys.Attachment + id, record.ToBytes());
+        Count(old, -1);
+        Count(record, 1);
+    }
+
+    private void Count(KeptRecord? record, int sign)
+    {
+        if (_shares is null || record is null) return;
+        foreach (var obj in record.By) _shares[obj] = _shares.GetValueOrDefault(obj) + sign * record.Fetched;
+    }
 
     private int? PiecesOf(ContentHash id)
     {

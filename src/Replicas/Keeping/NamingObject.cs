@@ -19,7 +19,4 @@ internal sealed class NamingObject(ContentHash id)
 
     /// <summary>Whether all could be read: no key is missing, and it is no part.</summary>
     public bool IsWhole { get; set; }
-
-    /// <summary>Bytes that are here of the attachments that it has fetched unasked.</summary>
-    public long BytesHere { get; set; }
 }

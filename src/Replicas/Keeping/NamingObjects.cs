@@ -90,18 +90,16 @@ internal sealed class NamingObjects(KeeperSetup setup, Turns turns, KeptRecords 
         if (naming.IsAll)
         {
             foreach (var id in before.Keys.Where(id => !found.ContainsKey(id))) wants.Unname(obj, id);
-            (obj.Named, obj.BytesHere) = ([], 0);
+            obj.Named = [];
         }
         var batch = new WantBatch();
         var named = new List<KeptRecord>();
         foreach (var (id, size) in found)
         {
-            bool isKnown = obj.Named.TryGetValue(id, out long known);
-            if (isKnown && Believed(known, size) == known) continue;
+            if (obj.Named.TryGetValue(id, out long known) && Believed(known, size) == known) continue;
             obj.Named[id] = size;
             var record = records.Find(id);
             if (record is not null && (record.Looks > 0 || !record.By.Contains(obj.Id))) named.Add(record);
-            if (!isKnown) obj.BytesHere += wants.BytesByRule(record, size);
             if (record is { IsWhole: true } or { Pieces: null }) continue;
             wants.Name(obj, id, size, batch);
         }

@@ -3,7 +3,7 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Attachments;
 
-/// <summary>Questions whether a peer has an attachment by now that seems to be only here. Peers that fetch one do not say so.</summary>
+/// <summary>Questions whether a peer has an attachment now. Peers that fetch or delete one do not say so.</summary>
 /// <remarks>They are asked only when somebody wants to know, so a connection costs nothing for each attachment.</remarks>
 internal sealed class Probing(KeeperSetup setup, Turns turns, KeptRecords records, Offering offering)
 {
@@ -14,20 +14,23 @@ internal sealed class Probing(KeeperSetup setup, Turns turns, KeptRecords record
     /// <summary>When a peer was last found to have one.</summary>
     public TimeSpan LastFound { get; private set; }
 
+    /// <summary>The first day whose answers are still believed. A peer that this device stays connected to is asked again within that time.</summary>
+    public int BelievedSince => setup.Today - PeerAnswer.Period;
+
     public bool IsRunning(ContentHash id) => _probes.GetValueOrDefault(id) is { IsCompleted: false };
 
-    /// <summary>Asks the connected peers, unless that has just been done. The task ends with the last answer.</summary>
-    public Task ProbeAsync(KeptRecord record)
+    /// <summary>Asks the connected peers, unless that has just been done, or one has shown it since some day. The task ends with the last answer.</summary>
+    public Task ProbeAsync(KeptRecord record, int since)
     {
-        if (!record.IsWhole || record.IsElsewhere) return Task.CompletedTask;
+        if (!record.IsWhole || record.IsElsewhereSince(since)) return Task.CompletedTask;
         if (_probes.TryGetValue(record.Id, out var running)) return running;
         int lane = _next = (_next + 1) % _lanes.Length;
-        var probe = _lanes[lane] = _probes[record.Id] = AskAsync(record.Id, _lanes[lane]);
+        var probe = _lanes[lane] = _probes[record.Id] = AskAsync(record.Id, since, _lanes[lane]);
         turns.Start(probe);
         return probe;
     }
 
-    private async Task AskAsync(ContentHash id, Task before)
+    private async Task AskAsync(ContentHash id, int since, Task before)
     {
         try
         {
@@ -36,11 +39,18 @@ internal sealed class Probing(KeeperSetup setup, Turns turns, KeptRecords record
             foreach (var obj in records.Find(id)?.By ?? []) peers.AddRange(await turns.Back(setup.Peers.TakingPartAsync(obj, turns.Ended)));
             foreach (var peer in peers.Distinct().Take(PeersMax))
             {
-                if (records.Find(id) is not { IsElsewhere: false } record) return;
+                if (records.Find(id) is not { } record || record.IsElsewhereSince(since)) return;
                 if (offering.IsPlanned(id, peer) || record.AnswerOf(peer) is { IsFull: true }) continue;
-                if (!(await turns.Back(setup.Peers.OfferAsync(id, peer, turns.Ended))).PeerHasAll) continue;
-                records.Change(id, old => old.With(new(peer, setup.Today)));
-                LastFound = turns.Now;
+                var transfer = await turns.Back(setup.Peers.OfferAsync(id, peer, turns.Ended));
+                if (transfer.PeerHasAll)
+                {
+                    records.Change(id, old => old.With(new(peer, setup.Today)));
+                    LastFound = turns.Now;
+                }
+                else if (transfer.Outcome != TransferOutcome.Silent && record.AnswerOf(peer) is { HasAll: true })
+                {
+                    records.Change(id, old => old.With(new(peer, setup.Today, Noes: 1, IsFull: transfer.Outcome == TransferOutcome.Declined)));
+                }
             }
         }
         finally

@@ -1,13 +1,13 @@
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
-using Hhs.Model.Types.Attachments;
 
 namespace Hhs.Actors.Attachments;
 
 /// <summary>The attachments that are missing here, and the order in which they are fetched.</summary>
 /// <param name="setup">The surroundings.</param>
+/// <param name="records">Know each object's share.</param>
 /// <param name="changed">Called when another one may be due.</param>
-internal sealed class Wants(KeeperSetup setup, Action changed)
+internal sealed class Wants(KeeperSetup setup, KeptRecords records, Action changed)
 {
     private readonly Dictionary<ContentHash, Wanted> _wants = [];
     private readonly Dictionary<ContentHash, int> _readers = [];
@@ -102,11 +102,8 @@ internal sealed class Wants(KeeperSetup setup, Action changed)
     }
 
     /// <summary>Whether it is small enough, and an object that names it has not had its share. References to nothing take none of that.</summary>
-    public bool IsWantedByRule(Wanted want) => want.SmallSize is { } size && want.By.Exists(obj => obj.BytesHere + size <= setup.Settings.ObjectBytesMax);
-
-    /// <summary>The bytes of an attachment that count towards an object's share.</summary>
-    public long BytesByRule(KeptRecord? record, long size) =>
-        record is null || size > setup.Settings.FetchMax ? 0 : Math.Min((long)record.Here * Pieces.Bytes, Pieces.PaddedLength(size));
+    public bool IsWantedByRule(Wanted want) =>
+        want.SmallSize is { } size && want.By.Exists(obj => records.ShareOf(obj.Id) + size <= setup.Settings.ObjectBytesMax);
 
     private Wanted Get(ContentHash id, WantBatch batch) => _wants.TryGetValue(id, out var want) ? want : _wants[id] = new(id, batch);
 

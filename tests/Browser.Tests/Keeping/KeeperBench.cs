@@ -11,6 +11,7 @@ using Hhs.Model.Json;
 using Hhs.Model.Types.Attachments;
 using Hhs.Model.Types.Record;
 using Hhs.Peer;
+using Hhs.Protocols.Mux;
 
 namespace Hhs.Browser.Tests.Keeping;
 
@@ -48,7 +49,8 @@ internal sealed class KeeperBench : IAttachmentHost, IAttachmentPeers
 
     public Func<long?> FreeBytes { get; set; } = () => null;
 
-    public bool MayBeDialled { get; set; }
+    /// <summary>The rank from the next start on.</summary>
+    public CopyRank Rank { get; set; }
 
     IAttachmentKeeper IAttachmentHost.Kept => Keeper;
 
@@ -67,7 +69,7 @@ internal sealed class KeeperBench : IAttachmentHost, IAttachmentPeers
         Task Drop(ContentHash id) => peer.DropAsync(id);
         Keeper = new(new(Journal, peer.Identity, peer.Types, peer, this, Clock, work => peer.Loop.Post(work), Drop, Failures.Add)
         {
-            Settings = Settings, IsStepped = true, FreeBytes = () => FreeBytes(), MayBeDialled = () => MayBeDialled,
+            Settings = Settings, IsStepped = true, FreeBytes = () => FreeBytes(), Rank = Rank,
         });
         peer.Replicas.MayName += Keeper.Notice;
         if (isKept) Keeper.Begin();
@@ -134,10 +136,13 @@ internal sealed class KeeperBench : IAttachmentHost, IAttachmentPeers
     Task<T> IAttachmentHost.AskAsync<T>(ContentHash id, object message, CancellationToken cancel) => Peer.AskAsync<T>(id, message, cancel);
 
     Task<IReadOnlyList<KeyId>> IAttachmentPeers.TakingPartAsync(ContentHash id, CancellationToken cancel) =>
-        Task.FromResult<IReadOnlyList<KeyId>>([.. Peers.Select(peer => peer.Key)]);
+        Task.FromResult<IReadOnlyList<KeyId>>([.. Peers.Where(peer => peer.TakesPart).Select(peer => peer.Key)]);
 
     Task<IReadOnlyList<KeyId>> IAttachmentPeers.KeptAsync(CancellationToken cancel) =>
         Task.FromResult<IReadOnlyList<KeyId>>([.. Peers.Where(peer => peer.IsRelay).Select(peer => peer.Key)]);
+
+    Task<IReadOnlyList<(CopyRank Rank, KeyId Key)>> IAttachmentPeers.RanksAsync(CancellationToken cancel) =>
+        Task.FromResult<IReadOnlyList<(CopyRank, KeyId)>>([.. Peers.Where(peer => peer.IsRelay).Select(peer => (peer.Rank, peer.Key))]);
 
     async Task<Transfer> IAttachmentPeers.FetchAsync(ContentHash attachment, int piecesMax, KeyId from, CancellationToken cancel)
     {
@@ -182,6 +187,10 @@ internal sealed class KeeperBench : IAttachmentHost, IAttachmentPeers
 internal sealed record ScriptedPeer(KeyId Key, bool IsRelay)
 {
     public HashSet<ContentHash> Has { get; } = [];
+
+    public CopyRank Rank { get; init; } = CopyRank.Relay;
+
+    public bool TakesPart { get; set; } = true;
 
     public bool IsSilent { get; set; }
 

@@ -11,6 +11,7 @@ using Hhs.Model.Json;
 using Hhs.Model.Types.Log;
 using Hhs.Model.Types.Register;
 using Hhs.Model.Types.Space;
+using Hhs.Protocols.Mux;
 
 namespace Hhs.Browser.Tests.Keeping;
 
@@ -221,13 +222,27 @@ public sealed class KeeperDeletingTests : IDisposable
     }
 
     [Fact]
-    public void Of_two_full_devices_that_dial_each_other_only_one_gives_way()
+    public void No_room_is_made_for_the_sake_of_a_peer_that_has_dropped_the_album_and_will_delete_its_copy()
+    {
+        var (map, peer, photo) = (_bench.NewMap(), _bench.Connect(isRelay: true), _bench.Add());
+        _bench.Put(map, "fern", photo);
+        (peer.TakesPart, _bench.FreeBytes) = (false, () => 0);
+        _bench.Pass(days: 3);
+        Assert.True(_bench.Has(photo) && peer.Has.Contains(photo.Id));
+    }
+
+    [Theory]
+    [InlineData("Listening", "Listening", false, false), InlineData("Listening", "Listening", true, true)]
+    [InlineData("Listening", "Relay", false, true), InlineData("Listening", "Dialling", true, false)]
+    public void Of_two_full_devices_only_that_of_the_lower_rank_or_key_gives_way(string own, string others, bool isOthersKeyHigher, bool givesWay)
     {
         var (map, photo) = (_bench.NewMap(), _bench.Add());
         _bench.Put(map, "fern", photo);
-        (_bench.MayBeDialled, _bench.FreeBytes) = (true, () => 0);
-        _bench.Peers.Add(new(KeyId.Parse(new string('+', 42) + "0="), IsRelay: true));   // the lowest key
+        (_bench.Rank, _bench.FreeBytes) = (Enum.Parse<CopyRank>(own), () => 0);
+        _bench.Start();
+        var key = KeyId.Parse(new string(isOthersKeyHigher ? 'z' : '+', 42) + "0=");
+        _bench.Peers.Add(new(key, IsRelay: true) { Rank = Enum.Parse<CopyRank>(others) });
         _bench.Pass(days: 3);
-        Assert.True(_bench.Has(photo) && _bench.Peers[0].Has.Contains(photo.Id));
+        Assert.Equal((!givesWay, true), (_bench.Has(photo), _bench.Peers[0].Has.Contains(photo.Id)));
     }
 }

@@ -166,6 +166,50 @@ public sealed class KeeperTransferTests : IDisposable
         Assert.Equal(2, photos.Count(_bench.Has));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_share_counts_the_bytes_that_have_come_whatever_references_say_and_until_they_are_deleted(bool isReplaced)
+    {
+        Attachment[] photos = [.. Enumerable.Range(0, 6).Select(_ => _bench.AddElsewhere(65_000))];
+        var map = _bench.NewMap();
+        _bench.Connect(having: photos);
+        foreach (var photo in photos)
+        {
+            if (isReplaced) _bench.Put(map, "fern", photo);
+            else _bench.Put(map, photo.Id.Short, Literal.Map.Of(("Photo", photo.ToLiteral().With("size", 1))));
+            _bench.Pass(seconds: 1);
+            _bench.Start();
+        }
+        _bench.Pass(days: 2);
+        Assert.Equal(isReplaced ? 3 : 4, photos.Count(_bench.Has));
+        _bench.Run(_bench.Keeper.FreeAsync());
+        _bench.Pass(days: 1);
+        Assert.Equal(isReplaced, _bench.Has(photos[^1]));
+    }
+
+    [Fact]
+    public void A_peer_is_asked_again_the_next_day_whether_it_has_a_photo_and_an_absent_one_is_believed_for_a_month()
+    {
+        var (map, photo) = (_bench.NewMap(), _bench.AddElsewhere());
+        var peer = _bench.Connect(having: photo);
+        _bench.Put(map, "fern", photo);
+        Assert.True(IsElsewhereAfter(days: 0.1));
+        peer.Has.Clear();
+        Assert.False(IsElsewhereAfter(days: 1));
+        peer.Has.Add(photo.Id);
+        Assert.True(IsElsewhereAfter(days: 0.1));
+        _bench.Peers.Clear();
+        Assert.True(IsElsewhereAfter(days: 30));
+        Assert.False(IsElsewhereAfter(days: 2) || _bench.Run(_bench.Keeper.ListAsync(null))[0].IsElsewhere);
+
+        bool IsElsewhereAfter(double days)
+        {
+            _bench.Pass(days);
+            return _bench.Run(_bench.Keeper.IsElsewhereAsync(photo, default));
+        }
+    }
+
     [Fact]
     public void A_relay_is_offered_a_photo_at_once_and_then_on_its_day_of_each_month_only()
     {

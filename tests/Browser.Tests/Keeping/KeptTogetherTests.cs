@@ -3,6 +3,7 @@ using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Tests;
+using Hhs.Model.Identity;
 using Hhs.Model.Types.Log;
 using Hhs.Model.Types.Record;
 using Hhs.Peer;
@@ -63,6 +64,22 @@ public sealed class KeptTogetherTests
         }
         Assert.Equal(0, (await relay.Kept.FreeAsync(Cancel)).Count);
         Assert.Empty(relay.Journal.Settings(StoreKeys.Attachment));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_node_that_listens_makes_room_of_what_a_relay_with_a_lower_key_has()
+    {
+        SecretKey[] keys = [.. Enumerable.Range(0, 2).Select(_ => SecretKey.Generate(SystemRandom.Instance)).OrderBy(key => key.KeyId)];
+        await using var relay = await HhsNode.StartAsync(Listening with { Relay = new() { Enabled = true }, Identity = keys[0] });
+        var patient = Listening with { Objects = new() { FetchTimeout = Hang.Wait } };
+        await using var ann = await HhsNode.StartAsync(patient with { Peers = [relay.Address()], Identity = keys[1] });
+        var (plants, photo) = (await ann.CreateRecordAsync(), await ann.Attachments.AddAsync(new MemoryStream(Bytes[..100]), "fern.jpg"));
+        await plants.SetAsync("fern", photo.ToLiteral());
+        await Eventually.Holds(async () => await ann.Kept.ListAsync(plants.Id) is [{ IsElsewhere: true }], "the relay has the photo");
+        await Eventually.Holds(async () => await ann.AttachmentPeers.TakingPartAsync(plants.Id, Cancel) is [_], "the relay takes part");
+        ann.Kept.Refused();
+        await Eventually.Holds(() => !ann.Journal.Contains(photo.Id, photo.Id), "it has given way");
+        Assert.Equal(Bytes[..100], await ReadAsync(ann.Attachments, photo));
     }
 
     [Fact(Timeout = Hang.Test)]

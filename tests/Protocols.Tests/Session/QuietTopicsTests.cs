@@ -15,6 +15,16 @@ public sealed class QuietTopicsTests
     public void The_hello_says_it_by_the_bit_0x40() => Assert.Equal(0x40, MuxCodec.Write(new MuxFrame.Hello(default(NodeInstance)) { TakesAttachments = true })[^1]);
 
     [Fact]
+    public void A_rank_follows_the_bit_0x80()
+    {
+        var hello = new MuxFrame.Hello(default(NodeInstance)) { Rank = CopyRank.Relay };
+        byte[] bytes = MuxCodec.Write(hello);
+        Assert.Equal([0x80, 2], bytes[^2..]);
+        Assert.Equal(hello, MuxCodec.Read((byte[])[.. bytes[..^1], 0xfe, 1]));
+        Assert.Equal(hello with { Rank = CopyRank.Dialling }, MuxCodec.Read(bytes[..^1]));
+    }
+
+    [Fact]
     public void Quiet_topics_cost_a_connection_no_byte()
     {
         SessionPair with = Pair(), without = new([List], [List], listenerIsNew: true);
