@@ -22,7 +22,10 @@ public sealed class KeptTogetherTests
     public async Task Two_nodes_get_each_others_photos_and_know_that_the_other_has_them()
     {
         await using var ann = await HhsNode.StartAsync(Listening);
-        await using var bob = await HhsNode.StartAsync(new() { Peers = [ann.Address()], Attachments = new() { FetchMax = 1000 } });
+        await using var bob = await HhsNode.StartAsync(new()
+        {
+            Peers = [ann.Address()], Attachments = new() { FetchMax = 1000 }, Objects = new() { FetchTimeout = Hang.Wait },
+        });
         var hers = await ann.CreateRecordAsync();
         var preview = await ann.Attachments.AddAsync(new MemoryStream(Bytes[..1000]), "small.jpg");
         var fern = await ann.Attachments.AddAsync(new MemoryStream(Bytes), "fern.jpg", preview: preview);
