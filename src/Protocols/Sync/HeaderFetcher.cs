@@ -160,6 +160,8 @@ internal sealed class HeaderFetcher(SyncContext context, PendingEntries pending,
     {
         bool isAlone = _walks.Count == 0;
         int max = Math.Min(room, isAlone ? _settings.HeadersPerResponseMax : FirstHeaders);
+        // One answer has no brake: a large file would pile up in memory before a slow disk. So its pieces are asked for by name.
+        if (context.Replica.IsAttachment) max = Math.Min(max, PiecesInOneAnswerMax);
         peer.IsAskedAlone = false;
         Send(new(peer, context.NewRequestId(), context.Now, start, max) { IsPacked = true, IsAlone = isAlone });
     }
@@ -242,6 +244,7 @@ internal sealed class HeaderFetcher(SyncContext context, PendingEntries pending,
 
     private static Reject Unexpected(string detail) => new(RejectCode.UnexpectedMessage, detail);
 
+    private const int PiecesInOneAnswerMax = 128;
     private const int FirstHeaders = 256;
     private const int SampleBack = 1_024;
     private const int StartHashes = 1_024;

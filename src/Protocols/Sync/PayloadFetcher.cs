@@ -68,7 +68,7 @@ internal sealed class PayloadFetcher(SyncContext context, PendingEntries pending
     /// <summary>Sends the requests that are due, but to a peer that is busy with a walk; whether there were any.</summary>
     public bool Ask(Func<SyncPeer, bool> isBusy)
     {
-        if (IsPaused) return false;   // stays due
+        if (IsPaused || IsDiskBehind) return false;   // stays due
         IsDue = false;
         if (pending.Count == 0) return false;
         bool asked = false;
@@ -84,10 +84,15 @@ internal sealed class PayloadFetcher(SyncContext context, PendingEntries pending
             }
             bool original = peer.Kind == PeerKind.Original;
             int slots = (original ? OriginalRequests : peer.Speed.Requests) - _fetches.Count(f => f.Peer == peer && !f.Auto);
-            for (; slots > 0 && Ask(peer, shares, original ? OriginalHashes : peer.Speed.RequestEntries); slots--) asked = true;
+            int countMax = original ? OriginalHashes : peer.Speed.RequestEntries;
+            if (context.Replica.IsAttachment) countMax = Math.Min(countMax, RequestPiecesMax);
+            for (; slots > 0 && Ask(peer, shares, countMax); slots--) asked = true;
         }
         return asked;
     }
+
+    // Pieces that wait for their predecessors do not count: those have to be asked for.
+    private bool IsDiskBehind => context.Replica.IsAttachment && pending.PayloadBytes - pending.HeldBytes > UnstoredBytesMax;
 
     private bool IsAskable(SyncPeer peer) => !context.IsShunned(peer) && !peer.IsPart && peer.NotBefore <= context.Now;
 
@@ -154,4 +159,6 @@ internal sealed class PayloadFetcher(SyncContext context, PendingEntries pending
     private const int LookPast = 256;
     private const int OriginalHashes = 64;
     private const int OriginalRequests = 2;
+    private const int RequestPiecesMax = 16;
+    private const int UnstoredBytesMax = 4 << 20;
 }

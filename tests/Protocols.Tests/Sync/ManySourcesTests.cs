@@ -153,6 +153,22 @@ public class ManySourcesTests
     }
 
     [Fact]
+    public void Pieces_are_asked_for_only_as_fast_as_the_disk_takes_them()
+    {
+        var (host, copy) = (new Host(), MemoryReplica.Fresh());
+        (host.Replica.IsAttachment, host.Judge) = (true, _ => null);
+        for (int i = 0; i < 300; i++) copy.Write(new string('x', 65_536));
+        var peer = host.Join("a");
+        host.Hear(peer, copy.Frontier());
+        host.Answer(peer, copy);
+        Assert.InRange(host.Offered.Count, 64, 128);
+        host.Judge = null;
+        foreach (var entry in host.Offered.ToList()) host.Admit(entry);
+        host.Answer(peer, copy);
+        Assert.Equal(copy.Frontier, host.Replica.Frontier);
+    }
+
+    [Fact]
     public void One_that_has_lost_some_payloads_is_not_blamed_when_another_has_them()
     {
         var (host, first, copy) = PeerCopy.Told(300);
