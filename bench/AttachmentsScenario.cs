@@ -29,9 +29,8 @@ internal static class AttachmentsScenario
     /// <summary>One node: it says its address, then does a step for each line of input, and says what that cost.</summary>
     public static async Task ServeAsync(string folder)
     {
-        var clock = Stopwatch.StartNew();
         await using var node = await HhsNode.StartAsync(new() { DataDirectory = folder, Listen = [new("ws://127.0.0.1:0")] });
-        Console.WriteLine(Text($"{node.Address()} {clock.Elapsed.TotalSeconds}"));
+        Console.WriteLine(Text($"{node.Address()} {Environment.CpuUsage.TotalTime.TotalSeconds}"));
         while (await Console.In.ReadLineAsync() is { } line)
         {
             if (line.Split(' ') is ["fetch", var peer, var id]) await FetchAsync(node, Address(peer), ContentHash.Parse(id));
@@ -77,7 +76,7 @@ internal static class AttachmentsScenario
             await Task.Delay(Quiet);
             output.WriteLine(run == 0
                 ? Text($"{count:N0} attachments of 100 bytes: fetched in {seconds:F1} s")
-                : Text($"  again: start {bob.StartSeconds:F2} s, heap {(await bob.AskAsync("heap")).Heap:F1} MiB, ")
+                : Text($"  again: start {bob.StartSeconds:F2} processor s, heap {(await bob.AskAsync("heap")).Heap:F1} MiB, ")
                     + Text($"{line.Bytes:N0} bytes on the new connection"));
         }
     }
