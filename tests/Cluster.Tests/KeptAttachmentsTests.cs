@@ -12,7 +12,7 @@ public sealed class KeptAttachmentsTests
     {
         await using var cluster = await TestCluster.OfAsync(2, settings => settings with { Attachments = new() { FetchMax = 1000 } });
         var younger = cluster[1];
-        await using var phone = await HhsNode.StartAsync(new() { Peers = [younger.Address()] });
+        await using var phone = await HhsNode.StartAsync(new() { Peers = [younger.Address()], Objects = new() { FetchTimeout = Hang.Wait } });
         var record = await younger.CreateRecordAsync();
         var copy = new RecordHandle(await phone.OpenAsync(record.Id));
         await ExchangeAsync();
