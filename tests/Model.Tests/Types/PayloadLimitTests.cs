@@ -149,5 +149,8 @@ public sealed class PayloadLimitTests
 
         // Bounds that a writer of additions derives from a record's limits, and how many sums a reader keeps.
         "ItemAddition.NameUnitsMax", "ItemAddition.PerOperationMax", "ItemNumbers.RememberedMax",
+
+        // Where a reader and a packer stop looking; neither refuses anything.
+        "EqualNumbers.WritesMax", "TextPacker.LookedAtMax",
     ];
 }
