@@ -91,7 +91,7 @@ public sealed class PlaygroundTests(ChromiumFixture chromium) : IClassFixture<Ch
             page.UntilAsync($"[...document.querySelectorAll('[aria-label=Alice] .value')].map(item => item.textContent).join() === '{items}'");
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Release")]
     public async Task A_seat_that_two_sell_while_they_are_apart_is_sold_once_and_the_other_is_asked()
     {
         await using var page = await OpenAsync();
@@ -110,7 +110,7 @@ public sealed class PlaygroundTests(ChromiumFixture chromium) : IClassFixture<Ch
         await page.UntilAsync("document.querySelectorAll('.trouble').length === 0 && document.body.dataset.equal === 'true'");
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Release")]
     public async Task Who_makes_something_says_who_may_write_it_and_of_a_private_note_who_may_read_it()
     {
         await using var page = await OpenAsync();
@@ -137,7 +137,7 @@ public sealed class PlaygroundTests(ChromiumFixture chromium) : IClassFixture<Ch
         Assert.StartsWith("Dear diary", await page.Page.EvaluateExpressionAsync<string>("hhs.bob.shown.all()"), StringComparison.Ordinal);
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Release")]
     public async Task Whatever_can_be_shared_is_there_for_both_and_does_what_the_example_for_the_console_says()
     {
         await using var page = await OpenAsync();
@@ -175,7 +175,7 @@ public sealed class PlaygroundTests(ChromiumFixture chromium) : IClassFixture<Ch
         Assert.Equal(["third", ""], texts);
     }
 
-    [Fact(Timeout = Hang.Test)]
+    [Fact(Timeout = Hang.Test), Trait("Category", "Release")]
     public async Task Who_types_while_others_do_keeps_the_letters_together()
     {
         await using var page = await OpenAsync();

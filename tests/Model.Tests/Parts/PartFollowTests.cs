@@ -37,7 +37,7 @@ public sealed class PartFollowTests
         for (int seed = 8; seed < 16; seed++) Follow(typeId, isGuarded, seed, isLed: true);
     }
 
-    [Theory, MemberData(nameof(Kinds)), Trait("Category", "Long")]
+    [Theory, MemberData(nameof(Kinds)), Trait("Category", "Long"), Trait("Category", "Release")]
     public void So_it_has_in_hundreds_of_other_histories(string typeId, bool isGuarded)
     {
         for (int seed = 1_000; seed < 1_020; seed++) Follow(typeId, isGuarded, seed, isLed: true);

@@ -16,7 +16,7 @@ public sealed class RandomStatesTests
     [Theory, InlineData("space of all", 1281), InlineData("space of all", 1778)]
     public void So_are_those_of_histories_on_which_the_two_once_disagreed(string kind, int seed) => Compare(kind, seed, 1);
 
-    [Theory, MemberData(nameof(Kinds)), Trait("Category", "Long")]
+    [Theory, MemberData(nameof(Kinds)), Trait("Category", "Long"), Trait("Category", "Release")]
     public void Hundreds_of_histories_come_to_the_states_that_the_page_describes(string kind) => Compare(kind, 1000, 50);
 
     [Theory, MemberData(nameof(Kinds)), Trait("Category", "Long"), Trait("Category", "Release")]

@@ -41,7 +41,7 @@ public sealed class ObjectPartTests
         Assert.True(written > 0 || !writes, "the parts have written nothing");
     }
 
-    [Theory, MemberData(nameof(Kinds)), Trait("Category", "Long")]
+    [Theory, MemberData(nameof(Kinds)), Trait("Category", "Long"), Trait("Category", "Release")]
     public void So_it_is_in_dozens_of_other_runs(string typeId, bool isGuarded)
     {
         for (int seed = 100; seed < 102; seed++) Run(typeId, isGuarded, seed);

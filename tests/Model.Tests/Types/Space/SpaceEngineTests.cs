@@ -10,6 +10,7 @@ public sealed class SpaceEngineTests
 
     [Theory]
     [Trait("Category", "Long")]
+    [Trait("Category", "Release")]
     [MemberData(nameof(More))]
     public void The_engine_settles_as_the_oracle_does_in_hundreds_of_histories(int batch) => Compare(batch);
 
