@@ -24,9 +24,9 @@ public sealed class SharedChromium : IAsyncDisposable
         [
             // It visits this machine alone, and says nothing to anybody else.
             "--no-sandbox", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking", "--disable-component-update",
-            "--disable-sync",
-            // A page lives for seconds here. To optimize its WebAssembly, paint a large window and keep a process ready costs more than it saves.
-            "--js-flags=--expose-gc --liftoff-only", "--window-size=400,300", "--disable-features=SpareRendererForSitePerProcess",
+            "--disable-sync", "--js-flags=--expose-gc",
+            // A page lives for seconds here. A large window and a spare process would only cost processor time.
+            "--window-size=400,300", "--disable-features=SpareRendererForSitePerProcess",
         ],
     });
 
