@@ -43,12 +43,14 @@ public sealed class DoorTests(ChromiumFixture chromium) : IClassFixture<Chromium
 
     private static async Task WriteAsync(IPage page, string todo)
     {
-        await page.WaitForFunctionAsync("() => document.querySelector('input').onchange");
+        await page.WaitForFunctionAsync("() => document.querySelector('input').onchange", Polling);
         await page.EvaluateExpressionAsync("document.querySelector('input').value = ''");
         await page.TypeAsync("input", todo);
         await page.Keyboard.PressAsync("Enter");
     }
 
     private static Task ShowsAsync(IPage page, string where, params string[] what) =>
-        page.WaitForFunctionAsync("(where, what) => document.querySelector(where).textContent.split(', ').sort().join() === what.join()", where, what);
+        page.WaitForFunctionAsync("(where, what) => document.querySelector(where).textContent.split(', ').sort().join() === what.join()", Polling, where, what);
+
+    private static WaitForFunctionOptions Polling => new() { PollingInterval = 50 };
 }

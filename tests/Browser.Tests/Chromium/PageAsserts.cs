@@ -10,7 +10,12 @@ internal static class PageAsserts
             if (JSON.stringify(actual) !== JSON.stringify(expected)) throw new Error(`expected ${JSON.stringify(expected)}, not ${JSON.stringify(actual)}`);
           };
           window.until = async holds => {
-            for (const end = Date.now() + hang; !await holds(); await new Promise(next => setTimeout(next))) if (Date.now() > end) throw new Error(`not in time: ${holds}`);
+            const end = Date.now() + hang;
+            // Less and less often: each look is a call, which takes the peer's time from what is waited for.
+            for (let pause = 5; !await holds(); pause = Math.min(pause * 1.3, 250)) {
+              if (Date.now() > end) throw new Error(`not in time: ${holds}`);
+              await new Promise(next => setTimeout(next, pause));
+            }
           };
         }
         """;

@@ -27,6 +27,7 @@ internal sealed class PlaygroundPage : IAsyncDisposable
             ? asked.Request.RespondAsync(new() { ContentType = "application/json", Body = JsonSerializer.Serialize(new { peers = new[] { peer } }) })
             : asked.Request.ContinueAsync();
         await page.EvaluateExpressionOnNewDocumentAsync("window.refused = []; addEventListener('securitypolicyviolation', event => refused.push(event.violatedDirective));");
+        await page.EvaluateFunctionOnNewDocumentAsync(DrawLate);
         await page.GoToAsync(address.ToString());
         var opened = new PlaygroundPage(page, "");
         await opened.UntilAsync("!document.getElementById('main').hidden && document.body.dataset.equal === 'true'");
@@ -34,7 +35,7 @@ internal sealed class PlaygroundPage : IAsyncDisposable
     }
 
     /// <summary>Waits until an expression is true.</summary>
-    public Task UntilAsync(string expression) => Page.WaitForExpressionAsync(expression);
+    public Task UntilAsync(string expression) => Page.WaitForExpressionAsync(expression, Polling);
 
     /// <summary>Shares something new.</summary>
     public async Task MakeAsync(string kind)
@@ -44,12 +45,15 @@ internal sealed class PlaygroundPage : IAsyncDisposable
         await UntilAsync("!document.querySelector('#make button').disabled && document.body.dataset.equal === 'true' && !document.querySelector('.replica .body > .empty')");
     }
 
-    public async Task ClickAsync(string selector)
-    {
-        await Page.WaitForSelectorAsync(_within + selector);
-        // In one step: the page may draw it anew at any moment, and a pointer on its way would miss it.
-        await Page.EvaluateFunctionAsync("selector => document.querySelector(selector).click()", _within + selector);
-    }
+    // Found and clicked in one step: the page may draw it anew at any moment, and a pointer on its way would miss it.
+    public Task ClickAsync(string selector) => Page.WaitForFunctionAsync("""
+        selector => {
+          const found = document.querySelector(selector);
+          if (!found || found.disabled) return false;
+          found.click();
+          return true;
+        }
+        """, Polling, _within + selector);
 
     /// <summary>Goes to something, and presses a key.</summary>
     public async Task PressAsync(string selector, string key)
@@ -70,12 +74,23 @@ internal sealed class PlaygroundPage : IAsyncDisposable
     /// <summary>The to-dos of a peer.</summary>
     public Task<string[]> TextsOfAsync(string peer) => Page.EvaluateExpressionAsync<string[]>($"hhs.{peer}.shown.all().then(all => [...all.values()].map(item => item.text).sort())");
 
-    // The page's own way, which also takes the entries of a drawing.
-    private async Task FocusAsync(string selector)
-    {
-        await Page.WaitForSelectorAsync(_within + selector);
-        await Page.EvaluateFunctionAsync("selector => document.querySelector(selector).focus()", _within + selector);
-    }
+    // The page's own way, which also takes the entries of a drawing. What is still hidden takes no focus.
+    private async Task FocusAsync(string selector) => await Page.WaitForFunctionAsync("""
+        selector => {
+          document.querySelector(selector)?.focus();
+          return document.activeElement.matches(selector);
+        }
+        """, Polling, _within + selector);
 
     public async ValueTask DisposeAsync() => await Page.CloseAsync();
+
+    // On a busy machine the history is drawn long after the lists. Here it always is, so a test that does not wait for it fails each time.
+    private const string DrawLate = """
+        () => {
+          const soon = requestAnimationFrame;
+          window.requestAnimationFrame = draw => setTimeout(() => soon(draw), 400);
+        }
+        """;
+
+    private static WaitForFunctionOptions Polling => new() { PollingInterval = 50 };
 }

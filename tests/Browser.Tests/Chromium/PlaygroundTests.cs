@@ -222,6 +222,7 @@ public sealed class PlaygroundTests(ChromiumFixture chromium) : IClassFixture<Ch
         await page.MakeAsync("set");
         await page.Card("Alice").TypeAsync(".adder input", "<img src=x onerror=window.hurt=1>");
         await page.UntilAsync("document.querySelectorAll('[aria-label=Bob] li').length === 3");
+        await page.UntilAsync("[...document.querySelectorAll('.entry')].some(entry => entry.ariaLabel.includes('<img'))");
         await page.PressAsync("[data-id][tabindex='0']", "End");
         await page.UntilAsync("document.getElementById('entry').textContent.includes('<img')");
         Assert.False(await page.Page.EvaluateExpressionAsync<bool>("'hurt' in window || document.querySelector('img') !== null"));

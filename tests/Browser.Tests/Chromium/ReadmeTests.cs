@@ -15,8 +15,8 @@ public sealed class ReadmeTests(ChromiumFixture chromium) : IClassFixture<Chromi
         page.Request += async (_, e) => await (e.Request.Url.EndsWith("/readme.html", StringComparison.Ordinal) ? e.Request.RespondAsync(new() { ContentType = "text/html", Body = sample }) : e.Request.ContinueAsync());
 
         await page.GoToAsync(new Uri(chromium.Address, "readme.html").ToString());
-        await page.WaitForFunctionAsync("() => document.body.innerText.trim() === 'bread'", new WaitForFunctionOptions { Timeout = (int)Hang.Wait.TotalMilliseconds });
+        await page.WaitForFunctionAsync("() => document.body.innerText.trim() === 'bread'", new WaitForFunctionOptions { PollingInterval = 50 });
         await page.ReloadAsync();
-        await page.WaitForFunctionAsync("() => document.body.innerText.trim() === 'bread bread'", new WaitForFunctionOptions { Timeout = (int)Hang.Wait.TotalMilliseconds });
+        await page.WaitForFunctionAsync("() => document.body.innerText.trim() === 'bread bread'", new WaitForFunctionOptions { PollingInterval = 50 });
     }
 }
