@@ -46,6 +46,35 @@ public sealed class EqualNumberTests
     }
 
     [Fact]
+    public void A_conflict_of_different_numbers_goes_with_its_item_and_is_back_when_an_edit_brings_the_item_back()
+    {
+        int sold = 0;
+        var bob = Apart(_ann, shop => shop.Count(10 - ++sold));
+        _ann.Write(new MapMessages.Remove("pen"));
+        Assert.Empty(_ann.Conflicts());
+        bob.Write(Shops.Put(Literal.Map.Of(("Name", "Blue pen"))));
+        _ann.Pull(bob);
+        Assert.Contains(_ann.Conflicts(), conflict => conflict.Subject == "pen/Stock");
+    }
+
+    [Fact]
+    public void Of_more_than_64_equal_writes_those_with_the_highest_hashes_are_looked_at()
+    {
+        var (bob, cleo) = (_ann.Another(), _ann.Another());
+        var lowest = new[] { _ann.Count(9), bob.Count(9) }.Min();
+        _ann.Pull(bob);
+        cleo.Count(9);
+        for (int writes = 2; writes <= 64;)
+        {
+            var other = cleo.Another();   // has seen the 9, so its write changes nothing
+            if (other.Write(new RecordMessages.Set(("pen/Stock", 9)))[0].CompareTo(lowest) < 0) continue;
+            Assert.Equal(writes++, Assert.Single(_ann.Conflicts()).Candidates.Count);
+            _ann.Pull(other);
+        }
+        Assert.Empty(_ann.Conflicts());
+    }
+
+    [Fact]
     public void Two_who_choose_the_same_of_different_numbers_agree()
     {
         int sold = 0;

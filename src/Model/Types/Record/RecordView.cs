@@ -39,8 +39,8 @@ public sealed class RecordView
         return Numbers.Candidates(field, last) ?? ObjectScope.ReadEach(last, entry => _record.CandidateOf(entry, field));
     }
 
-    /// <summary>The conflict in a field; null if it has none.</summary>
-    internal Conflict? ConflictIn(string field) => Entries(field).Count > 1 ? ConflictAmong(field, Summed(field)) : null;
+    /// <summary>The conflict in a field; null if it has none, or is of an item that was removed.</summary>
+    internal Conflict? ConflictIn(string field) => Entries(field).Count > 1 && !IsOfRemovedItem(field) ? ConflictAmong(field, Summed(field)) : null;
 
     /// <summary>The same for a caller that has <see cref="Summed"/> already.</summary>
     internal Conflict? ConflictAmong(string field, IReadOnlyList<ConflictCandidate> candidates)
@@ -59,6 +59,15 @@ public sealed class RecordView
         var tag = _record.FieldTag(field);
         _record.Scope.Held?.Require(tag);
         return _record.Scope.Log.Cover(_at, TagFilter.Of(tag), _counts);
+    }
+
+    // A removed item's properties stay, for an edit that brings it back. Until then nobody sees them.
+    private bool IsOfRemovedItem(string field)
+    {
+        if (ItemLayout.Of(field).Key is not { } key) return false;
+        string itself = ItemLayout.Field(key, "");
+        if (_record.Scope.Held?.Has(_record.FieldTag(itself)) == false) return false;
+        return Candidates(itself) is { Count: > 0 } writes && writes.All(write => write is { Value: null, Child: null });
     }
 
     private ConflictCandidate? Winner(string field)
