@@ -8,6 +8,7 @@ namespace Hhs.Actors.Collections;
 /// <remarks>
 /// Two people who change different properties of one item while they are apart both keep their change.
 /// A change to an item that somebody else removes at the same time brings the item back.
+/// Calls that change one item take effect in their order, also where you do not await them. A <c>PutAsync</c> of many items is not ordered.
 /// Errors: <see cref="HhsException"/> if something is refused, or cannot be kept as it is;
 /// <see cref="ObjectNotHereException"/> as long as nothing has come of somebody else's map. Source: docs/types/collections.md.
 /// </remarks>
@@ -36,7 +37,7 @@ public interface IReplicatedMap<T> where T : notnull
     /// <param name="key">Its key.</param>
     /// <param name="change">
     /// Makes the new item of the old one. Only the properties that it changes are written.
-    /// It is called again if another caller at this node has changed one of them meanwhile.
+    /// It is called again if another caller at this node has changed one of them meanwhile. It must not wait for another change of this item.
     /// </param>
     /// <param name="cancel">Ends the wait.</param>
     Task<T?> UpdateAsync(string key, Func<T, T> change, CancellationToken cancel = default);

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Linq.Expressions;
 using System.Runtime.CompilerServices;
 using Hhs.Actors.Node;
@@ -13,12 +12,10 @@ namespace Hhs.Actors.Collections;
 internal sealed partial class ReplicatedMap<T>(NamedObject record, ItemSerializer<T> format) : IReplicatedMap<T> where T : notnull
 {
     private readonly SemaphoreSlim _sending = new(1, 1);
+    private readonly ItemTurns _turns = new();
 
-    // The latest put of each item that is on its way to the disk. Reads do not show it yet, but a change that is called after it has to.
-    private readonly ConcurrentDictionary<string, Task> _putting = new(StringComparer.Ordinal);
-
-    // Updates of one item take turns: each has to see what the one before wrote.
-    private readonly SemaphoreSlim[] _turns = [.. Enumerable.Range(0, TurnsCount).Select(_ => new SemaphoreSlim(1, 1))];
+    // A caller may begin any number of updates at once. They wait here, and not in the object, where they would hold up all others.
+    private readonly SemaphoreSlim _updating = new(UpdatesAtOnce, UpdatesAtOnce);
 
     public ReplicatedMap(string name, INamedObjects objects, ItemSerializer<T> format, bool isPrivate = false)
         : this(new(name, RecordType.Id, seed => RecordPayloads.Create(seed), objects, isPrivate), format)
@@ -37,16 +34,8 @@ internal sealed partial class ReplicatedMap<T>(NamedObject record, ItemSerialize
 
     public async Task PutAsync(string key, T item, CancellationToken cancel = default)
     {
-        var put = PutOneAsync([format.Write(key, item)], cancel);
-        _putting[key] = put;
-        try
-        {
-            await put.ConfigureAwait(false);
-        }
-        finally
-        {
-            _putting.TryRemove(new(key, put));
-        }
+        var written = format.Write(key, item);
+        await _turns.PutAsync(key, () => PutOneAsync([written], cancel), cancel).ConfigureAwait(false);
     }
 
     private async Task PutOneAsync(IReadOnlyList<StoredItem> one, CancellationToken cancel)
@@ -98,35 +87,44 @@ internal sealed partial class ReplicatedMap<T>(NamedObject record, ItemSerialize
     {
         ArgumentNullException.ThrowIfNull(key);
         ArgumentNullException.ThrowIfNull(change);
-        var turn = _turns[(uint)key.GetHashCode(StringComparison.Ordinal) % TurnsCount];
-        var earlier = EarlierPutAsync(key, cancel);
-        await turn.WaitAsync(cancel).ConfigureAwait(false);
+        return await _turns.ChangeAsync(key, () => UpdateInTurnAsync(key, change, cancel), cancel).ConfigureAwait(false);
+    }
+
+    private async Task<T?> UpdateInTurnAsync(string key, Func<T, T> change, CancellationToken cancel)
+    {
+        await _updating.WaitAsync(cancel).ConfigureAwait(false);
         try
         {
-            await earlier.ConfigureAwait(false);
-            while (true)
-            {
-                if (await FindAsync(key, cancel).ConfigureAwait(false) is not { } seen) return default;
-                var item = format.Read(seen);
-                var before = format.WriteAnyNumbers(key, item);   // first, since a change may be made in place
-                var changed = change(item);
-                var written = Differences(before, format.WriteAnyNumbers(key, changed));
-                if (written is not null) written = format.WithAdditions(seen, before, format.WithCheckedCounters(written));
-                if (format.TellsCaseApart) written = written?.InOwnSpelling(seen);
-                if (written is null || await TryChangeAsync(seen, written, cancel).ConfigureAwait(false))
-                    return format.VersionName is null ? changed : await GetAsync(key, cancel).ConfigureAwait(false) ?? changed;
-                await Task.Delay(Pause, cancel).ConfigureAwait(false);   // who was faster is still on the way to the disk, and not shown
-            }
+            return await UpdateNowAsync(key, change, cancel).ConfigureAwait(false);
         }
         finally
         {
-            turn.Release();
+            _updating.Release();
         }
     }
 
-    public async Task<bool> RemoveAsync(string key, CancellationToken cancel = default)
+    private async Task<T?> UpdateNowAsync(string key, Func<T, T> change, CancellationToken cancel)
     {
-        await EarlierPutAsync(Given.NotNull(key), cancel).ConfigureAwait(false);
+        while (true)
+        {
+            if (await FindAsync(key, cancel).ConfigureAwait(false) is not { } seen) return default;
+            var item = format.Read(seen);
+            var before = format.WriteAnyNumbers(key, item);   // first, since a change may be made in place
+            var changed = change(item);
+            var written = Differences(before, format.WriteAnyNumbers(key, changed));
+            if (written is not null) written = format.WithAdditions(seen, before, format.WithCheckedCounters(written));
+            if (format.TellsCaseApart) written = written?.InOwnSpelling(seen);
+            if (written is null || await TryChangeAsync(seen, written, cancel).ConfigureAwait(false))
+                return format.VersionName is null ? changed : await GetAsync(key, cancel).ConfigureAwait(false) ?? changed;
+            await Task.Delay(Pause, cancel).ConfigureAwait(false);   // who was faster is still on the way to the disk, and not shown
+        }
+    }
+
+    public async Task<bool> RemoveAsync(string key, CancellationToken cancel = default) =>
+        await _turns.ChangeAsync(Given.NotNull(key), () => RemoveInTurnAsync(key, cancel), cancel).ConfigureAwait(false);
+
+    private async Task<bool> RemoveInTurnAsync(string key, CancellationToken cancel)
+    {
         if (await FindAsync(key, cancel).ConfigureAwait(false) is null) return false;
         return await record.TryApplyAsync(new MapMessages.RemoveIfThere(key), MapMessages.NothingToDo, cancel).ConfigureAwait(false);
     }
@@ -203,12 +201,6 @@ internal sealed partial class ReplicatedMap<T>(NamedObject record, ItemSerialize
         return format.TryRead(item, out var value, out string why) ? new(item.Key, value, false) : new(item.Key, default, false) { Problem = why };
     }
 
-    // Its failure is for its own caller. A cancellation shows at the next step.
-    private async Task EarlierPutAsync(string key, CancellationToken cancel)
-    {
-        if (_putting.TryGetValue(key, out var put)) await put.WaitAsync(cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-    }
-
     private async Task<StoredItem?> FindAsync(string key, CancellationToken cancel) =>
         (await record.AskAsync<IReadOnlyList<StoredItem>>(format.Versioned(new MapMessages.Get([Given.NotNull(key)])), cancel).ConfigureAwait(false))
             .FirstOrDefault();
@@ -265,6 +257,6 @@ internal sealed partial class ReplicatedMap<T>(NamedObject record, ItemSerialize
 
     private const int ItemsAtOnce = 1024;
     private const int WritesAtOnce = 64;
-    private const int TurnsCount = 16;
+    private const int UpdatesAtOnce = 16;
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(5);
 }

@@ -1,0 +1,77 @@
+namespace Hhs.Actors.Collections;
+
+/// <summary>Runs the changes of each item in the order of their calls, also where nobody awaits one before the next.</summary>
+internal sealed class ItemTurns
+{
+    // The last call for each item that has one pending.
+    private readonly Dictionary<string, Turn> _last = new(StringComparer.Ordinal);
+
+    /// <summary>How many items have a pending call.</summary>
+    public int Count
+    {
+        get
+        {
+            lock (_last) return _last.Count;
+        }
+    }
+
+    /// <summary>Runs a change that reads the item. It waits until all earlier calls have ended, since reads show only what is stored.</summary>
+    public async Task<T> ChangeAsync<T>(string key, Func<Task<T>> change, CancellationToken cancel)
+    {
+        var ended = new TaskCompletionSource();
+        var earlier = Take(key, new(ended.Task, ended.Task));
+        try
+        {
+            await earlier.Ended.WaitAsync(cancel).ConfigureAwait(false);
+            return await change().ConfigureAwait(false);
+        }
+        finally
+        {
+            ended.SetResult();
+        }
+    }
+
+    /// <summary>Runs a put. Earlier puts only have to have begun, so that many share one write to the disk.</summary>
+    public async Task PutAsync(string key, Func<Task> put, CancellationToken cancel)
+    {
+        var (begun, ended) = (new TaskCompletionSource(), new TaskCompletionSource());
+        var earlier = Take(key, new(begun.Task, ended.Task));
+        try
+        {
+            await earlier.LetsPutBegin.WaitAsync(cancel).ConfigureAwait(false);
+            var putting = put();
+            begun.SetResult();
+            await putting.ConfigureAwait(false);
+        }
+        finally
+        {
+            begun.TrySetResult();
+            ended.SetResult();
+        }
+    }
+
+    // Returns the turn before. A turn includes all earlier ones, because a cancelled call ends before they do.
+    private Turn Take(string key, Turn own)
+    {
+        lock (_last)
+        {
+            var earlier = _last.GetValueOrDefault(key, None);
+            var turn = _last[key] = new(Task.WhenAll(earlier.LetsPutBegin, own.LetsPutBegin), Task.WhenAll(earlier.Ended, own.Ended));
+            _ = ForgetAsync(key, turn);
+            return earlier;
+        }
+    }
+
+    private async Task ForgetAsync(string key, Turn turn)
+    {
+        await turn.Ended.ConfigureAwait(false);
+        lock (_last)
+        {
+            if (_last.GetValueOrDefault(key) == turn) _last.Remove(key);
+        }
+    }
+
+    private sealed record Turn(Task LetsPutBegin, Task Ended);
+
+    private static readonly Turn None = new(Task.CompletedTask, Task.CompletedTask);
+}

@@ -1,0 +1,65 @@
+using Hhs.Actors.Collections;
+
+namespace Hhs.Actors.Tests.Collections;
+
+/// <summary>Changes of one item that nobody awaits before the next.</summary>
+public sealed class ItemTurnsTests : TwoNodes
+{
+    private sealed record Product(int Stock);
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public async Task They_end_as_if_each_had_been_awaited(int seed)
+    {
+        var (node, random) = (await StartAsync(), new Random(seed));
+        var (awaited, hurried) = (await node.MapAsync<Product>("awaited"), await node.MapAsync<Product>("hurried"));
+        var calls = Enumerable.Range(0, 90).Select(_ => Call($"pen {random.Next(6)}", random.Next(5), random.Next(3))).ToList();
+        var answers = new List<string>();
+        foreach (var call in calls) answers.Add(await call(awaited));
+
+        Assert.Equal(answers, await Task.WhenAll(calls.Select(call => call(hurried))));
+        Assert.Equal(await awaited.ToDictionaryAsync(), await hurried.ToDictionaryAsync());
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_cancelled_change_lets_no_later_one_pass_an_earlier_one_and_nothing_is_kept_afterwards()
+    {
+        var (turns, first, begun) = (new ItemTurns(), new TaskCompletionSource<string>(), new List<string>());
+        using var cancel = new CancellationTokenSource();
+        var slow = turns.ChangeAsync("pen", () => first.Task, default);
+        var cancelled = turns.ChangeAsync("pen", () => Begin("cancelled"), cancel.Token);
+        var later = turns.PutAsync("pen", () => Begin("later"), default);
+        await turns.ChangeAsync("ink", () => Begin("of another item"), default);
+        await cancel.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => cancelled);
+        Assert.Equal(["of another item"], begun);
+
+        first.SetException(new IOException());
+        await Assert.ThrowsAsync<IOException>(() => slow);
+        await later;
+        Assert.Equal(["of another item", "later"], begun);
+        await Eventually.Holds(() => turns.Count == 0, "no turn is kept");
+
+        Task<string> Begin(string name)
+        {
+            begun.Add(name);
+            return Task.FromResult(name);
+        }
+    }
+
+    private static Func<IReplicatedMap<Product>, Task<string>> Call(string key, int kind, int stock) => kind switch
+    {
+        0 => async map => $"{await map.UpdateAsync(key, now => new(now.Stock + 1))}",
+        1 => async map => $"{await map.RemoveAsync(key)}",
+        2 => async map => $"{await map.SaveAsync(key, new(stock))}",
+        _ => map => PutAsync(map, key, new(stock)),
+    };
+
+    private static async Task<string> PutAsync(IReplicatedMap<Product> map, string key, Product product)
+    {
+        await map.PutAsync(key, product);
+        return "";
+    }
+}
