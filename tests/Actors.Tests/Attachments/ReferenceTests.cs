@@ -33,7 +33,8 @@ public sealed partial class ReferenceTests
     }
 
     [Fact]
-    public void It_is_printed_without_its_key() => Assert.Contains("Photo = fern.jpg (2,483,120 bytes),", new Plant("Fern", Photo).ToString(), StringComparison.Ordinal);
+    public void It_is_printed_without_its_key() =>
+        Assert.Contains("Photo = fern.jpg (2,483,120 bytes),", new Plant("Fern", Photo).ToString(), StringComparison.Ordinal);
 
     [Fact]
     public void A_map_with_one_of_four_fields_amiss_is_an_ordinary_value()
@@ -61,7 +62,8 @@ public sealed partial class ReferenceTests
     [Theory]
     [InlineData("Grüße 🌿.jpg", "Grüße 🌿.jpg"), InlineData("../.bashrc", "bashrc"), InlineData(@"..\..\a.txt", "a.txt"), InlineData("..", "attachment")]
     [InlineData("a/", "attachment"), InlineData("CON", "_CON"), InlineData("lpt1 .tar.gz", "_lpt1 .tar.gz"), InlineData("console.log", "console.log")]
-    [InlineData("photo\u202egpj.exe", "photogpj.exe"), InlineData("a\u001b[2J\n.txt", "a_[2J_.txt"), InlineData("C:a.txt:b. ", "C_a.txt_b"), InlineData("-rf", "rf")]
+    [InlineData("photo\u202egpj.exe", "photogpj.exe"), InlineData("a\u001b[2J\n.txt", "a_[2J_.txt"), InlineData("C:a.txt:b. ", "C_a.txt_b")]
+    [InlineData("-rf", "rf")]
     public void A_name_is_made_harmless(string name, string safe) => Assert.Equal(safe, Named(name).SafeName);
 
     [Fact]

@@ -116,7 +116,8 @@ internal sealed class KeeperBench : IAttachmentHost, IAttachmentPeers
 
     public IReadOnlyList<Entry> LogOf(Attachment attachment) => _logs[attachment.Id];
 
-    public static Attachment OfNothing(int number, long size = 100) => Attachment.Of(ContentHash.Of(BitConverter.GetBytes(number)), new byte[32], "x", size, null, null);
+    public static Attachment OfNothing(int number, long size = 100) =>
+        Attachment.Of(ContentHash.Of(BitConverter.GetBytes(number)), new byte[32], "x", size, null, null);
 
     public ObjectHandle NewMap(bool isPrivate = false) => Run(Peer.CreateAsync(RecordPayloads.Create(HhsNode.NewSeed()), isPrivate: isPrivate));
 

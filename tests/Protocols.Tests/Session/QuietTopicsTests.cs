@@ -12,7 +12,8 @@ public sealed class QuietTopicsTests
     private static readonly string List = SessionPair.Topic(0), Photo = SessionPair.Topic(1), Film = SessionPair.Topic(2);
 
     [Fact]
-    public void The_hello_says_it_by_the_bit_0x40() => Assert.Equal(0x40, MuxCodec.Write(new MuxFrame.Hello(default(NodeInstance)) { TakesAttachments = true })[^1]);
+    public void The_hello_says_it_by_the_bit_0x40() =>
+        Assert.Equal(0x40, MuxCodec.Write(new MuxFrame.Hello(default(NodeInstance)) { TakesAttachments = true })[^1]);
 
     [Fact]
     public void A_rank_follows_the_bit_0x80()

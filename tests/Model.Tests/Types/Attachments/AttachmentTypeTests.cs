@@ -88,7 +88,8 @@ public sealed class AttachmentTypeTests
         AssertRefused(record, RecordPayloads.Add("file", Listing()), record.Replica.Id);
     }
 
-    private static Literal.Map Listing(params Literal.Map[] pieces) => AttachmentPayloads.Create([.. pieces.SelectMany(piece => CanonicalJson.Hash(piece).ToBytes())]);
+    private static Literal.Map Listing(params Literal.Map[] pieces) =>
+        AttachmentPayloads.Create([.. pieces.SelectMany(piece => CanonicalJson.Hash(piece).ToBytes())]);
 
     private static void AssertRefused(MemoryReplica replica, Literal.Map payload, params ContentHash[] on) =>
         Assert.Equal(RejectCode.InvalidOperation, Assert.IsType<Judgement.Refused>(replica.Admit(Entry.Make(payload, Position.Of(on)))).Why.Code);

@@ -163,7 +163,8 @@ public sealed class AttachmentCommandTests : IDisposable
         return Path.Combine(_ann.Path, name);
     }
 
-    private void AssertSaved(string name) => Assert.Equal(File.ReadAllBytes(Path.Combine(_ann.Path, name)), File.ReadAllBytes(Path.Combine(_pictures.Path, name)));
+    private void AssertSaved(string name) =>
+        Assert.Equal(File.ReadAllBytes(Path.Combine(_ann.Path, name)), File.ReadAllBytes(Path.Combine(_pictures.Path, name)));
 
     private static async Task<string> OutputAsync(DataFolder data, params string[] command)
     {
@@ -175,5 +176,6 @@ public sealed class AttachmentCommandTests : IDisposable
     private static async Task<string[]> ListedAsync(DataFolder data, params string[] of) =>
         [.. (await data.HhsAsync(["attachments", .. of, "--json"])).Json.Select(line => $"{line.GetProperty("name")} {line.GetProperty("here")}")];
 
-    private static async Task<int> FreedAsync(DataFolder data) => (await data.HhsAsync("attachments", "--free", "--json")).Json[0].GetProperty("freed").GetInt32();
+    private static async Task<int> FreedAsync(DataFolder data) =>
+        (await data.HhsAsync("attachments", "--free", "--json")).Json[0].GetProperty("freed").GetInt32();
 }
