@@ -74,7 +74,7 @@ internal sealed class PlaygroundPage : IAsyncDisposable
     /// <summary>The to-dos of a peer.</summary>
     public Task<string[]> TextsOfAsync(string peer) => Page.EvaluateExpressionAsync<string[]>($"hhs.{peer}.shown.all().then(all => [...all.values()].map(item => item.text).sort())");
 
-    // The page's own way, which also takes the entries of a drawing. What is still hidden takes no focus.
+    // The page's own way, which also takes the entries of a drawing. A hidden button takes no focus.
     private async Task FocusAsync(string selector) => await Page.WaitForFunctionAsync("""
         selector => {
           document.querySelector(selector)?.focus();
