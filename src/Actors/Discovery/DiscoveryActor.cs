@@ -89,8 +89,6 @@ internal sealed class DiscoveryActor : HandlerActor, IWithTimers
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    protected override void PreStart() => _mesh.Tell(new MeshProtocol.Watch());
-
     private TimeSpan Now => Stopwatch.GetElapsedTime(_started);
 
     private bool CanAsk => _sources.Count > 0 || _settings.PoolReuse;

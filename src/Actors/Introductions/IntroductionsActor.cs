@@ -102,8 +102,6 @@ internal sealed class IntroductionsActor : HandlerActor, IWithTimers
 
     private int Today => (int)(_setup.Clock.GetUtcNow() - DateTimeOffset.UnixEpoch).TotalDays;
 
-    protected override void PreStart() => _setup.Discovery.Tell(new DiscoveryActor.Follow());
-
     protected override void PostStop()
     {
         _watch.Dispose();
@@ -255,11 +253,9 @@ internal sealed class IntroductionsActor : HandlerActor, IWithTimers
 /// <param name="Clock">The wall clock, by which members are forgotten.</param>
 /// <param name="Journal">Tells which objects are private.</param>
 /// <param name="Mesh">Dials.</param>
-/// <param name="Discovery">Tells who is connected.</param>
 /// <param name="Objects">Says who the members of a private object are.</param>
 internal sealed record IntroductionsSetup(
-    KeyId Self, IReadOnlyList<Uri> Announce, bool IsMember, int PeersWanted, TimeProvider Clock, IJournal Journal, IActorRef Mesh, IActorRef Discovery,
-    IActorRef Objects)
+    KeyId Self, IReadOnlyList<Uri> Announce, bool IsMember, int PeersWanted, TimeProvider Clock, IJournal Journal, IActorRef Mesh, IActorRef Objects)
 {
     /// <summary>Those who were met before.</summary>
     public StoredAcquaintances Members { get; } = new(Journal);

@@ -115,7 +115,6 @@ internal sealed class NeighboursActor : HandlerActor, IWithTimers
 
     protected override void PreStart()
     {
-        _setup.Discovery.Tell(new DiscoveryActor.Follow());
         _networks = LocalNetwork.Now();
         foreach (var family in (AddressFamily[])[AddressFamily.InterNetwork, AddressFamily.InterNetworkV6]) Open(family);
         Listen();

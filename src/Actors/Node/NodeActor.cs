@@ -138,6 +138,8 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
             TakesPresence = !_settings.Singletons.IsShared,   // the nodes of a cluster do not tell one another who is present
         }), "mesh");
         _discovery = Context.ActorOf(DiscoveryActor.Props(_settings.Discovery, _identity.KeyId, _mesh, [.. _transports.Keys]), "discovery");
+        // Subscribed from here, before anybody is dialled: an actor that starts late would never hear of the first connections.
+        _mesh.Tell(new MeshProtocol.Watch(), _discovery);
         TakeBlocked(BlockedIn(_journal));
         // Before the first object is offered to anybody.
         foreach (object policy in AudiencesActor.Beforehand(_journal, _log)) _mesh.Tell(policy);
@@ -178,7 +180,8 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
         {
             var (isMember, peersWanted) = (!_settings.Relay.Enabled, _settings.Discovery.Swarm.TargetPeers);
             _introductions = Context.ActorOf(IntroductionsActor.Props(new(
-                _identity.KeyId, _settings.Announce, isMember, peersWanted, _settings.Clock, journal, _mesh, _discovery, _objects)), "introductions");
+                _identity.KeyId, _settings.Announce, isMember, peersWanted, _settings.Clock, journal, _mesh, _objects)), "introductions");
+            _discovery.Tell(new DiscoveryActor.Follow(), _introductions);
         }
         else if (!_settings.Introduce) new StoredAcquaintances(journal).Clear();
     }
@@ -306,6 +309,7 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
             AnswerAfter = answerAfter,
         };
         _neighbours = Context.ActorOf(NeighboursActor.Props(setup), "neighbours");
+        _discovery.Tell(new DiscoveryActor.Follow(), _neighbours);
         _discovery.Tell(new DiscoveryProtocol.AddSource(_neighbours, NeighbourPriority));
         _introductions.Tell(new IntroductionsActor.OnLan(_neighbours));
     }

@@ -17,7 +17,7 @@ internal sealed class DialRecorder : ITransport
         if (!hold) _held.SetResult();
     }
 
-    public string Scheme => "nobody";
+    public string Scheme { get; init; } = "nobody";
 
     /// <summary>Every dial, in order, with its time.</summary>
     public IReadOnlyList<(Uri To, TimeSpan At)> Dials => [.. _dials];
