@@ -45,7 +45,8 @@ internal sealed class Creator(PeerWorld world, string name, int seed, Team team)
             var create = Team.Diary is not null && Random.Next(3) == 0 ? Closed() : Odd();
             if (Random.Next(2) == 0 && Misspelling.Of(create, Random, () => Word) is Literal.Map odd) create = odd;
             var id = Entry.Make(create, Position.Empty).Hash;
-            if (_made.TryAdd(id, create)) Invite(invited, id);
+            bool isOfTeam = Team.All.Contains(id);   // the same payload can be drawn twice, and whoever is invited deletes the object later
+            if (!isOfTeam && _made.TryAdd(id, create)) Invite(invited, id);
         }
         else if (invited.IsUp) BreakRule(invited);
         base.Act();
