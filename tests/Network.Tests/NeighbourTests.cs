@@ -171,15 +171,15 @@ public sealed class NeighbourTests
         /// <summary>Waits until it has written something to standard error. Not together with what reads all of that.</summary>
         public async Task WarnsAsync(string text)
         {
-            while (await process.StandardError.ReadLineAsync(Cancel) is { } line) if (line.Contains(text, StringComparison.Ordinal)) return;
-            throw new InvalidOperationException($"it ended without '{text}'");
+            if (await process.StandardError.FirstLineAsync(line => line.Contains(text, StringComparison.Ordinal)) is null)
+                throw new InvalidOperationException($"it ended without '{text}'");
         }
 
         public async Task<JsonElement> UntilAsync(Predicate<JsonElement> isIt)
         {
             _ = Errors;
-            while (await process.StandardOutput.ReadLineAsync(Cancel) is { } line) if (JsonElement.Parse(line) is var told && isIt(told)) return told;
-            throw new InvalidOperationException(await Errors);
+            string? told = await process.StandardOutput.FirstLineAsync(line => isIt(JsonElement.Parse(line)));
+            return JsonElement.Parse(told ?? throw new InvalidOperationException(await Errors));
         }
 
         public async Task<JsonElement> EndAsync()

@@ -35,11 +35,8 @@ internal sealed class NetworkCommand : IAsyncDisposable
         (await UntilAsync(line => line.StartsWith(start, StringComparison.Ordinal)))[start.Length..].Trim();
 
     /// <summary>The next line of which something holds.</summary>
-    public async Task<string> UntilAsync(Predicate<string> isIt)
-    {
-        while (await _process.StandardOutput.ReadLineAsync(TestContext.Current.CancellationToken) is { } line) if (isIt(line)) return line;
-        throw new InvalidOperationException("the command has ended without the line that is waited for");
-    }
+    public async Task<string> UntilAsync(Predicate<string> isIt) =>
+        await _process.StandardOutput.FirstLineAsync(isIt) ?? throw new InvalidOperationException("the command has ended without the line that is waited for");
 
     public async Task StopAsync()
     {
