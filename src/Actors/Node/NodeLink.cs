@@ -204,7 +204,9 @@ internal sealed partial class NodeLink : IObjectHost
         ThrowIfStopped();
         var changes = Channel.CreateUnbounded<object>();
         using var end = _changesEnded.Token.Register(() => changes.Writer.TryComplete());
-        var subscriber = System.ActorOf(Props.Create(() => new ChangeSubscriber(this, id, first, changes.Writer)));
+        // A subscriber that is made while the node stops may never run, or never hear from its object.
+        using var stop = _stopped.Token.Register(() => changes.Writer.TryComplete(Stopped("")));
+        var subscriber = StartSubscriber(id, first, changes.Writer);
         // Sent from here: if the subscriber sent it when it starts, the reader's next write could overtake it and never be reported.
         Node.Tell(new ObjectsProtocol.ToObject(id, new ObjectProtocol.Subscribe(delta)), subscriber);
         try
@@ -214,6 +216,19 @@ internal sealed partial class NodeLink : IObjectHost
         finally
         {
             System.Stop(subscriber);
+        }
+    }
+
+    private IActorRef StartSubscriber(ContentHash id, IObjectQuery? first, ChannelWriter<object> changes)
+    {
+        var subscriber = Props.Create(() => new ChangeSubscriber(this, id, first, changes));
+        try
+        {
+            return System.ActorOf(subscriber);
+        }
+        catch (InvalidOperationException)   // the actor system is ending, and takes no new actor
+        {
+            throw Stopped("");
         }
     }
 

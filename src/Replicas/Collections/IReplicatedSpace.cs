@@ -48,7 +48,8 @@ public interface IReplicatedSpace<T> where T : class
     /// <param name="cancel">Ends the wait.</param>
     Task<IReadOnlyList<LostTransaction<T>>> ReviewAsync(int skip = 0, int most = 100, CancellationToken cancel = default);
 
-    /// <summary>The first 100 of the review: now, and whenever they differ, until cancelled. It waits for missing members, and follows a join.</summary>
+    /// <summary>The first 100 of the review: now, and whenever they differ, until cancelled or the node stops.</summary>
+    /// <remarks>It waits for missing members, and follows a join.</remarks>
     IAsyncEnumerable<IReadOnlyList<LostTransaction<T>>> WatchReviewAsync(CancellationToken cancel = default);
 
     /// <summary>An invitation for another node's <see cref="JoinAsync"/>. Anybody who has it can read and write.</summary>

@@ -18,12 +18,12 @@ internal static class LiveQuery
         cancel);
 
     /// <param name="news">Tells once when it has begun to listen, and then after changes.</param>
-    /// <param name="ask">Asks the query.</param>
+    /// <param name="ask">Asks the query; null if there is no answer yet.</param>
     /// <param name="areSame">Compares two answers.</param>
     /// <param name="cancel">Ends it.</param>
     public static async IAsyncEnumerable<TAnswer> RepeatAsync<TAnswer>(
         Func<CancellationToken, IAsyncEnumerable<object>> news,
-        Func<CancellationToken, Task<TAnswer>> ask,
+        Func<CancellationToken, Task<TAnswer?>> ask,
         Func<TAnswer, TAnswer, bool> areSame,
         [EnumeratorCancellation] CancellationToken cancel) where TAnswer : class
     {
@@ -33,29 +33,28 @@ internal static class LiveQuery
         try
         {
             TAnswer? last = null;
-            await foreach (object _ in due.Reader.ReadAllAsync(cancel).ConfigureAwait(false))
-            {
-                TAnswer answer;
-                try
-                {
-                    answer = await ask(cancel).ConfigureAwait(false);
-                }
-                // The name has gone to a map that has yet to come. Its arrival will be told.
-                catch (HhsException early) when (early is ObjectNotHereException || early.Why == LocalObject.NotForUs)
-                {
-                    continue;
-                }
-                // The end of a node ends its changes without an error. So it does here, also if a query was still due.
-                catch (ObjectDisposedException stopped) when (last is not null && stopped.ObjectName == NodeName)
-                {
-                    yield break;
-                }
+            while (await NextAnswerAsync(isFirst: last is null).ConfigureAwait(false) is { } answer)
                 if (last is null || !areSame(last, answer)) yield return last = answer;
-            }
         }
         finally
         {
             await stop.CancelAsync().ConfigureAwait(false);
+        }
+
+        // Null at the end.
+        async Task<TAnswer?> NextAnswerAsync(bool isFirst)
+        {
+            try
+            {
+                await foreach (object _ in due.Reader.ReadAllAsync(cancel).ConfigureAwait(false))
+                    if (await TryAskAsync(ask, cancel).ConfigureAwait(false) is { } answer) return answer;
+                return null;
+            }
+            // A watch that has begun ends with its node, whether it waited for a change or a query was due.
+            catch (ObjectDisposedException stopped) when (!isFirst && stopped.ObjectName == NodeName)
+            {
+                return null;
+            }
         }
     }
 
@@ -65,6 +64,19 @@ internal static class LiveQuery
         for (int i = 0; i < a.Count; i++)
             if (a[i].Key != b[i].Key || a[i].Version != b[i].Version || !a[i].ToText().AsSpan().SequenceEqual(b[i].ToText())) return false;
         return true;
+    }
+
+    private static async Task<TAnswer?> TryAskAsync<TAnswer>(Func<CancellationToken, Task<TAnswer?>> ask, CancellationToken cancel) where TAnswer : class
+    {
+        try
+        {
+            return await ask(cancel).ConfigureAwait(false);
+        }
+        // The name has gone to a map that has yet to come. Its arrival will be told.
+        catch (HhsException early) when (early is ObjectNotHereException || early.Why == LocalObject.NotForUs)
+        {
+            return null;
+        }
     }
 
     private static async Task ListenAsync(IAsyncEnumerable<object> news, Channel<object> due)

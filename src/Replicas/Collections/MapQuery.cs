@@ -72,7 +72,7 @@ public sealed class MapQuery<T> where T : notnull
     public async Task<T?> FirstOrDefaultAsync(CancellationToken cancel = default) =>
         await Take(1).ToListAsync(cancel).ConfigureAwait(false) is [var first] ? first.Value : default;
 
-    /// <summary>The answer now, and then whenever it is another, until cancelled. A slow reader gets the latest one.</summary>
+    /// <summary>The answer now, and then whenever it is another, until cancelled or the node stops. A slow reader gets the latest one.</summary>
     /// <remarks>For somebody else's map, the first answer comes when something of it is here.</remarks>
     /// <exception cref="HhsException">The query has no <see cref="Take"/> of at most 1,000; or the map moves to another node of a cluster.</exception>
     public async IAsyncEnumerable<IReadOnlyList<KeyValuePair<string, T>>> WatchAsync([EnumeratorCancellation] CancellationToken cancel = default)
@@ -83,7 +83,7 @@ public sealed class MapQuery<T> where T : notnull
         await foreach (var answer in LiveQuery.RepeatAsync(run.NewsAsync, AskAsync, AreSame, cancel).ConfigureAwait(false)) yield return PairsOf(answer);
 
         // Answers are compared as they are stored: items may have no Equals, and the reader may change them.
-        async Task<List<QueryMatch<T>>> AskAsync(CancellationToken stop) => (await run.AnswerAsync(stop).ConfigureAwait(false))
+        async Task<List<QueryMatch<T>>?> AskAsync(CancellationToken stop) => (await run.AnswerAsync(stop).ConfigureAwait(false))
             .ConvertAll(match => match.Stored is null ? match with { Stored = (format ??= new()).Write(match.Key, match.Item) } : match);
 
         static bool AreSame(List<QueryMatch<T>> a, List<QueryMatch<T>> b) =>

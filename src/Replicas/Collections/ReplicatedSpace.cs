@@ -96,13 +96,12 @@ internal sealed class ReplicatedSpace<T>(string name, INamedObjects objects, Fun
     public async IAsyncEnumerable<IReadOnlyList<LostTransaction<T>>> WatchReviewAsync([EnumeratorCancellation] CancellationToken cancel = default)
     {
         var named = await NamedAsync(cancel).ConfigureAwait(false);
-        IReadOnlyList<LostTransaction<T>>? told = null;
-        await foreach (bool _ in named.ChangesAsync<bool>(new ReviewMessages.Touched(), withAll: true, cancel).ConfigureAwait(false))
-        {
-            if (await TryReviewAsync(cancel).ConfigureAwait(false) is not { } now) continue;
-            if (told is not null && told.Select(lost => (lost.Entry, lost.Reason)).SequenceEqual(now.Select(lost => (lost.Entry, lost.Reason)))) continue;
-            yield return told = now;
-        }
+        await foreach (var review in LiveQuery.RepeatAsync(NewsAsync, TryReviewAsync, AreSame, cancel).ConfigureAwait(false)) yield return review;
+
+        IAsyncEnumerable<object> NewsAsync(CancellationToken stop) => named.ChangesAsync<object>(new ReviewMessages.Touched(), withAll: true, stop);
+
+        static bool AreSame(IReadOnlyList<LostTransaction<T>> a, IReadOnlyList<LostTransaction<T>> b) =>
+            a.Select(lost => (lost.Entry, lost.Reason)).SequenceEqual(b.Select(lost => (lost.Entry, lost.Reason)));
     }
 
     public async Task<string> InviteAsync(CancellationToken cancel = default)
