@@ -49,6 +49,41 @@ public sealed class ItemTurnsTests : TwoNodes
         }
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task Sixteen_updates_run_at_once_and_a_further_one_waits_without_holding_up_other_calls()
+    {
+        var map = await (await StartAsync()).MapAsync<Product>("stock");
+        string[] keys = [.. Enumerable.Range(0, 16).Select(number => $"pen {number}")];
+        await map.PutAsync(keys.ToDictionary(key => key, _ => new Product(0)));
+        using var begun = new CountdownEvent(keys.Length);
+        using var mayEnd = new ManualResetEventSlim();
+        var running = Task.WhenAll(keys.Select(key => Task.Run(() => map.UpdateAsync(key, Slowly))));
+        Task<Product?> further;
+        try
+        {
+            await Eventually.Holds(() => begun.IsSet, "sixteen updates run");
+            // Of a missing item, so one answer of the object would end it.
+            further = map.UpdateAsync("ink", now => now);
+            for (int i = 0; i < 200; i++) await map.PutAsync("paper", new(i));
+            Assert.Equal(new(199), await map.GetAsync("paper"));
+            Assert.False(further.IsCompleted);
+        }
+        finally
+        {
+            mayEnd.Set();
+        }
+
+        Assert.Null(await further);
+        Assert.All(await running, product => Assert.Equal(new(1), product));
+
+        Product Slowly(Product now)
+        {
+            if (!mayEnd.IsSet) begun.Signal();
+            mayEnd.Wait();
+            return new(now.Stock + 1);
+        }
+    }
+
     private static Func<IReplicatedMap<Product>, Task<string>> Call(string key, int kind, int stock) => kind switch
     {
         0 => async map => $"{await map.UpdateAsync(key, now => new(now.Stock + 1))}",
