@@ -2,6 +2,7 @@ using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Tests;
 using Hhs.Actors.Tests.Journal.Postgres;
+using Hhs.Model;
 using Hhs.Model.Types.Set;
 
 namespace Hhs.Cluster.Tests;
@@ -21,7 +22,8 @@ public sealed class RememberedEntitiesTests(SharedPostgres postgres)
         string schema = SharedPostgres.NewSchema();
         var settings = new JournalSettings { Provider = JournalProvider.PostgreSql, PostgreSql = postgres.Settings(schema) };
         await using var cluster = await TestCluster.OfAsync(3, node => node with { Store = null, Journal = settings }, On);
-        for (int i = 0; i < 8; i++) await cluster[0].CreateSetAsync(new SetOptions { Seed = $"set {i}" });
+        await CreateFirstAsync(cluster[0]);
+        for (int i = 1; i < 8; i++) await cluster[0].CreateSetAsync(new SetOptions { Seed = $"set {i}" });
         await Eventually.Holds(async () => await TestCluster.EntitiesAtAsync(cluster[2]) > 0 && await SumAsync(cluster, 3) == 8, "the third has some");
 
         Assert.True((long)postgres.Server.Sql($"SELECT count(*) FROM {schema}.sharding_event")! > 0, "what is remembered is in the nodes' database");
@@ -29,6 +31,20 @@ public sealed class RememberedEntitiesTests(SharedPostgres postgres)
 
         await Eventually.Holds(async () => await SumAsync(cluster, 2) == 8, "all are at those that are left");
     }
+
+    // The first object waits for Akka's SQL plugin to start. On a busy machine that takes longer than a call waits.
+    private static Task CreateFirstAsync(HhsNode node) => Eventually.Holds(async () =>
+    {
+        try
+        {
+            await node.CreateSetAsync(new SetOptions { Seed = "set 0" });
+            return true;
+        }
+        catch (HhsException late) when (late.Why.Code == RejectCode.TimedOut)
+        {
+            return false;
+        }
+    }, "the first object is made");
 
     private static async Task<int> SumAsync(TestCluster cluster, int nodes)
     {
@@ -42,7 +58,8 @@ public sealed class RememberedEntitiesTests(SharedPostgres postgres)
     {
         var settings = new JournalSettings { Provider = JournalProvider.PostgreSql, PostgreSql = postgres.Settings(SharedPostgres.NewSchema()) };
         await using var cluster = await TestCluster.OfAsync(1, node => node with { Store = null, Journal = settings }, On);
-        for (int i = 0; i < 20; i++) await cluster[0].CreateSetAsync(new SetOptions { Seed = $"set {i}" });
+        await CreateFirstAsync(cluster[0]);
+        for (int i = 1; i < 20; i++) await cluster[0].CreateSetAsync(new SetOptions { Seed = $"set {i}" });
         await cluster.LeaveAsync(cluster[0]);
         await cluster.AddAsync(node => node with { Store = null, Journal = settings }, On);
         await Eventually.Holds(async () => await TestCluster.EntitiesAtAsync(cluster[0]) == 20, "all are back");

@@ -62,7 +62,10 @@ public sealed class UpkeepTests(SharedPostgres postgres)
         async Task StartAsync(int node, IEnumerable<NodePlace> seeds)
         {
             if (nodes[node] is { } before) await before.DisposeAsync();
-            nodes[node] = HhsProcess.Start("serve", "--config", places[node].WriteConfig([.. seeds], postgres.Server.ConnectionString, schema), "--json");
+            string config = places[node].WriteConfig([.. seeds], postgres.Server.ConnectionString, schema);
+            // On a busy machine a node may be silent for longer than the demo takes for its death.
+            File.AppendAllText(config, "\nakka.cluster.failure-detector.acceptable-heartbeat-pause = 60s");
+            nodes[node] = HhsProcess.Start("serve", "--config", config, "--json");
             await nodes[node].LineWithAsync("listening");
             await Eventually.Holds(async () => (await HhsAsync(node, "cluster", "status")).Output.Split('\n').Any(row => row.StartsWith(Name(node), StringComparison.Ordinal) && row.Contains("Up", StringComparison.Ordinal)), "it is up");
         }

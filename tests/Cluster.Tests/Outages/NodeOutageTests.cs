@@ -47,6 +47,8 @@ public sealed class NodeOutageTests(SharedPostgres postgres)
     public async Task Calls_fail_meanwhile_and_then_the_node_is_ready_and_takes_what_a_peer_wrote_without_being_asked(StoreKind kind)
     {
         using var proxy = new CuttingProxy(postgres.Server.Port);
+        // The first store of a process opens slowly, and on a busy machine the node would give up on it.
+        JournalStore.Open(Settings(kind, proxy, giveUpAfter: "1h").Journal, directory: null).Dispose();
         await using var node = await HhsNode.StartAsync(Settings(kind, proxy, Soon) with { Listen = [new("ws://127.0.0.1:0")] }, Silent, Cancel);
         await using var peer = await HhsNode.StartAsync(new() { Peers = [node.Address()] }, Silent, Cancel);
         var set = await node.CreateGrowSetAsync("set");
