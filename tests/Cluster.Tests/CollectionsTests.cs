@@ -7,6 +7,7 @@ namespace Hhs.Cluster.Tests;
 public sealed class CollectionsTests
 {
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task Nodes_that_are_asked_for_a_new_name_at_once_make_one_map_in_which_their_forms_merge()
     {
         await using var cluster = await TestCluster.OfAsync(2);

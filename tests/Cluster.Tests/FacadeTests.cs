@@ -24,6 +24,7 @@ public sealed class FacadeTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _cluster.DisposeAsync();
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task Counters_registers_and_records()
     {
         var counter = await ElsewhereAsync(seed => Here.CreateCounterAsync(seed, initial: long.MaxValue), c => c.Object);
@@ -111,6 +112,7 @@ public sealed class FacadeTests : IAsyncLifetime
     private sealed record Step(string Text, int Minutes, string? Note);
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task Lists_texts_logs_and_sets()
     {
         var list = await ElsewhereAsync(seed => Here.CreateSequenceAsync(seed), l => l.Object);
@@ -154,6 +156,7 @@ public sealed class FacadeTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task Changes_are_told_to_a_subscriber_at_the_other_node()
     {
         var set = await ElsewhereAsync(seed => Here.CreateSetAsync(new SetOptions { Seed = seed }), s => s.Object);

@@ -18,6 +18,7 @@ public sealed class HostTests
     private readonly SharedStore _store = new();
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task A_node_runs_as_a_child_of_a_host_apps_actor_in_the_hosts_clustered_system()
     {
         using var certificates = new Certificates();

@@ -10,6 +10,7 @@ namespace Hhs.Cluster.Tests;
 public sealed class LostQuestionTests
 {
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task A_question_that_was_lost_is_asked_again_and_a_write_is_not()
     {
         using var system = ActorSystem.Create("lost", Remote);

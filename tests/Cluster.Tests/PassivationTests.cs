@@ -51,6 +51,7 @@ public sealed class PassivationTests
     }
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task No_write_is_lost_or_doubled_while_an_object_is_let_go_of()
     {
         await using var cluster = await TestCluster.OfAsync(2, Drowsy);

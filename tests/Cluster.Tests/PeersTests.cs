@@ -11,6 +11,7 @@ namespace Hhs.Cluster.Tests;
 public sealed class PeersTests
 {
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task A_peer_of_one_node_syncs_the_objects_of_all_both_ways()
     {
         await using var cluster = await TestCluster.OfAsync(2);

@@ -5,6 +5,7 @@ public class ParserTests
     public static TheoryData<string> Rows => [.. Parsers.All.Select(parser => parser.Name)];
 
     [Theory]
+    [Trait("Category", "Long")]
     [MemberData(nameof(Rows))]
     public void Takes_or_refuses_whatever_comes(string row) => Run(row, seed: 1, share: 0.05);
 

@@ -12,14 +12,17 @@ public class OriginalTests
     public static TheoryData<int> FewSeeds => [.. Enumerable.Range(1, 20)];
 
     [Theory]
+    [Trait("Category", "Long")]
     [MemberData(nameof(Seeds))]
     public void Native_and_original_replicas_agree_after_links_have_broken(int seed) => AgreeAfterLinksHaveBroken(seed, _ => false);
 
     [Theory]
+    [Trait("Category", "Long")]
     [MemberData(nameof(FewSeeds))]
     public void They_agree_with_newer_originals_too(int seed) => AgreeAfterLinksHaveBroken(seed, _ => true);
 
     [Theory]
+    [Trait("Category", "Long")]
     [MemberData(nameof(FewSeeds))]
     public void They_agree_where_originals_of_both_versions_are(int seed) => AgreeAfterLinksHaveBroken(seed, i => i % 2 == seed % 2);
 

@@ -9,6 +9,7 @@ public class SwarmTests
     public static TheoryData<int> Seeds => [.. Enumerable.Range(1, 120)];
 
     [Theory]
+    [Trait("Category", "Long")]
     [MemberData(nameof(Seeds))]
     public void Replicas_agree_once_every_partition_has_healed(int seed)
     {

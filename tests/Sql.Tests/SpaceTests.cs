@@ -275,6 +275,7 @@ public sealed class SpaceTests : IAsyncLifetime
     }
 
     [Theory(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     [InlineData(1), InlineData(2), InlineData(3)]
     public async Task Tables_show_the_members_after_any_history_edits_and_crashes(int seed)
     {
@@ -323,6 +324,7 @@ public sealed class SpaceTests : IAsyncLifetime
     }
 
     [Theory(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     [InlineData(1), InlineData(2)]
     public async Task Two_nodes_that_write_apart_show_the_same_in_the_end_and_nothing_is_lost_unsaid(int seed)
     {

@@ -51,6 +51,7 @@ public sealed class BadMessagesTests(HostileFixture fixture) : HostileTest(fixtu
     private static string Payload(string payload) => $"{{\"type\":\"payload-msg\",\"requestId\":\"1\",\"sequence\":0,\"hash\":\"HASH\",\"payload\":{payload}}}";
 
     [Theory]
+    [Trait("Category", "Long")]
     [MemberData(nameof(Messages), DisableDiscoveryEnumeration = true)]
     public async Task Is_charged_each_time_and_closes_the_connection_at_last(string what, string message, string kind)
     {

@@ -13,6 +13,7 @@ public sealed class SqliteCrashTests : IDisposable
     public void Dispose() => _store.Dispose();
 
     [Fact]
+    [Trait("Category", "Long")]
     public async Task No_acknowledged_entry_is_lost_when_the_writer_is_killed()
     {
         var acknowledged = new List<(ContentHash Object, ContentHash Entry)>();

@@ -8,6 +8,7 @@ namespace Hhs.Actors.Tests.Node;
 public sealed class FullDiskTests
 {
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task A_node_whose_disk_was_full_gets_what_it_missed_without_a_restart()
     {
         await using var alice = await HhsNode.StartAsync(new HhsSettings { Listen = [new("ws://127.0.0.1:0")] });

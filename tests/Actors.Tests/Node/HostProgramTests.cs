@@ -12,6 +12,7 @@ namespace Hhs.Actors.Tests.Node;
 public sealed class HostProgramTests
 {
     [Theory(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     [InlineData("TERM", "wait")]
     [InlineData("TERM", "read")]
     [InlineData("INT", "wait")]

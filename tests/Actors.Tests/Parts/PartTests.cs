@@ -133,6 +133,7 @@ public sealed class PartTests
     }
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task Lines_and_long_lists_are_in_a_part_as_they_were_written()
     {
         await using var whole = await HhsNode.StartAsync(new HhsSettings { Listen = [new Uri("ws://127.0.0.1:0")] });

@@ -11,6 +11,7 @@ namespace Hhs.Actors.Tests.Patches;
 public sealed class PatchOracleTests
 {
     [Theory]
+    [Trait("Category", "Long")]
     [InlineData(0, 18)]   // each type, with undos apart and together
     [InlineData(35, 1)]   // private, with all types nested
     [InlineData(1_215, 1)]   // an undo after a restore

@@ -11,6 +11,7 @@ public sealed class OwedUpkeepTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Theory(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     [InlineData(true)]
     [InlineData(false)]
     public async Task A_key_that_was_asked_for_before_a_restart_is_given_whether_the_object_sleeps_or_opens(bool sleeps)

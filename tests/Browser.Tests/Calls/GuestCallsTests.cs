@@ -14,6 +14,7 @@ public sealed class GuestCallsTests
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Theory(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     [InlineData(true)]
     [InlineData(false)]
     public async Task A_key_that_was_asked_for_before_the_page_was_closed_is_given_whether_the_page_opens_the_object_or_not(bool opens)

@@ -219,6 +219,7 @@ public sealed partial class CallTests(ChromiumFixture chromium) : IClassFixture<
     }
 
     [Theory(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     [MemberData(nameof(Types))]
     public async Task Each_method_does_what_its_type_says(string type)
     {

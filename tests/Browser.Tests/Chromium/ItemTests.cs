@@ -6,6 +6,7 @@ namespace Hhs.Browser.Tests.Chromium;
 public sealed class ItemTests(ChromiumFixture chromium) : IClassFixture<ChromiumFixture>
 {
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task Two_tabs_sell_save_and_watch_in_a_private_map_and_one_goes_on_when_the_other_is_closed()
     {
         var browser = await chromium.StartAsync();

@@ -6,6 +6,7 @@ namespace Hhs.Browser.Tests.Chromium;
 public sealed class ReadmeTests(ChromiumFixture chromium) : IClassFixture<ChromiumFixture>
 {
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task The_page_of_the_readme_shows_its_list_and_keeps_it()
     {
         var page = await ChromiumFixture.NewPageAsync(await chromium.StartAsync());

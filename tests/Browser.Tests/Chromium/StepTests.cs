@@ -6,6 +6,7 @@ namespace Hhs.Browser.Tests.Chromium;
 public sealed class StepTests(ChromiumFixture chromium) : IClassFixture<ChromiumFixture>
 {
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public Task Each_write_is_undone_and_redone_in_open_and_private_objects() => AssertAsync("""
         const writes = {
           map: [it => it.put('a', { n: 1 }), it => it.add({ n: 2 }), it => it.update('a', { n: 3 }), it => it.remove('a')],
@@ -119,6 +120,7 @@ public sealed class StepTests(ChromiumFixture chromium) : IClassFixture<Chromium
         """);
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task Steps_stay_when_the_tab_with_the_store_goes_before_it_answers_an_undo_and_go_with_the_data_of_the_site()
     {
         var browser = await chromium.StartAsync();

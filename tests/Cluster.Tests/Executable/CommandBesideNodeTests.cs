@@ -11,6 +11,7 @@ namespace Hhs.Cluster.Tests.Executable;
 public sealed class CommandBesideNodeTests(SharedPostgres postgres)
 {
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task It_keeps_other_commands_waiting_lets_a_node_start_and_the_node_takes_up_what_it_wrote()
     {
         using var data = new DataFolder();

@@ -9,6 +9,7 @@ public sealed class MistakeTests
     private const string Place = "hhs.cluster { listen = \"127.0.0.1:0\", seeds = [\"127.0.0.1:4053\"] }";
 
     [Theory]
+    [Trait("Category", "Long")]
     [InlineData(3, "hhs id", false, Database, Place)]
     [InlineData(2, "nodes of a cluster share a store, which is PostgreSQL", true, "", Place)]
     [InlineData(2, "hhs.cluster.listen", true, Database, "hhs.cluster { listen = nowhere, seeds = [\"127.0.0.1:4053\"] }")]

@@ -21,6 +21,7 @@ public sealed class AkkaNodesTests : IDisposable
     private HhsSettings Settings => HhsSettings.FromConfig(ConfigurationFactory.ParseString("hhs.journal.provider = akka-persistence").WithFallback(_sqlite.Settings.Config));
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task A_node_of_its_own_keeps_what_it_acknowledged_however_it_is_stopped()
     {
         Model.Hashing.ContentHash id;
@@ -67,6 +68,7 @@ public sealed class AkkaNodesTests : IDisposable
     }
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task Callers_that_hold_all_threads_of_the_dispatcher_are_answered()
     {
         using var journal = _sqlite.Open();

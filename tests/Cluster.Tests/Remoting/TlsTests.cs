@@ -18,6 +18,7 @@ public sealed class TlsTests : IDisposable
     private readonly Certificates _ours = new(), _others = new("other");
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task Two_nodes_join_under_TLS_and_use_each_others_objects_and_nobody_else_gets_anything()
     {
         await using var cluster = new TestCluster();

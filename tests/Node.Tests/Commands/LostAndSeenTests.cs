@@ -9,6 +9,7 @@ namespace Hhs.Node.Tests.Commands;
 public sealed partial class LostAndSeenTests
 {
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task The_device_that_you_sit_at_is_removed_only_after_a_question()
     {
         using var laptop = new DataFolder();
@@ -31,6 +32,7 @@ public sealed partial class LostAndSeenTests
     }
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task A_new_phrase_changes_nothing_until_it_is_typed_back()
     {
         using var laptop = new DataFolder();

@@ -8,6 +8,7 @@ namespace Hhs.Node.Tests.Commands;
 public sealed class PostgresTablesTests
 {
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task A_database_shows_objects_and_takes_what_is_written_there()
     {
         Assert.SkipWhen(PostgresServer.Missing is not null, PostgresServer.Missing ?? "");

@@ -29,6 +29,7 @@ public sealed class PostgresTests
     }
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task What_the_page_says_about_backup_and_restore_works_after_a_crash()
     {
         Assert.SkipWhen(PostgresServer.Missing is not null, PostgresServer.Missing ?? "");

@@ -7,6 +7,7 @@ namespace Hhs.Node.Tests.Commands;
 public sealed class PrivateTests
 {
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task A_diary_is_on_two_devices_and_the_relay_between_them_has_none_of_its_words()
     {
         using DataFolder laptop = new(), phone = new(), relay = new();
@@ -41,6 +42,7 @@ public sealed class PrivateTests
     }
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task The_laptop_is_lost_and_a_new_machine_needs_the_relay_and_the_words()
     {
         using DataFolder laptop = new(), phone = new(), relay = new();
@@ -86,6 +88,7 @@ public sealed class PrivateTests
     }
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task An_invitation_with_a_right_lets_in_one_person_while_its_maker_is_away()
     {
         using DataFolder ann = new(), bob = new(), eve = new(), relay = new();

@@ -7,6 +7,7 @@ namespace Hhs.Node.Tests.Commands;
 public sealed class RemovalTests
 {
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task What_a_lost_phone_had_written_stays_when_it_is_removed_by_who_had_not_heard_of_it()
     {
         using DataFolder laptop = new(), phone = new(), relay = new();
@@ -29,6 +30,7 @@ public sealed class RemovalTests
     }
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task What_a_member_had_written_stays_when_he_is_removed_by_who_had_not_heard_of_it()
     {
         using DataFolder ann = new(), bob = new(), relay = new();
@@ -55,6 +57,7 @@ public sealed class RemovalTests
     }
 
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task Where_nobody_could_be_asked_before_a_device_was_removed_its_work_comes_back_by_the_words()
     {
         using DataFolder laptop = new(), phone = new();

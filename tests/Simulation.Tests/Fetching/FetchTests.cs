@@ -4,6 +4,7 @@ namespace Hhs.Simulation.Tests.Fetching;
 public class FetchTests
 {
     [Fact]
+    [Trait("Category", "Long")]
     public void More_sources_take_less_time_and_bring_hardly_anything_twice()
     {
         double? before = null;
@@ -20,6 +21,7 @@ public class FetchTests
     }
 
     [Theory]
+    [Trait("Category", "Long")]
     [InlineData(nameof(SourceKind.stalls))]
     [InlineData(nameof(SourceKind.lies))]
     [InlineData(nameof(SourceKind.trickles))]

@@ -27,6 +27,7 @@ public sealed class ObjectPartTests
     public static TheoryData<string, bool> Kinds => new(Types.Keys.SelectMany(type => new[] { (type, false), (type, true) }));
 
     [Theory, MemberData(nameof(Kinds))]
+    [Trait("Category", "Long")]
     public void A_part_is_the_same_range_of_the_whole_at_each_version_and_loses_nothing(string typeId, bool isGuarded)
     {
         int compared = 0, written = 0;

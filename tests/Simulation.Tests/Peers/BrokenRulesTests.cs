@@ -14,6 +14,7 @@ public class BrokenRulesTests
     public static TheoryData<int, string> Rules => [.. BrokenRules.All.Select((rule, i) => new TheoryDataRow<int, string>(i, rule.Refusal))];
 
     [Theory, MemberData(nameof(Rules))]
+    [Trait("Category", "Long")]
     public void All_refuse_it_alike(int rule, string refusal)
     {
         for (int seed = 0; seed < 20; seed++)

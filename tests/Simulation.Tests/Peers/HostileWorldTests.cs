@@ -4,6 +4,7 @@ namespace Hhs.Simulation.Tests.Peers;
 public class HostileWorldTests
 {
     [Theory]
+    [Trait("Category", "Long")]
     [InlineData(2_002)]
     public void What_honest_peers_write_gets_to_all_of_them(int first) => Run(first, 3);
 
@@ -57,6 +58,7 @@ public class HostileWorldTests
     public static TheoryData<string> Kept => [.. Directory.GetFiles(Path.Combine(AppContext.BaseDirectory, "Once"), "*.txt").Select(file => Path.GetFileNameWithoutExtension(file)!)];
 
     [Theory(SkipTestWithoutData = true), MemberData(nameof(Kept))]
+    [Trait("Category", "Long")]
     public void What_has_failed_once_does_not_again(string name)
     {
         var found = HostileRun.Of(Plan.Parse(File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "Once", $"{name}.txt"))), out string history);

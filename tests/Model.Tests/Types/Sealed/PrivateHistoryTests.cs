@@ -9,6 +9,7 @@ namespace Hhs.Model.Tests.Types.Sealed;
 public sealed class PrivateHistoryTests
 {
     [Theory]
+    [Trait("Category", "Long")]
     [InlineData(0)]
     [InlineData(100)]
     public void Whoever_hears_of_everything_sees_the_same(int first)

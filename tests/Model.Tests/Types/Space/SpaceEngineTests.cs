@@ -4,6 +4,7 @@ namespace Hhs.Model.Tests.Types.Space;
 public sealed class SpaceEngineTests
 {
     [Theory]
+    [Trait("Category", "Long")]
     [InlineData(0)]
     [InlineData(1)]
     public void The_engine_settles_as_the_oracle_does(int batch) => Compare(batch);

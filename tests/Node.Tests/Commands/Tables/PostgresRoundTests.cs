@@ -7,6 +7,7 @@ namespace Hhs.Node.Tests.Commands.Tables;
 public sealed class PostgresRoundTests
 {
     [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     public async Task Triggers_note_our_columns_as_they_stand_for_every_role_and_nothing_else()
     {
         using var folder = new DataFolder();

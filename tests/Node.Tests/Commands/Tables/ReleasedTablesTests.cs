@@ -6,6 +6,7 @@ namespace Hhs.Node.Tests.Commands.Tables;
 public sealed class ReleasedTablesTests
 {
     [Theory(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
     [InlineData("sqlite"), InlineData("postgres")]
     public async Task They_go_on_and_each_edit_counts_once(string kind)
     {
