@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.Unicode;
 using Hhs.Model;
 
 namespace Hhs.Protocols.Doors;
@@ -37,6 +38,11 @@ internal abstract record DoorMessage
         if ((bytes[0] == StandKind && rest.Length != Door.SecretBytes) || (bytes[0] == CallKind && !IsTicket(rest)))
         {
             why = new(RejectCode.Malformed, "a secret or a ticket of another length");
+            return false;
+        }
+        if (bytes[0] == RefusedKind && !Utf8.IsValid(rest))
+        {
+            why = new(RejectCode.Malformed, "the relay's reason for its refusal is not UTF-8");
             return false;
         }
         if (bytes[0] == StandingKind && rest.Length > 0)   // frames between peers begin so

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using System.Text;
+using System.Text.Unicode;
 using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
@@ -137,6 +138,7 @@ internal static class PartCodec
     private static PartMessage.Ask? ReadAsk(int number, ref ReadOnlySpan<byte> rest)
     {
         if (!TryName(ref rest, out var state) || !TryBytes(ref rest, PartMessage.NameBytesMax, out byte[] name)) return null;
+        if (!Utf8.IsValid(name)) return null;
         ReadOnlyMemory<byte> ranges = rest.ToArray();   // the message is not kept
         if (!StateRange.TryTake(ref ranges, out var range) || range is StateRange.Keys(var from, var upTo) && from.Span.SequenceCompareTo(upTo.Span) > 0)
             return null;

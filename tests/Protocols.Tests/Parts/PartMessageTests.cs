@@ -69,6 +69,15 @@ public sealed class PartMessageTests
     }
 
     [Fact]
+    public void A_name_that_is_no_UTF8_is_refused()
+    {
+        byte[] bytes = BytesOf(new PartMessage.Ask(1, A, "items", StateRange.All));
+        bytes[bytes.AsSpan().IndexOf("items"u8)] = 0xc0;
+        Assert.False(PartMessage.TryRead(bytes, out _, out var why));
+        Assert.Equal(RejectCode.Malformed, why.Code);
+    }
+
+    [Fact]
     public void Proofs_that_come_to_more_than_they_say_or_may_are_refused()
     {
         byte[] bytes = BytesOf(new PartMessage.Answer(1, new byte[PartMessage.ProofBytesMax]));
