@@ -82,11 +82,15 @@ internal sealed record HeaderRow(int Line, IReadOnlyList<(string Name, bool IsGi
     {
         var names = new (string, bool)[row.Cells.Length];
         var taken = new HashSet<string>(StringComparer.Ordinal);
+        // Counting from 2 for each of thousands of equal names would take quadratic time.
+        var lastNumbers = new Dictionary<string, int>(StringComparer.Ordinal);
         for (int i = 0; i < names.Length; i++)
         {
             string given = CellText.Read(row.Cells[i].Text).ReplaceLineEndings(" ");
             string name = given.Length == 0 ? Letter(i) : given;
-            for (int again = 2; !taken.Add(name); again++) name = string.Create(CultureInfo.InvariantCulture, $"{given} {again}");
+            int number = lastNumbers.GetValueOrDefault(given, 1);
+            while (!taken.Add(name)) name = string.Create(CultureInfo.InvariantCulture, $"{given} {++number}");
+            lastNumbers[given] = number;
             if (given.Length > 0 && name != given) notes.Add($"column {Letter(i)} is called '{name}': there is another '{given}'");
             names[i] = (name, given.Length > 0);
         }
