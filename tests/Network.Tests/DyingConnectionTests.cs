@@ -19,10 +19,14 @@ public sealed class DyingConnectionTests
             // Enough to say that the connection dies while it is needed.
             int writes = 100 + (4 * packet);
             var died = DieAt(pair.Link, packet);
-            await Task.WhenAll(pair.Left.WriteAsync(writes, seed: ++seed), pair.Right.WriteAsync(writes, seed: ++seed));
-            entries += 2 * writes;
-            await pair.AgreeAsync(entries);
-            Assert.True(died.IsCompleted, $"packet {packet} of the connection has not come");
+            // The number of packets varies from run to run, so one round may end before that packet.
+            do
+            {
+                await Task.WhenAll(pair.Left.WriteAsync(writes, seed: ++seed), pair.Right.WriteAsync(writes, seed: ++seed));
+                entries += 2 * writes;
+                await pair.AgreeAsync(entries);
+            }
+            while (!died.IsCompleted);
         }
     }
 

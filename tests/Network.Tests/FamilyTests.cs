@@ -104,7 +104,7 @@ public sealed class FamilyTests(ITestOutputHelper output) : IDisposable
         public async Task StartAsync(params string[] command)
         {
             _serving = NetworkCommand.Start(_host, _data, command);
-            await _serving.AfterAsync("near");
+            await _serving.AfterAsync("discovery");
         }
 
         public async Task StopAsync()
