@@ -12,6 +12,7 @@ namespace Hhs.Repository.Tests;
 public sealed class ActorThreadTests
 {
     [Fact]
+    [Refuses("src/Actors/BadActor.cs", "class BadActor : HandlerActor { void Open() => Task.Run(() => Self.Tell(1)); }")]
     public void No_actor_uses_its_context_or_state_in_code_that_can_run_on_another_thread()
     {
         var sources = Repository.Sources("src").Concat(Repository.Sources("samples")).Select(path => (Path: path, Text: Repository.Read(path)));
@@ -28,6 +29,7 @@ public sealed class ActorThreadTests
     [InlineData("readonly List<int> _all = []; void Open() => Task.Run(() => this._all.Add(1));", "_all")]
     [InlineData("void Open() => Receive<int>(_ => Sender.Tell(Self));", null)]
     [InlineData("void Open() { var self = Self; Task.Run(() => self.Tell(setup.Self)); }", null)]
+    [OwnSamples]
     public void The_check_finds_each_way_to_another_thread(string members, string? used)
     {
         var found = Faults([("src/Some/SomeActor.cs", $"class SomeActor : HandlerActor {{ {members} }}")]);
@@ -42,6 +44,7 @@ public sealed class ActorThreadTests
         var byName = classes.ToLookup(part => part.Parent is TypeDeclarationSyntax ? $"{part.SyntaxTree.FilePath} {part.Identifier}" : part.Identifier.Text);
         return byName.Select(parts => (Own: parts, All: parts.Concat(BasesOf(parts)).ToList()))
             .Where(type => type.All.Any(part => BaseOf(part)?.EndsWith("Actor", StringComparison.Ordinal) == true))
+            .Some()
             .SelectMany(type => new Actor(type.All).Faults(type.Own));
 
         IEnumerable<ClassDeclarationSyntax> BasesOf(IEnumerable<ClassDeclarationSyntax> parts) => parts

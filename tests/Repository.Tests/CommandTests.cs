@@ -5,30 +5,30 @@ namespace Hhs.Repository.Tests;
 /// <summary>Commands and options that documents, container files and messages tell people to type are there.</summary>
 public sealed partial class CommandTests
 {
-    private static readonly string Sources = string.Concat(Repository.Sources("src/Node").Select(Repository.Read));
-    private static readonly HashSet<string> Commands = [.. Command().Matches(Sources).Select(m => m.Groups[1].Value)];
-    private static readonly HashSet<string> Options = [.. Option().Matches(Sources).Select(m => m.Groups[1].Value), "--help", "--version"];
+    private readonly string _sources = string.Concat(Repository.Sources("src/Node").Select(Repository.Read));
 
     [Fact]
+    [Refuses("README.md", "`hhs frobnicate`")]
+    [Refuses("Dockerfile", "CMD [\"frobnicate\"]")]
     public void Every_command_that_is_told_exists()
     {
         var told = Texts().SelectMany(file => Call().Matches(Repository.Read(file)).Select(m => (File: file, Command: m.Groups["command"].Value)))
             .Concat(ContainerCalls().Select(call => (File: "docker-compose.yml, Dockerfile", Command: call[0]))).ToArray();
         Assert.True(told.Length > 10, "commands are told in more places than these");
-        Assert.Equal([], told.Where(t => !Commands.Contains(t.Command)).Select(t => $"{t.File}: {t.Command}"));
+        HashSet<string> commands = [.. Command().Matches(_sources).Select(m => m.Groups[1].Value)];
+        Assert.Equal([], told.Where(t => !commands.Contains(t.Command)).Select(t => $"{t.File}: {t.Command}"));
     }
 
     [Fact]
+    [Refuses("README.md", "`hhs serve --frobnicate`")]
     public void Every_option_that_is_told_exists()
     {
         var told = Texts().SelectMany(file => Call().Matches(Repository.Read(file)).SelectMany(m => OptionName().Matches(m.Groups["rest"].Value).Select(o => (File: file, Option: o.Value))))
             .Concat(ContainerCalls().SelectMany(call => call.Where(word => word.StartsWith("--", StringComparison.Ordinal)).Select(word => (File: "docker-compose.yml, Dockerfile", Option: word)))).ToArray();
         Assert.True(told.Length > 10, "options are told in more places than these");
-        Assert.Equal([], told.Where(t => !Options.Contains(t.Option)).Select(t => $"{t.File}: {t.Option}"));
+        HashSet<string> options = [.. Option().Matches(_sources).Select(m => m.Groups[1].Value), "--help", "--version"];
+        Assert.Equal([], told.Where(t => !options.Contains(t.Option)).Select(t => $"{t.File}: {t.Option}"));
     }
-
-    [Fact]
-    public void What_the_containers_read_from_the_output_is_written_to_it() => Assert.Contains("[\"keyId\"] = ", Sources, StringComparison.Ordinal);
 
     private static IEnumerable<string> Texts() => Repository.Files.Where(f =>
         f.EndsWith(".md", StringComparison.Ordinal) || f.EndsWith(".conf", StringComparison.Ordinal) || f is "docker-compose.yml" or "deploy/hhs.service" || (f.StartsWith("src/", StringComparison.Ordinal) && f.EndsWith(".cs", StringComparison.Ordinal)));

@@ -10,10 +10,12 @@ namespace Hhs.Repository.Tests;
 /// <summary>Dockerfile and docker-compose.yml agree with each other and with the repository, as far as can be told without a container.</summary>
 public sealed partial class ComposeTests
 {
-    private static readonly string Dockerfile = Repository.Read("Dockerfile");
-    private static readonly string Compose = Repository.Read("docker-compose.yml");
+    private static string Dockerfile => Repository.Read("Dockerfile");
+    private static string Compose => Repository.Read("docker-compose.yml");
 
     [Fact]
+    [Refuses("Dockerfile", "COPY missing missing\n")]
+    [Refuses(".dockerignore", "\nsrc\n")]
     public void All_that_is_copied_into_the_image_exists_and_is_not_ignored()
     {
         string[] ignored = Repository.Read(".dockerignore").Split('\n');
@@ -24,13 +26,14 @@ public sealed partial class ComposeTests
     }
 
     [Fact]
+    [Refuses("Dockerfile", "", Instead = "COPY hocon hocon")]
     public void What_the_projects_of_the_image_import_is_copied_into_it()
     {
         var copied = CopyLine().Matches(Dockerfile).SelectMany(m => m.Groups["from"].Value.Split(' ', StringSplitOptions.RemoveEmptyEntries)).ToHashSet();
-        foreach (string project in Repository.Files.Where(f => f.StartsWith("src/", StringComparison.Ordinal) && f.EndsWith(".csproj", StringComparison.Ordinal)))
+        foreach (string project in Repository.Files.Where(f => f.StartsWith("src/", StringComparison.Ordinal) && f.EndsWith(".csproj", StringComparison.Ordinal)).Some())
         {
             string folder = Path.GetDirectoryName(Repository.At(project))!;
-            var xml = XDocument.Load(Repository.At(project));
+            var xml = XDocument.Parse(Repository.Read(project));
             var used = xml.Descendants("Import").Select(i => (string)i.Attribute("Project")!)
                 .Concat(xml.Descendants("EmbeddedResource").Select(r => (string)r.Attribute("Include")!))
                 .Concat(xml.Descendants("ProjectReference").Select(r => (string)r.Attribute("Include")!));
@@ -40,20 +43,23 @@ public sealed partial class ComposeTests
     }
 
     [Fact]
+    [Refuses("Dockerfile", "/app/other", Instead = "/app/hhs")]
     public void The_entry_point_is_the_executable_that_is_published()
     {
         string project = Regex.Match(Dockerfile, @"dotnet publish (?<project>\S+) .*-o (?<output>\S+)").Groups["project"].Value;
         string output = Regex.Match(Dockerfile, @"dotnet publish .*-o (?<output>\S+)").Groups["output"].Value;
         string file = Assert.Single(Repository.Files, f => f.StartsWith(project + "/", StringComparison.Ordinal) && f.EndsWith(".csproj", StringComparison.Ordinal));
-        string assembly = XDocument.Load(Repository.At(file)).Descendants("AssemblyName").Single().Value;
+        string assembly = XDocument.Parse(Repository.Read(file)).Descendants("AssemblyName").Single().Value;
         Assert.Contains($"ENTRYPOINT [\"{output}/{assembly}\"]", Dockerfile, StringComparison.Ordinal);
         Assert.Contains($"COPY --from=build {output} {output}", Dockerfile, StringComparison.Ordinal);
     }
 
     [Fact]
+    [Refuses("Dockerfile", "USER root", Instead = "USER $APP_UID")]
     public void The_image_does_not_run_as_root() => Assert.Matches(@"(?m)^USER \$APP_UID$", Dockerfile);
 
     [Fact]
+    [Refuses("Dockerfile", "EXPOSE 4001", Instead = "EXPOSE 4000")]
     public void One_port_is_listened_on_exposed_published_and_announced()
     {
         string port = Regex.Match(Dockerfile, @"(?m)^EXPOSE (\d+)$").Groups[1].Value;
@@ -67,6 +73,7 @@ public sealed partial class ComposeTests
     }
 
     [Fact]
+    [Refuses("docker-compose.yml", "127.0.0.1/4081", Instead = "127.0.0.1/4080")]
     public void The_port_that_is_checked_is_the_one_that_answers_about_health()
     {
         string[] served = [.. Regex.Matches(Dockerfile + Compose, @"""--health"", ""(\d+)""").Select(m => m.Groups[1].Value)];
@@ -76,6 +83,7 @@ public sealed partial class ComposeTests
     }
 
     [Fact]
+    [Refuses("docker-compose.yml", "0.0.0.0:4001", Instead = "127.0.0.1:4001")]
     public void Ports_are_published_on_this_machine_only_and_each_once()
     {
         string[] published = [.. Regex.Matches(Compose, @"(?m)^\s+- ""([\d.:]+)""$").Select(m => m.Groups[1].Value)];
@@ -85,6 +93,7 @@ public sealed partial class ComposeTests
     }
 
     [Fact]
+    [Refuses("docker-compose.yml", "one-data:/other", Instead = "one-data:/data")]
     public void Every_volume_is_declared_and_mounted_where_the_image_has_a_folder_of_the_user()
     {
         string declared = Compose[Compose.LastIndexOf("\nvolumes:", StringComparison.Ordinal)..];
@@ -100,9 +109,10 @@ public sealed partial class ComposeTests
     }
 
     [Fact]
+    [Refuses("docker-compose.yml", "./hocon/missing.conf", Instead = "./hocon/compose.conf")]
     public void Files_that_are_mounted_exist_and_commands_name_the_places_that_they_are_mounted_at()
     {
-        foreach (var (name, text) in Services)
+        foreach (var (name, text) in Services.Some())
         {
             var files = Regex.Matches(text, @"- \./(?<file>\S+):(?<place>/\S+):ro").Select(m => (File: m.Groups["file"].Value, Place: m.Groups["place"].Value)).ToArray();
             Assert.All(files, f => Assert.True(File.Exists(Repository.At(f.File)), f.File));
@@ -113,6 +123,7 @@ public sealed partial class ComposeTests
     }
 
     [Fact]
+    [Refuses("docker-compose.yml", "      database:", Instead = "      db:")]
     public void Services_depend_on_services_that_exist_and_all_that_go_on_have_a_health_check()
     {
         string[] names = [.. Services.Select(s => s.Name)];
@@ -124,6 +135,7 @@ public sealed partial class ComposeTests
     }
 
     [Fact]
+    [Refuses("hocon/compose.conf", "four:4053", Instead = "two:4053")]
     public void Each_node_is_in_the_cluster_under_its_own_name_and_the_first_of_the_seeds_is_one_of_them()
     {
         string[] seeds = [.. Shared.GetStringList("hhs.cluster.seeds")];
@@ -134,6 +146,7 @@ public sealed partial class ComposeTests
     }
 
     [Fact]
+    [Refuses("hocon/compose.conf", "Host=database", Instead = "Host=db")]
     public void What_the_nodes_share_is_a_configuration_that_a_node_takes()
     {
         var settings = HhsSettings.FromConfig(Shared);
@@ -149,7 +162,7 @@ public sealed partial class ComposeTests
         Assert.Contains($"\"ws://0.0.0.0:{tracker.Endpoint.Port}\"", Services.Single(s => s.Name == tracker.Endpoint.Host).Text, StringComparison.Ordinal);
     }
 
-    private static readonly (string Name, string Text)[] Services = ReadServices();
+    private static (string Name, string Text)[] Services => ReadServices();
 
     private static IEnumerable<(string Name, string Text)> Nodes => Services.Where(s => s.Text.Contains("\"serve\"", StringComparison.Ordinal));
 

@@ -2,6 +2,7 @@ using System.Text.RegularExpressions;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Telemetry;
 using Hhs.Protocols.Mux;
+using static Hhs.Repository.Tests.Rule;
 
 namespace Hhs.Repository.Tests;
 
@@ -11,67 +12,65 @@ public sealed partial class DocumentTests
     public static TheoryData<string> DocumentsWithSamples => [.. Markdown().Where(file => Repository.Read(file).Contains(SampleMark, StringComparison.Ordinal))];
 
     [Fact]
+    [Refuses("README.md", "<!--", Instead = SampleMark)]
     public void The_readme_and_the_tutorial_have_samples() =>
         Assert.Subset(DocumentsWithSamples.Select(row => row.Data).ToHashSet(), new HashSet<string> { "README.md", "docs/custom-type.md" });
 
     [Theory]
     [MemberData(nameof(DocumentsWithSamples))]
+    [Refuses("README.md", "list.Frobnicate(", Instead = "list.AddAsync(", For = "README.md")]
     public void Every_line_of_a_sample_stands_in_the_test_that_runs_it(string document)
     {
         string text = Repository.Read(document);
         var samples = Sample().Matches(text);
         Assert.Equal(text.Split(SampleMark).Length - 1, samples.Count);   // a mark without its code would be passed by
-        foreach (Match sample in samples)
+        foreach (var sample in samples.Some())
         {
-            var tested = File.ReadLines(Repository.At(sample.Groups["file"].Value)).Select(Bare).ToHashSet(StringComparer.Ordinal);
+            var tested = Repository.Lines(sample.Groups["file"].Value).Select(Bare).ToHashSet(StringComparer.Ordinal);
             Assert.DoesNotContain(sample.Groups["code"].Value.Split('\n').Select(Bare), line => line.Length > 0 && !tested.Contains(line));
         }
     }
 
     // Tests find blocks by their language and their mark, so a block without these would never run.
     [Fact]
+    [Refuses("README.md", "```\nls\n```\n")]
+    [Refuses("README.md", "```csharp\nRun();\n```\n")]
     public void Every_block_names_its_language_and_every_block_of_CSharp_its_test() =>
-        NoneOf(Markdown().SelectMany(file => Block().Matches(Repository.Read(file))
-            .Where(block => !IsAccountedFor(block.Groups["language"].Value, block.Groups["test"]))
-            .Select(block => $"{file}: {block.Value}")));
+        NoneOf(InPages(Block()).Where(block => !IsAccountedFor(block.Match.Groups["language"].Value, block.Match.Groups["test"])).Select(Shown),
+            "name the block's language, and above C# the file that tests it");
 
     [Fact]
+    [Refuses("tests/Actors.Tests/Samples/PollType.cs", "\n", Times = 150)]
     public void The_type_of_the_tutorial_takes_fewer_than_150_lines()
     {
-        int lines = ((string[])["PollType.cs", "PollMessages.cs"]).Sum(file => File.ReadLines(Repository.At($"tests/Actors.Tests/Samples/{file}")).Count());
+        int lines = ((string[])["PollType.cs", "PollMessages.cs"]).Sum(file => Repository.Lines($"tests/Actors.Tests/Samples/{file}").Count());
         Assert.InRange(lines, 1, 149);
     }
 
     [Fact]
+    [Refuses("README.md", "[gone](docs/gone.md)")]
+    [Refuses("README.md", "[gone](#gone)")]
     public void Every_link_between_documents_leads_somewhere()
     {
-        var broken = Markdown().SelectMany(file => Link().Matches(Repository.Read(file))
-            .Select(match => match.Groups["to"].Value)
-            .Where(to => !to.Contains("://", StringComparison.Ordinal) && !Leads(Path.GetDirectoryName(Repository.At(file))!, to.StartsWith('#') ? Path.GetFileName(file) + to : to))
-            .Select(to => $"{file}: {to}"));
-        NoneOf(broken);
+        var broken = InPages(Link())
+            .Select(link => (link.File, To: link.Match.Groups["to"].Value))
+            .Where(link => !link.To.Contains("://", StringComparison.Ordinal))
+            .Where(link => !Leads(Path.GetDirectoryName(Repository.At(link.File))!, link.To.StartsWith('#') ? Path.GetFileName(link.File) + link.To : link.To));
+        NoneOf(broken.Select(link => $"{link.File}: {link.To}"), "no such page or heading");
     }
 
     [Fact]
-    public void Every_page_that_a_comment_names_exists_with_its_heading()
-    {
-        var broken = Comments().SelectMany(comment => NamedPage().Matches(comment.Text)
-            .Select(match => match.Value)
-            .Where(page => !Leads(Repository.Root, page))
-            .Select(page => $"{comment.File}: {page}"));
-        NoneOf(broken);
-    }
+    [Refuses("src/Bad.cs", "//" + " See docs/gone.md.")]
+    public void Every_page_that_a_comment_names_exists_with_its_heading() =>
+        NoneOf(InComments(NamedPage()).Where(page => !Leads(Repository.Root, page.Match.Value)).Select(Shown), "no such page or heading");
 
     [Fact]
-    public void Every_source_of_a_rule_is_a_page_of_the_documents_a_paper_or_a_standard()
-    {
-        var lost = Comments().SelectMany(comment => Source().Matches(comment.Text)
-            .Where(source => !Citation().IsMatch(source.Value))
-            .Select(source => $"{comment.File}: {source.Value}"));
-        NoneOf(lost);
-    }
+    [Refuses("src/Bad.cs", "//" + " Source: hearsay.")]
+    public void Every_source_of_a_rule_is_a_page_of_the_documents_a_paper_or_a_standard() =>
+        NoneOf(InComments(Source()).Where(source => !Citation().IsMatch(source.Match.Value)).Select(Shown), "name a page, a paper or a standard");
 
     [Fact]
+    [Refuses("docs/protocol/numbers.md", "`0x7e`", Instead = "`0x10`")]
     public void The_table_of_numbers_is_that_of_the_code()
     {
         var table = Repository.Read("docs/protocol/numbers.md").Split('\n').Where(line => line.StartsWith('|')).Select(line => line.Split('|', StringSplitOptions.TrimEntries)).ToArray();
@@ -100,16 +99,12 @@ public sealed partial class DocumentTests
     }
 
     [Fact]
-    public void Every_file_that_a_document_names_exists()
-    {
-        var gone = Markdown().SelectMany(file => NamedFile().Matches(Repository.Read(file))
-            .Select(match => match.Groups["path"].Value)
-            .Where(path => !Path.Exists(Repository.At(path)))
-            .Select(path => $"{file}: {path}"));
-        NoneOf(gone);
-    }
+    [Refuses("README.md", "`src/Gone.cs`")]
+    public void Every_file_that_a_document_names_exists() =>
+        NoneOf(InPages(NamedFile()).Where(file => !Path.Exists(Repository.At(file.Match.Groups["path"].Value))).Select(Shown), "no such file");
 
     [Fact]
+    [Refuses("docs/troubleshooting.md", "| `the moon is made of cheese` | |\n")]
     public void Every_message_that_is_explained_is_one_of_the_code()
     {
         string code = string.Concat(Repository.Sources("src").Select(Repository.Read));
@@ -119,36 +114,37 @@ public sealed partial class DocumentTests
             .Select(words => words.Trim(' ', ':', '(', ')', ',', ';'))
             .Where(words => words.Length > 9 && words != "Connection refused")];   // the system says that
         Assert.NotEmpty(messages);
-        NoneOf(messages.Where(words => !code.Contains(words, StringComparison.Ordinal)));
+        NoneOf(messages.Where(words => !code.Contains(words, StringComparison.Ordinal)), "no such message");
     }
 
     [Fact]
+    [Refuses("README.md", "`hhs.sync.no-such-key`")]
     public void Every_setting_that_a_document_names_exists()
     {
-        var unknown = Markdown().SelectMany(file => Setting().Matches(Repository.Read(file))
-            .Select(match => match.Groups["key"].Value)
-            .Where(key => !HhsSettings.Reference.HasPath(key) && !HhsSettings.Reference.HasPath("hhs." + key))
-            .Select(key => $"{file}: {key}"));
-        NoneOf(unknown);
+        NoneOf(InPages(Setting()).Where(setting => !Exists(setting.Match.Groups["key"].Value)).Select(Shown), "no such setting");
+
+        static bool Exists(string key) => HhsSettings.Reference.HasPath(key) || HhsSettings.Reference.HasPath("hhs." + key);
     }
 
     [Fact]
+    [Refuses("src/Bad.cs", "meter.CreateCounter<long>(\"hhs.undocumented\")")]
     public void The_metrics_that_are_documented_are_the_metrics_that_there_are()
     {
         var made = Repository.Sources("src").SelectMany(file => Instrument().Matches(Repository.Read(file))).Select(m => m.Groups[1].Value).Order(StringComparer.Ordinal);
         var documented = Regex.Matches(Repository.Read("docs/operations/metrics.md"), @"(?m)^\| `(hhs\.[a-z._]+)` \|").Select(m => m.Groups[1].Value).Order(StringComparer.Ordinal);
-        Assert.Equal(made, documented);
+        Assert.Equal(made.Some(), documented);
         Assert.Contains($"`{HhsMeter.Name}`", Repository.Read("docs/operations/metrics.md"), StringComparison.Ordinal);
     }
 
-    // All that was found is shown, and not only the first few.
-    private static void NoneOf(IEnumerable<string> found)
-    {
-        string all = string.Join('\n', found);
-        Assert.True(all.Length == 0, all);
-    }
+    private static IEnumerable<string> Markdown() => Repository.Files.Where(f => f.EndsWith(".md", StringComparison.Ordinal)).Some();
 
-    private static IEnumerable<string> Markdown() => Repository.Files.Where(f => f.EndsWith(".md", StringComparison.Ordinal));
+    private static IEnumerable<(string File, Match Match)> InPages(Regex pattern) =>
+        Markdown().SelectMany(file => pattern.Matches(Repository.Read(file)).Select(match => (file, match))).Some();
+
+    private static IEnumerable<(string File, Match Match)> InComments(Regex pattern) =>
+        Comments().SelectMany(comment => pattern.Matches(comment.Text).Select(match => (comment.File, match))).Some();
+
+    private static string Shown((string File, Match Match) found) => $"{found.File}: {found.Match.Value}";
 
     private static bool IsAccountedFor(string language, Group test) => test.Success ? File.Exists(Repository.At(test.Value)) : language is not ("" or "csharp");
 
@@ -158,7 +154,7 @@ public sealed partial class DocumentTests
         foreach (string file in Repository.Files.Where(f => Path.GetExtension(f) is ".cs" or ".conf" or ".targets" or ".csproj"))
         {
             var lines = new List<string>();
-            foreach (string line in File.ReadLines(Repository.At(file)).Append(""))
+            foreach (string line in Repository.Lines(file).Append(""))
             {
                 if (Comment().Match(line) is { Success: true } comment) lines.Add(comment.Groups["text"].Value.Trim());
                 else if (lines.Count > 0)

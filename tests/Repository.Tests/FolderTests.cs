@@ -7,6 +7,7 @@ namespace Hhs.Repository.Tests;
 public sealed partial class FolderTests
 {
     [Fact]
+    [Refuses("src/Model/Hashing/Bad.cs", "using Hhs.Model.Dag;\nnamespace Hhs.Model.Hashing;\nclass Bad(DagLog log);")]
     public void Folders_use_only_what_lies_below_them()
     {
         string[] up = [.. UsesThatPointUp()];
@@ -14,6 +15,7 @@ public sealed partial class FolderTests
     }
 
     [Fact]
+    [Refuses("src/Model/Unlisted/Bad.cs", "")]
     public void Every_folder_has_its_line_on_the_page()
     {
         string[] folders = [.. Sources.Select(FolderOf).Distinct()];
@@ -22,22 +24,22 @@ public sealed partial class FolderTests
 
     private static IEnumerable<string> UsesThatPointUp()
     {
-        var files = Sources.Select(path => new SourceFile(path)).ToList();
+        var (files, order) = (Sources.Select(path => new SourceFile(path)).ToList(), Order);
         // A partial type lies where its lowest part does: a part above may add what the lower folders do not know.
         var declared = files.SelectMany(file => file.Declared.Select(type => (Type: type, File: file))).GroupBy(d => (d.Type, d.File.Namespace))
-            .Select(parts => parts.MinBy(part => Array.IndexOf(Order, part.File.Folder))).ToLookup(d => d.Type, d => d.File);
+            .Select(parts => parts.MinBy(part => Array.IndexOf(order, part.File.Folder))).ToLookup(d => d.Type, d => d.File);
         foreach (var file in files)
         {
-            int here = Array.IndexOf(Order, file.Folder);
+            int here = Array.IndexOf(order, file.Folder);
             foreach (string name in file.Named)
             {
                 foreach (string folder in declared[name].Where(d => file.Sees(d.Namespace)).Select(d => d.Folder).Distinct())
-                    if (Array.IndexOf(Order, folder) > here) yield return $"{file.Path} uses {name} of {folder}";
+                    if (Array.IndexOf(order, folder) > here) yield return $"{file.Path} uses {name} of {folder}";
             }
         }
     }
 
-    private static IEnumerable<string> Sources => Order.Select(folder => folder.Split('/')[0]).Distinct().SelectMany(project => Repository.Sources($"src/{project}"));
+    private static IEnumerable<string> Sources => Order.Select(folder => folder.Split('/')[0]).Distinct().SelectMany(project => Repository.Sources($"src/{project}")).Some();
 
     private static string FolderOf(string path) => Path.GetDirectoryName(path)!.Replace('\\', '/')["src/".Length..];
 
@@ -71,7 +73,7 @@ public sealed partial class FolderTests
     }
 
     // From the lowest to the highest: the page has a heading for each project, and below it a row for each folder.
-    private static readonly string[] Order = [.. FoldersOfThePage().Reverse()];
+    private static string[] Order => [.. FoldersOfThePage().Reverse()];
 
     private static IEnumerable<string> FoldersOfThePage()
     {

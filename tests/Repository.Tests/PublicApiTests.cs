@@ -5,17 +5,18 @@ namespace Hhs.Repository.Tests;
 /// <summary>The public surface of each library is a file that a reviewer reads: it changes on purpose or not at all.</summary>
 public sealed class PublicApiTests
 {
-    public static TheoryData<string> Libraries => ["Hhs.Model", "Hhs.Protocols", "Hhs.Replicas", "Hhs.Actors", "Hhs.Files", "Hhs.Sql", "Hhs.Hosting"];
+    public static TheoryData<string> Libraries => [.. Packages()];
 
     [Theory]
     [MemberData(nameof(Libraries))]
+    [Refuses("tests/Repository.Tests/Approved/Hhs.Cluster.txt", "    void Gone()\n", For = "Hhs.Cluster")]
     public void The_public_surface_is_the_approved_one(string library)
     {
-        string approved = Repository.At($"tests/Repository.Tests/Approved/{library}.txt");
-        string[] now = [.. PublicApi.Of(Assembly.Load(library))];
-        if (Environment.GetEnvironmentVariable("HHS_APPROVE") == "1") File.WriteAllText(approved, string.Join('\n', now) + "\n");
+        string approved = ApprovedFile(library);
+        string[] now = [.. PublicApi.Of(Assembly.Load(library)).Some()];
+        if (Environment.GetEnvironmentVariable("HHS_APPROVE") == "1") File.WriteAllText(Repository.At(approved), string.Join('\n', now) + "\n");
 
-        string[] before = File.Exists(approved) ? File.ReadAllLines(approved) : [];
+        string[] before = File.Exists(Repository.At(approved)) ? [.. Repository.Lines(approved)] : [];
         var gone = before.Except(now).Select(line => "- " + line);
         var came = now.Except(before).Select(line => "+ " + line);
         Assert.True(before.SequenceEqual(now),
@@ -25,11 +26,31 @@ public sealed class PublicApiTests
 
     // A host app may wrap one in a generated proxy, or put a stand-in of its tests in its place. Neither can have members that it does not see.
     // What the sync machine reads has been otherwise before, and nobody passes it a replica but ourselves.
-    [Theory]
-    [MemberData(nameof(Libraries))]
-    public void Public_interfaces_have_public_members_alone(string library) =>
-        Assert.Empty(Assembly.Load(library).GetExportedTypes().Where(type => type.IsInterface && type.Name != "ISyncReplica")
-            .SelectMany(type => type.GetMethods(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic))
+    [Fact]
+    [OwnSamples]
+    public void Public_interfaces_have_public_members_alone()
+    {
+        var interfaces = Packages().SelectMany(library => Assembly.Load(library).GetExportedTypes()).Where(type => type.IsInterface).Some();
+        Assert.Empty(interfaces.Where(type => type.Name != "ISyncReplica").SelectMany(InternalMethods));
+        Assert.Single(InternalMethods(typeof(IBadSample)));
+
+        static IEnumerable<string> InternalMethods(Type type) => type.GetMethods(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic)
             .Where(method => method.IsAssembly)
-            .Select(method => $"{method.DeclaringType}.{method.Name}"));
+            .Select(method => $"{type}.{method.Name}");
+    }
+
+    // Read from the projects, so that a new package cannot be forgotten here. The tool is no library.
+    private static IEnumerable<string> Packages() => Repository.Files
+        .Where(file => file.StartsWith("src/", StringComparison.Ordinal) && file.EndsWith(".csproj", StringComparison.Ordinal))
+        .Where(project => Repository.Read(project).Contains("Package.targets", StringComparison.Ordinal))
+        .Select(project => Path.GetFileNameWithoutExtension(project))
+        .Except(["Hhs.Node"])
+        .Some();
+
+    private static string ApprovedFile(string library) => $"tests/Repository.Tests/Approved/{library}.txt";
+
+    private interface IBadSample
+    {
+        internal void Hidden();
+    }
 }

@@ -11,23 +11,36 @@ namespace Hhs.Repository.Tests;
 /// <summary>hocon/reference.conf says what the code does: each key is read, explained, and has the code's own default.</summary>
 public sealed partial class ReferenceConfTests
 {
-    private static readonly string Text = Repository.Read("hocon/reference.conf");
-    private static readonly string[] AllKeys = [.. Leaves("hhs", HhsSettings.Reference.Root.GetObject().GetKey("hhs"))];
+    private static string Text => Repository.Read("hocon/reference.conf");
+
+    private static string[] AllKeys => [.. Leaves("hhs", ConfigurationFactory.ParseString(Text).Root.GetObject().GetKey("hhs"))];
 
     // Akka itself reads a dispatcher; the settings do not.
-    private static readonly string[] OwnKeys = [.. AllKeys.Where(key => !key.Contains(".dispatcher.", StringComparison.Ordinal))];
+    private static string[] OwnKeys => [.. AllKeys.Where(key => !key.Contains(".dispatcher.", StringComparison.Ordinal))];
 
     public static TheoryData<string> Keys => [.. OwnKeys];
 
     [Fact]
-    public void The_defaults_of_the_file_are_the_defaults_of_the_code() =>
+    [Refuses("hocon/reference.conf", "redial-min = 600ms", Instead = "redial-min = 500ms")]
+    public void The_defaults_of_the_file_are_the_defaults_of_the_code()
+    {
+        Assert.NotEmpty(AllKeys);
         Assert.Equal(Describe(new HhsSettings()), Describe(HhsSettings.FromConfig(Config.Empty)));
+        Assert.Equal(Describe(new HhsSettings()), Describe(HhsSettings.FromConfig(ConfigurationFactory.ParseString(Text))));
+    }
 
     [Theory]
     [MemberData(nameof(Keys))]
+    [OwnSamples]
     public void A_key_sets_one_setting_and_no_other(string key) => Assert.Single(ChangedBy(key));
 
     [Fact]
+    [OwnSamples]
+    public void A_key_that_the_settings_do_not_read_changes_none_of_them() =>
+        Assert.Empty(ChangedBy("hhs.objects.dispatcher.dedicated-thread-pool.thread-count"));
+
+    [Fact]
+    [Refuses("hocon/reference.conf", "", Instead = "redial-min = 500ms")]
     public void Every_setting_of_a_node_has_its_key()
     {
         var reached = OwnKeys.SelectMany(ChangedBy).ToHashSet(StringComparer.Ordinal);
@@ -36,6 +49,7 @@ public sealed partial class ReferenceConfTests
 
     [Theory]
     [MemberData(nameof(Keys))]
+    [OwnSamples]
     public void Nonsense_is_refused_by_the_name_of_the_key(string key)
     {
         if (IsPath(key) || key == "hhs.name") return;   // any text names a file, a folder or a person
@@ -50,6 +64,7 @@ public sealed partial class ReferenceConfTests
     [Theory]
     [InlineData("hhs.mesh.redail-min = 1s", "hhs.mesh.redail-min")]
     [InlineData("hhs.jounal { commit-entries-max = 5 }", "hhs.jounal")]
+    [OwnSamples]
     public void A_mistyped_key_is_refused_by_its_name(string text, string key)
     {
         var refusal = Assert.Throws<ConfigurationException>(() => HhsSettings.FromConfig(ConfigurationFactory.ParseString(text)));
@@ -57,9 +72,11 @@ public sealed partial class ReferenceConfTests
     }
 
     [Fact]
+    [Refuses("hocon/reference.conf", "\nhhs.unexplained = 1\n")]
     public void Every_key_is_explained_above_it()
     {
         string[] lines = Text.Split('\n');
+        Assert.Contains(lines, KeyLine().IsMatch);
         var bare = new List<string>();
         for (int i = 0; i < lines.Length; i++)
         {
@@ -73,6 +90,7 @@ public sealed partial class ReferenceConfTests
     }
 
     [Fact]
+    [Refuses("hocon/reference.conf", "  # Keeps your data", Instead = "  # To keep your data")]
     public void The_file_begins_with_fifteen_settings_and_what_to_set_each_for()
     {
         string first = Text[..Text.IndexOf("\n}", StringComparison.Ordinal)];
@@ -82,9 +100,11 @@ public sealed partial class ReferenceConfTests
     }
 
     [Fact]
+    [Refuses("hocon/reference.conf", "hhs.name = Ann\n")]
     public void No_key_is_there_twice() => Assert.Equal(AllKeys.Length, Text.Split('\n').Count(KeyLine().IsMatch));
 
     [Fact]
+    [Refuses("hocon/node.conf", "hhs.no-such-key = 1\n")]
     public void The_annotated_example_holds_known_keys_and_is_accepted()
     {
         var example = ConfigurationFactory.ParseString(Repository.Read("hocon/node.conf"));

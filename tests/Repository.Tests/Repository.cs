@@ -5,6 +5,10 @@ namespace Hhs.Repository.Tests;
 /// <summary>The files of this repository, as these tests read them.</summary>
 internal static partial class Repository
 {
+    // Of this thread alone, since other tests read the real files meanwhile.
+    [ThreadStatic]
+    private static Pretence? _pretence;
+
     /// <summary>The folder of the solution file.</summary>
     public static string Root { get; } = FindRoot();
 
@@ -12,10 +16,17 @@ internal static partial class Repository
     public static string At(string path) => Path.Combine(Root, path);
 
     /// <summary>The text of a file by its path from the root.</summary>
-    public static string Read(string path) => File.ReadAllText(At(path));
+    public static string Read(string path) => _pretence?.Read(path) ?? File.ReadAllText(At(path));
+
+    /// <summary>The lines of a file by its path from the root.</summary>
+    public static IEnumerable<string> Lines(string path)
+    {
+        using var text = new StringReader(Read(path));
+        while (text.ReadLine() is { } line) yield return line;
+    }
 
     /// <summary>Paths from the root of all files that belong to the repository: no build output, no tool's folder.</summary>
-    public static IReadOnlyList<string> Files { get; } = [.. Walk(Root).Select(FromRoot).Order(StringComparer.Ordinal)];
+    public static IReadOnlyList<string> Files => _pretence?.Files ?? RealFiles;
 
     /// <summary>The C# files under a folder.</summary>
     public static IEnumerable<string> Sources(string folder) =>
@@ -23,7 +34,15 @@ internal static partial class Repository
 
     /// <summary>The lines of a C# file without comments, so that a rule about code does not trip over prose.</summary>
     public static IEnumerable<(int Number, string Text)> Code(string path) =>
-        File.ReadLines(At(path)).Select((text, index) => (index + 1, Comment().Replace(text, "")));
+        Lines(path).Select((text, index) => (index + 1, Comment().Replace(text, "")));
+
+    /// <summary>Until the result is disposed, this thread reads another text in one file.</summary>
+    public static IDisposable Pretend(string path, string text) => _pretence = new([.. RealFiles.Union([path])], file => file == path ? text : null);
+
+    /// <summary>Until the result is disposed, this thread finds no files, and reads no text in any.</summary>
+    public static IDisposable PretendEmpty() => _pretence = new([], _ => "");
+
+    private static IReadOnlyList<string> RealFiles { get; } = [.. Walk(Root).Select(FromRoot).Order(StringComparer.Ordinal)];
 
     private static string FromRoot(string path) => Path.GetRelativePath(Root, path).Replace('\\', '/');
 
@@ -45,6 +64,11 @@ internal static partial class Repository
         for (string? folder = AppContext.BaseDirectory; folder is not null; folder = Path.GetDirectoryName(folder))
             if (File.Exists(Path.Combine(folder, "Hhs.Actors.sln"))) return folder;
         throw new InvalidOperationException($"no Hhs.Actors.sln above {AppContext.BaseDirectory}");
+    }
+
+    private sealed record Pretence(IReadOnlyList<string> Files, Func<string, string?> Read) : IDisposable
+    {
+        public void Dispose() => _pretence = null;
     }
 
     [GeneratedRegex(@"(?<![:""])//.*$|^\s*\*.*$")]

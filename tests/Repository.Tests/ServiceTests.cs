@@ -7,17 +7,20 @@ namespace Hhs.Repository.Tests;
 /// <summary>The systemd unit and the nginx section fit each other and the node's defaults.</summary>
 public sealed class ServiceTests
 {
-    private static readonly string Unit = Repository.Read("deploy/hhs.service");
-    private static readonly string Proxy = Repository.Read("deploy/nginx.conf");
+    private static string Unit => Repository.Read("deploy/hhs.service");
+    private static string Proxy => Repository.Read("deploy/nginx.conf");
 
     [Fact]
+    [Refuses("deploy/nginx.conf", ":4001;", Instead = ":4000;")]
     public void The_proxy_passes_on_to_where_the_service_listens() =>
         Assert.Equal(Find(Unit, @"--listen ws://(\S+)"), Find(Proxy, "proxy_pass http://(.+);"));
 
     [Fact]
+    [Refuses("deploy/hhs.service", "StateDirectory=other", Instead = "StateDirectory=hhs")]
     public void The_data_folder_is_the_one_that_systemd_makes() => Assert.Equal($"/var/lib/{Find(Unit, "StateDirectory=(.+)")}", Find(Unit, @"--data (\S+)"));
 
     [Fact]
+    [Refuses("deploy/nginx.conf", "timeout 45s", Instead = "timeout 120s")]
     public void The_proxy_keeps_an_idle_connection_over_two_pings()
     {
         var idle = TimeSpan.FromSeconds(int.Parse(Find(Proxy, @"proxy_read_timeout (\d+)s;"), CultureInfo.InvariantCulture));

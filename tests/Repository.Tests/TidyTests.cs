@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using System.Xml.Linq;
+using static Hhs.Repository.Tests.Rule;
 
 namespace Hhs.Repository.Tests;
 
@@ -9,9 +10,11 @@ public sealed partial class TidyTests
     [Theory]
     [InlineData("src/Model")]
     [InlineData("src/Protocols")]
+    [Refuses("src/Model/Bad.cs", "var now = DateTime.UtcNow;", For = "src/Model")]
+    [Refuses("src/Protocols/Bad.cs", "await Send();", For = "src/Protocols")]
     public void The_pure_layers_name_no_clock_randomness_thread_or_input_output(string layer)
     {
-        var found = Repository.Sources(layer).SelectMany(file => Repository.Code(file)
+        var found = Repository.Sources(layer).Some().SelectMany(file => Repository.Code(file)
             .Where(line => Impure().IsMatch(line.Text))
             .Select(line => $"{file}:{line.Number}: {line.Text.Trim()}"));
         NoneOf(found, $"{layer} is pure: time and randomness come in as arguments, timers and messages go out as effects");
@@ -24,6 +27,7 @@ public sealed partial class TidyTests
     [InlineData("var random = new Random(1);")]
     [InlineData("File.ReadAllBytes(path)")]
     [InlineData("using System.IO;")]
+    [OwnSamples]
     public void The_rule_of_purity_finds_what_it_forbids(string line) => Assert.Matches(Impure(), line);
 
     [Theory]
@@ -31,40 +35,45 @@ public sealed partial class TidyTests
     [InlineData("TimeSpan now = input.Now;")]
     [InlineData("IRandomSource random")]
     [InlineData("using System.IO.Compression;")]   // of bytes in memory
+    [OwnSamples]
     public void The_rule_of_purity_lets_the_injected_ones_pass(string line) => Assert.DoesNotMatch(Impure(), line);
 
     [Fact]
+    [Refuses("src/Replicas/Bad.cs", "using Akka.Actor;")]
     public void What_all_runtimes_share_names_no_actor_socket_file_or_database()
     {
-        var found = Repository.Sources("src/Replicas").SelectMany(file => Repository.Code(file)
+        var found = Repository.Sources("src/Replicas").Some().SelectMany(file => Repository.Code(file)
             .Where(line => NotEverywhere().IsMatch(line.Text))
             .Select(line => $"{file}:{line.Number}: {line.Text.Trim()}"));
         NoneOf(found, "src/Replicas runs in browsers, too");
     }
 
     [Fact]
+    [Refuses("tests/Bad.cs", "await Task." + "Delay(100);")]
     public void Tests_wait_for_what_happens_and_not_for_a_time()
     {
         // The helper that looks again and again until something has happened needs a pause; nobody else does.
-        var found = Repository.Sources("tests").Where(file => Path.GetFileName(file) != "Eventually.cs").SelectMany(file => Repository.Code(file)
+        var found = Repository.Sources("tests").Some().Where(file => Path.GetFileName(file) != "Eventually.cs").SelectMany(file => Repository.Code(file)
             .Where(line => Sleep().IsMatch(line.Text))
             .Select(line => $"{file}:{line.Number}: {line.Text.Trim()}"));
         NoneOf(found, "a test that sleeps is slow on a fast machine and fails on a slow one");
     }
 
     [Fact]
+    [Refuses("tests/Bad.cs", "[Fact(Time" + "out = 1000)]")]
     public void Only_a_test_that_hangs_is_ended()
     {
-        var found = Repository.Sources("tests").SelectMany(file => Repository.Code(file)
+        var found = Repository.Sources("tests").Some().SelectMany(file => Repository.Code(file)
             .Where(line => OwnLimit().IsMatch(line.Text))
             .Select(line => $"{file}:{line.Number}: {line.Text.Trim()}"));
         NoneOf(found, "a slow machine needs longer than that: write Timeout = Hang.Test");
     }
 
     [Fact]
+    [Refuses("src/Bad.cs", "\n", Times = LinesMax + 1)]
     public void No_file_is_longer_than_a_reader_can_hold()
     {
-        var found = Code().Select(file => (File: file, Lines: File.ReadLines(Repository.At(file)).Count()))
+        var found = Code().Select(file => (File: file, Lines: Repository.Lines(file).Count()))
             .Where(file => file.Lines > LinesMax)
             .Select(file => $"{file.File}: {file.Lines} lines");
         NoneOf(found, $"more than {LinesMax} lines: split it by idea");
@@ -73,14 +82,17 @@ public sealed partial class TidyTests
     [Theory]
     [InlineData("src")]
     [InlineData("bench")]
+    [Refuses("src/Bad.cs", "x", Times = ColumnsMax + 1, For = "src")]
     public void No_line_of_the_sources_is_too_long(string folder) =>
         NoneOf(SourceLines(line => line.Length > ColumnsMax, folder), $"more than {ColumnsMax} columns: write one decision a line");
 
     [Fact]
+    [Refuses("src/Bad.cs", "/// <summary>What a peer has.</summary>")]
     public void Every_summary_of_a_type_begins_with_a_noun() =>
         NoneOf(SourceLines(QuestionWord().IsMatch), "begin with the noun that people search for, not with What, Who or How");
 
     [Fact]
+    [Refuses("Directory.Build.props", ";", Instead = ";Hhs.Files;")]
     public void Rules_of_style_are_checked_wherever_one_fails_a_build()
     {
         var folders = StyleFolders().Match(Repository.Read(".editorconfig")).Groups["folders"].Value.Split(',').Select(folder => $"Hhs.{folder}");
@@ -88,9 +100,10 @@ public sealed partial class TidyTests
     }
 
     [Fact]
+    [Refuses("src/Bad.cs", "// TO" + "DO")]
     public void Nothing_is_left_for_later_in_the_code()
     {
-        var found = Code().SelectMany(file => File.ReadLines(Repository.At(file))
+        var found = Code().SelectMany(file => Repository.Lines(file)
             .Select((text, index) => (text, index))
             .Where(line => Unfinished().IsMatch(line.text))
             .Select(line => $"{file}:{line.index + 1}: {line.text.Trim()}"));
@@ -98,17 +111,21 @@ public sealed partial class TidyTests
     }
 
     [Fact]
+    [Refuses("src/Actors/Mesh/MeshActor.cs", "Begin(", Instead = "ActorNote.Begin(")]
+    [Refuses("src/Cluster/BadActor.cs", "internal sealed class BadActor(int size)\n    : ReceiveActor, IWithTimers")]
     public void Every_actor_of_a_node_says_what_it_is_for()
     {
-        var found = Repository.Sources("src/Actors").Concat(Repository.Sources("src/Cluster"))
-            .Where(file => ActorOfANode().IsMatch(Repository.Read(file)) && !Repository.Read(file).Contains("ActorNote.Begin(", StringComparison.Ordinal));
+        var actors = Repository.Sources("src/Actors").Concat(Repository.Sources("src/Cluster")).Where(file => ActorOfANode().IsMatch(Repository.Read(file)));
+        var found = actors.Some().Except(ActorsWithoutNote).Where(file => !Repository.Read(file).Contains("ActorNote.Begin(", StringComparison.Ordinal));
         NoneOf(found, "hhs actors shows it: call ActorNote.Begin when the actor is made");
     }
 
     [Fact]
+    [Refuses("src/Bad.cs", PragmaDisable + " CS1591")]
+    [Refuses("src/Bad.props", "<NoWarn>CS1591</NoWarn>")]
     public void Every_silenced_warning_has_its_reason_beside_it()
     {
-        var pragmas = Code().SelectMany(file => File.ReadLines(Repository.At(file))
+        var pragmas = Code().SelectMany(file => Repository.Lines(file)
             .Select((text, index) => (text, index))
             .Where(line => line.text.TrimStart().StartsWith(PragmaDisable, StringComparison.Ordinal) && !line.text.Contains("//", StringComparison.Ordinal))
             .Select(line => $"{file}:{line.index + 1}: {line.text.Trim()}"));
@@ -117,6 +134,7 @@ public sealed partial class TidyTests
     }
 
     [Fact]
+    [Refuses("README.md", "https:" + "//packages.invalid/")]
     public void Every_address_in_a_file_is_one_that_we_mean_to_name()
     {
         var found = Texts().SelectMany(file => Url().Matches(Repository.Read(file))
@@ -126,6 +144,7 @@ public sealed partial class TidyTests
     }
 
     [Fact]
+    [Refuses("README.md", " /home" + "/ann/data")]
     public void No_file_names_a_folder_of_somebodys_machine()
     {
         var found = Texts().SelectMany(file => MachinePath().Matches(Repository.Read(file)).Select(match => $"{file}: {match.Value}"));
@@ -133,12 +152,13 @@ public sealed partial class TidyTests
     }
 
     [Fact]
+    [Refuses("src/Replicas/Hhs.Replicas.csproj", "../Actors/", Instead = "../Protocols/")]
     public void References_between_projects_only_point_down()
     {
         var found = new List<string>();
         foreach (var (project, allowed) in Layers)
         {
-            var references = XDocument.Load(Repository.At($"src/{project}/{(project == "Node" ? "Hhs.Node" : "Hhs." + project)}.csproj"))
+            var references = XDocument.Parse(Repository.Read($"src/{project}/{(project == "Node" ? "Hhs.Node" : "Hhs." + project)}.csproj"))
                 .Descendants("ProjectReference").Select(r => ((string)r.Attribute("Include")!).Replace('\\', '/').Split('/')[1]);
             found.AddRange(references.Except(allowed).Select(extra => $"src/{project} refers to {extra}"));
         }
@@ -146,12 +166,14 @@ public sealed partial class TidyTests
     }
 
     [Fact]
+    [Refuses("src/Bad/Bad.csproj", "")]
     public void Every_project_is_in_the_solution()
     {
         // WebAssembly takes a minute and downloads of its own: .ci/run publishes it, and nobody else waits for it.
         string[] apart = ["src/Tab/Hhs.Tab.csproj"];
         string solution = Repository.Read("Hhs.Actors.sln").Replace('\\', '/');
-        NoneOf(Repository.Files.Except(apart).Where(f => f.EndsWith(".csproj", StringComparison.Ordinal) && !solution.Contains(f, StringComparison.Ordinal)),
+        var projects = Repository.Files.Except(apart).Where(f => f.EndsWith(".csproj", StringComparison.Ordinal)).Some();
+        NoneOf(projects.Where(f => !solution.Contains(f, StringComparison.Ordinal)),
             "dotnet build and dotnet test at the root would pass it by: dotnet sln add");
     }
 
@@ -160,12 +182,13 @@ public sealed partial class TidyTests
     [InlineData("Protocols")]
     [InlineData("Replicas")]
     [InlineData("Actors")]
+    [Refuses("src/Model/Untested/Bad.cs", "", For = "Model")]
     public void Every_folder_of_sources_has_its_folder_of_tests(string project)
     {
         string prefix = $"src/{project}/";
         var folders = Repository.Sources($"src/{project}")
             .Select(f => Path.GetDirectoryName(f)!.Replace('\\', '/')[(prefix.Length - 1)..].TrimStart('/'))
-            .Where(folder => folder.Length > 0).Distinct();
+            .Where(folder => folder.Length > 0).Distinct().Some();
         var found = new List<string>();
         foreach (string folder in folders)
         {
@@ -177,7 +200,7 @@ public sealed partial class TidyTests
 
     private static IEnumerable<string> NoWarnWithoutComment(string file)
     {
-        string[] lines = File.ReadAllLines(Repository.At(file));
+        string[] lines = [.. Repository.Lines(file)];
         for (int i = 0; i < lines.Length; i++)
         {
             if (!lines[i].Contains("<NoWarn", StringComparison.Ordinal) && !lines[i].Contains("<WarningsNotAsErrors", StringComparison.Ordinal)) continue;
@@ -186,29 +209,23 @@ public sealed partial class TidyTests
     }
 
     private static IEnumerable<string> SourceLines(Func<string, bool> isWrong, string folder = "src") =>
-        Repository.Sources(folder).SelectMany(file => File.ReadLines(Repository.At(file))
+        Repository.Sources(folder).Some().SelectMany(file => Repository.Lines(file)
             .Select((text, index) => (text, index))
             .Where(line => isWrong(line.text))
             .Select(line => $"{file}:{line.index + 1}"));
 
-    private static IEnumerable<string> Code() => Repository.Files.Where(f => f.EndsWith(".cs", StringComparison.Ordinal));
+    private static IEnumerable<string> Code() => Repository.Files.Where(f => f.EndsWith(".cs", StringComparison.Ordinal)).Some();
 
     private static IEnumerable<string> BuildFiles() =>
-        Repository.Files.Where(f => f.EndsWith(".csproj", StringComparison.Ordinal) || f.EndsWith(".props", StringComparison.Ordinal) || f.EndsWith(".targets", StringComparison.Ordinal));
+        Repository.Files.Where(f => f.EndsWith(".csproj", StringComparison.Ordinal) || f.EndsWith(".props", StringComparison.Ordinal) || f.EndsWith(".targets", StringComparison.Ordinal)).Some();
 
     // Vectors and crashers are data from elsewhere: what they say is not ours.
     private static IEnumerable<string> Texts() => Repository.Files.Where(f =>
-        !(f.StartsWith("tests/Vectors/", StringComparison.Ordinal) || f.StartsWith("tests/Crashers/", StringComparison.Ordinal)) && TextEndings.Contains(Path.GetExtension(f)));
+        !(f.StartsWith("tests/Vectors/", StringComparison.Ordinal) || f.StartsWith("tests/Crashers/", StringComparison.Ordinal)) && TextEndings.Contains(Path.GetExtension(f))).Some();
 
     private static bool IsKnown(string file, string host) =>
         Hosts.Contains(host) || host.EndsWith(".example", StringComparison.Ordinal)
         || (file.StartsWith("tests/", StringComparison.Ordinal) && (!host.Contains('.', StringComparison.Ordinal) || PrivateAddress().IsMatch(host)));
-
-    private static void NoneOf(IEnumerable<string> found, string rule)
-    {
-        string[] all = [.. found];
-        Assert.True(all.Length == 0, $"{rule}:\n{string.Join('\n', all)}");
-    }
 
     private static readonly (string Project, string[] Allowed)[] Layers =
     [
@@ -223,6 +240,9 @@ public sealed partial class TidyTests
         ("Files", ["Actors"]),
         ("Sql", ["Actors"]),
     ];
+
+    // A base class, and Akka's logger, which starts before any node.
+    private static readonly string[] ActorsWithoutNote = ["src/Actors/HandlerActor.cs", "src/Actors/Telemetry/StderrLogger.cs"];
 
     // Folders whose code is tested through another's tests, with the reason.
     private static readonly Dictionary<string, string> CoveredElsewhere = new(StringComparer.Ordinal)
@@ -283,7 +303,8 @@ public sealed partial class TidyTests
     [GeneratedRegex(@"\b(DateTime|DateTimeOffset)\.(Utc)?Now\b|\bRandom\.Shared\b|\bnew Random\(|\bGuid\.NewGuid\b|\bRandomNumberGenerator\b|\bStopwatch\b|\bTask\b|\bValueTask\b|\basync\b|\bawait\b|\bThread\b|\bSystem\.Net\b|\bSystem\.IO\b(?!\.Compression\b)|\b(File|Directory)\.|\bFileStream\b|\bSocket\b|\bConsole\b|\bAkka\b")]
     private static partial Regex Impure();
 
-    [GeneratedRegex(@"\bclass \w+Actor : ReceiveActor\b")]
+    // Actors with another base class have their note from that one. Nested actors answer a single request, outside a node.
+    [GeneratedRegex(@"^(\w+ )*class \w+(<.*>)?(\([^{;]*?\))?\s*: (Handler|Receive|Untyped)Actor\b", RegexOptions.Multiline)]
     private static partial Regex ActorOfANode();
 
     [GeneratedRegex(@"\bThread\.Sleep\(|\bTask\.Delay\(\s*[\d(]|\bTask\.Delay\(\s*TimeSpan\.")]
