@@ -19,6 +19,7 @@ internal sealed partial class LoopPeer
         {
             Settings = environment.Attachments,
             FreeBytes = environment.FreeBytes,
+            Rank = environment.Rank,
             IsStepped = environment.IsStepped,
             IsShared = environment.IsStoreShared,
         });

@@ -4,6 +4,7 @@ using Hhs.Actors.Objects;
 using Hhs.Actors.Settings;
 using Hhs.Model;
 using Hhs.Model.Identity;
+using Hhs.Protocols.Mux;
 using Hhs.Protocols.Pool;
 using Hhs.Protocols.Sync;
 
@@ -44,6 +45,9 @@ internal sealed record PeerEnvironment(TimeProvider Time, IRandomSource Random, 
 
     /// <inheritdoc cref="KeeperSetup.FreeBytes"/>
     public Func<long?> FreeBytes { get; init; } = () => null;
+
+    /// <summary>Rank of its copies of attachments. A simulated hub has that of a node that listens.</summary>
+    public CopyRank Rank { get; init; }
 
     /// <inheritdoc cref="KeeperSetup.IsShared"/>
     public bool IsStoreShared { get; init; }

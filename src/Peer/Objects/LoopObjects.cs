@@ -6,6 +6,7 @@ using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Types;
+using Hhs.Protocols.Mux;
 using Hhs.Protocols.Sync;
 
 namespace Hhs.Peer.Objects;
@@ -39,6 +40,8 @@ internal sealed partial class LoopObjects(
     public SyncSettings Sync => environment.Sync;
 
     public bool AreAlone => environment.IsAlone;
+
+    public CopyRank Rank => environment.Rank;
 
     public VerifySignatures? Verify => verify;
 

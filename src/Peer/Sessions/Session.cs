@@ -48,7 +48,7 @@ internal sealed class Session : ISyncLink, IOpenTopics, ILink
         _session = new(handshake, new(owner.Instance)
         {
             TakesEntries = true, TakesParts = true, TakesWide = true, TakesRfc8785 = true, TakesIntroductions = owner.Introductions is not null,
-            TakesPresence = true, TakesAttachments = true,
+            TakesPresence = true, TakesAttachments = true, Rank = _objects.Rank,
         }, new MeshSettings());
         if (way.Wanted is null) _session.Topics.WantAll();
         else _session.Topics.Want(way.Wanted);

@@ -4,6 +4,7 @@ using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Model;
+using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Attachments;
@@ -25,8 +26,8 @@ internal sealed class Album
     private readonly string _lastPerson;
     private int _added;
 
-    /// <summary>A write to an item; without a photo it is a removal.</summary>
-    private sealed record Naming(ContentHash Object, string Key, ContentHash Entry, Photo? Photo);
+    /// <summary>A write to an item, and the earlier ones that it replaces. Without a photo it is a removal.</summary>
+    private sealed record Naming(ContentHash Object, string Key, ContentHash Entry, Photo? Photo, ContentHash[] Replaced);
 
     /// <summary>Has the first peer make both objects, and let others into the private one.</summary>
     public Album(PeerWorld world, int seed)
@@ -45,8 +46,12 @@ internal sealed class Album
         foreach (var peer in Members.Skip(1)) LetIn(peer);
     }
 
-    /// <summary>Rules of all peers. Files of more than three pieces come only when they are opened.</summary>
-    public static readonly AttachmentSettings Rules = new() { FetchMax = 3 * Pieces.Bytes, FreeMin = 4 * Pieces.Bytes };
+    /// <summary>Rules of all peers; null for a plan without photos.</summary>
+    public static AttachmentSettings? RulesOf(Plan plan) =>
+        plan.HasAlbum ? new() { FetchMax = plan.HasHub ? 4_000 : 3 * Pieces.Bytes, FreeMin = 4 * Pieces.Bytes } : null;
+
+    /// <summary>Larger files come only when they are opened.</summary>
+    public long FetchMax => _world.Attachments!.FetchMax;
 
     public ContentHash Open { get; }
 
@@ -62,6 +67,9 @@ internal sealed class Album
 
     public List<Photo> Photos { get; } = [];
 
+    /// <summary>Photos whose last kept copy went by no fault of a peer, as with a lost disk. Nobody has to have them in the end.</summary>
+    public HashSet<Photo> Forfeited { get; } = [];
+
     /// <summary>Keys of the items that hostile peers have put into the open map.</summary>
     public List<string> Litter { get; } = [];
 
@@ -70,6 +78,9 @@ internal sealed class Album
 
     /// <summary>The objects that a peer can read.</summary>
     public ContentHash[] ReadBy(HonestPeer peer) => Members.Contains(peer) ? Objects : [Open];
+
+    /// <summary>These, and the peer's own papers.</summary>
+    public ContentHash[] KeptBy(HonestPeer peer) => peer.Papers is { } papers ? [.. ReadBy(peer), papers] : ReadBy(peer);
 
     public void LetIn(HonestPeer member) => Founder.Write(Private, new MemberMessages.LetIn(_cards[member], Right.Write));
 
@@ -97,6 +108,7 @@ internal sealed class Album
     /// <summary>Gives an item a photo, or removes the item.</summary>
     public void Name(HonestPeer peer, ContentHash id, string key, Photo? photo)
     {
+        if (!peer.IsUp || !peer.Has(id)) return;
         bool isRegister = _isRegister && id == Private;
         var item = photo is null ? null : Literal.Map.Of(("photo", photo.Reference.ToLiteral()));
         IObjectCommand command = (isRegister, item) switch
@@ -108,10 +120,14 @@ internal sealed class Album
         };
         peer.Write(id, command, entry =>
         {
-            _namings.Add(new(id, isRegister ? "" : key, entry, photo));
-            _world.World.Trace($"{peer.Name} gives {key} of the {(id == Open ? "open" : "private")} album {photo?.ToString() ?? "no photo"}");
+            var (log, place) = (peer.Find(id)!.Replica.Log, isRegister ? "" : key);
+            var earlier = _namings.Where(one => one.Object == id && one.Key == place && one.Entry != entry && Precedes(log, one.Entry, entry));
+            _namings.Add(new(id, place, entry, photo, [.. earlier.Select(one => one.Entry)]));
+            _world.World.Trace($"{peer.Name} gives {key} of {NameOf(id)} {photo?.ToString() ?? "no photo"}");
         });
     }
+
+    public string NameOf(ContentHash id) => id == Open ? "the open album" : id == Private ? "the private album" : "its papers";
 
     /// <summary>Reads a whole file as an app does, and compares it. The callback is left out if no peer sends it in time.</summary>
     public void Read(HonestPeer peer, Photo photo, Action? then = null)
@@ -127,13 +143,39 @@ internal sealed class Album
     }
 
     /// <summary>The photos of those writes that no later one has replaced, with their previews. So a value that lost a conflict counts.</summary>
-    public IReadOnlyList<Photo> NamedIn(params ContentHash[] objects) => WithPreviews(objects.SelectMany(Latest).Select(one => one.Photo));
+    public IReadOnlyList<Photo> NamedIn(params ContentHash[] objects) => [.. NamedAt(Founder, objects).Except(Forfeited)];
+
+    /// <summary>The same by the writes that one peer has stored, and whether forfeited or not.</summary>
+    public IReadOnlyList<Photo> NamedAt(HonestPeer peer, params ContentHash[] objects) =>
+        WithPreviews(objects.SelectMany(id => Latest(peer, id)).Select(one => one.Photo));
 
     /// <summary>These, and the earlier photos of items with a conflict. A map's state has both first values of an item that two have added.</summary>
     public IReadOnlyList<Photo> MayBeKeptFor(params ContentHash[] objects)
     {
-        var disputed = objects.SelectMany(Latest).CountBy(one => (one.Object, one.Key)).Where(item => item.Value > 1).Select(item => item.Key).ToList();
+        var disputed = objects.SelectMany(id => Latest(Founder, id))
+            .CountBy(one => (one.Object, one.Key)).Where(item => item.Value > 1).Select(item => item.Key).ToList();
         return [.. NamedIn(objects).Union(WithPreviews(_namings.Where(one => disputed.Contains((one.Object, one.Key))).Select(one => one.Photo)))];
+    }
+
+    /// <summary>Calls a peer as an app does. Any failure but one is wrong.</summary>
+    public void Call(HonestPeer peer, RejectCode allowed, Func<Task> call)
+    {
+        var tab = peer.Tab;
+        _ = CallAsync();
+        _world.Pump();
+
+        async Task CallAsync()
+        {
+            try
+            {
+                await call().ConfigureAwait(false);
+            }
+            catch (Exception failure)   // the callers of a dead process hear nothing
+            {
+                _world.World.Trace($"a caller at {peer.Name} hears: {failure.Message}");
+                if (peer.IsUp && peer.Tab == tab && (failure as HhsException)?.Why.Code != allowed) Wrong ??= new("caller", $"at {peer.Name}: {failure}");
+            }
+        }
     }
 
     // As a page does: it opens the file again when the store has cut off a damaged piece.
@@ -154,38 +196,18 @@ internal sealed class Album
         }
     }
 
-    private IEnumerable<Naming> Latest(ContentHash id)
+    private IEnumerable<Naming> Latest(HonestPeer peer, ContentHash id)
     {
-        var log = Founder.Tab.Replicas.Get(id).Object!.Scope.Log;
-        var stored = _namings.Where(one => one.Object == id && log.Contains(one.Entry)).ToList();
-        return stored.Where(one => !stored.Exists(later => later.Key == one.Key && later.Entry != one.Entry && log.Precedes(NumberOf(one), NumberOf(later))));
-
-        int NumberOf(Naming one) => log.TryIndex(one.Entry, out int number) ? number : -1;
+        var stored = _namings.Where(one => one.Object == id && peer.Tab.Journal.Contains(id, one.Entry)).ToList();
+        return stored.Where(one => !stored.Exists(later => later.Replaced.Contains(one.Entry)));
     }
+
+    private static bool Precedes(DagLog log, ContentHash one, ContentHash other) =>
+        log.TryIndex(one, out int first) && log.TryIndex(other, out int second) && log.Precedes(first, second);
 
     private List<Photo> WithPreviews(IEnumerable<Photo?> photos)
     {
         var ids = photos.OfType<Photo>().SelectMany(photo => Attachment.FindIn(photo.Reference.ToLiteral())).Select(one => one.Id).ToHashSet();
         return [.. Photos.Where(photo => ids.Contains(photo.Id))];
-    }
-
-    private void Call(HonestPeer peer, RejectCode allowed, Func<Task> call)
-    {
-        var tab = peer.Tab;
-        _ = CallAsync();
-        _world.Pump();
-
-        async Task CallAsync()
-        {
-            try
-            {
-                await call().ConfigureAwait(false);
-            }
-            catch (Exception failure)   // the callers of a dead process hear nothing
-            {
-                _world.World.Trace($"a caller at {peer.Name} hears: {failure.Message}");
-                if (peer.IsUp && peer.Tab == tab && (failure as HhsException)?.Why.Code != allowed) Wrong ??= new("caller", $"at {peer.Name}: {failure}");
-            }
-        }
     }
 }

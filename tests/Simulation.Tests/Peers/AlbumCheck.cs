@@ -16,7 +16,7 @@ internal sealed class AlbumCheck(PeerWorld world, Team team, Plan plan)
     /// <summary>After the storm, beside hostile peers: a new photo gets to all.</summary>
     public Violation? NewOneArrives()
     {
-        if (AddAndName(world.Honest[^1], _album.Open, "new", SmallBytes) is not { } photo) return NotAdded;
+        if (AddAndName(world.Honest[^1], _album.Open, "new", (int)Math.Min(SmallBytes, _album.FetchMax)) is not { } photo) return NotAdded;
         world.Until(ArrivalSeconds, () => world.Honest.All(photo.IsWholeAt));
         return world.Unfair ?? world.Honest.Where(peer => !photo.IsWholeAt(peer))
             .Select(peer => new Violation("new photo", $"{photo} has not come to {peer.Name} in {ArrivalSeconds} s")).FirstOrDefault();
@@ -27,15 +27,30 @@ internal sealed class AlbumCheck(PeerWorld world, Team team, Plan plan)
     {
         foreach (string key in _album.Litter) _album.Founder.Write(_album.Open, new MapMessages.Remove(key));
         world.Pass(OnlineSeconds);
+        if (team.Copies is { } copies) return BehindHub(copies);
         // An attachment that gave way is fetched again after the next daily look.
         if (_album.Litter.Count > 0 || plan.Has(AlbumDeeds.TightDisk) || plan.Has("full-disk")) PassDay();
-        return Arrived() ?? Quiet() ?? (plan.Has(AlbumDeeds.Days) ? FortyDays() : null) ?? Readable() ?? _album.Wrong ?? world.Unfair;
+        HonestPeer[] readers = [_album.Founder, world.Honest[^1]];
+        return Arrived() ?? Quiet() ?? (plan.Has(AlbumDeeds.Days) ? FortyDays() : null) ?? Readable(readers) ?? _album.Wrong ?? world.Unfair;
+    }
+
+    // Freeing does at once what 30 days do. The hub reads last, so it has large files only if it has fetched them for others.
+    private Violation? BehindHub(CopyCheck copies)
+    {
+        var deeds = new CopyDeeds(world, team, _random);
+        foreach (string deed in (string[])[CopyDeeds.Freed, CopyDeeds.Asked, CopyDeeds.UntilSynced])
+        {
+            foreach (var peer in world.Honest) deeds.Do(deed, peer);
+            world.Pass(OnlineSeconds);
+        }
+        if (copies.Filled.Count > 0) PassDay();
+        return world.Unfair ?? Arrived() ?? Readable([.. world.Honest.Reverse()]) ?? Quiet() ?? _album.Wrong ?? world.Unfair;
     }
 
     private Violation? Arrived()
     {
         var owed = world.Honest.SelectMany(peer => _album.NamedIn(_album.ReadBy(peer)).Select(photo => (Peer: peer, Photo: photo)))
-            .Where(one => one.Photo.Bytes.Length <= Album.Rules.FetchMax).ToList();
+            .Where(one => one.Photo.Bytes.Length <= _album.FetchMax).ToList();
         if (Lost() is { } lost) return lost;
         world.Until(PauseMaxSeconds, () => owed.TrueForAll(one => one.Photo.IsWholeAt(one.Peer)));
         return world.Unfair ?? owed.Where(one => !one.Photo.IsWholeAt(one.Peer))
@@ -56,13 +71,11 @@ internal sealed class AlbumCheck(PeerWorld world, Team team, Plan plan)
             .Select(one => new Violation("idle", $"{one.peer.Name} still talks, {one.Bytes} bytes a minute, though all have their photos")).FirstOrDefault();
     }
 
-    // The first peer reads first: a large file comes only from a peer that is connected.
-    private Violation? Readable()
+    private Violation? Readable(HonestPeer[] readers)
     {
-        var named = Named;
-        foreach (var peer in (HonestPeer[])[_album.Founder, world.Honest[^1]])
+        foreach (var peer in readers)
         {
-            var unread = named.Intersect(_album.NamedIn(_album.ReadBy(peer))).ToList();
+            var unread = _album.NamedAt(peer, _album.KeptBy(peer)).Except(_album.Forfeited).ToList();
             foreach (var photo in unread.ToArray()) _album.Read(peer, photo, () => unread.Remove(photo));
             if (!world.Until(OnlineSeconds, () => unread.Count == 0))
                 return _album.Wrong ?? world.Unfair ?? new("reading", $"{peer.Name} cannot read {unread[0]}");
@@ -95,7 +108,7 @@ internal sealed class AlbumCheck(PeerWorld world, Team team, Plan plan)
     // The member sees its photo replaced. It cannot read that the photo comes back.
     private bool TryLockOut(HonestPeer member)
     {
-        if (AddAndName(member, _album.Private, "only", (int)Album.Rules.FetchMax + 1) is not { } photo) return false;
+        if (AddAndName(member, _album.Private, "only", (int)_album.FetchMax + 1) is not { } photo) return false;
         foreach (var step in (Action[])[() => Name(null), _album.RemoveLastMember, () => Name(photo)])
         {
             world.Pass(5);

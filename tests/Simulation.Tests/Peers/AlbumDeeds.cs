@@ -40,12 +40,15 @@ internal sealed class AlbumDeeds(PeerWorld world, Team team, Random random)
         }
     }
 
-    private void Add(HonestPeer peer, Action<Photo> then)
+    /// <summary>Adds a file of any size, now and then with a preview.</summary>
+    public void Add(HonestPeer peer, Action<Photo> then)
     {
         int size = random.Next(10) switch
         {
+            < 4 when world.HasHub => (int)Album.FetchMax + random.Next(1, random.Next(4) == 0 ? 2 * Pieces.Bytes : 3_000),
+            _ when world.HasHub => random.Next(1, 3_000),
             0 => random.Next(1, 4) * Pieces.Bytes,
-            1 or 2 => (int)Album.Rules.FetchMax + random.Next(1, Pieces.Bytes),
+            1 or 2 => (int)Album.FetchMax + random.Next(1, Pieces.Bytes),
             3 or 4 or 5 => random.Next(Pieces.Bytes, 2 * Pieces.Bytes),
             _ => random.Next(1, 3_000),
         };
@@ -75,5 +78,5 @@ internal sealed class AlbumDeeds(PeerWorld world, Team team, Random random)
 
     private T Any<T>(IReadOnlyList<T> some) => some[random.Next(some.Count)];
 
-    private const int Items = 3;
+    public const int Items = 3;
 }

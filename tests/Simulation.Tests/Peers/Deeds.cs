@@ -96,6 +96,7 @@ internal static class Deeds
                 break;
             case FamilyDeeds.OwedKey: break;
             case var deed when AlbumDeeds.All.Contains(deed): new AlbumDeeds(world, team, random).Do(deed, peer); break;
+            case var deed when CopyDeeds.All.Contains(deed): new CopyDeeds(world, team, random).Do(deed, peer); break;
             default: new FamilyDeeds(world, team, random).Do(step.What); break;
         }
         if (!peer.IsUp) After(() => peer.Restart(team));

@@ -13,6 +13,7 @@ using Hhs.Peer;
 using Hhs.Peer.Objects;
 using Hhs.Peer.Sessions;
 using Hhs.Peer.Store;
+using Hhs.Protocols.Mux;
 using Hhs.Protocols.Sync;
 using Hhs.Protocols.Tests.Sync;
 
@@ -65,6 +66,9 @@ internal sealed class HonestPeer : IListener
     /// <summary>Entries that were acknowledged to whoever wrote them here.</summary>
     public HashSet<(ContentHash Object, ContentHash Entry)> Acknowledged { get; } = [];
 
+    /// <summary>An object that it shares with nobody, so that others do not get those entries; null for none.</summary>
+    public ContentHash? Papers { get; set; }
+
     /// <summary>Whether it has made an entry, be it in a life before.</summary>
     public bool HasWritten(ContentHash entry) => _written.Contains(entry) || Tab.Replicas.Written.Contains(entry);
 
@@ -86,7 +90,9 @@ internal sealed class HonestPeer : IListener
             Sync = _seed % 3 == 0 ? Bounds with { PendingPayloadBytesMax = 64 << 10 } : Bounds,
         };
         if (_seed % 5 < 2) environment = environment with { Dialling = environment.Dialling.ForPage() };
-        if (_world.HasAlbum) environment = environment with { Attachments = Album.Rules, FreeBytes = FreeBytes, AnswerAfter = TimeSpan.FromMilliseconds(1) };
+        if (_world.Attachments is { } rules)
+            environment = environment with { Attachments = rules, FreeBytes = FreeBytes, AnswerAfter = TimeSpan.FromMilliseconds(1) };
+        if (_world.HasHub && (this == _world.Honest[0] || _seed % 11 < 4)) environment = environment with { Rank = CopyRank.Listening };
         Tab = new(OpenJournal(), address => _world.ConnectAsync(Name, address), _seed % 2 == 0 ? Verify : null, _types, environment);
         Tab.Noted += OnNoted;
         if (_life == 1) KeyBytes = Disk.Length;
@@ -160,6 +166,8 @@ internal sealed class HonestPeer : IListener
 
     public void Take(IFrames frames) => Tab.Take(frames, null);
 
+    public bool Dials(HonestPeer other) => _dialled.Contains(other.Address);
+
     public void Dial(HonestPeer other)
     {
         _dialled.Add(other.Address);
@@ -229,12 +237,16 @@ internal sealed class HonestPeer : IListener
             if (EntryOf(answer.Task, open.Local?.Replica.Log, before) is not { } entry) return;
             _world.Wrote?.Invoke(this, id, entry);
             made?.Invoke(entry);
+            if (id == Papers) return;
             // A caller of a node takes the object's word, and a call of a page that of the commit. Both have to be true.
             _ = AcknowledgeAsync(answer.Task, id);
             _ = AcknowledgeAsync(Tab.Replicas.StoredAsync(), id, entry);
         });
         _world.Pump();
     }
+
+    /// <summary>Whether its store has the beginning of an object.</summary>
+    public bool Has(ContentHash id) => Tab.Journal.Contains(id, id);
 
     /// <summary>What it has of an object; null if nothing.</summary>
     public LocalObject? Find(ContentHash id) => Tab.Replicas.Open.FirstOrDefault(open => open.Id == id)?.Local;

@@ -16,7 +16,7 @@ internal sealed class HostileRun
     private readonly PeerWorld _world;
     private readonly List<HostilePeer> _hostile = [];
 
-    private HostileRun(Plan plan) => (_plan, _world) = (plan, new(plan.Seed) { HasAlbum = plan.HasAlbum });
+    private HostileRun(Plan plan) => (_plan, _world) = (plan, new(plan.Seed) { Attachments = Album.RulesOf(plan), HasHub = plan.HasHub });
 
     /// <summary>Runs a plan; null if nothing is wrong.</summary>
     public static Violation? Of(Plan plan, out string history)
@@ -54,7 +54,7 @@ internal sealed class HostileRun
         for (int i = 0; i < _plan.Honest; i++) _world.AddHonest($"p{i}");
         for (int i = 1; i < _plan.Honest; i++)
         {
-            _world.Honest[i].Dial(_world.Honest[i - 1]);
+            if (!_plan.HasHub) _world.Honest[i].Dial(_world.Honest[i - 1]);
             _world.Honest[i].Dial(_world.Honest[0]);
         }
         var team = new Team(_world, _plan, Members);

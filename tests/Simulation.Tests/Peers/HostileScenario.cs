@@ -79,14 +79,16 @@ public static class HostileScenario
     }
 
     /// <summary>The first of some seeds that fails, and with what; null if none does.</summary>
-    /// <param name="count">How many, from 0 on; from <see cref="Plan.FirstWithAlbum"/> on if <paramref name="with"/> has a deed with photos.</param>
+    /// <param name="count">How many, from the first seed on that can have all of <paramref name="with"/>.</param>
     /// <param name="with">Roles, faults and types; plans that have them come first, those with few peers before others.</param>
     /// <param name="without">Seeds that are left out.</param>
     /// <param name="tried">How many are run at most.</param>
     public static (int Seed, string Found)? First(int count, string with = "", IEnumerable<int>? without = null, int tried = int.MaxValue)
     {
         string[] words = with.Split(' ');
-        var plans = Enumerable.Range(words.Intersect(AlbumDeeds.All).Any() ? Plan.FirstWithAlbum : 0, count).Except(without ?? []).Select(Plan.Draw);
+        int first = words.Intersect(AlbumDeeds.All).Any() ? Plan.FirstWithAlbum : 0;
+        if (words.Intersect(CopyDeeds.All).Any()) first = Plan.FirstWithHub;
+        var plans = Enumerable.Range(first, count).Except(without ?? []).Select(Plan.Draw);
         return First([.. plans.OrderBy(Lacking).ThenBy(plan => plan.Honest).Take(tried)]);
 
         int Lacking(Plan plan) => words.Count(word => !plan.ToString().Contains(word, StringComparison.Ordinal));

@@ -1,3 +1,4 @@
+using Hhs.Actors.Attachments;
 using Hhs.Actors.Mesh;
 using Hhs.Model.Hashing;
 using Hhs.Model.Types;
@@ -33,8 +34,17 @@ internal sealed class PeerWorld
 
     public int ConnectionsOf(HonestPeer peer) => Wires.Count(wire => wire.One.Owner == peer.Name || wire.Other.Owner == peer.Name);
 
+    /// <summary>The rules of all peers for attachments; null in a world without any.</summary>
+    public AttachmentSettings? Attachments { get; init; }
+
     /// <summary>Whether peers have disks and rules for attachments.</summary>
-    public bool HasAlbum { get; init; }
+    public bool HasAlbum => Attachments is not null;
+
+    /// <summary>Whether the first peer is a hub. It ranks as a node that listens, and so do some others.</summary>
+    public bool HasHub { get; init; }
+
+    /// <summary>Told of a peer that has done a step.</summary>
+    public Action<HonestPeer>? Stepped { get; set; }
 
     /// <summary>Whether faults are over.</summary>
     public bool IsCalm { get; set; }
@@ -121,7 +131,10 @@ internal sealed class PeerWorld
     }
 
     /// <summary>Whether all that a peer has stored of the team's objects is with others, too, so that it can be lost there.</summary>
-    public bool IsElsewhere(HonestPeer loser, Team team) => team.All.Concat(team.Album?.Photos.Select(photo => photo.Id) ?? [])
+    public bool IsElsewhere(HonestPeer loser, Team team) => IsElsewhere(loser, team.All.Concat(team.Album?.Photos.Select(photo => photo.Id) ?? []));
+
+    /// <summary>The same for some objects.</summary>
+    public bool IsElsewhere(HonestPeer loser, IEnumerable<ContentHash> objects) => objects
         .All(id => loser.Tab.Journal.ReadIndex(id)
             .All(entry => _honest.Exists(other => other != loser && other.IsUp && other.Tab.Journal.Contains(id, entry.Header.Hash))));
 
@@ -185,6 +198,7 @@ internal sealed class PeerWorld
                 {
                     if (!peer.Step()) continue;
                     any = true;
+                    Stepped?.Invoke(peer);
                     LookAt(peer);
                     if (++steps > StepsAtOnceMax) throw new InvalidOperationException($"{peer.Name} never runs out of work, though no time passes");
                 }

@@ -38,9 +38,13 @@ internal sealed record Plan(int Seed, int Honest, string Guarded, string Open, I
     /// <summary>The first seed whose runs are about attachments: see <see cref="Album"/>.</summary>
     public const int FirstWithAlbum = 400_000_000;
 
+    /// <summary>The first seed whose runs are about the last copy of a file. Its peers meet at a hub: see <see cref="CopyDeeds"/>.</summary>
+    public const int FirstWithHub = 500_000_000;
+
     /// <summary>Draws two to six honest peers, which faults happen at all, up to three hostile roles, and how much is written.</summary>
     public static Plan Draw(int seed)
     {
+        if (seed >= FirstWithHub) return DrawWithHub(seed);
         if (seed >= FirstWithAlbum) return DrawWithAlbum(seed);
         var random = new Random(seed);
         int honest = random.Next(2, 7);
@@ -102,6 +106,21 @@ internal sealed record Plan(int Seed, int Honest, string Guarded, string Open, I
         void Add(string what, int times) => steps.AddRange(Drawn(what, times, random));
     }
 
+    // No hostile peers: honest ones lose files by relying on each other.
+    private static Plan DrawWithHub(int seed)
+    {
+        var random = new Random(seed);
+        var steps = new List<Step>();
+        foreach (string fault in BesideHub.Where(_ => random.Next(4) == 0)) Add(fault, random.Next(1, 3));
+        Add("photo", random.Next(2, 7));
+        foreach (string deed in (string[])["photo-conflict", "photo-copied", "photo-read", "photo-removed"]) Add(deed, random.Next(3));
+        foreach (string deed in CopyDeeds.All.Where(_ => random.Next(3) > 0)) Add(deed, random.Next(1, 4));
+        if (random.Next(3) == 0) Add(Deeds.DialBack, 1);
+        return new(seed, random.Next(3, 5), LogType.Id, LogType.Id, [.. steps.OrderBy(step => step.At)]);
+
+        void Add(string what, int times) => steps.AddRange(Drawn(what, times, random));
+    }
+
     private static IEnumerable<Step> Drawn(string what, int times, Random random) =>
         Enumerable.Range(0, times).Select(_ => new Step(Math.Round(random.NextDouble() * StormSeconds, 2), what, random.Next()));
 
@@ -118,8 +137,13 @@ internal sealed record Plan(int Seed, int Honest, string Guarded, string Open, I
 
     private static readonly string[] ForAnyTopic = ["asker", "dripper", "garbler", "header-liar"];
 
+    private static readonly string[] BesideHub = ["break", "crash", "part", "photo-crash", "silence"];
+
     /// <summary>Whether the team has photos.</summary>
     public bool HasAlbum => Seed >= FirstWithAlbum;
+
+    /// <summary>Whether peers reach each other only through the first one.</summary>
+    public bool HasHub => Seed >= FirstWithHub;
 
     public bool Has(string what) => Steps.Any(step => step.What == what);
 

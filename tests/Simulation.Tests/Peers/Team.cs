@@ -51,6 +51,7 @@ internal sealed class Team
         founder.Write(Guarded, new CapabilityMessages.AdvanceReference());
         if (plan.HasDiary) Diary = new(world, plan.Seed);
         if (plan.HasAlbum) Album = new(world, plan.Seed);
+        if (plan.HasHub) Copies = new(world, Album!);
         foreach (var peer in world.Honest) Follow(peer);
 
         ContentHash Create(Literal.Map create, RuleSet? follows)
@@ -77,6 +78,9 @@ internal sealed class Team
 
     /// <summary>Their photos; null if they have none.</summary>
     public Album? Album { get; }
+
+    /// <summary>The watch over the copies of their photos; null without a hub.</summary>
+    public CopyCheck? Copies { get; }
 
     public ContentHash[] All => [Capabilities, Guarded, Open, .. new[] { Diary, Stolen }.OfType<Diary>().Select(diary => diary.Id), .. Album?.Objects ?? []];
 

@@ -21,6 +21,9 @@ internal sealed class VirtualDisk(Random random)
 
     public long Length => _length;
 
+    /// <summary>How often it was written or cut.</summary>
+    public long Changes { get; private set; }
+
     /// <summary>Bytes that this file has allocated, which no real one would.</summary>
     public long Allocated { get; private set; }
 
@@ -62,6 +65,7 @@ internal sealed class VirtualDisk(Random random)
         {
             if (_isGone) throw new IOException("the process is dead");
             if (at + bytes.Length > disk.Room) throw new IOException("the disk is full");
+            disk.Changes++;
             if (at + bytes.Length > disk._length) disk.Resize(at + bytes.Length);
             if (disk.WritesBeforeCrash-- != 0)
             {
@@ -81,7 +85,9 @@ internal sealed class VirtualDisk(Random random)
 
         public void Truncate(long length)
         {
-            if (!_isGone) disk.Resize(length);
+            if (_isGone) return;
+            disk.Changes++;
+            disk.Resize(length);
         }
 
         public void Dispose() => _isGone = true;
