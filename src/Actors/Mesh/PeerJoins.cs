@@ -1,11 +1,16 @@
+using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Mesh;
 
-/// <summary>The event <see cref="Attachments.IAttachmentPeers.PeerJoined"/> of one node, which its sessions raise.</summary>
+/// <summary>Events that a node's sessions raise for its keeper of attachments: a peer has joined, or has asked for a file.</summary>
 internal sealed class PeerJoins
 {
     public event Action<KeyId>? Joined;
 
+    public event Action<KeyId, ContentHash>? Sought;
+
     public void Raise(KeyId peer) => Joined?.Invoke(peer);
+
+    public void RaiseSought(KeyId peer, ContentHash id) => Sought?.Invoke(peer, id);
 }

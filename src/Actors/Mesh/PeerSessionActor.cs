@@ -222,6 +222,7 @@ internal sealed partial class PeerSessionActor : HandlerActor, IWithTimers, IWit
                 _unsent.Add(frame.Length, messageBytes, from as IActorRef);
                 _connection.Send(frame);
                 break;
+            case SessionEffect.Sought(var id): _setup.Joins?.RaiseSought(_session.Remote!.KeyId, id); break;
             default: throw new UnreachableException(effect.GetType().Name);   // a new effect must be carried out here
         }
     }

@@ -37,6 +37,7 @@ public sealed partial class HhsNode
             IsShared = _settings.Journal.IsShared || _settings.Singletons.IsShared,
         });
         _link.WhenStopped.Register(_kept.End);
+        _ready.Joins.Sought += _kept.Sought;
         if (!_settings.IsOffline) _ready.News.GoTo(_kept);
     }
 

@@ -228,6 +228,7 @@ internal sealed class Session : ISyncLink, IOpenTopics, ILink
             case SessionEffect.Presence(var heard, _): _owner.UsePresence().Heard(this, heard); break;
             case SessionEffect.Send(var frame, _, var drained): _ = _frames.SendAsync(_loop, frame, drained as Action, Close); break;
             case SessionEffect.Declined or SessionEffect.Dropped or SessionEffect.Entered or SessionEffect.Issue or SessionEffect.Measured: break;
+            case SessionEffect.Sought: break;   // a page is no hub
             default: throw new UnreachableException(effect.GetType().Name);   // a new effect must be carried out here
         }
     }

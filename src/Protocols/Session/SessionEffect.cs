@@ -1,4 +1,5 @@
 using Hhs.Model;
+using Hhs.Model.Hashing;
 using Hhs.Protocols.Introductions;
 using Hhs.Protocols.Pool;
 using Hhs.Protocols.Presence;
@@ -71,6 +72,9 @@ internal abstract record SessionEffect
     /// <param name="MessageBytes">Length of the topic's message in it; 0 for what is no message of a topic.</param>
     /// <param name="From">What was given with the message.</param>
     public sealed record Send(ReadOnlyMemory<byte> Frame, int MessageBytes = 0, object? From = null) : SessionEffect;
+
+    /// <summary>The peer has asked for an attachment, or for a topic that is not here and may be one.</summary>
+    public sealed record Sought(ContentHash Id) : SessionEffect;
 }
 
 /// <summary>Phase of a session, by what it waits for.</summary>

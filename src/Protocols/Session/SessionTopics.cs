@@ -100,6 +100,7 @@ internal sealed partial class SessionTopics
     /// <summary>The peer asks for a topic. False when it is no object's id, which nobody honest asks for.</summary>
     public bool OnInterest(string topic)
     {
+        if ((IsQuiet(topic) || !IsOpen(topic)) && ContentHash.TryParse(topic, out var id)) _session.Add(new SessionEffect.Sought(id));
         if (IsOpen(topic)) Accept(topic);
         else if (!ContentHash.TryParse(topic, out _)) return false;   // text of any length
         else if (!TryAskRelay(topic, owesAnswer: true)) Decline(topic);

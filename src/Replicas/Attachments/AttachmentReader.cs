@@ -41,7 +41,7 @@ internal sealed class AttachmentReader(IAttachmentHost host)
         }
     }
 
-    /// <summary>The file's bytes in a piece. It waits for as long as earlier pieces keep coming.</summary>
+    /// <summary>The file's bytes in a piece. It waits for as long as earlier pieces keep coming, or those of files that are ahead in the queue.</summary>
     /// <remarks>It asks again and again: a subscription needs the object to be here, and ends when the object moves in a cluster.</remarks>
     public async Task<ReadOnlyMemory<byte>> ReadAsync(Attachment attachment, int piece, CancellationToken cancel)
     {
@@ -52,7 +52,12 @@ internal sealed class AttachmentReader(IAttachmentHost host)
             if (held.Box is { } box) return Open(attachment, piece, box);
             if (held.Here > here) (here, since) = (held.Here, host.Time.GetTimestamp());
             var waited = host.Time.GetElapsedTime(since);
-            if (waited >= host.FetchTimeout) throw Missing(attachment, attachment.BytesIn(held.Here + 1));
+            if (waited >= host.FetchTimeout)
+            {
+                waited = await host.Kept.QueueStillForAsync(attachment.Id, cancel).ConfigureAwait(false);
+                if (waited >= host.FetchTimeout) throw Missing(attachment, attachment.BytesIn(held.Here + 1));
+                since = host.Time.GetTimestamp() - (long)(waited.TotalSeconds * host.Time.TimestampFrequency);
+            }
             await Task.Delay(TimeSpan.FromTicks(Math.Clamp(waited.Ticks / 4, PauseMin.Ticks, PauseMax.Ticks)), host.Time, cancel).ConfigureAwait(false);
         }
     }

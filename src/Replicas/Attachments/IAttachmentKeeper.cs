@@ -17,6 +17,9 @@ internal interface IAttachmentKeeper
     /// <summary>Has an attachment fetched before others, whatever its size, until the answer is disposed of. It does not block.</summary>
     IDisposable Want(Attachment attachment);
 
+    /// <summary>Time since a piece came of opened attachments for which this one may have to wait.</summary>
+    Task<TimeSpan> QueueStillForAsync(ContentHash id, CancellationToken cancel);
+
     /// <summary>Whether a peer has shown that it has all of an attachment.</summary>
     Task<bool> IsElsewhereAsync(Attachment attachment, CancellationToken cancel);
 }

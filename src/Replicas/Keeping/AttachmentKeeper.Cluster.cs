@@ -22,6 +22,9 @@ internal enum KeeperNews
 
     /// <summary>Anything may have been written.</summary>
     Written = 6,
+
+    /// <summary>A peer has asked for an attachment.</summary>
+    Sought = 7,
 }
 
 // In a cluster one keeper works, and those of the other nodes tell it what happens there. Lost news wait for the daily look.
@@ -35,7 +38,7 @@ internal sealed partial class AttachmentKeeper
     /// <summary>Takes news from another process.</summary>
     /// <param name="what">The kind.</param>
     /// <param name="id">The object, attachment or peer.</param>
-    /// <param name="size">The size of an open attachment.</param>
+    /// <param name="size">The size of an open attachment, or the tag of a peer that has asked.</param>
     public void Hear(KeeperNews what, ContentHash id, long size) => _turns.Post(() =>
     {
         switch (what)
@@ -43,6 +46,7 @@ internal sealed partial class AttachmentKeeper
             case KeeperNews.Noticed: Notice(id); break;
             case KeeperNews.Added when _records.Find(id) is { } record: Added(record); break;
             case KeeperNews.Open: OpenElsewhere(id, size); break;
+            case KeeperNews.Sought: FetchFor(size, id); break;
             case KeeperNews.Joined: Joined(new(id)); break;
             case KeeperNews.Asked when _records.Find(id) is { } record: _ = _probing.ProbeAsync(record, _setup.Today); break;
             case KeeperNews.Written when _isAwake: _daily.Set(TimeSpan.Zero); break;

@@ -4,11 +4,11 @@ using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Types.Attachments;
-using Hhs.Protocols.Sync;
 
 namespace Hhs.Actors.Attachments;
 
 /// <summary>Fetching of wanted attachments: three at a time, each from one peer after another.</summary>
+/// <remarks>A sync server never says no: it waits half a minute for a file that it lacks. So transfers that only wait do not count.</remarks>
 internal sealed class Fetching
 {
     private readonly KeeperSetup _setup;
@@ -17,9 +17,9 @@ internal sealed class Fetching
     private readonly Wants _wants;
     private readonly DiskRoom _room;
     private readonly Action<KeptRecord> _whole;
-    private readonly Alarm _alarm;
+    private readonly Alarm _alarm, _watch;
     private readonly List<Wanted> _running = [];
-    private readonly BoundedSet<KeyId> _silent = new(SilentMax);
+    private List<KeyId> _silent = [];   // the latest last
     private bool _isPosted;
 
     /// <param name="setup">The surroundings.</param>
@@ -31,7 +31,7 @@ internal sealed class Fetching
     public Fetching(KeeperSetup setup, Turns turns, KeptRecords records, Wants wants, DiskRoom room, Action<KeptRecord> whole)
     {
         (_setup, _turns, _records, _wants, _room, _whole) = (setup, turns, records, wants, room, whole);
-        _alarm = new(turns, EndRests);
+        (_alarm, _watch) = (new(turns, EndRests), new(turns, Soon));
     }
 
     /// <summary>Begins those that are due, after the present turn.</summary>
@@ -52,12 +52,13 @@ internal sealed class Fetching
     private void BeginDue()
     {
         _isPosted = false;
+        LookAtRunning();
         var hasRoom = _room.ForRule(_running.Sum(want => want.Size));
         while (_wants.Next(hasRoom) is { } want)
         {
-            if (_running.Count >= AtOnce)
+            if (_running.Count >= RunningMax || _running.Count(other => HoldsUp(other, want)) >= AtOnce)
             {
-                if (want.IsOpen) _running.FindLast(other => !other.IsOpen)?.Running!.Cancel();
+                GivingWayTo(want)?.Running!.Cancel();
                 return;
             }
             _running.Add(want);
@@ -67,6 +68,26 @@ internal sealed class Fetching
         }
         if (_wants.All.Any(want => want is { IsDue: true, Running: null } && _wants.IsWantedByRule(want))) _alarm.Set(DiskRoom.TryAgainAfter);
     }
+
+    // Beside pieces that arrive, an answer may only be late on a slow line. More transfers would make that worse.
+    private void LookAtRunning()
+    {
+        _running.ForEach(_wants.Look);
+        bool isLineIdle = _running.TrueForAll(want => want.Unanswered is not null);
+        foreach (var want in _running.ToList())
+        {
+            if (want.Unanswered is not var (since, mayMoveOn)) continue;
+            want.IsStalled |= isLineIdle && _turns.Now - since >= StalledAfter;
+            if (mayMoveOn && _turns.Now - since >= MoveOnAfter) want.Running!.Cancel();
+            _watch.Set(Pauses[0]);
+        }
+    }
+
+    // An opened photo does not wait for opened films.
+    private static bool HoldsUp(Wanted running, Wanted next) => !running.IsStalled && !(running.IsOpen && next.IsOpen && running.Size > 8 * next.Size);
+
+    private Wanted? GivingWayTo(Wanted next) => _running.FindLast(want => want.Urgency < next.Urgency)
+        ?? (next is { IsOpen: true, Misses: 0 } && _running.Count >= RunningMax ? _running.Find(want => want.IsStalled) : null);
 
     private async Task RunAsync(Wanted want)
     {
@@ -89,7 +110,7 @@ internal sealed class Fetching
         {
             _running.Remove(want);
             want.Running!.Dispose();
-            want.Running = null;
+            (want.Running, want.Unanswered, want.IsStalled) = (null, null, false);
             Soon();
         }
     }
@@ -100,8 +121,8 @@ internal sealed class Fetching
         if (IsOver(want, by, from: null)) return;
         want.HasNewPeer = false;
         var peers = await _turns.Back(PeersAsync(want, cancel));
-        // One that let a transfer stand still would cost each attachment half a minute.
-        if (peers.Except(want.Asked).OrderBy(_silent.Contains).Take(1).ToList() is not [var peer])
+        var sources = SourcesOf(want, peers);
+        if (sources is not [var peer, ..])
         {
             bool isAlone = peers.Count == 0 && !want.HasNewPeer && want.By.Count == 1;
             foreach (var same in isAlone ? WithPeersOf(want) : []) Rest(same, isAsked: true);
@@ -113,9 +134,16 @@ internal sealed class Fetching
         int pieces = Pieces.CountOf(want.Size);
         var transfer = default(Transfer);
         want.Asked.Add(peer);
+        _wants.Look(want);
+        want.Unanswered = (_turns.Now, MayMoveOn: want.Rounds == 0 && sources.Count > 1);   // in later rounds a slow peer gets its time
+        _watch.Set(Pauses[0]);
         try
         {
             transfer = await _turns.Back(_setup.Peers.FetchAsync(want.Id, pieces, peer, cancel));
+        }
+        catch (OperationCanceledException) when (_turns.Now - want.Unanswered?.Since >= StalledAfter)
+        {
+            transfer = new(TransferOutcome.Silent);
         }
         catch (OperationCanceledException)
         {
@@ -124,9 +152,17 @@ internal sealed class Fetching
             throw;
         }
         if (IsOver(want, by, transfer.PeerHasAll ? peer : null)) return;
-        if (transfer.Outcome == TransferOutcome.Silent) _silent.Add(peer);
+        if (transfer.Outcome == TransferOutcome.Silent) _silent = [.. _silent.Where(other => other != peer).TakeLast(SilentMax), peer];
         if (Pieces.CountOf(want.Size) > pieces) want.Asked.Remove(peer);   // a reader has come who knows a larger size
         (want.Misses, want.Batch.Misses, want.HasNewPeer) = (want.Misses + 1, want.Batch.Misses + 1, true);
+    }
+
+    // A peer that let a transfer stand still comes last. An asker may in truth be offering, so it is a source only for other askers.
+    private List<KeyId> SourcesOf(Wanted want, List<KeyId> peers)
+    {
+        var askers = peers.FindAll(peer => want.Askers.Contains(Wants.TagOf(peer)));
+        var sources = peers.Except(want.Asked).Where(peer => want.Urgency != 1 || askers.Exists(asker => asker != peer));
+        return [.. sources.OrderBy(askers.Contains).ThenBy(peer => _silent.IndexOf(peer))];
     }
 
     private List<Wanted> WithPeersOf(Wanted want) =>
@@ -144,13 +180,15 @@ internal sealed class Fetching
     // Brings the note up to date. Whether it is whole is read from the store, whatever a transfer has said.
     private bool IsOver(Wanted want, List<ContentHash> by, KeyId? from)
     {
+        _wants.Look(want);
         var old = _records.Find(want.Id);
         if (old is { Pieces: null }) return Over();   // it is being added here
         if (_records.AsStored(want.Id, old) is not { } record) return _records.IsOtherObject(want.Id) && Over();
         if (from is { } peer && record.IsWhole) record = record.With(new(peer, _setup.Today));
         var namers = record.By.Union(by).Union(want.By.Select(obj => obj.Id)).ToList();
         if (namers.Count > record.By.Count) record = record with { Looks = 0, By = namers };
-        if (record.Pieces <= Pieces.CountOf(Math.Min(_setup.Settings.FetchMax, Pieces.FileBytesMax))) record = record with { Fetched = BytesOf(record) };
+        bool isSmall = record.Pieces <= Pieces.CountOf(Math.Min(_setup.Settings.FetchMax, Pieces.FileBytesMax));
+        if (isSmall || want.AskedSize is not null) record = record with { Fetched = BytesOf(record) };
         if (want.IsOpen && old is null) record = record with { Used = _setup.Time.GetUtcNow().ToUnixTimeSeconds() };
         if (record != old) _records.Put(record);
         if (record.Here > (old?.Here ?? 0)) want.Rounds = 0;
@@ -176,7 +214,7 @@ internal sealed class Fetching
         if (isAsked) want.HasNewPeer = false;
         if (want.RestsUntil is not null) return;
         var pause = Pauses[Math.Min(want.Rounds++, want.IsOpen ? 1 : Pauses.Length - 1)];
-        if (!want.IsOpen) pause = TimeSpan.FromTicks(Math.Max(pause.Ticks, want.Batch.Misses > 0 ? MissingOf(want) * TimeSpan.TicksPerSecond : 0));
+        if (want.Urgency == 0) pause = TimeSpan.FromTicks(Math.Max(pause.Ticks, want.Batch.Misses > 0 ? MissingOf(want) * TimeSpan.TicksPerSecond : 0));
         want.RestsUntil = _turns.Now + pause;
         _alarm.Set(pause);
     }
@@ -194,13 +232,19 @@ internal sealed class Fetching
             {
                 want.RestsUntil = null;
                 want.Asked.Clear();
+                // After the short pauses the askers have to ask anew. Else hubs would ask each other for ever.
+                if (want is { Rounds: > 2, Running: null }) (want.AskedSize, want.Askers) = (null, []);
             }
         }
         if (next != TimeSpan.MaxValue) _alarm.Set(next - now + Pauses[0]);   // those that end together are taken together
         Soon();
     }
 
-    private const int AtOnce = 3;
+    /// <summary>Transfers that share the line.</summary>
+    public const int AtOnce = 3;
+
+    private const int RunningMax = 12;   // each may take one of the 16 places that a sync server has for this device's lists and uploads, too
     private const int SilentMax = 256;
+    private static readonly TimeSpan StalledAfter = TimeSpan.FromSeconds(2), MoveOnAfter = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan[] Pauses = [.. new[] { 1, 5, 60, 120, 240, 480, 600 }.Select(seconds => TimeSpan.FromSeconds(seconds))];
 }

@@ -21,7 +21,22 @@ internal sealed class Wanted(ContentHash id, WantBatch batch)
 
     public bool IsOpen => OpenSize is not null;
 
-    public long Size => Math.Max(SmallSize ?? 0, OpenSize ?? 0);
+    /// <summary>Its size, while it is fetched for <see cref="Askers"/>.</summary>
+    public long? AskedSize { get; set; }
+
+    public long Size => Math.Max(SmallSize ?? AskedSize ?? 0, OpenSize ?? 0);
+
+    /// <summary>Highest while it is read here, and lowest while nobody waits for it.</summary>
+    public int Urgency => IsOpen ? 2 : AskedSize is null ? 0 : 1;
+
+    /// <summary>The latest questions of peers for it. See <see cref="Wants.TagOf"/>.</summary>
+    public IReadOnlyList<(long Peer, long Timestamp)> Questions { get; set; } = [];
+
+    /// <summary>The peers that wait for it.</summary>
+    public IReadOnlyList<long> Askers { get; set; } = [];
+
+    /// <summary>Bytes that the store had of it at the last look.</summary>
+    public long Stored { get; set; }
 
     /// <summary>The peers that were asked in this round.</summary>
     public List<KeyId> Asked { get; } = [];
@@ -42,6 +57,12 @@ internal sealed class Wanted(ContentHash id, WantBatch batch)
 
     /// <summary>Ends its transfer; null without one.</summary>
     public CancellationTokenSource? Running { get; set; }
+
+    /// <summary>Since when a peer is asked that has sent nothing yet, and whether the next peer may be asked instead.</summary>
+    public (TimeSpan Since, bool MayMoveOn)? Unanswered { get; set; }
+
+    /// <summary>Whether its transfer only waits, and leaves the line to another one.</summary>
+    public bool IsStalled { get; set; }
 }
 
 /// <summary>References that were noticed together. Thousands that lead to nothing fall behind together, and later ones pass them.</summary>

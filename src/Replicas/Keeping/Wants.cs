@@ -1,3 +1,4 @@
+using Hhs.Actors.Journal;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 
@@ -11,6 +12,7 @@ internal sealed class Wants(KeeperSetup setup, KeptRecords records, Action chang
 {
     private readonly Dictionary<ContentHash, Wanted> _wants = [];
     private readonly Dictionary<ContentHash, int> _readers = [];
+    private long? _queueMoved;   // when an opened one last got a piece while others may have had to wait for it
 
     public IReadOnlyCollection<Wanted> All => _wants.Values;
 
@@ -36,7 +38,7 @@ internal sealed class Wants(KeeperSetup setup, KeptRecords records, Action chang
     {
         if (Find(id) is not { } want) return;
         want.By.Remove(by);
-        if (want.By.Count == 0) want.SmallSize = null;
+        if (want.By.Count == 0) want.SmallSize = want.AskedSize = null;
         Review(want);
     }
 
@@ -48,14 +50,60 @@ internal sealed class Wants(KeeperSetup setup, KeptRecords records, Action chang
     {
         var want = Get(id, new());
         if (!want.IsOpen && want.Running is null) want.Asked.Clear();
-        if (!want.IsOpen) (want.RestsUntil, want.Rounds) = (null, 0);
+        if (!want.IsOpen) (want.RestsUntil, want.Rounds, want.Misses) = (null, 0, 0);
         want.OpenSize = Math.Max(want.OpenSize ?? 0, size);
         changed();
         return want;
     }
 
+    /// <summary>A peer has asked for one. Answers it if it is a large one, and is fetched for that peer from now on.</summary>
+    /// <remarks>
+    /// An offer, a reminder and a fetch begin alike. Only a peer that has found the file nowhere asks again so soon.
+    /// A peer that has got the beginning here waits for the rest, and does not ask again.
+    /// </remarks>
+    public Wanted? Sought(ContentHash id, long peer)
+    {
+        if (Find(id) is not { SmallSize: null, By.Count: > 0 } want || want.Askers.Contains(peer)) return null;
+        bool isAgain = want.Questions.Any(last => last.Peer == peer && setup.Time.GetElapsedTime(last.Timestamp) < AgainWithin);
+        want.Questions = [.. want.Questions.TakeLast(AskersMax), (peer, setup.Time.GetTimestamp())];
+        if (!isAgain && records.Find(id) is null) return null;
+        (want.Askers, want.HasNewPeer) = ([.. want.Askers.TakeLast(AskersMax), peer], true);
+        changed();
+        if (want.AskedSize is not null) return null;
+        (want.AskedSize, want.RestsUntil, want.Rounds) = (want.By.Max(obj => obj.Named.GetValueOrDefault(id)), null, 0);
+        want.Asked.Clear();
+        return want;
+    }
+
+    /// <summary>A peer's key in the one number that news between the nodes of a cluster have room for.</summary>
+    public static long TagOf(KeyId peer) => BitConverter.ToInt64(peer.Hash.ToBytes());
+
+    /// <summary>Notes whether the store has got more of one.</summary>
+    public void Look(Wanted want)
+    {
+        long before = want.Stored;
+        try
+        {
+            want.Stored = setup.Journal.BytesOf(want.Id);
+        }
+        catch (JournalException)   // its server is away, so nothing arrives
+        {
+        }
+        if (want.Stored <= before) return;
+        (want.Unanswered, want.IsStalled) = (null, false);
+        if (want.IsOpen && _readers.Count > Fetching.AtOnce) _queueMoved = setup.Time.GetTimestamp();
+    }
+
+    /// <summary>See <see cref="IAttachmentKeeper.QueueStillForAsync"/>. One that all peers have denied for a minute waits in no queue.</summary>
+    public TimeSpan QueueStillFor(ContentHash id)
+    {
+        foreach (var open in _readers.Keys.Select(Find).OfType<Wanted>()) Look(open);
+        return _queueMoved is { } moved && Find(id) is not { Rounds: > QueuedRoundsMax } ? setup.Time.GetElapsedTime(moved) : TimeSpan.MaxValue;
+    }
+
     public void Close(ContentHash id)
     {
+        if (Find(id) is { } read) Look(read);
         if (--_readers[id] > 0) return;
         _readers.Remove(id);
         if (Find(id) is not { } want) return;
@@ -87,7 +135,7 @@ internal sealed class Wants(KeeperSetup setup, KeptRecords records, Action chang
         }
     }
 
-    /// <summary>The one to ask for next: one that is open, then one that has not failed, then the smallest.</summary>
+    /// <summary>The one to ask for next: the most urgent, then one that has not failed, then the smallest.</summary>
     public Wanted? Next(Func<Wanted, bool> hasRoom)
     {
         Wanted? next = null;
@@ -98,12 +146,15 @@ internal sealed class Wants(KeeperSetup setup, KeptRecords records, Action chang
         }
         return next;
 
-        static (bool, int, int, long) RankOf(Wanted want) => (!want.IsOpen, want.Batch.Misses, want.Misses, want.Size);
+        static (int, int, int, long) RankOf(Wanted want) => (-want.Urgency, want.Batch.Misses, want.Misses, want.Size);
     }
 
-    /// <summary>Whether it is small enough, and an object that names it has not had its share. References to nothing take none of that.</summary>
-    public bool IsWantedByRule(Wanted want) =>
-        want.SmallSize is { } size && want.By.Exists(obj => records.ShareOf(obj.Id) + size <= setup.Settings.ObjectBytesMax);
+    /// <summary>Whether it is small or asked for, and an object that names it has not had its share. References to nothing take none of that.</summary>
+    public bool IsWantedByRule(Wanted want)
+    {
+        long share = want.SmallSize is null ? setup.Settings.ObjectBytesMax / 5 * 4 : setup.Settings.ObjectBytesMax;   // films leave room for photos
+        return (want.SmallSize ?? want.AskedSize) is { } size && want.By.Exists(obj => records.ShareOf(obj.Id) + size <= share);
+    }
 
     private Wanted Get(ContentHash id, WantBatch batch) => _wants.TryGetValue(id, out var want) ? want : _wants[id] = new(id, batch);
 
@@ -112,4 +163,8 @@ internal sealed class Wants(KeeperSetup setup, KeptRecords records, Action chang
         if (want.Size == 0) want.Running?.Cancel();
         if (want is { IsOpen: false, By.Count: 0 }) _wants.Remove(want.Id);
     }
+
+    private const int AskersMax = 16;
+    private const int QueuedRoundsMax = 12;
+    private static readonly TimeSpan AgainWithin = TimeSpan.FromSeconds(45);   // a reader asks again after at most 35, and others soon only after 60
 }

@@ -27,5 +27,7 @@ internal sealed class Unkept(IAttachmentHost device) : IAttachmentHost, IAttachm
 
     public IDisposable Want(Attachment attachment) => throw new NotSupportedException();
 
+    public Task<TimeSpan> QueueStillForAsync(ContentHash id, CancellationToken cancel) => throw new NotSupportedException();
+
     public Task<bool> IsElsewhereAsync(Attachment attachment, CancellationToken cancel) => Task.FromResult(false);
 }

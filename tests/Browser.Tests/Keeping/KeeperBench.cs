@@ -149,6 +149,7 @@ internal sealed class KeeperBench : IAttachmentHost, IAttachmentPeers
     {
         var peer = await CallAsync("fetch", attachment, from, cancel).ConfigureAwait(false);
         if (peer.IsSilent) return new(TransferOutcome.Silent);
+        if (peer.Line is { } line) await line.CarryAsync(peer.Has.Contains(attachment) ? _logs[attachment] : null, cancel).ConfigureAwait(false);
         if (!peer.Has.Contains(attachment) || AttachmentPayloads.PiecesOf(_logs[attachment][0].Payload) > piecesMax) return new(TransferOutcome.No);
         await ((IPersonHost)Peer).TakeAsync(attachment, _logs[attachment]).ConfigureAwait(false);
         return new(TransferOutcome.Whole, PeerHasAll: true);
@@ -190,6 +191,9 @@ internal sealed record ScriptedPeer(KeyId Key, bool IsRelay)
     public HashSet<ContentHash> Has { get; } = [];
 
     public CopyRank Rank { get; init; } = CopyRank.Relay;
+
+    /// <summary>Null if a fetch takes no time.</summary>
+    public PieceLine? Line { get; set; }
 
     public bool TakesPart { get; set; } = true;
 

@@ -42,6 +42,23 @@ public sealed class KeptTogetherTests
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task A_large_file_passes_a_hub_when_it_is_opened()
+    {
+        var settings = new HhsSettings
+        {
+            Introduce = false, Attachments = new() { FetchMax = 1000, FreeMin = 0 }, Objects = new() { FetchTimeout = Hang.Wait },
+        };
+        await using var hub = await HhsNode.StartAsync(settings with { Listen = Listening.Listen });
+        settings = settings with { Peers = [hub.Address()] };
+        await using HhsNode ann = await HhsNode.StartAsync(settings), bob = await HhsNode.StartAsync(settings);
+        var (album, film) = (await hub.CreateRecordAsync(), await ann.Attachments.AddAsync(new MemoryStream(Bytes), "party.mp4"));
+        await new RecordHandle(await ann.OpenAsync(album.Id)).SetAsync("party", film.ToLiteral());
+        await bob.OpenAsync(album.Id);
+        await Eventually.Holds(async () => await bob.Kept.ListAsync(album.Id) is [_], "Bob has the reference");
+        Assert.Equal(Bytes, await ReadAsync(bob.Attachments, film));
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task A_page_hands_a_photo_to_a_relay_and_leaves_and_a_page_with_a_part_gets_it()
     {
         await using var relay = await HhsNode.StartAsync(Listening with { Relay = new() { Enabled = true } });

@@ -99,7 +99,8 @@ internal sealed class FetchCommand(Report report, TransferBar bar, SavedFiles? f
                 if (!isConnected && (isHopeless || silence.Elapsed > patience))
                     throw Stopped(ExitCode.Network, "no peer is connected", "Give a --peer KEYID@ws://HOST:PORT that has it");
                 if (silence.Elapsed > patience)
-                    throw Stopped(ExitCode.NotFound, $"no connected peer has sent anything for {patience.TotalSeconds:0} s", "Repeat the command to go on");
+                    throw Stopped(ExitCode.NotFound, $"no connected peer has sent anything for {patience.TotalSeconds:0} s",
+                        "Repeat the command to go on. A device that has the file must be online, and a node in between must have room for it");
             }
         }
         catch (OperationCanceledException stopped) when (_left.Count > 0)
