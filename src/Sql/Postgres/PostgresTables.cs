@@ -2,6 +2,7 @@ using System.Data;
 using System.Data.Common;
 using System.Globalization;
 using System.Text;
+using Hhs.Actors.Journal.Postgres;
 using Hhs.Sql.Kept;
 using Npgsql;
 
@@ -136,7 +137,7 @@ internal sealed class PostgresTables : TablesDatabase
 
     /// <inheritdoc/>
     public override string? WordsOf(DbException failure) =>
-        failure is PostgresException said && !ForNow.Contains(said.SqlState) ? said.MessageText : null;
+        failure is PostgresException said && !ForNow.Contains(said.SqlState) && !PostgresFaults.IsAwayBehindPooler(said) ? said.MessageText : null;
 
     /// <inheritdoc/>
     /// <remarks>Whoever was allowed to read it still is.</remarks>

@@ -1,11 +1,13 @@
 using System.Net.Sockets;
+using System.Security.Authentication;
+using System.Text.RegularExpressions;
 using Hhs.Model.Hashing;
 using Npgsql;
 
 namespace Hhs.Actors.Journal.Postgres;
 
 /// <summary>Turns the server's codes and the network's failures into faults that say what to do.</summary>
-internal static class PostgresFaults
+internal static partial class PostgresFaults
 {
     /// <summary>The server refused a batch of an old epoch, see <see cref="PostgresSchema"/>.</summary>
     internal const string FencedState = "HHS01";
@@ -16,6 +18,7 @@ internal static class PostgresFaults
         PostgresException { SqlState: PostgresErrorCodes.ReadOnlySqlTransaction or PostgresErrorCodes.LockNotAvailable or PostgresErrorCodes.QueryCanceled
             or PostgresErrorCodes.TooManyConnections } => true,
         PostgresException { SqlState: PostgresErrorCodes.DiskFull or PostgresErrorCodes.OutOfMemory } => false,   // Npgsql would try these again, too
+        PostgresException said when IsAwayBehindPooler(said) => true,
         NpgsqlException { IsTransient: true } => true,
         NpgsqlException { InnerException: IOException or SocketException or TimeoutException } => true,
         // Of several servers in Host=a,b none takes writes: each has failed, or each is known to be away or a standby.
@@ -25,6 +28,11 @@ internal static class PostgresFaults
         InvalidOperationException or ObjectDisposedException => false,
         _ => failure is IOException or SocketException or TimeoutException,
     };
+
+    /// <summary>Whether PgBouncer says that it has no server for us at the moment.</summary>
+    /// <remarks>It has one code for all its errors, so only the words tell a refused login from an outage. PostgreSQL's own errors name a routine.</remarks>
+    internal static bool IsAwayBehindPooler(PostgresException said) =>
+        said is { SqlState: PostgresErrorCodes.ProtocolViolation, Routine: null } && !RefusedLogin().IsMatch(said.MessageText);
 
     /// <summary>Whether the server is well, and has something else to do first.</summary>
     internal static bool IsTaken(Exception failure) =>
@@ -43,6 +51,7 @@ internal static class PostgresFaults
             _ => JournalFault.InputOutput,
         } : JournalFault.InputOutput;
         string detail = failure is PostgresException known ? $"{known.MessageText} (SQLSTATE {known.SqlState})" : failure.Message.TrimEnd('.');
+        if (failure.InnerException is AuthenticationException) detail += ": its certificate has to fit the host, and sslrootcert or ~/.postgresql/root.crt";
         return Of(fault, store, detail, failure, fault == JournalFault.Full || MayPass(failure));
     }
 
@@ -64,4 +73,7 @@ internal static class PostgresFaults
         JournalFault.Unwritable => "Check user, password, database and privileges: docs/operations/postgresql.md lists what is needed.",
         _ => "",
     };
+
+    [GeneratedRegex("authentication failed|no such (database|user)|does not exist|login rejected|not allowed|SSL required|unsupported|wrong password")]
+    private static partial Regex RefusedLogin();
 }

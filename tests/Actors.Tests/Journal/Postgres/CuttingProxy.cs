@@ -10,6 +10,7 @@ internal sealed class CuttingProxy : IDisposable
     private readonly int _server;
     private readonly List<TcpClient> _open = [];
     private volatile Cut _cut;
+    private volatile PoolerError? _poolerError;
     private bool _isAway;
     private int _turnedAway;
 
@@ -50,8 +51,16 @@ internal sealed class CuttingProxy : IDisposable
         CutAll();
     }
 
+    /// <summary>The same behind PgBouncer, which stays and answers each new connection so.</summary>
+    internal void GoAway(PoolerError error)
+    {
+        _poolerError = error;
+        CutAll();
+    }
+
     internal void ComeBack()
     {
+        _poolerError = null;
         lock (_open) _isAway = false;
     }
 
@@ -72,6 +81,11 @@ internal sealed class CuttingProxy : IDisposable
             while (true)
             {
                 var client = await _listener.AcceptTcpClientAsync();
+                if (_poolerError is { } error)
+                {
+                    _ = error.TellAsync(client);
+                    continue;
+                }
                 var server = new TcpClient();
                 await server.ConnectAsync(IPAddress.Loopback, _server);
                 if (!TryKeep(client, server)) continue;

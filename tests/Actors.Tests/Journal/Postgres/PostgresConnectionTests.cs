@@ -122,6 +122,43 @@ public sealed class PostgresConnectionTests(SharedPostgres shared) : IDisposable
         Assert.Empty(told);   // not that it answers again
     }
 
+    [Theory(Timeout = Hang.Test)]
+    [InlineData("server login has been failing, try again later (server_login_retry)", true)]
+    [InlineData("server login has been failing, cached error: connect failed (server_login_retry)", false)]
+    [InlineData("server conn crashed?", true)]
+    [InlineData("query_wait_timeout", true)]
+    [InlineData("no more connections allowed (max_client_conn)", false)]
+    public async Task Reads_and_writes_wait_for_a_server_that_is_away_behind_PgBouncer(string words, bool isAfterLogin)
+    {
+        var told = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
+        using var journal = PostgresJournal.Open(Through, what => told.TrySetResult(what));
+        journal.Append(ObjectId(1), Entry("a"));
+        _proxy.GoAway(new(words, isAfterLogin));
+        var writing = Task.Run(() => journal.Append(ObjectId(1), Entry("b")), TestContext.Current.CancellationToken);
+        var reading = Task.Run(() => journal.TryReadPayload(ObjectId(1), Entry("a").Entry, out _), TestContext.Current.CancellationToken);
+
+        await await Task.WhenAny(writing, reading, told.Task);
+        Assert.Contains(words, await told.Task, StringComparison.Ordinal);
+        _proxy.ComeBack();
+
+        await writing;
+        Assert.True(await reading);
+        Assert.Equal(2, journal.Names(ObjectId(1)).Length);
+    }
+
+    [Theory]
+    [InlineData("password authentication failed")]
+    [InlineData("SASL authentication failed")]
+    [InlineData("no such database: shop")]
+    [InlineData("unsupported startup parameter: options")]
+    public void A_login_that_PgBouncer_refuses_is_no_outage(string words)
+    {
+        _proxy.GoAway(new(words));
+        var refused = Assert.Throws<JournalException>(() => PostgresJournal.Open(Through));
+        Assert.False(refused.MayPass);
+        Assert.Contains(words, refused.Message, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void A_server_that_stays_away_is_told_without_the_password()
     {
