@@ -83,6 +83,6 @@ public sealed class AddressTests
     {
         static string[] Sorted(string settings) => [.. new NpgsqlConnectionStringBuilder(settings).ToString().Split(';').Order(StringComparer.Ordinal)];
 
-        Assert.Equal(Sorted(npgsql), Sorted(PostgresAddress.Read(address)));
+        Assert.Equal(Sorted($"GSS Encryption Mode=Disable;{npgsql}"), Sorted(PostgresAddress.Read(address)));
     }
 }

@@ -85,8 +85,7 @@ public sealed record JournalSettings
             LockPatience = read.Time("hhs.journal.postgresql.lock-patience"),
         };
         bool isUsed = Chosen(read) == JournalProvider.PostgreSql || settings.ConnectionString.Length > 0;
-        var toCheck = isUsed ? settings : settings with { ConnectionString = "Host=unused" };
-        if (toCheck.Nonsense() is { } why) throw new ConfigurationException($"hhs.journal.postgresql.{why}");
+        if ((isUsed ? settings.Nonsense() : settings.BadNames()) is { } why) throw new ConfigurationException($"hhs.journal.postgresql.{why}");
         return settings;
     }
 }

@@ -3,6 +3,7 @@ using Akka.Configuration;
 using Akka.Event;
 using Akka.Persistence.Sql;
 using Hhs.Actors.Journal;
+using Hhs.Actors.Journal.Postgres;
 
 namespace Hhs.Cluster.Journal;
 
@@ -21,6 +22,7 @@ internal sealed class JournalSystem : IDisposable
     {
         Store = $"{settings.Plugin} ({settings.ProviderName})";
         var config = ConfigurationFactory.ParseString(Ours)
+            .WithFallback(ConfigurationFactory.ParseString($"{settings.Plugin}.connection-string = {Quoted(ConnectionStringOf(settings))}"))
             .WithFallback(ConfigurationFactory.ParseString($"{settings.Plugin} {{\n{OfThePlugin}\nplugin-id = \"{settings.Plugin}\"\n}}"))
             .WithFallback(settings.Config)
             .WithFallback(SqlPersistence.DefaultConfiguration)
@@ -49,6 +51,23 @@ internal sealed class JournalSystem : IDisposable
     internal string? LastError => _lastError;
 
     public void Dispose() => System.Terminate().Wait();
+
+    /// <summary>The plugin's connection string. For PostgreSQL it gets the defaults of our own store, such as PGSSLMODE.</summary>
+    internal static string ConnectionStringOf(AkkaPersistenceSettings settings)
+    {
+        string given = settings.Config.GetString(settings.Plugin + ".connection-string");
+        try
+        {
+            return settings.IsShared ? ConnectionText.Read(given).ConnectionString : given;
+        }
+        catch (ArgumentException wrong)
+        {
+            throw new ConfigurationException($"{settings.Plugin}.connection-string: {wrong.Message}");
+        }
+    }
+
+    /// <summary>A text as HOCON quotes it: a connection string may hold a password of any characters.</summary>
+    internal static string Quoted(string text) => $"\"{text.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)}\"";
 
     private sealed class Listener : ReceiveActor
     {

@@ -1,6 +1,7 @@
 using Akka.Configuration;
 using Akka.Persistence.Sql;
 using Hhs.Actors.Journal;
+using Hhs.Cluster.Journal;
 
 namespace Hhs.Cluster.Placement;
 
@@ -19,7 +20,7 @@ internal static class RememberedEntities
         {
             JournalProvider.AkkaPersistence => config.WithFallback(Of(
                 akkas.ProviderName,
-                akkas.Config.GetString(akkas.Plugin + ".connection-string"),
+                JournalSystem.ConnectionStringOf(akkas),
                 akkas.Config.GetString(akkas.Plugin + ".default.schema-name") ?? "")),
             JournalProvider.PostgreSql => config.WithFallback(Of("PostgreSQL.15", journal.PostgreSql.BoundedConnectionString, journal.PostgreSql.Schema)),
             _ => config,
@@ -31,10 +32,10 @@ internal static class RememberedEntities
         string Section(string table, string more) =>
             $$"""
             {
-              connection-string = {{Quoted(connectionString)}}
-              provider-name = {{Quoted(provider)}}
+              connection-string = {{JournalSystem.Quoted(connectionString)}}
+              provider-name = {{JournalSystem.Quoted(provider)}}
               default {
-                schema-name = {{(schema.Length > 0 ? Quoted(schema) : "null")}}
+                schema-name = {{(schema.Length > 0 ? JournalSystem.Quoted(schema) : "null")}}
                 {{table}}
               }
               {{more}}
@@ -66,9 +67,6 @@ internal static class RememberedEntities
             .WithFallback(SqlPersistence.DefaultConfiguration)
             .WithFallback(Akka.Persistence.Persistence.DefaultConfig());
     }
-
-    // As HOCON quotes: a connection string may hold a password of any characters.
-    private static string Quoted(string text) => $"\"{text.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)}\"";
 
     private const string Journal = "akka.persistence.journal.hhs-sharding", Snapshots = "akka.persistence.snapshot-store.hhs-sharding";
 }

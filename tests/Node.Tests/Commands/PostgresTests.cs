@@ -29,6 +29,43 @@ public sealed class PostgresTests
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task A_server_without_TLS_is_refused_where_PGSSLMODE_asks_for_it()
+    {
+        Assert.SkipWhen(PostgresServer.Missing is not null, PostgresServer.Missing ?? "");
+        using var server = PostgresServer.Start();
+        using var data = new DataFolder();
+        string address = $"postgresql://postgres@127.0.0.1:{server.Port}/postgres";
+        string config = data.Write("hhs.conf", $$"""
+            hhs.journal { provider = postgresql, postgresql.connection-string = "{{address}}" }
+            """);
+        await using var creating = HhsProcess.StartWith(("PGSSLMODE", "verify-full"), "create", "set", "s", "--data", data.Path, "--config", config);
+        Assert.Equal(4, await creating.EndAsync());
+        Assert.Contains("SSL", creating.Errors, StringComparison.Ordinal);
+        Assert.Equal(0L, server.Sql("SELECT count(*) FROM pg_namespace WHERE nspname = 'hhs'"));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Variables_of_libpq_do_not_matter_to_a_store_in_SQLite()
+    {
+        using var data = new DataFolder();
+        await using var creating = HhsProcess.StartWith(("PGSSLMODE", "nonsense"), "create", "set", "s", "--data", data.Path, "--config", data.Write("hhs.conf", "hhs.name = Ann"));
+        Assert.Equal(0, await creating.EndAsync());
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Variables_of_libpq_count_for_Akka_Persistence_too()
+    {
+        using var data = new DataFolder();
+        string config = data.Write("hhs.conf", """
+            hhs.journal.provider = akka-persistence
+            akka.persistence.journal.sql { connection-string = "Host=127.0.0.1;Port=1", provider-name = "PostgreSQL.15" }
+            """);
+        await using var creating = HhsProcess.StartWith(("PGSSLMODE", "nonsense"), "create", "set", "s", "--data", data.Path, "--config", config);
+        Assert.Equal(2, await creating.EndAsync());
+        Assert.Contains("PGSSLMODE", creating.Errors, StringComparison.Ordinal);
+    }
+
+    [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
     public async Task What_the_page_says_about_backup_and_restore_works_after_a_crash()
     {

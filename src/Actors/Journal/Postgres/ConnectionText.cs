@@ -14,8 +14,9 @@ internal static partial class ConnectionText
     /// <summary>The settings that an address names.</summary>
     /// <param name="address">The address.</param>
     /// <param name="isShown">Whether a refusal may repeat an option that is unknown. The address of a store is shown nowhere.</param>
+    /// <param name="environment">The defaults of what the address leaves out; null for those of this process.</param>
     /// <exception cref="ArgumentException">It is written wrong, or has an option that is unknown.</exception>
-    public static NpgsqlConnectionStringBuilder Read(string address, bool isShown = false)
+    public static NpgsqlConnectionStringBuilder Read(string address, bool isShown = false, LibpqEnvironment? environment = null)
     {
         address = address.Trim();
         var options = address switch
@@ -24,7 +25,8 @@ internal static partial class ConnectionText
             _ when IsKeywords(address) => OfKeywords(address),
             _ => OfNpgsql(address),
         };
-        var settings = LibpqOptions.Read(options, isShown);
+        environment ??= new(Environment.GetEnvironmentVariable);
+        var settings = LibpqOptions.Read(options, isShown, environment, isLibpq: IsUri(address) || IsKeywords(address));
         // Messages name the host. One with these signs is some other part of the address.
         return settings.Host is [_, .. var rest] && rest.AsSpan().ContainsAny('@', '=') ? throw new ArgumentException(Form) : settings;
     }

@@ -11,25 +11,33 @@ internal static partial class LibpqOptions
     /// <summary>Npgsql's settings for some options. The last value of an option counts.</summary>
     /// <param name="options">The options.</param>
     /// <param name="isShown">Whether a refusal may repeat one.</param>
+    /// <param name="environment">The defaults of options that are not given.</param>
+    /// <param name="isLibpq">Whether the address is one for psql. Npgsql's form has its own defaults for host, port and database.</param>
     /// <exception cref="ArgumentException">An option or its value is unknown, or asks for a check that Npgsql cannot make.</exception>
-    public static NpgsqlConnectionStringBuilder Read(IReadOnlyList<(string Name, string Value)> options, bool isShown)
+    public static NpgsqlConnectionStringBuilder Read(
+        IReadOnlyList<(string Name, string Value)> options, bool isShown, LibpqEnvironment environment, bool isLibpq)
     {
-        var settings = new NpgsqlConnectionStringBuilder();
+        // Npgsql would try Kerberos first, and .NET prints an error wherever its library is missing, as in containers.
+        var settings = new NpgsqlConnectionStringBuilder { GssEncryptionMode = GssEncryptionMode.Disable };
         var given = new Dictionary<string, string>(StringComparer.OrdinalIgnoreCase);
-        foreach (var (name, value) in options)
+        var named = options.Select(option => option.Name == "hostaddr" ? "host" : option.Name).ToHashSet(StringComparer.OrdinalIgnoreCase);
+        var defaults = environment.Options(withPlace: isLibpq).Where(each => !named.Contains(each.Name));
+        foreach (var (variable, name, value) in defaults.Concat(options.Select(option => ("", option.Name, option.Value))))
         {
-            if (Unsupported.Contains(name, StringComparer.OrdinalIgnoreCase)) throw new ArgumentException($"the option {name} of libpq is not supported");
+            string from = variable == "" ? "" : $"the variable {variable} is set: ";
+            if (Unsupported.Contains(name, StringComparer.OrdinalIgnoreCase)) throw new ArgumentException($"{from}the option {name} of libpq is not supported");
             try
             {
                 Set(settings, name, value);
             }
             catch (Exception wrong) when (wrong is ArgumentException or FormatException or InvalidCastException or OverflowException)
             {
-                throw new ArgumentException(WhyNot(name, value, isHidden: !isShown || given.Keys.Any(IsSecret) || options.Any(HasAt)));
+                throw new ArgumentException(from + WhyNot(name, value, isHidden: !isShown || given.Keys.Any(IsSecret) || options.Any(HasAt)));
             }
             given[name] = value;
         }
         Combine(settings, given);
+        ChooseAuthority(settings, environment);
         return settings;
     }
 
@@ -63,7 +71,7 @@ internal static partial class LibpqOptions
     private static void Combine(NpgsqlConnectionStringBuilder settings, Dictionary<string, string> given)
     {
         if (given.TryGetValue("hostaddr", out string? number))
-            settings.Host = settings.Host is null ? number : throw new ArgumentException("name either host or hostaddr");
+            settings.Host = settings.Host is null ? number : throw new ArgumentException("name either host or hostaddr (PGHOSTADDR)");
         if (given.GetValueOrDefault("port", "").Split(',') is { Length: > 1 } ports)
         {
             string[] hosts = settings.Host?.Split(',') ?? [];
@@ -73,9 +81,20 @@ internal static partial class LibpqOptions
         if (settings.Host?.Contains(',', StringComparison.Ordinal) != true) settings.TargetSessionAttributes = null;   // Npgsql refuses it for one host
         if (given.GetValueOrDefault("keepalives") == "0") (settings.TcpKeepAliveTime, settings.TcpKeepAliveInterval) = (0, 0);
         else if (given.ContainsKey("keepalives_interval") && settings.TcpKeepAliveTime == 0) settings.TcpKeepAliveTime = KeepAliveIdleSeconds;
-        if (given.GetValueOrDefault("sslrootcert") is not { Length: > 0 } authority) return;
-        if (authority == "system") (settings.RootCertificate, settings.SslMode) = (null, SslMode.VerifyFull);
-        else if (settings.SslMode == SslMode.Require) settings.SslMode = SslMode.VerifyCA;   // as libpq: an authority that is named is checked
+    }
+
+    private static void ChooseAuthority(NpgsqlConnectionStringBuilder settings, LibpqEnvironment environment)
+    {
+        if (settings.RootCertificate == "system")
+        {
+            // Npgsql would trust the file that the variable names, and takes "system" for a file, too.
+            if (environment.Of("PGSSLROOTCERT") != "") throw new ArgumentException("unset PGSSLROOTCERT, and write sslrootcert=system into the address");
+            (settings.RootCertificate, settings.SslMode) = (null, SslMode.VerifyFull);
+        }
+        bool hasAuthority = settings.RootCertificate is { Length: > 0 } || environment.Has("root.crt");
+        if (hasAuthority && settings.SslMode == SslMode.Require) settings.SslMode = SslMode.VerifyCA;   // as libpq: an authority that is there is checked
+        if (hasAuthority && settings.SslMode >= SslMode.VerifyCA && environment.Has("root.crl"))
+            throw new ArgumentException("libpq's revocation list ~/.postgresql/root.crl is not supported: run this program as a user without one");
     }
 
     // A '&', ';' or '?' in a password makes its rest look like an option.

@@ -31,10 +31,14 @@ public sealed partial record PostgresSettings
         }
     }
 
+    /// <summary>What is wrong with them whether or not they are used; null if nothing is.</summary>
+    internal string? BadNames() =>
+        SchemaName().IsMatch(Schema) ? null : $"schema: '{Schema}' is no name of small letters, digits and underscores (at most 63, no digit first)";
+
     /// <summary>Why these settings cannot be used; null if they can.</summary>
     internal string? Nonsense()
     {
-        if (!SchemaName().IsMatch(Schema)) return $"schema: '{Schema}' is no name of small letters, digits and underscores (at most 63, no digit first)";
+        if (BadNames() is { } why) return why;
         try
         {
             return ConnectionText.Read(ConnectionString).Host is { Length: > 0 } ? null : "connection-string: it names no Host";

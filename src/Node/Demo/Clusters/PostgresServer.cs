@@ -32,7 +32,8 @@ internal sealed class PostgresServer : IDisposable
 
     /// <summary>The same server, seen at another port.</summary>
     public static string ConnectionStringAt(int port) =>
-        $"Host=127.0.0.1;Port={port.ToString(CultureInfo.InvariantCulture)};Username=postgres;Database=postgres;Timeout=30";
+        $"Host=127.0.0.1;Port={port.ToString(CultureInfo.InvariantCulture)};Username=postgres;Database=postgres;Timeout=30"
+        + ";SSL Mode=Disable;GSS Encryption Mode=Disable";   // it has neither, whatever PGSSLMODE asks of real servers
 
     /// <summary>Makes a new database cluster and starts it.</summary>
     /// <exception cref="InvalidOperationException">It did not start; the message has what it said.</exception>
