@@ -1,3 +1,4 @@
+using Hhs.Actors;
 using Hhs.Actors.Journal;
 
 namespace Hhs.Files;

@@ -94,7 +94,7 @@ public static class IdentityFile
     {
         byte[] text = passphrase.Length == 0 ? Plain(key) : SealedIdentity.Seal(key, passphrase, cost).Write();
         // A link stays, and no key without a passphrase behind it.
-        if (File.Exists(path) && File.ResolveLinkTarget(path, returnFinalTarget: true) is { } target) path = target.FullName;
+        if (File.Exists(path)) path = RealPath.Of(path);
         using var turn = TakeTurn(path);
         if (PublicKeyOf(path) is { } there && there.KeyId != key.KeyId)
             throw new IdentityFileException($"{path} has another identity by now, and was left alone");

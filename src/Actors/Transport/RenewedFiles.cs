@@ -10,7 +10,7 @@ internal sealed class RenewedFiles<T>
     private readonly Func<T> _read;
     private readonly Action<string>? _warn;
     private readonly Lock _lock = new();
-    private DateTime[] _written;
+    private Stamp[] _written;
     private T _inUse;
     private string? _trouble;
 
@@ -36,7 +36,7 @@ internal sealed class RenewedFiles<T>
         }
     }
 
-    private void Renew(DateTime[] written)
+    private void Renew(Stamp[] written)
     {
         try
         {
@@ -53,18 +53,21 @@ internal sealed class RenewedFiles<T>
         _trouble = null;
     }
 
-    private DateTime[] Written() => [.. _files.Select(WrittenAt)];
+    private Stamp[] Written() => [.. _files.Select(StampOf)];
 
-    // Kubernetes renews a secret behind a link that stays as it is.
-    private static DateTime WrittenAt(string file)
+    // Certbot and Kubernetes renew by pointing a link at other files, whose times may be the same.
+    private static Stamp StampOf(string file)
     {
         try
         {
-            return (File.ResolveLinkTarget(file, returnFinalTarget: true) ?? new FileInfo(file)).LastWriteTimeUtc;
+            string real = RealPath.Of(file);
+            return new(real, File.GetLastWriteTimeUtc(real));
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or ArgumentException)
         {
             return default;   // reading it says what is wrong
         }
     }
+
+    private readonly record struct Stamp(string Path, DateTime WrittenAt);
 }

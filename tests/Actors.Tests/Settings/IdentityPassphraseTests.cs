@@ -81,6 +81,18 @@ public sealed class IdentityPassphraseTests : IDisposable
         Assert.Equal(before, File.ReadAllText(Identity));
     }
 
+    [Fact]
+    public void A_relative_link_in_a_linked_folder_leads_to_the_file_that_gets_the_passphrase()
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "a link needs a privilege there");
+        var key = IdentityFile.LoadOrCreate(Identity);
+        string real = _folder.CreateSubdirectory("live").FullName, linked = Path.Combine(_folder.CreateSubdirectory("etc").FullName, "hhs");
+        File.CreateSymbolicLink(Path.Combine(real, "link.json"), $"../{IdentityFile.Name}");
+        Directory.CreateSymbolicLink(linked, real);
+        IdentityFile.Save(Path.Combine(linked, "link.json"), key, "one", Cheap);
+        Assert.True(IdentityFile.HasPassphrase(Identity));
+    }
+
     // Without asking for the passphrase, and so before anything is derived.
     [Theory]
     [InlineData("\"memoryKiB\":8", "\"memoryKiB\":2147483647")]

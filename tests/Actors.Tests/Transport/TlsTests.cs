@@ -106,6 +106,43 @@ public sealed class TlsTransportTests : TransportContract, IClassFixture<TestCer
         static string LinkTo(string file) => File.CreateSymbolicLink(file + ".link", Path.GetFileName(file)).FullName;
     }
 
+    [Theory]
+    [InlineData("etc/tls", "../../archive/{0}", "live/site")]   // certbot, behind a linked folder
+    [InlineData("live/site", "../../archive/{0}", "live/site")]
+    [InlineData("live/site", "..data", "live/site/..data")]     // Kubernetes
+    public async Task A_link_that_is_pointed_at_renewed_files_is_followed_although_they_are_no_newer(string given, string target, string renewed)
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "a link needs a privilege there");
+        string root = Directory.CreateDirectory(Path.Combine(Path.GetDirectoryName(_certificates.Ca)!, Path.GetRandomFileName())).FullName;
+        foreach (string folder in (string[])["etc", "live/site", "archive/old", "archive/new"]) Directory.CreateDirectory(In(folder));
+        Directory.CreateSymbolicLink(In("etc/tls"), In("live/site"));
+        Renew("old", _certificates.Issue("pointed", day: -5, IPAddress.Loopback));
+        await using var server = await Listen(new() { Certificate = In($"{given}/crt"), Key = In($"{given}/key") });
+        Assert.Contains("expired", await Refusal(server, _certificates.Tls), StringComparison.Ordinal);
+
+        Renew("new", _certificates.Tls);
+        await Connects(server, _certificates.Tls);
+
+        string In(string path) => Path.Combine(root, path);
+
+        void Renew(string version, TlsSettings issued)
+        {
+            if (renewed.EndsWith(target, StringComparison.Ordinal)) Point(renewed, $"../../archive/{version}");
+            foreach (var (name, file) in (ReadOnlySpan<(string, string)>)[("crt", issued.Certificate!), ("key", issued.Key!)])
+            {
+                File.Copy(file, In($"archive/{version}/{name}"));
+                File.SetLastWriteTimeUtc(In($"archive/{version}/{name}"), DateTime.UnixEpoch);
+                Point($"live/site/{name}", $"{target.Replace("{0}", version, StringComparison.Ordinal)}/{name}");
+            }
+        }
+
+        void Point(string link, string to)
+        {
+            File.Delete(In(link));
+            File.CreateSymbolicLink(In(link), to);
+        }
+    }
+
     [Fact]
     public async Task A_renewal_that_is_half_written_leaves_the_old_certificate_in_use()
     {

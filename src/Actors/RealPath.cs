@@ -1,4 +1,4 @@
-namespace Hhs.Actors.Journal;
+namespace Hhs.Actors;
 
 /// <summary>Path without symbolic links, as the system follows them.</summary>
 /// <remarks>.NET takes <c>..</c> in a link by its text. That leads elsewhere if the link's own folder was reached by a link.</remarks>
