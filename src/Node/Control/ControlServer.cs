@@ -40,16 +40,28 @@ internal sealed class ControlServer : IAsyncDisposable
     /// <summary>Whether a socket can be there: the system bounds the length of its path.</summary>
     public static bool CanBeIn(string dataDirectory) => System.Text.Encoding.UTF8.GetByteCount(PathIn(dataDirectory)) <= PathBytesMax;
 
-    /// <summary>Listens; null where no socket can be, and the node then works without it.</summary>
-    public static ControlServer? Start(HhsNode node, HhsSettings settings, StoreCommands commands)
+    /// <summary>Listens; null where no socket can be. The node then works without it, and <c>warn</c> is told why.</summary>
+    public static ControlServer? Start(HhsNode node, HhsSettings settings, StoreCommands commands, Action<string>? warn = null)
     {
-        if (settings.DataDirectory is not { } folder || !CanBeIn(folder)) return null;
+        if (settings.DataDirectory is not { } folder) return null;
         string path = PathIn(folder);
-        File.Delete(path);
-        var listener = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-        listener.Bind(new UnixDomainSocketEndPoint(path));
-        if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserWrite);
-        listener.Listen(WaitingMax);
+        Socket? listener = null;
+        try
+        {
+            if (!CanBeIn(folder)) throw new PathTooLongException($"its path has more than {PathBytesMax} bytes");
+            File.Delete(path);
+            listener = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+            listener.Bind(new UnixDomainSocketEndPoint(path));
+            if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserWrite);
+            listener.Listen(WaitingMax);
+        }
+        catch (Exception failure) when (failure is SocketException or IOException or UnauthorizedAccessException or ArgumentOutOfRangeException)
+        {
+            listener?.Dispose();   // some file systems have no sockets, such as Windows' drives under WSL
+            warn?.Invoke($"other commands cannot reach this node, since {path} cannot be a socket: {failure.Message.TrimEnd('.')}. "
+                + "Stop the node before you write or ask for its peers, or move the data folder to a short path on a local disk");
+            return null;
+        }
         CommandIo.Install();
         return new(node, settings, commands, listener, path);
     }
@@ -149,7 +161,7 @@ internal sealed class ControlServer : IAsyncDisposable
         {
             File.Delete(_path);
         }
-        catch (IOException)
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
             // The folder has gone, or its disk, and the socket with it.
         }

@@ -88,6 +88,21 @@ public sealed class ControlTests
         Assert.Equal(0, (await data.HhsAsync("add", "s", "milk")).Code);
     }
 
+    [Theory(Timeout = Hang.Test)]
+    [InlineData(1)]
+    [InlineData(100)]
+    public async Task A_node_serves_where_no_socket_can_be_and_says_what_is_missing(int nameLength)
+    {
+        using var data = new DataFolder();
+        string folder = Path.Combine(data.Path, new string('x', nameLength));
+        if (nameLength == 1) Directory.CreateDirectory(Path.Combine(folder, "control.sock"));
+        await using var serving = HhsProcess.Start([.. Serve, "--data", folder]);
+        await serving.LineWithAsync("listening");
+        serving.Signal("TERM");
+        Assert.Equal(0, await serving.EndAsync());
+        Assert.Contains("other commands cannot reach this node", serving.Errors, StringComparison.Ordinal);
+    }
+
     [Fact(Timeout = Hang.Test)]
     public async Task Rubbish_on_the_socket_ends_that_connection_and_nothing_else()
     {

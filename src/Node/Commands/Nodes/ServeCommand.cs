@@ -90,7 +90,7 @@ internal static class ServeCommand
         if (context.IsInCluster) node.AbandonCalls();   // commands have had their time when the control socket is closed
         node.Keeper.FetchAll();
         await using var tables = context.IsInCluster ? null : KeptFiles.Start(node, trouble => Failure.Warn(Console.Error, context.Report.Json, trouble));
-        await using var control = ControlServer.Start(node, settings, commands);
+        await using var control = ControlServer.Start(node, settings, commands, trouble => Failure.Warn(Console.Error, context.Report.Json, trouble));
         await using var health = healthAt is null ? null : await HealthEndpoint.StartAsync(healthAt, node, metrics!);
         PeerTrouble.Watch(node, context.Report.Json);
         if (PhraseNotes.Warning(node.Journal) is { } phrase) Failure.Warn(Console.Error, context.Report.Json, phrase);
