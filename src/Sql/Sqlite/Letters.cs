@@ -1,18 +1,20 @@
 using System.Globalization;
 using System.Text;
+using System.Text.RegularExpressions;
 using ADRaffy.ENSNormalize;
 using Microsoft.Data.Sqlite;
 
 namespace Hhs.Sql.Sqlite;
 
 /// <summary>Letters of all languages for SQLite, whose <c>lower</c>, <c>upper</c>, <c>like</c> and <c>nocase</c> know those of English alone.</summary>
-internal static class Letters
+/// <remarks>.NET maps one letter to one. Unicode's SpecialCasing.txt has the others: final sigma, ß, ligatures, and the Turkish İ and ı.</remarks>
+internal static partial class Letters
 {
     /// <summary>Has a connection know them.</summary>
     public static void Teach(SqliteConnection database)
     {
-        database.CreateFunction("lower", (string? text) => text?.ToLowerInvariant(), isDeterministic: true);
-        database.CreateFunction("upper", (string? text) => text?.ToUpperInvariant(), isDeterministic: true);
+        database.CreateFunction("lower", (string? text) => text is null ? null : Lower(text), isDeterministic: true);
+        database.CreateFunction("upper", (string? text) => text is null ? null : Upper(text), isDeterministic: true);
         database.CreateFunction("like", (string? pattern, string? text) => IsLike(pattern, text, null), isDeterministic: true);
         database.CreateFunction(
             "like", (string? pattern, string? text, string? escape) => IsLike(pattern, text, escape?.FirstOrDefault()), isDeterministic: true);
@@ -23,16 +25,18 @@ internal static class Letters
     private static bool? IsLike(string? pattern, string? text, char? escape)
     {
         if (pattern is null || text is null) return null;
-        (pattern, text) = (Composed(pattern), Composed(text));
+        // One character can be several units: ß is SS, and one beyond the first 65,536 is two.
+        bool[] isInner = Ascii.IsValid(text) ? [] : [.. Composed(text).EnumerateRunes().SelectMany(one => Folded($"{one}").Select((_, i) => i > 0))];
+        (pattern, text, escape) = (Folded(pattern), Folded(text), escape is { } sign ? Folded($"{sign}")[0] : null);
         int at = 0, read = 0, retry = -1, from = 0;   // after the last %, and up to where that reaches
         while (read < text.Length)
         {
             bool isPlain = at < pattern.Length && pattern[at] == escape && at + 1 < pattern.Length;
             if (at < pattern.Length && pattern[at] == '%' && !isPlain) (retry, from) = (++at, read);
-            else if (at < pattern.Length && ((pattern[at] == '_' && !isPlain) || AreSame(pattern[isPlain ? at + 1 : at], text[read])))
+            else if (at < pattern.Length && ((pattern[at] == '_' && !isPlain) || pattern[isPlain ? at + 1 : at] == text[read]))
             {
-                // A character beyond the first 65,536 is two units.
-                read += pattern[at] == '_' && !isPlain && char.IsHighSurrogate(text[read]) && read + 1 < text.Length ? 2 : 1;
+                read++;
+                while (pattern[at] == '_' && !isPlain && read < isInner.Length && isInner[read]) read++;
                 at += isPlain ? 2 : 1;
             }
             else if (retry >= 0) (at, read) = (retry, ++from);
@@ -45,14 +49,33 @@ internal static class Letters
     private static int Compare(string one, string other)
     {
         int plain = string.CompareOrdinal(Plain(one), Plain(other));
-        return plain != 0 ? plain : string.CompareOrdinal(Composed(one).ToUpperInvariant(), Composed(other).ToUpperInvariant());
+        return plain != 0 ? plain : string.CompareOrdinal(Folded(one), Folded(other));
     }
 
     private static string Plain(string text) => Ascii.IsValid(text) ? text.ToUpperInvariant()
-        : string.Concat(ENSNormalize.NF.NFD(text).Where(unit => char.GetUnicodeCategory(unit) != UnicodeCategory.NonSpacingMark)).ToUpperInvariant();
+        : string.Concat(ENSNormalize.NF.NFD(Folded(text)).Where(unit => char.GetUnicodeCategory(unit) != UnicodeCategory.NonSpacingMark));
 
     // A Mac has letters with accents as two characters.
     private static string Composed(string text) => Ascii.IsValid(text) ? text : ENSNormalize.NF.NFC(text);
 
-    private static bool AreSame(char one, char other) => one == other || char.ToUpperInvariant(one) == char.ToUpperInvariant(other);
+    // The language is unknown, and I is the capital of i and of ı. So these and İ are one letter.
+    private static string Folded(string text) => Ascii.IsValid(text) ? text.ToUpperInvariant() : Upper(Lower(Composed(text)));
+
+    private static string Lower(string text) => FinalSigma().Replace(text, "ς").Replace('İ', 'i').ToLowerInvariant();
+
+    // A small letter that is left has no capital of its own. Its parts may have one, as those of ǰ.
+    private static string Upper(string text) => SmallLetter().Replace(text.ToUpperInvariant(), left =>
+        Capitals.GetValueOrDefault(left.Value[0]) ?? ENSNormalize.NF.NFD(left.Value).ToUpperInvariant());
+
+    private static readonly Dictionary<char, string> Capitals = new()
+    {
+        ['ß'] = "SS", ['ı'] = "I", ['ſ'] = "S", ['ŉ'] = "ʼN", ['ẚ'] = "Aʾ", ['ﬀ'] = "FF", ['ﬁ'] = "FI", ['ﬂ'] = "FL", ['ﬃ'] = "FFI", ['ﬄ'] = "FFL",
+        ['ﬅ'] = "ST", ['ﬆ'] = "ST", ['և'] = "ԵՒ", ['ﬓ'] = "ՄՆ", ['ﬔ'] = "ՄԵ", ['ﬕ'] = "ՄԻ", ['ﬖ'] = "ՎՆ", ['ﬗ'] = "ՄԽ",
+    };
+
+    [GeneratedRegex(@"(?<=[\p{Lu}\p{Ll}\p{Lt}][\p{Mn}'’.:·]*)Σ(?![\p{Mn}'’.:·]*[\p{Lu}\p{Ll}\p{Lt}])")]
+    private static partial Regex FinalSigma();
+
+    [GeneratedRegex(@"\p{Ll}")]
+    private static partial Regex SmallLetter();
 }
