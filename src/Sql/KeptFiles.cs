@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Data.Common;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
+using Hhs.Actors;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Model.Hashing;
@@ -145,6 +146,25 @@ internal sealed class KeptFiles : IAsyncDisposable
         finally
         {
             if (added.Count > 0) Note(path, [.. NotedIn(path).Where(each => !added.ContainsKey(each.Key)), .. added]);
+            await LeaveAsync(path).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Works on the tables of a database; null if it has none. The store need not name it: it can be an app's, or an earlier store's.</summary>
+    /// <remarks>The path can be a link, or an address without its password. The work gets it as the store spells it.</remarks>
+    public async Task<string?> WithAsync(string path, Func<string, Task<string>> work, CancellationToken cancel)
+    {
+        static string Place(string target) => PostgresAddress.IsOne(target) ? PostgresAddress.Shown(target) : RealPath.Of(target);
+
+        if (Paths.Contains(path)) return await work(path).ConfigureAwait(false);
+        if (Paths.FirstOrDefault(known => Place(known) == Place(path)) is { } same) return await work(same).ConfigureAwait(false);
+        if (!PostgresAddress.IsOne(path) && !File.Exists(path)) return null;
+        try
+        {
+            return await Open(path).StatusAsync(cancel).ConfigureAwait(false) is [] ? null : await work(path).ConfigureAwait(false);
+        }
+        finally
+        {
             await LeaveAsync(path).ConfigureAwait(false);
         }
     }

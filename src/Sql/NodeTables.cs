@@ -57,7 +57,8 @@ public static class NodeTables
         try
         {
             if (!PostgresAddress.IsOne(target)) GuardedFiles.RequireNoNodeFile(target);
-            return new(node, PostgresAddress.IsOne(target) ? PostgresTables.Open(PostgresAddress.Read(target)) : SqliteTables.Open(target));
+            return new(node, PostgresAddress.IsOne(target) ? PostgresTables.Open(PostgresAddress.Read(target)) : SqliteTables.Open(target))
+                { Argument = PostgresAddress.Argument(target) };
         }
         catch (Exception failure) when (failure is DbException or ArgumentException or IOException)
         {

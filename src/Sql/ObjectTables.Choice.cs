@@ -10,6 +10,9 @@ namespace Hhs.Sql;
 /// <summary>The tables that there are: added, dropped, and what refers to what.</summary>
 public sealed partial class ObjectTables
 {
+    /// <summary>The database, as the commands that messages advise take it.</summary>
+    internal string Argument { get; init; } = "FILE";
+
     /// <summary>Adds a table that shows an object, or of a space one for each member.</summary>
     /// <param name="choice">The object's name, and what else is said of its table.</param>
     /// <param name="found">The object; null where the name is that of a space's member.</param>
@@ -79,7 +82,7 @@ public sealed partial class ObjectTables
 
         TableNote? Known() => Notes.FirstOrDefault(note => note.Name == name) is not { } known ? null
             : (known.Object, known.Part) == (id, part) ? known
-            : throw EditPlanner.Refusal($"the table '{name}' shows another object: 'hhs tables drop {name}' takes it away");
+            : throw EditPlanner.Refusal($"the table '{name}' shows another object: 'hhs tables drop {name} --from {Argument}' takes it away");
 
         TableNote Chosen(TableNote known)
         {
@@ -109,7 +112,7 @@ public sealed partial class ObjectTables
         {
             string? why = notes.GetValueOrDefault(_database.NameOf(table)) is not { } note ? $"there is no table '{table}' here"
                 : !notes.ContainsKey(_database.NameOf(target)) ? $"{table}.{column} refers to '{target}', which is no table here yet: add it, too"
-                : note.ColumnOf(column) is null ? $"'{table}' has no column '{column}' yet: 'hhs tables rebuild' takes in new ones" : null;
+                : note.ColumnOf(column) is null ? $"'{table}' has no column '{column}' yet: 'hhs tables rebuild {Argument}' takes in new ones" : null;
             if (why is not null) throw EditPlanner.Refusal(why);
         }
     }

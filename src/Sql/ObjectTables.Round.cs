@@ -150,6 +150,6 @@ public sealed partial class ObjectTables
     private static IEnumerable<TableNote[]> Groups(IEnumerable<TableNote> notes) =>
         notes.GroupBy(note => note.Part is null ? note.Name : note.Object.ToString()).Select(group => group.ToArray());
 
-    private const string Gone = "its object is not here: 'hhs join' brings it back, and 'hhs tables drop' takes the table away";
+    private const string Gone = "its object is not here: 'hhs join INVITATION' brings it back, and 'hhs tables drop TABLE --from FILE' takes the table away";
     private const int SpareRounds = 8, WaitedForMin = 100;
 }

@@ -16,7 +16,8 @@ public sealed partial class ObjectTables
     private IReadOnlyList<TableColumn>? AddColumns(TableNote known, TableChoice choice)
     {
         if (HasColumns(known, choice)) return null;
-        if (known.IsTyped) throw EditPlanner.Refusal($"the table '{known.Name}' is typed: use TableChoice.Typed, or drop it by 'hhs tables drop'");
+        if (known.IsTyped)
+            throw EditPlanner.Refusal($"the table '{known.Name}' is typed: use TableChoice.Typed, or 'hhs tables drop {known.Name} --from {Argument}'");
         try
         {
             using var writer = _database.Writer(known.Name, known.Columns);

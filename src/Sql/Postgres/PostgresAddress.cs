@@ -34,6 +34,10 @@ internal static partial class PostgresAddress
         }
     }
 
+    /// <summary>The same as one argument of a command that a message advises.</summary>
+    public static string Argument(string target) =>
+        Shown(target) is var shown && shown.AsSpan().ContainsAny(" &?;()'\\") ? $"\"{shown}\"" : shown;
+
     /// <summary>A message that repeats what somebody has typed, without the passwords of addresses in it.</summary>
     public static string ShownIn(string message) => InMessage().Replace(message, found => Shown(found.Value));
 

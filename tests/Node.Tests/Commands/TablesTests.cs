@@ -131,7 +131,7 @@ public sealed class TablesTests
         await folder.HhsAsync("tables", "add", "people", "--to", free);
         await folder.HhsAsync("drop", "people", "--whole", "--lose-changes");
         await folder.HhsAsync("create", "set", "people");
-        await Says("'hhs tables drop people' takes it away", "tables", "add", "people", "--to", free);
+        await Says($"'hhs tables drop people --from {free}' takes it away", "tables", "add", "people", "--to", free);
         Assert.Equal(0, (await folder.HhsAsync("tables", "drop", "People", "--from", free)).Code);
         Assert.Equal(0, (await folder.HhsAsync("tables", "add", "people", "--to", free)).Code);
         File.Delete(free);

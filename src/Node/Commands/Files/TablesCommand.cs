@@ -75,8 +75,8 @@ internal static class TablesCommand
         var command = new PreparedCommand("drop", "Remove a table from a database. Its object stays", Caller.Prepare) { table, from };
         return Doing(command, (parsed, cancel) =>
         {
-            string path = TargetOf(parsed, parsed.GetValue(from)!), name = parsed.GetValue(table)!;
-            return InAsync(new(parsed), path, async files =>
+            string name = parsed.GetValue(table)!;
+            return InAsync(parsed, parsed.GetValue(from)!, async (files, path) =>
             {
                 try
                 {
@@ -87,7 +87,7 @@ internal static class TablesCommand
                 {
                     return $"{name} is no longer updated. Its table could not be removed: {away.Message}";
                 }
-            });
+            }, cancel);
         });
     }
 
@@ -95,16 +95,12 @@ internal static class TablesCommand
     {
         var file = new Argument<string>("FILE") { Description = "The SQLite file, or the address of PostgreSQL", CustomParser = Paths.Parse! };
         var command = new PreparedCommand("rebuild", "Refill the tables of a database, with columns for all current properties", Caller.Prepare) { file };
-        return Doing(command, (parsed, cancel) =>
+        return Doing(command, (parsed, cancel) => InAsync(parsed, parsed.GetValue(file)!, async (files, path) =>
         {
-            string path = TargetOf(parsed, parsed.GetValue(file)!);
-            return InAsync(new(parsed), path, async files =>
-            {
-                await files.Open(path).RebuildAsync(cancel);
-                var behind = (await files.Open(path).StatusAsync(cancel)).FirstOrDefault(table => !table.IsCurrent);
-                return $"{PostgresAddress.Shown(path)} is {(behind is null ? "up to date" : $"filled anew. {behind.Name}: {Standing(behind)}")}";
-            });
-        });
+            await files.Open(path).RebuildAsync(cancel);
+            var behind = (await files.Open(path).StatusAsync(cancel)).FirstOrDefault(table => !table.IsCurrent);
+            return $"{PostgresAddress.Shown(path)} is {(behind is null ? "up to date" : $"filled anew. {behind.Name}: {Standing(behind)}")}";
+        }, cancel));
     }
 
     private static PreparedCommand Check()
@@ -112,19 +108,16 @@ internal static class TablesCommand
         var file = new Argument<string>("FILE") { Description = "The SQLite file, or the address of PostgreSQL", CustomParser = Paths.Parse! };
         var repair = new Option<bool>("--repair") { Description = "Repair the rows that differ" };
         var command = new PreparedCommand("check", "Compare each row of a database's tables with its object", Caller.Prepare) { file, repair };
-        return Doing(command, (parsed, cancel) =>
+        return Doing(command, (parsed, cancel) => InAsync(parsed, parsed.GetValue(file)!, async (files, path) =>
         {
-            string path = TargetOf(parsed, parsed.GetValue(file)!), shown = PostgresAddress.Shown(path);
+            string shown = PostgresAddress.Shown(path);
             bool isRepaired = parsed.GetValue(repair);
-            return InAsync(new(parsed), path, async files =>
-            {
-                var differ = (await files.Open(path).CheckAsync(isRepaired, cancel)).Where(table => table.Rows > 0).ToList();
-                if (differ.Count == 0) return $"{shown} shows what its objects hold";
-                string rows = string.Join(", ", differ.Select(table => $"{table.Table} ({table.Rows})"));
-                return isRepaired ? $"rows that were put right: {rows}"
-                    : throw new CommandException(ExitCode.Failed, $"rows of {shown} that differ from their objects: {rows}. --repair repairs them");
-            });
-        });
+            var differ = (await files.Open(path).CheckAsync(isRepaired, cancel)).Where(table => table.Rows > 0).ToList();
+            if (differ.Count == 0) return $"{shown} shows what its objects hold";
+            string rows = string.Join(", ", differ.Select(table => $"{table.Table} ({table.Rows})"));
+            return isRepaired ? $"rows that were put right: {rows}"
+                : throw new CommandException(ExitCode.Failed, $"rows of {shown} that differ from their objects: {rows}. --repair repairs them");
+        }, cancel));
     }
 
     private static async Task<int> ShowAsync(CommandContext context, CancellationToken cancel)
@@ -234,15 +227,15 @@ internal static class TablesCommand
     private static CommandException Refusal(string path, Exception failure) => failure is DbException
         ? new(ExitCode.Store, $"{PostgresAddress.Shown(path)}: {NodeTables.WordsOf(path, failure)}") : CommandException.BadInput(failure.Message);
 
-    private static async Task<int> InAsync(CommandContext context, string path, Func<KeptFiles, Task<string>> work)
+    private static async Task<int> InAsync(ParseResult parsed, string target, Func<KeptFiles, string, Task<string>> work, CancellationToken cancel)
     {
+        var (path, context) = (TargetOf(parsed, target), new CommandContext(parsed));
         await using var node = await context.OpenOfflineAsync();
         await using var files = KeptFiles.Of(node);
-        if (!files.Paths.Contains(path))
-            throw CommandException.NotFound($"{PostgresAddress.Shown(path)} has no tables of hhs: 'hhs tables' lists the databases that have some");
         try
         {
-            string done = await work(files);
+            string done = await files.WithAsync(path, known => work(files, known), cancel)
+                ?? throw CommandException.NotFound($"{PostgresAddress.Shown(path)} has no tables of hhs: 'hhs tables' lists the databases that have some");
             context.Report.Write(() => new JsonObject { ["done"] = done }, () => done);
             return ExitCode.Ok;
         }

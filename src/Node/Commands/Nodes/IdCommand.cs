@@ -11,7 +11,7 @@ internal static class IdCommand
 {
     private static readonly Option<bool> Card = new("--card")
     {
-        Description = "Show this device's card: the public keys that others give to 'hhs members OBJECT add'",
+        Description = "Show this device's card: the public keys that others give to 'hhs members OBJECT add CARD'",
     };
     private static readonly Option<bool> Words = new("--words")
     {

@@ -72,8 +72,8 @@ internal static class DropCommand
         await using var files = KeptFiles.Of(node);
         foreach (var (path, table) in files.TablesOf(id))
         {
-            string shown = PostgresAddress.Shown(path);
-            Failure.Warn(Console.Error, report.Json, $"its rows are still in {shown}: 'hhs tables drop {table} --from {shown}' deletes them");
+            string from = PostgresAddress.Argument(path);
+            Failure.Warn(Console.Error, report.Json, $"its rows are still in {from}: 'hhs tables drop {table} --from {from}' deletes them");
         }
     }
 
