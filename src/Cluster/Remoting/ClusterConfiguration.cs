@@ -35,7 +35,7 @@ internal static class ClusterConfiguration
         string host = system.Settings.Config.GetString("akka.remote.dot-netty.tcp.hostname", "");
         if (IsLoopback(host)) return null;
         return $"THE PORT BETWEEN NODES IS OPEN: it listens on {(host.Length == 0 ? "every address" : host)} without TLS. "
-            + "Anybody who reaches it can act as this node, with its identity and its store. "
+            + "Anybody who reaches it can act as this node, with its identity and its store, and can very likely run code here. "
             + $"Set {ClusterTlsSettings.Section} (docs/operations/cluster-tls.md), or keep it on a network of the nodes alone.";
     }
 
