@@ -133,6 +133,7 @@ public sealed partial class ReferenceConfTests
         "hhs.relay.allow" => $"[\"{new string('A', 43)}=\"]",
         "hhs.announce" => "[\"wss://127.0.0.1:4001\"]",
         "hhs.trackers" => "[\"ws://127.0.0.1:4001\"]",
+        "hhs.transport.trusted-proxies" => "[\"10.0.0.0/8\"]",
         "hhs.transport.origins" => "[\"https://app.example\"]",
         "hhs.listen" => "[\"ws://127.0.0.1:4001\"]",
         "hhs.peers" or "hhs.via" => $"[\"{new string('A', 43)}=@ws://127.0.0.1:4001\"]",
@@ -160,7 +161,7 @@ public sealed partial class ReferenceConfTests
 
     private static bool IsPath(string key) => key is "hhs.data-directory" or "hhs.identity-file" || key.StartsWith("hhs.transport.tls.", StringComparison.Ordinal);
 
-    private static bool IsList(string key) => key is "hhs.relay.allow" or "hhs.announce" or "hhs.listen" or "hhs.peers" or "hhs.via" or "hhs.trackers" or "hhs.transport.origins";
+    private static bool IsList(string key) => key is "hhs.relay.allow" or "hhs.announce" or "hhs.listen" or "hhs.peers" or "hhs.via" or "hhs.trackers" or "hhs.transport.origins" or "hhs.transport.trusted-proxies";
 
     private static IEnumerable<string> Leaves(string path, HoconValue value) => value.IsObject()
         ? value.GetObject().Items.SelectMany(item => Leaves($"{path}.{item.Key}", item.Value))

@@ -177,6 +177,7 @@ public sealed record HhsSettings
                 InboundMax = read.Count("hhs.transport.inbound-max"),
                 InboundPerAddressMax = read.CountOrNone("hhs.transport.inbound-per-address-max"),
                 InboundPerAddressCountsLoopback = read.Flag("hhs.transport.inbound-per-address-counts-loopback"),
+                TrustedProxies = [.. config.GetStringList("hhs.transport.trusted-proxies").Select(read.Proxy)],
                 Origins = [.. config.GetStringList("hhs.transport.origins").Select(read.Origin)],
                 DialTimeout = read.Time("hhs.transport.dial-timeout"),
                 RequestTimeout = read.Time("hhs.transport.request-timeout"),

@@ -1,3 +1,4 @@
+using System.Net;
 using Akka.Configuration;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Configuration;
@@ -41,6 +42,15 @@ internal sealed class SectionReader(Config config) : ConfigReader(config)
             if (site.GetLeftPart(UriPartial.Authority) is var origin && site.AbsoluteUri.TrimEnd('/') == origin) return origin;
         }
         throw new ConfigurationException($"hhs.transport.origins: '{text}' is not a site, such as https://app.example");
+    }
+
+    public IPNetwork Proxy(string text)
+    {
+        bool isIPv6 = text.Contains(':', StringComparison.Ordinal);
+        string whole = text.Contains('/', StringComparison.Ordinal) ? text : $"{text}/{(isIPv6 ? 128 : 32)}";
+        // .NET would take 172.17/16 for 172.0.0.17/16.
+        if ((isIPv6 || text.Count('.') == 3) && IPNetwork.TryParse(whole, out var network)) return network;
+        throw new ConfigurationException($"hhs.transport.trusted-proxies: '{text}' is not an IP address or a network, such as 172.17.0.1 or 10.0.0.0/8");
     }
 
     public TrackerAddress Tracker(string text) =>

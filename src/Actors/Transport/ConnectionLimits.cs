@@ -1,3 +1,5 @@
+using System.Net;
+
 namespace Hhs.Actors.Transport;
 
 /// <summary>Bounds of one connection. HOCON: <c>hhs.transport</c>.</summary>
@@ -21,6 +23,10 @@ public sealed record ConnectionLimits
     /// <summary>Whether connections from this machine itself count for <see cref="InboundPerAddressMax"/>.</summary>
     /// <remarks>Behind a proxy on the same machine, all connections seem to come from there.</remarks>
     public bool InboundPerAddressCountsLoopback { get; init; }
+
+    /// <summary>Reverse proxies whose <c>X-Forwarded-For</c> names the client of a WebSocket, for logs and every limit by address.</summary>
+    /// <remarks>A proxy on this machine is believed anyway, but its clients count for <see cref="InboundPerAddressMax"/> only if it is listed.</remarks>
+    public IReadOnlyList<IPNetwork> TrustedProxies { get; init; } = [];
 
     /// <summary>Sites whose pages may open a WebSocket here, as browsers name them: <c>https://app.example</c>; <c>*</c> for all.</summary>
     /// <remarks>Programs that are no browsers need no permission.</remarks>

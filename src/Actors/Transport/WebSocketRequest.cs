@@ -11,8 +11,8 @@ internal sealed class WebSocketRequest(HttpContext context, Action accepted)
     /// <summary>The parts of its path.</summary>
     public string[] Path { get; } = (context.Request.Path.Value ?? "").Split('/', StringSplitOptions.RemoveEmptyEntries);
 
-    /// <summary>Who asks, for logs and quotas: behind a proxy on this machine, whom that names.</summary>
-    public string Remote { get; } = RemoteOf(context);
+    /// <summary>Who asks, for logs and quotas: behind a trusted proxy, whom that names.</summary>
+    public string Remote { get; } = $"{new IPEndPoint(context.Connection.RemoteIpAddress ?? IPAddress.None, context.Connection.RemotePort)}";
 
     /// <summary>Whether a browser asks, for a web page. Programs send no origin.</summary>
     public bool IsOfPage => context.Request.Headers.Origin.Count > 0;
@@ -33,15 +33,6 @@ internal sealed class WebSocketRequest(HttpContext context, Action accepted)
     /// <summary>For each request before the middleware for WebSockets, which takes the bytes of the connection from what it finds.</summary>
     public static void Watch(HttpContext context) =>
         context.Features.Set<IHttpUpgradeFeature>(new WatchedUpgrade(context.Features.GetRequiredFeature<IHttpUpgradeFeature>()));
-
-    private static string RemoteOf(HttpContext context)
-    {
-        var connection = context.Connection;
-        string? named = context.Request.Headers["X-Forwarded-For"].LastOrDefault()?.Split(',')[^1].Trim();
-        bool isFromLocalProxy = connection.RemoteIpAddress is { } proxy && IPAddress.IsLoopback(proxy);
-        if (isFromLocalProxy && IPAddress.TryParse(named, out var remote)) return $"{new IPEndPoint(remote, 0)}";
-        return $"{connection.RemoteIpAddress}:{connection.RemotePort}";
-    }
 
     private sealed class WatchedUpgrade(IHttpUpgradeFeature upgrade) : IHttpUpgradeFeature
     {

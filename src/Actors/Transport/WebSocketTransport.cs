@@ -43,6 +43,7 @@ public sealed class WebSocketTransport(ConnectionLimits limits, TlsSettings? tls
     {
         var certificate = tls is null ? null : new ServerCertificate(tls, Warn);
         var (quota, pending) = (new AddressQuota(limits), new PendingUpgrades(PendingUpgrades.MaxFor(limits)));
+        var proxies = new TrustedProxies(limits.TrustedProxies);
         var sockets = new WebSocketMiddleware(context => AcceptAsync(context, pending, accepted),
             Options.Create(new WebSocketOptions { KeepAliveInterval = limits.KeepAlive, KeepAliveTimeout = JudgedByUs }), NullLoggerFactory.Instance);
         try
@@ -60,7 +61,7 @@ public sealed class WebSocketTransport(ConnectionLimits limits, TlsSettings? tls
             }, context =>
             {
                 WebSocketRequest.Watch(context);
-                return sockets.Invoke(context);
+                return AdmitClientAsync(quota, proxies, context, sockets.Invoke);
             }).ConfigureAwait(false);
             return new Listener(server, Bound is null ? new UriBuilder(address) { Port = server.Address.Port }.Uri : address);
         }
@@ -77,7 +78,7 @@ public sealed class WebSocketTransport(ConnectionLimits limits, TlsSettings? tls
         void Serve(ListenOptions endpoint)
         {
             endpoint.Protocols = HttpProtocols.Http1;
-            endpoint.Use(next => connection => AdmitAsync(quota, pending, connection, next));
+            endpoint.Use(next => connection => AdmitAsync(quota, proxies, pending, connection, next));
             if (certificate is null) return;
             endpoint.UseHttps(new TlsHandshakeCallbackOptions { HandshakeTimeout = limits.RequestTimeout, OnConnection = _ => new(certificate.Current()) });
         }
@@ -142,20 +143,22 @@ public sealed class WebSocketTransport(ConnectionLimits limits, TlsSettings? tls
         return new WebSocketConnection(socket, bytes!, address.Authority, limits) { Local = local };
     }
 
-    // A relay's doors answer so.
+    // A relay's doors answer so, and a node behind a proxy.
     internal static string? WordsOf(HttpStatusCode status) => status switch
     {
         HttpStatusCode.NotFound => "the peer behind this relay is offline: it has to run, and be connected to the relay",
-        HttpStatusCode.TooManyRequests or HttpStatusCode.ServiceUnavailable => "the relay has too many requests to connect: it is tried again",
+        HttpStatusCode.TooManyRequests or HttpStatusCode.ServiceUnavailable => "the server has too many requests to connect: it is tried again",
         _ => null,
     };
 
-    private static async Task AdmitAsync(AddressQuota quota, PendingUpgrades pending, ConnectionContext connection, ConnectionDelegate next)
+    private static async Task AdmitAsync(
+        AddressQuota quota, TrustedProxies proxies, PendingUpgrades pending, ConnectionContext connection, ConnectionDelegate next)
     {
         var remote = (connection.RemoteEndPoint as IPEndPoint)?.Address ?? IPAddress.None;
-        if (!quota.TryEnter(remote))
+        bool counts = !proxies.Lists(remote);
+        if (counts && !quota.TryEnter(remote))
         {
-            SyncMetrics.ConnectionRefused("too many from one address");
+            SyncMetrics.ConnectionRefused(TooMany);
             connection.Abort();
             return;
         }
@@ -168,9 +171,32 @@ public sealed class WebSocketTransport(ConnectionLimits limits, TlsSettings? tls
         finally
         {
             pending.Leave(place);
-            quota.Leave(remote);
+            if (counts) quota.Leave(remote);
             // What never asks for a WebSocket is counted nowhere else.
             if (!connection.Items.ContainsKey(Asked)) SyncMetrics.ConnectionRefused("no WebSocket request");
+        }
+    }
+
+    // A listed proxy's connection counts for its client, which only the request names. Without that name it counts for the proxy.
+    private static async Task AdmitClientAsync(AddressQuota quota, TrustedProxies proxies, HttpContext context, RequestDelegate next)
+    {
+        bool counts = proxies.Lists(context.Connection.RemoteIpAddress ?? IPAddress.None);
+        proxies.Forward(context);
+        var client = context.Connection.RemoteIpAddress ?? IPAddress.None;
+        if (counts && !quota.TryEnter(client))
+        {
+            SyncMetrics.ConnectionRefused(TooMany);
+            context.Features.GetRequiredFeature<IConnectionItemsFeature>().Items[Asked] = true;
+            context.Response.StatusCode = StatusCodes.Status429TooManyRequests;
+            return;
+        }
+        try
+        {
+            await next(context).ConfigureAwait(false);
+        }
+        finally
+        {
+            if (counts) quota.Leave(client);
         }
     }
 
@@ -203,6 +229,7 @@ public sealed class WebSocketTransport(ConnectionLimits limits, TlsSettings? tls
         await connection.Ended.ConfigureAwait(false);   // Kestrel keeps the socket only for as long as this request lives
     }
 
+    private const string TooMany = "too many from one address";
     private static readonly object Asked = new(), Place = new();
 
     // A WebSocket pings only if it has a time-out for pongs, too. That also runs while nothing is read, so it is out of the way here: see WebSocketConnection.
