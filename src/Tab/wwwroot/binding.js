@@ -8,8 +8,11 @@
 //   selection()          { anchor, head }, or null without the focus
 //   showCursors(people)  draws [{ session, name, color, anchor, head }], in the base text
 //   setReadOnly(flag)    it begins read-only
+// An editor gets no \r, and its positions count none: see returns.js.
 
 import { HhsError, newStamp } from './link.js';
+import { HiddenReturns } from './returns.js';
+import { continueStep, StepRestMs } from './undo.js';
 
 export class Binding {
   #text;
@@ -31,7 +34,8 @@ export class Binding {
   #heard = null;         // the version of the latest news, until it is asked for
   #access;               // to a private text; 'none' for an open one
   #isReadOnly = true;
-  #typing = null;        // when the first and the last key came that are not taken yet
+  #typing = null;        // when the first and the last key came that are not taken yet, and whether they continue an undo step
+  #stepEndsAt = 0;       // a later key begins a new step; never while an input method composes
   #keys = 0;             // how often somebody has typed
   #isWriting = false;
   #isMoved = true;
@@ -40,7 +44,7 @@ export class Binding {
 
   constructor(text, editor, { presence = true, onTrouble = trouble => console.error(trouble) } = {}) {
     if (typeof text?.whenHere !== 'function') throw new HhsError('InvalidOperation', 'an editor needs a text, as `await hhs.text(name)` answers it');
-    [this.#editor, this.#hasPresence, this.#onTrouble] = [editor, presence, onTrouble];
+    [this.#editor, this.#hasPresence, this.#onTrouble] = [new HiddenReturns(editor), presence, onTrouble];
     const ended = new Promise(done => this.#atEnd(done));
     this.#turn = Promise.race([this.#begin(text), ended]).catch(failure => this.#fail(failure));
   }
@@ -51,7 +55,8 @@ export class Binding {
     this.#isMoved = true;
     this.#keys++;
     if (this.#typing) this.#typing.last = now;
-    else this.#typing = { first: now, last: now };
+    else this.#typing = { first: now, last: now, isSameStep: now < this.#stepEndsAt };
+    this.#stepEndsAt = this.#editor.isComposing() ? Infinity : now + StepRestMs;
     if (this.#timer === null) this.#plan();
   }
 
@@ -80,7 +85,7 @@ export class Binding {
     if (this.#stopped) return this.#stopped;
     const typed = this.#isOver || !this.#version ? [] : this.#editor.take();
     this.#ending.abort();
-    const write = () => typed.length > 0 && !this.#hasFailed ? this.#edit(typed) : null;
+    const write = () => typed.length > 0 && !this.#hasFailed ? this.#edit(typed, this.#typing) : null;
     return this.#stopped = this.#turn.then(write).then(() => {}, failure => this.#fail(failure));
   }
 
@@ -131,7 +136,7 @@ export class Binding {
     const write = () => { if (this.#typing) this.flush(); }, options = { signal: this.#ending.signal };
     document.addEventListener('visibilitychange', write, options);
     addEventListener('pagehide', write, options);
-    // The worker ends with the page, maybe before it has stored the last letters. So the browser asks first.
+    // Letters that are not stored yet reach others only at the next visit (last-edits.js). So the browser asks first, except on iOS.
     addEventListener('beforeunload', event => {
       if (this.#typing || this.#isWriting) event.preventDefault();
       write();
@@ -193,9 +198,9 @@ export class Binding {
   }
 
   async #sync() {
-    const typed = this.#editor.take(), selection = this.#takeSelection(), access = this.#access;
+    const typed = this.#editor.take(), selection = this.#takeSelection(), access = this.#access, typing = this.#typing;
     this.#typing = this.#heard = null;
-    const { written, version, splices } = await this.#edit(typed);
+    const { written, version, splices } = await this.#edit(typed, typing);
     [this.#version, this.#length] = [written, this.#length + growthOf(typed)];
     if (this.#isOver) return;
     const isShown = splices.length === 0 || this.#editor.show(splices);
@@ -205,10 +210,11 @@ export class Binding {
     await Promise.all([this.#sendCursor(selection, written), this.#drawCursors()]);
   }
 
-  async #edit(typed) {
+  async #edit(typed, typing) {
     const splices = typed.map(({ index, removed, inserted }) => ({ index, removed, inserted: inserted.replace(/\p{Surrogate}/gu, '\ufffd') }));
     const call = { at: this.#version ?? [], length: this.#length, splices, stamp: newStamp() };
     this.#isWriting = splices.length > 0;
+    if (this.#isWriting) continueStep(this.#text, typing?.isSameStep);
     try {
       return await retried(() => this.#text.edit(call));
     } catch (failure) {

@@ -13,6 +13,7 @@ export interface CodeMirrorOptions {
  *
  * The editor is read-only until the text has come, which then replaces its `doc`. CodeMirror's own `history()` undoes only what was typed in this editor.
  * Changes of others have the annotation `Transaction.remote`. Destroying the editor, or taking the extension out, writes what is still unwritten.
+ * The editor's `doc` lacks the carriage returns of the text.
  * Cursors have the CSS classes `cm-hhs-caret`, `cm-hhs-name` and `cm-hhs-selection`.
  */
 export function hhsText(text: ReplicatedText, options?: CodeMirrorOptions): Extension;

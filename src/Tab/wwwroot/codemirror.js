@@ -1,7 +1,7 @@
 // A replicated text in CodeMirror 6. binding.js decides when the peer is called; this keeps what was typed meanwhile. Types: codemirror.d.ts.
 
 import { Annotation, ChangeSet, EditorState, Prec, StateEffect, StateField, Text, Transaction } from '@codemirror/state';
-import { EditorView, ViewPlugin } from '@codemirror/view';
+import { ViewPlugin } from '@codemirror/view';
 import { Binding } from './binding.js';
 import { cursorLayer, cursorsMoved } from './codemirror-cursors.js';
 import { difference } from './splices.js';
@@ -14,21 +14,18 @@ export function hhsText(text, options) {
     // It adds nothing while it is open, so the app's own readOnly holds.
     provide: field => Prec.highest(EditorState.readOnly.computeN([field], state => state.field(field) ? [true] : [])),
   });
-  const plugin = ViewPlugin.define(view => new BoundEditor(view, isLocked, text, options), { eventObservers: { blur() { this.binding.flush(); } } });
-  return [isLocked, plugin, lineEnds, cursorLayer(view => view.plugin(plugin)?.people ?? [])];
+  const eventObservers = {
+    blur() { this.binding.flush(); },
+    compositionend() { queueMicrotask(() => this.binding.typed()); },   // CodeMirror hears of it after its plugins
+  };
+  const plugin = ViewPlugin.define(view => new BoundEditor(view, isLocked, text, options), { eventObservers });
+  return [isLocked, plugin, cursorLayer(view => view.plugin(plugin)?.people ?? [])];
 }
 
 const lock = StateEffect.define();
 
 /** Marks the transactions that show what is in the text already. Its value is the BoundEditor that made them. */
 const shownBy = Annotation.define();
-
-const lineEnds = [
-  // By itself CodeMirror counts \r\n as one unit, and all indices behind it would differ from those of the text.
-  Prec.highest(EditorState.lineSeparator.of('\n')),
-  // That setting also ends its care for pasted lines, which have \r\n on Windows.
-  EditorView.clipboardInputFilter.of(pasted => pasted.replace(/\r\n?/g, '\n')),
-];
 
 /** The editor as binding.js sees it. */
 class BoundEditor {

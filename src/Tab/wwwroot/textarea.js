@@ -16,7 +16,7 @@ export function bindText(text, area, options = {}) {
 
 const bound = new WeakSet();
 
-// A textarea turns each \r into \n. So it is shown the text without them, and they stay in the text.
+// Only input is an edit. After a form's reset, or a script that sets the value, the text is shown again.
 class AreaEditor {
   #area;
   #binding;
@@ -24,9 +24,12 @@ class AreaEditor {
   #layer;
   #ending = new AbortController();
   #wasReadOnly;           // by the page's own wish
-  #text = null;           // what the textarea shows, with its \r; null until it has come
+  #text = null;           // what the textarea is to show; null until it has come
   #typed = [];            // splices from the binding's base text to #text
   #people = [];           // in #text
+  #selection = [0, 0];    // start, end and direction in #text, as last seen
+  #isParked = false;      // the textarea gets that selection with the focus
+  #isReset = false;
   #isComposing = false;
   #hadFocus = false;
   #isUndoing = false;
@@ -36,15 +39,19 @@ class AreaEditor {
     [this.#object, this.#area, this.#wasReadOnly, this.#layer] = [object, area, area.readOnly, new CursorLayer(area)];
     bound.add(area);
     area.readOnly = true;
-    const on = (target, event, handle) => target.addEventListener(event, handle, { signal: this.#ending.signal });
-    on(area, 'input', () => this.#read());
+    const on = (target, event, handle, capture) => target.addEventListener(event, handle, { capture, signal: this.#ending.signal });
+    const looking = setInterval(() => this.#restore(), LookMs);   // a script that sets the value sends no event
+    this.#ending.signal.onabort = () => clearInterval(looking);
+    for (const root of [area.getRootNode(), area.ownerDocument]) on(root, 'reset', ({ target }) => target === area.form && this.#reset(), true);
+    for (const event of ['keydown', 'beforeinput', 'compositionstart']) on(area, event, () => this.#restore());
+    on(area, 'input', event => isEdit(event) && !this.#isReset ? this.#read() : this.#restore());
     on(area, 'compositionstart', () => { this.#isComposing = true; });
     on(area, 'compositionend', () => this.#endComposing());
-    on(area, 'focus', () => this.#binding.moved());
+    on(area, 'focus', () => this.#enter());
     on(area, 'blur', () => this.#leave());
     on(area, 'keydown', event => this.#undoBy(event, directionOf(event)));
     on(area, 'beforeinput', event => this.#undoBy(event, { historyUndo: 'undo', historyRedo: 'redo' }[event.inputType]));
-    for (const target of [area, area.ownerDocument]) on(target, 'selectionchange', () => this.#hasFocus && this.#binding.moved());
+    for (const target of [area, area.ownerDocument]) on(target, 'selectionchange', () => this.#hasFocus && this.#moved());
   }
 
   stop() {
@@ -59,28 +66,25 @@ class AreaEditor {
 
   begin(text) {
     undoOf(this.#object);   // steps count from here on
-    this.#area.value = visible(this.#text = text);
+    this.#area.value = this.#text = text;
+    this.#readSelection();
   }
 
   take() {
-    this.#read();
     const typed = this.#typed;
     this.#typed = [];
     return typed;
   }
 
   show(splices) {
-    this.#read();
+    this.#restore();
     if (this.#isComposing || touch(splices, this.#typed)) return false;
     const changes = movedOver(splices, this.#typed);
     this.#typed = movedOver(this.#typed, splices);
-    const { selectionDirection, scrollTop, scrollLeft } = this.#area;
-    const [start, end] = this.#isUndoing ? placeOf(changes) : movedRange(this.#range(), changes);
+    const [start, end, direction] = this.#readSelection();
+    this.#selection = [...(this.#isUndoing ? placeOf(changes) : movedRange([start, end], changes)), direction];
     this.#change(applied(this.#text, changes), changes);
-    this.#area.value = visible(this.#text);
-    this.#area.setSelectionRange(toVisible(this.#text, start), toVisible(this.#text, end), selectionDirection);
-    Object.assign(this.#area, { scrollTop, scrollLeft });
-    this.#draw();
+    this.#fill();
     return true;
   }
 
@@ -89,8 +93,8 @@ class AreaEditor {
   // Also just after it has lost the focus: the last letters are written then.
   selection() {
     if (!(this.#hadFocus ||= this.#hasFocus)) return null;
-    const [start, end] = this.#range();
-    return this.#area.selectionDirection === 'backward' ? { anchor: end, head: start } : { anchor: start, head: end };
+    const [start, end, direction] = this.#readSelection();
+    return direction === 'backward' ? { anchor: end, head: start } : { anchor: start, head: end };
   }
 
   showCursors(people) {
@@ -102,18 +106,46 @@ class AreaEditor {
 
   get #hasFocus() { return this.#area.getRootNode().activeElement === this.#area; }
 
-  #range() { return [this.#area.selectionStart, this.#area.selectionEnd].map(index => toText(this.#text, index)); }
+  // A new value has put the textarea's own at the end.
+  #readSelection() {
+    const { value, selectionStart, selectionEnd, selectionDirection } = this.#area;
+    const isLost = value !== this.#text || (this.#isParked && selectionStart === value.length);
+    return isLost ? this.#selection : this.#selection = [selectionStart, selectionEnd, selectionDirection];
+  }
 
-  // Also before others' changes are shown: a script that sets the value sends no event.
   #read() {
-    if (this.#text === null) return;
-    const before = visible(this.#text), { value, selectionEnd } = this.#area;
-    if (value === before) return;
-    const { index, removed, inserted } = difference(before, value, selectionEnd);
-    const from = toText(this.#text, index), splice = { index: from, removed: toText(this.#text, index + removed) - from, inserted };
-    this.#change(applied(this.#text, [splice]), [splice]);
-    this.#typed = composed(this.#typed, splice, this.#text);
+    const { value, selectionEnd } = this.#area;
+    if (this.#text === null || value === this.#text) return;
+    const splice = difference(this.#text, value, selectionEnd);
+    this.#change(value, [splice]);
+    this.#typed = composed(this.#typed, splice, value);
+    this.#isParked = false;
+    this.#readSelection();
     this.#binding.typed();
+    this.#draw();
+  }
+
+  // The form is reset after its event. Scripts that fit the textarea's height then send an input event.
+  #reset() {
+    this.#readSelection();
+    this.#isReset = true;
+    setTimeout(() => this.#ending.signal.aborted || this.#restore());
+  }
+
+  #restore() {
+    this.#isReset = false;
+    if (this.#text === null || this.#area.value === this.#text) return;
+    this.#endComposing();   // the new value has ended it, maybe without an event
+    this.#fill();
+  }
+
+  // Safari before 18.4 gives the focus to a textarea whose selection is set.
+  #fill() {
+    const { scrollTop, scrollLeft } = this.#area;
+    this.#area.value = this.#text;
+    this.#isParked = !this.#hasFocus;
+    if (!this.#isParked) this.#area.setSelectionRange(...this.#selection);
+    Object.assign(this.#area, { scrollTop, scrollLeft });
     this.#draw();
   }
 
@@ -122,14 +154,23 @@ class AreaEditor {
     this.#people = this.#people.map(person => movedPerson(person, splices));
   }
 
-  #draw() {
-    const shown = this.#people.map(person => ({ ...person, anchor: toVisible(this.#text, person.anchor), head: toVisible(this.#text, person.head) }));
-    this.#layer.show(this.#area.value, shown);
-  }
+  #draw() { this.#layer.show(this.#text, this.#people); }
 
   #endComposing() {
+    if (!this.#isComposing) return;
     this.#isComposing = false;
-    this.#read();
+    this.#binding.typed();
+  }
+
+  #moved() {
+    this.#readSelection();
+    this.#binding.moved();
+  }
+
+  #enter() {
+    if (this.#isParked && this.#area.value === this.#text) this.#area.setSelectionRange(...this.#readSelection());
+    this.#isParked = false;
+    this.#binding.moved();
   }
 
   #leave() {
@@ -146,6 +187,9 @@ class AreaEditor {
     this.#binding.between(undo).then(() => { this.#isUndoing = false; });
   }
 }
+
+// A browser sends a plain event when it fills a form in by itself, which replaces the whole value.
+const isEdit = event => !event.isTrusted || 'inputType' in event;
 
 // By the key's place, where the layout has no Latin letters.
 function directionOf({ key = '', code = '', ctrlKey, metaKey, shiftKey, altKey }) {
@@ -172,12 +216,4 @@ function placeOf(splices) {
   return [end, end];
 }
 
-const visible = text => text.replaceAll('\r', '');
-
-const toVisible = (text, index) => visible(text.slice(0, index)).length;
-
-// Before a \r that stands there: what is typed at the end of a line does not part \r from \n.
-function toText(text, index) {
-  for (let at = text.indexOf('\r'); at >= 0 && at < index; at = text.indexOf('\r', at + 1)) index++;
-  return index;
-}
+const LookMs = 250;

@@ -23,6 +23,11 @@ export function undoOfExactly(objects) {
   return steps.stacks.findLast(stacks => stacks.areOf(objects))?.undo ?? steps.begin(objects);
 }
 
+/** Says whether an editor's next write continues the step. Its keys decide that: the times of its writes have little to do with them. */
+export function continueStep({ place }, isSameStep) {
+  for (const stacks of stepsOf(place.link).stacks) if (stacks.cover(place)) stacks.continueStep(isSameStep);
+}
+
 class Steps {
   /** One pair for each undo that is open. */
   stacks = [];
@@ -55,7 +60,8 @@ class Steps {
 
   /** Sends a call about an object, after each undo that was asked for before. */
   async call(call, args) {
-    const steps = Writes.has(call) ? this.stacks.filter(stacks => stacks.cover(args)).map(stacks => [stacks, stacks.stepNow()]) : [];
+    const isWrite = call === 'text.edit' ? args.splices?.length > 0 : Writes.has(call);   // an editor also asks for others' changes so
+    const steps = isWrite ? this.stacks.filter(stacks => stacks.cover(args)).map(stacks => [stacks, stacks.stepNow()]) : [];
     const given = this.#isUndoing ? copyOf(args) : args;   // the caller may change them meanwhile
     return this.inTurn(() => steps.length > 0 ? this.#write(call, given, steps) : this.#link.call(call, given));
   }
@@ -147,10 +153,12 @@ class Stacks {
   /** The step of a write that is asked for now. */
   stepNow() {
     const now = performance.now();
-    if (this.#groups === 0 && now - this.#wroteAt >= RestMs) this.endStep();
+    if (this.#groups === 0 && now - this.#wroteAt >= StepRestMs) this.endStep();
     this.#wroteAt = now;
     return this.#step ??= [];
   }
+
+  continueStep(isSameStep) { this.#wroteAt = isSameStep ? performance.now() : -Infinity; }
 
   endStep() { this.#step = null; }
 
@@ -218,7 +226,7 @@ const namesOf = objects => String([...new Set(objects.map(({ place }) => `${plac
 const Writes = new Set([
   'counter.add', 'list.delete', 'list.insert', 'list.move', 'map.add', 'map.increment', 'map.put', 'map.remove', 'map.save', 'map.update', 'object.do',
   'object.resolve', 'object.restore', 'object.revert', 'record.remove', 'record.set', 'register.clear', 'register.set', 'set.add', 'set.remove', 'text.delete',
-  'text.edit', 'text.insert',
+  'text.insert',
 ]);
-const RestMs = 500;
+export const StepRestMs = 500;
 const StepsMax = 100, EntriesMax = 100_000;   // of each stack: beyond them its oldest steps go

@@ -47,14 +47,17 @@ public sealed class CodeMirrorTests(ChromiumFixture chromium) : IClassFixture<Ch
 
     // Others' report: yjs/y-codemirror.next 35.
     [Fact(Timeout = Hang.Test)]
-    public async Task Carriage_returns_of_the_text_count_and_stay_and_pasted_ones_are_line_ends()
+    public async Task Carriage_returns_of_the_text_are_hidden_and_kept_and_pasted_ones_are_line_ends()
     {
-        var page = await EditorAsync("a\r\nb\rc");
+        var page = await EditorAsync("a\r\nb\r\nc\rd");
+        await page.Keyboard.PressAsync("End");
+        await page.Keyboard.TypeAsync("!");
+        await page.Keyboard.PressAsync("Delete");
         await page.ControlAsync("End");
-        await page.Keyboard.TypeAsync("d");
-        await SettledAsync(page);
-        await page.EvaluateExpressionAsync("other.insert(7, '\\r\\ne')");
-        await SettledAsync(page);
+        Assert.Equal("a!b\r\nc\rd", await SettledAsync(page));
+        await page.EvaluateExpressionAsync("other.insert(8, '\\r\\ne').then(() => point({ name: 'Bob', color: 'red' }, 5, 8))");
+        await page.EvaluateExpressionAsync("until(() => drawn() === 'Bob red 4..6' && shown().endsWith('e')).then(() => bobs.presence.set(null))");
+        Assert.Null(await page.QuerySelectorAsync(".cm-specialChar"));
         await page.EvaluateFunctionAsync("""
             () => {
               const clipboardData = new DataTransfer();
@@ -62,7 +65,7 @@ public sealed class CodeMirrorTests(ChromiumFixture chromium) : IClassFixture<Ch
               view.contentDOM.dispatchEvent(new ClipboardEvent('paste', { clipboardData }));
             }
             """);
-        Assert.Equal("a\r\nb\rcd1\n2\r\ne", await SettledAsync(page));
+        Assert.Equal("a!b\r\nc\rd1\n2\r\ne", await SettledAsync(page));
     }
 
     // Others' report: codemirror/dev 1472.
@@ -78,6 +81,21 @@ public sealed class CodeMirrorTests(ChromiumFixture chromium) : IClassFixture<Ch
         Assert.Equal("abni", await page.EvaluateExpressionAsync<string>("shown()"));
         await page.Keyboard.SendCharacterAsync("你");
         Assert.Equal("> ab你", await SettledAsync(page));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_composition_is_one_step_of_the_pages_undo_and_a_key_after_a_rest_is_another()
+    {
+        var page = await EditorAsync("");
+        await page.EvaluateExpressionAsync("window.undo = h.undo(other), null");
+        foreach (var type in (Func<Task>[])[() => page.ComposeAsync("ni"), () => page.Keyboard.SendCharacterAsync("你"), () => page.Keyboard.TypeAsync("!")])
+        {
+            await page.EvaluateExpressionAsync("window.before = shown(), rest(1000)");
+            await type();
+            await page.EvaluateExpressionAsync("until(() => shown() !== before && !view.composing === !shown().endsWith('ni'))");
+            await SettledAsync(page);
+        }
+        Assert.Equal(["你", ""], await page.EvaluateExpressionAsync<string[]>("Promise.all([1, 2].map(() => (undo.undo(), other.all())))"));
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -173,8 +191,8 @@ public sealed class CodeMirrorTests(ChromiumFixture chromium) : IClassFixture<Ch
     private static Task<string> SettledAsync(IPage page) => page.EvaluateFunctionAsync<string>("""
         async () => {
           await flush();
-          await until(async () => troubles.length > 0 || shown() === await other.all());
-          return troubles.length > 0 ? `${troubles}` : shown();
+          await until(async () => troubles.length > 0 || shown() === (await other.all()).replaceAll('\r', ''));
+          return troubles.length > 0 ? `${troubles}` : other.all();
         }
         """);
 
@@ -190,6 +208,7 @@ public sealed class CodeMirrorTests(ChromiumFixture chromium) : IClassFixture<Ch
         var page = await chromium.OpenWithLibrariesAsync(await chromium.StartAsync());
         await page.KeepFocusAsync();
         await page.EvaluateFunctionAsync(Editors.Helpers);
+        await page.EvaluateFunctionAsync(Editors.Clock);
         await page.EvaluateFunctionAsync("""
             async () => {
               const { basicSetup, EditorView } = await import('codemirror');

@@ -51,6 +51,16 @@ internal static class Editors
         }
         """;
 
+    /// <summary>Gives a page <c>rest(ms)</c>, which puts its clock forward; and <c>stopClock()</c> and <c>startClock()</c>.</summary>
+    public const string Clock = """
+        () => {
+          const real = performance.now.bind(performance);
+          let ahead = 0, stoppedAt = null;
+          performance.now = () => (stoppedAt ?? real()) + ahead;
+          Object.assign(window, { rest: ms => { ahead += ms; }, stopClock: () => { stoppedAt = real(); }, startClock: () => { stoppedAt = null; } });
+        }
+        """;
+
     /// <summary>Lets the page have the focus, whichever other pages are open.</summary>
     public static Task KeepFocusAsync(this IPage page) => page.Client.SendAsync("Emulation.setFocusEmulationEnabled", new { enabled = true });
 

@@ -30,6 +30,7 @@ public sealed class TextareaTests(ChromiumFixture chromium) : IClassFixture<Chro
           window.peers = await Promise.all(['Ann', 'Bob'].map(name => hhs.open({ keep: false, name })));
           peers[0].meet(peers[1]);
           window.begin = async first => {
+            startClock();
             for (const { stop } of bound.splice(0)) await stop();
             document.body.replaceChildren();
             const text = await peers[0].create('text');
@@ -42,6 +43,13 @@ public sealed class TextareaTests(ChromiumFixture chromium) : IClassFixture<Chro
           };
           window.both = text => until(() => ann.area.value === text && bob.area.value === text);
           window.now = text => text.twin().all();
+          window.written = () => (writeNow(), until(async () => await now(ann.text) === ann.area.value));
+          window.inForm = () => {
+            const form = document.body.appendChild(document.createElement('form'));
+            form.append(ann.area, Object.assign(document.createElement('input'), { type: 'reset' }));
+            ann.area.focus();
+            return form;
+          };
         }
         """;
 
@@ -121,6 +129,97 @@ public sealed class TextareaTests(ChromiumFixture chromium) : IClassFixture<Chro
         await page.Keyboard.PressAsync("y");
         await page.Keyboard.UpAsync("Control");
         Assert.Equal(5, await page.EvaluateExpressionAsync<int>("both('[mine] Bob').then(() => ann.area.selectionStart)"));
+    }
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData("form.reset()")]
+    [InlineData("form.elements[1].click()")]
+    [InlineData("form.reset(), ann.area.dispatchEvent(new Event('input'))")]
+    [InlineData("ann.area.value = ''")]
+    [InlineData("ann.area.setRangeText('other', 0, 7)")]
+    public async Task After_a_reset_or_a_script_the_text_shows_again_and_the_next_key_goes_to_its_place(string script)
+    {
+        var page = await BeginAsync("minutes");
+        await page.EvaluateExpressionAsync("window.form = inForm(), ann.type('our ', 0)");
+        await page.EvaluateExpressionAsync(script);
+        await page.Keyboard.TypeAsync("x");
+        await page.EvaluateExpressionAsync($"{script}, ann.area.blur()");
+        await page.EvaluateExpressionAsync("until(() => ann.area.value.includes('minutes') || !bob.area.value.includes('minutes'))");
+        string[] texts = await page.EvaluateExpressionAsync<string[]>("Promise.all([ann.area.value, ann.stop().then(() => now(ann.text))])");
+        Assert.Equal(["our xminutes", "our xminutes"], texts);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Changes_of_others_show_after_a_reset_during_a_composition()
+    {
+        var page = await BeginAsync("minutes ");
+        await page.EvaluateExpressionAsync("window.form = inForm(), null");
+        await ComposeAsync(page, "ni");
+        await page.EvaluateExpressionAsync("form.reset(), bob.type('> ', 0), writeNow(), until(() => ann.area.value.startsWith('> '))");
+        Assert.Equal("> minutes ni", await page.EvaluateExpressionAsync<string>("ann.stop().then(() => now(ann.text))"));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_textarea_without_the_focus_gets_its_selection_with_the_focus()
+    {
+        Assert.Equal("0 two", await RunAsync("one two three", """
+            const { area } = ann, select = area.setSelectionRange.bind(area);
+            let calls = 0;
+            select(4, 7);
+            bob.area.focus();
+            area.setSelectionRange = (...range) => { calls++; select(...range); };
+            for (const text of ['>one two three', '>>one two three']) await Promise.all([bob.text.twin().insert(0, '>'), both(text)]);
+            const before = calls;
+            area.focus();
+            return `${before} ${area.value.slice(area.selectionStart, area.selectionEnd)}`;
+            """));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_step_ends_where_the_keys_rest_whenever_they_are_written_and_whatever_others_type()
+    {
+        Assert.Equal("one two.|BB, one two|BB, |BB", await RunAsync("|", """
+            const undo = peers[0].undo(ann.text), seen = [];
+            stopClock();
+            ann.area.setSelectionRange(0, 0);
+            for (const word of ['one', ' two']) {
+              for (const letter of word) rest(400), ann.type(letter);
+              rest(word === 'one' ? 0 : 300);
+              await written();
+            }
+            rest(300);
+            ann.type('.');
+            await written();
+            for (const shown of ['one two.|B', 'one two.|BB']) {
+              await until(() => bob.area.value === shown.slice(0, -1));
+              rest(300);
+              await Promise.all([bob.text.twin().insert(shown.length - 1, 'B'), both(shown)]);
+            }
+            ann.type('!');
+            await written();
+            while (await undo.undo()) seen.push(await now(ann.text));
+            return seen.join(', ');
+            """));
+    }
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData("你好", "[a]")]
+    [InlineData("", "[]")]   // given up: the person sees no step
+    public async Task A_composition_is_one_step_however_long_it_takes(string chosen, string expected)
+    {
+        var page = await BeginAsync("[]");
+        await page.EvaluateExpressionAsync("ann.type('a', 1), written()");
+        foreach (string spelt in (string[])["ni", "ni hao"])
+        {
+            await page.EvaluateExpressionAsync("rest(3000)");
+            await ComposeAsync(page, spelt);
+            await page.EvaluateExpressionAsync("written()");
+        }
+        await page.EvaluateExpressionAsync("rest(3000)");
+        await (chosen.Length > 0 ? page.Keyboard.SendCharacterAsync(chosen) : ComposeAsync(page, ""));
+        await page.ControlAsync("z");
+        await page.EvaluateFunctionAsync("shown => until(() => ann.area.value !== shown)", $"[a{chosen}]");
+        Assert.Equal(expected, await page.EvaluateExpressionAsync<string>("ann.area.value"));
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -308,7 +407,7 @@ public sealed class TextareaTests(ChromiumFixture chromium) : IClassFixture<Chro
         if (_page is null)
         {
             var page = await chromium.OpenAsync(await chromium.StartAsync());
-            foreach (string script in (string[])[Tools, Peers]) await page.EvaluateFunctionAsync(script);
+            foreach (string script in (string[])[Tools, Peers, Editors.Clock]) await page.EvaluateFunctionAsync(script);
             _page = page;
         }
         await _page.Client.SendAsync("Emulation.setFocusEmulationEnabled", new { enabled = true });
