@@ -11,7 +11,7 @@ export function useAll(object, query) {
   // The same goes for a query.
   const store = useMemo(() => object ? live(object, query) : null, [link, id, String(path), object?.constructor, object?.versionIn, JSON.stringify(query)]);
   const read = () => store?.error ?? store?.value;
-  const value = useSyncExternalStore(store?.subscribe ?? never, read, read);
+  const value = useSyncExternalStore(store?.subscribe ?? never, read, () => undefined);   // a server has no store, and hydration must show the same
   if (value instanceof Error) throw value;
   return value;
 }

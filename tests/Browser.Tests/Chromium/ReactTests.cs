@@ -159,6 +159,21 @@ public sealed class ReactTests(ChromiumFixture chromium) : IClassFixture<Chromiu
         """);
 
     [Fact(Timeout = Hang.Test)]
+    public Task A_page_from_a_server_hydrates_with_an_object_that_is_shown_elsewhere_already() => AssertAsync("""
+        const it = await h.text('hydrated'), store = hhs.live(it), stop = store.subscribe(() => {}), undo = h.undo(it), errors = [];
+        await Promise.all([it.insert(0, 'abc'), it.presence.set({})]);
+        await until(() => store.value === 'abc' && undo.canUndo && it.presence.people.length === 1);
+        const Text = () => e('p', null, `${hooks.useAll(it) ?? 'Loading'} ${hooks.useUndo(it).canUndo} ${hooks.usePresence(it).length}`);
+        const box = Object.assign(document.createElement('div'), { innerHTML: '<p>Loading false 0</p>' }), first = box.firstChild;
+        const root = hydrateRoot(box, e(Text), { onRecoverableError: ({ message }) => errors.push(message) });
+        await until(() => box.textContent === 'abc true 1');
+        root.unmount();
+        stop();
+        await it.presence.set(null);
+        same([errors, first.textContent], [[], 'abc true 1']);
+        """);
+
+    [Fact(Timeout = Hang.Test)]
     public async Task The_samples_of_the_manual_work()
     {
         var page = await PageAsync();
@@ -214,13 +229,14 @@ public sealed class ReactTests(ChromiumFixture chromium) : IClassFixture<Chromiu
         await page.EvaluateFunctionAsync(PageAsserts.Define, Hang.Wait.TotalMilliseconds);
         await page.EvaluateFunctionAsync("""
             async () => {
-              const [h, React, { createRoot }, hooks] = await Promise.all([hhs.open({ keep: false }), import('react'), import('react-dom/client'), import('hhs-actors/react')]);
+              const [h, React, { createRoot, hydrateRoot }, hooks] =
+                await Promise.all([hhs.open({ keep: false }), import('react'), import('react-dom/client'), import('hhs-actors/react')]);
               const e = React.createElement, post = Worker.prototype.postMessage;
               const mount = () => {
                 const box = document.body.appendChild(document.createElement('div')), root = createRoot(box);
                 return { box, root, render: (...children) => root.render(e(React.StrictMode, null, ...children)) };
               };
-              Object.assign(window, { h, React, hooks, e, mount, listens: 0, listening: 0 });
+              Object.assign(window, { h, React, hooks, e, mount, hydrateRoot, listens: 0, listening: 0 });
               Worker.prototype.postMessage = function (message, transfer) {
                 listens += !!message.listen;
                 listening += !!message.listen - !!message.ignore;
