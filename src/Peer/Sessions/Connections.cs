@@ -15,7 +15,7 @@ internal delegate Task<IFrames> Connect(Uri address);
 
 /// <summary>State of the connection to a peer that the tab stays connected to.</summary>
 /// <param name="Address">Where it is, and who it must prove to be.</param>
-/// <param name="IsConnected">Whether its connection is open.</param>
+/// <param name="IsConnected">Whether this address has led to a connection that is open.</param>
 /// <param name="Trouble">Why the last attempt failed, or why an object cannot be synced with the connected peer; null where nothing is wrong.</param>
 public sealed record PeerState(string Address, bool IsConnected, string? Trouble);
 
@@ -153,7 +153,7 @@ internal sealed class Connections
     public void Changed()
     {
         States = [.. from target in Kept
-                     let open = SessionWith(target)
+                     let open = _sessions.Find(session => session.IsOpen && session.Peer == target.Session)   // another address of the key may work
                      select new PeerState($"{PeerAddress.Of(target.Where)}", open is not null, open is null ? target.Trouble : open.Note)];
         _changed();
     }

@@ -159,7 +159,7 @@ const portCalls = {
     ports.set(n, { postMessage: frame => frame && socket.send(frame), close: () => socket.close(), unsent: () => socket.bufferedAmount });
     socket.onopen = () => done('');
     socket.onmessage = ({ data }) => page.Arrived(n, new Uint8Array(data));
-    socket.onclose = ({ reason }) => { ports.delete(n); done(reason || 'nobody answers there, or not to pages of this site'); page.Arrived(n, null); };
+    socket.onclose = ({ reason }) => { ports.delete(n); done(reason || NoAnswer); page.Arrived(n, null); };
   }),
   send: (n, frame) => ports.get(n)?.postMessage(frame),
   unsent: n => ports.get(n)?.unsent?.() ?? 0,
@@ -173,5 +173,7 @@ function connect({ port, dialled }) {
   page.Connect(n, dialled ?? '');
 }
 
+// A browser does not tell a page why a connection was refused.
+const NoAnswer = `nobody answers there, or not to pages of this site: a node or sync server must list ${location.origin} in hhs.transport.origins`;
 const LookMs = 2000;
 const RuntimeBytes = 8_000_000;   // a little more than there are

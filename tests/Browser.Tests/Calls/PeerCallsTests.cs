@@ -26,6 +26,22 @@ public sealed class PeerCallsTests
         Assert.Empty(journal.Settings("peer/"));   // what is dialled when the page is opened again
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task Each_address_of_a_peer_has_its_own_state()
+    {
+        await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
+        var (direct, refusing, proxied) = (node.Address(), At("ws://refusing.example"), At("ws://proxy.example"));
+        await using var tab = new LoopPeer(new MemoryJournal(),
+            address => address == refusing.Endpoint ? throw new IOException("not for this site") : WebSocketFrames.ConnectAsync(direct.Endpoint));
+        foreach (var address in (PeerAddress[])[direct, refusing, proxied]) tab.AddPeer(address);
+        await Actors.Tests.Eventually.Holds(
+            () => tab.Peers is [{ IsConnected: true }, { IsConnected: true } or { Trouble: not null }, { IsConnected: true }], "all three are tried");
+        Assert.False(tab.Peers[1].IsConnected);
+        Assert.EndsWith("not for this site", tab.Peers[1].Trouble, StringComparison.Ordinal);
+
+        PeerAddress At(string endpoint) => node.Address() with { Endpoint = new(endpoint) };
+    }
+
     [Fact]
     public async Task A_name_is_not_taken_from_an_object_that_was_written()
     {

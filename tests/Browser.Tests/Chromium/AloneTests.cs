@@ -20,7 +20,7 @@ public sealed class AloneTests(ChromiumFixture chromium) : IClassFixture<Chromiu
         await using var site = await Site.StartAsync(workerBegins: "const slow = setTimeout; self.setTimeout = (what, ms, ...rest) => slow(what, ms / 30, ...rest);\n");
         var page = await ChromiumFixture.NewPageAsync(await chromium.StartAsync());
         await page.GoToAsync($"{site.Address}blank.html");
-        Assert.Equal("nobody answers there, or not to pages of this site", await page.EvaluateFunctionAsync<string>("""
+        Assert.StartsWith("nobody answers there", await page.EvaluateFunctionAsync<string>("""
             async peer => {
               const h = await hhs.open({ keep: false, peers: [peer] });
               for (;;) {
@@ -29,7 +29,7 @@ public sealed class AloneTests(ChromiumFixture chromium) : IClassFixture<Chromiu
                 await new Promise(next => h.onPeers(next));
               }
             }
-            """, $"7YJEDSCs48XmK2Y981wnEAZoW6VK+STKuxE74fnhNDM=@ws://127.0.0.1:{((IPEndPoint)silent.LocalEndpoint).Port}"));
+            """, $"7YJEDSCs48XmK2Y981wnEAZoW6VK+STKuxE74fnhNDM=@ws://127.0.0.1:{((IPEndPoint)silent.LocalEndpoint).Port}"), StringComparison.Ordinal);
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -131,7 +131,7 @@ public sealed class AloneTests(ChromiumFixture chromium) : IClassFixture<Chromiu
               return told();
             }
             """, closed.Address().ToString(), lying);
-        Assert.EndsWith("nobody answers there, or not to pages of this site", troubles[0], StringComparison.Ordinal);
+        Assert.EndsWith($"must list {chromium.Origin} in hhs.transport.origins", troubles[0], StringComparison.Ordinal);
         Assert.Contains($"answers for {expected.Short}", troubles[1], StringComparison.Ordinal);
     }
 }
