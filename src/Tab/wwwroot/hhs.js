@@ -41,15 +41,23 @@ export async function keepOffline({ runtime } = {}) {
   const from = folder(runtime);
   if (!('serviceWorker' in navigator)) throw new HhsError('Unsupported', 'this browser keeps no sites for offline use, or not this one: that takes https or localhost');
   const register = async () => navigator.serviceWorker.register(new URL('offline.js', from), { updateViaCache: 'none' });
-  const { scope } = await register().catch(failure => { throw new HhsError('NotStored', failure.message); });
+  const registration = await register().catch(failure => { throw new HhsError('NotStored', failure.message); }), { scope } = registration;
   if (!location.href.startsWith(scope)) throw new HhsError('InvalidOperation', `offline.js serves pages in its own folder alone, which is ${scope}`);
   if (document.readyState !== 'complete') await new Promise(loaded => addEventListener('load', loaded, { once: true }));
+  await updated(registration);
   const { active } = await navigator.serviceWorker.ready;
   const loaded = performance.getEntriesByType('resource').filter(r => !['fetch', 'xmlhttprequest', 'beacon'].includes(r.initiatorType)).map(r => r.name);
   const { port1, port2 } = new MessageChannel();
   active.postMessage({ runtime: from.href, files: [location.href, ...loaded] }, [port2]);
   const trouble = await new Promise(told => { port1.onmessage = ({ data }) => told(data); });
   if (trouble) throw new HhsError('NotStored', trouble);
+}
+
+// A new service worker sorts out what the one before has kept, so the page waits for it.
+async function updated(registration) {
+  await registration.update().catch(() => {});   // there may be no network
+  const worker = registration.installing ?? registration.waiting ?? registration.active;
+  while (worker && !['activated', 'redundant'].includes(worker.state)) await new Promise(next => worker.addEventListener('statechange', next, { once: true }));
 }
 
 const here = import.meta.url;   // by itself: bundlers rewrite new URL('...', import.meta.url)
@@ -146,6 +154,8 @@ class Hhs {
     const asked = { ...options, name: normal(name), type };
     const find = async () => {
       const told = await this.#link.call('peer.named', asked);
+      // In a store that was deleted the name is that of a new object. By its invitation it would wait for peers, who may never let it in again.
+      Object.assign(asked, { name: told.name, invitation: undefined });
       if (!told.type || told.type === type) return told;
       throw new HhsError('InvalidOperation', `'${told.name}' is of the type ${told.type}, not ${type}. ${OtherApp}`);
     };

@@ -39,7 +39,7 @@ export class Link {
 
   async call(call, args) {
     this.#checkOpen();
-    const its = { message: { n: ++this.#last, call, args: write({ ...args, stamps: this.stamps }) }, isOfObject: args?.id !== undefined };
+    const its = { message: { n: ++this.#last, call, args: write({ stamps: this.stamps, ...args }) }, isOfObject: args?.id !== undefined };
     its.answered = new Promise((done, failed) => { Object.assign(its, { done, failed }); });
     this.#calls.set(its.message.n, its);
     this.send(its.message);
@@ -126,6 +126,8 @@ export class Link {
     for (const { ended } of listeners) ended(cleared());
   }
 
+  get unanswered() { return [...this.#calls.values()].map(({ message }) => message); }
+
   /** Whoever was asked cannot say any more what was done. */
   assumeHeard() { for (const call of this.#calls.values()) call.isHeard = true; }
 
@@ -162,7 +164,7 @@ export class Link {
 export const newStamp = () => btoa(String.fromCharCode(...crypto.getRandomValues(new Uint8Array(6))));
 
 const closed = () => new HhsError('Closed', 'the page has closed this store: open it again');
-const cleared = () => new HhsError('Cleared', 'the browser has deleted the data of this site, and the page goes on with an empty store');
+export const cleared = () => new HhsError('Cleared', 'the browser has deleted the data of this site, and the page goes on with an empty store');
 const FateUnknown = 'the tab that kept the store was closed or suspended: it is not known whether this write counts. Read before you write again';
 const NotInNewStore = 'the browser has deleted the data of this site, and this write with them. The page goes on with an empty store';
 

@@ -45,7 +45,7 @@ class Live {
       for await (const value of this.#object.watch?.(this.#query, { signal }) ?? readings(this.#object, signal)) this.#show(reused(this.#value, value), null);
     } catch (failure) {
       const isOver = signal.aborted || (failure.code === 'Closed' && this.#value !== undefined);
-      if (!isOver) this.#show(this.#value, failure);
+      if (!isOver) this.#show(failure.code === 'Cleared' ? undefined : this.#value, failure);
     } finally {
       if (this.#following === following) this.#following = null;
     }

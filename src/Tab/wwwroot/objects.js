@@ -1,6 +1,6 @@
 // The objects of a store, with a class for each type. Maps are in map.js. Types: hhs.d.ts.
 
-import { Feed, newStamp, watched } from './link.js';
+import { cleared, Feed, newStamp, watched } from './link.js';
 import { presenceOf } from './presence.js';
 import { stepsOf } from './undo.js';
 
@@ -24,6 +24,7 @@ export class ReplicatedObject {
   get place() { return { link: this.#link, id: this.#about.id, path: this.#about.path ?? [] }; }
 
   ask(call, args) {
+    if (this.#isGone) return Promise.reject(cleared());
     const send = () => stepsOf(this.#link).call(call, { ...args, ...this.#about });
     return (this.#foundAgain()?.then(send) ?? send()).catch(failure => this.#goesOn(failure) ? this.ask(call, args) : Promise.reject(failure));
   }
@@ -111,6 +112,7 @@ export class ReplicatedObject {
   /** Changes as the peer tells them, each with the feed of those behind it. */
   async *told(from, signal, as = this.listensAs) {
     for (let isCleared = false; ; [isCleared, from] = [true, { ...from, since: undefined, all: true }]) {
+      if (this.#isGone) throw cleared();
       if (this.#foundAgain()) await this.#finding;
       const feed = new Feed(this.#link, { ...this.#about, ...from, as }, signal);
       try {
@@ -126,6 +128,9 @@ export class ReplicatedObject {
   }
 
   rounds(told) { return [told]; }
+
+  // Without a name, a call would wait for peers to bring the object again.
+  get #isGone() { return !this.#find && this.#store !== this.#link.identity?.keyId; }
 
   // Once the browser has deleted the store, the name is that of a new object. Calls wait for that one, in their order.
   #foundAgain() {

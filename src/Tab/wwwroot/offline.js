@@ -1,12 +1,18 @@
 // A service worker, by which the site opens without a network. A page asks for it by keepOffline() of hhs.js.
 // With a network the newest files are taken; those whose names say their version are asked for once.
+// It keeps the app, and never a user's answers, which would outlast the logout: see keepFile.
 const store = 'hhs offline';
 const hasVersion = url => /\/_framework\/.+\.\w{10}\.\w+$/.test(url);
 const unversioned = ['worker.js', 'store.js', 'noble.js', '_framework/dotnet.js'];   // of the runtime; the last one names all others
 const ofRuntime = url => unversioned.find(file => url.endsWith(`/${file}`));
+const isCode = ({ headers }) => /^[^;]*(javascript|css|font|wasm)/i.test(headers.get('content-type'));
+const isHtml = ({ headers }) => /^[^;]*html/i.test(headers.get('content-type'));
+const isPersonal = ({ headers }) => /no-store|private/i.test(headers.get('cache-control')) || /cookie|authorization|\*/i.test(headers.get('vary'));
+const Personal = "its server marks it as one user's, by Cache-Control: no-store or private, or by Vary: Cookie";
+const SortOutMs = 10_000;   // pages wait meanwhile
 
 oninstall = () => skipWaiting();
-onactivate = event => event.waitUntil(clients.claim());
+onactivate = event => event.waitUntil(Promise.all([clients.claim(), sortOut().catch(() => {})]));
 
 onmessage = event => event.waitUntil(keep(event.data).then(() => '', String).then(trouble => event.ports[0].postMessage(trouble)));
 
@@ -31,45 +37,79 @@ async function newest(event) {
   } catch (failure) {
     trouble = failure;
   }
-  let kept = await cache.match(request.url, { ignoreSearch: isPage });
-  if (isPage) for (const start of startPages(request.url)) kept ??= await cache.match(start);
+  const kept = await (isPage ? pageFor(cache, request.url) : cache.match(request.url));
   if (kept || answer) return kept || answer;
   throw trouble;
 }
 
-// The folders above a page, the nearest first. An app is started at one of them, and its page there stands for addresses that were never visited.
+async function pageFor(cache, page) {
+  let kept;
+  for (const address of [page, ...startPages(page)]) kept ??= await cache.match(address);
+  return kept;
+}
+
+// A page without its query, and the folders above it, the nearest first. An app is started at one of them, which stands for addresses that were never visited.
 function startPages(page) {
   const folders = [];
   for (let at = new URL('.', page); at.href.startsWith(registration.scope) && !folders.includes(at.href); at = new URL('..', at)) folders.push(at.href);
-  return folders;
+  return [...new Set([page.split(/[?#]/)[0], ...folders])];
 }
 
 // A server may have no page there, or send people elsewhere. A browser takes no answer for a page that hides a redirection.
-async function keepStartPage(cache, start) {
+async function keepStartPage(cache, start, html) {
   const answer = await fetch(start).catch(() => null);
-  if (!answer?.ok || new URL(answer.url).origin !== location.origin) return;
-  await cache.put(answer.url, new Response(answer.body, answer));
-  if (answer.url !== start) await cache.put(start, Response.redirect(answer.url));
+  if (!answer?.ok || new URL(answer.url).origin !== location.origin || !isHtml(answer)) return;
+  await keepFile(cache, answer.url, new Response(answer.clone().body, answer), await answer.text() === html);
+  if (answer.url !== start && html !== null && await cache.match(answer.url)) await cache.put(start, Response.redirect(answer.url));
 }
 
 // A page gets what was fetched, whether there is room to keep it or not.
 async function take(event, cache) {
-  const { url } = event.request, answer = await fetch(event.request), file = ofRuntime(url);
+  const { url, mode } = event.request, answer = await fetch(event.request), file = ofRuntime(url);
   if (file) event.waitUntil(cache.match(url).then(kept => kept && keepRuntime(url.slice(0, -file.length))).catch(() => {}));
-  else if (answer.status === 200) event.waitUntil(cache.put(url, answer.clone()).catch(() => {}));
+  else if (mode !== 'navigate' || isHtml(answer)) event.waitUntil(keepFile(cache, url, answer.clone()).catch(() => {}));
   return answer;
+}
+
+// The app is its code, and the pages that call keepOffline().
+// Servers often leave a user's pages and pictures unmarked, so all else is kept as a visitor without a login gets it.
+async function keepFile(cache, url, answer, isAppPage = false) {
+  if (answer.status !== 200) return;   // a page may name files that are not there
+  if (hasVersion(url)) return cache.put(url, answer);
+  if (isPersonal(answer)) return cache.delete(url);
+  if (isAppPage || isCode(answer)) return cache.put(url, answer);
+  const kept = await cache.match(url), isKept = kept && await kept.text() === await answer.text();
+  const forAll = isKept ? null : await publicAnswer(url);
+  if (forAll) await cache.put(url, forAll);
+}
+
+async function publicAnswer(url, signal) {
+  const answer = await fetch(url, { credentials: 'omit', cache: 'no-cache', redirect: 'manual', signal }).catch(() => null);
+  return answer?.status === 200 && !isPersonal(answer) ? answer : null;
+}
+
+// Earlier releases have kept every answer. A page that needs the login comes back with its next keepOffline().
+async function sortOut() {
+  const cache = await caches.open(store), signal = AbortSignal.timeout(SortOutMs);
+  await Promise.allSettled((await cache.keys()).filter(({ url }) => !hasVersion(url) && !ofRuntime(url)).map(async ({ url }) => {
+    const kept = await cache.match(url);
+    if (isCode(kept) && !isPersonal(kept)) return;
+    await cache.delete(url);
+    const forAll = isPersonal(kept) ? null : await publicAnswer(url, signal);
+    if (forAll) await cache.put(url, forAll);
+  }));
 }
 
 // A page, the files that it has loaded, and the runtime. That one comes last: where it is kept all was, and stays while there is no network.
 async function keep({ runtime, files }) {
   const cache = await caches.open(store), wanted = new Set(files.map(file => file.split('#')[0]).filter(file => new URL(file).origin === location.origin && !ofRuntime(file)));
   try {
-    await Promise.all([...wanted].map(async file => {
-      const answer = await fetch(file);
-      if (answer.ok) await cache.put(file, answer);   // a page may name files that are not there
-    }));
-    await Promise.all(startPages(files[0]).filter(start => !wanted.has(start)).map(start => keepStartPage(cache, start)));
+    const [page, ...others] = wanted, answer = await fetch(page), html = answer.redirected ? null : await answer.clone().text();
+    if (!answer.redirected) await keepFile(cache, page, answer, true);   // else the login has ended
+    await Promise.all(others.map(async file => keepFile(cache, file, await fetch(file))));
+    await Promise.all(startPages(page).filter(start => !wanted.has(start)).map(start => keepStartPage(cache, start, html)));
     await keepRuntime(runtime);
+    if (isPersonal(answer) && !await pageFor(cache, page)) throw new Error(`${page} is not kept: ${Personal}`);
     // Apps have names with versions, too: what the site has no more would pile up.
     for (const { url } of await cache.keys()) if (!wanted.has(url) && !hasVersion(url) && (await fetch(url, { method: 'HEAD' })).status === 404) await cache.delete(url);
   } catch (failure) {
