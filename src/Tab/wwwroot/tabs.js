@@ -1,4 +1,5 @@
 // All tabs of a site have one store. One of them has it open, and the connections, and answers for all.
+import { keepEdits, writeKeptEdits } from './last-edits.js';
 import { HhsError, Link, PeerWorker } from './link.js';
 
 /**
@@ -54,12 +55,14 @@ export class SharedLink extends Link {
     // A browser may keep a page that was left, to go back to it, and Safari the open file with it.
     addEventListener('pagehide', () => this.#exit(), { signal: this.ending });
     addEventListener('pageshow', ({ persisted }) => { if (persisted) this.#enter(); }, { signal: this.ending });
+    addEventListener('storage', () => this.#writeKeptEdits(), { signal: this.ending });
     document.addEventListener('visibilitychange', () => this.#announce(), { signal: this.ending });
   }
 
   send(message) {
     if (this.#turn) this.#turn.do(this.#id, message);
     else if (this.#leader) this.#channel.postMessage({ to: this.#leader, from: this.#id, message });
+    else if (this.#stay.signal.aborted) this.#keepEdits();
   }
 
   wish(about, call, args) {
@@ -113,7 +116,12 @@ export class SharedLink extends Link {
   #exit() {
     this.assumeHeard();   // nobody hears the answers
     this.#endStay();
+    this.#keepEdits();
   }
+
+  #keepEdits() { if (this.#notKept === '') keepEdits(this.#store, this.#id, this.identity, this.unanswered); }
+
+  #writeKeptEdits() { if (this.#turn?.isOpen && this.#notKept === '') writeKeptEdits(this.#store, this).catch(reportError); }
 
   #endStay() {
     this.#lose();
@@ -156,6 +164,7 @@ export class SharedLink extends Link {
       throw failure;
     }
     this.beginAnew(identity);
+    this.#writeKeptEdits();
     this.#announce();
     this.#settle.done({ notKept: this.#notKept });
     for (const [, { call, args }] of this.wishes) this.call(call, args).catch(() => {});
@@ -201,7 +210,7 @@ export class SharedLink extends Link {
   async #announce() {
     const turn = this.#turn;
     if (!await turn?.isOurs()) return;
-    const store = { notKept: this.#notKept, idempotent: this.idempotent, identity: this.identity, wishes: this.wishes };
+    const store = { release: Release, notKept: this.#notKept, idempotent: this.idempotent, identity: this.identity, wishes: this.wishes };
     this.#channel.postMessage(turn.isOpen ? { leads: turn.id, ...store, isHidden: document.hidden } : { starts: true });
   }
 
@@ -211,9 +220,19 @@ export class SharedLink extends Link {
     else if (wish) this.hearWish(...wish);
     else if (peers) this.take({ n: 0 });
     else if ((starts || leads) && this.#turn) this.#renewLocks();
+    else if (leads && (store.release ?? 0) < Release) this.#replaceOlder(store);
     else if (leads && leads !== this.#leader) this.#follow(leads, store);
     else if (from && to === this.#turn?.id) this.#turn.do(from, message);
     else if (!from && to === this.#id) this.take(message);
+  }
+
+  // An older peer lacks calls of this page, or ignores their arguments. A newer one has all that older pages call.
+  #replaceOlder({ notKept, idempotent, wishes }) {
+    // Data in memory would go with that peer. The first release, which names no idempotent calls, never lets go of the store.
+    const mustStay = !idempotent || (notKept && this.#notKept === undefined);
+    if (mustStay) return this.#fail(new HhsError('Unsupported', 'a tab with an older version of this app has the store: close the other tab, and reload'));
+    for (const one of wishes) this.hearWish(...one);
+    this.#takeOver();
   }
 
   async #follow(leader, { notKept, idempotent, identity, wishes }) {
@@ -303,6 +322,7 @@ class Turn {
 
 const pause = ms => new Promise(next => setTimeout(next, ms));
 const tabLock = id => `hhs tab ${id}`;
+const Release = 1;   // raise it with each release whose pages send a new call or argument
 const Suspended = 'the tab that has the store does not answer';
 const Shared = 'hhs', FirstApp = '.first-app';   // an empty file, whose name has the folder of that app's runtime
 const LookMs = 1000, LoadMs = 5000, StuckMs = 30_000;

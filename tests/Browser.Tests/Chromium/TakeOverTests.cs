@@ -1,3 +1,4 @@
+using Hhs.Actors.Node;
 using PuppeteerSharp;
 
 namespace Hhs.Browser.Tests.Chromium;
@@ -118,6 +119,64 @@ public sealed class TakeOverTests(ChromiumFixture chromium) : IClassFixture<Chro
         string answer = await page.EvaluateFunctionAsync<string>("() => set.add('first').then(() => 'stored', refused => refused.code)");
         string all = await page.EvaluateFunctionAsync<string>("async () => { await set.add('kept'); return (await (await h.set('shared')).all()).sort().join(); }");
         Assert.Contains((answer, all), ((string, string)[])[("Unknown", "kept"), ("stored", "first,kept")]);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Objects_that_came_by_invitations_go_on_empty_once_the_data_of_the_site_are_deleted()
+    {
+        var page = await OpenAsync(await chromium.StartAsync());
+        await page.EvaluateFunctionAsync(PageAsserts.Define, Hang.Wait.TotalMilliseconds);
+        await using (var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")], Transport = new() { Origins = [chromium.Origin] } }))
+        {
+            var board = await node.MapAsync<string>("board");
+            await board.AddAsync("secret");
+            await page.EvaluateFunctionAsync("""
+                async invitation => {
+                  await (window.own = await h.map('board')).add('own');
+                  window.board = await h.map('board', { invitation });
+                  window.joined = await h.join(invitation);
+                  window.shown = [own, board, joined].map(hhs.live);
+                  for (const store of shown) store.subscribe(() => {});
+                  await until(() => shown.every(({ value }) => value));
+                }
+                """, await board.InviteAsync());
+        }
+        await page.Client.SendAsync("Storage.clearDataForOrigin", new { origin = chromium.Origin, storageTypes = "all" });
+        await page.EvaluateFunctionAsync("""
+            async () => {
+              await until(() => shown[0].value.size === 0 && shown[1].value.size === 0 && shown[2].error);
+              await own.add('new');
+              same([(await board.all()).size, shown[2].value ?? null, await joined.all().catch(why => why.code)], [0, null, 'Cleared']);
+            }
+            """);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_page_takes_the_store_from_a_tab_of_an_older_release_which_goes_on()
+    {
+        var browser = await chromium.StartAsync();
+        await using var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
+        var older = await chromium.OpenAsync(browser);
+        await older.EvaluateFunctionAsync("""
+            () => {
+              const ask = Worker.prototype.postMessage, tell = BroadcastChannel.prototype.postMessage;
+              Worker.prototype.postMessage = function (message) { ask.call(this, message.call === 'set.has' ? { ...message, call: 'unknown' } : message); };
+              BroadcastChannel.prototype.postMessage = function ({ release, ...data }) { tell.call(this, { ...data, ...(data.leads && window.says) }); };
+            }
+            """);
+        await older.EvaluateFunctionAsync(Open);
+        await older.EvaluateFunctionAsync("async peer => { await h.connect(peer); await set.add('old'); }", $"{node.Address()}");
+        var newer = await chromium.OpenAsync(browser);
+        foreach (string says in (string[])["{ notKept: 'in memory' }", "{ idempotent: undefined }"])
+        {
+            await older.EvaluateExpressionAsync($"window.says = {says}");
+            string told = await newer.EvaluateExpressionAsync<string>("hhs.open().then(() => 'opens', why => why.message)");
+            Assert.Contains("close the other tab", told, StringComparison.Ordinal);
+        }
+        await older.EvaluateExpressionAsync("window.says = null");
+        await newer.EvaluateFunctionAsync(Open);
+        Assert.Equal("true 1", await newer.EvaluateFunctionAsync<string>("async () => `${await set.has('old')} ${(await h.peers()).length}`"));
+        Assert.Equal("old,still", await older.EvaluateFunctionAsync<string>("async () => { await set.add('still'); return (await set.all()).sort().join(); }"));
     }
 
     [Fact(Timeout = Hang.Test), Trait("Category", "Release")]
