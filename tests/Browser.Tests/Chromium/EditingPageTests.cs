@@ -4,7 +4,7 @@ using PuppeteerSharp;
 
 namespace Hhs.Browser.Tests.Chromium;
 
-/// <summary>The scripts of docs/editing.md, letter for letter, as one app. An import map stands in for the bundler.</summary>
+/// <summary>The scripts of docs/editing.md, letter for letter, as one app under the manual's policy. An import map stands in for the bundler.</summary>
 [Trait("Category", "Long")]
 public sealed class EditingPageTests(ChromiumFixture chromium) : IClassFixture<ChromiumFixture>
 {
@@ -13,9 +13,10 @@ public sealed class EditingPageTests(ChromiumFixture chromium) : IClassFixture<C
     {
         var (ann, bob) = (await PersonAsync("Ann"), await PersonAsync("Bob"));
         Assert.SkipWhen(Site.Libraries is null, Site.NoLibraries);
-        string script = string.Concat(Checkout.Samples("docs/editing.md", "js")), html = "";
+        string script = string.Concat(Checkout.Samples("docs/editing.md", "js")), html = "", policy = "";
         await using var site = await Site.StartAsync(before: async context =>
         {
+            context.Response.Headers.ContentSecurityPolicy = policy;
             if (context.Request.Path != "/") return false;
             context.Response.ContentType = "text/html; charset=utf-8";
             await context.Response.WriteAsync(html);
@@ -27,7 +28,9 @@ public sealed class EditingPageTests(ChromiumFixture chromium) : IClassFixture<C
         });
         string imports = await File.ReadAllTextAsync(Path.Combine(Site.Libraries, "imports.json"));
         string main = script.Replace("KEYID@ws://127.0.0.1:4000", $"{relay.Address()}", StringComparison.Ordinal);
-        html = $"<!DOCTYPE html><script type=importmap>{imports}</script><script type=module>{main}\nwindow.isDone = true;</script>";
+        const string Script = $"script nonce={Site.Nonce}";
+        html = $"<!DOCTYPE html><{Script} type=importmap>{imports}</script><{Script} type=module>{main}\nwindow.isDone = true;</script>";
+        policy = Site.Policy(relay.Address().Endpoint);
 
         await VisitAsync(ann, site.Origin);
         await ann.TypeAsync(".cm-content", "Hello");
@@ -35,6 +38,7 @@ public sealed class EditingPageTests(ChromiumFixture chromium) : IClassFixture<C
         await UntilAsync(bob, "text('.cm-line') === 'Hello' && text('.cm-hhs-name') === 'Ann'");
         await bob.TypeAsync(".cm-content", "Oh, ");
         await UntilAsync(ann, "text('.cm-line') === 'Oh, Hello' && text('.cm-hhs-name') === 'Bob' && document.querySelector('textarea').value === 'Oh, Hello'");
+        Assert.Equal("absolute", await ann.EvaluateExpressionAsync<string>("getComputedStyle(document.querySelector('.cm-hhs-name')).position"));
         string[] printed = [.. script.Split("// prints: ").Skip(1).Select(rest => rest.Split('\n')[0])];
         Assert.Equal(printed, await ann.EvaluateExpressionAsync<string[]>("printed"));
     }
@@ -48,6 +52,7 @@ public sealed class EditingPageTests(ChromiumFixture chromium) : IClassFixture<C
               Object.assign(window, { prompt: () => name, printed: [], text: selector => document.querySelector(selector)?.textContent });
               console.log = (...values) => printed.push(values.join(' '));
               console.error = onerror = trouble => { window.failure = `${trouble}`; };
+              addEventListener('securitypolicyviolation', ({ violatedDirective }) => console.error(violatedDirective));
             }
             """, name);
         return page;

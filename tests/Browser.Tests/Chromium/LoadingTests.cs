@@ -66,7 +66,7 @@ public sealed partial class LoadingTests(ChromiumFixture chromium) : IClassFixtu
     }
 
     [Fact(Timeout = Hang.Test)]
-    public async Task A_page_under_the_policy_of_the_documents_runs_the_newest_runtime_and_shows_how_it_comes()
+    public async Task A_page_under_the_policy_of_the_documents_runs_the_newest_runtime_and_shows_how_it_comes_and_its_attachments()
     {
         string policy = Policy().Match(await File.ReadAllTextAsync(Path.Combine(Site.Folder!, "../../../docs/browser.md"))).Groups["policy"].Value;
         int loads = 0;
@@ -86,11 +86,21 @@ public sealed partial class LoadingTests(ChromiumFixture chromium) : IClassFixtu
         for (int visit = 1; visit <= 2; visit++)
         {
             await page.GoToAsync($"{site.Address}app.html");
-            double[] parts = await page.EvaluateFunctionAsync<double[]>("async () => { const parts = []; await hhs.open({ onLoading: part => parts.push(part) }); return parts; }");
+            double[] parts = await page.EvaluateFunctionAsync<double[]>(
+                "async () => { const parts = []; window.h = await hhs.open({ onLoading: part => parts.push(part) }); return parts; }");
             Assert.Equal(parts.Order(), parts);
             Assert.InRange(parts[^1], 0.9, 1);
             Assert.True(loads >= visit, "the browser took the loader of the last visit without a question");
         }
+        Assert.Equal(["load", "loadedmetadata"], await page.EvaluateFunctionAsync<string[]>("""
+            () => Promise.all([
+              [new Image(), 'image/gif', 'R0lGODlhAQABAAAAACH5BAEKAAEALAAAAAABAAEAAAICTAEAOw=='],
+              [new Audio(), 'audio/wav', 'UklGRigAAABXQVZFZm10IBAAAAABAAEAQB8AAEAfAAABAAgAZGF0YQQAAACAgICA'],
+            ].map(async ([element, type, bytes]) => {
+              element.src = await h.url(await h.attach(new Blob([Uint8Array.from(atob(bytes), byte => byte.charCodeAt())], { type })));
+              return new Promise(done => { element.onload = element.onloadedmetadata = element.onerror = event => done(event.type); });
+            }))
+            """));
     }
 
     [Fact]

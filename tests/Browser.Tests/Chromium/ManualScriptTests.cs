@@ -5,7 +5,8 @@ namespace Hhs.Browser.Tests.Chromium;
 
 /// <summary>The <c>js</c> blocks of each page of the manual print what their comments say: <c>console.log(x);   // prints: text</c>.</summary>
 /// <remarks>
-/// The blocks of a page run in order as one function. They get an empty <c>hhs</c> that is reachable through a relay, and another user's
+/// The blocks of a page run in order as one function, under the manual's content security policy.
+/// They get an empty <c>hhs</c> that is reachable through a relay, and another user's
 /// <c>card</c>, <c>keyId</c> and <c>publicKey</c>. <see cref="SampleTests"/> runs the blocks of docs/browser.md.
 /// <see cref="EditingPageTests"/> runs those of docs/editing.md.
 /// </remarks>
@@ -17,15 +18,24 @@ public sealed partial class ManualScriptTests(ChromiumFixture chromium) : IClass
     {
         var scripts = Pages().Select(page => (Page: page, Code: string.Concat(Checkout.Samples(page, "js")))).Where(one => one.Code.Length > 0).ToArray();
         Assert.NotEmpty(scripts);
-        var tab = await chromium.OpenAsync(await chromium.StartAsync());
+        var tab = await ChromiumFixture.NewPageAsync(await chromium.StartAsync());
         await using var relay = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")], Relay = new() { Blind = true } });
+        await using var site = await Site.StartAsync(before: context =>
+        {
+            context.Response.Headers.ContentSecurityPolicy = Site.Policy(relay.Address().Endpoint);
+            return Task.FromResult(false);
+        });
+        await tab.GoToAsync($"{site.Address}blank.html");
+        await tab.EvaluateExpressionAsync("window.blocked = [], addEventListener('securitypolicyviolation', event => blocked.push(event.violatedDirective))");
         var wrong = new List<string>();
         foreach (var (page, code) in scripts)
         {
             string[] expected = [.. Prints().Matches(code).Select(comment => comment.Groups["text"].Value)];
-            string[] printed = await tab.EvaluateFunctionAsync<string[]>(Run, code, ChangesThePeer().IsMatch(code), relay.Address().ToString());
+            await tab.EvaluateExpressionAsync($"'use strict'; window.sample = async ({{ hhs, console, card, keyId, publicKey }}) => {{ {{ {code} }} }}, null");
+            string[] printed = await tab.EvaluateFunctionAsync<string[]>(Run, ChangesThePeer().IsMatch(code), relay.Address().ToString());
             if (!printed.SequenceEqual(expected)) wrong.Add($"{page} prints [{string.Join(" | ", printed)}], and says [{string.Join(" | ", expected)}]");
         }
+        Assert.Empty(await tab.EvaluateExpressionAsync<string[]>("blocked"));
         Assert.True(wrong.Count == 0, string.Join('\n', wrong));
     }
 
@@ -36,15 +46,14 @@ public sealed partial class ManualScriptTests(ChromiumFixture chromium) : IClass
 
     // A start of the runtime takes a second. So the next page gets the same peer, emptied, where a script has left nothing but objects.
     private const string Run = """
-        async (code, changesThePeer, relay) => {
+        async (changesThePeer, relay) => {
           const other = window.other ??= await hhs.open({ keep: false });
           const peer = window.peer ??= await hhs.open({ keep: false, via: [relay] }), printed = [];
           const text = value => typeof value === 'bigint' ? `${value}n` : typeof value === 'object' ? JSON.stringify(value) : String(value);
-          const AsyncFunction = (async () => {}).constructor;
           const log = (...values) => printed.push(values.map(text).join(' '));
           const given = { hhs: peer, console: { log }, card: await other.card(), keyId: other.keyId, publicKey: other.publicKey };
           try {
-            await new AsyncFunction(...Object.keys(given), `'use strict'; { ${code} }`)(...Object.values(given));
+            await sample(given);
           } catch (failure) {
             printed.push(`throws ${failure}`);
           }

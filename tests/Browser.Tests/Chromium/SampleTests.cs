@@ -6,6 +6,7 @@ using PuppeteerSharp;
 namespace Hhs.Browser.Tests.Chromium;
 
 /// <summary>Each sample of docs/browser.md, and the page of the README, letter for letter: with a long list, twice, with a link, and beside an own list.</summary>
+/// <remarks>All run under the manual's content security policy.</remarks>
 [Trait("Category", "Long")]
 public sealed class SampleTests(ChromiumFixture chromium) : IClassFixture<ChromiumFixture>, IAsyncLifetime
 {
@@ -18,6 +19,7 @@ public sealed class SampleTests(ChromiumFixture chromium) : IClassFixture<Chromi
         if (Site.Folder is null) return;
         _site = await Site.StartAsync(before: async context =>
         {
+            context.Response.Headers.ContentSecurityPolicy = Site.Policy(_relay.Address().Endpoint);
             if (!_pages.TryGetValue(context.Request.Path.Value!, out string? page)) return false;
             context.Response.ContentType = "text/html; charset=utf-8";
             await context.Response.WriteAsync(page);
@@ -150,6 +152,7 @@ public sealed class SampleTests(ChromiumFixture chromium) : IClassFixture<Chromi
             () => {
               Object.assign(window, { reads: 0, rounds: 0, shown: 0 });
               addEventListener('error', ({ message }) => { window.failure = message; });
+              addEventListener('securitypolicyviolation', ({ violatedDirective }) => { window.failure = violatedDirective; });
               const post = Worker.prototype.postMessage;
               Worker.prototype.postMessage = function (message, ...rest) {
                 if (message.call?.endsWith('.all')) reads++;
@@ -174,7 +177,8 @@ public sealed class SampleTests(ChromiumFixture chromium) : IClassFixture<Chromi
     private async Task VisitAsync(IPage page, string html, string hash = "")
     {
         string path = $"/sample-{_pages.Count}.html";
-        _pages[path] = html.Replace("KEYID@wss://relay.example", _relay.Address().ToString(), StringComparison.Ordinal);
+        _pages[path] = html.Replace("KEYID@wss://relay.example", _relay.Address().ToString(), StringComparison.Ordinal)
+            .Replace("<script", $"<script nonce={Site.Nonce}", StringComparison.Ordinal);
         await page.GoToAsync($"{_site!.Origin}{path}{hash}");
     }
 

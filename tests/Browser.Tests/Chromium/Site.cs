@@ -37,6 +37,12 @@ internal sealed class Site : IAsyncDisposable
     /// <summary>What a browser names as the origin of its pages.</summary>
     public string Origin => Address.GetLeftPart(UriPartial.Authority);
 
+    /// <summary>The content security policy of docs/browser.md, for a sync server. Scripts with <see cref="Nonce"/> stand for an app's files.</summary>
+    public static string Policy(Uri relay) => Checkout.Samples("docs/browser.md", "text").Single().Trim()
+        .Replace("Content-Security-Policy: ", "", StringComparison.Ordinal)
+        .Replace("wss://relay.example", relay.GetLeftPart(UriPartial.Authority), StringComparison.Ordinal)
+        .Replace("script-src", $"script-src 'nonce-{Nonce}'", StringComparison.Ordinal);
+
     /// <summary>Starts a server of the files.</summary>
     /// <param name="workerBegins">What the worker's script begins with, to run it in a browser that lacks something.</param>
     /// <param name="before">Sees each request first; true: it has answered that itself.</param>
@@ -78,5 +84,6 @@ internal sealed class Site : IAsyncDisposable
         }));
     }
 
+    public const string Nonce = "inline";
     public const string NoLibraries = "the libraries from npm are not installed: node tests/Browser.Tests/Libraries/install.mjs";
 }
