@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using Hhs.Actors.Discovery;
+using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Telemetry;
 using Hhs.Model.Hashing;
@@ -11,7 +12,42 @@ namespace Hhs.Actors.Relay;
 // An attachment that does not fit is stopped, so that its peers hear why. When they have left it is dropped: its beginning is of no use to anybody.
 internal sealed partial class RelayActor
 {
+    private Queue<ContentHash>? _unread;   // objects that may name attachments, while they are being read
+
     private sealed record DeclinedLooked(ContentHash Id, int Entries);
+
+    private sealed record Named(ContentHash By, ContentHash[]? Ids, DateTimeOffset Begun);
+
+    // A device that syncs briefly may remind of nothing. So before an attachment goes, the use of an open object counts for all that it names.
+    private void ReadNames(DateTimeOffset now)
+    {
+        if (_unread is not null || (now - _book.NamesReadAt).Duration() <= _book.Slack || !_book.HasExpiredAttachments(now)) return;
+        _unread = new(NamingMarks.In(_setup.Journal).Where(id => _book.Find(id) is not null || IsOurs(id)));
+        ReadNextNames(now);
+    }
+
+    private void ReadNextNames(DateTimeOffset begun)
+    {
+        if (!_unread!.TryDequeue(out var id))
+        {
+            (_unread, _book.NamesReadAt) = (null, begun);
+            OnSweep();
+            return;
+        }
+        _objects.Ask(new ObjectsProtocol.ToObject(id, new ObjectProtocol.Ask(new NamingMessages.GetNamed(null, [], InFull: false))), AnswerWithin).PipeTo(
+            Self,
+            success: answer => new Named(id, answer is ObjectProtocol.Answered(NamingMessages.Naming naming) ? naming.Ids : [], begun),
+            failure: _ => new Named(id, null, begun));
+    }
+
+    private void OnNamed(Named named)
+    {
+        var by = _book.Find(named.By);   // null for the operator's own, which are always in use
+        // An object that has not answered may name any attachment of its owner. It must not keep those of others.
+        var ids = named.Ids ?? [.. _book.Hosted.Where(hosted => hosted.Owner == by?.Owner).Select(hosted => hosted.Id)];
+        foreach (var id in ids.Where(id => _book.Find(id) is { Pieces: not null })) _book.Used(id, by?.LastUsed ?? named.Begun);
+        ReadNextNames(named.Begun);
+    }
 
     private void Decline(HostedObject attachment, RelayStop bound)
     {

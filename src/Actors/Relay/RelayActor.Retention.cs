@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Event;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Discovery;
+using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Telemetry;
 using Hhs.Model;
@@ -46,6 +47,7 @@ internal sealed partial class RelayActor
         int peers = _users.TryGetValue(id, out var users) ? users.Values.Sum() : 0;
         int fetchers = _fetches.ContainsKey(id) ? 1 : 0;
         _book.SetUsers(id, peers + fetchers, Now);
+        SaveUse(id);
     }
 
     private void OnGrew(ContentHash id, long bytes)
@@ -100,13 +102,23 @@ internal sealed partial class RelayActor
         // One that nobody has answered for: its node may be gone. What is asked for again meanwhile is not to be dropped.
         var unanswered = _dropping.Where(d => _book.Find(d.Key) is null && Stopwatch.GetElapsedTime(d.Value) >= DropAgainAfter).ToArray();
         foreach (var (id, _) in unanswered) TellToDrop(id);
-        // Each is a write to the disk, and nobody cares for the hour.
-        foreach (var hosted in _book.Hosted)
-        {
-            if (!_saved.TryGetValue(hosted.Id, out var at)) continue;
-            if (hosted.LastUsed - at >= _setup.Settings.Quotas.Retain / Precision) Save(hosted);
-        }
+        foreach (var hosted in _book.Hosted) SaveUse(hosted.Id);
         Count();
+        ReadNames(now);
+    }
+
+    // Each is a write to the disk, so a use soon after a saved one is left to the book's slack.
+    private void SaveUse(ContentHash id)
+    {
+        if (_book.Find(id) is not { } hosted || !_saved.TryGetValue(id, out var at) || hosted.LastUsed - at <= _book.Slack / 2) return;
+        try
+        {
+            Save(hosted);
+        }
+        catch (JournalException refused)   // a full store still serves, and each sweep tries again
+        {
+            _log.Info("The use of object {0} is stored later: {1}", id, refused.Message);
+        }
     }
 
     private void Drop(ContentHash id)
@@ -148,6 +160,5 @@ internal sealed partial class RelayActor
         Change(id, TopicMode.Active);
     }
 
-    private const int Precision = 50;
     private static readonly TimeSpan DropAgainAfter = TimeSpan.FromMinutes(2);
 }

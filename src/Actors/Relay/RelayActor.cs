@@ -46,7 +46,8 @@ internal sealed partial class RelayActor : HandlerActor, IWithTimers
     {
         ActorNote.Begin(Context, "decides what is hosted for whom");
         (_setup, _objects) = (setup, objects);
-        _book = new(Allowed(setup.Settings), setup.Settings.Quotas) { IsHome = id => PrivateObjects.IsHome(setup.Journal, id) };
+        var quotas = setup.Settings.Quotas;
+        _book = new(Allowed(setup.Settings), quotas) { IsHome = id => PrivateObjects.IsHome(setup.Journal, id), Slack = quotas.Retain / 100 };
         _queue = new(setup.Settings.FetchesMax, setup.Settings.FetchesPerKeyMax);
         RelayRecord.RemoveUnreadable(setup.Journal);
         foreach (var hosted in RelayRecord.Load(setup.Journal))
@@ -64,6 +65,7 @@ internal sealed partial class RelayActor : HandlerActor, IWithTimers
         Receive<RelayProtocol.Drop>(drop => OnDrop(drop.Id));
         Receive<FetchActor.Ended>(OnFetched);
         Receive<DeclinedLooked>(OnDeclinedLooked);
+        Receive<Named>(OnNamed);
         Receive<ObjectsProtocol.Dropped>(dropped => OnDropped(dropped.Id));
         Receive<ObjectsProtocol.DropFailed>(failed => _log.Error("Object {0} could not be dropped, which is tried again: {1}", failed.Id, failed.Why));
         Receive<Terminated>(gone => OnDeskGone(gone.ActorRef));
@@ -178,6 +180,7 @@ internal sealed partial class RelayActor : HandlerActor, IWithTimers
             _log.Info("Object {0} is not hosted for {1}: {2}", id, key.Short, why);
             return null;
         }
+        SaveUse(id);
         if (_fetches.TryGetValue(id, out var fetch)) return fetch;
         if (_book.Find(id) is { Stopped: not null }) return null;
         fetch = Add(id, _book.Find(id)!.Owner, by);

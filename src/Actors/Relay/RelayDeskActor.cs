@@ -27,6 +27,7 @@ internal sealed class RelayDeskActor : HandlerActor, IWithTimers
     private readonly Dictionary<ContentHash, Dictionary<PeerId, IActorRef>> _users = [];
     private readonly Dictionary<(ContentHash Id, KeyId Key), Asking> _asking = [];
     private readonly HashSet<IActorRef> _listing = [];   // they wait for the list of what is hosted
+    private readonly HashSet<ContentHash> _usedUnheard = [];   // while no relay was known
     private readonly long _started = Stopwatch.GetTimestamp();
     private IActorRef _where = ActorRefs.Nobody;   // where the relay is looked for
     private IActorRef? _relay;
@@ -140,7 +141,9 @@ internal sealed class RelayDeskActor : HandlerActor, IWithTimers
         if (session is not null) users[peer] = session;
         else users.Remove(peer);
         if (users.Count == 0) _users.Remove(id);
-        if (_hosted.ContainsKey(id)) _relay?.Tell(new RelayDeskProtocol.Users([(id, users.Count)], IsAll: false));
+        if (!_hosted.ContainsKey(id)) return;
+        if (_relay is null) _usedUnheard.Add(id);
+        else _relay.Tell(new RelayDeskProtocol.Users([(id, users.Count)], IsAll: false));
     }
 
     private void TellAllUsers()
@@ -154,6 +157,8 @@ internal sealed class RelayDeskActor : HandlerActor, IWithTimers
         if (Sender.Equals(_relay) && welcome.Incarnation == _incarnation) return;
         (_relay, _incarnation, _known) = (Sender, welcome.Incarnation, 0);
         Context.Watch(Sender);
+        if (_usedUnheard.Count > 0) _relay.Tell(new RelayDeskProtocol.Users([.. _usedUnheard.Select(id => (id, 0))], IsAll: false));
+        _usedUnheard.Clear();
         TellAllUsers();
         foreach (var ((id, key), asking) in _asking) Ask(id, key, asking);
         if (_listing.Count > 0) _relay.Tell(RelayProtocol.GetHosted.Instance);

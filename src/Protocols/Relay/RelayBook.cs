@@ -26,6 +26,12 @@ public sealed class RelayBook(IReadOnlySet<KeyId>? allowed, RelayQuotaSettings q
     /// <remarks>A recovery phrase leads to its home alone, which is unused when all devices are lost. So a home stays while there is room.</remarks>
     internal Func<ContentHash, bool> IsHome { get; init; } = _ => false;
 
+    /// <summary>Time that all stays beyond the retention: the last use before a restart can be so much later than the one that was restored.</summary>
+    internal TimeSpan Slack { get; init; }
+
+    /// <summary>When the uses of objects last counted for the attachments that they name. An attachment is due only if it had expired by then.</summary>
+    internal DateTimeOffset NamesReadAt { get; set; }
+
     /// <summary>What is hosted, or being fetched.</summary>
     public IReadOnlyCollection<HostedObject> Hosted => _hosted.Values;
 
@@ -113,6 +119,9 @@ public sealed class RelayBook(IReadOnlySet<KeyId>? allowed, RelayQuotaSettings q
     /// <summary>Objects that nobody has used for so long that they are to be dropped, oldest first; none that a connected peer takes part in.</summary>
     public IReadOnlyList<ContentHash> Due(DateTimeOffset now) => [.. Unused(now).Where(o => !IsSpared(o)).Select(o => o.Id)];
 
+    /// <summary>Whether an attachment would be due, unless an object that was used since names it.</summary>
+    internal bool HasExpiredAttachments(DateTimeOffset now) => _hosted.Values.Any(o => o.Pieces is not null && IsExpired(o, now));
+
     /// <summary>Forgets unused homes, oldest first, as far as that makes room for an object that has grown; answers them.</summary>
     internal IReadOnlyList<ContentHash> MakeRoomFor(ContentHash id, DateTimeOffset now) => Find(id) is not { } grown ? []
         : ForgetHomes(now, () => Beyond(grown) is not null, owner => Beyond(grown) switch
@@ -131,7 +140,10 @@ public sealed class RelayBook(IReadOnlySet<KeyId>? allowed, RelayQuotaSettings q
     }
 
     private IEnumerable<HostedObject> Unused(DateTimeOffset now) =>
-        _hosted.Values.Where(o => o.Users == 0 && now - o.LastUsed >= _quotas.Retain).OrderBy(o => o.LastUsed).ThenBy(o => o.Id);
+        _hosted.Values.Where(o => IsExpired(o, now) && (o.Pieces is null || IsExpired(o, NamesReadAt))).OrderBy(o => o.LastUsed).ThenBy(o => o.Id);
+
+    private bool IsExpired(HostedObject hosted, DateTimeOffset at) =>
+        hosted.Users == 0 && at - hosted.LastUsed - Slack - (hosted.Pieces is null ? TimeSpan.Zero : RemindersApart) >= _quotas.Retain;
 
     private bool IsSpared(HostedObject hosted)
     {
@@ -215,4 +227,7 @@ public sealed class RelayBook(IReadOnlySet<KeyId>? allowed, RelayQuotaSettings q
     }
 
     private const long HomeBytesMax = 16 << 20;   // anybody can make an object look like a home
+
+    // A device that syncs asks for each attachment that it needs on one day in 30, at any hour. So its last sync can be that much later.
+    private static readonly TimeSpan RemindersApart = TimeSpan.FromDays(31);
 }

@@ -20,6 +20,7 @@ public sealed record RelayQuotaSettings
     public long ObjectBytesMax { get; init; } = 256L << 20;
 
     /// <summary>An object that nobody has asked for, taken part in or written to for so long is dropped. A person's home stays while there is room.</summary>
+    /// <remarks>Attachments stay 31 days longer, since devices ask for each only once in 30 days.</remarks>
     public TimeSpan Retain { get; init; } = TimeSpan.FromDays(90);
 
     internal int? ObjectsPerKeyGiven { get; init; }

@@ -1,0 +1,106 @@
+using Hhs.Actors.Attachments;
+using Hhs.Actors.Node;
+using Hhs.Actors.Settings;
+using Hhs.Actors.Tests.Hostile;
+using Hhs.Actors.Tests.Mesh;
+using Hhs.Model.Hashing;
+
+namespace Hhs.Actors.Tests.Relay;
+
+/// <summary>How long a sync server keeps objects and files. It is stopped between all dates, and never comes to a sweep but that of its start.</summary>
+public sealed class RetentionTests : IAsyncLifetime
+{
+    private readonly MeshNet _net = new();
+    private readonly string _folder = Directory.CreateTempSubdirectory("hhs-retention").FullName;
+    private HhsNode _relay = null!;
+    private DateTimeOffset _now;
+    private int _starts;
+
+    public async ValueTask InitializeAsync() => await StartOnAsync(day: 0);
+
+    public async ValueTask DisposeAsync()
+    {
+        await _net.DisposeAsync();
+        Directory.Delete(_folder, recursive: true);
+    }
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData(0.25)]
+    [InlineData(1.5)]
+    [InlineData(15)]
+    public async Task A_use_outlasts_a_restart(double day)
+    {
+        var (album, _, _) = await UploadAsync(isPrivate: false);
+        await SyncOnAsync(day, album);
+        await StartOnAsync(day + 89.99);
+        Assert.Contains(album, await HostedAsync());
+        await StartOnAsync(day + 91);
+        Assert.DoesNotContain(album, await HostedAsync());
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task The_files_of_a_private_album_stay_90_days_after_the_last_sync_before_their_reminder()
+    {
+        var (album, photo, _) = await UploadAsync(isPrivate: true);
+        await SyncOnAsync(day: 30.9, album);
+        await StartOnAsync(day: 120.8);
+        Assert.Superset(new HashSet<ContentHash> { album, photo }, await HostedAsync());
+        await StartOnAsync(day: 123);
+        await Eventually.Holds(async () => !(await HostedAsync()).Contains(photo), "the photo goes, too");
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task The_files_of_an_open_album_stay_as_long_as_it_does_although_nobody_reminds_of_them()
+    {
+        var (album, photo, replaced) = await UploadAsync(isPrivate: false);
+        await SyncOnAsync(day: 80, album);
+        await StartOnAsync(day: 169);
+        await Eventually.Holds(async () => !(await HostedAsync()).Contains(replaced), "the replaced photo goes");
+        Assert.Equal([album, photo], await HostedAsync());
+        await StartOnAsync(day: 203);
+        await Eventually.Holds(async () => (await HostedAsync()).Count == 0, "the photo follows its album");
+    }
+
+    private async Task StartOnAsync(double day)
+    {
+        if (_starts++ > 0) await _relay.DisposeAsync();
+        _now = DateTimeOffset.UnixEpoch.AddDays(20_000 + day);
+        var settings = new HhsSettings { Relay = new() { Enabled = true }, DataDirectory = _folder, Clock = new StillClock(_now) };
+        _relay = await _net.StartAsync($"relay{_starts}", settings, "ws://127.0.0.1:0");
+        await HostedAsync();   // its first sweep is over
+    }
+
+    private async Task<(ContentHash Album, ContentHash Photo, ContentHash Replaced)> UploadAsync(bool isPrivate)
+    {
+        await using var ann = await _net.StartAsync("ann", new HhsSettings { Peers = [new(_relay.KeyId.Hash, Address)] });
+        var album = isPrivate ? await ann.CreatePrivateRegisterAsync() : await ann.CreateRegisterAsync();
+        var (replaced, photo) = (await SetAsync(), await SetAsync());
+        await Eventually.Holds(async () => (await _relay.ObjectsAsync()).Any(o => o.Id == album.Id && o.Entries >= 3), "the album is uploaded");
+        return (album.Id, photo.Id, replaced.Id);
+
+        async Task<Attachment> SetAsync()
+        {
+            var file = await ann.Attachments.AddAsync(new MemoryStream([1]), "fern.jpg");
+            await album.SetAsync(file.ToLiteral());
+            await Eventually.Holds(async () => (await _relay.ObjectsAsync()).Any(o => o.Id == file.Id && o.Entries == 2), "the file is uploaded");
+            return file;
+        }
+    }
+
+    // As a device does on whose day no file is due for a reminder.
+    private async Task SyncOnAsync(double day, ContentHash id)
+    {
+        await StartOnAsync(day);
+        await using var peer = await RawPeer.JoinedAsync(Address, id);
+        await Eventually.Holds(async () => (await _relay.HostedAsync()).Any(o => o.Id == id && o.LastUsed == _now), "the server has seen the use");
+    }
+
+    private Uri Address => _relay.Listening.Single(address => address.Scheme == "ws");
+
+    private async Task<HashSet<ContentHash>> HostedAsync() => [.. (await _relay.HostedAsync()).Select(o => o.Id)];
+
+    private sealed class StillClock(DateTimeOffset now) : TimeProvider
+    {
+        public override DateTimeOffset GetUtcNow() => now;
+    }
+}
