@@ -14,6 +14,9 @@ internal static class SqliteBackup
 
         /// <summary>Whether it has all of that phrase, as copies of older releases do.</summary>
         internal bool HasWholePhrase { get; init; }
+
+        /// <summary>Whether an object in it may refer to attachments.</summary>
+        internal bool HasReferences { get; init; }
     }
 
     /// <summary>Writes a copy of the store as it is at one moment. The file is not there before it is complete.</summary>
@@ -156,6 +159,7 @@ internal static class SqliteBackup
         {
             IsPhraseUnwritten = PersonSetting.Parse(person) is { } kept && PersonSetting.HasPhrase(kept),
             HasWholePhrase = person is not null && PersonSetting.ForBackup(person) is not null,
+            HasReferences = HasSettings(session) && session.Number($"SELECT COUNT(*) FROM setting WHERE name GLOB '{StoreKeys.AttachmentsIn}*'") > 0,
         };
     }
 
@@ -168,9 +172,11 @@ internal static class SqliteBackup
         session.Execute("VACUUM");
     }
 
+    private static bool HasSettings(SqliteSession session) => session.Number("SELECT COUNT(*) FROM sqlite_master WHERE name = 'setting'") > 0;
+
     private static byte[]? PersonIn(SqliteSession session)
     {
-        if (session.Number("SELECT COUNT(*) FROM sqlite_master WHERE name = 'setting'") == 0) return null;
+        if (!HasSettings(session)) return null;
         var row = session["SELECT value FROM setting WHERE name = ?"].Bind(StoreKeys.Person);
         byte[]? value = row.Step() ? row.Blob(0).ToArray() : null;
         row.Reset();

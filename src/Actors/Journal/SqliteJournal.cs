@@ -112,6 +112,9 @@ public sealed partial class SqliteJournal : IBlockJournal, ILookedAfter, IAppend
         }
     }
 
+    /// <summary>Opens a copy that nobody writes to, such as a backup. Nothing is changed in it, or made beside it.</summary>
+    internal static SqliteJournal OpenCopy(string path) => OpenFrozen(path, File.OpenRead(path), new());
+
     // With a log beside it, the file alone is not all that is stored: SQLite then reads both, or says that it cannot.
     internal static bool HasLog(string path) => new FileInfo(path + "-wal") is { Exists: true, Length: > 0 };
 

@@ -22,9 +22,3 @@ internal sealed record AttachmentsOwed(int ToFetch, long BytesToFetch, int Missi
     /// <summary>Whether nothing more can be done with the peers that are connected.</summary>
     public bool IsDone => ToFetch == Missing + WithoutRoom && ToOffer == 0;
 }
-
-/// <summary>Result of deleting the attachments that nothing names.</summary>
-/// <param name="Count">How many were deleted.</param>
-/// <param name="Bytes">About the bytes that they took.</param>
-/// <param name="InDoubt">How many stay, since an object that may name them cannot be read whole.</param>
-internal sealed record FreedAttachments(int Count, long Bytes, int InDoubt);

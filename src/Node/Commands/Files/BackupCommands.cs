@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Settings;
 using Hhs.Files;
+using Hhs.Model.Identity;
 using Hhs.Node.Control;
 using Hhs.Node.Output;
 
@@ -16,7 +17,7 @@ internal static class BackupCommands
     {
         var file = new Argument<string>("FILE") { Description = "The backup: a file that does not exist yet", CustomParser = Paths.Parse! };
         var command = new Command("backup", "Back up the store into one file, also while a node runs") { file };
-        command.SetAction((parsed, cancel) => Task.Run(() => Backup(new(parsed), Path.GetFullPath(parsed.GetValue(file)!), cancel)));
+        command.SetAction((parsed, cancel) => Task.Run(() => BackupAsync(new(parsed), Path.GetFullPath(parsed.GetValue(file)!), cancel)));
         return command;
     }
 
@@ -29,7 +30,7 @@ internal static class BackupCommands
         return command;
     }
 
-    private static int Backup(CommandContext context, string file, CancellationToken cancel)
+    private static async Task<int> BackupAsync(CommandContext context, string file, CancellationToken cancel)
     {
         string store = StoreOf(context);
         if (!File.Exists(store)) throw CommandException.NotFound($"there is no store in {context.DataDirectory}: give its folder with --data");
@@ -42,7 +43,27 @@ internal static class BackupCommands
             () => new JsonObject { ["file"] = file, ["objects"] = report.Objects, ["entries"] = report.Entries, ["identityNotIncluded"] = identity },
             () => $"{Told(report)} are in {file}. The identity is not: keep a copy of {identity} in a safe place.");
         if (report.IsPhraseUnwritten) Warn(context, "the copy has no recovery phrase, and yours is not on paper yet. Write it down: 'hhs id --words'");
+        if (report.HasReferences) await WarnOfAttachmentsAsync(context, file, cancel);
         return ExitCode.Ok;
+    }
+
+    // The copy is read, since a node may hold the store. The backup is made by now, so nothing here may fail it or ask for a passphrase.
+    private static async Task WarnOfAttachmentsAsync(CommandContext context, string file, CancellationToken cancel)
+    {
+        try
+        {
+            string path = IdentityFile.PathOf(context.Settings)!;
+            string? passphrase = IdentityFile.HasPassphrase(path) ? context.Passphrase.Given() : "";
+            var identity = (passphrase is null ? null : IdentityFile.TryLoad(path, () => passphrase)) ?? SecretKey.Generate(SystemRandom.Instance);
+            await using var copy = new StoredObjects(SqliteJournal.OpenCopy(file), identity, context.Settings, isSerial: false);
+            var (lacking, unread) = await copy.Kept.LackingAsync(cancel);
+            if (lacking > 0) Warn(context, $"the backup lacks {NamedFiles.Count(lacking)}, wholly or in part: run 'hhs fetch OBJECT --all' first");
+            if (unread > 0) Warn(context, "the backup may lack attachments of private objects, which could not be read: see 'hhs attachments'");
+        }
+        catch (Exception failure) when (failure is not OperationCanceledException)
+        {
+            Warn(context, $"the backup may lack attachments, which could not be checked: {failure.Message}");
+        }
     }
 
     private static async Task<int> RestoreAsync(CommandContext context, string file, bool replace)
