@@ -101,7 +101,7 @@ public abstract class GuardedObject : ReplicatedObject
         Authority is null ? collections : collections.Prepend(AuthorityCollection.Of(Authority, at));
 
     /// <summary>The collections of the type's own, and of nested objects. <see cref="ReplicatedObject.StateAt"/> has the authority as well.</summary>
-    internal virtual IEnumerable<StateCollection> CollectionsAt(DagVersion at) => [];
+    internal virtual IEnumerable<StateCollection> CollectionsAt(DagVersion at) => [StateCollection.Untold];
 
     internal sealed override Verdict? CheckReadable(DagVersion at) => Authority?.CheckReadable(at) ?? Scope.Container?.CheckReadable(at);
 

@@ -101,7 +101,7 @@ public abstract class ReplicatedObject(ObjectScope scope)
     /// <summary>What the object's state has at a version, read at and from it: its own collections, and those of what is nested in it.</summary>
     /// <remarks>A function of the type and of the version's history alone. A type that does not say has none. Source: docs/protocol/states.md.</remarks>
     /// <exception cref="MissingDependencyException">An observed object is not here.</exception>
-    internal virtual IEnumerable<StateCollection> StateAt(DagVersion at) => [];
+    internal virtual IEnumerable<StateCollection> StateAt(DagVersion at) => [StateCollection.Untold];
 
     /// <summary>The collections that may differ from an earlier version's; null where the type does not say.</summary>
     /// <remarks>A collection that is gone is named, and holds nothing.</remarks>

@@ -14,7 +14,8 @@ namespace Hhs.Peer.Calls;
 /// <remarks>Errors: <see cref="HhsException"/>.</remarks>
 internal static class AttachmentCalls
 {
-    public static readonly IReadOnlyList<PageCall> All = [Idempotent("attachment.status", StatusAsync), Idempotent("attachment.fetchMax", SetFetchMax)];
+    public static readonly IReadOnlyList<PageCall> All =
+        [Idempotent("attachment.status", StatusAsync), Idempotent("attachment.fetchMax", SetFetchMax), Idempotent("attachment.free", FreeAsync)];
 
     /// <summary>Adds a file under the call's <c>name</c> and <c>type</c>; answers its reference.</summary>
     /// <param name="call">The arguments.</param>
@@ -84,6 +85,12 @@ internal static class AttachmentCalls
     {
         var (here, isElsewhere) = await call.Peer.AttachmentReader.StatusAsync(AttachmentOf(call), default).ConfigureAwait(false);
         return Literal.Map.Of(("here", here), ("isElsewhere", isElsewhere));
+    }
+
+    private static async Task<Literal> FreeAsync(Call call)
+    {
+        var (count, bytes, inDoubt) = await call.Peer.Kept.FreeForAppAsync(default).ConfigureAwait(false);
+        return Literal.Map.Of(("count", count), ("bytes", bytes), ("inDoubt", inDoubt));
     }
 
     private static Task<Literal> SetFetchMax(Call call)

@@ -67,11 +67,14 @@ internal sealed class Cleaning(KeeperSetup setup, Turns turns, KeptRecords recor
     }
 
     /// <summary>Deletes what nothing names now, after all marked objects were read.</summary>
-    public Task<FreedAttachments> FreeAsync(LookPace pace)
+    public async Task<FreedAttachments> FreeAsync(LookPace pace)
     {
         ForgetDropped();
         bool mayBeHeld = HasAdded || setup.IsShared;
-        return DeleteUnnamedAsync([.. Unnamed().Where(record => !(mayBeHeld && IsFresh(record))).Select(record => record.Id)], pace);
+        var unnamed = Unnamed();
+        List<ContentHash> fresh = [.. unnamed.Where(record => mayBeHeld && IsFresh(record)).Select(record => record.Id)];
+        var held = fresh.Except(await turns.Back(search.EverStoredAsync(fresh, pace)));   // a reference can come and go between two looks
+        return await turns.Back(DeleteUnnamedAsync([.. unnamed.Select(record => record.Id).Except(held)], pace));
 
         bool IsFresh(KeptRecord record) => record.By.Count == 0 && Now - record.Used < FreshSeconds;
     }
@@ -95,11 +98,11 @@ internal sealed class Cleaning(KeeperSetup setup, Turns turns, KeptRecords recor
         var freed = new FreedAttachments(0, 0, 0);
         if (ids.Count == 0) return freed;
         var before = ids.ToDictionary(id => id, id => records.Find(id)?.Used);
-        bool isSearched = await turns.Back(search.MarkAllAsync(ids, pace));
-        var met = new HashSet<ContentHash>();
-        foreach (var obj in NamingMarks.In(Journal))
+        HashSet<ContentHash> met = [], withTexts = [];
+        bool isSearched = await turns.Back(search.MarkAllAsync(ids, withTexts, pace));
+        foreach (var obj in NamingMarks.In(Journal).Union(withTexts))
         {
-            var naming = await turns.Back(setup.IsOfOthers(obj) ? names.ReadOnlyAsync(obj, ids) : names.LookAtAsync(obj, ids));
+            var naming = await turns.Back(setup.IsOfOthers(obj) || withTexts.Contains(obj) ? names.ReadOnlyAsync(obj, ids) : names.LookAtAsync(obj, ids));
             met.UnionWith(naming.Met.Concat(naming.Ids));
             await pace.After(naming.Work);
         }

@@ -1,12 +1,9 @@
-using System.Text;
 using Hhs.Actors.Attachments;
-using Hhs.Actors.Journal;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.States;
 using Hhs.Model.Types;
-using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Objects;
@@ -48,35 +45,33 @@ internal static class NamingMessages
 
         private static void InState(ReplicatedObject target, DagVersion? before, DagVersion at, ReferenceFinder finder)
         {
+            var untold = new HashSet<ContentHash>();
             foreach (var collection in (before is null ? null : target.StateSince(before, at)) ?? target.StateAt(at))
             {
                 var items = before is not null && collection is { TouchedSince: { } touched, Find: { } find }
                     ? touched(before).Select(find).OfType<StateItem>() : collection.Items();
-                bool areTransactions = collection.Name.EndsWith(StateNames.Open, StringComparison.Ordinal);
-                if (target is ReplicatedRecord record && collection.Name == StateNames.Fields) items = WithoutRemoved(items, record.View(at));
-                foreach (var item in items)
-                {
-                    if (areTransactions && target.Scope.Log.TryIndex(EntryIn(item), out int entry)) finder.InPayload(target.Scope.TextOf(entry).Span);
-                    else finder.InItem(collection.Name, item, collection.Find);
-                }
+                string name = collection.Name[(collection.Name.LastIndexOf('/') + 1)..];
+                if (name == StateCollection.Untold.Name) untold.Add(ContentHash.Parse(collection.Name.AsSpan(0, ContentHash.TextLength)));
+                else if (name == StateNames.Open) InTransactions(target.Scope, items, finder);
+                else if (name != StateNames.Members) finder.InItems(collection, items);   // members' first values are in their own collections
             }
+            if (untold.Count > 0) InLog(target, before, at, finder, untold);
         }
 
-        // A map's item leaves its changed properties in the state when it is removed, for a concurrent change that brings it back.
-        private static IEnumerable<StateItem> WithoutRemoved(IEnumerable<StateItem> fields, RecordView view) => fields.Where(field =>
+        private static void InTransactions(ObjectScope scope, IEnumerable<StateItem> open, ReferenceFinder finder)
         {
-            if (!NamingMarks.AreCalledFor(field.Value.Span) || ItemLayout.Of(Encoding.UTF8.GetString(field.Key.Span)).Key is not { } key) return true;
-            var writes = view.Candidates(ItemLayout.Field(key, ""));
-            return writes.Count == 0 || writes.Any(write => write is not { Value: null, Child: null });
-        });
+            foreach (var item in open) if (scope.Log.TryIndex(EntryIn(item), out int entry)) finder.InPayload(scope.TextOf(entry).Span);
+        }
 
-        private static void InLog(ReplicatedObject target, DagVersion? before, DagVersion at, ReferenceFinder finder)
+        // The entries of a nested object or a member are the one that made it, and those that have its id.
+        private static void InLog(ReplicatedObject target, DagVersion? before, DagVersion at, ReferenceFinder finder, HashSet<ContentHash>? onlyOf = null)
         {
-            var log = target.Scope.Log;
+            var (log, nested) = (target.Scope.Log, new SoughtIds(onlyOf ?? []));
             for (int entry = 0; entry < log.Count; entry++)
             {
-                bool isKnown = before is not null && log.Includes(before, entry);
-                if (!isKnown && log.Includes(at, entry)) finder.InPayload(target.Scope.TextOf(entry).Span);
+                if ((before is not null && log.Includes(before, entry)) || !log.Includes(at, entry)) continue;
+                var text = target.Scope.TextOf(entry).Span;
+                if (onlyOf is null || onlyOf.Contains(log.HashOf(entry)) || nested.In(text) is not null) finder.InPayload(text);
             }
         }
 

@@ -151,7 +151,7 @@ internal sealed class NamingObjects(KeeperSetup setup, Turns turns, KeptRecords 
     private static void InPart(StoredPart part, ReferenceFinder finder)
     {
         if (part.Read() is not var (state, since)) return;
-        foreach (var range in state.Ranges) foreach (var item in range.Items) finder.InItem(range.Collection, item, find: null);
+        foreach (var range in state.Ranges) finder.InItems(new(range.Collection, IsKeyed: false, () => range.Items), range.Items);
         foreach (var (entry, _) in since) finder.InPayload(JsonText.Write(entry.Payload));
     }
 }

@@ -11,7 +11,7 @@ namespace Hhs.Actors.Attachments;
 /// <param name="sought">Attachments that are about to be deleted. Their ids count in any text, as in JSON that an app has stored as a string.</param>
 internal sealed class ReferenceFinder(IReadOnlyCollection<ContentHash> sought)
 {
-    private readonly HashSet<ContentHash> _sought = [.. sought];
+    private readonly SoughtIds _sought = new(sought);
 
     public List<Attachment> References { get; } = [];
 
@@ -25,7 +25,7 @@ internal sealed class ReferenceFinder(IReadOnlyCollection<ContentHash> sought)
     public int Work { get; private set; }
 
     /// <summary>Whether a text is worth reading.</summary>
-    public bool MayHaveAny(ReadOnlySpan<byte> json) => NamingMarks.AreCalledFor(json) || SoughtIn(json) is not null;
+    public bool MayHaveAny(ReadOnlySpan<byte> json) => NamingMarks.AreCalledFor(json) || _sought.In(json) is not null;
 
     public void InPayload(ReadOnlySpan<byte> json)
     {
@@ -35,16 +35,34 @@ internal sealed class ReferenceFinder(IReadOnlyCollection<ContentHash> sought)
         else IsWhole = false;
     }
 
-    /// <param name="collection">Name of the item's collection.</param>
-    /// <param name="item">The item.</param>
-    /// <param name="find">Other items of the collection by their keys; null if they are not at hand.</param>
-    public void InItem(string collection, StateItem item, Func<ReadOnlyMemory<byte>, StateItem?>? find)
+    /// <summary>Reads items of a collection. Those of a text must be in their order.</summary>
+    public void InItems(StateCollection collection, IEnumerable<StateItem> items)
+    {
+        if (collection.Name.EndsWith(StateNames.Runs, StringComparison.Ordinal)) InText(items);
+        else foreach (var item in items) InItem(collection, item);
+    }
+
+    // An id that was typed or edited lies in several runs.
+    private void InText(IEnumerable<StateItem> runs)
+    {
+        if (_sought.IsEmpty) return;
+        var texts = runs.Select(run => Read(run) is Literal.Array { Items: [_, _, Literal.String text] } ? text.Value : "").ToList();
+        Work += texts.Count;
+        Met.UnionWith(_sought.In(Encoding.UTF8.GetBytes(string.Concat(texts))) ?? []);
+    }
+
+    private void InItem(StateCollection collection, StateItem item)
     {
         Work++;
-        if (!MayHaveAny(item.Value.Span) || Read(item) is not { } value) return;
-        bool isField = find is not null && collection.EndsWith(StateNames.Fields, StringComparison.Ordinal);
-        if (isField && ItemLayout.Of(Encoding.UTF8.GetString(item.Key.Span)) is ({ } key, "") && Values(value).Distinct().ToList() is [Literal.Map added])
-            value = WithoutChanged(added, key, find!);
+        var inKey = _sought.In(item.Key.Span);
+        if ((inKey is null && !MayHaveAny(item.Value.Span)) || Read(item) is not { } value) return;
+        if (collection is { IsRemoved: { } isRemoved, Find: { } find } && ItemLayout.Of(Encoding.UTF8.GetString(item.Key.Span)) is ({ } key, var property))
+        {
+            // A map's item leaves its changed properties in the state when it is removed, for a concurrent change that brings it back.
+            if (isRemoved(ItemLayout.Field(key, ""))) return;
+            if (property.Length == 0 && Values(value).Distinct().ToList() is [Literal.Map added]) value = WithoutChanged(added, key, find);
+        }
+        Met.UnionWith(inKey ?? []);
         In(value);
     }
 
@@ -55,7 +73,7 @@ internal sealed class ReferenceFinder(IReadOnlyCollection<ContentHash> sought)
     private void In(Literal value)
     {
         References.AddRange(Attachment.FindIn(value));
-        if (_sought.Count > 0) Met.UnionWith(SoughtIn(JsonText.Write(value)) ?? []);
+        if (!_sought.IsEmpty) Met.UnionWith(_sought.In(JsonText.Write(value)) ?? []);
     }
 
     private Literal? Read(StateItem item)
@@ -63,18 +81,6 @@ internal sealed class ReferenceFinder(IReadOnlyCollection<ContentHash> sought)
         if (LiteralReader.TryReadCanonical(item.Value.Span, out var value, out _)) return value;
         IsWhole = false;
         return null;
-    }
-
-    // Each id ends with its one sign of padding.
-    private List<ContentHash>? SoughtIn(ReadOnlySpan<byte> text)
-    {
-        List<ContentHash>? found = null;
-        for (int end = ContentHash.TextLength - 1; _sought.Count > 0 && end < text.Length && text[end..].IndexOf((byte)'=') is >= 0 and var next;)
-        {
-            end += next + 1;
-            if (ContentHash.TryParse(text[(end - ContentHash.TextLength)..end], out var id) && _sought.Contains(id)) (found ??= []).Add(id);
-        }
-        return found;
     }
 
     // Of a field's candidates. Source: docs/protocol/states.md#collections.

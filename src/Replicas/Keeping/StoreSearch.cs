@@ -1,9 +1,11 @@
+using System.Text;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Parts;
 using Hhs.Actors.Private;
 using Hhs.Model.Hashing;
 using Hhs.Model.Types.Sealed;
+using Hhs.Model.Types.Text;
 
 namespace Hhs.Actors.Attachments;
 
@@ -41,16 +43,28 @@ internal sealed class StoreSearch(KeeperSetup setup, Turns turns, KeptRecords re
     }
 
     /// <summary>Marks each object whose history has a reference, or one of some ids. False if a damaged one may have.</summary>
-    public async Task<bool> MarkAllAsync(IReadOnlyList<ContentHash> sought, LookPace pace)
+    /// <param name="sought">The ids.</param>
+    /// <param name="withTexts">Gets the other objects that hold a text. An id can stand there that none of their entries has whole.</param>
+    /// <param name="pace">The pauses.</param>
+    public async Task<bool> MarkAllAsync(IReadOnlyList<ContentHash> sought, ISet<ContentHash> withTexts, LookPace pace)
     {
         var (attachments, finder, isWhole) = (records.Stored, new ReferenceFinder(sought), true);
         foreach (var id in Journal.Objects.Select(stored => stored.ObjectId).Where(id => !attachments.Contains(id)))
         {
             await pace.After(ObjectWork);
-            isWhole &= await turns.Back(MarkAsync(id, finder, pace));
+            isWhole &= await turns.Back(MarkAsync(id, finder, pace, withTexts));
         }
         MarkParts();
         return isWhole;
+    }
+
+    /// <summary>Those of some ids that the history of a marked object has.</summary>
+    public async Task<HashSet<ContentHash>> EverStoredAsync(IReadOnlyList<ContentHash> ids, LookPace pace)
+    {
+        var finder = new ReferenceFinder(ids);
+        foreach (var id in ids.Count == 0 ? [] : NamingMarks.In(Journal))
+            await turns.Back(ReadAsync(id, payload => finder.InPayload(payload.Span), () => finder.Met.Count == ids.Count, pace));
+        return finder.Met;
     }
 
     /// <summary>Reads all payloads of an object whose type is not known here.</summary>
@@ -69,18 +83,27 @@ internal sealed class StoreSearch(KeeperSetup setup, Turns turns, KeptRecords re
         foreach (var id in StoredPart.All(Journal)) NamingMarks.Set(Journal, id);
     }
 
-    private async Task<bool> MarkAsync(ContentHash id, ReferenceFinder finder, LookPace pace)
+    private async Task<bool> MarkAsync(ContentHash id, ReferenceFinder finder, LookPace pace, ISet<ContentHash>? withTexts = null)
     {
         if (NamingMarks.Has(Journal, id)) return true;
+        bool mayName = false, hasText = false;
+        if (!await turns.Back(ReadAsync(id, Read, () => mayName, pace))) return false;
+        if (mayName) NamingMarks.Set(Journal, id);
+        else if (hasText) withTexts?.Add(id);
+        return true;
+
+        void Read(ReadOnlyMemory<byte> payload) => (mayName, hasText) = (finder.MayHaveAny(payload.Span), hasText || payload.Span.IndexOf(TextTypeId) >= 0);
+    }
+
+    // False if the object is damaged.
+    private async Task<bool> ReadAsync(ContentHash id, Action<ReadOnlyMemory<byte>> read, Func<bool> isEnough, LookPace pace)
+    {
         try
         {
             foreach (var payload in PrivateObjects.Is(Journal, id) ? Decrypted(id) : PayloadsOf(Journal, id))
             {
-                if (finder.MayHaveAny(payload.Span))
-                {
-                    NamingMarks.Set(Journal, id);
-                    break;
-                }
+                read(payload);
+                if (isEnough()) break;
                 await pace.After(1);
             }
             return true;
@@ -111,5 +134,6 @@ internal sealed class StoreSearch(KeeperSetup setup, Turns turns, KeptRecords re
 
     private const long Done = long.MaxValue;
     private const int ObjectWork = 16;   // as much as so many entries
+    private static readonly byte[] TextTypeId = Encoding.UTF8.GetBytes(TextType.Id);
     private static readonly TimeSpan SaveEvery = TimeSpan.FromSeconds(10);
 }

@@ -52,6 +52,8 @@ export class Attachments {
 
   status(attachment) { return this.#link.call('attachment.status', { attachment }); }
 
+  free() { return this.#link.call('attachment.free', {}); }
+
   #begin(key, attachment) {
     const its = { callers: new Set(), stop: new AbortController(), size: 0 };
     const onProgress = part => its.callers.forEach(caller => report(caller.onProgress, part));

@@ -22,6 +22,12 @@ internal sealed record StateCollection(string Name, bool IsKeyed, Func<IEnumerab
     /// <summary>With keys: the item under a key; null if there is none.</summary>
     public Func<ReadOnlyMemory<byte>, StateItem?>? Find { get; init; }
 
+    /// <summary>Of a record's fields: whether one was written, and removed by all that came last.</summary>
+    public Func<string, bool>? IsRemoved { get; init; }
+
+    /// <summary>The only collection of a type that does not say what it has. It is empty, and so in no tree.</summary>
+    public static readonly StateCollection Untold = new("untold", IsKeyed: false, () => []);
+
     /// <summary>The same, where it holds nothing any more.</summary>
     public StateCollection Emptied => this with { Items = () => [], TouchedSince = null, Find = static _ => null };
 

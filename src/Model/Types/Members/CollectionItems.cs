@@ -49,9 +49,13 @@ internal static class CollectionItems
     public static StateItem? Candidates(ReadOnlyMemory<byte> key, IReadOnlyList<ConflictCandidate> candidates)
     {
         if (candidates is [{ Value: { } only, Child: null } single]) return new(key, Single(single, only));
-        if (candidates.All(candidate => candidate is { Value: null, Child: null })) return null;
+        if (candidates.Count == 0 || AreRemovals(candidates)) return null;
         return new(key, CanonicalJson.Write(new Literal.Array([.. candidates.Select(Of)])));
     }
+
+    /// <summary>Whether there are candidates, and all of them are removals.</summary>
+    public static bool AreRemovals(IReadOnlyList<ConflictCandidate> candidates) =>
+        candidates.Count > 0 && candidates.All(candidate => candidate is { Value: null, Child: null });
 
     // Nearly every field of a large record is so: written without the literals in between.
     private static byte[] Single(ConflictCandidate candidate, Literal value)

@@ -29,5 +29,5 @@ public abstract class MemberState
 
     /// <summary>What the state of the space has of this one, with the very bytes that an object of the type has; none where nobody says.</summary>
     /// <remarks>Source: docs/protocol/states.md.</remarks>
-    internal virtual IEnumerable<StateCollection> Collections => [];
+    internal virtual IEnumerable<StateCollection> Collections => [StateCollection.Untold];
 }

@@ -39,6 +39,7 @@ internal sealed class RecordCollections
     {
         TouchedSince = before => TouchedFields(before).Select(name => (ReadOnlyMemory<byte>)CollectionItems.KeyOf(name)),
         Find = key => ItemOf(Encoding.UTF8.GetString(key.Span)),
+        IsRemoved = name => CollectionItems.AreRemovals(_view.Candidates(name)),
     };
 
     private IEnumerable<StateItem> All()

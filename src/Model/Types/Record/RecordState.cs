@@ -34,7 +34,10 @@ public sealed class RecordState : MemberState
         new RecordState(_schema, _fields.SetItems(_fields.Select(field => KeyValuePair.Create(field.Key, field.Value.MadeBy(author)))));
 
     internal override IEnumerable<StateCollection> Collections =>
-        [PersistentCollection.Of(StateNames.Fields, _fields, (key, writes) => CollectionItems.Candidates(key, writes.Candidates), RecordPayloads.FieldsOf)];
+    [
+        PersistentCollection.Of(StateNames.Fields, _fields, (key, writes) => CollectionItems.Candidates(key, writes.Candidates), RecordPayloads.FieldsOf)
+            with { IsRemoved = name => CollectionItems.AreRemovals(Candidates(name)) },
+    ];
 
     /// <inheritdoc/>
     public override Reject? Check(Literal.Map operation) => operation.Text("action") switch

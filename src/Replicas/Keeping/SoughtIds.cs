@@ -1,0 +1,35 @@
+using System.Text;
+using Hhs.Model.Hashing;
+
+namespace Hhs.Actors.Attachments;
+
+/// <summary>Search for ids in a text, however they are escaped.</summary>
+/// <remarks>JSON, URLs and HTML escape only the signs + / and =, and Base64url replaces them. So an id is known by the letters and digits between.</remarks>
+internal sealed class SoughtIds(IEnumerable<ContentHash> ids)
+{
+    private readonly ILookup<int, ContentHash> _byAnchor = ids.ToLookup(AnchorOf);
+
+    public bool IsEmpty => _byAnchor.Count == 0;
+
+    /// <summary>The ids that stand in a text; null for none.</summary>
+    public List<ContentHash>? In(ReadOnlySpan<byte> text)
+    {
+        List<ContentHash>? found = null;
+        for (int at = 0; !IsEmpty && at + sizeof(int) <= text.Length; at++)
+        {
+            int anchor = BitConverter.ToInt32(text[at..]);
+            if (!_byAnchor.Contains(anchor)) continue;
+            string near = Encoding.Latin1.GetString(text[Math.Max(0, at - EscapedBytesMax)..Math.Min(text.Length, at + EscapedBytesMax)]);
+            foreach (var id in _byAnchor[anchor].Where(id => PartsOf(id).All(near.Contains))) (found ??= []).Add(id);
+        }
+        return found;
+    }
+
+    private static string[] PartsOf(ContentHash id) => id.ToString().Split('+', '/', '=');
+
+    // Four letters in a row. An id without them is as good as impossible, and is found as it is written.
+    private static int AnchorOf(ContentHash id) =>
+        BitConverter.ToInt32(Encoding.ASCII.GetBytes(PartsOf(id).FirstOrDefault(part => part.Length >= sizeof(int)) ?? id.ToString()));
+
+    private const int EscapedBytesMax = 256;
+}
