@@ -1,6 +1,10 @@
 using System.Diagnostics;
 using System.Net;
 using System.Text.Json;
+using Hhs.Actors.Discovery;
+using Hhs.Actors.Node;
+using Hhs.Actors.Tests;
+using Hhs.Model.Hashing;
 using Hhs.Node.Commands;
 using Hhs.Node.Commands.Nodes;
 using Hhs.Node.Output;
@@ -52,6 +56,31 @@ public sealed class ServeAndJoinTests
 
         serving.Signal("INT");
         Assert.Equal(0, await serving.EndAsync());
+    }
+
+    [Theory(Timeout = Hang.Test), InlineData("received: 2 entries"), InlineData("\"event\":\"unconfirmed\"", "--json")]
+    public async Task A_join_whose_changes_no_peer_takes_does_not_say_synced(string says, params string[] options)
+    {
+        using var data = new DataFolder();
+        string team = (await data.HhsAsync("create", "caps", "team", "--cap", "write", "--json")).Json[0].GetProperty("id").GetString()!;
+        string id = await data.CreateSetAsync("s", "--caps", "team", "--require", "add=write");
+        await data.HhsAsync("add", "s", "bread");
+        // The peer never gets the permissions, so it cannot take the write.
+        await using var peer = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
+        await peer.FollowAsync(ContentHash.Parse(team));
+        peer.SetMode(ContentHash.Parse(team), TopicMode.Dormant);
+        await peer.FollowAsync(ContentHash.Parse(id));
+
+        // On a busy machine the time can be over before the peer has answered: that is another failure.
+        await Eventually.Holds(async () =>
+        {
+            var joined = await data.HhsAsync(["join", "s", "--peer", $"{peer.Address()}", "--until-synced", "--timeout", "2", .. options]);
+            Assert.DoesNotContain("synced", joined.Output, StringComparison.Ordinal);
+            if (joined.Code != 0) return false;
+            Assert.Contains("no connected peer has confirmed your changes", joined.Errors, StringComparison.Ordinal);
+            Assert.Contains(says, joined.Output, StringComparison.Ordinal);
+            return true;
+        }, "the peer has answered");
     }
 
     [Fact(Timeout = Hang.Test)]

@@ -175,13 +175,14 @@ internal static class JoinCommand
             return ExitCode.Ok;
         }
         ObjectProtocol.Status status;
+        bool isTaken;
         AttachmentsOwed owed;
         try
         {
-            status = await SyncAsync(node, settings, handle, trouble, time, arrival, context.Report, cancel);
+            (status, isTaken) = await SyncAsync(node, settings, handle, trouble, time, arrival, cancel);
             // What a node that runs on writes by itself a little later.
             if (status.IsPrivate && await LinkEntrance.TendAsync(node, handle, link))
-                status = await SyncAsync(node, settings, handle, trouble, time, arrival, context.Report, cancel);
+                (status, isTaken) = await SyncAsync(node, settings, handle, trouble, time, arrival, cancel);
             owed = await AttachmentWait.UntilDoneAsync(node, id, settings.Objects.FetchTimeout, arrival, cancel);
         }
         finally
@@ -196,13 +197,15 @@ internal static class JoinCommand
         {
             var json = new JsonObject
             {
-                ["event"] = "synced", ["id"] = id.ToString(), ["entries"] = status.Entries,
+                ["event"] = isTaken ? "synced" : "unconfirmed", ["id"] = id.ToString(), ["entries"] = status.Entries,
                 ["frontier"] = Output.JsonLine.Array(status.Frontier, h => h.ToString()),
             };
             if (ended is not null) json["ended"] = ended.Json();
             if (AttachmentWait.Json(owed) is { } left) json["attachments"] = left;
             return json;
-        }, () => $"synced: {status.Entries} entries{(ended is null ? "" : $"\n{ended.Text(NameHere())}")}");
+        }, () => $"{(isTaken ? "synced" : "received")}: {status.Entries} entries{(ended is null ? "" : $"\n{ended.Text(NameHere())}")}");
+        if (!isTaken)
+            Failure.Warn(Console.Error, context.Report.Json, "no connected peer has confirmed your changes: repeat the command, or leave 'hhs serve' running");
         if (status is { IsPrivate: true, Access: MemberAccess.None })
         {
             Output.Failure.Warn(Console.Error, context.Report.Json,
@@ -294,27 +297,21 @@ internal static class JoinCommand
 
     // Other peers may connect and write at any time: what is waited for is all that those who are connected have announced, and that one of
     // them has what was written here. What has only just connected may be about to say more, so it takes two looks.
-    private static async Task<ObjectProtocol.Status> SyncAsync(
-        HhsNode node, HhsSettings settings, ObjectHandle handle, PeerTrouble trouble, SearchTime time, ArrivalLine arrival, Output.Report report,
-        CancellationToken cancel)
+    private static async Task<(ObjectProtocol.Status Status, bool IsTaken)> SyncAsync(
+        HhsNode node, HhsSettings settings, ObjectHandle handle, PeerTrouble trouble, SearchTime time, ArrivalLine arrival, CancellationToken cancel)
     {
         bool shared = false, before = false;
         while (true)
         {
             var progress = await handle.ProgressAsync();
             bool isSettled = progress is { IsSynced: true, Untaken: 0 } && before;
-            if (isSettled && await handle.StatusAsync() is { Part: not { IsWholeComing: true } } status) return status;
+            if (isSettled && await handle.StatusAsync() is { Part: not { IsWholeComing: true } } status) return (status, true);
             before = progress.IsSynced;
             shared |= progress.Peers + progress.Unheard > 0;
             ThrowIfHopeless(trouble, settings.Peers);
             if (await time.IsOverAsync())
             {
-                if (progress.IsSynced)
-                {
-                    Output.Failure.Warn(Console.Error, report.Json,
-                        "no connected peer has confirmed your changes: repeat the command, or leave 'hhs serve' running");
-                    return await handle.StatusAsync();
-                }
+                if (progress.IsSynced) return (await handle.StatusAsync(), progress.Untaken == 0);
                 if (await MisfitAsync(node, handle.Id) is { } misfit)
                     throw new CommandException(ExitCode.Failed, $"{misfit}. 'hhs original {handle.Id.Short}' shows which version this device follows");
                 if (!shared) throw NobodyGave(handle.Id, settings, trouble, time);
