@@ -209,10 +209,10 @@ public sealed class ObjectScope
     /// <remarks>
     /// Two equal operations on one version have one hash, so they would be one entry: two increments by 1 would count once, and whoever
     /// removes what one person has added would remove unseen what another one adds at the same time.
-    /// An entry needs one nonce, so of nested operations the outermost has it.
+    /// An entry needs one nonce, so of nested operations the outermost has it. One with <see cref="Stamp.Shared"/> inside is meant to be equal.
     /// </remarks>
-    internal Literal.Map Once(Literal.Map operation) =>
-        Nonces is null || IsInOurs || operation.Has(GuardedObject.Nonce) ? operation : operation.With(GuardedObject.Nonce, Nonces.Next());
+    internal Literal.Map Once(Literal.Map operation) => Nonces is null || IsInOurs || operation.Has(GuardedObject.Nonce) || Stamp.In(operation) == Stamp.Shared
+        ? operation : operation.With(GuardedObject.Nonce, Nonces.Next());
 
     /// <summary>The stamp of an entry, whichever object of the log it is for; null if it has none.</summary>
     internal Stamp? StampOf(int entry) => Stamp.In(_payloads.PayloadOf(Log.HashOf(entry)));

@@ -49,13 +49,14 @@ internal sealed class Patch
     /// <summary>Whether <c>from</c> is <c>now</c>: then nothing of others is spared.</summary>
     public bool IsRestore => _undone is null;
 
-    private bool IsLenient { get; init; }
+    /// <summary>Whether it takes back one writer's own step, or only compares. A revert or restore is whole, and others may write it, too.</summary>
+    public bool IsLenient { get; private init; }
 
     private ILookup<string, int> UndoneByKey => field ??= _undone!.Order()
         .SelectMany(entry => _log.TagsOf(entry).Select(tag => (tag.Key, Entry: entry)).Distinct())
         .ToLookup(each => each.Key, each => each.Entry, StringComparer.Ordinal);
 
-    /// <summary>The operations for an object, bare of nonce and signature. Each is valid at <see cref="Now"/>, and on top of the others.</summary>
+    /// <summary>The operations for an object, bare of signature, and mostly of nonce. Each is valid at <see cref="Now"/>, and on top of the others.</summary>
     /// <exception cref="ArgumentException">The object, or something in it that has changed, has no undo.</exception>
     public IEnumerable<Literal.Map> For(ReplicatedObject target)
     {

@@ -20,6 +20,12 @@ internal readonly record struct Stamp(long Time, string? Mark, string? Name)
     /// <summary>A text by which the writer finds the entry again, without <c>~</c>; mostly null. The name is cut to leave room for it.</summary>
     public string? Prefix { get; init; }
 
+    /// <summary>Whether a revert or restore has written it.</summary>
+    public bool IsOfUndo => Mark?.StartsWith(UndoMark, StringComparison.Ordinal) == true;
+
+    /// <summary>Stamp of an insert that brings something back. It is the same for all writers, so two who write it on one version make one entry.</summary>
+    public static Stamp Shared => new(0, UndoMark + "once", null);
+
     /// <summary>The stamp of a nonce, which may be a stranger's; null if it has none.</summary>
     public static Stamp? Read(string? nonce)
     {
@@ -53,6 +59,9 @@ internal readonly record struct Stamp(long Time, string? Mark, string? Name)
         random.Fill(mark);
         return Convert.ToBase64String(mark);
     }
+
+    /// <summary>Draws the <see cref="Mark"/> of a revert or restore.</summary>
+    public static string NewUndoMark(IRandomSource random) => UndoMark + NewMark(random)[UndoMark.Length..];
 
     /// <summary>A name as it is written and shown: on one line, without invisible characters, cut between characters. Null if nothing is left.</summary>
     public static string? Clean(string? name)
@@ -98,6 +107,7 @@ internal readonly record struct Stamp(long Time, string? Mark, string? Name)
     /// <summary>Longest name, in UTF-16 units.</summary>
     public const int NameUnitsMax = GuardedObject.NonceUnitsMax - HeadUnits - 1;
 
+    private const string UndoMark = "undo";
     private const char Separator = '~';   // no earlier nonce has it: they are Base64, or hexadecimal with points
     private const int PartBytes = 6, PartUnits = 8;   // of the time, and of the mark
     private const int HeadUnits = 2 * PartUnits;

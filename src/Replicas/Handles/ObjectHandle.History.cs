@@ -11,7 +11,7 @@ namespace Hhs.Actors.Node;
 public sealed partial class ObjectHandle
 {
     /// <summary>The latest changes, the latest first: when, by whom, and the versions before and after each.</summary>
-    /// <remarks>One answer has at most 10,000 entries. For earlier ones ask at the last one's <see cref="HistoryChange.Before"/>, until none comes.</remarks>
+    /// <remarks>One answer has the whole changes among 10,000 entries, or more. For earlier ones ask at the last <see cref="HistoryChange.Before"/>.</remarks>
     /// <param name="at">A version of the past; null for all that is known.</param>
     /// <param name="cancel">Ends the wait.</param>
     /// <exception cref="HhsException">Only a part of the object is here, or the version is not.</exception>

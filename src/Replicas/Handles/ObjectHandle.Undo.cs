@@ -1,6 +1,8 @@
 using Hhs.Actors.Objects;
+using Hhs.Actors.Settings;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
+using Hhs.Model.Types;
 
 namespace Hhs.Actors.Node;
 
@@ -29,7 +31,8 @@ public sealed partial class ObjectHandle
 
     /// <summary>Takes back entries of the root's log, whatever in it they are about; answers the entries that were written. To undo those is to redo.</summary>
     internal Task<IReadOnlyList<ContentHash>> UndoAsync(IReadOnlyList<ContentHash> entries, CancellationToken cancel = default) =>
-        RootHandle.PatchAsync(new PatchMessages.Undo([.. entries]), cancel);
+        RootHandle.ApplyAllAsync([new PatchMessages.Undo([.. entries])], new Byline(), cancel);
 
-    private Task<IReadOnlyList<ContentHash>> PatchAsync(PatchMessages.Patching patch, CancellationToken cancel) => ApplyAllAsync([patch], new Byline(), cancel);
+    private Task<IReadOnlyList<ContentHash>> PatchAsync(PatchMessages.Patching patch, CancellationToken cancel) =>
+        ApplyAllAsync([patch], new Byline(Mark: Stamp.NewUndoMark(SystemRandom.Instance)), cancel);
 }

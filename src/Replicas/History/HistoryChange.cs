@@ -4,11 +4,11 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>One change in an object's history: the writes between two pauses of five minutes, or those of an hour.</summary>
+/// <summary>One change in an object's history: the writes between two pauses of five minutes, those of an hour, a large removal, or an undo.</summary>
 /// <param name="Version">The object with this change.</param>
 /// <param name="Before">The object without it: the version of the change before.</param>
-/// <param name="Began">Time of the first write, as its writer claims; null where no write tells its time.</param>
-/// <param name="Ended">The same of the last write.</param>
+/// <param name="Began">The earliest time that its writers claim; null where no write tells its time.</param>
+/// <param name="Ended">The latest such time.</param>
 /// <param name="By">The writers, in the order in which they began.</param>
 /// <param name="Entries">Number of the writes.</param>
 /// <param name="Last">The last write's entry, by which commands name the change.</param>

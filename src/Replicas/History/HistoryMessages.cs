@@ -19,12 +19,8 @@ internal static class HistoryMessages
         public ContentHash? UpTo { get; init; }
 
         /// <inheritdoc/>
-        public object Answer(ReplicatedObject target, DagVersion at)
-        {
-            var timeline = new Timeline(target, at, Now);
-            if (UpTo is { } hash && target.Scope.Log.TryIndex(hash, out int last)) timeline.EndWith(last);
-            return timeline.Changes();
-        }
+        public object Answer(ReplicatedObject target, DagVersion at) =>
+            new Timeline(target, at, Now).Changes(UpTo is { } hash && target.Scope.Log.TryIndex(hash, out int last) ? last : null);
     }
 
     /// <summary>Entries whose hashes begin with a text; answers a list of two at most.</summary>
@@ -111,7 +107,7 @@ internal static class HistoryMessages
         public TextPart? With(TextPart next)
         {
             var both = new TextPart(Length + next.Length, By, Math.Min(Earliest, next.Earliest), Math.Max(Latest, next.Latest));
-            return By == next.By && both.Latest - both.Earliest < Timeline.Pause ? both : null;
+            return By == next.By && both.Latest - both.Earliest < ChangeBounds.Pause ? both : null;
         }
     }
 

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Hhs.Model.Dag;
 using Hhs.Model.Types;
 
@@ -14,20 +15,50 @@ internal sealed class Timeline
     private readonly DagLog _log;
     private readonly EntryStamps _stamps;
     private readonly int _made;   // the entry that has made the object
-    private readonly DagVersion _older;   // all that is before the entries
     private readonly List<(long Time, int Entry)> _order = [];
+    private readonly List<Range> _spans = [];   // the changes of which no entry is older
+    private DagVersion _older;   // all that is before the entries
 
     /// <param name="obj">The object, which may be nested.</param>
     /// <param name="at">The version.</param>
     /// <param name="now">Milliseconds since 1970.</param>
-    /// <param name="entriesMax">How many entries it has at most: the last that came.</param>
-    public Timeline(ReplicatedObject obj, DagVersion at, long now, int entriesMax = EntriesMax)
+    /// <param name="entries">How many entries it has: the last that came. It takes more until the latest change is whole.</param>
+    public Timeline(ReplicatedObject obj, DagVersion at, long now, int entries = PageEntries)
     {
         (_scope, _log, _stamps) = (obj.Scope, obj.Scope.Log, EntryStamps.Of(obj, now));
         _log.TryIndex(obj.Id, out _made);
+        while (!TryTake(at, entries)) entries *= 2;
+    }
+
+    /// <summary>The changes, the latest first. Earlier ones are in the timeline at the last one's <see cref="HistoryChange.Before"/>.</summary>
+    /// <param name="upTo">An entry. If it is in one of the changes, all that follows it is left out.</param>
+    public IReadOnlyList<HistoryChange> Changes(int? upTo = null)
+    {
+        // A version can have a tip in each chain, and a peer can make thousands of chains.
+        int width = _order.Select(each => _log.ChainOf(each.Entry)).Distinct().Count() + _older.Tips.Length;
+        var spans = _spans[Math.Max(0, _spans.Count - Math.Clamp(TipsMax / width, 1, ChangesMax))..];
+        int start = spans is [var first, ..] ? first.Start.Value : 0;
+        int end = _order.FindIndex(start, each => each.Entry == upTo) is var last and >= 0 ? last + 1 : _order.Count;
+        var changes = new List<HistoryChange>(spans.Count);
+        var before = With(_older, _order[..start]);
+        foreach (var span in spans.TakeWhile(span => span.Start.Value < end))
+        {
+            var entries = _order[span.Start..Math.Min(span.End.Value, end)];
+            var version = With(before, entries);
+            changes.Add(ChangeOf(entries, before, version));
+            before = version;
+        }
+        changes.Reverse();
+        return changes;
+    }
+
+    // False if so few entries hold no whole change.
+    [MemberNotNull(nameof(_older))]
+    private bool TryTake(DagVersion at, int entries)
+    {
         var latest = new List<int>();   // with those of the log's other objects between them
         int cut = at.Tips.Length > 0 ? at.Tips[^1] : _made;
-        for (int own = 0; cut > _made && own < entriesMax; cut--)
+        for (int own = 0; cut > _made && own < entries; cut--)
         {
             if (!_log.Includes(at, cut)) continue;
             latest.Add(cut);
@@ -37,33 +68,11 @@ internal sealed class Timeline
         var below = latest.SelectMany(entry => _log.PrevOf(entry).ToArray()).Concat(at.Tips.ToArray()).Where(entry => entry <= cut);
         _older = cut <= _made ? _log.VersionOf(_made) : _log.MinimalVersionOf(below);
         PutInOrder(latest);
-    }
-
-    /// <summary>Leaves out all that follows an entry; does nothing if the entry is not among the latest.</summary>
-    public void EndWith(int entry)
-    {
-        int end = _order.FindIndex(each => each.Entry == entry) + 1;
-        if (end > 0) _order.RemoveRange(end, _order.Count - end);
-    }
-
-    /// <summary>The changes, the latest first. Earlier ones are in the timeline at the last one's <see cref="HistoryChange.Before"/>.</summary>
-    public IReadOnlyList<HistoryChange> Changes()
-    {
-        var spans = Spans();
-        // A version can have a tip in each chain, and a peer can make thousands of chains.
-        int width = _order.Select(each => _log.ChainOf(each.Entry)).Distinct().Count() + _older.Tips.Length;
-        spans = spans[Math.Max(0, spans.Count - Math.Clamp(TipsMax / width, 1, ChangesMax))..];
-        var changes = new List<HistoryChange>(spans.Count);
-        var before = With(_older, _order[..(spans is [var first, ..] ? first.Start : default)]);
-        foreach (var span in spans)
-        {
-            var entries = _order[span];
-            var version = With(before, entries);
-            changes.Add(ChangeOf(entries, before, version));
-            before = version;
-        }
-        changes.Reverse();
-        return changes;
+        // Older entries can belong to the first change that follows them in time, and to those before it.
+        long oldUntil = _older.Tips.ToArray().Select(ToldBy).DefaultIfEmpty().Max();
+        int doubtful = cut <= _made ? -1 : _order.Count(each => each.Time < oldUntil);
+        _spans.AddRange(new ChangeBounds([.. _order.Select(each => _stamps.WriteOf(each.Entry))]).All().Where(span => span.Start.Value > doubtful));
+        return _spans.Count > 0 || cut <= _made;
     }
 
     // A removal from a private object stands among the contents, and is no write to them.
@@ -77,6 +86,7 @@ internal sealed class Timeline
     private void PutInOrder(List<int> latest)
     {
         var times = new Dictionary<int, long>(latest.Count);
+        _order.Clear();
         foreach (int entry in latest)
         {
             bool isOwn = IsOwn(entry);
@@ -87,48 +97,25 @@ internal sealed class Timeline
         }
         _order.Sort();
 
-        long TimeOf(int prev) => times.TryGetValue(prev, out long time) ? time : IsOwn(prev) ? _stamps[prev].Time : 0;
+        long TimeOf(int prev) => times.TryGetValue(prev, out long time) ? time : ToldBy(prev);
     }
 
-    // Entries without a time are in a change if a write of that change follows them. Others may be of any later day, and make a change of their own.
-    private List<Range> Spans()
-    {
-        var spans = new List<Range>();
-        int start = 0, untimed = 0;   // the open change, and the entries behind it
-        foreach (var (i, (time, entry)) in _order.Index())
-        {
-            if (_stamps[entry].Time == 0) continue;
-            bool goesOn = untimed > start && time - _order[untimed - 1].Time < Pause && time - _order[start].Time < Longest;
-            if (!goesOn) CloseBefore(i);
-            untimed = i + 1;
-        }
-        CloseBefore(_order.Count);
-        return spans;
-
-        void CloseBefore(int end)
-        {
-            if (untimed > start) spans.Add(start..untimed);
-            if (end > untimed) spans.Add(untimed..end);
-            start = end;
-        }
-    }
+    private long ToldBy(int entry) => IsOwn(entry) ? _stamps[entry].Time : 0;
 
     private DagVersion With(DagVersion version, List<(long Time, int Entry)> entries) =>
         _log.MinimalVersionOf([.. version.Tips, .. entries.Select(each => each.Entry)]);
 
     private HistoryChange ChangeOf(List<(long Time, int Entry)> entries, DagVersion before, DagVersion version)
     {
-        var (began, ended) = _stamps[entries[0].Entry].Time == 0 ? default : (entries[0].Time, entries[^1].Time);
+        // Not the times of the order: there, one clock that is ahead moves all later writes.
+        long[] told = [.. entries.Select(each => _stamps[each.Entry].Time).Where(time => time != 0).DefaultIfEmpty()];
+        var (began, ended) = (told.Min(), told.Max());
         ChangeAuthor[] by = [.. entries.Select(each => _stamps[each.Entry].By).Distinct()];
         var last = _log.HashOf(entries[^1].Entry);
         return new(_log.PositionOf(version), _log.PositionOf(before), EntryStamps.TimeOf(began), EntryStamps.TimeOf(ended), by, entries.Count, last);
     }
 
-    /// <summary>Milliseconds without a write that end a change.</summary>
-    public const long Pause = 5 * 60_000;
-
-    private const long Longest = 60 * 60_000;
-    private const int EntriesMax = 10_000;   // others have their turn between two pages of a history
+    private const int PageEntries = 10_000;   // others have their turn between two pages of a history
     private const int ChangesMax = 1_000;
     private const int TipsMax = 100_000;   // of all versions in one answer
 }

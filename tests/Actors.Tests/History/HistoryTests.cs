@@ -65,7 +65,7 @@ public sealed class HistoryTests : IAsyncLifetime
         await TypeAsync(text, minute: 0, "Slow", 0, "c");
         await TypeAsync(text, minute: int.MaxValue, "Liar", 0, "d");
         await TypeAsync(text, minute: 40, null, 0, "e");
-        Assert.Equal(["40-40 Ann 1", "- Liar 1", "20-20 Ann,,Slow 3"], (await text.Object.HistoryAsync()).Select(Told));
+        Assert.Equal(["40-40 Ann 1", "- Liar 1", "0-0 Slow 1", "-  1", "20-20 Ann 1"], (await text.Object.HistoryAsync()).Select(Told));
         Assert.Equal([At(40), null, At(0), null, At(20)], (await text.AuthorsAsync()).Select(part => part.Time));
     }
 

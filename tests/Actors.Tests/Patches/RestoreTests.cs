@@ -36,7 +36,7 @@ public sealed class RestoreTests : IAsyncLifetime
         await counter.IncrementAsync(2);
 
         var written = await Task.WhenAll(text.Object.RestoreAsync(version), text.Object.RestoreAsync(version));
-        Assert.Equal(await VersionOf(record.Object), Position.Of([.. written.SelectMany(entries => entries)]));
+        Assert.Equal(await VersionOf(record.Object), Position.Of(Assert.Single(written, entries => entries.Count > 0)[^1]));
         Assert.Equal(("one two", 5), (await text.TextAsync(), (int)await counter.ValueAsync()));
         await counter.Object.RestoreAsync(empty);
         Assert.Equal(3, await counter.ValueAsync());

@@ -82,7 +82,7 @@ public sealed class TextPatchTests
         _ann.Undo(Delete(_ann, 0, 3));
         Assert.Empty(_ann.Write(new PatchMessages.Restore(version)));
         Delete(_ann, 1, 1);
-        Assert.Single(_ann.Write(new PatchMessages.Restore(version)));
+        Assert.Equal(2, _ann.Write(new PatchMessages.Restore(version)).Count);   // the insert, and the entry that says who wrote it
         Assert.Equal("one two", TextOf(_ann));
     }
 

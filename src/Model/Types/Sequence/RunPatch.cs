@@ -1,4 +1,5 @@
 using Hhs.Model.Json;
+using Hhs.Model.Types.Authority;
 
 namespace Hhs.Model.Types.Sequence;
 
@@ -66,12 +67,23 @@ internal abstract class RunPatch
     }
 
     /// <summary>The operations of the plan: inserts, moves, then deletes.</summary>
-    protected IEnumerable<Literal.Map> Operations() =>
-    [
-        .. Inserts(),
-        .. _moves.Select(move => SequencePayloads.Move(_state.IdOf(move.Heir), _view.AnchorBehind(move.Place))),
-        .. SequencePayloads.Delete(Going.Keys.Select(_state.IdOf)),
-    ];
+    /// <remarks>
+    /// Two devices may bring back the same. Where nothing is signed, their inserts get one stamp, and so are the same entries.
+    /// An operation with the writer's own stamp follows: if there is no other, one that deletes a deleted element again.
+    /// </remarks>
+    protected IEnumerable<Literal.Map> Operations()
+    {
+        bool isShared = !_patch.IsLenient && Coming.Count > 0 && _now.Counts is null && _view.Runs.Scope.Outside is null;
+        IEnumerable<int> deleted = isShared && Going.Count + _moves.Count == 0 ? CharacterAt(Coming[0].Element) : Going.Keys;
+        return
+        [
+            .. Inserts().Select(insert => isShared ? insert.With(GuardedObject.Nonce, Stamp.Shared.ToNonce()) : insert),
+            .. _moves.Select(move => SequencePayloads.Move(_state.IdOf(move.Heir), _view.AnchorBehind(move.Place))),
+            .. SequencePayloads.Delete(deleted.Select(_state.IdOf)),
+        ];
+
+        int[] CharacterAt(int element) => Coming is [_, var next, ..] && !_view.Runs.PartsAt(next.Element) ? [element, next.Element] : [element];
+    }
 
     private Arrival? ComingBack(int element, int place, HashSet<int> unwanted)
     {

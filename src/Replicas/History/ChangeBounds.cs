@@ -1,0 +1,80 @@
+namespace Hhs.Actors.Objects;
+
+/// <summary>Groups writes into changes, as a person would: at pauses, and around each large removal and each undo.</summary>
+/// <remarks>Source: docs/protocol/stamps.md#history.</remarks>
+/// <param name="writes">In order of time.</param>
+internal sealed class ChangeBounds(EntryStamps.Write[] writes)
+{
+    private readonly List<Range> _changes = [];
+    private readonly Dictionary<ChangeAuthor, long> _latest = [];   // each writer's last time, by that writer's own clock
+
+    /// <summary>The changes, the earliest first. Ask once.</summary>
+    public List<Range> All()
+    {
+        int start = 0;
+        for (int i = 0; i < writes.Length; i = Math.Max(i + 1, start))
+        {
+            var (end, removed) = StepAt(i);
+            bool standsAlone = writes[i].Undo is not null || removed >= Large;
+            bool isOfAnother = removed >= EntryStamps.ItemWeight && i > 0 && writes[i - 1].By != writes[i].By;
+            if (!standsAlone && !isOfAnother) continue;
+            AddByPauses(start, i);
+            if (standsAlone) _changes.Add(i..end);
+            start = standsAlone ? end : i;
+        }
+        AddByPauses(start, writes.Length);
+        return _changes;
+    }
+
+    // One undo, one writer's removals in a row, or one other write. A script goes on removing while others write.
+    private (int End, long Removed) StepAt(int start)
+    {
+        var first = writes[start];
+        (int end, long removed) = (start + 1, first.Removed);
+        for (int i = end; (removed > 0 || first.Undo is not null) && i < writes.Length && i - end < OthersBetweenMax; i++)
+        {
+            if (writes[i].By != first.By) continue;
+            long gap = Math.Abs(writes[i].Claimed - writes[end - 1].Claimed);
+            bool isNear = i == end ? gap < RemovalPause : gap < ScriptPause && first.Claimed != 0;
+            if (!isNear || writes[i].Undo != first.Undo || (first.Undo is null && writes[i].Removed == 0)) break;
+            (end, removed) = (i + 1, removed + writes[i].Removed);
+        }
+        return (end, removed);
+    }
+
+    // Writes without a time are in a change if a write of that change follows them. Others may be of any later day: each writer's are a change.
+    private void AddByPauses(int start, int end)
+    {
+        int untimed = start;   // the writes behind the open change
+        long lasted = 0;
+        for (int i = start; i < end; i++)
+        {
+            var (time, by) = (writes[i].Claimed, writes[i].By);
+            if (time == 0) continue;
+            // Two clocks can differ by more than a pause, so the writer's own last time counts as well.
+            long gap = untimed == start ? Pause : Math.Min(Math.Abs(time - writes[untimed - 1].Claimed), Math.Abs(time - _latest.GetValueOrDefault(by)));
+            lasted += gap;
+            if (gap >= Pause || lasted >= (gap < ScriptPause ? 2 * Longest : Longest)) CloseBefore(i);
+            (_latest[by], untimed) = (time, i + 1);
+        }
+        CloseBefore(end);
+
+        void CloseBefore(int next)
+        {
+            for (int i = untimed; i <= next; i++)
+            {
+                if (i == start || (i > untimed && i < next && writes[i].By == writes[i - 1].By)) continue;
+                _changes.Add(start..i);
+                start = i;
+            }
+            lasted = 0;
+        }
+    }
+
+    /// <summary>Milliseconds without a write that end a change.</summary>
+    public const long Pause = 5 * 60_000;
+
+    private const long Longest = 60 * 60_000, RemovalPause = 30_000, ScriptPause = 1_000;
+    private const int Large = 3 * EntryStamps.ItemWeight;
+    private const int OthersBetweenMax = 100;   // else many writers in one second would cost n²
+}

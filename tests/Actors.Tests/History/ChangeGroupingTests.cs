@@ -1,0 +1,275 @@
+using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
+using Hhs.Model.Dag;
+using Hhs.Model.Json;
+using Hhs.Model.Types;
+using Hhs.Model.Types.Record;
+using Hhs.Model.Types.Sequence;
+using Hhs.Model.Types.Text;
+
+namespace Hhs.Actors.Tests.History;
+
+/// <summary>A change is what a person would call one, whatever the clocks and habits of the writers.</summary>
+public sealed class ChangeGroupingTests : IAsyncLifetime
+{
+    private const int Minute = 60, Day = 24 * 60 * Minute;
+    private const string Sentence = "The budget for next year was agreed by all. ";
+    private static readonly DateTimeOffset Start = new(2024, 1, 15, 10, 0, 0, TimeSpan.Zero);
+
+    private readonly HandClock _clock = new();
+    private HhsNode _node = null!;
+
+    private sealed record Note(string Title);
+
+    public async ValueTask InitializeAsync() => _node = await HhsNode.StartAsync(new() { Clock = _clock });
+
+    public ValueTask DisposeAsync() => _node.DisposeAsync();
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData("Bob", false, false), InlineData("Ann", false, false), InlineData("Ann", true, false), InlineData("Ann", false, true)]
+    public async Task A_large_removal_is_a_change_of_its_own_and_so_is_its_undo(string by, bool isPrivate, bool isNested)
+    {
+        var text = await TextAsync(isPrivate, isNested);
+        await TypeAsync(text, 0, "Ann", Sentence);
+        await AsAsync(2 * Minute, by, () => text.DeleteAsync(0, Sentence.Length));
+        await TypeAsync(text, (2 * Minute) + 5, by, "oops");
+        var history = await text.Object.HistoryAsync();
+        Assert.Equal([Sentence, "", "oops"], await ShownAsync(text));
+
+        await AsAsync(3 * Minute, "Eve", () => text.Object.RevertAsync(history[1]));
+        await TypeAsync(text, 4 * Minute, "Eve", "!");
+        Assert.Equal(["oops" + Sentence, "!oops" + Sentence], (await ShownAsync(text))[3..]);
+    }
+
+    [Theory(Timeout = Hang.Test), InlineData(false), InlineData(true)]
+    public async Task Corrections_are_part_of_the_typing_and_a_key_that_is_held_down_is_one_removal(bool isNested)
+    {
+        var text = await TextAsync(isPrivate: false, isNested);
+        await TypeAsync(text, 0, "Ann", "a misspelled phrase" + Sentence);
+        await AsAsync(1, "Ann", () => text.DeleteAsync(0, 19));
+        await TypeAsync(text, 2, "Bob", "xyz");
+        for (int i = 0; i < 3; i++) await AsAsync(3, "Ann", () => text.DeleteAsync(0, 1));
+        await TypeAsync(text, 4, "Ann", "!");
+        for (int i = 0; i <= Sentence.Length; i++) await AsAsync(5 + (i / 30), "Ann", () => text.DeleteAsync(0, 1));
+        Assert.Equal(["!" + Sentence, ""], await ShownAsync(text));
+    }
+
+    [Theory(Timeout = Hang.Test), InlineData("map"), InlineData("items"), InlineData("list"), InlineData("set")]
+    public async Task Three_items_are_a_large_removal_and_one_is_not(string kind)
+    {
+        var (handle, add, remove) = await CollectionAsync(kind);
+        foreach (string key in (string[])["a", "b", "c", "d"]) await add(key);
+        int changes = (await handle.HistoryAsync()).Count;
+        await remove("a");
+        await add("e");
+        Assert.Equal(changes, (await handle.HistoryAsync()).Count);
+        var before = (await handle.StatusAsync()).Frontier;
+        foreach (string key in (string[])["b", "c", "d"]) await remove(key);
+        var after = (await handle.StatusAsync()).Frontier;
+        await add("f");
+        var history = await handle.HistoryAsync();
+        Assert.Equal((changes + 2, before, after), (history.Count, history[1].Before, history[1].Version));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task The_version_before_another_writer_removes_one_item_is_listed()
+    {
+        var (handle, add, remove) = await CollectionAsync("map");
+        await AsAsync(0, "Ann", () => add("minutes"));
+        await AsAsync(Minute, "Bob", () => remove("minutes"));
+        Assert.Equal(["Ann 1", "Bob 1"], await ToldAsync(handle));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_script_is_one_removal_while_another_writes_and_an_earlier_removal_is_no_part_of_it()
+    {
+        var (handle, add, remove) = await CollectionAsync("set");
+        for (int i = 0; i < 9; i++) await AsAsync(0, "Ann", () => add($"{i}"));
+        await AsAsync(10, "Ann", () => remove("8"));
+        for (int i = 0; i < 8; i++)
+        {
+            await AsAsync(Minute, "Ann", () => remove($"{i}"));
+            if (i == 1) await AsAsync(Minute, "Bob", () => add("new"));
+        }
+        Assert.Equal(["Ann 10", "Ann,Bob 9"], await ToldAsync(handle));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task The_end_of_an_hour_does_not_part_what_a_script_writes()
+    {
+        var text = await TextAsync();
+        for (int minute = 0; minute < 60; minute += 4) await TypeAsync(text, minute * Minute, "Ann", "x");
+        for (double second = 3599; second <= 3601; second += 0.5) await TypeAsync(text, second, "Ann", "y");
+        await TypeAsync(text, 3610, "Ann", "z");
+        Assert.Equal(["Ann 20", "Ann 1"], await ToldAsync(text.Object));
+    }
+
+    // A century ahead is yet to come, also for the reader.
+    [Theory(Timeout = Hang.Test), InlineData(-400), InlineData(30), InlineData(36_500)]
+    public async Task A_wrong_clock_hides_no_pause_and_gives_no_other_writer_a_wrong_time(double daysAhead)
+    {
+        var text = await TextAsync();
+        for (int day = 0; day < 2; day++)
+        {
+            await TypeAsync(text, day * Day, "Ann", "a");
+            await TypeAsync(text, (day * Day) + Minute, "Ann", "a");
+            for (int minute = 60; minute <= 120; minute += 60) await TypeAsync(text, ((day + daysAhead) * Day) + (minute * Minute), "Bob", "b");
+        }
+        Assert.Equal(["Ann 2", "Bob 1", "Bob 1", "Ann 2", "Bob 1", "Bob 1"], await ToldAsync(text.Object));
+        var anns = (await text.Object.HistoryAsync())[2];
+        Assert.Equal((Start.AddDays(1), Start.AddDays(1).AddMinutes(1)), (anns.Began, anns.Ended));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Two_who_write_together_make_one_change_although_their_clocks_differ()
+    {
+        var text = await TextAsync();
+        for (int minute = 0; minute < 10; minute++)
+        {
+            await TypeAsync(text, minute * Minute, "Ann", "a");
+            await TypeAsync(text, (minute * Minute) - Day, "Bob", "b");
+        }
+        Assert.Equal(["Ann 1", "Bob,Ann 19"], await ToldAsync(text.Object));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Without_times_another_writer_and_a_large_removal_begin_a_change()
+    {
+        await using var node = await HhsNode.StartAsync(new() { Times = false });
+        var text = await node.CreateTextAsync();
+        foreach (string name in (string[])["Ann", "Ann", "Bob"]) await TypeAsync(text, 0, name, Sentence);
+        await AsAsync(0, "Bob", () => text.DeleteAsync(0, 3 * Sentence.Length));
+        Assert.Equal(["Ann 2", "Bob 1", "Bob 1"], await ToldAsync(text.Object));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_restore_that_brings_back_and_removes_is_one_change()
+    {
+        var text = await TextAsync();
+        var first = await text.InsertAsync(0, "Agenda");
+        await AsAsync(10 * Minute, "Ann", () => text.DeleteAsync(0, 6));
+        await TypeAsync(text, 10 * Minute, "Ann", Sentence);
+        await AsAsync(11 * Minute, "Ann", () => text.Object.RestoreAsync([first]));
+        Assert.Equal(["Agenda", Sentence, "Agenda"], await ShownAsync(text));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_removal_of_more_entries_than_a_page_has_is_undone_whole()
+    {
+        const int Count = 10_050;
+        var record = await _node.CreateRecordAsync();
+        var fields = Enumerable.Range(0, Count).Select(i => $"{i}").ToArray();
+        var sets = fields.Chunk(RecordPayloads.FieldsMax).Select(some => RecordPayloads.Set([.. some.Select(field => (field, (Literal)1))]));
+        var removes = fields.Select(field => RecordPayloads.Remove(field));
+        await record.Object.ApplyAllAsync([.. sets.Concat(removes).Select(one => new ObjectMessages.Operation(one))]);
+        var removal = (await record.Object.HistoryAsync())[0];
+        Assert.Equal(Count, removal.Entries);
+        await record.Object.RevertAsync(await record.Object.FindChangeAsync(removal.Last.ToString()));
+        Assert.Equal(Count, (await record.FieldsAsync()).Count);
+    }
+
+    [Theory(Timeout = Hang.Test), InlineData(1), InlineData(4), InlineData(9), InlineData(15)]
+    public async Task The_end_of_a_page_parts_no_change_also_where_an_old_write_has_come_last(int size)
+    {
+        var text = await TextAsync();
+        for (int i = 0; i < 18; i++) await TypeAsync(text, (1 + (i / 6)) * Day, "Ann", "a");
+        await TypeAsync(text.At([text.Id]), 0, "Bob", "b");
+        var changes = new List<HistoryChange>();
+        while (await text.Object.AskAsync<IReadOnlyList<HistoryChange>>(new Page(size), changes.LastOrDefault()?.Before) is [_, ..] page)
+            changes.AddRange(page);
+        Assert.Equal([6, 6, 6, 1], changes.Select(change => change.Entries));
+    }
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData(false, false), InlineData(false, true), InlineData(true, false)]
+    public async Task Two_who_take_back_a_deletion_on_one_version_have_it_once_and_the_history_names_both(bool isRestore, bool isNested)
+    {
+        var text = await TextAsync(isPrivate: false, isNested);
+        foreach (string word in (string[])["bake", "mix, ", "🍞 cut, "]) await TypeAsync(text, 0, "Ann", word);
+        await AsAsync(10 * Minute, "Ann", async () =>
+        {
+            await text.DeleteAsync(13, 4);
+            await text.DeleteAsync(0, 8);
+        });
+        var deletion = (await text.Object.HistoryAsync())[0];
+        foreach (var (minute, name) in new[] { (20, "Ann"), (21, "Bob") })
+        {
+            var apart = text.Object.At(deletion.Version);
+            await AsAsync(minute * Minute, name, () => isRestore ? apart.RestoreAsync(deletion.Before) : apart.RevertAsync(deletion));
+        }
+        Assert.Equal("🍞 cut, mix, bake", await text.TextAsync());
+        Assert.Equal(["Ann 3", "Bob 1"], (await ToldAsync(text.Object))[2..]);
+        Assert.Equal(new(8, "Ann", null, Start.AddMinutes(20)), (await text.AuthorsAsync())[0]);
+        await text.Object.RevertAsync((await text.Object.HistoryAsync())[1]);
+        Assert.Equal("mix, ", await text.TextAsync());
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task In_a_private_object_two_undos_bring_two_copies_and_the_revert_of_one_leaves_one()
+    {
+        var text = await TextAsync(isPrivate: true);
+        await TypeAsync(text, 0, "Ann", "abc");
+        await AsAsync(10 * Minute, "Ann", () => text.DeleteAsync(0, 3));
+        var deletion = (await text.Object.HistoryAsync())[0];
+        for (int i = 0; i < 2; i++) await AsAsync((11 + i) * Minute, "Ann", () => text.Object.At(deletion.Version).RevertAsync(deletion));
+        Assert.Equal("abcabc", await text.TextAsync());
+        await text.Object.RevertAsync((await text.Object.HistoryAsync())[0]);
+        Assert.Equal("abc", await text.TextAsync());
+    }
+
+    private async Task<TextHandle> TextAsync(bool isPrivate = false, bool isNested = false)
+    {
+        var create = isNested ? RecordPayloads.Create("r") : TextPayloads.Create("t");
+        var root = await _node.CreateAsync(new ObjectsProtocol.Create(create) { IsPrivate = isPrivate });
+        return new(isNested ? await new RecordHandle(root).AddNestedAsync("t", TextPayloads.Create("t")) : root);
+    }
+
+    // A list loses its first item, whichever is named.
+    private async Task<(ObjectHandle, Func<string, Task> Add, Func<string, Task> Remove)> CollectionAsync(string kind)
+    {
+        switch (kind)
+        {
+            case "map":
+                var map = await _node.MapAsync<Note>("notes");
+                return ((await map.RecordAsync()).Object, key => map.PutAsync(key, new(key)), key => map.RemoveAsync(key));
+            case "items":
+                var record = await _node.CreateRecordAsync();
+                await _node.NameAsync(record.Id, "notes");
+                var (items, keys) = (await _node.ListAsync<Note>("notes"), new Dictionary<string, string>());
+                return (record.Object, async title => keys[title] = await items.AddAsync(new(title)), title => items.RemoveAsync(keys[title]));
+            case "list":
+                var list = new SequenceHandle(await _node.CreateAsync(SequencePayloads.Create("l")));
+                return (list.Object, async key => await list.InsertAsync((await list.ItemsAsync()).Count, key), _ => list.DeleteAsync(0, 1));
+            default:
+                var set = await _node.CreateSetAsync();
+                return (set.Object, key => set.AddAsync(key), key => set.RemoveAsync(key));
+        }
+    }
+
+    private Task TypeAsync(TextHandle text, double second, string name, string typed) => AsAsync(second, name, () => text.InsertAsync(0, typed));
+
+    private Task AsAsync(double second, string name, Func<Task> work)
+    {
+        _clock.Now = Start.AddSeconds(second);
+        return new Writer(name).DoAsync(work);
+    }
+
+    // Both in order of time.
+    private static async Task<string[]> ShownAsync(TextHandle text) =>
+        await Task.WhenAll((await text.Object.HistoryAsync()).Reverse().Select(change => text.TextAsync(change.Version)));
+
+    private static async Task<string[]> ToldAsync(ObjectHandle handle) =>
+        [.. (await handle.HistoryAsync()).Reverse().Select(change => $"{string.Join(',', change.By.Select(by => by.Name))} {change.Entries}")];
+
+    private sealed record Page(int Entries) : IObjectQuery
+    {
+        public object Answer(ReplicatedObject target, DagVersion at) => new Timeline(target, at, Start.AddYears(1).ToUnixTimeMilliseconds(), Entries).Changes();
+    }
+
+    private sealed class HandClock : TimeProvider
+    {
+        public DateTimeOffset Now { get; set; } = Start;
+
+        public override DateTimeOffset GetUtcNow() => Now;
+    }
+}
