@@ -29,7 +29,7 @@ internal sealed class CreateOptions
     };
     private readonly Option<string[]> _require = new("--require")
     {
-        Description = "An operation and the permission that it needs; repeat for more",
+        Description = "An operation and the permission that it needs; repeat for more. With all=PERMISSION, every write needs it",
         HelpName = "OPERATION=PERMISSION",
         DefaultValueFactory = _ => [],
     };
@@ -86,7 +86,7 @@ internal sealed class CreateOptions
                 throw CommandException.BadInput("--require and --ref-advance need --caps: create a permissions object with 'hhs create caps NAME --cap write'");
             return null;
         }
-        if (require.Length == 0) throw CommandException.BadInput("--caps needs at least one --require, such as --require add=write");
+        if (require.Length == 0) throw CommandException.BadInput("--caps needs at least one --require, such as --require all=write");
         var id = names.Resolve(caps);
         // No entry of the new object could ever be judged.
         if (Kinds.Of(ObjectNames.CreatePayload(journal, id).Text("type") ?? "") != Kinds.Caps)

@@ -43,7 +43,7 @@ internal static class NewObjects
     // requires: { add: 'write' }, governedBy: the capability object's id.
     private static AuthorityRules? Authority(Call call)
     {
-        if (!call.Has("governedBy")) return null;
+        if (!call.Has("governedBy")) return call.Has("requires") ? throw Call.Wrong("requires", "needs 'governedBy', or anybody could write") : null;
         var requires = new Dictionary<string, string>(StringComparer.Ordinal);
         foreach (var (key, value) in call.Map("requires").Entries)
             requires.Add(key, value is Literal.String text ? text.Value : throw Call.Wrong("requires", "is to have texts"));

@@ -17,7 +17,7 @@ public sealed partial class CapabilitiesHandle(ObjectHandle handle)
     public ContentHash Id => handle.Id;
 
     /// <summary>What an object is given to be governed by this: the capability that each operation needs.</summary>
-    /// <param name="operations">Operations of the type, such as <c>add</c>; one that is not named is open to every known identity.</param>
+    /// <param name="operations">Operations of the type, such as <c>add</c>, or <c>all</c>. Any other is open to every known identity.</param>
     /// <exception cref="InvalidOperationException">These are the capabilities of a space, which governs itself alone.</exception>
     public AuthorityRules Require(params IReadOnlyList<(string Operation, string Capability)> operations)
     {
@@ -29,6 +29,9 @@ public sealed partial class CapabilitiesHandle(ObjectHandle handle)
         var required = operations.ToDictionary(o => o.Operation, o => Given.NotNull(o.Capability), StringComparer.Ordinal);
         return new(Id.ToString(), required, [], RefAdvanceCreators: true);
     }
+
+    /// <summary>The same, where every write needs one capability.</summary>
+    public AuthorityRules RequireAll(string capability) => Require((AuthorityRules.All, capability));
 
     /// <summary>Makes an identity known; a creator may, and holders of the enroll capability.</summary>
     public Task<ContentHash> AddIdentityAsync(PublicKey key, CancellationToken cancel = default) =>
@@ -46,7 +49,7 @@ public sealed partial class CapabilitiesHandle(ObjectHandle handle)
     public Task<ContentHash> DeleteCapabilityAsync(string name, CancellationToken cancel = default) =>
         handle.ApplyAsync(new CapabilityMessages.DeleteCap(Given.NotNull(name)), cancel);
 
-    /// <summary>Gives a capability to an identity that is known.</summary>
+    /// <summary>Gives a capability to an identity that is known. Its writes from a time of revocation count if they arrive afterwards.</summary>
     public Task<ContentHash> GrantAsync(KeyId to, string capability, CancellationToken cancel = default) =>
         handle.ApplyAsync(new CapabilityMessages.Grant(to, Given.NotNull(capability)), cancel);
 

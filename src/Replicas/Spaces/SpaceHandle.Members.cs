@@ -4,6 +4,8 @@ using Hhs.Actors.Spaces;
 using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
+using Hhs.Model.Types;
+using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.GrowSet;
 using Hhs.Model.Types.Log;
@@ -24,9 +26,16 @@ public sealed partial class SpaceHandle
         string name,
         Literal.Map create,
         [Optional] IReadOnlyDictionary<string, string>? requires,
-        CancellationToken cancel) =>
-        SpaceMember.Of(await WriteAsync(SpacePayloads.Member(NameOf(name), Given.NotNull(create), requires), cancel).ConfigureAwait(false),
-            name, create.Text("type") ?? "");
+        CancellationToken cancel)
+    {
+        string typeId = Given.NotNull(create).Text("type") ?? "";
+        // The log takes a requirement for any name, so a wrong one would leave the member open.
+        if (requires is not null && TypeRegistry.BuiltIn.TryGet(typeId == SetType.Id ? NativeSetType.Id : typeId, out var type) && type is NativeType ours)
+            requires = AuthorityRules.CheckNames("requires", requires.Keys.Except([AuthorityRules.All]), ours.Operations) is { } why
+                ? throw new HhsException(why) : AuthorityRules.SpelledOut(requires, ours.Operations);
+        else if (requires?.ContainsKey(AuthorityRules.All) == true) throw new ArgumentException("list the operations of a custom type", nameof(requires));
+        return SpaceMember.Of(await WriteAsync(SpacePayloads.Member(NameOf(name), create, requires), cancel).ConfigureAwait(false), name, typeId);
+    }
 
     /// <summary>Adds a counter (action <c>add</c>).</summary>
     public Task<CounterMember> AddCounterAsync(

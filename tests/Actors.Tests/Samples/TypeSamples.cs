@@ -151,7 +151,7 @@ public sealed class TypeSamples
         await using var node = await HhsNode.StartAsync(new HhsSettings());
         await using var colleague = await HhsNode.StartAsync(new HhsSettings());
         var team = await node.CreateCapabilitiesAsync(new Dictionary<string, string[]> { ["write"] = [] });
-        var notes = await node.CreateTextAsync(team.Require(("insert", "write"), ("delete", "write")));
+        var notes = await node.CreateTextAsync(team.RequireAll("write"));
 
         await team.AddIdentityAsync(colleague.PublicKey);
         await team.GrantAsync(colleague.KeyId, "write");

@@ -41,6 +41,32 @@ public sealed class PermissionCommandsTests
         await Fails(bob, ExitCode.Refused, "'write'", "add", set, "too late");
     }
 
+    // Released peers judge so. Bob is offline, and writes on a version in which he has the permission.
+    [Theory(Timeout = Hang.Test), InlineData(true), InlineData(false)]
+    public async Task A_write_beside_a_revocation_counts_if_it_arrives_after_a_new_grant_and_that_grant_warns(bool arrivesFirst)
+    {
+        using DataFolder alice = new(), bob = new();
+        string bobId = await KeyId(bob);
+        await Do(alice, "create", "caps", "team", "--cap", "write", "--cap", "read");
+        string set = await alice.CreateSetAsync("notes", "--caps", "team", "--require", "all=write");
+        await Do(alice, "enroll", "team", await PublicKey(bob));
+        Assert.Equal(("", ""), (await GrantAsync("write"), await GrantAsync("write")));
+        await Do(alice, "advance", "notes");
+        await Sync(alice, bob, set);
+        await Do(alice, "revoke", "team", bobId, "write");
+        await Do(alice, "advance", "notes");
+        await Do(bob, "add", set, "while revoked");
+
+        if (arrivesFirst) await Sync(bob, alice, set);
+        Assert.Equal("", await GrantAsync("read"));
+        Assert.Contains("had lost 'write'", await GrantAsync("write"), StringComparison.Ordinal);
+        await Do(alice, "advance", "notes");
+        await Sync(bob, alice, set);
+        Assert.Equal(arrivesFirst ? 0 : 1, (await Show(alice, "notes")).GetProperty("elements").GetArrayLength());
+
+        async Task<string> GrantAsync(string permission) => (await alice.HhsAsync("grant", "team", bobId, permission)).Errors;
+    }
+
     [Fact]
     public async Task Every_type_of_ours_takes_an_authority()
     {
@@ -62,7 +88,8 @@ public sealed class PermissionCommandsTests
         await Fails(data, ExitCode.BadInput, "need --caps", "create", "text", "t", "--require", "insert=write");
         await Fails(data, ExitCode.BadInput, "at least one --require", "create", "text", "t", "--caps", "team");
         await Fails(data, ExitCode.BadInput, "expected OPERATION=PERMISSION", "create", "text", "t", "--caps", "team", "--require", "insert");
-        await Fails(data, ExitCode.Refused, "names an operation that the type does not have", "create", "text", "t", "--caps", "team", "--require", "paint=write");
+        await Fails(data, ExitCode.Refused, "does not have: 'paint'. Its operations are insert, delete",
+            "create", "text", "t", "--caps", "team", "--require", "paint=write");
         await Fails(data, ExitCode.NotFound, "no object here has the name 'nobody'", "create", "text", "t", "--caps", "nobody", "--require", "insert=write");
         await Fails(data, ExitCode.BadInput, "'hhs enroll' needs the public key", "enroll", "team", key);
         await Fails(data, ExitCode.BadInput, "is not a key id", "grant", "team", "bob", "write");

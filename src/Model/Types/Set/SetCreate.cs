@@ -61,6 +61,9 @@ public sealed class SetCreate
     // The rules of docs/protocol/sets.md#create-payloads.
     private static string? Check(Literal literal, ObjectScope? parent)
     {
+        var required = ((literal as Literal.Map)?["capRequirements"] as Literal.Map)?.Entries.ToArray().Select(each => each.Key) ?? [];
+        var operations = required.Except(["refAdvance", "refAdvanceCreators"]);
+        if (AuthorityRules.CheckNames("capRequirements", operations, ["add", "delete"]) is { } why) return why.Detail;
         if (!Format.Accepts(literal)) return Format.Refusal(literal, "the create payload of a set has a field missing, unknown or out of bounds");
         var map = (Literal.Map)literal;
         if (parent is not null && map.Text("parent") is { } named && named != parent.Id.ToString())

@@ -30,7 +30,7 @@ public static class SetPayloads
         if (options.Authority is { } rules)
         {
             fields.Add(new("capabilityRef", rules.CapabilityRef));
-            fields.Add(new("capRequirements", Requirements(rules)));
+            fields.Add(new("capRequirements", Requirements(rules, nests: options.ContentType is not null)));
         }
         return Literal.Map.FromPairs([.. fields]);
     }
@@ -54,9 +54,11 @@ public static class SetPayloads
 
     private static Literal.Boolean? IfTrue(bool? option) => option == true ? Literal.Boolean.True : null;
 
-    private static Literal.Map Requirements(AuthorityRules rules)
+    // The original has no capability for updates of nested objects: such a set is refused, and not left open.
+    private static Literal.Map Requirements(AuthorityRules rules, bool nests)
     {
-        var fields = rules.Requirements.Select(r => KeyValuePair.Create(r.Key, (Literal)r.Value)).ToList();
+        var required = AuthorityRules.SpelledOut(rules.Requirements, nests ? ["add", "delete", "update"] : ["add", "delete"]);
+        var fields = required.Select(r => KeyValuePair.Create(r.Key, (Literal)r.Value)).ToList();
         if (rules.RefAdvance.Count > 0) fields.Add(new("refAdvance", new Literal.Array([.. rules.RefAdvance.Select(cap => (Literal)cap)])));
         if (!rules.RefAdvanceCreators) fields.Add(new("refAdvanceCreators", false));
         return Literal.Map.FromPairs([.. fields]);

@@ -27,7 +27,8 @@ public static class SpacePayloads
                 .WithIf("enrollCapability", options.EnrollCapability is { } enroll ? (Literal)enroll : null);
             create = create.With("capabilities", section);
         }
-        return options.Requires.Count == 0 ? create : create.With("requires", Map(options.Requires));
+        // Not "resolve": that capability lets its holders decide about the transactions of others.
+        return options.Requires.Count == 0 ? create : create.With("requires", Map(AuthorityRules.SpelledOut(options.Requires, ["member", "op", "transact"])));
     }
 
     /// <summary>Adds a member.</summary>

@@ -3,6 +3,7 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Parts;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
+using Hhs.Model.Json;
 using Hhs.Model.Types.Capabilities;
 using Hhs.Model.Types.Space;
 using Hhs.Node.Output;
@@ -29,9 +30,7 @@ internal static class CapsCommands
         });
     }
 
-    public static Command Grant() =>
-        OnHolder(new Command("grant", "Give a permission to a user"),
-            async (_, _, caps, who, cap) => (await caps.GrantAsync(who, cap), $"granted {cap}: {who}"));
+    public static Command Grant() => OnHolder(new Command("grant", "Give a permission to a user"), GrantAsync);
 
     public static Command Revoke() =>
         OnHolder(new Command("revoke", "Take a permission from a user. Earlier changes stay, concurrent ones are ignored"), RevokeAsync);
@@ -65,6 +64,19 @@ internal static class CapsCommands
             WarnUntilAdvanced(parsed, store, handle.Id);
             return (entry, $"abolished {parsed.GetValue(name)}");
         });
+    }
+
+    private static async Task<(ContentHash?, string)> GrantAsync(ParseResult parsed, StoredObjects _, CapabilitiesHandle caps, KeyId who, string cap)
+    {
+        bool wasLost = !await caps.HasAsync(who, cap) && await caps.Object.LogAsync().Select(entry => entry.Payload).OfType<Literal.Map>()
+            .AnyAsync(said => (said.Text("action"), said.Text("grantee"), said.Text("capName")) == ("grant", $"{who}", cap));
+        var granted = await caps.GrantAsync(who, cap);
+        if (wasLost)
+        {
+            Failure.Warn(Console.Error, parsed.GetValue(GlobalOptions.Json),
+                $"this key had lost '{cap}'. Its changes since then count if they arrive after 'hhs advance': to prevent that, sync with its device first");
+        }
+        return (granted, $"granted {cap}: {who}");
     }
 
     // Where nothing is held the entry still wins over a grant that is on its way.

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Hhs.Model.Identity;
+using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Space;
 using Hhs.Node.Output;
 
@@ -50,5 +51,5 @@ internal static class CreateSpace
         }, governed: false);
     }
 
-    private static readonly string[] Actions = ["member", "op", "resolve", "transact"];
+    private static readonly string[] Actions = ["member", "op", "resolve", "transact", AuthorityRules.All];
 }

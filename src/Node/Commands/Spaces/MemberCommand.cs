@@ -15,7 +15,7 @@ internal static class MemberCommand
         var initial = new InitialOptions();
         var requires = new Option<string[]>("--requires", "--require")
         {
-            Description = "An action of the type, and the permission of the space that it needs; repeat for more",
+            Description = "An action of the type or 'all', and the permission of the space that it needs; repeat for more",
             HelpName = "ACTION=PERMISSION",
             DefaultValueFactory = _ => [],
         };
