@@ -22,7 +22,7 @@ internal sealed class CsvRows(TextFile file, char separator, int skip) : IEnumer
     }
 
     /// <summary>The lines of a text whose separator is found out: by a line <c>sep=;</c>, or as the one that gives the most lines as many cells.</summary>
-    public static (CsvRows Rows, char Separator) Open(TextFile file, char? asked)
+    public static (CsvRows Rows, char Separator) Open(TextFile file, char? asked, int? header)
     {
         char[] first = new char[6];
         using (var text = file.Open()) Array.Resize(ref first, text.ReadBlock(first));
@@ -33,7 +33,7 @@ internal sealed class CsvRows(TextFile file, char separator, int skip) : IEnumer
         int skip = named is null ? 0 : 1;
         if (BackslashQuotes.AreIn(file))
         {
-            char likely = asked ?? named ?? Find(file, hasBackslashes: true);
+            char likely = asked ?? named ?? Find(file, header, hasBackslashes: true);
             // "C:\files\" is good CSV as it stands.
             if (!AreQuotesPaired(hasBackslashes: false) && AreQuotesPaired(hasBackslashes: true))
                 return (new(file, likely, skip) { HasBackslashes = true }, likely);
@@ -44,7 +44,7 @@ internal sealed class CsvRows(TextFile file, char separator, int skip) : IEnumer
                 return trial.All(_ => trial._behindQuote is null) && trial._behindQuote is null;
             }
         }
-        char separator = asked ?? named ?? Find(file, hasBackslashes: false);
+        char separator = asked ?? named ?? Find(file, header, hasBackslashes: false);
         return (new(file, separator, skip), separator);
     }
 
@@ -101,20 +101,36 @@ internal sealed class CsvRows(TextFile file, char separator, int skip) : IEnumer
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
-    private static char Find(TextFile file, bool hasBackslashes)
+    private static char Find(TextFile file, int? header, bool hasBackslashes)
     {
-        var best = (Share: 0.5, Width: 1, Separator: NoSeparator);
+        var best = (Share: 0.5, Width: 1, Separator: NoSeparator, Rows: Array.Empty<SheetRow>());
         foreach (char candidate in "\t;|,")
         {
             var trial = new CsvRows(file, candidate, 0) { IsTrial = true, HasBackslashes = hasBackslashes };
-            int[] widths = [.. trial.Where(row => row.Filled > 0).Take(HeaderRow.RowsMax).Select(row => row.Cells.Length)];
-            if (widths.Length == 0 || widths.GroupBy(w => w).OrderByDescending(g => g.Count()).ThenByDescending(g => g.Key).First() is not { Key: > 1 } usual)
-                continue;
-            double share = (double)usual.Count() / widths.Length;
-            if (share > best.Share || (share == best.Share && usual.Key > best.Width)) best = (share, usual.Key, candidate);
+            SheetRow[] rows = [.. trial.Where(row => row.Filled > 0).Take(HeaderRow.RowsMax)];
+            if (rows.GroupBy(row => row.Cells.Length).MaxBy(g => (g.Count(), g.Key)) is not { Key: > 1 } usual) continue;
+            double share = (double)usual.Count() / rows.Length;
+            if (share > best.Share || (share == best.Share && usual.Key > best.Width)) best = (share, usual.Key, candidate, rows);
         }
-        return best.Separator;
+        return best.Separator is NoSeparator or '\t' || !IsInTexts(file, best.Separator, best.Rows, header) ? best.Separator : NoSeparator;
     }
+
+    // "todo" above "milk; eggs" names one column. "People" above "id;name" is a title, which is left out.
+    private static bool IsInTexts(TextFile file, char mark, SheetRow[] rows, int? header)
+    {
+        if (header > 0) return rows.Any(row => row.Line == header && row.Cells.Length == 1);
+        int wide = Array.FindIndex(rows, row => row.Cells.Length > 1);
+        if (wide == 0 || rows[wide].Line > rows[wide - 1].Line + 1) return false;
+        char[] start = new char[ProseUnitsMax];
+        using (var text = file.Open()) Array.Resize(ref start, text.ReadBlock(start));
+        bool isProse = start.Zip(start.Skip(1)).All(pair => pair.First != mark || pair.Second == ' ');
+        bool isRare = rows.All(row => row.Cells.Length <= 2) && 3 * rows.Count(row => row.Cells.Length == 1) > rows.Length;
+        if (header == 0 || !(isProse || isRare)) return isProse || isRare;
+        string cause = $"'{mark}' in line {rows[wide].Line} can be a part of a text, or stand between columns below a title";
+        throw new ImportException(cause, nameof(ImportOptions.Header), $"{rows[0].Line} for one column", $"{rows[wide].Line} for several");
+    }
+
+    private const int ProseUnitsMax = 16_384;
 
     // Of one column: a comma in it is a part of the text.
     private const char NoSeparator = '\u001f';

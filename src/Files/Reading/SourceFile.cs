@@ -25,7 +25,7 @@ internal sealed record SourceFile(string Name, Func<Stream> Open)
         if (format == FileFormat.Xlsx) return new Table(XlsxRows.Open(Open, options.Sheet, cancel), options, hasPoint: false, valueName, kindOf, cancel);
         var text = new TextFile(Open, options.Encoding);
         if (format is FileFormat.Json or FileFormat.Jsonl) return new JsonSource(text, format == FileFormat.Jsonl, cancel);
-        var (rows, separator) = CsvRows.Open(text, options.Separator ?? (options.Format == FileFormat.Tsv ? '\t' : null));
+        var (rows, separator) = CsvRows.Open(text, options.Separator ?? (options.Format == FileFormat.Tsv ? '\t' : null), options.Header);
         return new Table(rows, options, hasPoint: separator == ',', valueName, kindOf, cancel) { NotesOfFile = rows.Notes };
     }
 

@@ -26,5 +26,29 @@ public sealed class SeparatorTests
         }
     }
 
+    [Theory]
+    [InlineData(';', "call the bank", "milk; eggs", "paint; brushes")]
+    [InlineData(';', "call the bank", "milk;eggs", "paint;brushes")]
+    [InlineData(';', "milk; eggs", "paint; brushes", "nails; glue")]
+    [InlineData(',', "call the bank", "milk, eggs, salt", "paint, brushes, tape", "nails, glue, wood")]
+    [InlineData('|', "a|b", "call the bank", "c|d", "e|f")]
+    public void One_column_with_separators_in_its_texts_loses_no_line_as_a_title(char mark, params string[] lines)
+    {
+        string text = $"todo\n{string.Join('\n', lines)}\n";
+        var (cause, option) = Refused(File(text));
+        Assert.Contains($"'{mark}'", cause, StringComparison.Ordinal);
+        Assert.Equal(nameof(ImportOptions.Header), option);
+        Assert.Equal(lines.Select(line => $"\"{line}\""), Rows(text, new() { Header = 1 }));
+        Assert.Equal(lines.Prepend("todo").Select(line => $"\"{line}\""), Rows(text, new() { Header = 0 }));
+    }
+
+    [Theory]
+    [InlineData("People\nid;name\n1;Ann\n", null, null)]
+    [InlineData("People\n\nid; name\n1; Ann\n", null, null)]
+    [InlineData("People\nid; name\n1; Ann\n", 2, null)]
+    [InlineData("People\nid; name\n1; Ann\n", null, ';')]
+    public void A_title_above_a_table_is_still_left_out(string text, int? header, char? separator) =>
+        Assert.Equal([Json(("id", 1), ("name", "Ann"))], Rows(text, new() { Header = header, Separator = separator }));
+
     private static bool CanBe(char mark) => mark is > '\0' and < '\x80' and not ('"' or '\r' or '\n');
 }
