@@ -40,6 +40,7 @@ public sealed class CollectionsTests
             var added = await products[0].SaveAsync(key, new(key, 7));
             Assert.True(await answers.MoveNextAsync());
             Assert.Equal([new(key, added)], answers.Current);
+            Assert.Equal((1, 0), (await query.After("a", added).CountAsync(), await query.After(key, added).CountAsync()));
         }
     }
 

@@ -17,8 +17,8 @@ internal sealed class PageQuery(Call call)
         var given = call.Map("query");
         foreach (var (name, _) in given.Entries)
         {
-            if (name is "where" or "orderBy" or "skip" or "take") continue;
-            throw Call.Wrong(Reject.Excerpt(name), "is no part of a query, which has where, orderBy, skip and take. Conditions go into where");
+            if (name is "where" or "orderBy" or "after" or "skip" or "take") continue;
+            throw Call.Wrong(Reject.Excerpt(name), "is no part of a query, which has where, orderBy, after, skip and take. Conditions go into where");
         }
         var parts = new Call(call.Peer, given);
         var query = new ItemQuery(
@@ -26,10 +26,15 @@ internal sealed class PageQuery(Call call)
             parts.Has("orderBy") ? Orders(parts.Value("orderBy")) : [],
             Count(parts, "skip", 0),
             Count(parts, "take", int.MaxValue));
+        if (parts.Has("after")) query = new NextItems(query, PlaceOf(parts.Value("after"), query));
         if (isLive && query.Take > ItemQuery.LiveItemsMax)
             throw Call.Wrong("take", $"is to be at most {ItemQuery.LiveItemsMax} in a query that is watched. For all items there is watch() without a query");
         return query.WhyNot(isLive) is { } why ? throw new HhsException(why) : query;
     }
+
+    private static IndexRow PlaceOf(Literal last, ItemQuery query) => last is Literal.Array { Items: [Literal.String key, var item] }
+        ? query.RowOf(key.Value, (i, sort) => query.OrderBy[i].Field.TryAdd(JsonText.Write(item), sort))
+        : throw Call.Wrong("after", "is to be the key and the item that came last, such as [...page].at(-1)");
 
     private ItemCondition[] Conditions(Literal.Map where)
     {

@@ -42,6 +42,15 @@ public sealed class MapQuery<T> where T : notnull
     /// <exception cref="InvalidOperationException">It does not follow an order.</exception>
     public MapQuery<T> ThenByDescending<TValue>(Expression<Func<T, TValue>> value) => Ordered(ThenAt, value, isDescending: true);
 
+    /// <summary>The items that come after one in the query's order, before <see cref="Skip"/> and <see cref="Take"/> apply: the next page.</summary>
+    /// <param name="key">The key of the last item that you have. It may have been changed or removed since.</param>
+    /// <param name="item">That item as you have it. Only the values of the order count.</param>
+    public MapQuery<T> After(string key, T item) =>
+        new(_start, _terms with { After = new(Given.NotNull(key), item ?? throw new ArgumentNullException(nameof(item)), null) }, _most, _thenAt);
+
+    /// <summary>The same for an item of <see cref="ToListAsync"/>.</summary>
+    public MapQuery<T> After(KeyValuePair<string, T> last) => After(last.Key, last.Value);
+
     /// <summary>All items but the first ones. As in LINQ, a negative number is 0.</summary>
     public MapQuery<T> Skip(int count)
     {
@@ -63,7 +72,7 @@ public sealed class MapQuery<T> where T : notnull
 
     /// <summary>Number of items. Each of them is read, since one that cannot be read does not count.</summary>
     public async Task<int> CountAsync(CancellationToken cancel = default) =>
-        (await _start(_terms with { OrderBy = [], IsCounted = true }).AnswerAsync(cancel).ConfigureAwait(false)).Count;
+        (await _start(_terms with { OrderBy = _terms.After is null ? [] : _terms.OrderBy, IsCounted = true }).AnswerAsync(cancel).ConfigureAwait(false)).Count;
 
     /// <summary>Whether there is an item.</summary>
     public async Task<bool> AnyAsync(CancellationToken cancel = default) => await Take(1).CountAsync(cancel).ConfigureAwait(false) > 0;
@@ -101,7 +110,8 @@ public sealed class MapQuery<T> where T : notnull
         new(_start, _terms with { OrderBy = _terms.OrderBy.Insert(at, QueryOrder.By<TValue>(Given.NotNull(value), isDescending)) }, _most, at + 1);
 
     // Conditions and orders after Skip or Take are about the items that those have left.
-    private MapQuery<T> Uncut() => _terms.IsCut ? new(terms => new QueryRun<T>.InApp(_start(_terms), terms), QueryTerms<T>.None, _most) : this;
+    private MapQuery<T> Uncut() => !_terms.IsCut ? this
+        : new(terms => new QueryRun<T>.InApp(_start(_terms), terms), QueryTerms<T>.None with { ComesBy = [.. _terms.OrderBy, .. _terms.ComesBy] }, _most);
 
     private static List<KeyValuePair<string, T>> PairsOf(List<QueryMatch<T>> matches) =>
         matches.ConvertAll(match => KeyValuePair.Create(match.Key, match.Item));

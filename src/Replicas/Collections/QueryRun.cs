@@ -31,6 +31,7 @@ internal abstract class QueryRun<T> where T : notnull
             }
             if (IsSortedByApp) _order.Clear();
             _query = new(_conditions.Judged, [.. _order.Select((property, i) => new ItemOrder(property.Field, terms.OrderBy[i].IsDescending))]);
+            if (terms.After is { } last && !IsSortedByApp) _query = new NextItems(_query, RowOf(last));
             if (_query.WhyNot() is { } why) throw new HhsException(why);
         }
 
@@ -66,23 +67,10 @@ internal abstract class QueryRun<T> where T : notnull
         }
 
         // As the index would have them.
-        private List<QueryMatch<T>> Sorted(List<QueryMatch<T>> matches)
-        {
-            var key = new SortKey();
-            return [.. matches.OrderBy(RowOf, Comparer<IndexRow>.Create(IndexRow.Compare))];
+        private List<QueryMatch<T>> Sorted(List<QueryMatch<T>> matches) =>
+            [.. matches.Where(match => _query.Follows(RowOf(match))).OrderBy(RowOf, Comparer<IndexRow>.Create(IndexRow.Compare))];
 
-            IndexRow RowOf(QueryMatch<T> match)
-            {
-                key.Clear();
-                for (int i = 0; i < _order.Count; i++)
-                {
-                    int start = key.Length;
-                    _order[i].Add(match.Item, key);
-                    if (_terms.OrderBy[i].IsDescending) key.Invert(start);
-                }
-                return new(key.Bytes.ToArray(), match.Key, []);
-            }
-        }
+        private IndexRow RowOf(QueryMatch<T> match) => _query.RowOf(match.Key, (i, sort) => _order[i].Add(match.Item, sort));
 
         private const int Growth = 16;
         private const int AskedByStepsMax = 8_192;

@@ -11,19 +11,36 @@ internal sealed record QueryTerms<T>(ImmutableArray<Expression<Func<T, bool>>> W
     /// <summary>Whether only the number of items is wanted.</summary>
     public bool IsCounted { get; init; }
 
+    /// <summary>The item after which the answer begins; null to begin with the first.</summary>
+    public QueryMatch<T>? After { get; init; }
+
+    /// <summary>The order in which the items come, if they are the answer to another query.</summary>
+    public ImmutableArray<QueryOrder> ComesBy { get; init; } = [];
+
     /// <summary>Whether it leaves out items by their places.</summary>
     public bool IsCut => Skip > 0 || Take < int.MaxValue;
 
     /// <summary>The answer among items that meet the conditions. Those that the order cannot tell apart stay as they come.</summary>
     public List<QueryMatch<T>> Arrange(IEnumerable<QueryMatch<T>> matches)
     {
+        if (After is { } last) matches = matches.Where(Following(last));
         IOrderedEnumerable<QueryMatch<T>>? sorted = null;
         foreach (var order in OrderBy)
-        {
-            var valueOf = QueryExpressions.Compile<Func<T, object?>>(Expression.Convert(order.Value.Body, typeof(object)), order.Value.Parameters[0]);
-            sorted = (sorted ?? matches.OrderBy(_ => 0)).CreateOrderedEnumerable(match => valueOf(match.Item), order.Comparer, order.IsDescending);
-        }
+            sorted = (sorted ?? matches.OrderBy(_ => 0)).CreateOrderedEnumerable(ValueBy(order), order.Comparer, order.IsDescending);
         return [.. (sorted ?? matches).Skip(Skip).Take(Take)];
+    }
+
+    private Func<QueryMatch<T>, bool> Following(QueryMatch<T> last)
+    {
+        var orders = OrderBy.Concat(ComesBy).Select(order => (order.Comparer, Sign: order.IsDescending ? -1 : 1, ValueOf: ValueBy(order))).ToList();
+        return match => orders.Select(order => order.Sign * Math.Sign(order.Comparer.Compare(order.ValueOf(match), order.ValueOf(last))))
+            .FirstOrDefault(sign => sign != 0, string.CompareOrdinal(match.Key, last.Key)) > 0;
+    }
+
+    private static Func<QueryMatch<T>, object?> ValueBy(QueryOrder order)
+    {
+        var valueOf = QueryExpressions.Compile<Func<T, object?>>(Expression.Convert(order.Value.Body, typeof(object)), order.Value.Parameters[0]);
+        return match => valueOf(match.Item);
     }
 }
 

@@ -48,6 +48,28 @@ public sealed class QueryCallsTests
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task Pages_that_continue_after_an_item_show_each_item_once_although_that_one_is_gone()
+    {
+        await using var page = await PageMap.MakeAsync();
+        var random = new Random(4);
+        for (int i = 0; i < 60; i++)
+        {
+            for (int change = 0; change < 15; change++) await ChangeAsync(page, random);
+            string query = RandomQuery(random).Query.Split(",'skip'")[0], after = "null";
+            var all = await FindAsync(query);
+            foreach (var expected in all.Chunk(3).Append([]))
+            {
+                Assert.Equal(expected, await FindAsync($"{query},'after':{after},'take':3"));
+                if (expected is not [.., Literal.Map last]) break;
+                after = PageMap.Text(new Literal.Array(last["key"]!, last["item"]!));
+                if (i % 2 == 0) await page.DoAsync("map.remove", $"{{'key':'{last.Text("key")}'}}");
+            }
+        }
+
+        async Task<Literal[]> FindAsync(string query) => ((Literal.Array)await page.AskAsync("map.find", $"{{'query':{query}}}}}")).Items.ToArray();
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task A_mistyped_query_is_refused_with_the_place_of_the_mistake()
     {
         await using var page = await PageMap.MakeAsync(versionIn: "_rev");
@@ -63,7 +85,7 @@ public sealed class QueryCallsTests
             ("{'where':{'_rev':'a'}}", "is not stored"), ("{'orderBy':{'a':'DESC'}}", "'asc' or 'desc'"),
             ("{'orderBy':{'a':-1}}", "'asc' or 'desc'"), ("{'orderBy':''}", "is to name a property"),
             ("{'take':-1}", "'take' is to be 0 or more"), ("{'take':'20'}", "'take' is to be a whole number"),
-            ("{'skip':0.5}", "'skip' is to be a whole number"),
+            ("{'skip':0.5}", "'skip' is to be a whole number"), ("{'after':'pen'}", "'after' is to be the key and the item"),
             ($"{{'where':{{{string.Join(',', Enumerable.Range(0, 65).Select(i => $"'p{i}':1"))}}}}}", "64"),
         ];
         foreach (var (query, why) in wrong)

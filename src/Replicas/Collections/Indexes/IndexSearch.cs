@@ -69,11 +69,13 @@ internal sealed class IndexSearch
     private void Walk(SortedRows rows, byte[] equal)
     {
         var (start, end) = StretchOf(rows, equal);
+        if (_query.After is { } after && IsInOrder) start = Math.Max(start, rows.Past(new([.. equal, .. after.Sort], after.Key, [])));
         int taken = 0;
         for (long place = start; place < end; place = rows.After(place))
         {
             var row = rows[place];
             if (IsMerged) row = new(IsInOrder ? row.Sort[equal.Length..] : [], row.Key, row.Text);
+            if (!IsInOrder && !_query.Follows(row)) continue;
             if (_last is not null && IndexRow.Compare(row, _last) > 0)
             {
                 if (IsInOrder) return;

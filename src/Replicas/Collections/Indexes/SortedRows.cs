@@ -44,6 +44,9 @@ internal sealed class SortedRows
         return isPast ? order <= 0 : order < 0;
     });
 
+    /// <summary>The place of the first row that comes after one, which need not be there.</summary>
+    public long Past(IndexRow row) => FirstNot(other => IndexRow.Compare(other, row) <= 0);
+
     public void Add(IndexRow row)
     {
         long place = PlaceOf(row);
