@@ -9,7 +9,7 @@ namespace Hhs.Sql.Kept;
 internal sealed class TypedEdits(IReadOnlyList<TableColumn> columns)
 {
     private readonly TableColumn[] _depending = [.. columns.Where(column =>
-        column is { Typed.IsCounter: true } or { Type.Kind: CellKind.Time } or { IsStrict: true, Type.Kind: CellKind.ZonedTime })];
+        column is { Typed.IsCounter: true } or { Type.Kind: CellKind.Time } or { IsStrict: true, Type: { Kind: CellKind.ZonedTime } or { Parts: not null } })];
 
     /// <summary>Whether the edits of an item need its properties.</summary>
     public bool NeedsProperties(EditedItem item) => !item.IsNew && _depending.Any(column => item.Writes(column.Property));
@@ -19,6 +19,8 @@ internal sealed class TypedEdits(IReadOnlyList<TableColumn> columns)
     {
         foreach (var column in _depending.Where(column => column.Typed?.IsCounter != true))
         {
+            if (column.Type?.Parts is not null && written.Properties[column.Property] is { } json && Find(column, shown).Value is { } old)
+                written = written.With(written.Properties.With(column.Property, InZones(column.Type, json, old)));
             if (written.Properties[column.Property] is not Literal.String time || Find(column, shown) is not (_, Literal.String before)) continue;
             // Other tables show the zone, so a writer that names one means it.
             if (column.IsStrict || TimeCells.KindOf(time.Value) == ColumnValues.Times)
@@ -39,6 +41,23 @@ internal sealed class TypedEdits(IReadOnlyList<TableColumn> columns)
             written = written.With(written.Properties.Without(column.Property)).Adding(name ?? column.Property, to - from, start: from);
         }
         return written;
+    }
+
+    // EF Core writes all of a list again. A time that was there stays as it was, and another gets the zone of the first.
+    private static Literal InZones(CellType type, Literal written, Literal before)
+    {
+        var had = new Dictionary<(CellPart, long? Microseconds), string>();
+        _ = CellPart.Convert(type, before, (part, value) =>
+        {
+            if (TimeIn(part, value) is var (text, moment) && had.TryAdd((part, moment), text)) had.TryAdd((part, null), text);
+            return value;
+        });
+        return CellPart.Convert(type, written, (part, value) => TimeIn(part, value) is not var (text, moment) ? value
+            : had.GetValueOrDefault((part, moment)) ?? TimeCells.InZoneOf(had.GetValueOrDefault((part, null), ""), text)) ?? written;
+
+        static (string, long)? TimeIn(CellPart part, Literal value) =>
+            part.Type!.Kind is CellKind.Time or CellKind.ZonedTime && value is Literal.String { Value: var text } && TimeCells.TryRead(text, out var time)
+                ? (text, time.UtcTicks / TimeSpan.TicksPerMicrosecond) : null;
     }
 
     private (string? Name, Literal? Value) Find(TableColumn column, StoredItem item)

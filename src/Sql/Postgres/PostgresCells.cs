@@ -14,7 +14,7 @@ internal static class PostgresCells
         {
             using var cell = JsonDocument.Parse(json);
             var value = cell.RootElement.ValueKind == JsonValueKind.Null ? ItemJson.Absent : ItemJson.Read(cell.RootElement, column.Name);
-            return CellValue.Of(column, column.IsStrict ? PostgresTypes.Read(column.Type!.Kind, value) : value);
+            return CellValue.Of(column, column.IsStrict ? PostgresTypes.Read(column.Type!.Kind, value) : value, PostgresTypes.Read);
         }
         catch (HhsException refused)
         {

@@ -38,6 +38,15 @@ internal static partial class PostgresTypes
         _ => null,
     };
 
+    /// <summary>The same inside JSON, as Npgsql reads it and <c>to_jsonb</c> writes it.</summary>
+    public static string? InJson(CellKind kind, string cell) => kind switch
+    {
+        CellKind.Time or CellKind.ZonedTime => $"{cell.Replace(' ', 'T').Replace("+00:00", "", StringComparison.Ordinal)}+00:00",
+        CellKind.Duration when cell.Split(':')[0].Split('.') is [var days, _] => $"{days} {cell[(days.Length + 1)..]}",
+        CellKind.Guid => cell.ToLowerInvariant(),
+        _ => null,
+    };
+
     /// <summary>A cell that a trigger has noted, spelled as in SQLite.</summary>
     public static Literal Read(CellKind kind, Literal cell) => cell is not Literal.String { Value: var text } ? cell : (kind, text) switch
     {

@@ -141,7 +141,7 @@ internal sealed partial class PostgresWriter : IRowWriter
         _ when column.IsStrict && PostgresTypes.Write(column.Type!.Kind, value) is { } spelled => spelled,
         "text" => value is Literal.String { Value: var text } ? text.Replace('\0', '\uFFFD') : TableColumns.Json(value),
         "numeric" when value is Literal.String { Value: var number } => JsonNode.Parse(number),
-        _ => JsonNode.Parse(Zero().Replace(CellJson.Write(column, value), "$1\uFFFD")),
+        _ => JsonNode.Parse(Zero().Replace(CellJson.Write(column, value, PostgresTypes.InJson), "$1\uFFFD")),
     };
 
     // PostgreSQL has no text with a zero in it.

@@ -13,6 +13,24 @@ internal static class CellJson
         (column.Type?.NestedTexts ?? column.NestedTexts) is { } texts && value is Literal.Map or Literal.Array && !texts.Contains(AnyName)
             ? Write(value, "", texts) : TableColumns.Json(value);
 
+    /// <summary>The same in a typed table, as EF Core reads and searches it. A value that is not of its type stays as it is.</summary>
+    /// <param name="column">The column.</param>
+    /// <param name="value">The value.</param>
+    /// <param name="textOf">The text that the database has for a cell of <see cref="TypedCells"/>; null for the cell itself.</param>
+    public static string Write(TableColumn column, Literal value, Func<CellKind, string, string?> textOf)
+    {
+        return column is { IsStrict: true, Type.Parts: not null } ? CellPart.Spell(column.Type, value, Spelled)! : Write(column, value);
+
+        string Spelled(CellPart part, Literal stored)
+        {
+            var (kind, cell) = (part.Type!.Kind, TypedCells.Show(part.Type, stored));
+            if (cell is null) return TableColumns.Json(stored);
+            string text = cell is Literal.String { Value: var its } ? its : cell.ToString();
+            if (textOf(kind, text) is { } spelled) return TableColumns.Json(spelled);
+            return kind is CellKind.Whole or CellKind.Decimal or CellKind.Enum or CellKind.Flags ? text : TableColumns.Json(cell);
+        }
+    }
+
     /// <summary>The list or map that a text is the JSON of; null for none.</summary>
     public static Literal? Read(string text)
     {

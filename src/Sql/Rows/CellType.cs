@@ -28,6 +28,10 @@ internal sealed record CellType(CellKind Kind)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? NestedTexts { get; init; }
 
+    /// <summary>The types of the elements or properties of a list or map. Those that a converter spells are left out.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<CellPart>? Parts { get; init; }
+
     /// <summary>The values of a column of this type; <see cref="ColumnValues.Any"/> where its rows tell more.</summary>
     [JsonIgnore]
     public ColumnValues Holds => Kind switch
@@ -41,7 +45,7 @@ internal sealed record CellType(CellKind Kind)
     };
 
     /// <summary>The type of a column for a .NET type; null where a converter decides what its JSON is.</summary>
-    public static CellType? Of(Type? type)
+    public static CellType? Of(Type? type, JsonSerializerOptions? options = null, params Type[] outer)
     {
         if (type is null) return null;
         if (Simple.TryGetValue(type, out var simple)) return simple;
@@ -49,20 +53,28 @@ internal sealed record CellType(CellKind Kind)
         if (type == typeof(Attachment)) return new(CellKind.Map) { NestedTexts = AttachmentTexts };
         if (InfoOf(type) is not { Kind: not JsonTypeInfoKind.None } info) return null;
         var texts = new SortedSet<string>(StringComparer.OrdinalIgnoreCase);
-        FindTexts(type, "", texts, []);
-        return new(info.Kind == JsonTypeInfoKind.Enumerable ? CellKind.List : CellKind.Map) { NestedTexts = [.. texts] };
+        if (outer.Length == 0) FindTexts(type, "", texts, []);
+        var parts = InfoOf(type, options) is { } own ? CellPart.Of(own, [.. outer, type]) : null;
+        return new(info.Kind == JsonTypeInfoKind.Enumerable ? CellKind.List : CellKind.Map) { NestedTexts = [.. texts], Parts = parts };
     }
 
     /// <summary>The same for a typed table, which also needs the range of an enum.</summary>
-    public static CellType? InTypedTable(JsonPropertyInfo property)
+    public static CellType? InTypedTable(JsonPropertyInfo property) =>
+        HasConverter(property) ? null : InTypedTable(property.PropertyType, property.Options, []);
+
+    /// <summary>The same for a type within others.</summary>
+    public static CellType? InTypedTable(Type type, JsonSerializerOptions options, Type[] outer)
     {
-        var type = Nullable.GetUnderlyingType(property.PropertyType) ?? property.PropertyType;
-        if (property.CustomConverter is not null && !(type.IsEnum && IsWrittenByName(property))) return null;
+        type = QueryExpressions.Bare(type);
         if (type == typeof(byte[])) return new(CellKind.Bytes);
-        if (!type.IsEnum) return Of(type);
+        if (!type.IsEnum) return Of(type, options, outer);
         var range = Simple[type.GetEnumUnderlyingType()];
-        return Of(type)! with { Members = MembersOf(type, property.Options), Min = range.Min, Max = range.Max };
+        return Of(type)! with { Members = MembersOf(type, options), Min = range.Min, Max = range.Max };
     }
+
+    /// <summary>Whether a converter decides what the JSON of a property is.</summary>
+    public static bool HasConverter(JsonPropertyInfo property) =>
+        property.CustomConverter is not null && !(QueryExpressions.Bare(property.PropertyType).IsEnum && IsWrittenByName(property));
 
     /// <summary>Whether two columns have the same type, or both none.</summary>
     public static bool AreSame(CellType? one, CellType? other) => JsonSerializer.Serialize(one) == JsonSerializer.Serialize(other);
@@ -120,11 +132,11 @@ internal sealed record CellType(CellKind Kind)
     }
 
     // An app's own options can have a converter for a type that reflection refuses.
-    private static JsonTypeInfo? InfoOf(Type type)
+    private static JsonTypeInfo? InfoOf(Type type, JsonSerializerOptions? options = null)
     {
         try
         {
-            return Json.GetTypeInfo(type);
+            return (options ?? Json).GetTypeInfo(type);
         }
         catch (Exception refused) when (refused is NotSupportedException or InvalidOperationException or ArgumentException)
         {

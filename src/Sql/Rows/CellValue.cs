@@ -17,7 +17,26 @@ internal readonly record struct CellValue(Literal? Value, string? WhyNot)
     /// <summary>The value of a cell, by the kind that is noted for its column.</summary>
     /// <param name="column">The column.</param>
     /// <param name="cell">The cell as the database has it.</param>
-    public static CellValue Of(TableColumn column, Literal cell)
+    /// <param name="respell">Reads what the database spells in its own way inside the JSON of a typed table.</param>
+    public static CellValue Of(TableColumn column, Literal cell, Func<CellKind, Literal, Literal>? respell = null)
+    {
+        var whole = OfWhole(column, cell);
+        if (column.Type?.Parts is null || whole.Value is not { } json || json.Equals(ItemJson.Null) || json.Equals(ItemJson.Absent)) return whole;
+        string? why = null;
+        return CellPart.Convert(column.Type, json, Taken) is { } value ? new(value, null) : Refused(column, why ?? "is nested too deep");
+
+        Literal? Taken(CellPart part, Literal written)
+        {
+            var (kind, its) = (part.Type!.Kind, column with { Type = part.Type });
+            if (column.IsStrict && respell is not null) written = respell(kind, written);
+            var taken = kind is CellKind.List or CellKind.Map ? null : As(kind, its, written);
+            if (taken is not null) return column.IsStrict ? TypedCells.Take(its, taken) : taken;
+            why ??= $"takes {Expected(kind, part.Type)} in {part.Name ?? "each element"}, and '{Reject.Excerpt(TextOf(written))}' is none";
+            return null;
+        }
+    }
+
+    private static CellValue OfWhole(TableColumn column, Literal cell)
     {
         if (column.IsStrict) return OfStrict(column, cell);
         var kind = column.Type?.Kind ?? CellKinds.Of(column.Holds);

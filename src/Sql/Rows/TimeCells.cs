@@ -68,15 +68,16 @@ internal static partial class TimeCells
             ? (Literal)time.ToTimeSpan().ToString("c") : null;
 
     /// <summary>A <see cref="TimeSpan"/>; null for none.</summary>
-    /// <remarks>The formats are exact, since .NET otherwise reads '5' and '24:00:00' as days.</remarks>
+    /// <remarks>The formats are exact, since .NET otherwise reads '5' and '24:00:00' as days. In JSON, EF Core has ':' or ' ' behind the days.</remarks>
     public static Literal? AsDuration(string text) =>
-        text.Contains(':', StringComparison.Ordinal) && TimeSpan.TryParseExact(text, "c", CultureInfo.InvariantCulture, out var span)
+        text.Contains(':', StringComparison.Ordinal) && TimeSpan.TryParseExact(Days().Replace(text, "$1.$2"), "c", CultureInfo.InvariantCulture, out var span)
             ? (Literal)span.ToString("c") : null;
 
-    private static bool Exists(string stored) => TryRead(stored, out _);
-
-    private static bool TryRead(string stored, out DateTimeOffset time) =>
+    /// <summary>Reads a stored time. One without a zone is taken for UTC.</summary>
+    public static bool TryRead(string stored, out DateTimeOffset time) =>
         DateTimeOffset.TryParse(stored, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out time);
+
+    private static bool Exists(string stored) => TryRead(stored, out _);
 
     private const int DateLength = 10, FullLength = 27;
     private const string Json = "yyyy-MM-dd'T'HH:mm:ss.FFFFFFF";
@@ -87,4 +88,7 @@ internal static partial class TimeCells
     [GeneratedRegex(@"^(?<date>[0-9]{4}-[0-9]{2}-[0-9]{2})([ Tt](?<minute>[0-9]{2}:[0-9]{2})(:(?<second>[0-9]{2})(\.(?<part>[0-9]{1,9}))?)?"
         + @" ?((?<utc>[Zz]|UTC)|(?<hours>[+-][0-9]{2})(:?(?<minutes>[0-9]{2}))?)?)?\z", RegexOptions.ExplicitCapture)]
     private static partial Regex Written();
+
+    [GeneratedRegex("^(-?[0-9]+)[: ]([0-9]+:[0-9]+:)")]
+    private static partial Regex Days();
 }

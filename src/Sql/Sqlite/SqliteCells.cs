@@ -19,7 +19,7 @@ internal static class SqliteCells
         Literal.String { Value: var text } when ShowsNumbers(column) && IsNumber(column, text) =>
             long.TryParse(text, CultureInfo.InvariantCulture, out long whole) ? (object)whole : double.Parse(text, CultureInfo.InvariantCulture),
         Literal.String { Value: var text } => text,
-        _ => CellJson.Write(column, value),
+        _ => CellJson.Write(column, value, InJson),
     };
 
     /// <summary>A text that was written before anything was known of its column, as it would be written now.</summary>
@@ -35,7 +35,7 @@ internal static class SqliteCells
         double number when column is { IsStrict: true, Type.Kind: CellKind.Decimal } && Math.Abs(number) < (double)decimal.MaxValue =>
             CellValue.Of(column, ((decimal)number).ToString(CultureInfo.InvariantCulture)),
         double number when double.IsFinite(number) => CellValue.Of(column, number),
-        string text => CellValue.Of(column, text),
+        string text => CellValue.Of(column, text, FromJson),
         byte[] bytes when column.Type?.Kind == CellKind.Bytes => CellValue.Of(column, Convert.ToBase64String(bytes)),
         _ => CellValue.Refused(column, "is bytes, or a number without end: there is no such value"),
     };
@@ -55,11 +55,23 @@ internal static class SqliteCells
         }
     }
 
+    private static string? InJson(CellKind kind, string cell) => kind switch
+    {
+        CellKind.Decimal => decimal.Parse(cell, NumberStyles.Float, CultureInfo.InvariantCulture).ToString(DecimalFormat, CultureInfo.InvariantCulture),
+        CellKind.Bytes => Convert.ToHexString(Convert.FromBase64String(cell)),
+        _ => null,
+    };
+
+    private static Literal FromJson(CellKind kind, Literal part) =>
+        kind == CellKind.Bytes && part is Literal.String { Value: var hex } && hex.Length % 2 == 0 && hex.All(char.IsAsciiHexDigit)
+            ? Convert.ToBase64String(Convert.FromHexString(hex)) : part;
+
     // Beside real numbers 1.10 is a price, also if some row says 'unknown'. Beside texts alone it is a version.
     private static bool ShowsNumbers(TableColumn column) =>
         column.Role != ColumnRole.Key && (column.Holds == ColumnValues.Decimals || column.Holds.HasFlag(ColumnValues.Numbers));
 
     private static bool IsNumber(TableColumn column, string text) => column.Type is null ? NumberCells.IsDecimal(text) : NumberCells.IsStoredNumber(text);
 
+    private const string DecimalFormat = "0.0###########################";   // that of EF Core, which compares the texts
     private const long WholeMax = 1L << 53;
 }

@@ -1,0 +1,65 @@
+using System.Text.Json.Serialization.Metadata;
+using Hhs.Actors.Collections;
+using Hhs.Model.Json;
+
+namespace Hhs.Sql;
+
+/// <summary>Property or element in the JSON of a cell. EF Core spells such values as each database does, and objects as System.Text.Json does.</summary>
+/// <param name="Name">The property's name; null for the elements of a list or dictionary.</param>
+/// <param name="Type">Its type; null in a type that contains itself.</param>
+/// <param name="IsNullable">Whether the app can read null there.</param>
+/// <param name="Repeats">Without a type: which of the types around it it has, counted from the column's.</param>
+internal sealed record CellPart(string? Name, CellType? Type, bool IsNullable, int Repeats)
+{
+    /// <summary>The parts of the last of some nested types.</summary>
+    public static IReadOnlyList<CellPart> Of(JsonTypeInfo whole, Type[] nested)
+    {
+        var kinds = whole.PolymorphismOptions?.DerivedTypes.Select(derived => whole.Options.GetTypeInfo(derived.DerivedType)) ?? [];
+        var parts = whole.ElementType is { } element ? [(null, element)] : kinds.Prepend(whole).SelectMany(kind => kind.Properties)
+            .Where(property => !CellType.HasConverter(property)).Select(property => (Name: (string?)property.Name, Type: property.PropertyType));
+        // Derived types can have one name for properties of different types.
+        return [.. from same in parts.Distinct().GroupBy(part => part.Name, part => part.Type)
+            where same.Count() == 1 && nested.Length <= DepthMax
+            let bare = QueryExpressions.Bare(same.First())
+            where bare.IsEnum || bare == typeof(string) || !whole.Options.Converters.Any(converter => converter.CanConvert(bare))
+            let repeats = Array.IndexOf(nested, bare)
+            let type = repeats < 0 ? CellType.InTypedTable(bare, whole.Options, nested) : null
+            where type is not null || repeats >= 0
+            select new CellPart(same.Key, type, !bare.IsValueType || bare != same.First(), repeats)];
+    }
+
+    /// <summary>The JSON of a list or map, in which a function spells each single value of a known type; null if it answers null for one.</summary>
+    public static string? Spell(CellType type, Literal value, Func<CellPart, Literal, string?> spell) => Spell(new(null, type, false, -1), value, spell, []);
+
+    /// <summary>The same for a function that answers values.</summary>
+    public static Literal? Convert(CellType type, Literal value, Func<CellPart, Literal, Literal?> convert) =>
+        Spell(type, value, (part, its) => convert(part, its) is { } other ? TableColumns.Json(other) : null) is { } json ? CellJson.Read(json) : null;
+
+    private static string? Spell(CellPart? part, Literal value, Func<CellPart, Literal, string?> spell, CellType[] outer)
+    {
+        if (part is null || (part.IsNullable && value.Equals(ItemJson.Null))) return TableColumns.Json(value);
+        if (part.Type is null) (part, outer) = (part with { Type = outer[part.Repeats] }, outer[..part.Repeats]);
+        var (parts, around) = (part.Type!.Parts ?? [], (CellType[])[.. outer, part.Type]);
+        return (part.Type.Kind, value) switch
+        {
+            (CellKind.List, Literal.Array list) => Joined('[', [.. list.Items.ToArray().Select(item => Spell(Find(null), item, spell, around))], ']'),
+            (CellKind.Map, Literal.Map map) when !map.Equals(ItemJson.Null) => Joined('{', [.. map.Entries.ToArray().Select(each => Property(map, each))], '}'),
+            _ => spell(part, value),
+        };
+
+        CellPart? Find(string? name) => parts.FirstOrDefault(its => its.Name == name)
+            ?? parts.FirstOrDefault(its => its.Name?.Equals(name, StringComparison.OrdinalIgnoreCase) != false);
+
+        // The app reads a name in any case, and EF Core in one.
+        string? Property(Literal.Map map, KeyValuePair<string, Literal> property)
+        {
+            var its = Find(property.Key);
+            string name = its?.Name is { } own && !map.Has(own) ? own : property.Key;
+            return Spell(its, property.Value, spell, around) is { } json ? $"{TableColumns.Json(name)}:{json}" : null;
+        }
+    }
+
+    private static string? Joined(char open, string?[] parts, char close) => Array.IndexOf(parts, null) < 0 ? $"{open}{string.Join(',', parts)}{close}" : null;
+
+    private const int DepthMax = 16;   // the note of a column is JSON, which has 64 levels
+}
