@@ -6,6 +6,8 @@ using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Settling;
 using Hhs.Model.Types;
+using Hhs.Model.Types.Members;
+using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Objects;
@@ -25,8 +27,18 @@ public static class SpaceMessages
         internal override Literal.Map PayloadFor(ReplicatedSpace space, DagVersion at)
         {
             var now = space.Settle(at);
-            var operations = Operations.SelectMany(op => op.Make(now.Member(op.Member) ?? throw new ArgumentException($"the space has no member {op.Member}"))
-                .Select(payload => (op.Member.ToString(), payload))).ToList();
+            var (operations, written) = (new List<(string, Literal.Map)>(), new Dictionary<ContentHash, MemberState?>());
+            foreach (var op in Operations)
+            {
+                var state = written.GetValueOrDefault(op.Member) ?? now.Member(op.Member);
+                foreach (var payload in op.Make(state ?? throw new ArgumentException($"the space has no member {op.Member}")))
+                {
+                    operations.Add((op.Member.ToString(), payload));
+                    // A put writes what differs, also from what this transaction has put or removed.
+                    if (state is not RecordState || state.Check(payload) is not null) continue;
+                    written[op.Member] = state = state.Apply(new(default, payload, "", 0, null), out _);
+                }
+            }
             if (operations.Count == 0) throw new ArgumentException("the transaction does nothing: give it at least one operation");
             return SpacePayloads.Transact(Require.Select(r => EqualValues.Spelled(r, now)), operations, OnConflict == OnConflict.Review);
         }
