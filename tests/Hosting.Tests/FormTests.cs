@@ -22,8 +22,9 @@ public sealed class FormTests
         app.UseExceptionHandler(new ExceptionHandlerOptions { StatusCodeSelector = failure => (failure as BadHttpRequestException)?.StatusCode ?? 500 });
         app.MapGet("/products/{key}", (string key, IReplicatedMap<Product> products) => products.GetAsync(key));
         app.MapPut("/products/{key}", (string key, Product form, IReplicatedMap<Product> products) => products.SaveAsync(key, form));
-        app.MapPut("/strict/{key}", (string key, Product form, IReplicatedMap<Product> products) =>
-            products.UpdateAsync(key, now => now.Version == form.Version ? form : throw new BadHttpRequestException("changed meanwhile", 412)));
+        app.MapPut("/strict/{key}", async (string key, Product form, IReplicatedMap<Product> products) =>
+            await products.UpdateAsync(key, now => now.Version == form.Version ? form : throw new BadHttpRequestException("changed meanwhile", 412))
+            ?? throw new BadHttpRequestException("removed meanwhile", 412));
         await app.StartAsync();
         using var http = app.GetTestClient();
 
@@ -43,6 +44,10 @@ public sealed class FormTests
         Assert.Equal(HttpStatusCode.BadRequest, await StatusAsync("/products/ink", form.Version));
         Assert.Equal(HttpStatusCode.ServiceUnavailable, await StatusAsync("/products/pen", new('A', 43)));
         Assert.Equal(strict, await http.GetFromJsonAsync<Product>("/products/pen"));
+        await app.Services.GetRequiredService<IReplicatedMap<Product>>().RemoveAsync("pen");
+        Assert.Equal(HttpStatusCode.PreconditionFailed, await StatusAsync("/strict/pen", strict.Version));
+        await SaveAsync("/products/pen", strict with { Version = null });
+        Assert.Equal(HttpStatusCode.PreconditionFailed, await StatusAsync("/strict/pen", strict.Version));
 
         async Task<Product> SaveAsync(string path, Product sent) =>
             (await (await http.PutAsJsonAsync(path, sent)).EnsureSuccessStatusCode().Content.ReadFromJsonAsync<Product>())!;

@@ -126,7 +126,7 @@ internal sealed class MapWriter(ObjectHandle? map, ItemType? type, ImportOptions
         var fields = _items.Count > 0 ? [] : await new RecordHandle(record).FieldsAsync(cancel: cancel).ConfigureAwait(false);
         if (fields.Any(field => StoredItem.Of(field.Name).Key is null))
             throw new ImportException("the record has fields of its own, and is no map: import into another object");
-        _isEmpty = _items.Count + fields.Count == 0;
+        _isEmpty = fields.Count == 0 && !await record.AskAsync<bool>(new MapMessages.HadItems(), null, cancel).ConfigureAwait(false);
     }
 
     /// <inheritdoc/>

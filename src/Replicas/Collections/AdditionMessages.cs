@@ -21,9 +21,9 @@ internal static class AdditionMessages
             var item = new StoredItem(Key, true, Literal.Map.Empty) { Additions = [.. Amounts.Select(each => new Addition(each.Property, each.Amount))] };
             if (target is ReplicatedRecord record)
             {
-                if (StoredItem.AddedAs(record.View(at).Candidates(StoredItem.Field(Key, ""))) is null) return Refuse(NoSuchItem, out why);
+                var fields = ItemFields.Of(record, record.View(at), Key);
+                if (fields.Itself is null) return Refuse(NoSuchItem, out why);
                 // Other spellings of a property are known only once the items have been looked through. Null is stored as an object, and is none.
-                var fields = new ItemFields(record.View(at).Summed, Key, []);
                 bool lacksOne = Amounts.Any(each => fields.ValueOf(each.Property).Equals(ItemJson.Absent));
                 if (lacksOne && ItemJson.Null.Equals(MapItems.At(record, at).Get(Key)?.Properties)) return Refuse(NoSuchItem, out why);
             }
@@ -50,7 +50,7 @@ internal static class AdditionMessages
     /// <param name="fields">The fields of the operation.</param>
     public static Reject? Write(StoredItem item, ItemFields now, ItemNumbers numbers, List<(string, Literal)> fields)
     {
-        if (!now.HasProperties) return NoSuchItem;
+        if (!Literal.Boolean.True.Equals(now.Itself)) return NoSuchItem;
         if (item.Additions.Count > ItemAddition.PerOperationMax) return TooMany;
         foreach (var same in item.Additions.GroupBy(each => now.SpellingOf(each.Property), StringComparer.Ordinal))
         {

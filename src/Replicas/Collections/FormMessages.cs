@@ -96,7 +96,7 @@ internal static class FormMessages
 
         private bool IsThere(ReplicatedRecord record, DagVersion at) => Added(record, at) is { } added && ItemLayout.Itself(added).Equals(Edits.Itself);
 
-        private Literal? Added(ReplicatedRecord record, DagVersion at) => StoredItem.AddedAs(record.View(at).Candidates(StoredItem.Field(Edits.Key, "")));
+        private Literal? Added(ReplicatedRecord record, DagVersion at) => ItemLayout.AddedAs(record.View(at).Candidates(StoredItem.Field(Edits.Key, "")));
     }
 
     private static object Filled(object answer, ReplicatedObject target, DagVersion at) => (target, answer) switch

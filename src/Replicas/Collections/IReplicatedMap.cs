@@ -37,7 +37,8 @@ public interface IReplicatedMap<T> where T : notnull
     /// <param name="key">Its key.</param>
     /// <param name="change">
     /// Makes the new item of the old one. Only the properties that it changes are written.
-    /// It is called again if another caller at this node has changed one of them meanwhile. It must not wait for another change of this item.
+    /// It is called again if one of them has changed at this node meanwhile; for a type with a <see cref="VersionAttribute"/>, after any change.
+    /// It must not wait for another change of this item.
     /// </param>
     /// <param name="cancel">Ends the wait.</param>
     Task<T?> UpdateAsync(string key, Func<T, T> change, CancellationToken cancel = default);

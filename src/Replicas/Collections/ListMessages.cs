@@ -132,7 +132,7 @@ internal static class ListMessages
         {
             bool counts = each is Literal.String { Value: var key }
                 && key != without
-                && (items.Get(key) is not null || StoredItem.AddedAs(now.Candidates(StoredItem.Field(key, ""))) is not null);
+                && (items.Get(key) is not null || ItemFields.Of(record, now, key).Itself is not null);
             if (counts && index-- == 0) return place;
             place++;
         }

@@ -124,14 +124,10 @@ internal sealed partial class MapItems
         int of = -1;
         var payload = default(PayloadFields);
         if (ReadUnchanged(key, ref of, ref payload) is { } unchanged) return unchanged;
-        var added = StoredItem.AddedAs(_view.Candidates(StoredItem.Field(key, "")));
-        if (added is null) return [];
-        var changed = new List<KeyValuePair<string, Literal>>();
-        foreach (string property in ChangedOf(key))
-            if (StoredItem.ChangedTo(_view.Summed(StoredItem.Field(key, property))) is { } value) changed.Add(new(property, value));
-        var item = StoredItem.From(key, added, changed);
+        if (new ItemFields(_view.Summed, key, ChangedOf(key)).Read() is not { } item) return [];
         // Names that differ in case alone are one property to a type, and the last one in the text is what it reads.
-        var spellings = changed.Select(property => property.Key).Where(item.Properties.Has).ToLookup(name => name, StringComparer.OrdinalIgnoreCase);
+        var spellings = ChangedOf(key).Where(name => item.Properties.Has(name) && _view.Entries(StoredItem.Field(key, name)).Count > 0)
+            .ToLookup(name => name, StringComparer.OrdinalIgnoreCase);
         if (item.Properties.Entries.ToArray().Count(property => spellings.Contains(property.Key)) == spellings.Count) return item.ToText();
         _spelledTwice.Add(key);
         return item.ToText([.. spellings.Select(same => same.Order(StringComparer.Ordinal).Aggregate((a, b) => IsLater(key, a, b) ? a : b))]);

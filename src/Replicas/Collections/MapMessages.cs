@@ -22,14 +22,14 @@ internal static class MapMessages
         {
             why = target is ReplicatedRecord ? default : ObjectTypes.Mismatch<ReplicatedRecord>(target);
             if (target is not ReplicatedRecord record) return null;
-            var (view, known) = (record.View(at), MapItems.Latest(record));
+            var view = record.View(at);
             var fields = new List<(string, Literal)>();
             bool differs = !OnlyIfDifferent;
             foreach (var item in Items)
             {
                 ItemFields.RequireNoAttachment(item);
                 int before = fields.Count;
-                var now = new ItemFields(view.Summed, item.Key, known.ChangedOf(item.Key));
+                var now = ItemFields.Of(record, view, item.Key);
                 differs |= now.Write(item, fields);
                 if (item.Additions.Count > 0 && AdditionMessages.Write(item, now, view.Numbers, fields) is { } refusal)
                 {
@@ -45,18 +45,21 @@ internal static class MapMessages
     }
 
     /// <summary>Writes some properties of an item, if they are as somebody has seen them; else refuses with <see cref="ChangedMeanwhile"/>.</summary>
+    /// <remarks>A caller who has seen the item's version may have compared it. Then every change counts.</remarks>
     public sealed record Change(StoredItem Seen, StoredItem Written) : IObjectCommand
     {
         /// <inheritdoc/>
         public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why)
         {
-            if (target is ReplicatedRecord record
-                && !new ItemFields(record.View(at).Summed, Seen.Key, MapItems.Latest(record).ChangedOf(Seen.Key)).Is(Seen, Written))
-            {
-                why = ChangedMeanwhile;
-                return null;
-            }
-            return new Put([Written]).Build(target, at, author, out why);
+            why = ChangedMeanwhile;
+            return target is ReplicatedRecord record && !IsAsSeen(record, at) ? null : new Put([Written]).Build(target, at, author, out why);
+        }
+
+        private bool IsAsSeen(ReplicatedRecord record, DagVersion at)
+        {
+            var changed = MapItems.Latest(record).ChangedOf(Seen.Key);
+            if (Seen.Version is not null && Seen.Version != ItemVersions.TextOf(ItemVersions.Of(record, at, Seen.Key, changed))) return false;
+            return ItemFields.Of(record, record.View(at), Seen.Key).Is(Seen, Written);
         }
     }
 
@@ -73,7 +76,7 @@ internal static class MapMessages
         public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why)
         {
             why = NothingToDo;
-            bool isGone = target is ReplicatedRecord record && record.View(at).Candidates(StoredItem.Field(Key, "")).All(write => write.Value is null);
+            bool isGone = target is ReplicatedRecord record && ItemFields.Of(record, record.View(at), Key).Itself is null;
             return isGone ? null : new Remove(Key).Build(target, at, author, out why);
         }
     }
@@ -171,7 +174,7 @@ internal static class MapMessages
                 // What an earlier item of the key had is no part of this one.
                 var written = old switch
                 {
-                    null => item.WithoutOthers(known.ChangedOf(item.Key)),
+                    null => item.WithoutOthers(ItemFields.Of(target, target.View(at), item.Key).Names),
                     _ when AreWhole => item.WithoutOthers(names),
                     _ => item.SpelledAs(names, had.Has),
                 };

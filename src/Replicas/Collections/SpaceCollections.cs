@@ -128,12 +128,12 @@ public static class SpaceCollections
         {
             if (state is not RecordState record) throw new ArgumentException("the member is of another type");
             ItemFields.RequireNoAttachment(Item);
-            string[] known = [.. PropertiesOf(record, Item.Key)];
+            var now = new ItemFields(record.Candidates, Item.Key, [.. PropertiesOf(record, Item.Key)]);
             // A type names all its properties, a dictionary only those that are there.
-            foreach (var part in ItemBatches.Of([IsWhole ? Item.WithoutOthers(known) : Item]))
+            foreach (var part in ItemBatches.Of([IsWhole || now.Itself is null ? Item.WithoutOthers(now.Names) : Item]))
             {
                 var fields = new List<(string, Literal)>();
-                new ItemFields(record.Candidates, Item.Key, known).Write(part[0], fields, room: 0);
+                now.Write(part[0], fields, room: 0);
                 yield return RecordPayloads.Set([.. fields]);
             }
         }

@@ -3,16 +3,11 @@ using System.Security.Cryptography;
 using Hhs.Actors.Objects;
 using Hhs.Model;
 using Hhs.Model.Json;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>An item of a map.</summary>
-/// <remarks>
-/// In the record it is a field <c>KEY/</c>, which holds the item as it was added, and a field <c>KEY/PROPERTY</c> for each property that was changed
-/// since. So an item that nobody changes is one field, and those who change different properties write different ones.
-/// </remarks>
+/// <summary>An item of a map. <see cref="ItemFields"/> reads it from the fields of a record, and writes it there.</summary>
 /// <param name="key">Its key.</param>
 /// <param name="itself">See <see cref="Itself"/>.</param>
 /// <param name="properties">See <see cref="Properties"/>.</param>
@@ -96,12 +91,6 @@ internal sealed class StoredItem(string key, Literal? itself, Literal.Map proper
         return null;
     }
 
-    /// <inheritdoc cref="ItemLayout.AddedAs"/>
-    public static Literal? AddedAs(IReadOnlyList<ConflictCandidate> candidates) => ItemLayout.AddedAs(candidates);
-
-    /// <inheritdoc cref="ItemLayout.ChangedTo"/>
-    public static Literal? ChangedTo(IReadOnlyList<ConflictCandidate> candidates) => ItemLayout.ChangedTo(candidates);
-
     /// <summary>The same item, its properties spelled as in the item that is here: names that differ in case alone are one property.</summary>
     /// <remarks>
     /// A property is written in both spellings if earlier versions of an app have stored it in two. Names that the item has itself stay as they are.
@@ -135,34 +124,18 @@ internal sealed class StoredItem(string key, Literal? itself, Literal.Map proper
         return others.Length == 0 ? this : With(Literal.Map.FromPairs([.. written.Entries, .. others]));
     }
 
-    /// <summary>The item that its fields make.</summary>
-    public static StoredItem From(string key, Literal? added, IReadOnlyList<KeyValuePair<string, Literal>> changed)
-    {
-        var properties = added as Literal.Map ?? Literal.Map.Empty;
-        if (changed.Count > 0)
-        {
-            var all = new List<KeyValuePair<string, Literal>>([.. properties.Entries, .. changed]);   // of two the last one counts
-            properties = Literal.Map.FromPairs([.. all]);
-            if (changed.Any(property => property.Value.Equals(ItemJson.Absent)))
-                properties = Literal.Map.FromPairs([.. properties.Entries.ToArray().Where(property => !property.Value.Equals(ItemJson.Absent))]);
-        }
-        return new(key, added is Literal.Map ? Literal.Boolean.True : added, properties);
-    }
+    /// <summary>The items among the fields of a space's map. Ask another map for <see cref="MapMessages.Get"/>: its fields leave out removals.</summary>
+    public static IEnumerable<StoredItem> From(IEnumerable<RecordField> fields) =>
+        from item in fields.GroupBy(field => Of(field.Name).Key)
+        where item.Key is not null
+        let writes = item.ToDictionary(field => field.Name, field => field.Candidates, StringComparer.Ordinal)
+        let changed = item.Select(field => Of(field.Name).Property).Where(name => name.Length > 0)
+        let read = new ItemFields(field => writes.GetValueOrDefault(field, []), item.Key!, changed).Read()
+        where read is not null
+        select read;
 
-    /// <summary>The items among the fields of a record.</summary>
-    public static IEnumerable<StoredItem> From(IEnumerable<RecordField> fields)
-    {
-        var items = fields
-            .Select(field => (Of(field.Name).Key, Of(field.Name).Property, field.Candidates))
-            .Where(field => field.Key is not null)
-            .GroupBy(field => field.Key!);
-        foreach (var item in items)
-        {
-            if (AddedAs(item.FirstOrDefault(field => field.Property.Length == 0).Candidates ?? []) is not { } added) continue;
-            var changed = item.Where(field => field.Property.Length > 0).Select(field => KeyValuePair.Create(field.Property, ChangedTo(field.Candidates)!));
-            yield return From(item.Key, added, [.. changed]);
-        }
-    }
+    /// <summary>Whether a property has a value.</summary>
+    public static bool IsPresent(KeyValuePair<string, Literal> property) => !property.Value.Equals(ItemJson.Absent);
 
     /// <summary>Whether it says this of a property: one that is absent is as one that was never there.</summary>
     public bool Has(string property, Literal value) => value.Equals(Properties[property] ?? ItemJson.Absent);

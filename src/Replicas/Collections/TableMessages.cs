@@ -70,7 +70,7 @@ internal static class TableMessages
         }
     }
 
-    /// <summary>Items of a map without their properties, which can be hundreds; answers a list of those that are there.</summary>
+    /// <summary>Items of a map without their properties, which can be hundreds; answers a list of those that are there, or were.</summary>
     public sealed record FindBare(IReadOnlyList<string> Keys) : ObjectQuery<ReplicatedRecord>
     {
         internal override object AnswerFor(ReplicatedRecord target, DagVersion at)
@@ -78,9 +78,9 @@ internal static class TableMessages
             MapItems.At(target, at);   // a write looks there for the spellings of properties
             var view = target.View(at);
             return (IReadOnlyList<StoredItem>)[.. from key in Keys
-                let added = StoredItem.AddedAs(view.Candidates(StoredItem.Field(key, "")))
-                where added is not null
-                select StoredItem.From(key, added, []).With(Literal.Map.Empty)];
+                let fields = ItemFields.Of(target, view, key)
+                where fields.WasThere
+                select new StoredItem(key, fields.Itself, Literal.Map.Empty)];
         }
     }
 

@@ -74,7 +74,8 @@ internal sealed class EditedItem
         bool isPlain = old is null ? arePlain : old is not Literal.Map { Count: > 0 };
         if (isPlain && _cells.Keys.All(name => name == TableColumns.Value)) return Value;
         var had = old is null ? Literal.Map.Empty : isPlain ? Literal.Map.Of((TableColumns.Value, old)) : old;
-        return StoredItem.From(Key, had, [.. _cells]).Properties is { Count: > 0 } properties ? properties : null;
+        var properties = Literal.Map.FromPairs([.. ((Literal.Map)had).Entries, .. _cells]).Entries.ToArray();   // of two the last one counts
+        return properties.Any(StoredItem.IsPresent) ? Literal.Map.FromPairs([.. properties.Where(StoredItem.IsPresent)]) : null;
     }
 
     /// <summary>Reason for which a row without any value is refused.</summary>

@@ -24,7 +24,8 @@ internal sealed class ItemEdits(KeptTable table, bool isList) : EditPlanner(tabl
         if (added.Select(item => StoredItem.WhyNoKey(item.Key)).FirstOrDefault(why => why is not null) is { } noKey) throw Refusal(noKey);
         // Only in a table of values does it matter whether an item has properties.
         IObjectQuery find = ArePlain ? new MapMessages.Get([.. items.Keys]) : new TableMessages.FindBare([.. items.Keys]);
-        var old = ByKeys(await AskAsync<StoredItem>(find).ConfigureAwait(false));
+        var used = ByKeys(await AskAsync<StoredItem>(find).ConfigureAwait(false));
+        var old = ByKeys(used.Values.Where(item => item.Itself is not null));
         if (items.Values.Any(item => item.NeedsOld && !old.ContainsKey(item.Key))) throw Refusal(EditedItem.NoItem);
         var whole = new MapMessages.New([.. added.Select(item => item.ToStored(null, ArePlain))], AreWhole: true);
         var written = ByKeys(added.Length == 0 ? [] : await AskAsync<StoredItem>(whole).ConfigureAwait(false));
@@ -41,7 +42,7 @@ internal sealed class ItemEdits(KeptTable table, bool isList) : EditPlanner(tabl
         Run RunOf(List<Edit> run)
         {
             string[] keys = [.. run.Select(edit => edit.Key).Distinct()], removed = [.. keys.Where(gone.Contains)];
-            var puts = keys.Where(written.ContainsKey).ToLookup(key => !old.ContainsKey(key) && IsOneField(items[key], written[key]), key => written[key]);
+            var puts = keys.Where(written.ContainsKey).ToLookup(key => !used.ContainsKey(key) && IsOneField(items[key], written[key]), key => written[key]);
             List<IObjectCommand> commands = [.. ItemBatches.Of(puts[true]).Concat(ByFields(puts[false])).Select(batch => new MapMessages.Put(batch))];
             if (removed.Length > 0) commands.Add(new RecordMessages.Remove([.. removed.Select(key => StoredItem.Field(key, ""))]));
             return new(run, isList ? [.. commands, .. removed.SelectMany(key => forgotten[key]), .. Placed(run, old)] : commands);
@@ -85,7 +86,7 @@ internal sealed class ItemEdits(KeptTable table, bool isList) : EditPlanner(tabl
 
     // A small item takes one field, where no earlier item with its key has left properties.
     private static bool IsOneField(EditedItem item, StoredItem written) =>
-        item.Edits.Sum(edit => edit.Bytes) < OneFieldBytes && !written.Properties.Entries.ToArray().Any(property => property.Value.Equals(ItemJson.Absent));
+        item.Edits.Sum(edit => edit.Bytes) < OneFieldBytes && written.Properties.Entries.ToArray().All(StoredItem.IsPresent);
 
     // Other items take a field for themselves, up to one for each property, and two for each addition.
     private static IEnumerable<IReadOnlyList<StoredItem>> ByFields(IEnumerable<StoredItem> items)

@@ -115,15 +115,13 @@ internal sealed class MemberEdits
                 seen.UnionWith(properties.Select(property => StoredItem.Field(item.Key, property)).Append(itself));
                 continue;
             }
-            var added = StoredItem.AddedAs(_fields.GetValueOrDefault(itself, []));
-            var changed = properties.Select(name => KeyValuePair.Create(name, StoredItem.ChangedTo(_fields[StoredItem.Field(item.Key, name)])!));
-            var old = isThere ? StoredItem.From(item.Key, added, [.. changed]) : null;
+            var now = new ItemFields(field => _fields.GetValueOrDefault(field, []), item.Key, properties);
+            var old = now.Read();
             var stored = item.ToStored(old, _arePlain);
             if (old is not null && !item.IsNew) stored = _typed.InZones(stored, old);
-            var whole = added as Literal.Map;
-            if (item.IsNew) stored = stored.WithoutOthers(properties.Union((whole ?? Literal.Map.Empty).Entries.ToArray().Select(property => property.Key)));
+            if (item.IsNew) stored = stored.WithoutOthers(now.Names);
             int before = written.Count;
-            bool isNew = new ItemFields(field => _fields.GetValueOrDefault(field, []), item.Key, properties).Write(stored, written, room: 0);
+            bool isNew = now.Write(stored, written, room: 0);
             if (!isNew && written.Count == before + 1) written.RemoveAt(before);   // it is so already
             else if (isThere) seen.UnionWith(written.Skip(before).Select(field => field.Name));
             else if (!IsMade(item.Key)) seen.Add(itself);

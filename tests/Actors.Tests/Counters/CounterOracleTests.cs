@@ -10,7 +10,7 @@ using Hhs.Model.Types.Record;
 namespace Hhs.Actors.Tests.Counters;
 
 /// <summary>Random histories of five writers who are parted, merged and killed. One has a part of the map, and one writes as the last release does.</summary>
-/// <remarks>The oracle knows no log and no format: only sets of writes, and which of them each writer had seen.</remarks>
+/// <remarks>The oracle knows no log and no format: only sets of writes, and which of them each writer had seen. An item added again is a count.</remarks>
 public sealed class CounterOracleTests
 {
     [Theory]
@@ -137,6 +137,14 @@ public sealed class CounterOracleTests
                 case 14:
                     shop.Write(Shops.Put(Literal.Map.Of(("Name", "Pen"))));
                     break;
+                case 15 when HasCounts:
+                    shop.Write(new MapMessages.Remove("pen"));
+                    if (step % 2 == 0) shop.Restart();
+                    known.Add(new(shop.Replace(Literal.Map.Of(("Name", "Pen"), ("Stock", step * 100_000))), isCount: true, step * 100_000, known));
+                    break;
+                case 16 when HasCounts:
+                    shop.Undo(shop.Write(new MapMessages.Remove("pen")));
+                    break;
                 default:
                     known.Add(new(shop.Add(amount), isCount: false, amount, known));
                     break;
@@ -154,7 +162,8 @@ public sealed class CounterOracleTests
         // It reads the last write of the field, and writes a number without an amount.
         private static void SellAsReleased(Device shop, HashSet<Write> known)
         {
-            var (added, last) = shop.Look((record, at) => (record.View(at).Value("pen/")!, ItemLayout.ChangedTo(record.View(at).Candidates("pen/Stock"))));
+            var (added, last) = shop.Look((record, at) =>
+                (record.View(at).Value("pen/")!, Conflict.ShownAmong(record.View(at).Candidates("pen/Stock"))?.Value));
             decimal number = Number(last ?? 10) - 1;
             known.Add(new(shop.Write(new RecordMessages.Set(("pen/", added), ("pen/Stock", ItemNumber.ToLiteral(number))))[^1], isCount: true, number, known));
         }

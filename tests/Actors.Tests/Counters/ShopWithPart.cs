@@ -1,4 +1,5 @@
 using Hhs.Actors.Collections;
+using Hhs.Actors.Objects;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Tests.Patches;
 using Hhs.Model;
@@ -42,9 +43,11 @@ internal sealed class ShopWithPart : IPayloadSource
 
     public Literal.Map PayloadOf(ContentHash entry) => _payloads[entry];
 
-    public ContentHash Add(decimal amount)
+    public ContentHash Add(decimal amount) => Write(Shops.Adding(amount));
+
+    public ContentHash Write(IObjectCommand command)
     {
-        var payload = (Literal.Map)Shops.Adding(amount).Build(Record, Now, Identity, out _)!;
+        var payload = (Literal.Map)command.Build(Record, Now, Identity, out _)!;
         var entry = Entry.Make(payload, _replica.Log.Frontier);
         Assert.IsType<Judgement.Admitted>(_replica.Admit(entry));
         _payloads.Add(entry.Hash, payload);

@@ -27,6 +27,10 @@ internal static class Shops
 
     public static ContentHash Count(this Device shop, Literal number) => shop.Write(Put(Literal.Map.Of(("Stock", number))))[^1];
 
+    /// <summary>Writes the whole item, as apps and pages do.</summary>
+    public static ContentHash Replace(this Device shop, Literal.Map properties) =>
+        shop.Write(new MapMessages.Put(shop.Ask<IReadOnlyList<StoredItem>>(new MapMessages.New([new("pen", true, properties)]))))[^1];
+
     public static Literal? Stock(this Device shop, Position? at = null) =>
         shop.Ask<IReadOnlyList<StoredItem>>(new MapMessages.Get(["pen"]), at) is [var pen] ? pen.Properties["Stock"] : null;
 

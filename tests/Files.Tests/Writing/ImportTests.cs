@@ -26,6 +26,16 @@ public sealed class ImportTests : Scratch
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task A_row_has_nothing_of_the_removed_item_with_its_key()
+    {
+        var people = await Node.MapAsync<Person>("people");
+        await people.PutAsync("ann", new("Ann", 35, new(1989, 2, 1), 2.50m));
+        await people.RemoveAsync("ann");
+        Assert.Equal(1, (await people.ImportAsync(Write("a.csv", "id,name\nann,Anna\n"))).Added);
+        Assert.Equal(new Person("Anna", 0, default, null), await people.GetAsync("ann"));
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task A_row_that_is_none_of_the_type_is_not_taken()
     {
         var people = await Node.MapAsync<Person>("people");

@@ -38,7 +38,7 @@ internal static class EqualNumbers
     {
         if (ItemLayout.AddedAs(view.Candidates(ItemLayout.Field(key, ""))) is not { } added) return [];
         var writes = view.Summed(ItemLayout.Field(key, property));
-        return writes.Count > 0 ? [.. writes.Select(write => write.Value)] : [(added as Literal.Map)?[property]];
+        return writes.Count > 0 ? [.. writes.Select(write => write.Value)] : [ItemLayout.ValueOf(added, property, writes)];
     }
 
     // An app's number is stored as a text only if a double would write other digits, as of 9.50. So "9" is a text.

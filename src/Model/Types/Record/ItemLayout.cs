@@ -22,9 +22,9 @@ internal static class ItemLayout
     /// <remarks>It is the last write that is not a removal. A change wins over a concurrent removal, so nothing that was written is lost.</remarks>
     public static Literal? AddedAs(IReadOnlyList<ConflictCandidate> candidates) => candidates.LastOrDefault(c => c.Value is not null)?.Value;
 
-    /// <summary>The value in the field of a property; null where there is none, and the item has it as it was added.</summary>
-    public static Literal? ChangedTo(IReadOnlyList<ConflictCandidate> candidates) =>
-        Conflict.ShownAmong(candidates) is { } shown ? shown.Value ?? Absent : null;
+    /// <summary>The value of a property, given the writes of its field. Without any it is as the item was added; <see cref="Absent"/> for none.</summary>
+    public static Literal ValueOf(Literal? added, string name, IReadOnlyList<ConflictCandidate> writes) =>
+        (Conflict.ShownAmong(writes) is { } shown ? shown.Value : (added as Literal.Map)?[name]) ?? Absent;
 
     /// <summary>True for an item with properties, the value for one without.</summary>
     public static Literal Itself(Literal added) => added is Literal.Map ? Literal.Boolean.True : added;

@@ -159,8 +159,7 @@ internal sealed class ItemPatch
         static IEnumerable<string> NamesIn(Literal added) => (added as Literal.Map)?.Entries.ToArray().Select(property => property.Key) ?? [];
     }
 
-    private Literal ValueOf(Item item, string name) =>
-        ItemLayout.ChangedTo(_record.CandidatesIn(item.Sight, ItemLayout.Field(item.Key, name))) ?? (item.Added as Literal.Map)?[name] ?? ItemLayout.Absent;
+    private Literal ValueOf(Item item, string name) => ItemLayout.ValueOf(item.Added, name, _record.CandidatesIn(item.Sight, ItemLayout.Field(item.Key, name)));
 
     private Item? ItemIn(Sight sight, string key) =>
         ItemLayout.AddedAs(_record.CandidatesIn(sight, ItemLayout.Field(key, ""))) is { } added ? new(sight, key, added) : null;

@@ -49,8 +49,15 @@ public sealed class RecordView
         return EqualNumbers.HideAChange(_record, this, field, candidates) ? new(field, candidates) { Hint = EqualNumbers.Hint } : null;
     }
 
+    /// <summary>The value that a field had before it was removed; null if it had none, or a part lacks that write.</summary>
+    internal Literal? LastValue(string field) => _record.Scope.Log
+        .Cover(_at, TagFilter.Of(_record.FieldTag(field)), entry => _counts?.Invoke(entry) != false && _record.CandidateOf(entry, field).Value is not null)
+        .Select(entry => _record.CandidateOf(entry, field).Value).LastOrDefault();
+
     /// <summary>The record at an earlier version, judged as in this view.</summary>
     internal RecordView Earlier(DagVersion at) => new(this, at);
+
+    internal bool IsPart => _record.Scope.Held is not null;
 
     internal ItemNumbers Numbers => field ??= new(_record, _at, _counts);
 

@@ -86,8 +86,8 @@ internal static class EditCommands
         }
         var fields = await NamedFields.AroundAsync(handle, place[0], place.ElementAtOrDefault(1), beginsMap: place.Length == 2);
         string name = place is [var key, var column] ? fields.Cell(key, column) : place[0];
-        _ = fields.Set(name, "");
-        return async files => (await handle.ApplyAsync(fields.Set(name, files[0])), $"set {name}: {Values.Text(files[0])}");
+        _ = fields.ItemFor(name, "");
+        return async files => (await fields.SetAsync(handle, name, files[0]), $"set {name}: {Values.Text(files[0])}");
     }
 
     private static async Task<(ContentHash?, string)> SetFieldAsync(ObjectHandle record, string[] given, Literal? json)
@@ -97,12 +97,12 @@ internal static class EditCommands
         var value = json ?? fields.Typed(name, text);
         try
         {
-            return (await record.ApplyAsync(fields.Set(name, value)), $"set {name}: {Values.Text(value)}");
+            return (await fields.SetAsync(record, name, value), $"set {name}: {Values.Text(value)}");
         }
         catch (HhsException refused) when (refused.Why.Code == RejectCode.InvalidOperation && json is null && Values.IsJson(text))
         {
             // A schema may ask for a number.
-            return (await record.ApplyAsync(fields.Set(name, Values.Parse(text, asJson: true))), $"set {name}: {text}");
+            return (await fields.SetAsync(record, name, Values.Parse(text, asJson: true)), $"set {name}: {text}");
         }
     }
 

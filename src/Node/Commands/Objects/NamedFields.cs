@@ -5,6 +5,7 @@ using Hhs.Actors.Objects;
 using Hhs.Files;
 using Hhs.Files.Reading;
 using Hhs.Model;
+using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Node.Output;
 
@@ -17,16 +18,16 @@ internal sealed class NamedFields
     private readonly HashSet<string> _nested;
     private readonly Dictionary<string, StoredItem> _items;
     private readonly string? _part;   // what is here, where that is not all
-    private readonly bool _isMap;
+    private readonly bool _hadItems, _isMap;
 
-    private NamedFields(IReadOnlyList<RecordField> fields, string? part, bool hadItems)
+    private NamedFields(IReadOnlyList<RecordField> fields, IReadOnlyList<StoredItem> items, string? part, bool hadItems)
     {
         _part = part;
-        hadItems |= part?.StartsWith("item", StringComparison.Ordinal) == true;   // such a part may hold none
+        _hadItems = hadItems || part?.StartsWith("item", StringComparison.Ordinal) == true;   // such a part may hold none
         _fields = [.. fields.Select(field => field.Name)];
         _nested = [.. fields.Where(field => field.Child is not null).Select(field => field.Name)];
-        _items = StoredItem.From(fields).ToDictionary(item => item.Key, StringComparer.Ordinal);
-        _isMap = hadItems && _fields.All(field => StoredItem.Of(field).Key is not null);
+        _items = items.ToDictionary(item => item.Key, StringComparer.Ordinal);
+        _isMap = _hadItems && _fields.All(field => StoredItem.Of(field).Key is not null);
     }
 
     /// <summary>Looks at what a record has now.</summary>
@@ -44,11 +45,15 @@ internal sealed class NamedFields
         string sought = column?.Replace('/', '-') ?? property;
         // A column that the first rows lack can have its numbers further down.
         var all = sample.ValuesOf(sought).Any() ? sample : await OfAsync(record);
-        return beginsMap && all is { _fields.Count: 0, _part: null } ? new([], null, hadItems: true) : all;
+        return beginsMap && all is { _fields.Count: 0, _part: null } ? new([], [], null, hadItems: true) : all;
     }
 
-    private static async Task<NamedFields> OfAsync(ObjectHandle record, IReadOnlyList<RecordField> fields) =>
-        new(fields, MissingData.PartOf(await record.StatusAsync()), await record.AskAsync<bool>(new MapMessages.HadItems()));
+    private static async Task<NamedFields> OfAsync(ObjectHandle record, IReadOnlyList<RecordField> fields)
+    {
+        bool hadItems = await record.AskAsync<bool>(new MapMessages.HadItems());
+        var items = hadItems ? await record.AskAsync<IReadOnlyList<StoredItem>>(new MapMessages.Get(MapItems.KeysOf([.. fields.Select(f => f.Name)]))) : [];
+        return new(fields, items, MissingData.PartOf(await record.StatusAsync()), hadItems);
+    }
 
     // A record with a field such as "docs/" looks like a map of plain values, and takes any other field.
     private bool HasColumns => _isMap && _items.Values.Any(item => item.Properties.Count > 0);
@@ -81,31 +86,37 @@ internal sealed class NamedFields
         }
     }
 
-    /// <summary>Writes a field, an item or a property.</summary>
-    public IObjectCommand Set(string name, Literal value)
+    /// <summary>Writes a field, an item or a property; answers the last entry.</summary>
+    public async Task<ContentHash> SetAsync(ObjectHandle record, string name, Literal value)
+    {
+        if (ItemFor(name, value) is not { } put) return await record.ApplyAsync(new RecordMessages.Set((name, value)));
+        var (changed, last) = (await record.AskAsync<IReadOnlyList<StoredItem>>(put), default(ContentHash));
+        foreach (var part in ItemBatches.Of(changed.Count > 0 ? changed : put.Items)) last = await record.ApplyAsync(new MapMessages.Put(part));
+        return last;
+    }
+
+    /// <summary>The item or property that a name and a value mean; null for a plain field.</summary>
+    /// <exception cref="CommandException">The value does not fit there.</exception>
+    public MapMessages.New? ItemFor(string name, Literal value)
     {
         var (key, property) = StoredItem.Of(name);
-        if (key is not null && property.Length > 0)
-        {
-            bool hasCells = _items.TryGetValue(key, out var old) ? old.Properties.Count > 0 : _isMap;
-            if (hasCells) return Put(Item(key, Literal.Map.Of((property, value))), old is null ? Left(key) : []);
-        }
-        bool isNoCell = key is null || property.Length == 0;
-        if (isNoCell && !_items.ContainsKey(name) && HasColumns) return WholeRow(name, value);
-        if (_fields.Contains(name) || !_items.TryGetValue(name, out var item)) return new RecordMessages.Set((name, value));
-        string[] properties = [.. item.Properties.Entries.ToArray().Select(each => each.Key)];
-        if (Row(value) is null && properties.Length > 0)
-            throw CommandException.BadInput($"'{name}' is an item of a map: name a property, too, such as '{StoredItem.Field(name, properties[0])}'");
-        return Put(Row(value) is { } all ? Item(name, all) : new(name, value, Literal.Map.Empty), properties);
+        bool isCell = key is not null && property.Length > 0;
+        if (isCell && (_items.TryGetValue(key!, out var old) ? old.Properties.Count > 0 : _isMap)) return new([Item(key!, Literal.Map.Of((property, value)))]);
+        // No columns show that a list is one, or a map whose items were all removed.
+        bool isRow = Row(value) is not null && (key is null ? _isMap && _items.Count == 0 : _hadItems);
+        if (!isCell && !_items.ContainsKey(name) && (HasColumns || isRow)) return WholeRow(name, value);
+        if (_fields.Contains(name) || !_items.TryGetValue(name, out var item)) return null;
+        if (Row(value) is null && item.Properties.Entries is [var first, ..])
+            throw CommandException.BadInput($"'{name}' is an item of a map: name a property, too, such as '{StoredItem.Field(name, first.Key)}'");
+        return new([Row(value) is { } all ? Item(name, all) : new(name, value, Literal.Map.Empty)], AreWhole: true);
     }
 
     // A plain field would make the map a record for everybody, and a plain value would take the place of a whole row.
-    private MapMessages.Put WholeRow(string name, Literal value)
+    private static MapMessages.New WholeRow(string name, Literal value)
     {
         string key = name.EndsWith('/') ? name[..^1] : name;
         if (Row(value) is not { } all) throw CommandException.BadInput($"'{Values.Excerpt(name)}' is not a cell of this map: {SetCell}");
-        if (StoredItem.WhyNoKey(key) is { } why) throw CommandException.BadInput(why);
-        return Put(Item(key, all), _items.TryGetValue(key, out var old) ? old.Properties.Entries.ToArray().Select(each => each.Key) : Left(key));
+        return StoredItem.WhyNoKey(key) is { } why ? throw CommandException.BadInput(why) : new([Item(key, all)], AreWhole: true);
     }
 
     /// <summary>Removes a field, an item or a property.</summary>
@@ -114,8 +125,8 @@ internal sealed class NamedFields
     {
         if (_fields.Contains(name)) return new RecordMessages.Remove(name);
         if (_items.ContainsKey(name)) return new MapMessages.Remove(name);
-        var (key, property) = StoredItem.Of(name);
-        if (key is not null && _items.TryGetValue(key, out var item) && item.Properties.Has(property)) return Put(Item(key, Literal.Map.Empty), [property]);
+        if (StoredItem.Of(name) is ({ } key, var property) && _items.GetValueOrDefault(key)?.Properties.Has(property) == true)
+            return new MapMessages.Put([Item(key, Literal.Map.Of((property, ItemJson.Absent)))]);
         // A field of a plain record can be removed unseen. In a map the same name would be a row, which stays.
         if (_part is not null && _fields.Any(field => StoredItem.Of(field).Key is null)) return new RecordMessages.Remove(name);
         string why = _part is null ? "the record has no such field" : $"it is not in this partial copy ({Report.Visible(_part)}). Join a part that has it";
@@ -129,12 +140,6 @@ internal sealed class NamedFields
     private static Literal.Map? Row(Literal value) => Attachment.TryRead(value, out _) ? null : value as Literal.Map;
 
     private static StoredItem Item(string key, Literal.Map properties) => new(key, true, properties);
-
-    private static MapMessages.Put Put(StoredItem item, IEnumerable<string> without) => new([item.WithoutOthers(without)]);
-
-    // What an item that was removed had is no part of one that comes in its place.
-    private IEnumerable<string> Left(string key) =>
-        _fields.Select(StoredItem.Of).Where(field => field.Key == key && field.Property.Length > 0).Select(field => field.Property);
 
     private const string SetCell = "write hhs set MAP KEY COLUMN VALUE";
 }

@@ -1,0 +1,35 @@
+using Hhs.Actors.Collections;
+
+namespace Hhs.Actors.Tests.Collections;
+
+/// <summary>Updates that compare the item's version, as the strict form of docs/forms.md does.</summary>
+public sealed class StrictFormTests : TwoNodes
+{
+    private sealed record Product(string Name, decimal Price, [Version] string? Version = null);
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData(false, false), InlineData(true, false), InlineData(false, true)]
+    public async Task A_change_between_the_comparison_and_the_write_is_noticed(bool isPrivate, bool isAddedAgain)
+    {
+        var node = await StartAsync();
+        Task<IReplicatedMap<Product>> OpenAsync() => isPrivate ? node.PrivateMapAsync<Product>("products") : node.MapAsync<Product>("products");
+        var (ann, bob) = (await OpenAsync(), await OpenAsync());
+        var form = await ann.SaveAsync("ink", new("Ink", 1));
+        var compared = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        using var overtaken = new ManualResetEventSlim();
+        var slow = Task.Run(() => ann.UpdateAsync("ink", now =>
+        {
+            if (now.Version != form.Version) throw new InvalidDataException();
+            compared.TrySetResult();
+            overtaken.Wait(TestContext.Current.CancellationToken);
+            return form with { Price = 2 };
+        }));
+
+        await compared.Task;
+        if (isAddedAgain) await bob.RemoveAsync("ink");
+        await bob.PutAsync("ink", form with { Name = "Red ink" });
+        overtaken.Set();
+        await Assert.ThrowsAsync<InvalidDataException>(() => slow);
+        Assert.Equal(1, (await bob.GetAsync("ink"))!.Price);
+    }
+}
