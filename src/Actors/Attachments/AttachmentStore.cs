@@ -11,10 +11,11 @@ namespace Hhs.Actors.Attachments;
 /// <remarks>Files are always encrypted, and are never in memory as a whole. Safe for use by many threads. Source: docs/attachments.md.</remarks>
 public sealed class AttachmentStore
 {
+    private readonly IAttachmentHost _host;
     private readonly AttachmentWriter _writer;
     private readonly AttachmentReader _reader;
 
-    internal AttachmentStore(IAttachmentHost host) => (_writer, _reader) = (new(host, SystemRandom.Instance), new(host));
+    internal AttachmentStore(IAttachmentHost host) => (_host, _writer, _reader) = (host, new(host, SystemRandom.Instance), new(host));
 
     /// <summary>Adds a file, and answers its reference when all is stored. Put that into an item: a file that nothing names is deleted in time.</summary>
     /// <param name="path">The file; <c>~</c> is the home folder.</param>
@@ -95,6 +96,10 @@ public sealed class AttachmentStore
     /// <exception cref="HhsException">The reference does not fit the file.</exception>
     public Task<AttachmentStatus> StatusAsync(Attachment attachment, CancellationToken cancel = default) =>
         _reader.StatusAsync(Given.NotNull(attachment), cancel);
+
+    /// <summary>Deletes the files that no object here refers to, without waiting 30 days. Undo does not bring them back, and peers keep theirs.</summary>
+    /// <remarks>It reads the whole store. A file that was added within the last hour stays if its reference was never stored.</remarks>
+    public Task<FreedAttachments> FreeAsync(CancellationToken cancel = default) => _host.Kept.FreeForAppAsync(cancel);
 
     /// <summary>The path of the first, second or a later file of one name.</summary>
     internal static string PathIn(string folder, string name, int number) =>

@@ -22,4 +22,7 @@ internal interface IAttachmentKeeper
 
     /// <summary>Whether a peer has shown that it has all of an attachment.</summary>
     Task<bool> IsElsewhereAsync(Attachment attachment, CancellationToken cancel);
+
+    /// <summary>Deletes the attachments that nothing names, except those whose reference an app may be about to store.</summary>
+    Task<FreedAttachments> FreeForAppAsync(CancellationToken cancel);
 }

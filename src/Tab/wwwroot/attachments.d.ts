@@ -40,3 +40,11 @@ export interface AttachmentStatus {
   /** Whether a peer has shown to have all of it. Until then the only copy may be this browser's. */
   isElsewhere: boolean;
 }
+
+export interface FreedAttachments {
+  /** How many were deleted, and about the bytes that they took. */
+  count: number;
+  bytes: number;
+  /** How many stay, since an object that may name them cannot be read whole. */
+  inDoubt: number;
+}

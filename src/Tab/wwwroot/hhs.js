@@ -118,6 +118,7 @@ class Hhs {
   url(attachment, options) { return this.#attachments.url(attachment, options); }
   blob(attachment, options) { return this.#attachments.blob(attachment, options); }
   attachment(attachment) { return this.#attachments.status(attachment); }
+  freeAttachments() { return this.#attachments.free(); }
 
   namePerson(keyId, name) { return this.#link.call('person.name', { key: keyId, name }); }
   card() { return this.#link.call('person.card'); }

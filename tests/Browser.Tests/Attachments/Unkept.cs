@@ -30,4 +30,6 @@ internal sealed class Unkept(IAttachmentHost device) : IAttachmentHost, IAttachm
     public Task<TimeSpan> QueueStillForAsync(ContentHash id, CancellationToken cancel) => throw new NotSupportedException();
 
     public Task<bool> IsElsewhereAsync(Attachment attachment, CancellationToken cancel) => Task.FromResult(false);
+
+    public Task<FreedAttachments> FreeForAppAsync(CancellationToken cancel) => throw new NotSupportedException();
 }

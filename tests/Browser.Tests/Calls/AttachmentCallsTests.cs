@@ -4,6 +4,7 @@ using Hhs.Browser.Tests.Store;
 using Hhs.Model;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Attachments;
+using Hhs.Model.Types.Register;
 using Hhs.Peer;
 using Hhs.Peer.Calls;
 using Hhs.Peer.Store;
@@ -52,6 +53,24 @@ public sealed class AttachmentCallsTests
         await tab.Loop.DoAsync(() => _pieces.Write(Pieces.SealedBytes + 7, "wrong"u8));
         Assert.Equal(Photo, await ReadAsync(tab, photo));
         Assert.Single(tab.Journal.Quarantine);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Freeing_empties_the_pieces_of_a_replaced_file_and_spares_one_that_was_added_before_another_tab_took_over()
+    {
+        Literal held;
+        await using (var first = NewTab())
+        {
+            held = await AddAsync(first, Photo[..100]);
+            var logo = new RegisterHandle(await first.CreateAsync(RegisterPayloads.Create("logo", await AddAsync(first, Photo))));
+            await logo.SetAsync("none");
+        }
+        await using var tab = NewTab();
+        var free = CallTable.All.Single(call => call.Name == "attachment.free");
+        var freed = (Literal.Map)await tab.InOneGoAsync(() => free.DoAsync(new(tab, Literal.Map.Empty)));
+        Assert.Equal(Literal.Map.Of(("count", 1), ("inDoubt", 0)), freed.Without("bytes"));
+        Assert.InRange(_pieces.Length, 1, Pieces.SealedBytes);
+        Assert.Equal(Photo[..100], await ReadAsync(tab, held));
     }
 
     private LoopPeer NewTab() =>

@@ -37,8 +37,8 @@ public sealed partial class CallTests(ChromiumFixture chromium) : IClassFixture<
             const [one, same] = await Promise.all([h.url(page), h.url({ ...page }, { preview: true })]), empty = await a.attach(new Blob([]));
             const codes = await Promise.all([h.attach('text'), h.attach(file, { name: '' }), h.url({}), h.blob({ ...page, size: 2 ** 26 + 1 }), h.blob({ ...page, key: empty.key }),
               h.attach(file, { signal: AbortSignal.abort({ code: 'aborted' }) })].map(call => call.catch(refused => refused.code)));
-            return [file.type, /^a.?\.html$/.test(file.name) && !file.name.includes('\u202e'), await (await fetch(one)).text(), one === same, await h.attachment(page), (await a.blob(empty)).size, codes.join()];
-            """, """["application/octet-stream",true,"<script>",true,{"here":8,"isElsewhere":false},0,"InvalidOperation,InvalidOperation,InvalidOperation,OverLimit,BadCiphertext,aborted"]"""),
+            return [file.type, /^a.?\.html$/.test(file.name) && !file.name.includes('\u202e'), await (await fetch(one)).text(), one === same, await h.attachment(page), (await a.blob(empty)).size, (await a.freeAttachments()).count, codes.join()];
+            """, """["application/octet-stream",true,"<script>",true,{"here":8,"isElsewhere":false},0,0,"InvalidOperation,InvalidOperation,InvalidOperation,OverLimit,BadCiphertext,aborted"]"""),
         ("ReplicatedObject", """
             const team = await h.capabilities('team of all', { capabilities: ['write'] });
             const it = await h.register('governed', { governedBy: team.id, requires: { set: 'write' } });

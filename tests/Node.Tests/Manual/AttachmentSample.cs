@@ -26,6 +26,21 @@ public sealed class AttachmentSample
         Assert.Equal(("green", "green", "fern (2).jpg"), (await new StreamReader(bytes).ReadToEndAsync(), File.ReadAllText(saved), Path.GetFileName(saved)));
         Assert.Equal((5, false), (here, isElsewhere));
     }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task The_photo_of_a_removed_item_is_freed_and_one_that_is_about_to_be_stored_is_not()
+    {
+        await using var node = await HhsNode.StartAsync(new());
+        var plants = await node.MapAsync<Plant>("plants");
+        var (removed, held) = (await AddAsync(), await AddAsync());
+        await plants.PutAsync("fern", new("Fern", removed));
+        await plants.RemoveAsync("fern");
+
+        Assert.Equal(1, (await node.Attachments.FreeAsync()).Count);
+        Assert.Equal((0, 1), ((await node.Attachments.StatusAsync(removed)).Here, (await node.Attachments.StatusAsync(held)).Here));
+
+        Task<Attachment> AddAsync() => node.Attachments.AddAsync(new MemoryStream([1]), "fern.jpg");
+    }
 }
 
 record Plant(string Name, Attachment? Photo = null);
