@@ -226,6 +226,16 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
         if (isPrivate) await Keeper.LeaveAsync(id).ConfigureAwait(false);
     }
 
+    /// <summary>The same, if connected peers show all its changes and attachments now.</summary>
+    /// <exception cref="HhsException">This may be the last copy of something.</exception>
+    public async Task DropIfSyncedAsync(ContentHash id)
+    {
+        bool isHere = Journal.Contains(id, id) || new StoredPart(Journal, id).Head is not null;
+        if (isHere && await LastCopy.LossAsync(new(this, id), Kept, isConnected: Sessions.Count > 0, Loop.Time, default).ConfigureAwait(false) is { } loss)
+            throw new HhsException(new(RejectCode.InvalidOperation, loss));
+        await DropAsync(id).ConfigureAwait(false);
+    }
+
     /// <summary>Remembers by whose invitation an object was joined.</summary>
     public Task KeepInvitersAsync(ContentHash id, IReadOnlyCollection<KeyId> peers) => Loop.DoAsync(() => _objects.Audiences.KeepInviters(id, peers));
 

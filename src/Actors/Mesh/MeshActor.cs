@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Akka.Actor;
 using Akka.Event;
+using Hhs.Actors.Journal;
 using Hhs.Actors.Telemetry;
 using Hhs.Actors.Transport;
 using Hhs.Model;
@@ -335,6 +336,7 @@ public sealed partial class MeshActor : HandlerActor, IWithTimers
             Rank = _setup.Rank,
             Rooms = _rooms,
             Joins = _setup.Joins,
+            Journal = _setup.Journal,
             IsThroughDoor = isThroughDoor,
         };
         _sessions[id] = new(Context.ActorOf(PeerSessionActor.Props(setup), id.Text), isInbound: target is null);
@@ -385,4 +387,7 @@ public sealed record MeshSetup(HandshakeSettings Handshake, IRandomSource Random
 
     /// <summary>Told of peers that may have attachments.</summary>
     internal PeerJoins Joins { get; init; } = new();
+
+    /// <summary>The store, which says which objects name an attachment; null where there is none.</summary>
+    internal IJournal? Journal { get; init; }
 }

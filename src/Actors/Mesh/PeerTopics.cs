@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Hhs.Actors.Attachments;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Protocols.Session;
@@ -38,6 +39,10 @@ internal sealed class PeerTopics : IOpenTopics
     public bool Contains(string topic) => TryFind(topic, out _);
 
     public bool IsQuiet(string topic) => TryFind(topic, out var carried) && carried.IsQuiet;
+
+    // A node without allow lists reads nothing from its store here.
+    public bool Shares(string topic, bool isVisited) => _topics.ToSome.IsEmpty || _setup.Journal is not { } journal
+        || AttachmentAudience.Admits(journal, ContentHash.Parse(topic), isVisited, id => Contains(id.ToString()));
 
     public bool MayFetch(string topic) => MayUseRelay && !_topics.Contains(topic) && ContentHash.TryParse(topic, out _);
 

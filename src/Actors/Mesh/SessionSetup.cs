@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Akka.Actor;
+using Hhs.Actors.Journal;
 using Hhs.Actors.Transport;
 using Hhs.Model;
 using Hhs.Protocols.Handshake;
@@ -48,6 +49,9 @@ internal sealed record SessionSetup(
 
     /// <summary>Told when the peer may have attachments that it did not have before.</summary>
     public PeerJoins? Joins { get; init; }
+
+    /// <summary>See <see cref="MeshSetup.Journal"/>.</summary>
+    public IJournal? Journal { get; init; }
 
     /// <summary>Whether a relay passes on what is said.</summary>
     public bool IsThroughDoor { get; init; }

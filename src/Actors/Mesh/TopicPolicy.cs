@@ -21,6 +21,6 @@ internal sealed record TopicPolicy(ImmutableHashSet<KeyId>? Keys)
 /// <param name="Rank">Its place in the order in which topics were opened. Peers are asked in that order.</param>
 internal sealed record CarriedTopic(IActorRef Channel, TopicPolicy Policy, long Rank = 0)
 {
-    /// <summary>Whether it is an attachment's: open to whoever knows the id, asked for only in visits, and unheard of by discovery.</summary>
+    /// <summary>Whether it is an attachment's: open to peers that may have the file, asked for only in visits, and unheard of by discovery.</summary>
     public bool IsQuiet { get; init; }
 }

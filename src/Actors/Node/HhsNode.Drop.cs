@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Hhs.Actors.Attachments;
 using Hhs.Actors.Audiences;
 using Hhs.Actors.Introductions;
 using Hhs.Actors.Neighbours;
@@ -16,7 +17,7 @@ public sealed partial class HhsNode
 {
     /// <summary>Deletes an object from this node: its entries, its names, and to whom it is offered. Peers keep theirs.</summary>
     /// <remarks>
-    /// An object that is not here is no error. Entries that no peer has taken are lost: see <see cref="Hhs.Protocols.Sync.SyncProgress.Untaken"/>.
+    /// An object that is not here is no error. Changes and attachments that no peer has are lost: see <see cref="DropIfSyncedAsync"/>.
     /// Peers that share the object do not bring it back. Opening, following or joining it does, and so does opening a collection by its former name.
     /// Readers of its changes get an exception.
     /// </remarks>
@@ -66,6 +67,25 @@ public sealed partial class HhsNode
             Naming.Release();
         }
         if (isPrivate) await Keeper.LeaveAsync(id).ConfigureAwait(false);
+    }
+
+    /// <summary>Deletes an object as <see cref="DropAsync"/> does, if connected peers show all its changes and attachments now.</summary>
+    /// <param name="id">The object.</param>
+    /// <param name="cancel">Ends the wait before something is deleted. A sync server first gets the attachments that it lacks.</param>
+    /// <exception cref="HhsException">This may be the last copy of something. The message names such attachments.</exception>
+    public async Task DropIfSyncedAsync(ContentHash id, CancellationToken cancel = default)
+    {
+        if (await LossByDropAsync(id, cancel).ConfigureAwait(false) is { } loss) throw new HhsException(new(RejectCode.InvalidOperation, loss));
+        await DropAsync(id, cancel).ConfigureAwait(false);
+    }
+
+    /// <summary>See <see cref="LastCopy.LossAsync"/>.</summary>
+    internal async Task<string?> LossByDropAsync(ContentHash id, CancellationToken cancel)
+    {
+        if (!Journal.Contains(id, id) && new StoredPart(Journal, id).Head is null) return null;
+        bool isConnected = (await PeersAsync(cancel).ConfigureAwait(false)).Count > 0;
+        var handle = await OpenAsync(id, cancel).ConfigureAwait(false);
+        return await LastCopy.LossAsync(handle, Kept, isConnected, TimeProvider.System, cancel).ConfigureAwait(false);
     }
 
     // It would be fetched again for that one.

@@ -133,6 +133,7 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
             Handshake, SystemRandom.Instance, _transports, _settings.Mesh) 
         {
             Joins = _joins,
+            Journal = _journal,
             Rank = HhsNode.RankBy(_settings),
             TakesIntroductions = Introduces,
             TakesPresence = !_settings.Singletons.IsShared,   // the nodes of a cluster do not tell one another who is present

@@ -22,7 +22,7 @@ internal sealed class NodeTransfers(NodeLink link, PeerJoins joins, ISingletonHo
     private IEnumerable<ActorSelection> Others =>
         cluster.Others(link.System).Select(other => link.System.ActorSelection(link.Node.Path.ToStringWithAddress(other)));
 
-    protected override async Task<IReadOnlyList<NearPeer>> PeersAsync(ContentHash? takingPartIn, CancellationToken cancel)
+    public override async Task<IReadOnlyList<NearPeer>> PeersAsync(ContentHash? takingPartIn, CancellationToken cancel)
     {
         var get = new VisitProtocol.GetSources(takingPartIn);
         var here = await link.AskAsync<VisitProtocol.Sources>(get, NodeLink.AnswerWithin, cancel).ConfigureAwait(false);

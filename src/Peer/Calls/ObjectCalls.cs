@@ -46,7 +46,8 @@ internal static class ObjectCalls
     private static async Task<Literal> DropAsync(Call call)
     {
         if (call.Has("path")) throw Call.Wrong("path", "is of a nested object: remove it from what holds it");
-        return await Told.DoneAsync(call.Peer.DropAsync(call.Id("id"))).ConfigureAwait(false);
+        var id = call.Id("id");
+        return await Told.DoneAsync(call.Flag("ifSynced") ? call.Peer.DropIfSyncedAsync(id) : call.Peer.DropAsync(id)).ConfigureAwait(false);
     }
 
     private static async Task<Literal> OfferAsync(Call call) =>

@@ -16,7 +16,7 @@ internal sealed class LoopTransfers(IObjectHost objects, Connections connections
         remove => connections.PeerJoined -= value;
     }
 
-    protected override Task<IReadOnlyList<NearPeer>> PeersAsync(ContentHash? takingPartIn, CancellationToken cancel) =>
+    public override Task<IReadOnlyList<NearPeer>> PeersAsync(ContentHash? takingPartIn, CancellationToken cancel) =>
         OnLoopAsync<IReadOnlyList<NearPeer>>(() => [.. connections.Sessions.Select(session => session.AsSource(takingPartIn?.ToString())).OfType<NearPeer>()]);
 
     protected override Task<Visit?> VisitAsync(ContentHash id, KeyId peer, VisitKind kind, CancellationToken cancel) =>

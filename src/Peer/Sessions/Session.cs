@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Hhs.Actors.Attachments;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Private;
 using Hhs.Actors.Settings;
@@ -183,6 +184,9 @@ internal sealed class Session : ISyncLink, IOpenTopics, ILink
     bool IOpenTopics.Contains(string topic) => topic != _hiddenTopic && ContentHash.TryParse(topic, out var id) && IsOffered(id) && _objects.Has(id);
 
     bool IOpenTopics.IsQuiet(string topic) => ContentHash.TryParse(topic, out var id) && _objects.IsQuiet(id);
+
+    bool IOpenTopics.Shares(string topic, bool isVisited) =>
+        AttachmentAudience.Admits(_objects.Journal, ContentHash.Parse(topic), isVisited, id => IsOffered(id) && _objects.Has(id));
 
     bool IOpenTopics.MayFetch(string topic) => false;
 

@@ -14,6 +14,9 @@ internal interface IOpenTopics
     /// <summary>Whether the topic is that of an attachment: the peer is asked for it only during a <see cref="Visit"/>.</summary>
     bool IsQuiet(string topic) => false;
 
+    /// <summary>Whether the peer may have the attachment of a quiet topic. It can read the store, so it is asked seldom.</summary>
+    bool Shares(string topic, bool isVisited) => true;
+
     /// <summary>Whether a relay may be asked for a topic that is not here.</summary>
     bool MayFetch(string topic);
 

@@ -8,4 +8,8 @@ namespace Hhs.Protocols.Session;
 /// <param name="IsThroughDoor">Whether a relay passes on what is said.</param>
 /// <param name="RoundTrip">The shortest round trip; the longest time there is before the first.</param>
 /// <param name="Rank">The rank in its hello.</param>
-internal sealed record NearPeer(KeyId Key, bool IsThroughDoor, TimeSpan RoundTrip, CopyRank Rank);
+/// <param name="Instance">Half of the random number in its hello, which is new after each start; 0 from another node of a cluster.</param>
+internal sealed record NearPeer(KeyId Key, bool IsThroughDoor, TimeSpan RoundTrip, CopyRank Rank, ulong Instance = 0)
+{
+    public bool IsRelay => Rank == CopyRank.Relay;
+}

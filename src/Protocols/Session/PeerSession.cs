@@ -63,7 +63,7 @@ internal sealed class PeerSession : SecureLink
     public NearPeer? AsSource(string? topic, bool isThroughDoor)
     {
         bool isMeant = TakesVisits && (topic is null ? Topics.WantsAll : Topics.IsJoined(topic));
-        return isMeant ? new(Remote!.KeyId, isThroughDoor, Quiet.RoundTrip ?? TimeSpan.MaxValue, Abilities.Rank) : null;
+        return isMeant ? new(Remote!.KeyId, isThroughDoor, Quiet.RoundTrip ?? TimeSpan.MaxValue, Abilities.Rank, Abilities.Instance.Low) : null;
     }
 
     /// <summary>A frame has come, whose memory is used.</summary>

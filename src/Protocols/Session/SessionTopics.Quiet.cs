@@ -73,8 +73,9 @@ internal sealed partial class SessionTopics
     {
         if (!_stays.TryGetValue(topic, out var stay) || stay is not { Kind: { } kind, IsAsked: false, State.Answer: VisitAnswer.None }) return;
         if (_joined.Contains(topic) || !_session.Abilities.TakesAttachments || (kind == VisitKind.Transfer && !IsOpen(topic))) return;
-        stay.IsAsked = true;
-        _session.Send(new MuxFrame.Interest(topic));
+        stay.IsAsked = kind == VisitKind.Reminder || MayJoin(topic);
+        if (stay.IsAsked) _session.Send(new MuxFrame.Interest(topic));
+        else stay.State = stay.State with { Answer = VisitAnswer.Rejected };
     }
 
     // An accept that comes after the visit has ended was answered by a reject already.
@@ -111,6 +112,15 @@ internal sealed partial class SessionTopics
         if (stay.Kind is null) _stays.Remove(topic);
         stay.IsAsked = false;
         if (stay.State.Answer == VisitAnswer.Accepted) stay.State = stay.State with { Answer = VisitAnswer.None };
+    }
+
+    private bool MayJoin(string topic) =>
+        IsOpen(topic) && (!IsQuiet(topic) || _open!.Shares(topic, isVisited: _stays.GetValueOrDefault(topic)?.Kind == VisitKind.Transfer));
+
+    // An object has closed to the peer, perhaps in the middle of a video that it names.
+    private void PartUnshared()
+    {
+        foreach (string topic in _stays.Keys.Where(topic => _joined.Contains(topic) && IsOpen(topic) && !MayJoin(topic)).ToArray()) Part(topic);
     }
 
     private Stay StayIn(string topic) => _stays.TryGetValue(topic, out var stay) ? stay : _stays[topic] = new();

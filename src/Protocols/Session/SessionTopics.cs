@@ -88,7 +88,7 @@ internal sealed partial class SessionTopics
     private bool TryJoin(string topic)
     {
         if (_joined.Contains(topic)) return true;
-        if (!IsOpen(topic)) return false;
+        if (!MayJoin(topic)) return false;
         _joined.Add(topic);
         _changed.Remove(topic);
         ForgetNoRoom(topic);
@@ -101,7 +101,7 @@ internal sealed partial class SessionTopics
     public bool OnInterest(string topic)
     {
         if ((IsQuiet(topic) || !IsOpen(topic)) && ContentHash.TryParse(topic, out var id)) _session.Add(new SessionEffect.Sought(id));
-        if (IsOpen(topic)) Accept(topic);
+        if (MayJoin(topic)) Accept(topic);
         else if (!ContentHash.TryParse(topic, out _)) return false;   // text of any length
         else if (!TryAskRelay(topic, owesAnswer: true)) Decline(topic);
         return true;
@@ -164,7 +164,7 @@ internal sealed partial class SessionTopics
     {
         if (!_awaited.Remove(topic, out bool owesAnswer)) return;
         if (!owesAnswer) TryJoin(topic);
-        else if (IsOpen(topic)) Accept(topic);
+        else if (MayJoin(topic)) Accept(topic);
         else Decline(topic, limit);
     }
 
@@ -174,6 +174,7 @@ internal sealed partial class SessionTopics
         if (!_joined.Contains(topic) && IsOpen(topic) && IsWanted(topic)) _changed.Add(topic, now);
         else _changed.Remove(topic);
         if (!IsOpen(topic)) ForgetNoRoom(topic);
+        if (!IsOpen(topic)) PartUnshared();
         if (_awaited.ContainsKey(topic)) OnRelayDone(topic);
         else if (_joined.Contains(topic))
         {

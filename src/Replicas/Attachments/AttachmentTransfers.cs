@@ -4,7 +4,6 @@ using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Types.Attachments;
-using Hhs.Protocols.Mux;
 using Hhs.Protocols.Session;
 
 namespace Hhs.Actors.Attachments;
@@ -25,8 +24,7 @@ internal abstract class AttachmentTransfers(IObjectHost objects, TimeProvider ti
 
     public async Task<IReadOnlyList<KeyId>> KeptAsync(CancellationToken cancel) => NearestFirst(await PeersAsync(null, cancel).ConfigureAwait(false));
 
-    public async Task<IReadOnlyList<(CopyRank Rank, KeyId Key)>> RanksAsync(CancellationToken cancel) =>
-        [.. (await PeersAsync(null, cancel).ConfigureAwait(false)).Select(peer => (peer.Rank, peer.Key)).Distinct()];
+    public abstract Task<IReadOnlyList<NearPeer>> PeersAsync(ContentHash? takingPartIn, CancellationToken cancel);
 
     public async Task<Transfer> FetchAsync(ContentHash attachment, int piecesMax, KeyId from, CancellationToken cancel)
     {
@@ -92,9 +90,6 @@ internal abstract class AttachmentTransfers(IObjectHost objects, TimeProvider ti
             EndVisit(attachment, peer, VisitKind.Reminder);
         }
     }
-
-    /// <summary>The sessions whose peers know attachments, and take part in an object; without an object, those that this device keeps.</summary>
-    protected abstract Task<IReadOnlyList<NearPeer>> PeersAsync(ContentHash? takingPartIn, CancellationToken cancel);
 
     /// <summary>See <see cref="SessionTopics.Visit"/>; null if no such peer is connected.</summary>
     protected abstract Task<Visit?> VisitAsync(ContentHash id, KeyId peer, VisitKind kind, CancellationToken cancel);

@@ -1,6 +1,6 @@
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
-using Hhs.Protocols.Mux;
+using Hhs.Protocols.Session;
 
 namespace Hhs.Actors.Attachments;
 
@@ -21,8 +21,8 @@ internal interface IAttachmentPeers
     /// <summary>The peers that this device stays connected to, as far as they are connected now, the nearest first.</summary>
     Task<IReadOnlyList<KeyId>> KeptAsync(CancellationToken cancel);
 
-    /// <summary>The same peers, in any order, each with the rank in its hello.</summary>
-    Task<IReadOnlyList<(CopyRank Rank, KeyId Key)>> RanksAsync(CancellationToken cancel);
+    /// <summary>The sessions of the peers that take part in an object, in any order; without an object, those that this device keeps.</summary>
+    Task<IReadOnlyList<NearPeer>> PeersAsync(ContentHash? takingPartIn, CancellationToken cancel);
 
     /// <summary>Fetches what is missing of an attachment from one peer.</summary>
     /// <remarks>A reference can lie. So a first entry is not stored if it is of another type, or has more pieces than <paramref name="piecesMax"/>.</remarks>

@@ -4,7 +4,7 @@ namespace Hhs.Actors.Journal;
 /// <remarks>Those that end in a slash are prefixes. Stores of released versions have them: a key that is here never changes its meaning.</remarks>
 internal static class StoreKeys
 {
-    /// <summary>The beginning of the four keys about attachments.</summary>
+    /// <summary>The beginning of the keys about attachments.</summary>
     public const string AboutAttachments = "attachment";
 
     /// <summary>By key: where a member may be dialled, and in what he takes part.</summary>
@@ -18,6 +18,9 @@ internal static class StoreKeys
 
     /// <summary>By object: it may name attachments.</summary>
     public const string AttachmentsIn = "attachments-in/";
+
+    /// <summary>By key: how often a peer was found restarted, and its last instance.</summary>
+    public const string AttachmentsPeer = "attachments-peer/";
 
     /// <summary>By key: the day up to which a peer was told which attachments are still needed.</summary>
     public const string AttachmentsReminded = "attachments-reminded/";

@@ -48,7 +48,7 @@ internal sealed partial class AttachmentKeeper
             case KeeperNews.Open: OpenElsewhere(id, size); break;
             case KeeperNews.Sought: FetchFor(size, id); break;
             case KeeperNews.Joined: Joined(new(id)); break;
-            case KeeperNews.Asked when _records.Find(id) is { } record: _ = _probing.ProbeAsync(record, _setup.Today); break;
+            case KeeperNews.Asked: _turns.Start(ShowAsync([id])); break;
             case KeeperNews.Written when _isAwake: _daily.Set(TimeSpan.Zero); break;
             case KeeperNews.Written when HasAny: Wake(); break;
         }

@@ -9,9 +9,6 @@ internal sealed partial class AttachmentKeeper
     private Task _searching = Task.CompletedTask;
     private bool _isSearchAwaited;
 
-    private IReadOnlyList<ContentHash> OwnMarked =>
-        [.. NamingMarks.In(_setup.Journal).Union(_names.All.Select(obj => obj.Id)).Where(id => !_setup.IsOfOthers(id))];
-
     private void Wake()
     {
         if (_isAwake || !_isBegun) return;
@@ -70,7 +67,7 @@ internal sealed partial class AttachmentKeeper
         // A full store refuses notes, and one object may be broken. Fetching and offering go on for all others.
         await _turns.Back(TryAsync(_room.LookAsync));
         await _turns.Back(TryAsync(() => MendNotesAsync(pace)));
-        await _turns.Back(TryAsync(() => _names.LookAtChangedAsync(OwnMarked, pace)));
+        await _turns.Back(TryAsync(() => _names.LookAtChangedAsync(_names.OwnMarked, pace)));
         _offering.MayRemind = failures.Count == 0 || _offering.MayRemind;
         if (failures.Count == 0) await _turns.Back(TryAsync(() => _cleaning.CountAsync(pace)));
         _offering.PlanAll(TimeSpan.Zero);

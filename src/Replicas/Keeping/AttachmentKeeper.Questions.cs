@@ -1,21 +1,18 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Private;
 using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
-using Hhs.Model.Types.Attachments;
 
 namespace Hhs.Actors.Attachments;
 
 // Questions of apps and commands. Each looks into the objects afresh.
 internal sealed partial class AttachmentKeeper
 {
-    private (TimeSpan First, TimeSpan Last)? _waited;   // the calls of OwedAsync that belong together
+    private readonly HashSet<ContentHash> _justShown = [];
 
     /// <inheritdoc/>
     public Task<bool> IsElsewhereAsync(Attachment attachment, CancellationToken cancel) => _turns.RunAsync(async () =>
     {
-        if (_records.Find(attachment.Id) is { } record && !record.IsElsewhereSince(_setup.Today) && !TryPassOn(KeeperNews.Asked, record.Id) && _isBegun)
-            await _turns.AtMost(ProbeWithin, _probing.ProbeAsync(record, _setup.Today));
+        if (!TryPassOn(KeeperNews.Asked, attachment.Id)) await _turns.AtMost(ShownWithin, ShowAsync([attachment.Id]));
         return IsElsewhere(attachment);
     }, cancel);
 
@@ -25,14 +22,10 @@ internal sealed partial class AttachmentKeeper
     public Task<IReadOnlyList<KeptAttachment>> ListAsync(ContentHash? of, CancellationToken cancel = default) =>
         _turns.RunAsync<IReadOnlyList<KeptAttachment>>(async () =>
         {
-            var found = new List<Attachment>();
-            foreach (var id in await _turns.Back(ObjectsAsync(of)))
-                found.AddRange((await _turns.Back(_names.LookAtAsync(id, [], inFull: true))).References.SelectMany(map => Attachment.FindIn(map).Take(1)));
+            var found = await _turns.Back(NamedByAsync(await _turns.Back(ObjectsAsync(of))));
             var previews = found.Select(one => one.Preview?.Id).ToHashSet();
-            var all = found.DistinctBy(one => one.Id).OrderBy(one => one.Name, StringComparer.Ordinal).ThenBy(one => one.Id).ToList();
-            var records = all.Select(one => _records.Find(one.Id)).OfType<KeptRecord>();
-            // A list can have thousands, so it asks only for those that no peer is believed to have.
-            if (_isBegun) await _turns.AtMost(ProbeWithin, Task.WhenAll(records.Select(one => _probing.ProbeAsync(one, _probing.BelievedSince)).ToList()));
+            var all = found.DistinctBy(one => one.Id).ToList();
+            await _turns.AtMost(ShownWithin, ShowAsync(all.Select(one => one.Id)));
             var counts = _setup.Journal.Objects.ToDictionary(stored => stored.ObjectId, stored => stored.EntryCount);
             var attachments = _records.Stored;
             return [.. all.Select(Of)];
@@ -44,83 +37,72 @@ internal sealed partial class AttachmentKeeper
             }
         }, cancel);
 
-    /// <summary>The transfers that are left. Ask again and again until <see cref="AttachmentsOwed.IsDone"/>.</summary>
-    /// <inheritdoc cref="ListAsync"/>
-    public Task<AttachmentsOwed> OwedAsync(ContentHash? of, CancellationToken cancel = default) => _turns.RunAsync(async () =>
-    {
-        var ids = (await _turns.Back(ObjectsAsync(of))).Where(MayName).ToList();
-        await _turns.Back(_names.LookAtChangedAsync(ids, new(_turns, isAwaited: true)));
-        var objects = ids.Select(_names.Find).OfType<NamingObject>().ToList();
-        var named = objects.SelectMany(obj => obj.Named.Keys).Distinct().ToList();
-        if (named.Count == 0) return new AttachmentsOwed(0, 0, 0, 0, 0, 0);
-        Wake();
-        var kept = _isBegun ? await _turns.Back(_offering.PlanAsync(() => named.Select(_records.Find).OfType<KeptRecord>())) : [];
-        var awaited = _isBegun ? await _turns.Back(AwaitedAsync(objects)) : [];
-        var owed = new AttachmentsOwed(0, 0, 0, 0, 0, 0);
-        foreach (var id in named) owed = Count(owed, id, kept, awaited.Contains(id));
-        return owed;
-    }, cancel);
+    /// <summary>The attachments that would be lost with an object: no other object here names them, and none of its peers shows them now.</summary>
+    public Task<IReadOnlyList<Attachment>> OnlyHereAsync(ContentHash of, CancellationToken cancel = default) =>
+        _turns.RunAsync<IReadOnlyList<Attachment>>(async () =>
+        {
+            if (!MayName(of) || _setup.IsOfOthers(of)) return [];
+            var files = await _turns.Back(NamedByAsync([of]));
+            await _turns.Back(_names.TryLookAtOwnAsync());
+            var peers = await _turns.Back(_setup.Peers.PeersAsync(of, _turns.Ended));
+            var asked = new List<(Attachment File, Task<Transfer> Answer)>();
+            foreach (var file in files.DistinctBy(file => file.Id).Where(file => !_names.All.Any(obj => obj.Id != of && obj.Named.ContainsKey(file.Id))))
+            {
+                var record = _records.Find(file.Id) is { IsWhole: true } noted ? noted : _records.AsStored(file.Id, null);
+                if (record is { IsWhole: true, Here: > 0 }) asked.Add((file, _offering.AskAsync(record, peers)));
+            }
+            await _turns.Back(Task.WhenAll(asked.Select(one => one.Answer)));
+            return [.. asked.Where(one => !one.Answer.Result.PeerHasAll).Select(one => one.File)];
+        }, cancel);
 
     /// <summary>Deletes the attachments that nothing names, without waiting for the daily looks.</summary>
     public Task<FreedAttachments> FreeAsync(CancellationToken cancel = default) => _turns.RunAsync(async () =>
     {
         var pace = new LookPace(_turns, isAwaited: true);
         await _turns.Back(MendNotesAsync(pace));
-        await _turns.Back(_names.LookAtChangedAsync(OwnMarked, pace));
+        await _turns.Back(_names.LookAtChangedAsync(_names.OwnMarked, pace));
         return await _turns.Back(_cleaning.FreeAsync(pace));
     }, cancel);
 
-    private bool IsElsewhere(Attachment one) => one.Size == 0 || _records.Find(one.Id)?.IsElsewhereSince(_probing.BelievedSince) == true;
+    private bool IsElsewhere(Attachment one) => one.Size == 0 || IsBelieved(_records.Find(one.Id));
+
+    private bool IsBelieved(KeptRecord? record) =>
+        record?.Peers.Any(yes => yes.HasAll && yes.Day >= _setup.Today - PeerAnswer.Period && yes.Restarts == _records.RestartsOf(yes.Peer)) == true;
+
+    // Brings the hints up to date. An app may ask many times a second, and a peer charges for joining a topic again and again.
+    private async Task ShowAsync(IEnumerable<ContentHash> ids)
+    {
+        if (!_isBegun) return;
+        var records = ids.Select(_records.Find).OfType<KeptRecord>().Where(record => record is { IsWhole: true, Here: > 0 }).ToList();
+        if (records.Count == 0) return;
+        var peersOf = await _turns.Back(_offering.PeersAsync(records));
+        await _turns.Back(Task.WhenAll([.. records.Where(record => !(_justShown.Contains(record.Id) && IsBelieved(record))).Select(AskAsync)]));
+
+        async Task AskAsync(KeptRecord record)
+        {
+            bool isShown = (await _turns.Back(_offering.AskAsync(record, peersOf(record)))).PeerHasAll;
+            if (isShown && _justShown.Add(record.Id)) _turns.After(ShownFor, () => _justShown.Remove(record.Id));
+        }
+    }
+
+    private async Task<List<Attachment>> NamedByAsync(IReadOnlyList<ContentHash> objects)
+    {
+        var found = new List<Attachment>();
+        foreach (var id in objects)
+            found.AddRange((await _turns.Back(_names.LookAtAsync(id, [], inFull: true))).References.SelectMany(map => Attachment.FindIn(map).Take(1)));
+        return [.. found.OrderBy(one => one.Name, StringComparer.Ordinal).ThenBy(one => one.Id)];
+    }
 
     private async Task<IReadOnlyList<ContentHash>> ObjectsAsync(ContentHash? of)
     {
         if (of is { } one) return [one];
         await _turns.Back(_search.CatchUpAsync(new(_turns, isAwaited: true)));
-        return OwnMarked;
+        return _names.OwnMarked;
     }
 
     // The state of a large object takes seconds to read. The key of a private one can come without an entry, and so without a mark.
     private bool MayName(ContentHash id) => NamingMarks.Has(_setup.Journal, id) || PrivateObjects.Is(_setup.Journal, id);
 
-    private AttachmentsOwed Count(AttachmentsOwed owed, ContentHash id, IReadOnlyList<KeyId> kept, bool isAwaited)
-    {
-        var record = _records.Find(id);
-        if (record is { IsWhole: true })
-        {
-            if (isAwaited || kept.Any(peer => _offering.IsPlanned(id, peer))) return owed with { ToOffer = owed.ToOffer + 1 };
-            return kept.Any(peer => record.AnswerOf(peer) is { IsFull: true }) ? owed with { Declined = owed.Declined + 1 } : owed;
-        }
-        if (_wants.Find(id) is not { } want || !(want.IsOpen || _wants.IsWantedByRule(want))) return owed;
-        long bytes = Math.Max(0, want.Size - (long)(record?.Here ?? 0) * Pieces.Bytes);
-        owed = owed with { ToFetch = owed.ToFetch + 1, BytesToFetch = owed.BytesToFetch + bytes };
-        bool isIdle = want.Running is null;
-        if (isIdle && !want.IsOpen && !_room.ForRule(0)(want)) return owed with { WithoutRoom = owed.WithoutRoom + 1 };
-        // The first short pauses are waited for: the peer may be fetching it itself.
-        bool isGivenUp = isIdle && !want.IsDue && (want.Rounds > 1 || want.Misses == 0);
-        return isGivenUp || !_isBegun ? owed with { Missing = owed.Missing + 1 } : owed;
-    }
-
-    // A peer that is no relay takes no offer: it fetches by its own rule. It is waited for as long as it goes on doing so.
-    private async Task<HashSet<ContentHash>> AwaitedAsync(List<NamingObject> objects)
-    {
-        var (now, awaited) = (_turns.Now, new HashSet<ContentHash>());
-        _waited = (_waited is var (first, last) && now - last < PeerWithin ? first : now, now);
-        bool isPatient = now - _waited.Value.First < PeerWithin || now - _probing.LastFound < PeerWithin;
-        foreach (var obj in objects)
-        {
-            if ((await _turns.Back(_setup.Peers.TakingPartAsync(obj.Id, _turns.Ended))).Count == 0) continue;
-            foreach (var (id, size) in obj.Named.ToList())
-            {
-                if (size > UsualFetchMax || _records.Find(id) is not { IsWhole: true } record) continue;
-                if (record.Pieces == 0 || record.Peers.Any(answer => answer.HasAll || answer.IsFull)) continue;
-                if (isPatient) _ = _probing.ProbeAsync(record, _setup.Today);
-                if (isPatient || _probing.IsRunning(id)) awaited.Add(id);
-            }
-        }
-        return awaited;
-    }
-
-    private static readonly long UsualFetchMax = new AttachmentSettings().FetchMax;
-    private static readonly TimeSpan ProbeWithin = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan PeerWithin = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ShownWithin = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ShownFor = TimeSpan.FromSeconds(1.5);
 }

@@ -12,7 +12,7 @@ internal sealed partial class AttachmentKeeper
     {
         var counts = _setup.Journal.Objects.ToDictionary(stored => stored.ObjectId, stored => stored.EntryCount);
         var (lacking, unread) = (new HashSet<ContentHash>(), 0);
-        foreach (var id in OwnMarked)
+        foreach (var id in _names.OwnMarked)
         {
             var naming = await _turns.Back(_names.ReadOnlyAsync(id, []));
             if (!naming.IsWhole && PrivateObjects.Is(_setup.Journal, id)) unread++;

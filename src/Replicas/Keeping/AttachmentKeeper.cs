@@ -22,7 +22,6 @@ internal sealed partial class AttachmentKeeper : IAttachmentKeeper
     private readonly DiskRoom _room;
     private readonly Fetching _fetching;
     private readonly Offering _offering;
-    private readonly Probing _probing;
     private readonly Cleaning _cleaning;
     private readonly Alarm _daily, _news, _joins;
     private readonly HashSet<ContentHash> _noticed = [];   // these two under their own locks
@@ -36,12 +35,11 @@ internal sealed partial class AttachmentKeeper : IAttachmentKeeper
     {
         (_setup, _turns, _records) = (setup, new(setup), new(setup.Journal));
         _wants = new(setup, _records, FetchSoon);
-        _names = new(setup, _turns, _records, _wants);
+        _names = new(setup, _turns, _records, _wants) { Named = Offer };
         _search = new(setup, _turns, _records);
-        _room = new(setup, _turns, _records, _wants, LookAgain);
         _offering = new(setup, _turns, _records, _names);
+        _room = new(setup, _turns, _records, _wants, _names, _offering, LookAgain);
         _fetching = new(setup, _turns, _records, _wants, _room, Offer);
-        _probing = new(setup, _turns, _records, _offering);
         _cleaning = new(setup, _turns, _records, _names, _wants, _search) { CatchUpAsync = LookAtNewsAsync };
         _daily = new(_turns, () => _turns.Start(_looking = LookAsync(_looking)));
         _news = new(_turns, () => _turns.Start(LookAtNewsAsync()));
@@ -182,9 +180,11 @@ internal sealed partial class AttachmentKeeper : IAttachmentKeeper
         Offer(record);
     }
 
-    private void Offer(KeptRecord record)
+    private void Offer(KeptRecord record) => Offer([record.Id]);
+
+    private void Offer(IReadOnlyList<ContentHash> ids)
     {
-        if (_isBegun) _turns.Start(_offering.PlanAsync(() => [record]));
+        if (_isBegun) _turns.Start(_offering.PlanAsync(() => ids.Select(_records.Find).OfType<KeptRecord>()));
     }
 
     private void Joined(KeyId peer)

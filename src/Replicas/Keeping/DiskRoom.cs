@@ -1,7 +1,6 @@
 using Hhs.Model.Hashing;
-using Hhs.Model.Identity;
 using Hhs.Model.Types.Attachments;
-using Hhs.Protocols.Mux;
+using Hhs.Protocols.Session;
 
 namespace Hhs.Actors.Attachments;
 
@@ -10,8 +9,10 @@ namespace Hhs.Actors.Attachments;
 /// <param name="turns">The keeper's thread.</param>
 /// <param name="records">The notes.</param>
 /// <param name="wants">Knows what is being read.</param>
+/// <param name="names">Knows which objects name an attachment.</param>
+/// <param name="offering">Asks peers.</param>
 /// <param name="gone">Called after attachments have given way.</param>
-internal sealed class DiskRoom(KeeperSetup setup, Turns turns, KeptRecords records, Wants wants, Action gone)
+internal sealed class DiskRoom(KeeperSetup setup, Turns turns, KeptRecords records, Wants wants, NamingObjects names, Offering offering, Action gone)
 {
     private readonly HashSet<ContentHash> _gaveWay = [];   // since the last daily look: fetched again, they would drive out others
     private TimeSpan? _pausedUntil;
@@ -49,11 +50,12 @@ internal sealed class DiskRoom(KeeperSetup setup, Turns turns, KeptRecords recor
     {
         await turns.Back(Task.WhenAny(before));
         long left = lacking(), lacked = left;
-        var peers = (await turns.Back(setup.Peers.RanksAsync(turns.Ended))).Where(IsAbove).Select(peer => peer.Key).ToList();
+        var peers = (await turns.Back(setup.Peers.PeersAsync(null, turns.Ended))).Where(IsAbove).ToList();
+        if (peers.Count > 0) await turns.Back(names.TryLookAtOwnAsync());
         foreach (var record in records.All().Where(record => record is { IsWhole: true, Here: > 0 }).OrderBy(record => record.Used))
         {
             if (left <= 0 || peers.Count == 0) break;
-            if (setup.IsHosted(record.Id) || !await turns.Back(IsAtAsync(record, peers)) || wants.IsOpen(record.Id)) continue;
+            if (setup.IsHosted(record.Id) || !await turns.Back(IsKeptAsync(record, peers)) || wants.IsOpen(record.Id)) continue;
             await turns.Back(setup.DropAsync(record.Id));
             _gaveWay.Add(record.Id);
             records.Forget(record.Id);
@@ -62,23 +64,21 @@ internal sealed class DiskRoom(KeeperSetup setup, Turns turns, KeptRecords recor
         if (left < lacked) gone();
     }
 
-    // An earlier answer is not enough: the peer shows it now. One that has no object that names the file is about to delete it.
-    private async Task<bool> IsAtAsync(KeptRecord record, List<KeyId> peers)
+    // The peer keeps its copy for as long as one of its objects names it, so it has to sync each that does here.
+    // A relay keeps an unnamed one for longer than this device would.
+    private async Task<bool> IsKeptAsync(KeptRecord record, List<NearPeer> peers)
     {
-        var takingPart = new List<KeyId>();
-        foreach (var obj in record.By) takingPart.AddRange(await turns.Back(setup.Peers.TakingPartAsync(obj, turns.Ended)));
-        foreach (var peer in peers.Intersect(takingPart).Where(peer => record.AnswerOf(peer) is { HasAll: true } && !wants.IsOpen(record.Id)).ToList())
-        {
-            var transfer = await turns.Back(setup.Peers.OfferAsync(record.Id, peer, turns.Ended));
-            if (transfer.PeerHasAll) return true;
-            if (transfer.Outcome == TransferOutcome.Silent) peers.Remove(peer);
-            else records.Change(record.Id, old => old.With(new(peer, setup.Today, Noes: 1)));
-        }
-        return false;
+        var namers = names.NamersOf(record);
+        var keepers = peers.FindAll(peer => record.AnswerOf(peer.Key) is { HasAll: true } && (namers.Count > 0 || peer.IsRelay));
+        foreach (var obj in namers.TakeWhile(_ => keepers.Count > 0))
+            keepers = [.. keepers.IntersectBy(await turns.Back(setup.Peers.TakingPartAsync(obj, turns.Ended)), peer => peer.Key)];
+        if (wants.IsOpen(record.Id) || !(await turns.Back(offering.AskAsync(record, keepers))).PeerHasAll) return false;
+        await turns.Back(names.TryLookAtOwnAsync());   // it may have been moved meanwhile
+        return names.NamersOf(record).SetEquals(namers);
     }
 
     // Two full devices that dial each other could each delete a copy for the other's sake, at the same moment. This order has no circles.
-    private bool IsAbove((CopyRank Rank, KeyId Key) peer) => peer.Rank == setup.Rank ? peer.Key > setup.Identity.KeyId : peer.Rank > setup.Rank;
+    private bool IsAbove(NearPeer peer) => peer.Rank == setup.Rank ? peer.Key > setup.Identity.KeyId : peer.Rank > setup.Rank;
 
     /// <summary>Pause of fetching without room.</summary>
     public static readonly TimeSpan TryAgainAfter = TimeSpan.FromMinutes(1);

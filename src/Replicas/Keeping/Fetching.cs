@@ -184,7 +184,7 @@ internal sealed class Fetching
         var old = _records.Find(want.Id);
         if (old is { Pieces: null }) return Over();   // it is being added here
         if (_records.AsStored(want.Id, old) is not { } record) return _records.IsOtherObject(want.Id) && Over();
-        if (from is { } peer && record.IsWhole) record = record.With(new(peer, _setup.Today));
+        if (from is { } peer && record.IsWhole) record = record.With(_records.Answer(peer, _setup.Today));
         var namers = record.By.Union(by).Union(want.By.Select(obj => obj.Id)).ToList();
         if (namers.Count > record.By.Count) record = record with { Looks = 0, By = namers };
         bool isSmall = record.Pieces <= Pieces.CountOf(Math.Min(_setup.Settings.FetchMax, Pieces.FileBytesMax));

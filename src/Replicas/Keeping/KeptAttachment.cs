@@ -19,6 +19,12 @@ internal sealed record KeptAttachment(Attachment Attachment, long Here, bool IsE
 /// <param name="WithoutRoom">Those to fetch for which this device has no room.</param>
 internal sealed record AttachmentsOwed(int ToFetch, long BytesToFetch, int Missing, int ToOffer, int Declined, int WithoutRoom)
 {
+    /// <summary>Attachments that no connected peer has, or is about to fetch.</summary>
+    public int OnlyHere { get; init; }
+
+    /// <summary>Whether relays are still being told which attachments are needed.</summary>
+    public bool IsReminding { get; init; }
+
     /// <summary>Whether nothing more can be done with the peers that are connected.</summary>
-    public bool IsDone => ToFetch == Missing + WithoutRoom && ToOffer == 0;
+    public bool IsDone => ToFetch == Missing + WithoutRoom && ToOffer == 0 && !IsReminding;
 }

@@ -34,12 +34,18 @@ internal sealed record KeptRecord(ContentHash Id)
 
     public bool IsWhole => Here >= Pieces;
 
-    /// <summary>Whether a peer has shown to have all of it, on some day or later, and has not denied it since.</summary>
-    public bool IsElsewhereSince(int day) => Pieces == 0 || Peers.Any(peer => peer.HasAll && peer.Day >= day);
-
     public PeerAnswer? AnswerOf(KeyId peer) => Peers.FirstOrDefault(answer => answer.Peer == peer);
 
     public KeptRecord With(PeerAnswer answer) => this with { Peers = [.. Peers.Where(old => old.Peer != answer.Peer).TakeLast(PeersMax - 1), answer] };
+
+    /// <summary>With the outcome of an offer. The same answer twice on one day is no news, and no reason for a longer pause.</summary>
+    public KeptRecord With(PeerAnswer yes, TransferOutcome outcome)
+    {
+        var old = AnswerOf(yes.Peer);
+        int noes = old is { HasAll: false } ? old.Noes + (old.IsOld(Id, yes.Day) ? 1 : 0) : 1;
+        var answer = outcome == TransferOutcome.Whole ? yes : yes with { Noes = noes, IsFull = outcome == TransferOutcome.Declined };
+        return answer == old ? this : With(answer);
+    }
 
     public byte[] ToBytes() => JsonText.Write(Literal.Map.Of(
         ("by", new Literal.Array([.. By.Select(id => (Literal)id.ToString())])),
@@ -47,7 +53,7 @@ internal sealed record KeptRecord(ContentHash Id)
         ("here", Here),
         ("looked", Looked),
         ("looks", Looks),
-        ("peers", new Literal.Array([.. Peers.Select(one => (Literal)new Literal.Array(one.Peer.ToString(), one.Day, one.Noes, one.IsFull))])),
+        ("peers", new Literal.Array([.. Peers.Select(one => (Literal)new Literal.Array(one.Peer.ToString(), one.Day, one.Noes, one.IsFull, one.Restarts))])),
         ("pieces", Pieces ?? -1),
         ("used", Used)));
 
@@ -60,8 +66,9 @@ internal sealed record KeptRecord(ContentHash Id)
         foreach (var one in by.Items) if (ContentHash.TryParse((one as Literal.String)?.Value, out var namer)) namers.Add(namer);
         foreach (var one in peers.Items)
         {
-            if (one is not Literal.Array { Items: [Literal.String key, Literal.Number day, Literal.Number noes, Literal.Boolean isFull, ..] }) continue;
-            if (KeyId.TryParse(key.Value, out var peer)) answers.Add(new(peer, (int)day.Value, (int)noes.Value, isFull.Value));
+            if (one is not Literal.Array { Items: [Literal.String key, Literal.Number day, Literal.Number noes, Literal.Boolean isFull, ..] } all) continue;
+            int restarts = all.Items is [_, _, _, _, Literal.Number count, ..] ? (int)count.Value : 0;
+            if (KeyId.TryParse(key.Value, out var peer)) answers.Add(new(peer, (int)day.Value, (int)noes.Value, isFull.Value, restarts));
         }
         return new(id)
         {
@@ -86,7 +93,8 @@ internal sealed record KeptRecord(ContentHash Id)
 /// <param name="Day">When, in days since 1970.</param>
 /// <param name="Noes">Refusals in a row; 0 if it has shown to have all pieces.</param>
 /// <param name="IsFull">Whether it is a relay without room.</param>
-internal sealed record PeerAnswer(KeyId Peer, int Day, int Noes = 0, bool IsFull = false)
+/// <param name="Restarts">The peer's <see cref="KeptRecords.RestartsOf"/> then.</param>
+internal sealed record PeerAnswer(KeyId Peer, int Day, int Noes = 0, bool IsFull = false, int Restarts = 0)
 {
     public bool HasAll => Noes == 0;
 

@@ -1,8 +1,10 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
 using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Attachments;
+using Hhs.Protocols.Session;
 
 namespace Hhs.Actors.Attachments;
 
@@ -43,6 +45,27 @@ internal sealed class KeptRecords(IJournal journal)
     public void Change(ContentHash id, Func<KeptRecord, KeptRecord> change)
     {
         if (Find(id) is { } old && change(old) is var changed && changed != old) Put(changed);
+    }
+
+    /// <summary>A peer's yes on some day.</summary>
+    public PeerAnswer Answer(KeyId peer, int day) => new(peer, day, Restarts: RestartsOf(peer));
+
+    /// <summary>How often a peer that this device stays connected to was found restarted. Answers from before the last time are void.</summary>
+    public int RestartsOf(KeyId peer) => journal.TryGetSetting(StoreKeys.AttachmentsPeer + peer, out var seen) ? BitConverter.ToInt32(seen.Span) : 0;
+
+    /// <summary>Counts a restart if the peer's instance is new. With a relay the first one counts, too: earlier releases noted none.</summary>
+    public void CountRestart(NearPeer peer)
+    {
+        var (key, instance) = (StoreKeys.AttachmentsPeer + peer.Key, BitConverter.GetBytes(peer.Instance));
+        bool isKnown = journal.TryGetSetting(key, out var seen);
+        if (isKnown && seen.Span.EndsWith(instance)) return;
+        try
+        {
+            journal.PutSetting(key, (byte[])[.. BitConverter.GetBytes(isKnown || peer.IsRelay ? RestartsOf(peer.Key) + 1 : 0), .. instance]);
+        }
+        catch (JournalException)   // a full store must go on asking its peers, in order to make room
+        {
+        }
     }
 
     /// <summary>The note as the log would have it, not stored yet. Null if the object is not here, or is no attachment.</summary>

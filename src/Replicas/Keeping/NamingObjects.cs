@@ -22,9 +22,22 @@ internal sealed class NamingObjects(KeeperSetup setup, Turns turns, KeptRecords 
     /// <summary>This device's own objects that were looked into.</summary>
     public IReadOnlyCollection<NamingObject> All => _objects.Values;
 
+    /// <summary>This device's own objects that may name attachments.</summary>
+    public IReadOnlyList<ContentHash> OwnMarked => [.. NamingMarks.In(setup.Journal).Union(_objects.Keys).Where(id => !setup.IsOfOthers(id))];
+
+    /// <summary>Told of attachments that are here, and have got a new name.</summary>
+    public required Action<IReadOnlyList<ContentHash>> Named { get; init; }
+
     public NamingObject? Find(ContentHash id) => _objects.GetValueOrDefault(id);
 
     public bool IsNamed(ContentHash attachment) => _objects.Values.Any(obj => obj.Named.ContainsKey(attachment));
+
+    /// <summary>The objects that name an attachment. One that could not be read whole counts if it has ever done so.</summary>
+    public HashSet<ContentHash> NamersOf(KeptRecord record) =>
+        [.. _objects.Values.Where(obj => obj.Named.ContainsKey(record.Id) || (!obj.IsWhole && record.By.Contains(obj.Id))).Select(obj => obj.Id)];
+
+    /// <summary>Looks at the own objects that have changed. It does not throw: a full store refuses notes, and the names are read all the same.</summary>
+    public Task TryLookAtOwnAsync() => Task.WhenAny(LookAtChangedAsync(OwnMarked, new(turns, isAwaited: true)));
 
     /// <summary>Looks at what is new in an object.</summary>
     public Task<NamingMessages.Naming> LookAtNewsAsync(ContentHash id) => InOrderAsync(id, obj => new(obj.Version, [], InFull: false));
@@ -107,6 +120,7 @@ internal sealed class NamingObjects(KeeperSetup setup, Turns turns, KeptRecords 
         obj.Version = null;
         foreach (var record in named) records.Put(record with { Looks = 0, By = [.. record.By.Union([obj.Id])] });
         (obj.Version, obj.IsWhole) = (naming.Version, naming.IsWhole);
+        if (named.Count > 0) Named(named.ConvertAll(record => record.Id));
     }
 
     private Dictionary<ContentHash, long> SizesIn(NamingMessages.Naming naming)

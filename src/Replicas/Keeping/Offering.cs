@@ -1,10 +1,16 @@
+using Hhs.Actors.Audiences;
 using Hhs.Actors.Journal;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
+using Hhs.Protocols.Session;
 
 namespace Hhs.Actors.Attachments;
 
-/// <summary>Offers to the peers that this device stays connected to, and reminders that keep a relay from dropping what is still named.</summary>
+/// <summary>Offers of attachments, and reminders that keep a relay from dropping what is still named.</summary>
+/// <remarks>
+/// An offer is also the one way to learn whether a peer has an attachment: a relay takes what it lacks, and other peers say yes or no.
+/// The notes keep the answers as hints, which plan offers and are shown. A deletion and "synced" rely on <see cref="AskAsync"/> alone.
+/// </remarks>
 internal sealed class Offering
 {
     private readonly KeeperSetup _setup;
@@ -12,9 +18,9 @@ internal sealed class Offering
     private readonly KeptRecords _records;
     private readonly NamingObjects _names;
     private readonly Alarm _alarm;
-    private readonly PriorityQueue<(ContentHash Id, KeyId Peer), (int Silences, int Pieces, long Number)> _due = new();
-    private readonly HashSet<(ContentHash Id, KeyId Peer)> _planned = [];   // due or running
-    private readonly Dictionary<KeyId, int> _silences = [];   // in a row, of peers that are kept
+    private readonly PriorityQueue<(ContentHash Id, KeyId Peer), (bool CanWait, int Silences, int Pieces, long Number)> _due = new();
+    private readonly Dictionary<(ContentHash Id, KeyId Peer), TaskCompletionSource<TransferOutcome>> _planned = [];   // due or running
+    private readonly Dictionary<KeyId, int> _silences = [];   // in a row
     private readonly HashSet<KeyId> _resting = [];   // silent since the last plan
     private readonly HashSet<KeyId> _reminding = [];
     private long _number;
@@ -29,44 +35,87 @@ internal sealed class Offering
     /// <summary>Whether the names are known, so that reminders leave none out.</summary>
     public bool MayRemind { get; set; }
 
-    public bool IsPlanned(ContentHash id, KeyId peer) => _planned.Contains((id, peer));
+    public bool IsPlanned(ContentHash id, KeyId peer) => _planned.ContainsKey((id, peer));
 
     /// <summary>Goes through all notes after a pause.</summary>
     public void PlanAll(TimeSpan after) => _alarm.Set(after);
 
-    /// <summary>Begins the offers that are due of some attachments; answers the peers.</summary>
-    public async Task<IReadOnlyList<KeyId>> PlanAsync(Func<IEnumerable<KeptRecord>> records)
+    /// <summary>Begins the offers of some attachments that are due to the peers that this device stays connected to; answers those peers.</summary>
+    public async Task<IReadOnlyList<NearPeer>> PlanAsync(Func<IEnumerable<KeptRecord>> records)
     {
-        var (peers, today) = (await _turns.Back(_setup.Peers.KeptAsync(_turns.Ended)), _setup.Today);
-        foreach (var record in peers.Count == 0 ? [] : records().Where(record => record is { IsWhole: true, Here: > 0, Looks: 0 }))
-        {
-            foreach (var peer in peers.Where(peer => !_resting.Contains(peer) && record.AnswerOf(peer)?.IsOld(record.Id, today) != false))
-            {
-                if (_planned.Add((record.Id, peer))) _due.Enqueue((record.Id, peer), (_silences.GetValueOrDefault(peer), record.Here, _number++));
-            }
-        }
-        BeginDue();
-        return peers;
+        var kept = await _turns.Back(KeptAsync());
+        if (kept.Count == 0) return kept;
+        var restarts = kept.DistinctBy(peer => peer.Key).ToDictionary(peer => peer.Key, peer => _records.RestartsOf(peer.Key));
+        var due = records().Where(record => record is { IsWhole: true, Here: > 0, Looks: 0 } && kept.Any(IsDue(record))).ToList();
+        var peersOf = await _turns.Back(PeersAsync(due, kept));
+        foreach (var record in due) foreach (var peer in peersOf(record).Where(IsDue(record))) _ = Plan(record, peer.Key, isUrgent: false);
+        return kept;
+
+        Func<NearPeer, bool> IsDue(KeptRecord record) => peer => restarts.TryGetValue(peer.Key, out int count) && !Stands(record, peer, count);
     }
+
+    /// <summary>The connected peers that may download each of some attachments, or have had it. See <see cref="AttachmentAudience"/>.</summary>
+    public async Task<Func<KeptRecord, IEnumerable<NearPeer>>> PeersAsync(IReadOnlyList<KeptRecord> records, IReadOnlyList<NearPeer>? kept = null)
+    {
+        kept ??= await _turns.Back(KeptAsync());
+        bool isForAll = records.Any(record => record.By.Count == 0) && !AttachmentAudience.HasAllowLists(_setup.Journal);
+        var takingPart = new Dictionary<ContentHash, IReadOnlyList<NearPeer>>();
+        foreach (var obj in records.SelectMany(record => record.By).Distinct()) takingPart[obj] = await _turns.Back(_setup.Peers.PeersAsync(obj, _turns.Ended));
+        return record => record.By.SelectMany(obj => takingPart[obj])
+            .Concat(kept.Where(peer => (isForAll && record.By.Count == 0) || record.AnswerOf(peer.Key) is { HasAll: true }));
+    }
+
+    /// <summary>Asks now whether one of some peers has all of an attachment: each relay, and the others until one has.</summary>
+    /// <returns>The outcome is silent or declined if that of a relay is.</returns>
+    public async Task<Transfer> AskAsync(KeptRecord record, IEnumerable<NearPeer> peers, bool isUrgent = true)
+    {
+        var (isFound, ofRelay) = (false, default(TransferOutcome?));
+        var likeliestFirst = peers.DistinctBy(peer => peer.Key).OrderByDescending(peer => (peer.IsRelay, record.AnswerOf(peer.Key) is { HasAll: true }));
+        foreach (var peer in likeliestFirst.Take(PeersMax).TakeWhile(peer => peer.IsRelay || !isFound))
+        {
+            // A relay takes part of a file before it declines it, so that question is not cheap.
+            bool isFull = record.AnswerOf(peer.Key) is { IsFull: true } && Stands(record, peer, _records.RestartsOf(peer.Key));
+            var outcome = isFull ? TransferOutcome.Declined : await _turns.Back(Plan(record, peer.Key, isUrgent));
+            isFound |= outcome == TransferOutcome.Whole;
+            if (peer.IsRelay && outcome is TransferOutcome.Silent or TransferOutcome.Declined) ofRelay = outcome;
+        }
+        return new(ofRelay ?? (isFound ? TransferOutcome.Whole : TransferOutcome.No), isFound);
+    }
+
+    private async Task<IReadOnlyList<NearPeer>> KeptAsync()
+    {
+        var kept = await _turns.Back(_setup.Peers.PeersAsync(null, _turns.Ended));
+        foreach (var sessions in kept.GroupBy(peer => peer.Key)) _records.CountRestart(sessions.MaxBy(peer => peer.Instance)!);
+        return kept;
+    }
+
+    // A relay that has restarted may have lost its disk. Other peers fetch by themselves what they lack.
+    private bool Stands(KeptRecord record, NearPeer peer, int restarts) =>
+        record.AnswerOf(peer.Key) is { } answer && !answer.IsOld(record.Id, _setup.Today) && (answer.Restarts == restarts || !peer.IsRelay);
 
     private async Task PlanAllAsync()
     {
         _resting.Clear();
-        foreach (var peer in await _turns.Back(PlanAsync(_records.All)))
-        {
-            if (MayRemind && _reminding.Add(peer)) _turns.Start(RemindAsync(peer));
-        }
+        var kept = (await _turns.Back(PlanAsync(_records.All))).Select(peer => peer.Key).ToList();
+        foreach (var peer in _silences.Keys.Except(kept).ToList()) _silences.Remove(peer);
+        foreach (var peer in kept) if (MayRemind && _reminding.Add(peer)) _turns.Start(RemindAsync(peer));
     }
 
+    private Task<TransferOutcome> Plan(KeptRecord record, KeyId peer, bool isUrgent)
+    {
+        if (_planned.TryGetValue((record.Id, peer), out var answer)) return answer.Task;
+        _planned[(record.Id, peer)] = answer = new();
+        _due.Enqueue((record.Id, peer), (!isUrgent, _silences.GetValueOrDefault(peer), record.Here, _number++));
+        if (_due.Count == 1 || isUrgent) _turns.Post(BeginDue);
+        return answer.Task;
+    }
+
+    // Urgent questions have places of their own, since three videos can take hours.
     private void BeginDue()
     {
-        while (_running < AtOnce && _due.TryDequeue(out var offer, out _))
+        while (_due.TryPeek(out var offer, out var order) && _running < (order.CanWait ? AtOnce : 2 * AtOnce))
         {
-            if (_resting.Contains(offer.Peer))
-            {
-                _planned.Remove(offer);
-                continue;
-            }
+            _due.Dequeue();
             _running++;
             _turns.Start(OfferAsync(offer.Id, offer.Peer));
         }
@@ -74,24 +123,21 @@ internal sealed class Offering
 
     private async Task OfferAsync(ContentHash id, KeyId peer)
     {
-        bool isAnswered = false;
+        var outcome = TransferOutcome.Silent;
         try
         {
             await _turns.Pause(TimeSpan.Zero);
-            var transfer = await _turns.Back(_setup.Peers.OfferAsync(id, peer, _turns.Ended));
-            if (transfer.Outcome == TransferOutcome.Silent) return;
-            _records.Change(id, record =>
-            {
-                int noes = transfer.PeerHasAll ? 0 : (record.AnswerOf(peer)?.Noes ?? 0) + 1;
-                return record.With(new(peer, _setup.Today, noes, IsFull: transfer.Outcome == TransferOutcome.Declined));
-            });
-            isAnswered = true;
-            _silences.Remove(peer);
+            if (_resting.Contains(peer)) return;
+            var answer = _records.Answer(peer, _setup.Today);
+            outcome = (await _turns.Back(_setup.Peers.OfferAsync(id, peer, _turns.Ended))).Outcome;
+            if (outcome != TransferOutcome.Silent) _records.Change(id, record => record.With(answer, outcome));
         }
         finally
         {
-            if (!isAnswered) Rest(peer);
-            _planned.Remove((id, peer));
+            if (outcome == TransferOutcome.Silent) Rest(peer);
+            else _silences.Remove(peer);
+            _planned.Remove((id, peer), out var asked);
+            asked!.SetResult(outcome);
             _running--;
             BeginDue();
         }
@@ -112,8 +158,10 @@ internal sealed class Offering
             var (key, today) = (StoreKeys.AttachmentsReminded + peer, _setup.Today);
             int? last = _setup.Journal.TryGetSetting(key, out var day) && day.Length == sizeof(int) ? BitConverter.ToInt32(day.Span) : null;
             if (last == today || _names.All.All(obj => obj.Named.Count == 0)) return;
-            var due = _names.All.SelectMany(obj => obj.Named.Keys).Where(id => PeerAnswer.HasOwnDay(id, last ?? today, today)).Distinct().ToList();
-            foreach (var id in due.Where(id => _records.Find(id) is not { IsWhole: true }))
+            // The first time, all are due that are too large to be fetched: no transfer will count as their use.
+            var due = _names.All.Where(obj => !IsKeptFrom(obj.Id, peer)).SelectMany(obj => obj.Named)
+                .Where(file => last is { } before ? PeerAnswer.HasOwnDay(file.Key, before, today) : file.Value > _setup.Settings.FetchMax);
+            foreach (var id in due.Select(file => file.Key).Distinct().ToList().Where(id => _records.Find(id) is not { IsWhole: true }))
             {
                 if (await _turns.Back(_setup.Peers.RemindAsync(id, peer, _turns.Ended))) continue;
                 Rest(peer);
@@ -127,6 +175,10 @@ internal sealed class Offering
         }
     }
 
+    private bool IsKeptFrom(ContentHash obj, KeyId peer) =>
+        _setup.Journal.TryGetSetting(StoreKeys.Audience + obj, out var text) && Audience.Read(text.Span) is Audience.Keys(var keys) && !keys.Contains(peer);
+
     private const int AtOnce = 3;
+    private const int PeersMax = 8;
     private const int RestMinutesMax = 10;
 }

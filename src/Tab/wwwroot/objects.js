@@ -53,6 +53,7 @@ export class ReplicatedObject {
   invite(options) { return options?.right || options?.for || options?.expires ? this.ask('members.invite', options) : this.ask('peer.invite'); }
   offer(to) { return this.ask('object.offer', { to }); }
   drop() { return this.ask('object.drop'); }
+  dropIfSynced() { return this.ask('object.drop', { ifSynced: true }); }
   original(version) { return this.ask('object.original', { version }); }
   whenSynced() { return this.ask('object.whenSynced'); }
 

@@ -12,6 +12,7 @@ using Hhs.Model.Types.Attachments;
 using Hhs.Model.Types.Record;
 using Hhs.Peer;
 using Hhs.Protocols.Mux;
+using Hhs.Protocols.Session;
 
 namespace Hhs.Browser.Tests.Keeping;
 
@@ -137,13 +138,16 @@ internal sealed class KeeperBench : IAttachmentHost, IAttachmentPeers
     Task<T> IAttachmentHost.AskAsync<T>(ContentHash id, object message, CancellationToken cancel) => Peer.AskAsync<T>(id, message, cancel);
 
     Task<IReadOnlyList<KeyId>> IAttachmentPeers.TakingPartAsync(ContentHash id, CancellationToken cancel) =>
-        Task.FromResult<IReadOnlyList<KeyId>>([.. Peers.Where(peer => peer.TakesPart).Select(peer => peer.Key)]);
+        Task.FromResult<IReadOnlyList<KeyId>>([.. Peers.Where(peer => peer.Syncs(id)).Select(peer => peer.Key)]);
 
     Task<IReadOnlyList<KeyId>> IAttachmentPeers.KeptAsync(CancellationToken cancel) =>
         Task.FromResult<IReadOnlyList<KeyId>>([.. Peers.Where(peer => peer.IsRelay).Select(peer => peer.Key)]);
 
-    Task<IReadOnlyList<(CopyRank Rank, KeyId Key)>> IAttachmentPeers.RanksAsync(CancellationToken cancel) =>
-        Task.FromResult<IReadOnlyList<(CopyRank, KeyId)>>([.. Peers.Where(peer => peer.IsRelay).Select(peer => (peer.Rank, peer.Key))]);
+    Task<IReadOnlyList<NearPeer>> IAttachmentPeers.PeersAsync(ContentHash? takingPartIn, CancellationToken cancel) => Task.FromResult<IReadOnlyList<NearPeer>>(
+    [
+        .. Peers.Where(peer => takingPartIn is { } id ? peer.Syncs(id) : peer.IsRelay)
+            .Select(peer => new NearPeer(peer.Key, IsThroughDoor: false, TimeSpan.Zero, peer.IsRelay ? peer.Rank : CopyRank.Listening, peer.Starts)),
+    ]);
 
     async Task<Transfer> IAttachmentPeers.FetchAsync(ContentHash attachment, int piecesMax, KeyId from, CancellationToken cancel)
     {
@@ -173,7 +177,8 @@ internal sealed class KeeperBench : IAttachmentHost, IAttachmentPeers
         Calls.Add((what, id, peer));
         var answered = new TaskCompletionSource();
         using var cancelled = cancel.Register(() => answered.TrySetCanceled(cancel));
-        using var timer = Clock.CreateTimer(_ => answered.TrySetResult(), null, TimeSpan.FromSeconds(peer.IsSilent ? 30 : 0.01), Timeout.InfiniteTimeSpan);
+        var after = peer.IsSilent ? TimeSpan.FromSeconds(30) : peer.AnswersIn;
+        using var timer = Clock.CreateTimer(_ => answered.TrySetResult(), null, after, Timeout.InfiniteTimeSpan);
         await answered.Task.ConfigureAwait(false);
         return peer;
     }
@@ -200,4 +205,19 @@ internal sealed record ScriptedPeer(KeyId Key, bool IsRelay)
     public bool IsSilent { get; set; }
 
     public bool IsFull { get; set; }
+
+    public TimeSpan AnswersIn { get; set; } = TimeSpan.FromSeconds(0.01);
+
+    /// <summary>Objects in which it takes no part.</summary>
+    public HashSet<ContentHash> Lacks { get; } = [];
+
+    public ulong Starts { get; private set; }
+
+    public bool Syncs(ContentHash id) => TakesPart && !Lacks.Contains(id);
+
+    public void LoseDisk()
+    {
+        Has.Clear();
+        Starts++;
+    }
 }

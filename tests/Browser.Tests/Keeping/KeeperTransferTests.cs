@@ -53,7 +53,7 @@ public sealed class KeeperTransferTests : IDisposable
         Assert.All(photos, photo => Assert.True(_bench.Has(photo) && _bench.Run(_bench.Keeper.IsElsewhereAsync(photo, default))));
         _bench.Start();
         _bench.Pass(days: 0.5);
-        Assert.Equal(6, _bench.Calls.Count);
+        Assert.Equal((6, 12), (_bench.Ids("fetch").Count(), _bench.Calls.Count));   // and one question for each status
     }
 
     [Fact]
@@ -189,7 +189,7 @@ public sealed class KeeperTransferTests : IDisposable
     }
 
     [Fact]
-    public void A_peer_is_asked_again_the_next_day_whether_it_has_a_photo_and_an_absent_one_is_believed_for_a_month()
+    public void A_peer_is_asked_again_whether_it_has_a_photo_and_an_absent_one_is_believed_for_a_month()
     {
         var (map, photo) = (_bench.NewMap(), _bench.AddElsewhere());
         var peer = _bench.Connect(having: photo);
@@ -221,10 +221,10 @@ public sealed class KeeperTransferTests : IDisposable
         _bench.Start();
         _bench.Join(relay);
         _bench.Pass(seconds: 600);
-        Assert.Single(_bench.Calls);
+        Assert.Equal([("offer", photo.Id), ("remind", film.Id)], _bench.Calls.Select(call => (call.What, call.Id)));
         _bench.Pass(days: 90);
         Assert.Equal([photo.Id, photo.Id, photo.Id, photo.Id], _bench.Ids("offer"));
-        Assert.Equal([film.Id, film.Id, film.Id], _bench.Ids("remind"));
+        Assert.Equal([film.Id, film.Id, film.Id, film.Id], _bench.Ids("remind"));
     }
 
     [Fact]
@@ -244,7 +244,7 @@ public sealed class KeeperTransferTests : IDisposable
     {
         var (map, peer, photo) = (_bench.NewMap(), _bench.Connect(), _bench.Add());
         _bench.Put(map, "fern", photo);
-        Assert.Equal(1, _bench.Run(_bench.Keeper.OwedAsync(map.Id)).ToOffer);
+        Assert.Equal(1, _bench.Run(_bench.Keeper.OwedAsync(map.Id, new())).ToOffer);
         Assert.False(_bench.Run(_bench.Keeper.IsElsewhereAsync(photo, default)));
         peer.Has.Add(photo.Id);
         _bench.Pass(seconds: 1);

@@ -102,6 +102,45 @@ public sealed class KeptTogetherTests
         Assert.Equal(Bytes[..100], await ReadAsync(ann.Attachments, photo));
     }
 
+    [Theory(Timeout = Hang.Test)]
+    [InlineData(false), InlineData(true)]
+    public async Task A_checked_drop_names_a_video_that_no_peer_has_and_deletes_once_one_has_it(bool isPage)
+    {
+        var patient = Listening with { Objects = new() { FetchTimeout = Hang.Wait } };
+        await using var laptop = await HhsNode.StartAsync(patient with { Attachments = new() { FetchMax = 0 } });
+        await using var node = isPage ? null : await HhsNode.StartAsync(new() { Peers = [laptop.Address()] });
+        await using var page = isPage ? new LoopPeer(new MemoryJournal(), WebSocketFrames.ConnectAsync) : null;
+        page?.AddPeer(laptop.Address());
+        var album = isPage ? new RecordHandle(await page!.CreateAsync(RecordPayloads.Create("album"))) : await node!.CreateRecordAsync();
+        var video = await (isPage ? new(page!) : node!.Attachments).AddAsync(new MemoryStream(Bytes), "wedding.mp4");
+        await album.SetAsync("video", video.ToLiteral());
+        await laptop.OpenAsync(album.Id);
+        await Eventually.Holds(async () => await album.Object.ProgressAsync() is { Peers: 1, Untaken: 0 }, "the laptop has the album");
+        Assert.Contains("wedding.mp4", (await Assert.ThrowsAsync<HhsException>(DropAsync)).Message, StringComparison.Ordinal);
+
+        Assert.Equal(Bytes, await ReadAsync(laptop.Attachments, video));
+        await DropAsync();
+        Assert.False((page?.Journal ?? node!.Journal).Contains(album.Id, album.Id));
+
+        Task DropAsync() => isPage ? page!.DropIfSyncedAsync(album.Id) : node!.DropIfSyncedAsync(album.Id);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_relay_that_has_lost_its_disk_gets_the_photos_again_from_a_device_that_runs_on()
+    {
+        var hosting = Listening with { Relay = new() { Enabled = true }, Identity = SecretKey.Generate(SystemRandom.Instance) };
+        await using var ann = await HhsNode.StartAsync(new());
+        var photo = await ann.Attachments.AddAsync(new MemoryStream(Bytes[..100]), "fern.jpg");
+        await (await ann.CreateRecordAsync()).SetAsync("fern", photo.ToLiteral());
+        for (int disk = 0; disk < 2; disk++)
+        {
+            await using var relay = await HhsNode.StartAsync(hosting);
+            ann.AddPeer(relay.Address());
+            await Eventually.Holds(() => relay.Journal.ReadIndex(photo.Id).Count() == 2, "the relay has the photo");
+            await Eventually.Holds(() => new KeptRecords(ann.Journal).Find(photo.Id)!.Peers is [{ HasAll: true }], "Ann has noted that");
+        }
+    }
+
     [Fact(Timeout = Hang.Test)]
     public async Task A_relay_drops_no_attachment_that_its_operators_own_object_names()
     {

@@ -24,6 +24,25 @@ public sealed class DropCommandTests
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task A_file_that_the_peer_has_not_fetched_is_told_by_a_sync_and_named_by_a_drop()
+    {
+        using DataFolder phone = new(), laptop = new();
+        string id = await laptop.CreateSetAsync("album"), config = laptop.Write("small.conf", "hhs.attachments.fetch-max = 0");
+        await using var serving = laptop.StartHere("serve", "--listen", "ws://127.0.0.1:0", "--json", "--config", config);
+        string address = JsonDocument.Parse(await serving.LineWithAsync("listening")).RootElement.GetProperty("addresses")[0].GetString()!;
+        string[] sync = ["join", id, "--name", "album", "--peer", address, "--until-synced", "--json"];
+        Assert.Equal(0, (await phone.HhsAsync(sync)).Code);
+        Assert.Equal(0, (await phone.HhsAsync("add", "album", "--file", phone.Write("wedding.mp4", "a video"))).Code);
+
+        var synced = await phone.HhsAsync(sync);
+        Assert.Equal(1, synced.Json[^1].GetProperty("attachments").GetProperty("onlyHere").GetInt32());
+        var refused = await phone.HhsAsync("drop", "album", "--whole");
+        Assert.Equal(1, refused.Code);
+        Assert.Contains("the last copy: wedding.mp4", refused.Errors);
+        Assert.Equal(0, (await phone.HhsAsync("drop", "album", "--whole", "--lose-changes")).Code);
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task A_running_node_deletes_at_once_what_a_connected_peer_has()
     {
         using DataFolder alice = new(), bob = new();

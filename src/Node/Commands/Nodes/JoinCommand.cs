@@ -190,6 +190,7 @@ internal static class JoinCommand
             arrival.End();
         }
         AttachmentWait.Warn(context.Report, owed);
+        bool isSynced = isTaken && owed.ToOffer == 0;
         await node.HandOverAsync([]);
         if (isNew) await node.WhenIntroducedAsync(cancel);   // the inviter may be off when this device is next on
         var ended = await EndedAccess.OfAsync(node.Keeper.Home, status);
@@ -197,13 +198,13 @@ internal static class JoinCommand
         {
             var json = new JsonObject
             {
-                ["event"] = isTaken ? "synced" : "unconfirmed", ["id"] = id.ToString(), ["entries"] = status.Entries,
+                ["event"] = isSynced ? "synced" : "unconfirmed", ["id"] = id.ToString(), ["entries"] = status.Entries,
                 ["frontier"] = Output.JsonLine.Array(status.Frontier, h => h.ToString()),
             };
             if (ended is not null) json["ended"] = ended.Json();
             if (AttachmentWait.Json(owed) is { } left) json["attachments"] = left;
             return json;
-        }, () => $"{(isTaken ? "synced" : "received")}: {status.Entries} entries{(ended is null ? "" : $"\n{ended.Text(NameHere())}")}");
+        }, () => $"{(isSynced ? "synced" : "received")}: {status.Entries} entries{(ended is null ? "" : $"\n{ended.Text(NameHere())}")}");
         if (!isTaken)
             Failure.Warn(Console.Error, context.Report.Json, "no connected peer has confirmed your changes: repeat the command, or leave 'hhs serve' running");
         if (status is { IsPrivate: true, Access: MemberAccess.None })

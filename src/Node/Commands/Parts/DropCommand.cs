@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Diagnostics;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Node;
 using Hhs.Actors.Parts;
@@ -17,7 +16,7 @@ internal static class DropCommand
     {
         var target = ObjectCommand.Target();
         var whole = new Option<bool>("--whole") { Description = "Also delete a full copy" };
-        var lose = new Option<bool>("--lose-changes") { Description = "Delete it even if no connected peer has all your changes. Those are then lost" };
+        var lose = new Option<bool>("--lose-changes") { Description = "Delete it even if no connected peer has all changes and files. Those are then lost" };
         var command = new Command("drop", "Delete an object from this device. Peers keep their copies; 'hhs join' gets it again") { target, whole, lose };
         command.SetAction(async (parsed, cancel) =>
         {
@@ -25,11 +24,10 @@ internal static class DropCommand
             await using var node = await context.OpenOfflineAsync();
             string name = parsed.GetValue(target)!;
             var id = new ObjectNames(node.Journal).Resolve(name);
-            var stored = new StoredPart(node.Journal, id);
-            bool isPart = stored.Terms is not null, mayLose = parsed.GetValue(lose);
+            bool isPart = new StoredPart(node.Journal, id).Terms is not null;
             if (isPart)
             {
-                if (stored.Head is not null && !mayLose) await RequireConfirmedAsync(node, id, cancel);
+                await RequireNoLossAsync($"'hhs join {id} --peer ... --until-synced' sends changes, and 'hhs serve' connects to peers");
                 await node.DropPartAsync(id, cancel);
             }
             else if (!node.Journal.Contains(id, id))   // a part that was dropped leaves its name, by which it is joined again
@@ -42,12 +40,7 @@ internal static class DropCommand
             {
                 if (!parsed.GetValue(whole))
                     throw new CommandException(ExitCode.Refused, $"'{name}' is a full copy: add --whole to delete it from this node");
-                if (!mayLose && !await HasTakerAsync(node, id, cancel))
-                {
-                    throw new CommandException(ExitCode.Refused,
-                        $"no connected peer has all of '{name}', so this may be the last copy. "
-                        + "Sync with a peer first, or add --lose-changes to delete it anyway");
-                }
+                await RequireNoLossAsync("Sync with a peer first, and leave 'hhs serve' running");
                 await node.DropAsync(id, cancel);
             }
             context.Report.Write(
@@ -55,16 +48,14 @@ internal static class DropCommand
                 () => isPart ? $"dropped the partial copy of {id}" : $"deleted '{name}' from this node; peers that have it keep it");
             await WarnOfTablesAsync(context.Report, node, id);
             return ExitCode.Ok;
+
+            async Task RequireNoLossAsync(string advice)
+            {
+                if (!parsed.GetValue(lose) && await node.LossByDropAsync(id, cancel) is { } loss)
+                    throw new CommandException(ExitCode.Refused, $"{loss}. {advice}; --lose-changes deletes '{name}' anyway");
+            }
         });
         return command;
-    }
-
-    private static async Task RequireConfirmedAsync(HhsNode node, ContentHash id, CancellationToken cancel)
-    {
-        var handle = await node.OpenAsync(id, cancel);
-        if ((await handle.StatusAsync(cancel)).Part is not { Unconfirmed: > 0 and var count }) return;
-        throw new CommandException(ExitCode.Refused,
-            $"{count} of your changes are not confirmed by a peer yet. 'hhs join {id} --peer ... --until-synced' sends them; --lose-changes discards them");
     }
 
     private static async Task WarnOfTablesAsync(Report report, HhsNode node, ContentHash id)
@@ -76,19 +67,4 @@ internal static class DropCommand
             Failure.Warn(Console.Error, report.Json, $"its rows are still in {from}: 'hhs tables drop {table} --from {from}' deletes them");
         }
     }
-
-    // An object that slept has to be woken first, and peers then say what they have.
-    private static async Task<bool> HasTakerAsync(HhsNode node, ContentHash id, CancellationToken cancel)
-    {
-        var handle = await node.OpenAsync(id, cancel);
-        bool isConnected = (await node.PeersAsync(cancel)).Count > 0;
-        for (var waited = Stopwatch.StartNew(); ; await Task.Delay(Often, cancel))
-        {
-            if (await handle.ProgressAsync(cancel) is { Peers: > 0, Untaken: 0 }) return true;
-            if (!isConnected || waited.Elapsed > PeersSpeakWithin) return false;
-        }
-    }
-
-    private static readonly TimeSpan Often = TimeSpan.FromMilliseconds(50);
-    private static readonly TimeSpan PeersSpeakWithin = TimeSpan.FromSeconds(3);
 }

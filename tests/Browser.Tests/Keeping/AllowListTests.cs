@@ -1,0 +1,74 @@
+using Hhs.Actors.Attachments;
+using Hhs.Actors.Audiences;
+using Hhs.Actors.Journal;
+using Hhs.Actors.Node;
+using Hhs.Actors.Settings;
+using Hhs.Actors.Tests;
+using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
+using Hhs.Model.Types.Record;
+using Hhs.Peer;
+
+namespace Hhs.Browser.Tests.Keeping;
+
+/// <summary>A file goes only to peers that may download an object that names it, over real sockets.</summary>
+public sealed class AllowListTests
+{
+    private static readonly HhsSettings Listening = new() { Listen = [new("ws://127.0.0.1:0")], Attachments = new() { FetchMax = 0 } };
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData(false), InlineData(true)]
+    public async Task A_removed_user_with_the_reference_gets_the_file_only_when_she_is_allowed_again(bool isPage)
+    {
+        await using var eve = await HhsNode.StartAsync(Listening);
+        await using var node = isPage ? null : await HhsNode.StartAsync(new() { Peers = [eve.Address()] });
+        await using var page = isPage ? new LoopPeer(new MemoryJournal(), WebSocketFrames.ConnectAsync) : null;
+        page?.AddPeer(eve.Address());
+        var (files, key, journal) = isPage ? (new(page!), page!.Identity.KeyId, page.Journal) : (node!.Attachments, node.KeyId, node.Journal);
+        var board = isPage ? new RecordHandle(await page!.CreateAsync(RecordPayloads.Create("board"))) : await node!.CreateRecordAsync();
+        await OfferAsync(eve.KeyId);
+        await eve.FollowAsync(board.Id, Cancel);
+        await Eventually.Holds(async () => await eve.AttachmentPeers.TakingPartAsync(board.Id, Cancel) is [_], "Eve has the board");
+        await OfferAsync(key);
+        await Eventually.Holds(async () => await eve.AttachmentPeers.TakingPartAsync(board.Id, Cancel) is [], "Eve is removed");
+
+        var plan = await files.AddAsync(new MemoryStream(new byte[100]), "plan.pdf");
+        Assert.Equal(TransferOutcome.No, await FetchAsync());
+        await board.SetAsync("plan", plan.ToLiteral());
+        await Eventually.Holds(() => new KeptRecords(journal).Find(plan.Id) is { By: [_] }, "the board names the plan");
+        Assert.Equal(TransferOutcome.No, await FetchAsync());
+        await OfferAsync(eve.KeyId);
+        await Eventually.Holds(async () => await FetchAsync() == TransferOutcome.Whole, "Eve has the plan");
+
+        Task OfferAsync(KeyId to) => isPage ? page!.OfferAsync(board.Id, [to]) : node!.OfferToAsync(board.Id, new Audience.Keys([to]));
+
+        async Task<TransferOutcome> FetchAsync() => (await eve.AttachmentPeers.FetchAsync(plan.Id, 1, key, Cancel)).Outcome;
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_relay_gets_the_files_of_the_objects_that_it_may_have_and_no_others()
+    {
+        await using var relay = await HhsNode.StartAsync(Listening with { Relay = new() { Enabled = true } });
+        await using var ann = await HhsNode.StartAsync(new());
+        var (album, papers) = (await ann.CreateRecordAsync(), await ann.CreateRecordAsync());
+        await ann.OfferToAsync(papers.Id, new Audience.Keys([ann.KeyId]));
+        ann.AddPeer(relay.Address());
+        await Eventually.Holds(async () => await ann.AttachmentPeers.TakingPartAsync(album.Id, Cancel) is [_], "the relay has the album");
+        ContentHash scan = await AddAsync(papers), photo = await AddAsync(album);
+        await Eventually.Holds(() => relay.Journal.ReadIndex(photo).Count() == 2, "the relay has the photo");
+        await Eventually.Holds(async () => (await ann.Kept.OwedAsync(null)).IsDone, "nothing more is offered");
+        Assert.False(relay.Journal.Contains(scan, scan));
+
+        await ann.OfferToAsync(papers.Id, new Audience.Keys([relay.KeyId]));
+        await Eventually.Holds(() => relay.Journal.ReadIndex(scan).Count() == 2, "the relay has the scan, too");
+
+        async Task<ContentHash> AddAsync(RecordHandle to)
+        {
+            var file = await ann.Attachments.AddAsync(new MemoryStream(new byte[100]), "file.jpg");
+            await to.SetAsync("file", file.ToLiteral());
+            return file.Id;
+        }
+    }
+}

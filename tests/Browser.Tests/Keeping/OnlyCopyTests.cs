@@ -1,0 +1,161 @@
+using Hhs.Actors.Attachments;
+using Hhs.Actors.Collections;
+using Hhs.Actors.Node;
+
+namespace Hhs.Browser.Tests.Keeping;
+
+/// <summary>A copy goes only while another one exists that something keeps, and a remembered yes proves nothing.</summary>
+public sealed class OnlyCopyTests : IDisposable
+{
+    private readonly KeeperBench _bench = new();
+
+    public void Dispose() => Assert.Empty(_bench.Failures);
+
+    [Theory]
+    [InlineData(false, false), InlineData(true, false), InlineData(true, true)]
+    public void A_full_disk_keeps_a_scan_that_an_object_names_which_the_peer_does_not_sync(bool isMoved, bool isByShortCommand)
+    {
+        var (album, papers, peer, scan, photo) = (_bench.NewMap(), _bench.NewMap(), _bench.Connect(isRelay: true), _bench.Add(), _bench.Add());
+        peer.Lacks.Add(papers.Id);
+        _bench.Put(album, "scan", scan);
+        _bench.Put(album, "photo", photo);
+        _bench.Pass(seconds: 1);
+        if (isByShortCommand) _bench.Start(isKept: false);
+        _bench.Put(papers, "scan", scan);
+        if (isMoved) _bench.Write(album, new MapMessages.Remove("scan"));
+        _bench.FreeBytes = () => 0;
+        _bench.Start();
+        _bench.Pass(days: 2);
+        Assert.Equal((true, false), (_bench.Has(scan), _bench.Has(photo)));
+    }
+
+    [Fact]
+    public void A_full_disk_keeps_a_scan_that_is_moved_while_the_peer_is_asked()
+    {
+        var (album, papers, peer, scan) = (_bench.NewMap(), _bench.NewMap(), _bench.Connect(isRelay: true), _bench.Add());
+        peer.Lacks.Add(papers.Id);
+        _bench.Put(album, "scan", scan);
+        _bench.Pass(seconds: 1);
+        peer.AnswersIn = TimeSpan.FromSeconds(10);
+        _bench.Keeper.Refused();
+        _bench.Pass(seconds: 1);
+        _bench.Put(papers, "scan", scan);
+        _bench.Pass(seconds: 20);
+        Assert.Equal((2, true), (_bench.Ids("offer").Count(), _bench.Has(scan)));
+    }
+
+    [Fact]
+    public void A_relay_that_comes_back_empty_gets_all_again_and_nothing_counts_as_there_before()
+    {
+        var (album, relay) = (_bench.NewMap(), _bench.Connect(isRelay: true));
+        Attachment[] photos = [.. Enumerable.Range(0, 10).Select(_ => _bench.Add())];
+        foreach (var photo in photos) _bench.Put(album, photo.Id.Short, photo);
+        _bench.Pass(seconds: 1);
+        relay.LoseDisk();
+        relay.AnswersIn = TimeSpan.FromSeconds(10);
+        _bench.Join(relay);
+        Assert.DoesNotContain(_bench.Run(_bench.Keeper.ListAsync(album.Id)), kept => kept.IsElsewhere);
+        _bench.Pass(seconds: 60);
+        Assert.Equal(10, relay.Has.Count);
+
+        relay.LoseDisk();
+        _bench.Start();
+        _bench.Pass(seconds: 60);
+        Assert.Equal(10, relay.Has.Count);
+    }
+
+    [Fact]
+    public void A_connected_peer_is_asked_again_although_it_has_said_yes_today()
+    {
+        var (album, photo) = (_bench.NewMap(), _bench.AddElsewhere());
+        var peer = _bench.Connect(having: photo);
+        _bench.Put(album, "fern", photo);
+        _bench.Pass(seconds: 1);
+        peer.Has.Clear();
+        Assert.False(_bench.Run(_bench.Keeper.IsElsewhereAsync(photo, default)));
+    }
+
+    [Fact]
+    public void A_full_disk_gives_an_unnamed_file_up_only_for_a_sync_server()
+    {
+        var (album, peer, photo) = (_bench.NewMap(), _bench.Connect(isRelay: true), _bench.Add());
+        _bench.Peers[0] = peer with { Rank = Protocols.Mux.CopyRank.Listening };
+        _bench.Put(album, "fern", photo);
+        _bench.Pass(seconds: 1);
+        _bench.Write(album, new MapMessages.Remove("fern"));
+        _bench.FreeBytes = () => 0;
+        _bench.Pass(days: 2);
+        Assert.True(_bench.Has(photo));
+        _bench.Peers[0] = peer;
+        _bench.Pass(days: 2);
+        Assert.False(_bench.Has(photo));
+    }
+
+    [Fact]
+    public void The_wait_for_a_sync_uploads_what_a_relay_has_lost_before_it_or_during_it()
+    {
+        var (album, relay, photo, wait) = (_bench.NewMap(), _bench.Connect(isRelay: true), _bench.Add(), new PeerWait());
+        _bench.Put(album, "fern", photo);
+        _bench.Pass(seconds: 1);
+        relay.Has.Clear();
+        Assert.Equal((Nothing, true), (Wait(album, wait), relay.Has.Contains(photo.Id)));
+        relay.LoseDisk();
+        Assert.Equal((Nothing, true), (Wait(album, wait), relay.Has.Contains(photo.Id)));
+    }
+
+    [Fact]
+    public void The_wait_for_a_sync_does_not_end_because_a_relay_has_fallen_silent()
+    {
+        var (album, relay) = (_bench.NewMap(), _bench.Connect(isRelay: true));
+        relay.IsSilent = true;
+        _bench.Put(album, "fern", _bench.Add());
+        Assert.Equal(Nothing with { ToOffer = 1 }, Wait(album, new()));
+    }
+
+    [Fact]
+    public void The_wait_for_a_sync_waits_for_a_peer_that_fetches_and_counts_what_it_leaves()
+    {
+        var (album, peer, taken, left, wait) = (_bench.NewMap(), _bench.Connect(), _bench.Add(), _bench.Add(), new PeerWait());
+        _bench.Put(album, "taken", taken);
+        _bench.Put(album, "left", left);
+        Assert.Equal(Nothing with { ToOffer = 2 }, Wait(album, wait, seconds: 3));
+        peer.Has.Add(taken.Id);
+        Assert.Equal(Nothing with { OnlyHere = 1 }, Wait(album, wait));
+    }
+
+    [Fact]
+    public void The_wait_for_a_sync_reminds_a_relay_of_a_video_that_is_not_here()
+    {
+        var (album, video) = (_bench.NewMap(), KeeperBench.OfNothing(1, 1 << 30));
+        _bench.Put(album, "party", video);
+        _bench.Start(isKept: false);
+        _bench.Connect(isRelay: true);
+        Assert.Equal(Nothing, Wait(album, new()));
+        Assert.Equal([video.Id], _bench.Ids("remind"));
+    }
+
+    [Fact]
+    public void A_drop_would_lose_the_files_that_no_peer_of_the_object_shows_now_and_no_other_object_names()
+    {
+        var (album, papers) = (_bench.NewMap(), _bench.NewMap());
+        var (shown, lost, copied, atStranger) = (_bench.Add(), _bench.Add(), _bench.Add(), _bench.Add());
+        var peer = _bench.Connect(having: [shown, lost]);
+        _bench.Connect(having: atStranger).TakesPart = false;
+        foreach (var file in (Attachment[])[shown, lost, copied, atStranger, KeeperBench.OfNothing(1)]) _bench.Put(album, file.Id.Short, file);
+        _bench.Put(papers, "copy", copied);
+        Assert.True(_bench.Run(_bench.Keeper.ListAsync(album.Id)).Single(kept => kept.Attachment == lost).IsElsewhere);
+        peer.Has.Remove(lost.Id);
+        Assert.Equal([.. new[] { lost.Id, atStranger.Id }.Order()], _bench.Run(_bench.Keeper.OnlyHereAsync(album.Id)).Select(file => file.Id));
+    }
+
+    private AttachmentsOwed Wait(ObjectHandle album, PeerWait wait, int seconds = 100)
+    {
+        for (int second = 0; ; second++, _bench.Pass(seconds: 1))
+        {
+            var owed = _bench.Run(_bench.Keeper.OwedAsync(album.Id, wait));
+            if (owed.IsDone || second == seconds) return owed;
+        }
+    }
+
+    private static readonly AttachmentsOwed Nothing = new(0, 0, 0, 0, 0, 0);
+}
