@@ -1,5 +1,4 @@
 using Hhs.Actors.Collections;
-using Hhs.Actors.Spaces;
 using Hhs.Actors.Tests.Counters;
 using Hhs.Actors.Tests.Patches;
 using Hhs.Model.Json;
