@@ -1,3 +1,5 @@
+using Hhs.Actors.Attachments;
+using Hhs.Actors.Audiences;
 using Hhs.Actors.Node;
 using Hhs.Actors.Tests;
 
@@ -33,5 +35,26 @@ public sealed class KeptAttachmentsTests
             await Eventually.Holds(async () => (await younger.Attachments.StatusAsync(own)).IsElsewhere, "the phone has the cluster's");
             Assert.Equal([large, own, small], (await younger.Kept.ListAsync(record.Id)).Select(kept => kept.Attachment));
         }
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_node_that_is_not_the_keepers_serves_a_file_only_to_those_on_the_allow_list()
+    {
+        await using var cluster = await TestCluster.OfAsync(2, settings => settings);
+        var younger = cluster[1];
+        await using var eve = await HhsNode.StartAsync(new() { Peers = [younger.Address()], Attachments = new() { FetchMax = 0 } });
+        var board = await younger.CreateRecordAsync();
+        await eve.FollowAsync(board.Id);
+        await Eventually.Holds(async () => await eve.AttachmentPeers.TakingPartAsync(board.Id, default) is [_], "Eve has the board");
+        await younger.OfferToAsync(board.Id, new Audience.Keys([younger.KeyId]));
+        await Eventually.Holds(async () => await eve.AttachmentPeers.TakingPartAsync(board.Id, default) is [], "Eve is removed");
+        var plan = await younger.Attachments.AddAsync(new MemoryStream(new byte[100]), "plan.pdf");
+        await board.SetAsync("plan", plan.ToLiteral());
+        await Eventually.Holds(() => new KeptRecords(younger.Journal).Find(plan.Id) is { By: [_] }, "the board names the plan");
+        Assert.Equal(TransferOutcome.No, await FetchAsync());
+        await younger.OfferToAsync(board.Id, new Audience.Keys([eve.KeyId]));
+        await Eventually.Holds(async () => await FetchAsync() == TransferOutcome.Whole, "Eve has the plan");
+
+        async Task<TransferOutcome> FetchAsync() => (await eve.AttachmentPeers.FetchAsync(plan.Id, 1, younger.KeyId, default)).Outcome;
     }
 }

@@ -119,7 +119,7 @@ public sealed class KeptTogetherTests
         Assert.Contains("wedding.mp4", (await Assert.ThrowsAsync<HhsException>(DropAsync)).Message, StringComparison.Ordinal);
 
         Assert.Equal(Bytes, await ReadAsync(laptop.Attachments, video));
-        await DropAsync();
+        await Eventually.Holds(async () => await Record.ExceptionAsync(DropAsync) is null, "the laptop has shown the video");
         Assert.False((page?.Journal ?? node!.Journal).Contains(album.Id, album.Id));
 
         Task DropAsync() => isPage ? page!.DropIfSyncedAsync(album.Id) : node!.DropIfSyncedAsync(album.Id);
