@@ -26,6 +26,8 @@ namespace Hhs.Actors.Transport;
 /// <param name="tls">Certificates, for <c>wss://</c>; null for <c>ws://</c>.</param>
 public sealed class WebSocketTransport(ConnectionLimits limits, TlsSettings? tls = null) : ITransport
 {
+    private readonly HashSet<string> _refusedOrigins = [];
+
     /// <inheritdoc/>
     public string Scheme => tls is null ? "ws" : "wss";
 
@@ -35,7 +37,7 @@ public sealed class WebSocketTransport(ConnectionLimits limits, TlsSettings? tls
     /// <summary>Takes requests whose path is no peer's, from pages of any site; answers null for the others.</summary>
     internal Func<WebSocketRequest, Task?>? Paths { get; init; }
 
-    /// <summary>Told of a renewed certificate that cannot be used, on the thread of a connection.</summary>
+    /// <summary>Told of a renewed certificate that cannot be used, and of a refused page, on the thread of a connection.</summary>
     internal Action<string>? Warn { get; init; }
 
     /// <inheritdoc/>
@@ -219,6 +221,7 @@ public sealed class WebSocketTransport(ConnectionLimits limits, TlsSettings? tls
         if (context.Request.Headers.Origin is { Count: > 0 } origin && !limits.Origins.Contains("*") && !limits.Origins.Contains($"{origin}"))
         {
             SyncMetrics.ConnectionRefused("a web page whose origin is not listed");
+            WarnOnce($"{origin}");
             context.Response.StatusCode = StatusCodes.Status403Forbidden;
             return;
         }
@@ -229,6 +232,18 @@ public sealed class WebSocketTransport(ConnectionLimits limits, TlsSettings? tls
         await connection.Ended.ConfigureAwait(false);   // Kestrel keeps the socket only for as long as this request lives
     }
 
+    // A page is not told why it was refused, and dials again and again. Anybody can send an origin, so the log gets few, and printable ones.
+    private void WarnOnce(string origin)
+    {
+        string shown = string.Concat(origin.Take(OriginUnitsMax).Select(unit => unit is > ' ' and <= '~' ? unit : '?'));
+        lock (_refusedOrigins)
+        {
+            if (_refusedOrigins.Count == RefusedOriginsMax || !_refusedOrigins.Add(shown)) return;
+        }
+        Warn?.Invoke($"A web page of {shown} was refused. If that site is yours, add it to hhs.transport.origins.");
+    }
+
+    private const int OriginUnitsMax = 300, RefusedOriginsMax = 100;
     private const string TooMany = "too many from one address";
     private static readonly object Asked = new(), Place = new();
 

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using System.Net.WebSockets;
@@ -149,6 +150,22 @@ public sealed class WebSocketTransportTests : TransportContract
         if (status == 101) await asking;
         else await Assert.ThrowsAsync<WebSocketException>(() => asking);
         Assert.Equal(status, (int)page.HttpStatusCode);
+    }
+
+    [Fact]
+    public async Task A_refused_site_is_logged_once_with_the_setting_and_a_flood_of_sites_is_not()
+    {
+        var warnings = new ConcurrentQueue<string>();
+        await using var listener = await new WebSocketTransport(new()) { Warn = warnings.Enqueue }.ListenAsync(Addresses.Free, _ => { });
+        foreach (int site in (int[])[0, 0, .. Enumerable.Range(1, 105)])
+        {
+            using var page = new ClientWebSocket();
+            page.Options.SetRequestHeader("Origin", site == 1 ? "https://a\tb.example" : $"https://{site}.example");
+            await Assert.ThrowsAsync<WebSocketException>(() => page.ConnectAsync(listener.Address, TestContext.Current.CancellationToken));
+        }
+        Assert.Equal(["https://0.example", "https://a?b.example"], warnings.Take(2).Select(warning => warning.Split(' ')[4]));
+        Assert.Contains("hhs.transport.origins", warnings.First(), StringComparison.Ordinal);
+        Assert.Equal(100, warnings.Count);
     }
 
     [Theory]

@@ -74,7 +74,8 @@ internal static class TrackerCommand
         var system = ActorSystem.Create("hhs-tracker", context.SystemConfig.WithFallback(HhsNode.Quiet).WithFallback(HhsSettings.Reference));
         try
         {
-            ITransport[] transports = [new WebSocketTransport(limits), new WebSocketTransport(limits, tls) { Warn = Warn }, new TcpTransport(limits)];
+            ITransport[] transports =
+                [new WebSocketTransport(limits) { Warn = Warn }, new WebSocketTransport(limits, tls) { Warn = Warn }, new TcpTransport(limits)];
             var tracker = system.ActorOf(TrackerActor.Props(new(
                 HandshakeSettings.For(identity, context.Settings.RefuseOriginal), SystemRandom.Instance,
                 transports.ToDictionary(t => t.Scheme), listen, context.DataDirectory, settings, TimeProvider.System)), "tracker");
