@@ -125,7 +125,7 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
         var doors = StartDoors(limits);
         ITransport[] transports =
         [
-            new WebSocketTransport(limits) { Paths = doors }, new WebSocketTransport(limits, _settings.Tls) { Paths = doors, Warn = Warn },
+            new WebSocketTransport(limits) { Paths = doors, Warn = Warn }, new WebSocketTransport(limits, _settings.Tls) { Paths = doors, Warn = Warn },
             new TcpTransport(limits), .. _settings.ExtraTransports,
         ];
         foreach (var transport in transports) _transports[transport.Scheme] = transport;   // a host's own replaces ours

@@ -7,6 +7,7 @@ using System.Text;
 using System.Threading.Channels;
 using Akka.Actor;
 using Akka.Configuration;
+using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Transport;
 using Hhs.Tests.Contracts;
@@ -166,6 +167,20 @@ public sealed class WebSocketTransportTests : TransportContract
         Assert.Equal(["https://0.example", "https://a?b.example"], warnings.Take(2).Select(warning => warning.Split(' ')[4]));
         Assert.Contains("hhs.transport.origins", warnings.First(), StringComparison.Ordinal);
         Assert.Equal(100, warnings.Count);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_refused_site_is_in_the_log_of_a_node()
+    {
+        await using var node = await HhsNode.StartAsync(new() { Listen = [Addresses.Free] });
+        var inbox = Inbox.Create(node.System);
+        node.System.EventStream.Subscribe(inbox.Receiver, typeof(Akka.Event.Warning));
+        using var page = new ClientWebSocket();
+        page.Options.SetRequestHeader("Origin", "https://app.example");
+        await Assert.ThrowsAsync<WebSocketException>(() => page.ConnectAsync(node.Address().Endpoint, TestContext.Current.CancellationToken));
+        string said = "";
+        while (!said.Contains("origins", StringComparison.Ordinal)) said = $"{((Akka.Event.Warning)await inbox.ReceiveAsync(Hang.Wait)).Message}";
+        Assert.Contains("https://app.example", said, StringComparison.Ordinal);
     }
 
     [Theory]
