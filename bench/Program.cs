@@ -1,7 +1,7 @@
 using System.Globalization;
 using Hhs.Bench;
+using Hhs.Bench.BlindRelay;
 using Hhs.Bench.Cluster;
-using Hhs.Bench.Doors;
 using Hhs.Bench.Fuzz;
 using Hhs.Bench.Load;
 using Hhs.Bench.Maps;
@@ -27,10 +27,10 @@ switch (scenario)
     case "coverage": return CoverageScenario.Run(Console.Out, Number(1, 300), Number(2, 10));
     case "dag": DagScenario.Run(Console.Out); break;
     case "doors":
-        await DoorCosts.RunAsync(Console.Out, Number(1, 5));
+        await BlindRelayCosts.RunAsync(Console.Out, Number(1, 5));
         await DoorsScenario.RunAsync(Console.Out, Number(1, 5));
         break;
-    case "doors-relay": await DoorCosts.RelayAsync(); break;
+    case "doors-relay": await BlindRelayCosts.RelayAsync(); break;
     case "fetch": FetchScenario.Run(Console.Out); break;
     case "fuzz": return FuzzScenario.Run(Console.Out, args[1..]);
     case "fuzz-node": return FuzzNode.Run(Console.Out, args[1], args[2], double.Parse(args[3], CultureInfo.InvariantCulture));

@@ -54,7 +54,7 @@ internal sealed class LoopEntrance(LoopPeer peer)
         return progress.Peers + progress.Unheard > 0 && !progress.IsSynced;
     }
 
-    private PendingLinks Links => new(peer.Journal, peer.Identity);
+    private PendingAccessInvitations Links => new(peer.Journal, peer.Identity);
 
     private static readonly TimeSpan BetweenLooks = TimeSpan.FromMilliseconds(100);
 }

@@ -144,7 +144,7 @@ internal sealed class LoopNames(LoopPeer peer)
         }
     }
 
-    private static string WhyNobody(IReadOnlyList<DoorState> doors) =>
+    private static string WhyNobody(IReadOnlyList<BlindRelayState> doors) =>
         $"an invitation would not work: no connected peer has the object, and {(doors.Count == 0
             ? "this page uses no relay. Name a sync server with open({ peers }), or a relay with open({ via })"
             : $"peers cannot reach this page: {string.Join("; ", doors.Select(door => door.Trouble))}. Invite again when hhs.doors() shows one that is open")}";

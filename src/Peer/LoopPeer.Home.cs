@@ -10,7 +10,7 @@ namespace Hhs.Peer;
 internal sealed partial class LoopPeer : IPersonHost
 {
     /// <summary>Who sees to that.</summary>
-    public HomeKeeper Keeper { get; }
+    public PrivateIndexSync Keeper { get; }
 
     string IPersonHost.DeviceName => OperatingSystem.IsBrowser() ? "browser" : Environment.MachineName;
 

@@ -25,7 +25,7 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
 {
     private readonly LoopObjects _objects;
     private readonly Connections _connections;
-    private readonly Doors _doors;
+    private readonly LoopBlindRelays _doors;
     private readonly bool _isStepped;
     private readonly TimeSpan? _answerAfter;
     private readonly AsyncLocal<CallWrites?> _call = new();   // of the call whose work is running
@@ -71,7 +71,7 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
     public IJournal Journal { get; }
 
     /// <summary>Upkeep of private objects that are not open, and the ends of links.</summary>
-    public OwedWork Owed { get; }
+    public KeyMaintenance Owed { get; }
 
     /// <summary>The types that it knows.</summary>
     public TypeRegistry Types { get; }
@@ -129,7 +129,7 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
     }
 
     /// <summary>The addresses at which others can call it, once it is known whether they get through.</summary>
-    public async Task<IReadOnlyList<DoorState>> DoorsAsync()
+    public async Task<IReadOnlyList<BlindRelayState>> DoorsAsync()
     {
         for (bool areOpening = false; ; await Task.Delay(RelayWithin / 50).ConfigureAwait(false))
         {
@@ -218,7 +218,7 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
             foreach (var (name, _) in names.All.Where(name => name.Id == id)) names.Take(name);
             _objects.Audiences.ForgetInviters(id);
             new Inviters(Journal).Forget(id);
-            new PendingLinks(Journal, Identity).Forget(id);
+            new PendingAccessInvitations(Journal, Identity).Forget(id);
             _objects.Audiences.Set(id, null);
             _connections.Offer(id);   // it is not here any more: sessions leave it
         }).ConfigureAwait(false);

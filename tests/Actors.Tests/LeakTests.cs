@@ -2,7 +2,7 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Tests.Mesh;
-using Hhs.Actors.Tests.Sleepers;
+using Hhs.Actors.Tests.Passivation;
 using Hhs.Model.Types.Set;
 
 namespace Hhs.Actors.Tests;

@@ -257,12 +257,12 @@ public sealed partial class TidyTests
         ["Protocols/Sync"] = "tests/Simulation.Tests",                    // a machine for two sides is tested as a swarm
         ["Replicas/Attachments"] = "tests/Actors.Tests/Attachments",
         ["Replicas/Handles"] = "tests/Actors.Tests/Node",                 // a handle is tested over a node
-        ["Replicas/Keeping"] = "tests/Browser.Tests/Keeping",             // over an event loop, on a virtual clock
+        ["Replicas/Attachments/Storage"] = "tests/Browser.Tests/Keeping",             // over an event loop, on a virtual clock
         ["Replicas/Names"] = "tests/Actors.Tests/Node",
         ["Replicas/Journal"] = "tests/Contracts",                         // JournalContract
         ["Replicas/Objects"] = "tests/Actors.Tests/Node",                 // seen through the handles
         ["Replicas/History"] = "tests/Actors.Tests/History",
-        ["Replicas/Home"] = "tests/Actors.Tests/Private",
+        ["Replicas/Devices"] = "tests/Actors.Tests/Private",
         ["Replicas/Private"] = "tests/Actors.Tests/Private",
         ["Replicas/Parts"] = "tests/Actors.Tests/Parts",
         ["Replicas/Spaces"] = "tests/Actors.Tests/Spaces",

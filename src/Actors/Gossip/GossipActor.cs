@@ -3,7 +3,7 @@ using Akka.Actor;
 using Akka.Event;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Sleepers;
+using Hhs.Actors.Passivation;
 using Hhs.Actors.Telemetry;
 using Hhs.Model;
 using Hhs.Model.Dag;
@@ -60,7 +60,7 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
         public static readonly Retry Instance = new();
     }
 
-    /// <summary>Leave the topic to <see cref="SleepersActor"/> if nothing is under way, and nothing has been for so long.</summary>
+    /// <summary>Leave the topic to <see cref="PassivationActor"/> if nothing is under way, and nothing has been for so long.</summary>
     /// <remarks>The object is told <see cref="Left"/> or <see cref="Stays"/>.</remarks>
     internal sealed record Leave(TimeSpan IdleFor);
 
@@ -203,7 +203,7 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
             _peers.Remove(left.Peer);
             _left.Remove(left.Peer, out var messages);
             ReadOnlyMemory<byte>[] agreed = _machine!.AgreedWith(left.Peer) is { } frontier ? [AgreeingPeers.Said(_replica.Id, frontier)] : [];
-            left.Next?.Tell(new SleepersProtocol.HandedOver(_topic, left.Peer, [.. agreed, .. (messages ?? []).Select(m => m.Message)]), Self);
+            left.Next?.Tell(new PassivationProtocol.HandedOver(_topic, left.Peer, [.. agreed, .. (messages ?? []).Select(m => m.Message)]), Self);
             messages?.ForEach(message => message.Release());
             LeaveIfAlone();
         });
@@ -234,7 +234,7 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
         {
             _peers.Remove(left.Peer);
             _handOver.Left(left.Topic, left.Peer);
-            if (left.Next is { } next && next.Equals(_setup.Sleepers)) next.Tell(new SleepersProtocol.HandedOver(_topic, left.Peer, []), Self);
+            if (left.Next is { } next && next.Equals(_setup.Sleepers)) next.Tell(new PassivationProtocol.HandedOver(_topic, left.Peer, []), Self);
             if (_parts.Remove(left.Peer)) Context.Parent.Tell(new PartLeft(left.Peer));
             Advance(new SyncInput.PeerLeft(left.Peer, Now));
         });
@@ -246,7 +246,7 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
         });
         Receive<MeshProtocol.TopicDrained>(drained => Advance(new SyncInput.Drained(drained.Peer, drained.Bytes, Now)));
         Receive<SyncTimer>(timer => Advance(new SyncInput.TimerFired(timer, Now)));
-        Receive<SleepersProtocol.HandedOver>(handed => Process(handed.Peer, _handOver.Handed(handed, Now)));
+        Receive<PassivationProtocol.HandedOver>(handed => Process(handed.Peer, _handOver.Handed(handed, Now)));
         Receive<HandOverTick>(_ =>
         {
             foreach (var (_, peer, messages) in _handOver.Overdue(Now)) Process(peer, messages);

@@ -295,7 +295,7 @@ public sealed partial class MeshActor : HandlerActor, IWithTimers
     private void OnDialled(Dialled dialled)
     {
         var (id, connection) = (NextSessionId(), dialled.Connection.Take());
-        if (_dialler.Connected(dialled.Where, id, Now) is { } target) StartSession(id, connection, target, Door.IsDoor(dialled.Where.Endpoint));
+        if (_dialler.Connected(dialled.Where, id, Now) is { } target) StartSession(id, connection, target, RelayedAddress.IsDoor(dialled.Where.Endpoint));
         else Refuse(connection, "not needed any more");
     }
 

@@ -3,7 +3,7 @@ using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Protocols;
-using Hhs.Protocols.Introductions;
+using Hhs.Protocols.PeerExchange;
 using Hhs.Protocols.Pool;
 using Hhs.Protocols.Relay;
 using Hhs.Protocols.Swarm;

@@ -1,6 +1,6 @@
 using Akka.Actor;
-using Hhs.Actors.Introductions;
 using Hhs.Actors.Mesh;
+using Hhs.Actors.PeerExchange;
 using Hhs.Actors.Tracker;
 using Hhs.Actors.Transport;
 
@@ -19,7 +19,7 @@ public sealed partial class HhsNode
     internal bool HasNamedAddress => AnnouncedAddresses.Of(_settings.Announce, Listening, Doors).Count > 0;
 
     /// <summary>Waits until the peers that were dialled have introduced the other members, for three seconds at most.</summary>
-    internal Task WhenIntroducedAsync(CancellationToken cancel) => _link.AskAsync<Status.Success>(new IntroductionsActor.AwaitFirstWords(), cancel: cancel);
+    internal Task WhenIntroducedAsync(CancellationToken cancel) => _link.AskAsync<Status.Success>(new PeerExchangeActor.AwaitFirstWords(), cancel: cancel);
 
     private IEnumerable<PeerAddress> AddressesOf(Uri listening) =>
         DialableAddresses.Of(listening, _settings.Announce, _settings.Tls).Select(address => new PeerAddress(KeyId.Hash, address));

@@ -1,10 +1,10 @@
 using Akka.Actor;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Audiences;
-using Hhs.Actors.Introductions;
-using Hhs.Actors.Neighbours;
+using Hhs.Actors.LocalDiscovery;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Parts;
+using Hhs.Actors.PeerExchange;
 using Hhs.Actors.Private;
 using Hhs.Actors.Relay;
 using Hhs.Model;
@@ -55,9 +55,9 @@ public sealed partial class HhsNode
             foreach (var (seed, _) in seeds.All.Where(seed => seed.Id == id)) seeds.Take(seed);
             new Inviters(Journal).Forget(id);
             new MetPeers(Journal).Forget(id);
-            _link.Node.Tell(new IntroductionsActor.Forget(id));
+            _link.Node.Tell(new PeerExchangeActor.Forget(id));
             new StoredAcquaintances(Journal).Forget(id);
-            new PendingLinks(Journal, Identity).Forget(id);
+            new PendingAccessInvitations(Journal, Identity).Forget(id);
             StoredReplica.ForgetOriginal(Journal, id);
             // Last: until it has gone it is offered to nobody else.
             await OfferToAsync(id, new Audience.Everyone(), CancellationToken.None).ConfigureAwait(false);

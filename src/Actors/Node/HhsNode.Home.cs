@@ -11,10 +11,10 @@ namespace Hhs.Actors.Node;
 // The home of a recovery phrase is kept complete while the node runs. Source: docs/protocol/private.md#home.
 public sealed partial class HhsNode : IPersonHost
 {
-    private HomeKeeper? _keeper;   // one for all who share the node
+    private PrivateIndexSync? _keeper;   // one for all who share the node
 
     /// <summary>Who sees to that.</summary>
-    internal HomeKeeper Keeper => _keeper ??= new(new(this), Note);
+    internal PrivateIndexSync Keeper => _keeper ??= new(new(this), Note);
 
     /// <summary>Waits a moment until connected peers that take part in home have what was written there: for a command that ends then.</summary>
     /// <param name="ids">Other objects for which it does the same.</param>

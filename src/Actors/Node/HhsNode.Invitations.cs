@@ -9,7 +9,7 @@ namespace Hhs.Actors.Node;
 // Objects that others share, and links into private ones. Source: docs/protocol/private.md.
 public sealed partial class HhsNode
 {
-    private OwedWork? _owed;
+    private KeyMaintenance? _owed;
 
     /// <summary>Takes part in an object that somebody has shared, by his invitation: the link or the words. Answers once it is here.</summary>
     /// <remarks>
@@ -32,7 +32,7 @@ public sealed partial class HhsNode
     internal HoldingPeers Holders => new(_link, _settings.Peers);
 
     /// <summary>Upkeep of private objects that sleep, and the ends of links. All who share the node have the same.</summary>
-    internal OwedWork Owed => LazyInitializer.EnsureInitialized(ref _link.Facade!._owed, _link.Facade.NewOwed);
+    internal KeyMaintenance Owed => LazyInitializer.EnsureInitialized(ref _link.Facade!._owed, _link.Facade.NewOwed);
 
     /// <summary>Does at once what a node that runs on would do a little later for home and for links: for a command that is about to end.</summary>
     internal async Task SeeToOwnAsync()
@@ -48,7 +48,7 @@ public sealed partial class HhsNode
         await Owed.CloseLinksAsync(PeersJoinWithin).ConfigureAwait(false);
     }
 
-    private OwedWork NewOwed() => new(this, _link, new(this, Keeper.Home, _settings.Clock), _settings.Clock);
+    private KeyMaintenance NewOwed() => new(this, _link, new(this, Keeper.Home, _settings.Clock), _settings.Clock);
 
     private void BeginOwedWork() => Owed.Begin(failure =>
     {

@@ -33,7 +33,7 @@ public sealed partial class HhsNode
         UndoingAsync(id, undoing => undoing.RestoreTextsAsync([removal], isMeant: true, cancel), cancel);
 
     // It reads the whole log from the store.
-    private Task<MemberUndo> UndoingAsync(ContentHash id, Func<Undoing, Task<MemberUndo>> undo, CancellationToken cancel)
+    private Task<MemberUndo> UndoingAsync(ContentHash id, Func<MemberChangeUndo, Task<MemberUndo>> undo, CancellationToken cancel)
     {
         ThrowIfStopped();
         return Task.Run(() => undo(new(Journal, _ready.Identity, new(_link, id))), cancel);

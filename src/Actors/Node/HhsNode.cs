@@ -4,13 +4,13 @@ using Akka.Actor;
 using Akka.Actor.Setup;
 using Akka.Configuration;
 using Hhs.Actors.Audiences;
+using Hhs.Actors.BlindRelay;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Discovery;
-using Hhs.Actors.Doors;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Journal.Postgres;
+using Hhs.Actors.LocalDiscovery;
 using Hhs.Actors.Mesh;
-using Hhs.Actors.Neighbours;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Private;
 using Hhs.Actors.Relay;
@@ -183,18 +183,18 @@ public sealed partial class HhsNode : IAsyncDisposable
     internal bool IsOnLan => _settings is { Lan: true, IsNeverOnLan: false } && !LanSwitch.IsOff;
 
     /// <summary>Who is heard on the local network.</summary>
-    internal Task<NeighboursActor.Near> NearAsync(CancellationToken cancel = default) =>
-        _link.AskAsync<NeighboursActor.Near>(new NeighboursActor.GetNear(), cancel: cancel);
+    internal Task<LocalDiscoveryActor.Near> NearAsync(CancellationToken cancel = default) =>
+        _link.AskAsync<LocalDiscoveryActor.Near>(new LocalDiscoveryActor.GetNear(), cancel: cancel);
 
     /// <summary>Relays at which nobody can call this node now, and why.</summary>
-    internal Task<DoorStanding[]> DoorTroublesAsync(CancellationToken cancel = default) =>
-        _link.AskAsync<DoorStanding[]>(new NodeProtocol.GetDoorTroubles(), cancel: cancel);
+    internal Task<BlindRelayStatus[]> DoorTroublesAsync(CancellationToken cancel = default) =>
+        _link.AskAsync<BlindRelayStatus[]>(new NodeProtocol.GetDoorTroubles(), cancel: cancel);
 
     /// <summary>Looks on the local network for peers who take part in an object.</summary>
     internal void SeekNear(ContentHash id, IReadOnlyList<KeyId> keys, bool isToBegin)
     {
         _link.KnowsPeers = true;
-        _link.Node.Tell(new NeighboursActor.Seek(id, keys, isToBegin));
+        _link.Node.Tell(new LocalDiscoveryActor.Seek(id, keys, isToBegin));
     }
 
     /// <summary>Talks to the owner of a key no more, until <see cref="Unblock"/>: sessions are closed, dials refused. Kept over restarts.</summary>

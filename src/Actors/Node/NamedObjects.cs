@@ -103,7 +103,7 @@ internal sealed class NamedObjects(Func<CancellationToken, Task<HhsNode>> node) 
             handle = await at.TakePartAsync(read.Object, [selection], trusted, cancel).ConfigureAwait(false);
         }
         KeepInviter(at, read);
-        if (read.Link is { } link) new PendingLinks(at.Journal, at.Identity).Keep(read.Object, link);
+        if (read.Link is { } link) new PendingAccessInvitations(at.Journal, at.Identity).Keep(read.Object, link);
         names.Give(name, read.Object);
         return ComingIn(at, handle);
     }, cancel);
@@ -124,7 +124,7 @@ internal sealed class NamedObjects(Func<CancellationToken, Task<HhsNode>> node) 
     // Whoever opens a collection does not wait for peers: it shows what there is when the device is in.
     private ObjectHandle ComingIn(HhsNode at, ObjectHandle handle)
     {
-        var links = new PendingLinks(at.Journal, at.Identity);
+        var links = new PendingAccessInvitations(at.Journal, at.Identity);
         if (links.Objects.Contains(handle.Id)) _coming.GetOrAdd(handle.Id, _ => ComeInAsync());
         return handle;
 

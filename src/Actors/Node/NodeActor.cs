@@ -4,14 +4,14 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
 using Hhs.Actors.Audiences;
+using Hhs.Actors.BlindRelay;
 using Hhs.Actors.Discovery;
-using Hhs.Actors.Doors;
-using Hhs.Actors.Introductions;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Journal.Postgres;
+using Hhs.Actors.LocalDiscovery;
 using Hhs.Actors.Mesh;
-using Hhs.Actors.Neighbours;
 using Hhs.Actors.Objects;
+using Hhs.Actors.PeerExchange;
 using Hhs.Actors.Relay;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Singletons;
@@ -37,7 +37,7 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
     private readonly HhsSettings _settings;
     private readonly List<Uri> _listening = [];
     private readonly List<PeerAddress> _doors = [];
-    private readonly Dictionary<PeerAddress, DoorStanding> _doorTroubles = [];
+    private readonly Dictionary<PeerAddress, BlindRelayStatus> _doorTroubles = [];
     private readonly HashSet<KeyId> _blocked = [];
     private readonly PeerJoins _joins = new();
     private readonly AttachmentNews _news = new();
@@ -87,7 +87,7 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
     {
         Context.System.EventStream.Subscribe(Self, typeof(JournalProtocol.JournalFailed));
         Context.System.EventStream.Subscribe(Self, typeof(JournalProtocol.JournalWritesAgain));
-        if (_settings.Via.Count > 0) Context.System.EventStream.Subscribe(Self, typeof(DoorStanding));
+        if (_settings.Via.Count > 0) Context.System.EventStream.Subscribe(Self, typeof(BlindRelayStatus));
         try
         {
             Open();
@@ -180,7 +180,7 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
         if (Introduces)
         {
             var (isMember, peersWanted) = (!_settings.Relay.Enabled, _settings.Discovery.Swarm.TargetPeers);
-            _introductions = Context.ActorOf(IntroductionsActor.Props(new(
+            _introductions = Context.ActorOf(PeerExchangeActor.Props(new(
                 _identity.KeyId, _settings.Announce, isMember, peersWanted, _settings.Clock, journal, _mesh, _objects)), "introductions");
             _discovery.Tell(new DiscoveryActor.Follow(), _introductions);
         }
@@ -192,18 +192,18 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
     {
         var relay = _settings.Relay;
         if (!(relay.Enabled || relay.Blind) || _settings.Singletons.IsShared) return null;
-        var setup = new DoorsSetup(Handshake, SystemRandom.Instance, relay.Doors, RelayActor.Allowed(relay), _settings.Mesh.HandshakeTimeout);
-        var doors = Context.ActorOf(DoorsActor.Props(setup), "doors");
-        return new DoorRequests(doors, relay.Doors, limits).Take;
+        var setup = new BlindRelaySetup(Handshake, SystemRandom.Instance, relay.Doors, RelayActor.Allowed(relay), _settings.Mesh.HandshakeTimeout);
+        var doors = Context.ActorOf(BlindRelayActor.Props(setup), "doors");
+        return new BlindRelayRequests(doors, relay.Doors, limits).Take;
     }
 
     private void StandBy(PeerAddress relay, IJournal journal)
     {
         // A relay that is named by 0.0.0.0 is on this machine.
         var forCallers = relay with { Endpoint = DialableAddresses.Of(relay.Endpoint, [], _settings.Tls)[0] };
-        _doors.Add(DoorSecrets.AddressOf(_identity.KeyId, forCallers, journal));
+        _doors.Add(BlindRelaySecrets.AddressOf(_identity.KeyId, forCallers, journal));
         if (_settings.IsOffline) return;
-        var (mesh, secret) = (_settings.Mesh, DoorSecrets.For(relay, journal));
+        var (mesh, secret) = (_settings.Mesh, BlindRelaySecrets.For(relay, journal));
         var transport = _transports[relay.Endpoint.Scheme];
         var standby = new StandbySetup(relay, secret, Handshake, SystemRandom.Instance, transport, _mesh, mesh.HandshakeTimeout);
         Context.ActorOf(StandbyKeeperActor.Props(standby, mesh.Dialling), $"standby-{_doors.Count}");
@@ -282,7 +282,7 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
         if (_settings.Singletons.IsShared) _news.Share(_settings.Singletons, Context);
         foreach (var tracker in _settings.Trackers) AddTracker(tracker);   // they are told where we listen
         if (_settings.Lan) FindNeighbours(TimeSpan.Zero);
-        _introductions.Tell(new IntroductionsActor.Listening([.. _listening], [.. _doors]));
+        _introductions.Tell(new PeerExchangeActor.Listening([.. _listening], [.. _doors]));
         Become(_note.Enter(Running));
         Stash.UnstashAll();
     }
@@ -305,14 +305,14 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
     {
         if (!_neighbours.IsNobody() || LanSwitch.IsOff || _settings.IsNeverOnLan || _settings.IsOffline || _settings.Singletons.IsShared) return;
         KeyId[] named = [.. _settings.Peers.Select(peer => new KeyId(peer.KeyId))];
-        var setup = new NeighboursSetup(_identity.KeyId, named, SystemRandom.Instance, _settings.Transport, _mesh, _discovery, _journal!)
+        var setup = new LocalDiscoverySetup(_identity.KeyId, named, SystemRandom.Instance, _settings.Transport, _mesh, _discovery, _journal!)
         {
             AnswerAfter = answerAfter,
         };
-        _neighbours = Context.ActorOf(NeighboursActor.Props(setup), "neighbours");
+        _neighbours = Context.ActorOf(LocalDiscoveryActor.Props(setup), "neighbours");
         _discovery.Tell(new DiscoveryActor.Follow(), _neighbours);
         _discovery.Tell(new DiscoveryProtocol.AddSource(_neighbours, NeighbourPriority));
-        _introductions.Tell(new IntroductionsActor.OnLan(_neighbours));
+        _introductions.Tell(new PeerExchangeActor.OnLan(_neighbours));
     }
 
     private IReadOnlyList<string> Addresses => AnnouncedAddresses.Of(_settings.Announce, _listening, _doors);
@@ -362,18 +362,18 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
             _mesh.Forward(add);
             _neighbours.Tell(add);
         });
-        Receive<DoorStanding>(standing =>
+        Receive<BlindRelayStatus>(standing =>
         {
             if (standing.Trouble is null) _doorTroubles.Remove(standing.Relay);
             else if (_settings.Via.Contains(standing.Relay)) _doorTroubles[standing.Relay] = standing;
         });
         Receive<NodeProtocol.GetDoorTroubles>(_ => Sender.Tell(_doorTroubles.Values.ToArray()));
-        Receive<NeighboursActor.GetNear>(get =>
+        Receive<LocalDiscoveryActor.GetNear>(get =>
         {
-            if (_neighbours.IsNobody()) Sender.Tell(new NeighboursActor.Near(null, [], []));
+            if (_neighbours.IsNobody()) Sender.Tell(new LocalDiscoveryActor.Near(null, [], []));
             else _neighbours.Forward(get);
         });
-        Receive<NeighboursActor.Seek>(seek =>
+        Receive<LocalDiscoveryActor.Seek>(seek =>
         {
             if (seek.IsToBegin) FindNeighbours(SeekFirst);
             _neighbours.Tell(seek);
@@ -419,8 +419,8 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
         Receive<ObjectsProtocol.Open>(_objects.Forward);
         Receive<ObjectsProtocol.TakePart>(_objects.Forward);
         Receive<ObjectsProtocol.Drop>(_objects.Forward);
-        Receive<IntroductionsActor.Forget>(_introductions.Forward);
-        Receive<IntroductionsActor.AwaitFirstWords>(wait =>
+        Receive<PeerExchangeActor.Forget>(_introductions.Forward);
+        Receive<PeerExchangeActor.AwaitFirstWords>(wait =>
         {
             if (_introductions.IsNobody()) Sender.Tell(new Status.Success(null));
             else _introductions.Forward(wait);
@@ -472,7 +472,7 @@ public sealed class NodeActor : HandlerActor, IWithUnboundedStash
 /// <summary>Messages to and from a node, beside <see cref="ObjectsProtocol"/> and the public part of <see cref="MeshProtocol"/>.</summary>
 public static class NodeProtocol
 {
-    /// <summary>Relays at which nobody can call this node now. Answered by an array of <see cref="DoorStanding"/>.</summary>
+    /// <summary>Relays at which nobody can call this node now. Answered by an array of <see cref="BlindRelayStatus"/>.</summary>
     internal sealed record GetDoorTroubles;
 
     /// <summary>Answered by <see cref="Ready"/> once the node runs and listens, or by a <see cref="Status.Failure"/>.</summary>

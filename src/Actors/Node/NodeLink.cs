@@ -115,7 +115,7 @@ internal sealed partial class NodeLink : IObjectHost
         }
         // The object only knows that this device is no member. The pending invitation knows why it has not let the device in.
         catch (HhsException refused) when (refused.Why == LocalObject.NotForUs && message is ObjectsProtocol.ToObject to && Facade is { } node
-            && new PendingLinks(node.Journal, node.Identity).RefusalFor(to.Id) is { } explained)
+            && new PendingAccessInvitations(node.Journal, node.Identity).RefusalFor(to.Id) is { } explained)
         {
             throw explained;
         }

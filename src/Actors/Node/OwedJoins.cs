@@ -34,6 +34,6 @@ internal static class OwedJoins
         var journal = node.Journal;
         var invited = journal.Settings(StoreKeys.Invited).Select(kept => kept.Key[StoreKeys.Invited.Length..]).ToHashSet(StringComparer.Ordinal);
         var missing = new LocalNames(journal).All.Select(name => name.Id).Where(id => invited.Contains(id.ToString()) && !journal.Contains(id, id));
-        return [.. missing.Union(new PendingLinks(journal, node.Identity).Objects).Except(StoredPart.All(journal))];
+        return [.. missing.Union(new PendingAccessInvitations(journal, node.Identity).Objects).Except(StoredPart.All(journal))];
     }
 }

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using Akka.Actor;
 using Hhs.Actors.Gossip;
-using Hhs.Actors.Sleepers;
+using Hhs.Actors.Passivation;
 using Hhs.Model;
 
 namespace Hhs.Actors.Objects;
@@ -71,6 +71,6 @@ public sealed partial class ObjectActor
     {
         if (_toldGrown) return;
         _toldGrown = true;
-        _services.Sleepers.Tell(new SleepersProtocol.Grew(_id));
+        _services.Sleepers.Tell(new PassivationProtocol.Grew(_id));
     }
 }

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Sleepers;
+using Hhs.Actors.Passivation;
 using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Objects;
@@ -49,7 +49,7 @@ public sealed partial class ObjectsActor
             _log.Warning("Object {0} cannot be acquired yet: {1}", failed.Id, failed.Cause.Message);
             Timers.StartSingleTimer(failed.Id, new Look(failed.Id), LookAgainAfter);
         });
-        Receive<SleepersProtocol.NobodyTakesPart>(alone =>
+        Receive<PassivationProtocol.NobodyTakesPart>(alone =>
         {
             if (_acquired.TryGetValue(alone.Id, out var o) && IsUnused(alone.Id, o)) o.Entity.Tell(new ObjectsProtocol.Unused(alone.Id));
         });
@@ -112,7 +112,7 @@ public sealed partial class ObjectsActor
             else o.NotAwakeSince ??= Now;
             if (!IsUnused(id, o) || o.AskAgainAt > Now) continue;
             o.AskAgainAt = Now + _services.Settings.PassivateAfter;   // peers can take part for long in what sleeps
-            _services.Sleepers.Tell(new SleepersProtocol.WhoTakesPart(id));
+            _services.Sleepers.Tell(new PassivationProtocol.WhoTakesPart(id));
         }
     }
 

@@ -1,5 +1,5 @@
 using Akka.Actor;
-using Hhs.Actors.Sleepers;
+using Hhs.Actors.Passivation;
 using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Objects;
@@ -11,7 +11,7 @@ namespace Hhs.Actors.Objects;
 /// </remarks>
 public sealed partial class ObjectsActor
 {
-    private readonly Queue<SleepersProtocol.Wake> _wakes = new();
+    private readonly Queue<PassivationProtocol.Wake> _wakes = new();
 
     private sealed record Tick
     {
@@ -25,7 +25,7 @@ public sealed partial class ObjectsActor
 
     private void ReceiveSleep()
     {
-        Receive<SleepersProtocol.Wake>(OnWake);
+        Receive<PassivationProtocol.Wake>(OnWake);
         Receive<ObjectsProtocol.GaveUp>(gaveUp => OnGaveUp(gaveUp.Id));
         Receive<ObjectsProtocol.StaysAwake>(stays => OnStaysAwake(stays.Id));
         Receive<ObjectsProtocol.FellAsleep>(fell => { if (_active.Find(fell.Summary.ObjectId) is { } o) o.Slept = fell.Summary; });
@@ -39,7 +39,7 @@ public sealed partial class ObjectsActor
         Timers.StartPeriodicTimer(nameof(Tick), Tick.Instance, new TimeSpan(every));
     }
 
-    private void OnWake(SleepersProtocol.Wake wake)
+    private void OnWake(PassivationProtocol.Wake wake)
     {
         if (!_asleep.Contains(wake.Id)) return;
         if (_active.Count < MostFor(wake.Cause)) Activate(wake.Id);

@@ -5,8 +5,8 @@ using Akka.Event;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Parts;
+using Hhs.Actors.Passivation;
 using Hhs.Actors.Private;
-using Hhs.Actors.Sleepers;
 using Hhs.Actors.Spaces;
 using Hhs.Actors.Telemetry;
 using Hhs.Model;
@@ -16,7 +16,7 @@ namespace Hhs.Actors.Objects;
 
 /// <summary>The registry of a node's objects: wakes them, creates them, passes on what is addressed to them, puts them to sleep.</summary>
 /// <remarks>
-/// Every stored object is awake (an actor of its own), asleep (an entry of <see cref="SleepersActor"/>), or has failed. While
+/// Every stored object is awake (an actor of its own), asleep (an entry of <see cref="PassivationActor"/>), or has failed. While
 /// one is asked to go to sleep, what is addressed to it waits here, and is delivered to it or to its successor.
 /// <para>Supervision: an exception in one caller's command, question or delta refuses that call alone. A broken invariant, or an exception while a type
 /// judges an entry, stops that object alone; the next who asks starts it from what is stored. After damage, or a batch that the journal refused, it starts
@@ -71,12 +71,12 @@ public sealed partial class ObjectsActor : HandlerActor, IWithTimers
     protected override void PreStart()
     {
         Context.System.EventStream.Subscribe(Self, typeof(DeadLetter));
-        var sleepers = SleepersActor.Props(new(_services.Journal, _services.Settings, _services.Sync, _services.IsShared));
+        var sleepers = PassivationActor.Props(new(_services.Journal, _services.Settings, _services.Sync, _services.IsShared));
         _services = _services with { Sleepers = Context.ActorOf(sleepers, "sleepers") };
         // One of which nothing usable is left is opened like one that was never here. Of a shared store, one at a time is acquired.
         ObjectSummary[] stored = _services.IsShared ? [] : [.. _services.Journal.Objects.Where(o => o.EntryCount > 0)];
         _asleep.UnionWith(stored.Select(o => o.ObjectId));
-        _services.Sleepers.Tell(new SleepersProtocol.Asleep(stored));
+        _services.Sleepers.Tell(new PassivationProtocol.Asleep(stored));
         var quiet = stored.Length == 0 ? [] : QuietObjects.In(_services.Journal).Keys.ToHashSet();
         var inOrder = PrivateObjects.HomeAndSmallestFirst(stored, _services.Journal);
         _services.Mesh.Tell(new MeshProtocol.OpenTopics([.. inOrder], _services.Sleepers) { Quiet = quiet });
@@ -221,7 +221,7 @@ public sealed partial class ObjectsActor : HandlerActor, IWithTimers
 
     private void Forget(ContentHash id)
     {
-        _services.Sleepers.Tell(new SleepersProtocol.Gone(id));
+        _services.Sleepers.Tell(new PassivationProtocol.Gone(id));
         _services.Mesh.Tell(new MeshProtocol.CloseTopic(id, _services.Sleepers));   // where it was not even opened
     }
 
@@ -246,7 +246,7 @@ public sealed partial class ObjectsActor : HandlerActor, IWithTimers
 
     private ActiveObject Activate(ContentHash id)
     {
-        if (_asleep.Remove(id)) _services.Sleepers.Tell(new SleepersProtocol.Woken(id));
+        if (_asleep.Remove(id)) _services.Sleepers.Tell(new PassivationProtocol.Woken(id));
         _failed.Remove(id);
         var props = _parts.TryGetValue(id, out var terms) ? PartActor.Props(id, terms, _services) : ObjectActor.Props(id, _services);
         var actor = Context.ActorOf(props, ActorName(id));
@@ -270,7 +270,7 @@ public sealed partial class ObjectsActor : HandlerActor, IWithTimers
         if (gone.Slept is { } summary && !dropped)
         {
             _asleep.Add(id);
-            if (gone.Waiting is not { Count: > 0 } waiting) _services.Sleepers.Tell(new SleepersProtocol.Asleep([summary]));
+            if (gone.Waiting is not { Count: > 0 } waiting) _services.Sleepers.Tell(new PassivationProtocol.Asleep([summary]));
             else foreach (var (message, sender) in waiting) (_active.Find(id) ?? Activate(id)).Actor.Tell(message, sender);
         }
         else
@@ -301,7 +301,7 @@ public sealed partial class ObjectsActor : HandlerActor, IWithTimers
                 letter.Sender.Tell(HasStopped(letter.Recipient.Path.Name));
                 break;
             case MeshProtocol.PeerLeft { Next: { } next } left when next.Equals(_services.Sleepers):
-                next.Tell(new SleepersProtocol.HandedOver(left.Topic, left.Peer, []));
+                next.Tell(new PassivationProtocol.HandedOver(left.Topic, left.Peer, []));
                 break;
             case MeshProtocol.TopicMessage message when IsFromUs(letter.Recipient) && IsAsleep(ContentHash.Parse(message.Topic)):
                 _services.Sleepers.Tell(message, letter.Sender);

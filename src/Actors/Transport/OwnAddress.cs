@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
-using Hhs.Protocols.Introductions;
+using Hhs.Protocols.PeerExchange;
 
 namespace Hhs.Actors.Transport;
 

@@ -54,7 +54,7 @@ internal sealed class SetWriter(ObjectHandle set, ImportOptions options) : RowWr
             return;
         }
         int written = 0;
-        foreach (var part in Parts.Of([.. missing.Select(m => m.Element)], GrowSetPayloads.ElementsMax))
+        foreach (var part in PayloadSplitter.Of([.. missing.Select(m => m.Element)], GrowSetPayloads.ElementsMax))
         {
             if (part.Length == 0) continue;
             written += part.Length;

@@ -47,7 +47,7 @@ internal sealed class StoredObjects : IAsyncDisposable
     public PersonHome Home => Keeper.Home;
 
     /// <summary>Keeps that home complete.</summary>
-    public HomeKeeper Keeper => _node?.Keeper ?? _peer!.Keeper;
+    public PrivateIndexSync Keeper => _node?.Keeper ?? _peer!.Keeper;
 
     /// <summary>Adds and reads files.</summary>
     public AttachmentStore Attachments => _node?.Attachments ?? new(_peer!);

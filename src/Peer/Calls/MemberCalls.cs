@@ -71,7 +71,7 @@ internal static class MemberCalls
         ("link", link.Link.ToString()), ("right", NameOf(link.Right)), ("uses", link.Uses), ("used", link.Used), ("openedBy", link.OpenedBy.ToString()));
 
     // It reads the store, which may not have all yet that the page has written.
-    private static async Task<Undoing> UndoingAsync(Call call)
+    private static async Task<MemberChangeUndo> UndoingAsync(Call call)
     {
         Reject? why = null;
         await call.Peer.Loop.DoAsync(() => why = call.Peer.Replicas.Commit()).ConfigureAwait(false);
@@ -79,7 +79,7 @@ internal static class MemberCalls
         return new(call.Peer.Journal, call.Peer.Identity, await call.ObjectAsync().ConfigureAwait(false)) { StoreAsync = call.Peer.StoreAsync };
     }
 
-    private static Literal Undoable(Undoing.Undoable one) => Literal.Map.Of(
+    private static Literal Undoable(MemberChangeUndo.Undoable one) => Literal.Map.Of(
         ("entry", Told.Of(one.Entry)), ("person", one.Person), ("device", one.Author), ("changes", Told.List(one.Changes.Select(Said))));
 
     private static Literal Said(Change change) => change switch

@@ -79,7 +79,7 @@ internal static class PeerCalls
     private static Literal Peer(PeerState peer) =>
         Literal.Map.Of(("address", peer.Address), ("isConnected", peer.IsConnected), ("trouble", Told.OrNothing(peer.Trouble)));
 
-    private static Literal Door(DoorState door) => Literal.Map.Of(
+    private static Literal Door(BlindRelayState door) => Literal.Map.Of(
         ("relay", door.Relay.ToString()), ("address", door.Address.ToString()), ("isOpen", door.IsOpen), ("trouble", Told.OrNothing(door.Trouble)));
 
     private static PeerAddress Address(Call call) =>

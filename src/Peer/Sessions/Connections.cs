@@ -5,7 +5,7 @@ using Hhs.Model.Identity;
 using Hhs.Peer.Objects;
 using Hhs.Protocols;
 using Hhs.Protocols.Doors;
-using Hhs.Protocols.Introductions;
+using Hhs.Protocols.PeerExchange;
 using Hhs.Protocols.Pool;
 
 namespace Hhs.Peer.Sessions;
@@ -54,7 +54,7 @@ internal sealed class Connections
     /// <summary>Which of those who have the key this is.</summary>
     public NodeInstance Instance { get; }
 
-    public Introductions? Introductions { get; }
+    public LoopPeerExchange? Introductions { get; }
 
     /// <summary>Null until presence is used, here or by a peer.</summary>
     public LoopPresence? Presence { get; private set; }
@@ -190,7 +190,7 @@ internal sealed class Connections
         var way = new Way(where.KeyId)
         {
             Address = where.Endpoint.OriginalString,
-            IsThroughDoor = Door.IsDoor(where.Endpoint),
+            IsThroughDoor = RelayedAddress.IsDoor(where.Endpoint),
             Wanted = target.IsKept ? null : [.. target.Topics],
         };
         Begin(id, frames, way, target.Declined);
@@ -199,7 +199,7 @@ internal sealed class Connections
     private void OnFailed(Destination where, string why)
     {
         // A browser does not tell what the relay has answered.
-        if (Door.IsDoor(where.Endpoint)) why = "the peer behind this relay is offline, or the relay does not answer";
+        if (RelayedAddress.IsDoor(where.Endpoint)) why = "the peer behind this relay is offline, or the relay does not answer";
         _dialler.Do((dialler, now) => dialler.Failed(where, $"{where.Endpoint} cannot be reached: {why}", now));
         if (Kept.Any(target => target.Where == where)) Changed();
     }

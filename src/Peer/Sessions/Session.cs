@@ -9,7 +9,7 @@ using Hhs.Model.Identity;
 using Hhs.Peer.Objects;
 using Hhs.Protocols;
 using Hhs.Protocols.Handshake;
-using Hhs.Protocols.Introductions;
+using Hhs.Protocols.PeerExchange;
 using Hhs.Protocols.Pool;
 using Hhs.Protocols.Presence;
 using Hhs.Protocols.Relay;

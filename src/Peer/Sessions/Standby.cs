@@ -50,7 +50,7 @@ internal sealed class Standby(
     {
         _isAsking = true;
         _link.ArmDeadline(Patience);
-        _link.Send(new DoorMessage.Stand(secret).Write());
+        _link.Send(new BlindRelayMessage.Stand(secret).Write());
         CarryOut();
     }
 
@@ -64,22 +64,22 @@ internal sealed class Standby(
 
     private void OnMessage(ReadOnlySpan<byte> bytes)
     {
-        if (!DoorMessage.TryRead(bytes, out var message, out var why))
+        if (!BlindRelayMessage.TryRead(bytes, out var message, out var why))
         {
             _link.Close(why);
             return;
         }
         switch (message)
         {
-            case DoorMessage.Standing:
+            case BlindRelayMessage.Standing:
                 _isAsking = false;
                 Arm(SessionTimer.Deadline, AskEvery);
                 if (IsStanding) break;
                 (IsStanding, _standingSince) = (true, loop.Now);
                 standing();
                 break;
-            case DoorMessage.Refused(var reason): _link.Close(new(RejectCode.Declined, reason)); break;
-            case DoorMessage.Call(var ticket) when IsStanding: called(ticket); break;
+            case BlindRelayMessage.Refused(var reason): _link.Close(new(RejectCode.Declined, reason)); break;
+            case BlindRelayMessage.Call(var ticket) when IsStanding: called(ticket); break;
         }
     }
 

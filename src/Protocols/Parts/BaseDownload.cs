@@ -69,7 +69,7 @@ internal sealed class BaseDownload(PartContext context, int moveAfter)
         _unfit.Add(root);
         foreach (var peer in context.Peers.Values)
         {
-            if (peer.States.Remove(root)) context.Fail(peer, why, Charges.HashMismatch);
+            if (peer.States.Remove(root)) context.Fail(peer, why, Penalties.HashMismatch);
         }
         return true;
     }
@@ -80,7 +80,7 @@ internal sealed class BaseDownload(PartContext context, int moveAfter)
         // Others' claims are worth as much, but who passes them on cannot show them.
         if (claim.Author.KeyId != peer.KeyId || claim.Head.Object != context.Replica.Id)
         {
-            context.Fail(peer, new(RejectCode.UnexpectedMessage, "a claim of somebody else, or about something else"), Charges.Unexpected);
+            context.Fail(peer, new(RejectCode.UnexpectedMessage, "a claim of somebody else, or about something else"), Penalties.Unexpected);
             return;
         }
         peer.Claims(claim);
@@ -103,7 +103,7 @@ internal sealed class BaseDownload(PartContext context, int moveAfter)
             // It is too much, or the base is forgotten: all is asked for.
             case PartMessage.Decline when question.Before is not null: _before.Remove(question.Range); break;
             case PartMessage.Decline: peer.States.Remove(_root); break;
-            default: context.Fail(peer, new(RejectCode.UnexpectedMessage, "an answer to another question"), Charges.Unexpected); break;
+            default: context.Fail(peer, new(RejectCode.UnexpectedMessage, "an answer to another question"), Penalties.Unexpected); break;
         }
     }
 
@@ -122,7 +122,7 @@ internal sealed class BaseDownload(PartContext context, int moveAfter)
             bool hasOther = context.Peers.Values.Any(peer => peer != question.Peer && peer.States.Count > 0 && context.IsAskable(peer));
             if (context.Now < question.SentAt + (hasOther ? context.Settings.StallTimeout : context.Settings.RequestTimeout)) continue;
             Left(question.Peer);
-            context.Fail(question.Peer, PartContext.Silence, Charges.Silent);
+            context.Fail(question.Peer, PartContext.Silence, Penalties.Silent);
         }
     }
 
@@ -251,7 +251,7 @@ internal sealed class BaseDownload(PartContext context, int moveAfter)
         if (!StateAnswer.TryRead(_target!.Head, wanted.Collection, wanted.IsKeyed, proofs, out var shown, out var why) || !download.TryTake(shown, out why))
         {
             question.Peer.States.Remove(_root);   // others may have it as it is
-            context.Fail(question.Peer, why, Charges.HashMismatch);
+            context.Fail(question.Peer, why, Penalties.HashMismatch);
             return;
         }
         question.Peer.Failures = 0;

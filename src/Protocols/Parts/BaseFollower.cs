@@ -43,7 +43,7 @@ internal sealed class BaseFollower(PartContext context)
         if (!message.TryRead(out var entries, out _, out var why))
         {
             _walk = null;
-            context.Fail(peer, why, Charges.Malformed);
+            context.Fail(peer, why, Penalties.Malformed);
             return;
         }
         walk.LastHeard = context.Now;
@@ -52,7 +52,7 @@ internal sealed class BaseFollower(PartContext context)
         if (walk.Received > EntriesMax || (entries.Count == 0 && message.Number > 0 && !isTooMuch))
         {
             _walk = null;
-            context.Fail(peer, new(RejectCode.UnexpectedMessage, "more entries than were asked for, or none though some are left"), Charges.Unexpected);
+            context.Fail(peer, new(RejectCode.UnexpectedMessage, "more entries than were asked for, or none though some are left"), Penalties.Unexpected);
             return;
         }
         context.IsBehind |= isTooMuch;
@@ -109,7 +109,7 @@ internal sealed class BaseFollower(PartContext context)
     {
         if (_walk is not { } walk || context.Now < walk.LastHeard + context.Settings.RequestTimeout) return;
         _walk = null;
-        context.Fail(walk.Peer, PartContext.Silence, Charges.Silent);
+        context.Fail(walk.Peer, PartContext.Silence, Penalties.Silent);
     }
 
     /// <summary>Asks for what has been announced and is not here: one peer at a time, since most have the same.</summary>

@@ -225,7 +225,7 @@ internal sealed class PartSync
     {
         if (PartMessage.IsOne(bytes.Span)) OnPart(peer, bytes);
         else if (EntriesMessage.IsOne(bytes.Span)) OnEntries(peer, bytes);
-        else if (!SyncMessage.TryDecode(bytes.Span, out var message, out var why)) Charge(peer, why, Charges.Malformed);
+        else if (!SyncMessage.TryDecode(bytes.Span, out var message, out var why)) Charge(peer, why, Penalties.Malformed);
         // Requests are not answered: nobody waits for an answer of who has told that it holds a part only.
         else if (message is SyncMessage.NewFrontier told && told.DagId == _replica.Id) _follower.Heard(peer, told.Frontier, [], _download.IsMoving);
         // It has a place for us by now, and may not have it for long.
@@ -238,7 +238,7 @@ internal sealed class PartSync
         if (!PartMessage.TryRead(bytes, out var message, out var why))
         {
             _download.Left(peer);   // it may have been the answer
-            _context.Fail(peer, why, Charges.Malformed);
+            _context.Fail(peer, why, Penalties.Malformed);
             return;
         }
         switch (message)
@@ -259,14 +259,14 @@ internal sealed class PartSync
 
     private void OnEntries(PartPeer peer, ReadOnlyMemory<byte> bytes)
     {
-        if (!EntriesMessage.TryOpen(bytes, out var message, out var why)) Charge(peer, why, Charges.Malformed);
+        if (!EntriesMessage.TryOpen(bytes, out var message, out var why)) Charge(peer, why, Penalties.Malformed);
         else if (message.Kind == EntriesMessage.Answer) _follower.Answered(peer, message, _download.IsMoving);
         else if (message.Kind == EntriesMessage.News && peer.Vain.IsOverdrawn(_context.Now))
             _context.IsBehind = true;   // the next claim has what is good in it
         else if (message.Kind == EntriesMessage.News)
         {
             if (message.TryRead(out var entries, out var frontier, out why)) _follower.Heard(peer, frontier, entries, _download.IsMoving);
-            else Charge(peer, why, Charges.Malformed);
+            else Charge(peer, why, Penalties.Malformed);
         }
         if (_context.IsShunned(peer)) Abandon(peer);
     }

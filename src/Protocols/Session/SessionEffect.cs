@@ -1,6 +1,6 @@
 using Hhs.Model;
 using Hhs.Model.Hashing;
-using Hhs.Protocols.Introductions;
+using Hhs.Protocols.PeerExchange;
 using Hhs.Protocols.Pool;
 using Hhs.Protocols.Presence;
 using Hhs.Protocols.Relay;

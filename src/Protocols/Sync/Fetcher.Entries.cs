@@ -25,7 +25,7 @@ internal sealed partial class Fetcher
         }
         peer.Vain.Spend(VainWork.Reading(vain), context.Now);
         if (isNews) tree.Asking(peer);
-        if (share.Weight > _settings.PendingEntriesPerPeerMax) Fail(peer, TooManyAhead, Charges.HashMismatch);
+        if (share.Weight > _settings.PendingEntriesPerPeerMax) Fail(peer, TooManyAhead, Penalties.HashMismatch);
         return isNews;
     }
 
@@ -45,7 +45,7 @@ internal sealed partial class Fetcher
         }
         if (!message.TryRead(out var entries, out _, out var why))
         {
-            Fail(peer, why, Charges.Malformed);
+            Fail(peer, why, Penalties.Malformed);
             return;
         }
         walk.LastHeard = context.Now;
@@ -78,7 +78,7 @@ internal sealed partial class Fetcher
             Pause();
             return;
         }
-        if (share.Weight > _settings.PendingEntriesPerPeerMax) Fail(peer, TooManyAhead, Charges.HashMismatch);
+        if (share.Weight > _settings.PendingEntriesPerPeerMax) Fail(peer, TooManyAhead, Penalties.HashMismatch);
         else if (message.Number == 0) FinishEntries(walk);
         else if (waited && IsTooSlow(walk, message.Number))
         {
@@ -95,7 +95,7 @@ internal sealed partial class Fetcher
     {
         if (!message.TryRead(out var entries, out _, out var why))
         {
-            Fail(fetch.Peer, why, Charges.Malformed);
+            Fail(fetch.Peer, why, Penalties.Malformed);
             return;
         }
         fetch.LastHeard = context.Now;
@@ -103,7 +103,7 @@ internal sealed partial class Fetcher
         {
             if (!fetch.Expected.Remove(entry.Hash))
             {
-                Fail(fetch.Peer, new(RejectCode.HashMismatch, "an entry that was not asked for"), Charges.HashMismatch);
+                Fail(fetch.Peer, new(RejectCode.HashMismatch, "an entry that was not asked for"), Penalties.HashMismatch);
                 return;
             }
             if (IsOtherwiseSpelled(fetch.Peer, entry)) return;
@@ -119,7 +119,7 @@ internal sealed partial class Fetcher
     private bool IsOtherwiseSpelled(SyncPeer peer, Entry entry)
     {
         if (entry.WhyNotSpelledBy(context.Replica.Spelling) is not { } why) return false;
-        Fail(peer, why, why.Code == RejectCode.OtherVersion ? Charges.OtherVersion : Charges.HashMismatch);
+        Fail(peer, why, why.Code == RejectCode.OtherVersion ? Penalties.OtherVersion : Penalties.HashMismatch);
         return true;
     }
 

@@ -95,7 +95,7 @@ internal sealed partial class Fetcher(SyncContext context, PendingEntries pendin
             if (!Entry.TryMake(entry.Header!, message.Payload, context.Replica.Spelling, out var whole, out var why))
             {
                 _payloads.AskLater([entry]);
-                Fail(peer, why, why.Code == RejectCode.OtherVersion ? Charges.OtherVersion : Charges.HashMismatch);
+                Fail(peer, why, why.Code == RejectCode.OtherVersion ? Penalties.OtherVersion : Penalties.HashMismatch);
                 return;
             }
             if (!TryHold(fetch, entry, whole, bytes)) return;
@@ -110,7 +110,7 @@ internal sealed partial class Fetcher(SyncContext context, PendingEntries pendin
         {
             _payloads.AskLater([entry]);   // perhaps others lag behind that have its predecessors
             if (!fetch.Auto || entry.Source.HeldBytes + bytes <= _settings.PendingPayloadBytesMax / 4) return true;
-            Fail(fetch.Peer, new(RejectCode.OverLimit, "too many payloads ahead of their predecessors'"), Charges.OverLimit);
+            Fail(fetch.Peer, new(RejectCode.OverLimit, "too many payloads ahead of their predecessors'"), Penalties.OverLimit);
             return false;
         }
         if (!pending.HasRoomFor(bytes))
@@ -203,13 +203,13 @@ internal sealed partial class Fetcher(SyncContext context, PendingEntries pendin
         foreach (var fetch in _payloads.Fetches) context.WakeAt(new(SyncTimerKind.Fetch), DeadlineOf(fetch));
     }
 
-    private void Fail(SyncPeer peer, string detail) => Fail(peer, new(RejectCode.UnexpectedMessage, detail), Charges.Unexpected);
+    private void Fail(SyncPeer peer, string detail) => Fail(peer, new(RejectCode.UnexpectedMessage, detail), Penalties.Unexpected);
 
     // An original loses ends of answers in good faith: for that it is let be, not charged.
     private void FellSilent(Fetch fetch)
     {
         var peer = fetch.Peer;
-        if (peer.Kind == PeerKind.Native && !MayBeOnItsWay(fetch.LastHeard)) context.Charge(peer, Silence, Charges.Silent);
+        if (peer.Kind == PeerKind.Native && !MayBeOnItsWay(fetch.LastHeard)) context.Charge(peer, Silence, Penalties.Silent);
         Abandon(peer, hasLeft: false);
         BackOff(peer);
     }
@@ -229,7 +229,7 @@ internal sealed partial class Fetcher(SyncContext context, PendingEntries pendin
     {
         if (peer.Kind == PeerKind.Original || peer.Speed.IsBehind) BackOff(peer);
         if (peer.Kind == PeerKind.Original || peer.Speed.Strikes == 0 || MayBeOnItsWay(lastHeard)) return;
-        context.Charge(peer, TooSlow, peer.Speed.Strikes < StrikesMax ? Charges.Silent : Charges.Useless);
+        context.Charge(peer, TooSlow, peer.Speed.Strikes < StrikesMax ? Penalties.Silent : Penalties.Useless);
     }
 
     // Bytes count when their message is whole. On a slow line that is later than others take a piece over.
@@ -254,7 +254,7 @@ internal sealed partial class Fetcher(SyncContext context, PendingEntries pendin
         {
             walk.Peer.Announced = null;
             walk.Peer.Retired.Add(walk.RequestId);
-            Fail(walk.Peer, new(RejectCode.UnexpectedMessage, "announced what it does not show"), Charges.Unfounded);
+            Fail(walk.Peer, new(RejectCode.UnexpectedMessage, "announced what it does not show"), Penalties.Unfounded);
             return;
         }
         if (walk.PayloadsAnnounced > 0)
@@ -280,7 +280,7 @@ internal sealed partial class Fetcher(SyncContext context, PendingEntries pendin
         // It may have lost some: whoever else has them is asked. It is blamed for what nobody has.
         ulong bit = pending.BitOf(peer.Id);
         foreach (var entry in lacking) entry.Holders &= ~bit;
-        if (lacking.Exists(e => e.Holders == 0)) Fail(peer, new(RejectCode.UnexpectedMessage, "has headers without their payloads"), Charges.Unfounded);
+        if (lacking.Exists(e => e.Holders == 0)) Fail(peer, new(RejectCode.UnexpectedMessage, "has headers without their payloads"), Penalties.Unfounded);
     }
 
     // Ends a request for payloads without blame; what it did not bring is asked for again.
@@ -323,7 +323,7 @@ internal sealed partial class Fetcher(SyncContext context, PendingEntries pendin
         bool isNewcomer = context.Now - peer.JoinedAt < _settings.RequestTimeout;
         bool mayBeInherited = isNewcomer && (peer.Inherited.Count < InheritedMax || peer.Inherited.Contains(requestId));
         if (mayBeInherited) peer.Inherited.Add(requestId);
-        else context.Charge(peer, new(RejectCode.UnexpectedMessage, "an answer to nothing that was asked"), Charges.Unexpected);
+        else context.Charge(peer, new(RejectCode.UnexpectedMessage, "an answer to nothing that was asked"), Penalties.Unexpected);
     }
 
     private void Retire(Fetch fetch)

@@ -53,15 +53,15 @@ internal sealed class HeaderFetcher(SyncContext context, PendingEntries pending,
     {
         if (batch.Sequence != walk.NextSequence++ || batch.Headers.Count == 0 || walk.Received + batch.Headers.Count > walk.Announced)
         {
-            return (Unexpected("header-batch out of sequence, empty, or with more than was announced"), Charges.Unexpected);
+            return (Unexpected("header-batch out of sequence, empty, or with more than was announced"), Penalties.Unexpected);
         }
         walk.LastHeard = context.Now;
         var share = pending.ShareOf(walk.Peer.Id);
         foreach (var (hash, header) in batch.Headers)
         {
-            if (hash != header.Hash) return (new(RejectCode.HashMismatch, $"a header that is not {hash.Short}"), Charges.HashMismatch);
+            if (hash != header.Hash) return (new(RejectCode.HashMismatch, $"a header that is not {hash.Short}"), Penalties.HashMismatch);
             if (!walk.Reachable.TryGetValue(hash, out bool had) || had)
-                return (Unexpected("a header that the walk does not reach, or a second time"), Charges.Unexpected);
+                return (Unexpected("a header that the walk does not reach, or a second time"), Penalties.Unexpected);
             walk.Reachable[hash] = true;
             foreach (var prev in header.PrevEntryHashes.Hashes) walk.Reachable.TryAdd(prev, false);
             if (pending.Add(header, share) is not { } entry)
@@ -74,7 +74,7 @@ internal sealed class HeaderFetcher(SyncContext context, PendingEntries pending,
         }
         walk.Received += batch.Headers.Count;
         if (share.Weight <= _settings.PendingEntriesPerPeerMax) return null;
-        return (new(RejectCode.OverLimit, $"more than {_settings.PendingEntriesPerPeerMax} headers that do not lead to our history"), Charges.HashMismatch);
+        return (new(RejectCode.OverLimit, $"more than {_settings.PendingEntriesPerPeerMax} headers that do not lead to our history"), Penalties.HashMismatch);
     }
 
     /// <summary>A walk has brought all that it will; whether it has shown what was announced.</summary>

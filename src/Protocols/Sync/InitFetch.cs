@@ -61,7 +61,7 @@ public sealed class InitFetch(ContentHash id, TimeSpan every, TimeSpan within)
         }
         if (!SyncMessage.TryDecode(input.Message.Span, out var message, out var why))
         {
-            Expel(input.Peer, why, Charges.Malformed, effects);
+            Expel(input.Peer, why, Penalties.Malformed, effects);
             return;
         }
         if (message is SyncMessage.NewFrontier) OnNews(input.Now, effects);
@@ -69,7 +69,7 @@ public sealed class InitFetch(ContentHash id, TimeSpan every, TimeSpan within)
 
         if (Entry.First(response.CreatePayload, id) is not { } create)
         {
-            Expel(input.Peer, new(RejectCode.HashMismatch, $"a create payload that is not {id.Short}'s"), Charges.HashMismatch, effects);
+            Expel(input.Peer, new(RejectCode.HashMismatch, $"a create payload that is not {id.Short}'s"), Penalties.HashMismatch, effects);
             return;
         }
         _over = true;

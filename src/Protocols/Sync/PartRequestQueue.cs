@@ -11,8 +11,8 @@ internal sealed class PartRequestQueue(SyncContext context, Gossip gossip, Serve
     public (Reject Why, int Charge)? Arrived(SyncPeer peer, ReadOnlyMemory<byte> bytes)
     {
         // Answers are read by who has asked: a claim's signature is not verified for nothing.
-        if (PartMessage.IsForPart(bytes.Span)) return (NotAsked, Charges.Unexpected);
-        if (!PartMessage.TryRead(bytes, out var message, out var why)) return (why, Charges.Malformed);
+        if (PartMessage.IsForPart(bytes.Span)) return (NotAsked, Penalties.Unexpected);
+        if (!PartMessage.TryRead(bytes, out var message, out var why)) return (why, Penalties.Malformed);
         switch (message)
         {
             case PartMessage.Follow: Follow(peer); break;
@@ -28,7 +28,7 @@ internal sealed class PartRequestQueue(SyncContext context, Gossip gossip, Serve
                 break;
             default:
                 if (peer.Questions.Count >= QuestionsMax)
-                    return (new(RejectCode.OverLimit, $"more than {QuestionsMax} questions at a time"), Charges.OverLimit);
+                    return (new(RejectCode.OverLimit, $"more than {QuestionsMax} questions at a time"), Penalties.OverLimit);
                 peer.Questions.Waiting.Enqueue(message);
                 Pump(peer);
                 break;

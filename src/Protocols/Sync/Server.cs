@@ -18,7 +18,7 @@ internal sealed class Server(SyncContext context)
         if (peer.Requests.Count >= _settings.RequestsQueuedMax || (peer.Requests.Count > 0 && peer.Requests.Append(request).Sum(HashesIn) > HashesQueuedMax))
         {
             string detail = $"more than {_settings.RequestsQueuedMax} requests at a time, or more than {HashesQueuedMax} hashes in them";
-            context.Charge(peer, new(RejectCode.OverLimit, detail), Charges.OverLimit);
+            context.Charge(peer, new(RejectCode.OverLimit, detail), Penalties.OverLimit);
             return;
         }
         peer.Requests.Enqueue(request);

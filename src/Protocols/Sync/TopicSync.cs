@@ -182,7 +182,7 @@ public sealed class TopicSync
         AskForReleased();
         _fetcher.Relieved();
         if (brought is not var (from, bytes) || !_context.Peers.TryGetValue(from, out var peer) || peer.IsMisfit) return;
-        if (peer.Refused++ == 0 || input.Why.Code == RejectCode.OtherVersion) Charge(peer, input.Why, Charges.InvalidEntry);
+        if (peer.Refused++ == 0 || input.Why.Code == RejectCode.OtherVersion) Charge(peer, input.Why, Penalties.InvalidEntry);
         peer.Vain.Spend(VainWork.Verdict + VainWork.Reading(bytes), input.Now);
     }
 
@@ -311,7 +311,7 @@ public sealed class TopicSync
         }
         if (!SyncMessage.TryDecode(input.Message.Span, out var message, out var why))
         {
-            Charge(peer, why, Charges.Malformed);
+            Charge(peer, why, Penalties.Malformed);
             return;
         }
         if (message is not (SyncMessage.NewFrontier or SyncMessage.Prune or SyncMessage.Unknown)) LastActive = input.Now;
@@ -350,19 +350,19 @@ public sealed class TopicSync
             PutAside(peer, bytes);
             return;
         }
-        if (!EntriesMessage.TryOpen(bytes, out var message, out var why)) _context.Charge(peer, why, Charges.Malformed);
+        if (!EntriesMessage.TryOpen(bytes, out var message, out var why)) _context.Charge(peer, why, Penalties.Malformed);
         else if (message.Kind == EntriesMessage.Headers)
         {
             LastActive = _context.Now;
             if (message.TryReadHeaders(out var headers, out why)) _fetcher.HeaderBatch(peer, new(message.RequestId!, message.Number, headers));
-            else _context.Charge(peer, why, Charges.Malformed);
+            else _context.Charge(peer, why, Penalties.Malformed);
         }
         else if (message.Kind == EntriesMessage.Answer)
         {
             LastActive = _context.Now;
             _fetcher.Answered(peer, message);
         }
-        else if (!message.TryRead(out var entries, out var frontier, out why)) _context.Charge(peer, why, Charges.Malformed);
+        else if (!message.TryRead(out var entries, out var frontier, out why)) _context.Charge(peer, why, Penalties.Malformed);
         else
         {
             bool isNews = _fetcher.IsNews(frontier);

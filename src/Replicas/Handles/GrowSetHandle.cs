@@ -21,7 +21,7 @@ public sealed partial class GrowSetHandle(ObjectHandle handle) : TypedHandle<Gro
     public async Task<ContentHash> AddAsync(IReadOnlyList<Literal> elements, CancellationToken cancel)
     {
         ContentHash entry = default;
-        foreach (var part in Parts.Of(Given.Items(elements), GrowSetPayloads.ElementsMax))
+        foreach (var part in PayloadSplitter.Of(Given.Items(elements), GrowSetPayloads.ElementsMax))
             entry = await Object.ApplyAsync(new GrowSetMessages.Add(part), cancel).ConfigureAwait(false);
         return entry;
     }

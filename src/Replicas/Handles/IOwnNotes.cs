@@ -8,7 +8,7 @@ namespace Hhs.Actors.Node;
 internal interface IOwnNotes
 {
     /// <summary>The removals of devices that any private object of this store has, home included.</summary>
-    Task<IReadOnlyList<Strike>> StrikesAsync();
+    Task<IReadOnlyList<DeviceRevocation>> StrikesAsync();
 
     /// <summary>Your names for the people of an object; null for a person without one.</summary>
     Task<Func<KeyId, string?>> NamesAsync(ObjectHandle obj);

@@ -78,7 +78,7 @@ internal sealed record ObjectCopy(Literal.Map Create, IReadOnlyList<IObjectComma
         ("log", Literal.Array records) => records.Items.ToArray().Select(record => new ObjectMessages.Do("append", record)),
         ("record", Literal.Map fields) => fields.Entries.ToArray().Select(field => new ObjectMessages.Do("set", field.Key, field.Value)),
         ("register", _) => [new ObjectMessages.Do("set", value)],
-        ("text", Literal.String text) => Node.Parts.Of(text.Value).Select(part => new ObjectMessages.Do("insert", End, part)),
+        ("text", Literal.String text) => Node.PayloadSplitter.Of(text.Value).Select(part => new ObjectMessages.Do("insert", End, part)),
         (_, Literal.Array elements) => elements.Items.ToArray().Select(element => new ObjectMessages.Do("add", element)),
         _ => throw new System.Diagnostics.UnreachableException(type),
     };

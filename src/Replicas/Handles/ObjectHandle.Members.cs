@@ -76,7 +76,7 @@ public sealed partial class ObjectHandle
     private async Task BringStrikesAsync(string person, string device, CancellationToken cancel)
     {
         var known = await _host.Notes.StrikesAsync().ConfigureAwait(false);
-        Strike[] strikes = [.. known.Where(strike => strike.Person.KeyId.ToString() == person)];
+        DeviceRevocation[] strikes = [.. known.Where(strike => strike.Person.KeyId.ToString() == person)];
         if (strikes.Length > 0) await RootHandle.ApplyAsync(MemberMessages.BringAlong.Of(strikes, device), cancel).ConfigureAwait(false);
     }
 
@@ -94,7 +94,7 @@ public sealed partial class ObjectHandle
     /// <param name="cancel">Ends the wait.</param>
     /// <exception cref="HhsException">The object is open, who asks may not let others in, or nobody could find the object.</exception>
     public Task<string> InviteAsync(MemberRight right, int uses = 1, TimeSpan? expires = null, CancellationToken cancel = default) =>
-        InviteAsync(new LinkTerms(right, uses, expires, null), cancel);
+        InviteAsync(new AccessInvitationTerms(right, uses, expires, null), cancel);
 
     /// <summary>An invitation that lets in one person, who then has a name on all your devices.</summary>
     /// <remarks>The first to use it gets the name, unless you have a name for that person or have given this one to somebody else.</remarks>
@@ -106,7 +106,7 @@ public sealed partial class ObjectHandle
     public Task<string> InviteForAsync(string name, MemberRight right, TimeSpan? expires = null, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(name);
-        return InviteAsync(new LinkTerms(right, 1, expires, name), cancel);
+        return InviteAsync(new AccessInvitationTerms(right, 1, expires, name), cancel);
     }
 
     /// <summary>The links by which somebody can still come into a private object.</summary>
@@ -133,7 +133,7 @@ public sealed partial class ObjectHandle
     internal Task<LinkList> AllLinksAsync(CancellationToken cancel) => RootHandle.AskAsync<LinkList>(new LinkMessages.GetLinks(), null, cancel);
 
     /// <summary>Opens a link, and keeps its end and its guest's name. Whoever has its key may come in by it.</summary>
-    internal async Task OpenLinkAsync(SecretKey link, LinkTerms terms, CancellationToken cancel = default)
+    internal async Task OpenLinkAsync(SecretKey link, AccessInvitationTerms terms, CancellationToken cancel = default)
     {
         if (terms.For is { } name && _host.Notes.WhyNoName(name) is { } why) throw new HhsException(new(RejectCode.InvalidOperation, why));
         string byLink = Statement.Sign(Change.OpeningText(Root, (Right)terms.Right, terms.Uses), Change.OpeningProtocol, link);
@@ -142,7 +142,7 @@ public sealed partial class ObjectHandle
         await _host.Notes.KeepAsync(Root, link.KeyId, terms.For, terms.Expires).ConfigureAwait(false);
     }
 
-    private async Task<string> InviteAsync(LinkTerms terms, CancellationToken cancel)
+    private async Task<string> InviteAsync(AccessInvitationTerms terms, CancellationToken cancel)
     {
         CheckTerms(terms.Right, terms.Uses, terms.Expires);
         var link = SecretKey.Generate(SystemRandom.Instance);

@@ -15,4 +15,4 @@ public sealed record ObjectLink(KeyId Link, MemberRight Right, int Uses, int Use
 /// <param name="Uses">How many people it is for.</param>
 /// <param name="Expires">After what time it ends; null for never.</param>
 /// <param name="For">Your name for its guest; null for none.</param>
-internal sealed record LinkTerms(MemberRight Right, int Uses, TimeSpan? Expires, string? For);
+internal sealed record AccessInvitationTerms(MemberRight Right, int Uses, TimeSpan? Expires, string? For);

@@ -29,7 +29,7 @@ public sealed partial class SequenceHandle(ObjectHandle handle) : TypedHandle<Se
     {
         ContentHash entry = default;
         int length = 0;
-        foreach (var part in Parts.Of(Given.Items(items), SequencePayloads.ItemsMax))
+        foreach (var part in PayloadSplitter.Of(Given.Items(items), SequencePayloads.ItemsMax))
         {
             IObjectCommand insert = length == 0
                 ? new SequenceMessages.Insert(index, part)

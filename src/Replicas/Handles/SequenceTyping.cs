@@ -44,11 +44,11 @@ public sealed class SequenceTyping : IAsyncDisposable
 
     private sealed class Strokes(SequenceHandle list, TimeSpan? pause) : Typing<Literal>(list.Object, pause)
     {
-        protected override int SizeMax => Parts.BytesMax;
+        protected override int SizeMax => PayloadSplitter.BytesMax;
 
         // An entry has room for so many bytes and so many items. So a small item counts as its share of the bytes.
         protected override int SizeOf(IEnumerable<Literal> units) =>
-            units.Sum(item => Math.Max(JsonText.Write(item).Length + 1, Parts.BytesMax / SequencePayloads.ItemsMax));
+            units.Sum(item => Math.Max(JsonText.Write(item).Length + 1, PayloadSplitter.BytesMax / SequencePayloads.ItemsMax));
 
         protected override Literal.Map With(Literal.Map plan, List<Literal> units) => plan.With("items", new Literal.Array([.. units]));
 

@@ -27,7 +27,7 @@ public sealed partial class TextHandle(ObjectHandle handle) : TypedHandle<TextDe
     {
         ContentHash entry = default;
         int length = 0;
-        foreach (string part in Parts.Of(Given.NotNull(text)))
+        foreach (string part in PayloadSplitter.Of(Given.NotNull(text)))
         {
             IObjectCommand insert = length == 0
                 ? new TextMessages.Insert(index, part)

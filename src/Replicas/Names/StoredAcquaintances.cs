@@ -1,9 +1,9 @@
 using Hhs.Actors.Journal;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
-using Hhs.Protocols.Introductions;
+using Hhs.Protocols.PeerExchange;
 
-namespace Hhs.Actors.Introductions;
+namespace Hhs.Actors.PeerExchange;
 
 /// <summary>Members whom this node has met or was told of, kept in its store as settings <c>acquaintance/KEYID</c>.</summary>
 internal sealed class StoredAcquaintances(IJournal journal)

@@ -94,17 +94,18 @@ internal static class MemberMessages
         {
             why = default;
             var (obj, at) = (members.Sealed, on());
-            var known = Strikes.Items.ToArray().Select(strike => Strike.Read(strike, isJudged: true)).OfType<Strike>();
+            var known = Strikes.Items.ToArray().Select(strike => DeviceRevocation.Read(strike, isJudged: true)).OfType<DeviceRevocation>();
             Change[] missing = [.. known.Where(IsMissing).DistinctBy(strike => strike.Device).Select(strike => new Change.Strikes(strike))];
             return missing.Length == 0 ? [] : members.Entries(null, missing, on);
 
-            bool IsMissing(Strike strike) => strike.Device != members.Own.Id
+            bool IsMissing(DeviceRevocation strike) => strike.Device != members.Own.Id
                 && (strike.Device == Device || obj.CardOf(strike.Device, at)?.Person.Equals(strike.Person) == true)
                 && obj.Within(at, SealedTags.Struck, SealedTags.StruckBy(strike.Device, strike.Person.KeyId.ToString())).Count == 0;
         }
 
         /// <summary>The command for some removals.</summary>
-        public static BringAlong Of(IEnumerable<Strike> strikes, string device = "") => new(new([.. strikes.Select(strike => (Literal)strike.Map)]), device);
+        public static BringAlong Of(IEnumerable<DeviceRevocation> strikes, string device = "") =>
+            new(new([.. strikes.Select(strike => (Literal)strike.Map)]), device);
     }
 
     /// <summary>The texts that removals have kept out count again, and everybody keeps the present right: see <see cref="LateTexts"/>.</summary>

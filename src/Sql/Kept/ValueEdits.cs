@@ -52,7 +52,8 @@ internal sealed class ValueEdits(KeptTable table, string type) : EditPlanner(tab
                 var (start, removed, added) = RunEdits.Between(await new TextHandle(seen).TextAsync(null, cancel).ConfigureAwait(false), text);
                 var deleted = removed == 0 ? []
                     : await seen.AskAsync<IReadOnlyList<Literal.Map>>(new TextMessages.PlanDelete(start, removed), null, cancel).ConfigureAwait(false);
-                var inserted = added == 0 ? [] : Parts.Of(text.Substring(start, added)).Reverse().Select(part => new TextMessages.Insert(start, part));
+                var inserted = added == 0 ? []
+                    : PayloadSplitter.Of(text.Substring(start, added)).Reverse().Select(part => new TextMessages.Insert(start, part));
                 return [.. deleted.Select(operation => new ObjectMessages.Operation(operation)), .. inserted];
             case RegisterType.Id when written.Equals(ItemJson.Absent): return [new RegisterMessages.Clear()];
             case RegisterType.Id:

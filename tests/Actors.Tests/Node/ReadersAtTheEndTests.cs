@@ -2,7 +2,7 @@ using Akka.Actor;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Actors.Tests.Sleepers;
+using Hhs.Actors.Tests.Passivation;
 using Hhs.Model.Dag;
 using Hhs.Model.Json;
 

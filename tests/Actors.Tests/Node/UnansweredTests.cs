@@ -1,7 +1,7 @@
 using Akka.Actor;
-using Hhs.Actors.Tests.Sleepers;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
+using Hhs.Actors.Tests.Passivation;
 using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;

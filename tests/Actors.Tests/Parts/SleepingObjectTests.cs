@@ -2,7 +2,7 @@ using Akka.Actor;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
-using Hhs.Actors.Tests.Sleepers;
+using Hhs.Actors.Tests.Passivation;
 using Hhs.Model.Json;
 using Hhs.Protocols.Parts;
 

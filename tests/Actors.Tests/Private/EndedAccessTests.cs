@@ -108,7 +108,7 @@ public sealed class EndedAccessTests
     public void A_removed_device_is_told_that_its_own_person_has_removed_it()
     {
         var person = new MemberSecret(_bob.Phrase);
-        _ann.Write(new MemberMessages.Decide(new Change.Strikes(Strike.Make(person, _bob.Card.Device.KeyId.ToString()))) { By = person });
+        _ann.Write(new MemberMessages.Decide(new Change.Strikes(DeviceRevocation.Make(person, _bob.Card.Device.KeyId.ToString()))) { By = person });
         _bob.Write(new TextMessages.Insert(4, " Bob."));
         _bob.Hear(_ann);
         Assert.Equal(new AccessEnd(AccessEnd.Causes.DeviceRemoved, _bob.Person, 1), _bob.Status.End);

@@ -118,7 +118,7 @@ public sealed class LinkTests
         }
         await his.PutAsync("b", "milk", Cancel);
         await Eventually.Holds(async () => await hers.GetAsync("b", Cancel) == "milk", "she has his item");
-        await Eventually.Holds(() => Task.FromResult(new PendingLinks(bob.Journal, bob.Identity).Objects.Count == 0), "the link is forgotten");
+        await Eventually.Holds(() => Task.FromResult(new PendingAccessInvitations(bob.Journal, bob.Identity).Objects.Count == 0), "the link is forgotten");
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -131,7 +131,7 @@ public sealed class LinkTests
         await shared.CloseLinkAsync(KeyId.Parse((await shared.AllLinksAsync(Cancel)).Links.Single().Link), Cancel);
         var notes = await bob.PrivateMapAsync<string>("notes", cancel: Cancel);
         await notes.JoinAsync(closed, Cancel);
-        await Eventually.Holds(() => new PendingLinks(bob.Journal, bob.Identity).Objects.Count == 0, "the link is refused");
+        await Eventually.Holds(() => new PendingAccessInvitations(bob.Journal, bob.Identity).Objects.Count == 0, "the link is refused");
         Assert.Contains("used up or revoked", (await Assert.ThrowsAsync<HhsException>(() => notes.CountAsync(Cancel))).Message, StringComparison.Ordinal);
 
         await bob.JoinAsync(await shared.InviteAsync(MemberRight.Write, cancel: Cancel), Cancel);
@@ -144,8 +144,8 @@ public sealed class LinkTests
         await using var ann = await HhsNode.StartAsync(Listening);
         var hers = (await ann.CreatePrivateSetAsync(Cancel)).Object;
         await hers.InviteAsync(MemberRight.Write, expires: TimeSpan.FromDays(7), cancel: Cancel);
-        var times = new LinkTimes(ann.Journal);
-        var ends = new LinkEnds(ann.Journal, hers.Host, ann.Owed.Notes);
+        var times = new AccessInvitationTimes(ann.Journal);
+        var ends = new AccessInvitationExpiry(ann.Journal, hers.Host, ann.Owed.Notes);
         var later = DateTimeOffset.UtcNow + TimeSpan.FromDays(8);
         await ends.SeeToAsync(later, TimeSpan.Zero, Cancel);
         Assert.Single(await hers.LinksAsync(Cancel));   // somebody may have come in time, and nobody was there to say so

@@ -10,7 +10,7 @@ namespace Hhs.Actors.Tests.Private;
 /// <summary>Adding, removing, closing, undoing and naming: what a call answers is what the object shows.</summary>
 public sealed class MemberChangeTests : IAsyncLifetime
 {
-    private static readonly LinkTerms ForOne = new(MemberRight.Read, 1, null, null);
+    private static readonly AccessInvitationTerms ForOne = new(MemberRight.Read, 1, null, null);
     private readonly List<OfflineDevice> _devices = [];
     private OfflineDevice _ann = null!, _bob = null!;
     private ObjectHandle _diary = null!;
@@ -64,13 +64,13 @@ public sealed class MemberChangeTests : IAsyncLifetime
             foreach (var obj in (ObjectHandle[])[_diary, other]) await obj.AddMemberAsync(device.CardText, cancel: Cancel);
         var removal = await _diary.RemoveMemberAsync(_bob.Person, Cancel);
         var words = new MemberSecret(OwnDevices.Read((await _bob.Node.WordsAsync(Cancel))!));
-        await other.ApplyAsync(new MemberMessages.Decide(new Change.Strikes(Strike.Make(words, phone.KeyId.ToString()))), Cancel);
+        await other.ApplyAsync(new MemberMessages.Decide(new Change.Strikes(DeviceRevocation.Make(words, phone.KeyId.ToString()))), Cancel);
 
         var third = (await _ann.Node.CreatePrivateTextAsync(Cancel)).Object;
         await RefusedAsync("has removed. Ask for a new card", third.AddMemberAsync(phone.CardText, cancel: Cancel));
         Assert.Single(await third.MembersAsync(Cancel));
 
-        var undoing = new Undoing(_ann.Store, _ann.Identity, _diary);
+        var undoing = new MemberChangeUndo(_ann.Store, _ann.Identity, _diary);
         await (by switch
         {
             "card" => _diary.AddMemberAsync(_bob.CardText, cancel: Cancel),

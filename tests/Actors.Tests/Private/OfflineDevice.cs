@@ -55,7 +55,7 @@ internal sealed class OfflineDevice : IAsyncDisposable
     }
 
     /// <summary>Opens a link, and answers its key.</summary>
-    public async Task<SecretKey> OpenLinkAsync(ContentHash id, LinkTerms terms)
+    public async Task<SecretKey> OpenLinkAsync(ContentHash id, AccessInvitationTerms terms)
     {
         var link = SecretKey.Generate(SystemRandom.Instance);
         await (await Node.OpenAsync(id, Cancel)).OpenLinkAsync(link, terms, Cancel);

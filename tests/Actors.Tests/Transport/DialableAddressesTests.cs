@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Hhs.Actors.Transport;
-using Hhs.Protocols.Introductions;
+using Hhs.Protocols.PeerExchange;
 
 namespace Hhs.Actors.Tests.Transport;
 

@@ -89,7 +89,7 @@ public sealed class SampleTests(ChromiumFixture chromium) : IClassFixture<Chromi
     [Trait("Category", "Release")]
     public Task Each_script_runs_with_a_long_list_at_each_visit_and_for_a_guest_who_has_a_list_already() => RunScriptsAsync(Items, visits: 2, keepsRuntime: false);
 
-    // ReadmeTests and DoorTests run the two whole pages with a short list.
+    // ReadmeTests and BlindRelayTests run the two whole pages with a short list.
     [Fact(Timeout = Hang.Test)]
     public Task Each_script_runs_with_a_short_list() => RunScriptsAsync(items: 3, visits: 1, keepsRuntime: true);
 

@@ -9,11 +9,11 @@ using Hhs.Protocols;
 using Hhs.Protocols.Channel;
 using Hhs.Protocols.Doors;
 using Hhs.Protocols.Handshake;
-using Hhs.Protocols.Introductions;
 using Hhs.Protocols.Invitation;
+using Hhs.Protocols.LocalDiscovery;
 using Hhs.Protocols.Mux;
-using Hhs.Protocols.Neighbours;
 using Hhs.Protocols.Parts;
+using Hhs.Protocols.PeerExchange;
 using Hhs.Protocols.Presence;
 using Hhs.Protocols.Tracker;
 using Hhs.Protocols.Wire;
@@ -47,8 +47,8 @@ internal static partial class Parsers
             TrackerRequest.TryDecode(bytes, out var request, out var why) ? Reading.Taken(() => Bytes(request.Write), request.GetType().Name) : Reading.Refused(why)) { BytesPerByte = 300 },
         new("tracker-response", ["TrackerResponse.TryDecode", "TrackerResponseReader.TryRead"], () => Vectors.Texts("raw").Select(Utf8), bytes =>
             TrackerResponse.TryDecode(bytes, out var response, out var why) ? Reading.Taken(() => Bytes(response.Write), response.GetType().Name) : Reading.Refused(why)) { BytesPerByte = 300 },
-        new("door", ["DoorMessage.TryRead"], () => DoorMessages().Select(message => message.Write()), bytes =>
-            DoorMessage.TryRead(bytes, out var message, out var why) ? Reading.Taken(message is null ? null : message.Write, message?.GetType().Name ?? "") : Reading.Refused(why)),
+        new("door", ["BlindRelayMessage.TryRead"], () => DoorMessages().Select(message => message.Write()), bytes =>
+            BlindRelayMessage.TryRead(bytes, out var message, out var why) ? Reading.Taken(message is null ? null : message.Write, message?.GetType().Name ?? "") : Reading.Refused(why)),
         new("neighbour", ["Announcement.TryRead"], () => [Announcement.Make(Alice.KeyId, "a nonce!"u8, 24843, asks: true).Bytes.ToArray()], bytes =>
             Announcement.TryRead(bytes, out var said, out var why) ? Reading.Taken(() => said.Bytes.ToArray(), $"{said.Asks}") : Reading.Refused(why)),
         new("introduction", ["Introduction.TryRead"], () => Introductions().Select(said => said.Write()), bytes =>
@@ -98,8 +98,8 @@ internal static partial class Parsers
         public void Fill(Span<byte> bytes) => bytes.Fill(7);
     }
 
-    private static DoorMessage[] DoorMessages() =>
-        [new DoorMessage.Call("0123456789abcdefghijkl"), new DoorMessage.Refused("no place"), new DoorMessage.Stand(new byte[Door.SecretBytes]), new DoorMessage.Standing()];
+    private static BlindRelayMessage[] DoorMessages() =>
+        [new BlindRelayMessage.Call("0123456789abcdefghijkl"), new BlindRelayMessage.Refused("no place"), new BlindRelayMessage.Stand(new byte[RelayedAddress.SecretBytes]), new BlindRelayMessage.Standing()];
 
     private static Introduction[] Introductions() =>
         [new(Alice.KeyId, ["ws://192.0.2.7:4000", "wss://relay.example/to/0123456789abcdefghijkl"], []), new(Alice.KeyId, ["tcp://[2001:db8::7]:1"], [ContentHash.Of("a"u8), ContentHash.Of("b"u8)])];

@@ -36,7 +36,7 @@ internal static partial class Parsers
         new("private-entry", [], () => [.. Vectors.Objects("action", "salt"), .. Vectors.Objects("person", "device")], Json(literal =>
         {
             if (literal is not Literal.Map map) return Reading.No;
-            bool isCard = Card.Read(map) is not null || Strike.Read(map) is not null || Owner.Read(map) is not null;
+            bool isCard = Card.Read(map) is not null || DeviceRevocation.Read(map) is not null || Owner.Read(map) is not null;
             if (SealedEntry.Read(map, isJudged: false, out var why) is not { } entry) return isCard ? Reading.Taken() : Reading.Refused(why);
             return Reading.Taken(null, $"{entry.Changes.Count} {entry.Keys?.Boxes.Count()} {entry.Needs.Count}");
         })) { BytesPerByte = 400, BytesFree = 256 << 10, Pace = 10_000 },

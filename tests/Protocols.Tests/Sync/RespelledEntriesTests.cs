@@ -113,7 +113,7 @@ public sealed class RespelledEntriesTests
         var host = new Host();
         var liar = Join(host, "liar");
         host.Hear(liar, News(Copy("one\ntwo")));
-        Assert.Equal((1, Charges.HashMismatch), (host.Replica.Count, host.ChargeOf(liar)));
+        Assert.Equal((1, Penalties.HashMismatch), (host.Replica.Count, host.ChargeOf(liar)));
     }
 
     [Fact]

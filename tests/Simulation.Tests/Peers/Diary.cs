@@ -151,7 +151,7 @@ internal sealed class Diary
 
     /// <summary>Somebody says by his words that a device is lost.</summary>
     public void Strike(HonestPeer at, MemberSecret person, string device) =>
-        at.Write(Id, new MemberMessages.Decide(new Change.Strikes(Model.Types.Sealed.Strike.Make(person, device))) { By = person });
+        at.Write(Id, new MemberMessages.Decide(new Change.Strikes(Model.Types.Sealed.DeviceRevocation.Make(person, device))) { By = person });
 
     /// <summary>An owner has a look at who may do what, and puts that right: once is enough when all is known.</summary>
     public void Tend()

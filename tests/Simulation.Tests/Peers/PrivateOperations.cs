@@ -44,7 +44,7 @@ internal static class PrivateOperations
         if (random.Next(3) == 0) return payload.With("content", Literal.Map.Of(("epoch", Name(random)), ("text", Convert.ToBase64String(new byte[48]))));
         var person = new MemberSecret(author);
         var owner = obj.Owners.Keys.First();
-        Change[] all = [new Change.Gives(person.Id, Right.Write), new Change.Takes(owner, Right.Read), new Change.Undoes(obj.Id), new Change.Closes(person.Id), new Change.Strikes(Strike.Make(person, owner))];
+        Change[] all = [new Change.Gives(person.Id, Right.Write), new Change.Takes(owner, Right.Read), new Change.Undoes(obj.Id), new Change.Closes(person.Id), new Change.Strikes(DeviceRevocation.Make(person, owner))];
         return payload.With("change", new Literal.Array([.. all.Where(_ => random.Next(2) == 0).Select(change => (Literal)change.ToLiteral())]));
     }
 

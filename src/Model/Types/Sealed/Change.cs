@@ -30,7 +30,7 @@ internal abstract record Change
     }
 
     /// <summary>A device is nobody's any more.</summary>
-    public sealed record Strikes(Strike Strike) : Change;
+    public sealed record Strikes(DeviceRevocation Strike) : Change;
 
     /// <summary>A person lacks a right, and those behind it.</summary>
     public sealed record Takes(string Person, Right Right) : Change;
@@ -46,7 +46,7 @@ internal abstract record Change
     {
         (1, "card") => Card.Read(map["card"], isJudged) is { } card ? new Brings(card) : null,
         (1, "close") => IdIn(map, "close") is { } id ? new Closes(id) : null,
-        (1, "strike") => Strike.Read(map["strike"], isJudged) is { } strike ? new Strikes(strike) : null,
+        (1, "strike") => DeviceRevocation.Read(map["strike"], isJudged) is { } strike ? new Strikes(strike) : null,
         (2, "gives") => IdIn(map, "person") is { } id && RightIn(map, "gives") is { } right ? new Gives(id, right) : null,
         (2, "person") => IdIn(map, "person") is { } id && RightIn(map, "takes") is { } right ? new Takes(id, right) : null,
         (4, "byLink") => ReadJoins(map, isJudged),

@@ -51,7 +51,7 @@ internal sealed class MemberTable(Report report, string target, People people, I
     }
 
     /// <summary>Shows the open invitations.</summary>
-    public void Links(IReadOnlyList<ObjectLink> links, IReadOnlyList<LinkNote> notes)
+    public void Links(IReadOnlyList<ObjectLink> links, IReadOnlyList<AccessInvitationNote> notes)
     {
         foreach (var link in links.Where(_ => report.Json)) report.Write(() => new JsonObject
         {
@@ -66,7 +66,7 @@ internal sealed class MemberTable(Report report, string target, People people, I
 
         string? Ends(ObjectLink link) => NoteOf(link)?.Ends?.ToString("u", CultureInfo.InvariantCulture);
 
-        LinkNote? NoteOf(ObjectLink link) => notes.FirstOrDefault(note => note.Link == link.Link);
+        AccessInvitationNote? NoteOf(ObjectLink link) => notes.FirstOrDefault(note => note.Link == link.Link);
     }
 
     /// <summary>A member's right, as people are told.</summary>

@@ -37,7 +37,7 @@ internal static class UndoCommand
         await using var store = await context.OpenStoredAsync();
         var handle = await ObjectCommand.OpenAsync(store, asked.Target, null);
         var people = await People.OfAsync(handle);
-        var undoing = new Undoing(store.Journal, store.Identity, handle);
+        var undoing = new MemberChangeUndo(store.Journal, store.Identity, handle);
         var all = undoing.All();
         if (asked.What.Length == 0) return Show(context.Report, all, people);
         var ids = undoing.DecisionsOf(asked.What.Select(text => IdOf(text, people)));
@@ -58,7 +58,7 @@ internal static class UndoCommand
     }
 
     // Each argument has to name something: a mistyped one among several would look undone.
-    private static List<Undoing.Undoable> Meant(IReadOnlyList<Undoing.Undoable> all, IReadOnlyList<ContentHash> ids, Asked asked)
+    private static List<MemberChangeUndo.Undoable> Meant(IReadOnlyList<MemberChangeUndo.Undoable> all, IReadOnlyList<ContentHash> ids, Asked asked)
     {
         foreach (var id in ids)
         {
@@ -69,13 +69,13 @@ internal static class UndoCommand
         }
         return [.. all.Where(one => (asked.AsksWords || !one.TakesWords) && ids.Any(id => IsOf(one, id)))];
 
-        static bool IsOf(Undoing.Undoable one, ContentHash id) => one.Entry == id || one.Person == id.ToString() || one.Author == id.ToString();
+        static bool IsOf(MemberChangeUndo.Undoable one, ContentHash id) => one.Entry == id || one.Person == id.ToString() || one.Author == id.ToString();
     }
 
     private static CommandException NeedsWords() =>
         CommandException.BadInput("restoring the changes of a revoked device needs your recovery phrase: add --words");
 
-    private static int Show(Report report, IReadOnlyList<Undoing.Undoable> entries, People people)
+    private static int Show(Report report, IReadOnlyList<MemberChangeUndo.Undoable> entries, People people)
     {
         if (!report.Json && entries.Count == 0) Console.Out.WriteLine("there are no changes that can be undone");
         else if (!report.Json) report.Table(["entry", "by", "change"],

@@ -2,8 +2,8 @@ using System.CommandLine;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Journal;
+using Hhs.Actors.LocalDiscovery;
 using Hhs.Actors.Mesh;
-using Hhs.Actors.Neighbours;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Settings;
@@ -141,7 +141,7 @@ internal static class JoinCommand
         var trouble = PeerTrouble.Watch(node, context.Report.Json, ofNeighbours: true);
         foreach (var peer in settings.Peers) node.AddPeer(peer);
         foreach (var tracker in settings.Trackers) node.AddTracker(tracker);
-        using var near = new NearSearch(node, settings, trouble, context.Report.Json);
+        using var near = new LocalDiscoverySearch(node, settings, trouble, context.Report.Json);
         near.Begin(id, inviters);
         var time = new SearchTime(node, settings, trouble);
         var names = new ObjectNames(node.Journal);
@@ -164,7 +164,7 @@ internal static class JoinCommand
             if (held is not null) json["part"] = PartText.Json(held);
             return json;
         }, () => $"opened {id} ({handle.TypeId}){(held is null ? "" : $"\n{PartText.Of(held)}")}");
-        if (link is not null) await LinkEntrance.ComeInAsync(context.Report, node, handle, link, async () =>
+        if (link is not null) await AccessInvitationEntrance.ComeInAsync(context.Report, node, handle, link, async () =>
         {
             ThrowIfHopeless(trouble, settings.Peers);
             return await time.IsOverAsync();
@@ -181,7 +181,7 @@ internal static class JoinCommand
         {
             (status, isTaken) = await SyncAsync(node, settings, handle, trouble, time, arrival, cancel);
             // What a node that runs on writes by itself a little later.
-            if (status.IsPrivate && await LinkEntrance.TendAsync(node, handle, link))
+            if (status.IsPrivate && await AccessInvitationEntrance.TendAsync(node, handle, link))
                 (status, isTaken) = await SyncAsync(node, settings, handle, trouble, time, arrival, cancel);
             owed = await AttachmentWait.UntilDoneAsync(node, id, settings.Objects.FetchTimeout, arrival, cancel);
         }

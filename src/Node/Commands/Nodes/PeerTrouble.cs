@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
-using Hhs.Actors.Doors;
+using Hhs.Actors.BlindRelay;
 using Hhs.Actors.Journal;
+using Hhs.Actors.LocalDiscovery;
 using Hhs.Actors.Mesh;
-using Hhs.Actors.Neighbours;
 using Hhs.Actors.Node;
 using Hhs.Actors.Relay;
 using Hhs.Actors.Tracker;
@@ -41,7 +41,7 @@ internal sealed class PeerTrouble
         var listener = node.System.ActorOf(Props.Create(() => new Listener(trouble, json, ofNeighbours)));
         node.System.EventStream.Subscribe(listener, typeof(MeshProtocol.PeerFailed));
         node.System.EventStream.Subscribe(listener, typeof(MeshProtocol.RelayFull));
-        node.System.EventStream.Subscribe(listener, typeof(DoorStanding));
+        node.System.EventStream.Subscribe(listener, typeof(BlindRelayStatus));
         node.System.EventStream.Subscribe(listener, typeof(TrackerProtocol.TrackerFailed));
         node.System.EventStream.Subscribe(listener, typeof(TrackerProtocol.TrackerAnswered));
         node.System.EventStream.Subscribe(listener, typeof(RelayProtocol.Stopped));
@@ -119,14 +119,14 @@ internal sealed class PeerTrouble
         if (news) Output.Failure.Warn(Console.Error, json, NoRoomText.Warning(full));
     }
 
-    private void Note(DoorStanding standing, bool json)
+    private void Note(BlindRelayStatus standing, bool json)
     {
         _doors.TryGetValue(standing.Relay, out string? before);
         _doors[standing.Relay] = standing.Trouble;
         if (standing.Trouble != before) Output.Failure.Warn(Console.Error, json, Report.Visible($"{standing}"));
     }
 
-    private static bool IsNear(PeerAddress address) => NeighboursActor.IsOfNeighbour(address.Endpoint);
+    private static bool IsNear(PeerAddress address) => LocalDiscoveryActor.IsOfNeighbour(address.Endpoint);
 
     private static bool IsWrongKey(MeshProtocol.PeerFailed failed) => failed.Why?.Code == RejectCode.UnexpectedRemote;
 
@@ -151,7 +151,7 @@ internal sealed class PeerTrouble
         {
             Receive<MeshProtocol.PeerFailed>(failed => { if (ofNeighbours || !IsNear(failed.Address)) trouble.Note(failed, json); });
             Receive<MeshProtocol.RelayFull>(full => trouble.Note(full, json));
-            Receive<DoorStanding>(standing => trouble.Note(standing, json));
+            Receive<BlindRelayStatus>(standing => trouble.Note(standing, json));
             Receive<TrackerProtocol.TrackerFailed>(failed => trouble.Note(failed, json));
             Receive<TrackerProtocol.TrackerAnswered>(answered => trouble.HeardOf(answered.Tracker));
             Receive<JournalProtocol.JournalFailed>(failed => trouble.Store = failed.Reason);

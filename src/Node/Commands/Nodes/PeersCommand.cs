@@ -1,8 +1,8 @@
 using System.CommandLine;
 using System.Globalization;
 using System.Text.Json.Nodes;
+using Hhs.Actors.LocalDiscovery;
 using Hhs.Actors.Mesh;
-using Hhs.Actors.Neighbours;
 using Hhs.Model.Identity;
 using Hhs.Node.Output;
 using Hhs.Protocols;
@@ -39,7 +39,7 @@ internal static class PeersCommand
         return command;
     }
 
-    private static void ShowNear(Report report, NeighboursActor.Near near, IReadOnlySet<KeyId> connected)
+    private static void ShowNear(Report report, LocalDiscoveryActor.Near near, IReadOnlySet<KeyId> connected)
     {
         if (near.Port is not { } port) throw CommandException.NotFound("local discovery is off on this node: start it with 'hhs serve --lan'");
         report.Write(

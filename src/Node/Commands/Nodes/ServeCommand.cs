@@ -2,7 +2,7 @@ using System.CommandLine;
 using System.Net;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Journal;
-using Hhs.Actors.Neighbours;
+using Hhs.Actors.LocalDiscovery;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Settings;

@@ -1,13 +1,13 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
+using Hhs.Actors.LocalDiscovery;
 using Hhs.Actors.Mesh;
-using Hhs.Actors.Neighbours;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Transport;
-using Hhs.Protocols.Invitation;
 using Hhs.Node.Control;
 using Hhs.Node.Output;
+using Hhs.Protocols.Invitation;
 using QRCoder;
 
 namespace Hhs.Node.Commands.Nodes;
@@ -33,7 +33,7 @@ internal static class ShareCommand
         var words = new Option<bool>("--words") { Description = "Also print it as words, to be read aloud and typed" };
         var noQr = new Option<bool>("--no-qr") { Description = "Leave out the QR code" };
         var command = new Command("share", "Print an invitation to an object, for 'hhs join'") { target, peer, tracker, words, noQr };
-        var link = new LinkOptions(command);
+        var link = new AccessInvitationOptions(command);
         command.SetAction(async (parsed, cancel) =>
         {
             var context = new CommandContext(parsed);
@@ -60,10 +60,11 @@ internal static class ShareCommand
             byte[] bytes = Invitations.Write(handle.Id, handle.TypeId, node.KeyId, peers, trackers, opened?.Key);
             if (opened is not null) await opened.OpenAsync(handle);
             PeerAddress[] others = isToSend ? [.. peers.Where(one => one.KeyId != node.KeyId.Hash)] : [];
-            bool? isSent = others.Length == 0 ? null : await LinkDelivery.SendAsync(context, node, handle, others, parsed.GetValue(target)!, cancel);
+            bool? isSent = others.Length == 0 ? null
+                : await AccessInvitationDelivery.SendAsync(context, node, handle, others, parsed.GetValue(target)!, cancel);
             foreach (var trouble in await node.DoorTroublesAsync()) Failure.Warn(Console.Error, context.Report.Json, Report.Visible($"{trouble}"));
             Show(context.Report, bytes, peers, peers.Count + trackers.Count == 0, parsed.GetValue(words), !parsed.GetValue(noQr),
-                opened?.Told ?? (status.IsPrivate ? LinkOptions.ToldOfNone : ToldOfOpen), isSent);
+                opened?.Told ?? (status.IsPrivate ? AccessInvitationOptions.ToldOfNone : ToldOfOpen), isSent);
             return ExitCode.Ok;
         });
         return command;

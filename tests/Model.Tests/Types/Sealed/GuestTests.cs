@@ -32,7 +32,7 @@ public sealed class GuestTests
         Assert.Null(_manager.Decide(_manager.Opening(_link, Right.Write)));
         _laptop.Hear(_manager);
         Assert.Equal(0, _laptop.Tend());
-        Assert.Null(_laptop.Decide(isStruck ? new Change.Strikes(Strike.Make(_bob, _manager.Id)) : new Change.Takes(_bob.Id, Right.Manage)));
+        Assert.Null(_laptop.Decide(isStruck ? new Change.Strikes(DeviceRevocation.Make(_bob, _manager.Id)) : new Change.Takes(_bob.Id, Right.Manage)));
         Assert.True(IsOpen);
         Assert.Equal((1, false, 0), (_laptop.Tend(), IsOpen, _laptop.Tend()));
     }
@@ -44,7 +44,7 @@ public sealed class GuestTests
         _laptop.Hear(guest);
         _laptop.Tend();
         Assert.True(IsOpen);   // it is for two
-        Assert.Null(_laptop.Decide(new Change.Strikes(Strike.Make(guest.Person, guest.Id))));
+        Assert.Null(_laptop.Decide(new Change.Strikes(DeviceRevocation.Make(guest.Person, guest.Id))));
         Assert.Equal((1, false), (_laptop.Tend(), IsOpen));
     }
 
@@ -142,7 +142,7 @@ public sealed class GuestTests
         var removal = Remove(new Change.Takes(_bob.Id, Right.Read));
         _manager.Say("c");
         if (!isDatedBack) phrase.Hear(_manager);
-        Assert.Null(phrase.Decide(new Change.Strikes(Strike.Make(_bob, _manager.Id))));
+        Assert.Null(phrase.Decide(new Change.Strikes(DeviceRevocation.Make(_bob, _manager.Id))));
         _laptop.Hear(_manager, phrase);
         var plan = new LateTexts(_laptop.Sealed, _laptop.Replica.Log.FrontierVersion).Plan([removal], out _);
         foreach (var changes in plan ?? []) Assert.Null(_laptop.Decide(changes));

@@ -65,7 +65,7 @@ public sealed class PrivateAttackTests
     {
         var link = Member.SecretOf("link");
         _laptop.Decide(_laptop.Opening(link, Right.Write));
-        Assert.Null(_laptop.Decide(new Change.Strikes(Strike.Make(_bob, _phone.Id))));
+        Assert.Null(_laptop.Decide(new Change.Strikes(DeviceRevocation.Make(_bob, _phone.Id))));
         _phone.Hear(_laptop);
         Assert.NotNull(_laptop.Decide(new Change.Brings(_phone.Card)));
         Assert.NotNull(_phone.Decide(new Change.Brings(_phone.Card)));
@@ -86,7 +86,7 @@ public sealed class PrivateAttackTests
 
         var older = new Member(isOwner ? "laptop" : "bob's phone", person, _create);
         older.HearFirst(before, device);
-        Assert.Null(older.Decide(new Change.Strikes(Strike.Make(person, tablet.Id))));
+        Assert.Null(older.Decide(new Change.Strikes(DeviceRevocation.Make(person, tablet.Id))));
         Assert.Null(older.Say("b"));
         tablet.Hear(older);
         Assert.Equal("a", tablet.Text);
@@ -100,7 +100,7 @@ public sealed class PrivateAttackTests
         var tablet = new Member("tablet", _bob, _create);
         Assert.Null(_phone.Decide(new Change.Brings(tablet.Card)));
         tablet.Hear(_phone);
-        _laptop.Forge(_laptop.Replica.Log.Frontier, ("change", new Literal.Array(new Change.Strikes(Strike.Make(_bob, tablet.Id)).ToLiteral())));
+        _laptop.Forge(_laptop.Replica.Log.Frontier, ("change", new Literal.Array(new Change.Strikes(DeviceRevocation.Make(_bob, tablet.Id)).ToLiteral())));
         Assert.Null(_laptop.Say("b"));
         tablet.Hear(_laptop);
         Assert.Equal("a", tablet.Text);
@@ -113,7 +113,7 @@ public sealed class PrivateAttackTests
         for (int i = 0; i < 40; i++)
         {
             Assert.Null(_phone.Forge(_phone.Replica.Log.Frontier,
-                ("change", new Literal.Array(new Change.Strikes(Strike.Make(_bob, Member.SecretOf($"device {i}").Id)).ToLiteral()))));
+                ("change", new Literal.Array(new Change.Strikes(DeviceRevocation.Make(_bob, Member.SecretOf($"device {i}").Id)).ToLiteral()))));
             _laptop.Hear(_phone);
             Assert.Null(_laptop.Say("b"));
             epochs.Add(_laptop.Sealed.EntryAt(_laptop.Replica.Log.Count - 1).Content!.Epoch);

@@ -50,7 +50,7 @@ public sealed class PrivateHistoryTests
                 case < 20: who.Decide(new Change.Gives(other.Person.Id, (Right)random.Next(1, 4)), new Change.Brings(other.Card)); break;
                 case 20: who.Decide(new Change.Brings(other.Card)); break;
                 case 21: who.Decide(new Change.Takes(other.Person.Id, (Right)random.Next(1, 4))); break;
-                case 22: who.Decide(new Change.Strikes(Strike.Make(other.Person, other.Id))); break;
+                case 22: who.Decide(new Change.Strikes(DeviceRevocation.Make(other.Person, other.Id))); break;
                 case 23:
                     links.Add(Member.SecretOf($"{seed} link {step}"));
                     who.Decide(who.Opening(links[^1], (Right)random.Next(1, 3)));

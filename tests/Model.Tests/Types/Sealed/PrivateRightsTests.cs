@@ -157,7 +157,7 @@ public sealed class PrivateRightsTests
             case < 3: return new Change.Brings(card);
             case < 6: return new Change.Gives(person.Id, right);
             case < 8: return new Change.Takes(person.Id, right);
-            case 8: return new Change.Strikes(Strike.Make(card.Person.KeyId.ToString() == person.Id ? person : People[device % People.Length], Devices[device].Id));
+            case 8: return new Change.Strikes(DeviceRevocation.Make(card.Person.KeyId.ToString() == person.Id ? person : People[device % People.Length], Devices[device].Id));
             case 9 or 10: return new Change.Opens(link.Signing.PublicKey, link.Boxes, least, 2, Statement.Sign(Change.OpeningText(obj.Id, least, 2), Change.OpeningProtocol, link.Signing));
             case 11: return new Change.Closes(link.Id);
             case 12: return new Change.Undoes(log.HashOf(random.Next(log.Count)));

@@ -111,7 +111,7 @@ public sealed class PrivateTests
         phone.Hear(laptop);
         Assert.Null(phone.Say("months"));
         int strike = words.Replica.Log.Count;
-        Assert.Null(words.Decide(new Change.Strikes(Strike.Make(_ann, phone.Id))));
+        Assert.Null(words.Decide(new Change.Strikes(DeviceRevocation.Make(_ann, phone.Id))));
         var undo = new Change.Undoes(words.Replica.Log.HashOf(strike));
         laptop.Hear(phone, words);
         Assert.Equal("", laptop.Text);

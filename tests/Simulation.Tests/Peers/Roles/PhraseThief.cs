@@ -22,7 +22,7 @@ internal sealed class PhraseThief(PeerWorld world, string name, int seed, Team t
         return Random.Next(8) switch
         {
             0 => [Decision(obj, owner, on, new Change.Brings(Card.Make(owner, Device)))],
-            1 => [Decision(obj, owner, on, new Change.Strikes(Strike.Make(owner, honest.Id)))],
+            1 => [Decision(obj, owner, on, new Change.Strikes(DeviceRevocation.Make(owner, honest.Id)))],
             2 => [Decision(obj, owner, on, new Change.Takes(Diary.People[Random.Next(Diary.People.Length)].Id, Right.Read))],
             3 => [Decision(obj, owner, on, new Change.Undoes(log.HashOf(Random.Next(log.Count))))],
             4 => [Decision(obj, owner, on, new Change.Gives(Person.Id, Right.Manage), new Change.Brings(Card.Make(Person, Accomplice)))],

@@ -1,0 +1,83 @@
+using System.Diagnostics;
+using Akka.Actor;
+using Akka.Event;
+using Hhs.Actors.Telemetry;
+using Hhs.Actors.Transport;
+using Hhs.Protocols;
+using Hhs.Protocols.Pool;
+
+namespace Hhs.Actors.BlindRelay;
+
+/// <summary>Keeps a node standing by at one relay: starts a new <see cref="StandbyActor"/> whenever its <see cref="Dialler"/> says so.</summary>
+internal sealed class StandbyKeeperActor : HandlerActor, IWithTimers
+{
+    private readonly StandbySetup _setup;
+    private readonly Dialler _dialler;
+    private readonly NetworkWatch _network;
+    private readonly long _started = Stopwatch.GetTimestamp();
+    private TimeSpan? _standingSince;
+
+    public static Props Props(StandbySetup setup, DialSettings settings) => Akka.Actor.Props.Create(() => new StandbyKeeperActor(setup, settings));
+
+    public StandbyKeeperActor(StandbySetup setup, DialSettings settings)
+    {
+        ActorNote.Begin(Context, "connects to a relay again and again, to stand by there");
+        (_setup, _dialler) = (setup, new(setup.Handshake.Own.KeyId, default, settings, setup.Random));
+        var self = Self;
+        _network = new(() => self.Tell(NetworkChanged.Instance));
+        Receive<Tick>(_ => _dialler.TimerFired(Now));
+        Receive<Standing>(_ => _standingSince = Now);
+        Receive<Terminated>(_ => _dialler.Ended(Connection, new(null, Now - _standingSince), Now));
+        Receive<NetworkChanged>(_ => _dialler.Woken(Now));
+    }
+
+    /// <summary>From the child: callers get through.</summary>
+    internal sealed record Standing;
+
+    private sealed record NetworkChanged
+    {
+        public static readonly NetworkChanged Instance = new();
+    }
+
+    private sealed record Tick;
+
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    private TimeSpan Now => Stopwatch.GetElapsedTime(_started);
+
+    protected override void PreStart()
+    {
+        _dialler.Keep(_setup.Relay.ToDestination(), Now);
+        CarryOut();
+    }
+
+    protected override bool AroundReceive(Receive receive, object message)
+    {
+        bool handled = base.AroundReceive(receive, message);
+        CarryOut();
+        return handled;
+    }
+
+    protected override void PostStop() => _network.Dispose();
+
+    protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(failure =>
+    {
+        Context.GetLogger().Error(failure, "The connection to a relay failed");
+        return Directive.Stop;
+    });
+
+    // The child dials, watches the network and tells of trouble by itself. So the other effects need nothing here.
+    private void CarryOut()
+    {
+        while (_dialler.TryTake(out var effect))
+        {
+            if (effect is DialEffect.ArmTimer(var after)) Timers.StartSingleTimer(nameof(Tick), new Tick(), after);
+            if (effect is not DialEffect.Dial(var relay)) continue;
+            _standingSince = null;
+            _dialler.Connected(relay, Connection, Now);
+            Context.Watch(Context.ActorOf(StandbyActor.Props(_setup), Connection.Text));
+        }
+    }
+
+    private static readonly PeerId Connection = new("connection");
+}

@@ -1,0 +1,36 @@
+using Akka.Actor;
+using Hhs.Actors.Transport;
+using Hhs.Model;
+using Hhs.Protocols.Doors;
+using Hhs.Protocols.Handshake;
+
+namespace Hhs.Actors.BlindRelay;
+
+/// <summary>A relay's connection to one node that stands by: it has proved its key, and is told of callers.</summary>
+internal sealed class StandingNodeActor(BlindRelaySetup setup, IFrameConnection connection) : SecureLinkActor("tells a node that stands by of callers")
+{
+    private readonly IActorRef _doors = Context.Parent;
+    private VerifiedPeer _remote = null!;
+
+    public static Props Props(BlindRelaySetup setup, IFrameConnection connection) => Akka.Actor.Props.Create(() => new StandingNodeActor(setup, connection));
+
+    protected override void PreStart() => Begin(connection, new ResponderHandshake(setup.Handshake, setup.Random), setup.Patience);
+
+    protected override void OnSecured(VerifiedPeer remote) => _remote = remote;
+
+    protected override void OnMessage(ReadOnlySpan<byte> bytes)
+    {
+        if (!BlindRelayMessage.TryRead(bytes, out var message, out var why)) End(why);
+        else if (message is BlindRelayMessage.Stand(var secret)) _doors.Tell(new BlindRelayActor.Stand(_remote.KeyId, connection.Remote, secret));
+    }
+
+    protected override void ReceiveMore()
+    {
+        Receive<BlindRelayMessage>(message =>
+        {
+            if (message is BlindRelayMessage.Standing) Stay();
+            Say(message.Write());
+            if (message is BlindRelayMessage.Refused(var why)) End(new(RejectCode.Declined, why));
+        });
+    }
+}

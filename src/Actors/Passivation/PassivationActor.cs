@@ -1,0 +1,295 @@
+using System.Diagnostics;
+using System.Diagnostics.CodeAnalysis;
+using Akka.Actor;
+using Hhs.Actors.Journal;
+using Hhs.Actors.Mesh;
+using Hhs.Actors.Objects;
+using Hhs.Actors.Telemetry;
+using Hhs.Model;
+using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
+using Hhs.Protocols;
+using Hhs.Protocols.Parts;
+using Hhs.Protocols.Sync;
+using Hhs.Protocols.Wire;
+
+namespace Hhs.Actors.Passivation;
+
+/// <summary>The one channel of all objects that sleep: tells peers how each stands, and has one woken when a peer needs it or has news.</summary>
+/// <remarks>
+/// All it knows of an object is the summary that the journal keeps. Whatever it cannot answer from that wakes the object; what
+/// peers say until the object's own channel has taken over is handed to that, in order. What one peer can have woken without
+/// bringing anything is bounded by <see cref="WakeBudget"/>, and a peer that never brings what it announced is charged.
+/// <para>An equal frontier wakes nothing, nor does one whose entries are all stored: that peer is behind, and is told again. So the side that lacks
+/// something wakes first. If both woke on every difference, each could sit on places that wait for the other. An object is also woken for an original
+/// (which has to be paced), for a frontier wider than the summary's 64 hashes, and when it is larger than one stage.</para>
+/// <para>Keeping each object's channel would save only half the memory, and forwarding for ever would put one actor on the path of every message. The
+/// price: a frontier that narrows again is known only when the index is next read. A peer can keep an object awake until it is shunned, or by not reading.
+/// A missing capability object is looked for only while awake. An object that cannot be reopened is reported at its first use.</para>
+/// </remarks>
+internal sealed class PassivationActor : HandlerActor, IWithTimers
+{
+    private readonly PassivationSetup _setup;
+    private readonly Dictionary<ContentHash, Sleeper> _asleep = [];
+    private readonly Dictionary<PeerId, (IActorRef Session, PeerKind Kind)> _peers = [];
+    private readonly Dictionary<(ContentHash Id, PeerId Peer), TimeSpan> _told = [];
+    private readonly HandOver _handOver = new();
+    private readonly Participants _participants = new();
+    private readonly AgreeingPeers _agreeing = new();
+    private readonly HeldMessages _held;
+    private readonly WakeBudget _budget;
+    private readonly long _started = Stopwatch.GetTimestamp();
+
+    public static Props Props(PassivationSetup setup) => Akka.Actor.Props.Create(() => new PassivationActor(setup));
+
+    public PassivationActor(PassivationSetup setup)
+    {
+        ActorNote.Begin(Context, "speaks to peers for all objects that sleep");
+        _setup = setup;
+        _held = new(setup.Settings.SleepingBytesMax);
+        _budget = new(setup.Settings.WakesPerPeerMax, WishesMax);
+        Receive<PassivationProtocol.Asleep>(OnAsleep);
+        Receive<PassivationProtocol.Woken>(woken =>
+        {
+            if (_asleep.Remove(woken.Id, out var slept) && slept.Frontier is { } frontier) _agreeing.Woken(woken.Id, frontier);
+        });
+        Receive<PassivationProtocol.Gone>(gone =>
+        {
+            _asleep.Remove(gone.Id);
+            _budget.Ended(gone.Id);
+            _participants.Forget(gone.Id);
+            _agreeing.Forget(gone.Id);
+        });
+        Receive<PassivationProtocol.Grew>(grew =>
+        {
+            _budget.Grew(grew.Id);
+            WakeNext();
+        });
+        Receive<PassivationProtocol.WhoTakesPart>(who =>
+        {
+            if (!_participants.Any(who.Id, _peers.ContainsKey)) Sender.Tell(new PassivationProtocol.NobodyTakesPart(who.Id));
+        });
+        Receive<PassivationProtocol.HandedOver>(handed => ProcessAll(handed.Topic, handed.Peer, _handOver.Handed(handed, Now)));
+        Receive<MeshProtocol.PeerJoined>(OnJoined);
+        Receive<MeshProtocol.PeerLeft>(OnLeft);
+        Receive<MeshProtocol.TopicMessage>(message =>
+        {
+            if (_handOver.TryHold(message)) return;
+            Process(message.Topic, message.Peer, message.Message);
+            message.Release();
+        });
+        Receive<MeshProtocol.TopicDrained>(_ => { });
+        Receive<Terminated>(OnSessionEnded);
+        Receive<Tick>(_ => OnTick());
+    }
+
+    private sealed record Tick
+    {
+        public static readonly Tick Instance = new();
+    }
+
+    // Half the size of a summary, for what there are tens of thousands of.
+    private readonly record struct Sleeper(Position? Frontier, bool IsLarge);
+
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    // Time matters only while something waits for its turn, or for another channel.
+    protected override bool AroundReceive(Receive receive, object message)
+    {
+        bool isKnown = base.AroundReceive(receive, message);
+        if ((_budget.NeedsTime || _handOver.IsAwaiting) && !Timers.IsTimerActive(nameof(Tick))) Timers.StartSingleTimer(nameof(Tick), Tick.Instance, TickAfter);
+        return isKnown;
+    }
+
+    private TimeSpan Now => Stopwatch.GetElapsedTime(_started);
+
+    private void OnAsleep(PassivationProtocol.Asleep asleep)
+    {
+        _asleep.EnsureCapacity(_asleep.Count + asleep.Objects.Count);
+        foreach (var o in asleep.Objects)
+        {
+            // A large object is told of in stages, which only the sync machine can do.
+            _asleep[o.ObjectId] = new(o.Frontier, o.EntryCount > _setup.Sync.NativeStageEntries);
+            _agreeing.Forget(o.ObjectId);
+            if (_budget.Ended(o.ObjectId) is { } vain)
+                Charge(vain, new(RejectCode.InvalidOperation, $"announced entries of {o.ObjectId.Short} and never supplied them"), VainWakeUp);
+            // Said while the object went to sleep: as if it were said now.
+            foreach (var peer in _held.PeersOf(o.ObjectId).ToArray()) ProcessAll(o.ObjectId.ToString(), peer, _held.Take(o.ObjectId, peer));
+        }
+    }
+
+    private void OnJoined(MeshProtocol.PeerJoined joined)
+    {
+        if (_peers.TryAdd(joined.Peer, (joined.Session, joined.Kind))) Context.Watch(joined.Session);
+        var id = ContentHash.Parse(joined.Topic);
+        _agreeing.Doubt(id, joined.Peer);
+        if (_setup.IsShared) _participants.Joined(id, joined.Peer);
+        if (joined.Before is not null)
+        {
+            ProcessAll(joined.Topic, joined.Peer, _handOver.Joined(joined.Topic, joined.Peer, Now));   // it has been told already
+            return;
+        }
+        if (!_asleep.TryGetValue(id, out var sleeper)) return;   // whoever carries it next tells the peer
+        if (joined.Kind == PeerKind.Native && sleeper is { IsLarge: false, Frontier: { } frontier }) Tell(id, joined.Peer, joined.Session, frontier);
+        else if (TryWake(id, joined.Peer, WakeCause.Joined)) _held.Want(id, joined.Peer);
+    }
+
+    private void OnLeft(MeshProtocol.PeerLeft left)
+    {
+        var id = ContentHash.Parse(left.Topic);
+        _told.Remove((id, left.Peer));
+        _participants.Left(id, left.Peer);
+        var late = _handOver.Left(left.Topic, left.Peer);
+        var held = _held.Take(id, left.Peer);
+        var agreed = _agreeing.Left(id, left.Peer);
+        if (left.Next is not null) _budget.Heard(id, left.Peer);
+        left.Next?.Tell(new PassivationProtocol.HandedOver(left.Topic, left.Peer, [.. agreed, .. late, .. held]), Self);
+    }
+
+    private void OnSessionEnded(Terminated ended)
+    {
+        var peer = new PeerId(ended.ActorRef.Path.Name);
+        _peers.Remove(peer);
+        _budget.Forget(peer);
+        _agreeing.Forget(peer);
+        WakeNext();
+    }
+
+    private void ProcessAll(string topic, PeerId peer, IReadOnlyList<ReadOnlyMemory<byte>> messages)
+    {
+        foreach (var message in messages) Process(topic, peer, message);
+    }
+
+    private void Process(string topic, PeerId peer, ReadOnlyMemory<byte> bytes)
+    {
+        var id = ContentHash.Parse(topic);
+        if (PartMessage.IsOne(bytes.Span))
+        {
+            if (_asleep.ContainsKey(id)) HoldAndWake(id, peer, WakeCause.Asked, bytes, isFrontier: false);
+            else Hold(id, peer, bytes, isFrontier: false);
+            return;
+        }
+        if (!TryDecode(id, bytes, out var message, out bool isFrontier, out var why))
+        {
+            Charge(peer, why, Malformed);
+            return;
+        }
+        if (message is SyncMessage.NewFrontier && _peers.ContainsKey(peer)) _agreeing.Doubt(id, peer);
+        if (!_asleep.TryGetValue(id, out var sleeper))
+        {
+            Hold(id, peer, bytes, isFrontier);   // on its way to the object's own channel
+            return;
+        }
+        switch (message)
+        {
+            case SyncMessage.NewFrontier(var dag, var frontier) when dag == id && frontier.Equals(sleeper.Frontier): _agreeing.Agrees(id, peer); break;
+            case SyncMessage.NewFrontier(var dag, var frontier): if (dag == id) OnDiffering(id, peer, sleeper, frontier, bytes, isFrontier); break;
+            case SyncMessage.HeaderRequest or SyncMessage.InitRequest or SyncMessage.PayloadRequest:
+                HoldAndWake(id, peer, WakeCause.Asked, bytes, isFrontier);
+                break;
+            default: break;   // nothing was asked of the peer, so it has nothing to answer or to cancel
+        }
+    }
+
+    // Entries that a peer has sent are a frontier that brings something: no later one says the same.
+    private static bool TryDecode(ContentHash id, ReadOnlyMemory<byte> bytes, [NotNullWhen(true)] out SyncMessage? message, out bool isFrontier, out Reject why)
+    {
+        isFrontier = false;
+        if (!EntriesMessage.IsOne(bytes.Span))
+        {
+            bool isMessage = SyncMessage.TryDecode(bytes.Span, out message, out why);
+            isFrontier = message is SyncMessage.NewFrontier;
+            return isMessage;
+        }
+        message = new SyncMessage.Unknown("entries");
+        if (!EntriesMessage.TryOpen(bytes, out var entries, out why)) return false;
+        if (entries.RequestId is not null) return true;
+        if (!entries.TryRead(out var brought, out var frontier, out why)) return false;
+        message = new SyncMessage.NewFrontier(id, frontier);
+        isFrontier = brought.Count == 0;
+        return true;
+    }
+
+    private void OnDiffering(ContentHash id, PeerId peer, Sleeper sleeper, Position theirs, ReadOnlyMemory<byte> bytes, bool isFrontier)
+    {
+        // A peer that is behind asks once it knows: no reason to wake. An original may have missed it, and needs to be paced.
+        bool isNative = _peers.TryGetValue(peer, out var known) && known.Kind == PeerKind.Native;
+        bool canBeTold = isNative && sleeper is { IsLarge: false, Frontier: not null };
+        bool behind = canBeTold && IsKnown(id, theirs);
+        if (!behind) HoldAndWake(id, peer, WakeCause.Announced, bytes, isFrontier);
+        else if (!_told.TryGetValue((id, peer), out var at) || Now - at >= _setup.Sync.RetellEvery) Tell(id, peer, _peers[peer].Session, sleeper.Frontier!);
+    }
+
+    private bool IsKnown(ContentHash id, Position theirs)
+    {
+        try
+        {
+            return theirs.Count <= LookedUpMax && theirs.All(entry => _setup.Journal.Contains(id, entry));
+        }
+        catch (JournalException)
+        {
+            return false;   // the object will come upon it, and report it
+        }
+    }
+
+    private void HoldAndWake(ContentHash id, PeerId peer, WakeCause cause, ReadOnlyMemory<byte> bytes, bool isFrontier)
+    {
+        if (Hold(id, peer, bytes, isFrontier) && !TryWake(id, peer, cause)) _held.Take(id, peer);
+    }
+
+    private bool Hold(ContentHash id, PeerId peer, ReadOnlyMemory<byte> bytes, bool isFrontier)
+    {
+        bool kept = _held.TryAdd(id, peer, bytes, isFrontier);
+        if (!kept) SyncMetrics.FrameDropped("too much waits for sleeping objects");
+        return kept;
+    }
+
+    private bool TryWake(ContentHash id, PeerId peer, WakeCause cause)
+    {
+        if (!_budget.TryAsk(id, peer, cause, Now, out bool wakeNow)) return false;
+        if (wakeNow) Wake(id, cause);
+        return true;
+    }
+
+    private static void Wake(ContentHash id, WakeCause cause) => Context.Parent.Tell(new PassivationProtocol.Wake(id, cause));
+
+    private void WakeNext()
+    {
+        if (!_budget.NeedsTime) return;
+        foreach (var (id, cause) in _budget.Next(Now, (id, peer) => _asleep.ContainsKey(id) && _held.Has(id, peer))) Wake(id, cause);
+    }
+
+    private void OnTick()
+    {
+        WakeNext();
+        if (!_handOver.IsAwaiting) return;
+        foreach (var (topic, peer, messages) in _handOver.Overdue(Now)) if (_asleep.ContainsKey(ContentHash.Parse(topic))) ProcessAll(topic, peer, messages);
+    }
+
+    private void Tell(ContentHash id, PeerId peer, IActorRef session, Position frontier)
+    {
+        if (_told.Count > ToldMax) _told.Clear();
+        _told[(id, peer)] = Now;
+        session.Tell(new MeshProtocol.SendOnTopic(id.ToString(), AgreeingPeers.Said(id, frontier)), Self);
+    }
+
+    private void Charge(PeerId peer, Reject why, int points)
+    {
+        SyncMetrics.Misbehaved(why.Code);
+        if (_peers.TryGetValue(peer, out var known)) known.Session.Tell(new MeshProtocol.Charge(why, points));
+    }
+
+    private const int LookedUpMax = 16;
+    private const int Malformed = 10;
+    private const int ToldMax = 1 << 16;
+    private const int VainWakeUp = 2;
+    private const int WishesMax = 1 << 16;
+    private static readonly TimeSpan TickAfter = TimeSpan.FromMilliseconds(100);
+}
+
+/// <summary>Store and settings of the channel of sleeping objects.</summary>
+/// <param name="Journal">For reads.</param>
+/// <param name="Settings">Bounds of objects.</param>
+/// <param name="Sync">Bounds of the sync protocol.</param>
+/// <param name="IsShared">Whether other nodes have objects of the same store.</param>
+internal sealed record PassivationSetup(IJournal Journal, ObjectSettings Settings, SyncSettings Sync, bool IsShared);

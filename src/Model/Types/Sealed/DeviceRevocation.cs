@@ -1,0 +1,33 @@
+using Hhs.Model.Identity;
+using Hhs.Model.Json;
+
+namespace Hhs.Model.Types.Sealed;
+
+/// <summary>Word of a person that a device is not his any more, in any object and for good.</summary>
+internal sealed class DeviceRevocation
+{
+    private DeviceRevocation(Literal.Map map, PublicKey person, string device) => (Map, Person, Device) = (map, person, device);
+
+    public Literal.Map Map { get; }
+
+    public PublicKey Person { get; }
+
+    /// <summary>The device's key id.</summary>
+    public string Device { get; }
+
+    public static DeviceRevocation Make(MemberSecret person, string device)
+    {
+        var said = Literal.Map.Of(("device", device), ("person", person.Signing.PublicKey.ToBase64()));
+        return new(said.With("byPerson", Statement.Sign(said, Protocol, person.Signing)), person.Signing.PublicKey, device);
+    }
+
+    /// <inheritdoc cref="Card.Read"/>
+    public static DeviceRevocation? Read(Literal? literal, bool isJudged = false)
+    {
+        if (literal is not Literal.Map { Count: 3 } map || Statement.ReadKey(map.Text("person")) is not { } person
+            || !KeyId.TryParse(map.Text("device"), out var device)) return null;
+        return isJudged || Statement.IsSigned(map.Without("byPerson"), Protocol, map.Text("byPerson"), person) ? new(map, person, device.ToString()) : null;
+    }
+
+    private const string Protocol = "hhs-actors/strike/v1";
+}

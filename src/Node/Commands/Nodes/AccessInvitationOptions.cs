@@ -1,0 +1,87 @@
+using System.CommandLine;
+using System.Globalization;
+using Hhs.Actors.Node;
+using Hhs.Actors.Settings;
+using Hhs.Model.Identity;
+using Hhs.Model.Types.Sealed;
+using Hhs.Node.Output;
+
+namespace Hhs.Node.Commands.Nodes;
+
+/// <summary>Options of <c>hhs share</c> for an invitation that lets people into a private object.</summary>
+internal sealed class AccessInvitationOptions
+{
+    private readonly Option<bool> _read = new("--read") { Description = "For a private object: the invitation gives access to read" };
+    private readonly Option<bool> _write = new("--write") { Description = "For a private object: the invitation gives access to read and write" };
+    private readonly Option<int?> _uses = new("--uses")
+    {
+        Description = "How many people can join with it. Default: 1", HelpName = "N", CustomParser = Numbers.Optional("--uses", "1 or 20", 1, Change.UsesMax),
+    };
+    private readonly Option<string?> _expires = new("--expires") { Description = "When it expires, such as 30m, 12h or 7d. Default: never", HelpName = "TIME" };
+    private readonly Option<string?> _for = new("--for") { Description = "Your name for the guest, on all your devices", HelpName = "NAME" };
+
+    public AccessInvitationOptions(Command command)
+    {
+        foreach (var option in (Option[])[_read, _write, _uses, _expires, _for]) command.Options.Add(option);
+    }
+
+    /// <summary>Whether a link was asked for.</summary>
+    public bool IsAsked(ParseResult parsed) => parsed.GetValue(_read) || parsed.GetValue(_write);
+
+    /// <summary>The link that was asked for; null for none.</summary>
+    public NewAccessInvitation? Of(ParseResult parsed, bool isPrivate)
+    {
+        var (uses, expires, name) = (parsed.GetValue(_uses), parsed.GetValue(_expires), parsed.GetValue(_for));
+        if (!IsAsked(parsed))
+        {
+            if (uses is null && expires is null && name is null) return null;
+            throw CommandException.BadInput("--for, --uses and --expires are for an invitation that gives access: add --read or --write");
+        }
+        if (!isPrivate)
+            throw new CommandException(ExitCode.Refused, "the object is not private: anybody with an invitation can read it, so leave out --read and --write");
+        if (name is not null && uses > 1) throw CommandException.BadInput("--for names one person: leave out --uses");
+        if (name is not null && HomeNames.WhyNot(name) is { } why) throw CommandException.BadInput($"--for: {why}");
+        return new(new(parsed.GetValue(_write) ? MemberRight.Write : MemberRight.Read, uses ?? 1, expires is null ? null : Duration(expires), name));
+    }
+
+    /// <summary>What to know of an invitation to a private object without a link.</summary>
+    public const string ToldOfNone = "It gives no access: a guest reads nothing until you run 'hhs members OBJECT add CARD'. "
+        + "With --read or --write, the invitation itself gives access.";
+
+    private static TimeSpan Duration(string text)
+    {
+        if (text.Length < 2) throw BadDuration(text);
+        bool isNumber = int.TryParse(text.AsSpan(0, text.Length - 1), NumberStyles.None, CultureInfo.InvariantCulture, out int count);
+        if (!isNumber || count is 0 or > CountMax) throw BadDuration(text);
+        return text[^1] switch
+        {
+            'm' => TimeSpan.FromMinutes(count),
+            'h' => TimeSpan.FromHours(count),
+            'd' => TimeSpan.FromDays(count),
+            _ => throw BadDuration(text),
+        };
+    }
+
+    private static CommandException BadDuration(string text) =>
+        CommandException.BadInput($"--expires must be a number of minutes, hours or days, such as 30m, 12h or 7d: '{text}' is not");
+
+    private const int CountMax = 10_000;
+}
+
+/// <summary>Link that is about to be opened.</summary>
+internal sealed class NewAccessInvitation(AccessInvitationTerms terms)
+{
+    /// <summary>Its key, which the invitation has.</summary>
+    public SecretKey Key { get; } = SecretKey.Generate(SystemRandom.Instance);
+
+    /// <summary>Opens it, and keeps its time and its guest's name.</summary>
+    public Task OpenAsync(ObjectHandle handle) => handle.OpenLinkAsync(Key, terms);
+
+    /// <summary>What a person is to know of it.</summary>
+    public string Told => $"It lets {Whom} {(terms.Right == MemberRight.Write ? "read and write" : "read")} at once. "
+        + $"Anybody who sees it can use it. 'hhs members OBJECT close {Key.KeyId}' revokes it."
+        + (terms.For is null ? "" : $" You will see that user as {terms.For}, if the name is still free.")
+        + (terms.Expires is null ? "" : " When it expires, one of your devices revokes it, as soon as that device is online.");
+
+    private string Whom => terms.Uses == 1 ? "one person" : $"{terms.Uses} people";
+}

@@ -1,0 +1,46 @@
+using Hhs.Actors.Journal;
+using Hhs.Actors.Private;
+using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
+using Hhs.Model.Json;
+using Hhs.Model.Types.Sealed;
+
+namespace Hhs.Actors.Node;
+
+/// <summary>Removals of devices in all private objects of a store. A person has signed each, so it holds in any object.</summary>
+/// <remarks>They are read from the store's index: no object is woken.</remarks>
+/// <param name="journal">The store.</param>
+internal sealed class KnownRevocations(IJournal journal)
+{
+    private readonly StoredPrivateObjects _objects = new(journal);
+    private Dictionary<ContentHash, (long Entries, DeviceRevocation[] Strikes)> _read = [];
+
+    /// <summary>All of them, each once.</summary>
+    public IReadOnlyList<DeviceRevocation> All()
+    {
+        var before = _read;
+        var now = new Dictionary<ContentHash, (long Entries, DeviceRevocation[] Strikes)>();
+        foreach (var one in _objects.Now())
+        {
+            bool isSame = before.TryGetValue(one.ObjectId, out var known) && known.Entries == one.EntryCount;
+            now[one.ObjectId] = isSame ? known : (one.EntryCount, [.. In(one.ObjectId)]);
+        }
+        _read = now;
+        return [.. now.Values.SelectMany(one => one.Strikes).DistinctBy(strike => (strike.Device, strike.Person.KeyId))];
+    }
+
+    private IEnumerable<DeviceRevocation> In(ContentHash id)
+    {
+        var keys = new TagCode.KeyPool();
+        ContentHash[] entries = [.. journal.ReadIndex(id).Where(HasStrike).Select(entry => entry.Header.Hash)];
+        return entries.SelectMany(entry => ChangesIn(id, entry)).OfType<Change.Strikes>().Select(change => change.Strike);
+
+        bool HasStrike(IndexedEntry entry) => TagCode.TryDecode(entry.Tags.Span, keys, out var tags) && tags.Any(tag => tag.Key == SealedTags.Struck);
+    }
+
+    private IReadOnlyList<Change> ChangesIn(ContentHash id, ContentHash entry)
+    {
+        if (!journal.TryReadPayload(id, entry, out var stored) || !LiteralReader.TryRead(stored.Span, out var payload, out _)) return [];
+        return payload is Literal.Map map ? SealedEntry.Read(map, isJudged: true, out _)?.Changes ?? [] : [];
+    }
+}

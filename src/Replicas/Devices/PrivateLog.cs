@@ -1,0 +1,50 @@
+using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
+using Hhs.Model.Json;
+using Hhs.Model.Types.Sealed;
+
+namespace Hhs.Actors.Node;
+
+/// <summary>Plain part of a private object's log, which everybody sees: owners, cards, removed devices, and authors.</summary>
+internal sealed class PrivateLog
+{
+    private readonly Dictionary<ContentHash, KeyId> _authors = [];
+    private readonly List<Card> _cards = [];
+    private readonly List<DeviceRevocation> _strikes = [];
+
+    /// <summary>The owners.</summary>
+    public IReadOnlyList<KeyId> Owners { get; private set; } = [];
+
+    /// <summary>All cards, also those of guests and of removed devices.</summary>
+    public IReadOnlyList<Card> Cards => _cards;
+
+    /// <summary>All removals of devices.</summary>
+    public IReadOnlyList<DeviceRevocation> Strikes => _strikes;
+
+    /// <summary>Reads the log of an object that is here.</summary>
+    public static async Task<PrivateLog> ReadAsync(ObjectHandle obj)
+    {
+        var log = new PrivateLog();
+        await foreach (var entry in obj.LogAsync().ConfigureAwait(false)) log.Add(entry.Hash, (Literal.Map)entry.Payload);
+        return log;
+    }
+
+    /// <summary>The key that has signed an entry.</summary>
+    public KeyId AuthorOf(ContentHash entry) => _authors.GetValueOrDefault(entry);
+
+    private void Add(ContentHash entry, Literal.Map payload)
+    {
+        _authors[entry] = KeyId.Parse(payload.Text(SignedPayload.Author));
+        if (payload["owners"] is Literal.Array owners) Owners = [.. owners.Items.ToArray().Select(owner => Owner.Read(owner, isJudged: true)!.Person.KeyId)];
+        if (payload["change"] is not Literal.Array changes) return;
+        foreach (var said in changes.Items)
+        {
+            switch (Change.Read(said, isJudged: true))
+            {
+                case Change.Brings(var card): _cards.Add(card); break;
+                case Change.Joins join: _cards.Add(join.Card); break;
+                case Change.Strikes(var strike): _strikes.Add(strike); break;
+            }
+        }
+    }
+}

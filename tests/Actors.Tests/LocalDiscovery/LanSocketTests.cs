@@ -1,0 +1,27 @@
+using System.Net;
+using System.Net.Sockets;
+using Hhs.Actors.LocalDiscovery;
+using Hhs.Model.Hashing;
+using Hhs.Protocols.LocalDiscovery;
+
+namespace Hhs.Actors.Tests.LocalDiscovery;
+
+public sealed class LanSocketTests
+{
+    [Fact(Timeout = Hang.Test)]
+    public async Task Empty_short_and_long_packets_are_passed_over_and_the_next_announcement_is_heard()
+    {
+        using Socket hearing = new(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp), saying = new(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
+        hearing.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        saying.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        byte[] other = Of(port: 1);
+        foreach (byte[] packet in (byte[][])[[], other[..^1], [.. other, 0], [.. other, .. new byte[2000]], [], Of(port: 2)])
+            await saying.SendToAsync(packet, hearing.LocalEndPoint!, TestContext.Current.CancellationToken);
+
+        var (said, from) = await LanSocket.HearAsync(hearing);
+
+        Assert.Equal((2, IPAddress.Loopback), (said.Port, from));
+    }
+
+    private static byte[] Of(int port) => Announcement.Make(new(ContentHash.Of("Ann"u8)), new byte[Announcement.NonceBytes], port, asks: false).Bytes.ToArray();
+}

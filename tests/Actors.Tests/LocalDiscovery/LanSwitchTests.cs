@@ -1,0 +1,22 @@
+using System.Net.Sockets;
+using Akka.Actor;
+using Hhs.Actors.LocalDiscovery;
+using Hhs.Actors.Node;
+
+namespace Hhs.Actors.Tests.LocalDiscovery;
+
+/// <summary>Neighbours that find each other are in tests/Network.Tests, which has networks of its own.</summary>
+public sealed class LanSwitchTests
+{
+    [Fact]
+    public async Task With_HHS_LAN_off_nothing_is_opened_whatever_else_says_so()
+    {
+        Assert.Equal("off", Environment.GetEnvironmentVariable("HHS_LAN"));
+        Assert.Throws<InvalidOperationException>(() => new LanSocket(AddressFamily.InterNetwork));
+        await using var node = await HhsNode.StartAsync(new() { Lan = true }, LogProbe.Config);
+        var list = await node.CreateSetAsync();
+        node.SeekNear(list.Id, [node.KeyId], isToBegin: true);
+        await node.PeersAsync();   // the node has read what was said to it before
+        await Assert.ThrowsAsync<ActorNotFoundException>(() => node.System.ActorSelection("/user/hhs/neighbours").ResolveOne(Hang.Wait));
+    }
+}

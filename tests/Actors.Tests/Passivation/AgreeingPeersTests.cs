@@ -1,0 +1,51 @@
+using Hhs.Actors.Journal;
+using Hhs.Actors.Node;
+using Hhs.Actors.Passivation;
+using Hhs.Actors.Settings;
+using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
+using Hhs.Model.Types.Set;
+using Hhs.Protocols;
+
+namespace Hhs.Actors.Tests.Passivation;
+
+/// <summary>An object that wakes knows the peers that have the same, although they do not say so again.</summary>
+public sealed class AgreeingPeersTests
+{
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task An_object_that_slept_while_a_peer_told_the_same_is_synced_each_time_it_wakes()
+    {
+        var store = new MemoryJournal();
+        await using var bob = await HhsNode.StartAsync(new() { Listen = [new Uri("ws://127.0.0.1:0")] });
+        var (same, differing) = (new SetOptions { Seed = "the same" }, new SetOptions { Seed = "differing" });
+        await using (var before = await HhsNode.StartAsync(new() { Store = store }))
+            foreach (var options in (SetOptions[])[same, differing]) await before.CreateSetAsync(options);
+        var id = (await bob.CreateSetAsync(same)).Id;
+        var other = await bob.CreateSetAsync(differing);
+        await other.AddAsync("news");
+
+        var drowsy = new HhsSettings { Store = store, Peers = [bob.Address()], Objects = new() { PassivateAfter = TimeSpan.FromSeconds(2) } };
+        await using var ann = await HhsNode.StartAsync(drowsy);
+        await SleepingNodesTests.InStep(ann, bob, other.Id, 2);   // so the two have greeted each other
+        for (int times = 0; times < 2; times++)
+        {
+            await SleepingNodesTests.Asleep(ann, id);
+            var woken = await ann.OpenAsync(id, Cancel);
+            await Eventually.Holds(async () => await woken.ProgressAsync(Cancel) is { IsSynced: true, Untaken: 0 }, "it knows that Bob has the same");
+        }
+    }
+
+    [Fact]
+    public void Only_a_peer_whose_last_word_was_the_same_frontier_is_said_to_agree()
+    {
+        var (id, peers) = (ContentHash.Of("object"u8), new AgreeingPeers());
+        PeerId silent = new("silent"), same = new("same"), ahead = new("ahead");
+        foreach (var peer in (PeerId[])[silent, same, ahead]) peers.Doubt(id, peer);
+        foreach (var peer in (PeerId[])[same, ahead]) peers.Agrees(id, peer);
+        peers.Doubt(id, ahead);
+        peers.Woken(id, Position.Of(id));
+        Assert.Equal((0, 1, 0), (peers.Left(id, silent).Length, peers.Left(id, same).Length, peers.Left(id, ahead).Length));
+    }
+}

@@ -1,0 +1,103 @@
+using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
+using Hhs.Protocols.Doors;
+using Hhs.Protocols.Tests.Sync;
+
+namespace Hhs.Protocols.Tests.BlindRelay;
+
+public class BlindRelayBookTests
+{
+    private static readonly KeyId Ann = new(ContentHash.Of([1])), Bob = new(ContentHash.Of([2]));
+
+    private sealed record Node(string Name);
+
+    [Fact]
+    public void A_call_is_answered_once_and_by_its_ticket()
+    {
+        var book = Book(new());
+        var ann = new Node("ann");
+        Assert.Null(book.Stand(ann, Ann, "home", "door", out _));
+        Assert.Null(book.Call("another door", "street", default, out var why));
+        Assert.Equal(CallRefusal.Nobody, why);
+
+        var (node, ticket) = book.Call("door", "street", default, out _)!.Value;
+        Assert.Same(ann, node);
+        Assert.Null(book.Answer(ticket[..^1] + "?"));
+        var answered = book.Answer(ticket);
+        Assert.NotNull(answered);
+        Assert.Null(book.Answer(ticket));
+        Assert.Equal(1, book.Passed);
+        book.Hung(answered);
+        Assert.Equal(0, book.Passed);
+    }
+
+    [Fact]
+    public void A_door_is_that_of_a_key_and_a_secret()
+    {
+        byte[] secret = new byte[RelayedAddress.SecretBytes], other = [1, .. new byte[RelayedAddress.SecretBytes - 1]];
+        string[] doors = [RelayedAddress.NameOf(Ann, secret), RelayedAddress.NameOf(Bob, secret), RelayedAddress.NameOf(Ann, other)];
+        Assert.Equal(3, doors.Distinct().Count());
+        Assert.All(doors, door => Assert.Equal(22, door.Length));
+        Assert.Equal("wss://relay.example/below/to/x", $"{RelayedAddress.At(new("wss://relay.example/below/"), RelayedAddress.CallPath, "x")}");
+    }
+
+    [Fact]
+    public void The_last_device_to_come_is_called()
+    {
+        var book = Book(new() { NodesPerKeyMax = 1 });
+        Node phone = new("phone"), laptop = new("laptop");
+        Assert.Null(book.Stand(phone, Ann, "home", "door", out _));
+        Assert.Null(book.Stand(laptop, Ann, "home", "door", out var gone));
+        Assert.Equal([phone], gone);
+        Assert.Same(laptop, book.Call("door", "street", default, out _)!.Value.Node);
+        book.Leave(phone);   // its connection ends later
+        Assert.Same(laptop, book.Call("door", "street", default, out _)!.Value.Node);
+        Assert.NotNull(book.Stand(new("tablet"), Ann, "home", "another door", out _));
+    }
+
+    [Fact]
+    public void The_network_that_has_most_makes_room()
+    {
+        var book = Book(new() { NodesMax = 3, NodesPerNetworkMax = 3 });
+        var crowd = Enumerable.Range(0, 3).Select(i => new Node($"{i}")).ToArray();
+        foreach (var one in crowd) Assert.Null(book.Stand(one, new(ContentHash.Of([3, (byte)one.Name[0]])), "crowd", one.Name, out _));
+        Assert.Null(book.Stand(new("ann"), Ann, "home", "door", out var gone));
+        Assert.Equal([crowd[0]], gone);
+        Assert.Equal(3, book.Nodes);
+    }
+
+    [Fact]
+    public void Calls_at_empty_doors_do_not_keep_a_network_from_a_node_that_is_there()
+    {
+        var book = Book(new() { CallsPerMinuteMax = 2 });
+        Assert.Null(book.Stand(new("ann"), Ann, "home", "door", out _));
+        foreach (var expected in (CallRefusal[])[CallRefusal.Nobody, CallRefusal.Nobody, CallRefusal.TooManyCalls])
+        {
+            Assert.Null(book.Call("empty", "street", default, out var why));
+            Assert.Equal(expected, why);
+        }
+        Assert.NotNull(book.Call("door", "street", default, out _));
+    }
+
+    [Fact]
+    public void Callers_are_bounded_for_a_node_for_a_network_and_in_all()
+    {
+        var book = Book(new() { WaitingMax = 2, CallsPerMinuteMax = 4, PassedPerNodeMax = 1 });
+        Assert.Null(book.Stand(new("ann"), Ann, "home", "door", out _));
+        string[] tickets = [.. Enumerable.Range(0, 2).Select(i => book.Call("door", "street", default, out _)!.Value.Ticket)];
+        Assert.Equal(CallRefusal.TooManyCalls, Refusal("another street"));
+        book.GiveUp(tickets[0]);
+        Assert.NotNull(book.Answer(tickets[1]));
+        Assert.Equal(CallRefusal.TooManyPassed, Refusal("street"));
+        Assert.Equal(CallRefusal.TooManyPassed, Refusal("street"));
+        Assert.Equal(CallRefusal.TooManyCalls, Refusal("street"));
+
+        CallRefusal Refusal(string network)
+        {
+            Assert.Null(book.Call("door", network, default, out var why));
+            return why;
+        }
+    }
+
+    private static BlindRelayBook<Node> Book(DoorSettings settings) => new(settings, new SeededRandom(1));
+}

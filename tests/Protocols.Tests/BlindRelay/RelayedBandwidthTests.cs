@@ -1,0 +1,42 @@
+using Hhs.Protocols.Bounds;
+using Hhs.Protocols.Doors;
+
+namespace Hhs.Protocols.Tests.BlindRelay;
+
+public class RelayedBandwidthTests
+{
+    [Fact]
+    public void Who_says_little_does_not_wait_for_who_says_all_he_can_and_all_together_keep_the_pace()
+    {
+        var pace = new RelayedBandwidth(1_000_000);
+        Pace busy = pace.Enter(), alsoBusy = pace.Enter();
+        var quiet = Enumerable.Range(0, 50).Select(_ => pace.Enter()).ToList();
+        var due = new Dictionary<Pace, TimeSpan> { [busy] = default, [alsoBusy] = default };
+        var passed = new Dictionary<Pace, long> { [busy] = 0, [alsoBusy] = 0 };
+        for (var now = TimeSpan.Zero; now < TimeSpan.FromSeconds(10); now += TimeSpan.FromMilliseconds(1))
+        {
+            foreach (var (share, at) in due.ToArray())
+            {
+                if (at > now) continue;
+                due[share] = now + pace.Take(share, 64 << 10, now);
+                passed[share] += 64 << 10;
+            }
+            if (now.TotalMilliseconds % 100 == 0) foreach (var share in quiet) Assert.Equal(TimeSpan.Zero, pace.Take(share, 256, now));
+        }
+        Assert.InRange(passed.Values.Sum() + (100 * 50 * 256), 9_800_000, 10_400_000);
+        Assert.InRange(passed[busy] / (double)passed[alsoBusy], 0.9, 1.1);
+    }
+
+    [Fact]
+    public void Who_is_alone_has_all_of_it()
+    {
+        var pace = new RelayedBandwidth(1_000_000);
+        var gone = pace.Enter();
+        var share = pace.Enter();
+        pace.Take(gone, 1_000, default);
+        pace.Leave();
+        var now = TimeSpan.Zero;
+        for (int i = 0; i < 100; i++) now += pace.Take(share, 100_000, now);
+        Assert.InRange(now.TotalSeconds, 9.8, 10.1);
+    }
+}

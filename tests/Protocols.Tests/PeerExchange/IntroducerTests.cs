@@ -1,0 +1,279 @@
+using System.Text;
+using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
+using Hhs.Protocols.PeerExchange;
+using Hhs.Protocols.Swarm;
+
+namespace Hhs.Protocols.Tests.PeerExchange;
+
+public class IntroducerTests
+{
+    private static readonly KeyId Ann = KeyOf("Ann"), Bob = KeyOf("Bob"), Cid = KeyOf("Cid"), Eve = KeyOf("Eve");
+    private static readonly ContentHash Shopping = ContentHash.Of("shopping"u8), Diary = ContentHash.Of("diary"u8);
+    private static readonly PeerId ToAnn = new("ann"), ToBob = new("bob"), ToCid = new("cid"), ToEve = new("eve");
+    private const string AtBob = "ws://10.0.0.2:4000", AtCid = "ws://10.0.0.3:4000", AtDoor = "wss://relay.example/to/0123456789abcdefghijkl";
+
+    [Fact]
+    public void Two_who_know_the_same_person_are_told_of_each_other_and_dial()
+    {
+        var ann = New(Ann, Shopping);
+        ann.Joined(ToBob, Bob, Shopping, null, false, default, 1);
+        ann.Heard(ToBob, new(Bob, [AtBob], []), default, 1);
+        ann.Joined(ToCid, Cid, Shopping, null, false, default, 1);
+        ann.Move(["ws://10.0.0.1:4000"], default);
+
+        var toCid = Told(ann, ToCid, At(1));
+        Assert.Equal([Ann, Bob], toCid.Select(said => said.Key));
+        Assert.Equal((AtBob, Shopping), (Assert.Single(toCid[1].Addresses), Assert.Single(toCid[1].Objects)));
+        Assert.Equal([Ann], Told(ann, ToBob, At(1)).Select(said => said.Key));   // nobody knows yet where Cid is
+
+        var cid = New(Cid, Shopping);
+        cid.Joined(ToAnn, Ann, Shopping, null, false, default, 1);
+        foreach (var said in toCid) cid.Heard(ToAnn, said, default, 1);
+        Assert.Equal([new(Shopping, new(Bob, AtBob), false)], cid.Dial(Home, default));
+    }
+
+    [Fact]
+    public void A_peer_is_told_news_alone_and_after_a_few_times_at_most_once_a_minute()
+    {
+        var ann = New(Ann, Shopping);
+        ann.Move([AtBob], default);
+        ann.Joined(ToBob, Bob, Shopping, null, false, default, 1);
+        Assert.Equal(At(1), ann.NextAt);
+        Assert.Empty(ann.ToTell(default));
+        Assert.Single(Told(ann, ToBob, At(1)));
+        Assert.Empty(ann.ToTell(At(3600)));
+        var told = new List<int>();
+        for (int second = 3600; second < 3900; second++)
+        {
+            ann.Move([$"ws://10.0.0.1:{second}"], At(second));
+            if (ann.ToTell(At(second)).Count == 0) continue;
+            told.Add(second - 3600);
+            Assert.Equal($"ws://10.0.0.1:{second}", Assert.Single(Assert.Single(Told(ann, ToBob, At(second))).Addresses));
+        }
+        Assert.Equal([0, 5, 10, 60, 120, 180, 240], told);
+    }
+
+    [Fact]
+    public void Of_a_crowd_each_is_told_of_seven()
+    {
+        var ann = New(Ann, Shopping);
+        for (int i = 0; i < 100; i++) Join(ann, $"{i}", i);
+        Assert.Equal(Introducer.OthersMax, Told(ann, new("5"), At(1)).Count);
+    }
+
+    [Fact]
+    public void Who_was_not_met_for_a_month_is_forgotten()
+    {
+        var ann = New(Ann, Shopping);
+        Join(ann, "old", 1);
+        ann.Left(new("old"), Shopping, default);
+        ann.Joined(ToBob, Bob, Shopping, null, false, default, 1 + Introducer.DaysMax);
+        Assert.Single(Told(ann, ToBob, At(1), 1 + Introducer.DaysMax));
+        ann.Joined(ToCid, Cid, Shopping, null, false, default, 2 + Introducer.DaysMax);
+        Assert.Empty(Told(ann, ToCid, At(1), 2 + Introducer.DaysMax));
+        var later = New(Ann, Shopping);
+        later.Restore(ann.Find(KeyOf("old"))!, 2 + Introducer.DaysMax);
+        Assert.Equal((0, KeyOf("old")), (later.Count, Assert.Single(later.Changed)));
+    }
+
+    [Fact]
+    public void Members_of_a_private_object_learn_of_members_alone()
+    {
+        var ann = New(Ann, Diary);
+        ann.Move(["ws://10.0.0.1:4000"], default);
+        foreach (var (peer, key, at) in new[] { (ToBob, Bob, AtBob), (ToCid, Cid, AtCid), (ToEve, Eve, "ws://10.0.0.9:1") })
+        {
+            ann.Joined(peer, key, Diary, null, false, default, 1);
+            ann.Heard(peer, new(key, [at], []), default, 1);
+        }
+        Assert.Equal([Ann, Cid], Told(ann, ToBob, At(1), isMember: key => key != Eve).Select(said => said.Key));
+        Assert.Empty(Told(ann, ToEve, At(1), isMember: key => key != Eve));
+    }
+
+    [Fact]
+    public void A_direct_address_is_tried_at_once_and_after_one_and_ten_minutes_and_then_every_hour_while_a_door_serves()
+    {
+        var cid = New(Cid, Shopping);
+        cid.Joined(ToBob, Bob, Shopping, AtDoor, true, default, 1);
+        cid.Heard(ToBob, new(Bob, [AtBob], []), default, 1);
+        var dialled = new List<double>();
+        for (var now = TimeSpan.Zero; now < TimeSpan.FromHours(4); now += TimeSpan.FromSeconds(10)) if (cid.Dial(Home, now).Count > 0) dialled.Add(now.TotalMinutes);
+        Assert.Equal(0, dialled[0]);
+        Assert.InRange(dialled[1], 1, 1.5);
+        Assert.InRange(dialled[2] - dialled[1], 10, 13);
+        Assert.All(dialled.Skip(3).Zip(dialled.Skip(2)), pair => Assert.InRange(pair.First - pair.Second, 60, 76));
+        cid.Move([], TimeSpan.FromHours(4));
+        Assert.Single(cid.Dial(Home, TimeSpan.FromHours(4)));
+    }
+
+    [Fact]
+    public void On_a_local_network_members_are_introduced_by_their_keys_alone_unless_they_take_no_introductions()
+    {
+        var ann = New(Ann, Shopping);
+        ann.IsNear = true;
+        ann.Joined(ToBob, Bob, Shopping, null, false, default, 1, takesIntroductions: true);
+        ann.Left(ToBob, Shopping, default);
+        ann.Joined(ToEve, Eve, Shopping, null, false, default, 1, takesIntroductions: false);
+        ann.Joined(ToCid, Cid, Shopping, null, false, default, 1, takesIntroductions: true);
+        var told = Told(ann, ToCid, At(1));
+        Assert.Equal([Ann, Bob], told.Select(said => said.Key));
+        Assert.Equal((true, false), (ann.Find(Bob)!.CanBeFound(Ann), ann.Find(Eve)!.CanBeFound(Ann)));
+
+        var cid = New(Cid, Shopping);
+        cid.Joined(ToAnn, Ann, Shopping, null, false, default, 1);
+        foreach (var said in told) cid.Heard(ToAnn, said, default, 1);
+        Assert.True(cid.Find(Bob)!.CanBeFound(Cid));
+        Assert.True(Acquaintance.TryRead(cid.Find(Bob)!.Write(), out var stored, out _));
+        Assert.Equal([Shopping], stored.Objects);
+    }
+
+    [Fact]
+    public void A_members_word_without_an_address_has_its_key_told_and_leaves_the_addresses_that_are_known()
+    {
+        var ann = New(Ann, Shopping);
+        Join(ann, "Bob", 2);
+        ann.Heard(new("Bob"), new(Bob, [], []), default, 1);
+        ann.Joined(ToEve, Eve, Shopping, null, false, default, 1);
+        ann.Heard(ToEve, new(Eve, [], []), default, 1);
+        ann.Joined(ToCid, Cid, Shopping, null, false, default, 1);
+        Assert.Equal([(Bob, 1), (Eve, 0)], Told(ann, ToCid, At(1)).Select(said => (said.Key, said.Addresses.Count)));
+    }
+
+    [Fact]
+    public void A_guest_who_comes_into_a_private_object_after_connecting_is_told_of_the_others_and_a_stranger_is_given_up()
+    {
+        var ann = New(Ann, Shopping);
+        Join(ann, "Bob", 2);
+        ann.Joined(ToCid, Cid, Shopping, null, false, default, 1);
+        ann.Joined(ToEve, Eve, Shopping, null, false, default, 1);
+        Assert.Empty(Told(ann, ToCid, At(1), isMember: key => key != Cid));
+        Assert.Equal(Bob, Assert.Single(Told(ann, ToCid, At(2))).Key);
+        for (int second = 1; second <= 6; second++) Assert.Empty(Told(ann, ToEve, At(second), isMember: key => key != Eve));
+        Assert.DoesNotContain(ToEve, ann.ToTell(At(3600)));
+    }
+
+    [Fact]
+    public void A_member_whose_connection_has_lasted_for_months_is_remembered()
+    {
+        var before = New(Cid, Shopping);
+        Join(before, "friend", 7);
+        before.DayIs(100);
+        var after = New(Cid);
+        after.Restore(before.Find(KeyOf("friend"))!, 101);
+        Assert.Equal(1, after.Count);
+    }
+
+    [Fact]
+    public void Who_is_connected_is_not_dialled_unless_it_is_through_a_door()
+    {
+        var cid = New(Cid, Shopping);
+        cid.Joined(ToBob, Bob, Shopping, AtDoor, true, default, 1);
+        cid.Heard(ToBob, new(Bob, [AtDoor, AtBob], []), default, 1);
+        Assert.Equal([new(Shopping, new(Bob, AtBob), true)], cid.Dial(Home, default));
+        cid.Joined(new("direct"), Bob, Shopping, AtBob, false, default, 1);
+        cid.Left(ToBob, Shopping, default);
+        Assert.Empty(cid.Dial(Home, TimeSpan.FromDays(1)));
+        cid.Left(new("direct"), Shopping, default);
+        Assert.Equal([AtBob, AtDoor], cid.Dial(Home, TimeSpan.FromDays(1)).Select(dial => dial.Candidate.Address));
+    }
+
+    [Fact]
+    public void Where_there_are_peers_enough_nobody_is_dialled()
+    {
+        var cid = New(Cid, Shopping);
+        for (int i = 1; i < 6; i++) cid.Joined(new($"{i}"), KeyOf($"{i}"), Shopping, null, false, default, 1);
+        Tell(cid, Bob, AtBob);
+        Assert.Empty(cid.Dial(Home, default));
+        cid.Left(new("1"), Shopping, default);
+        Assert.Single(cid.Dial(Home, TimeSpan.FromMinutes(2)));
+    }
+
+    [Fact]
+    public void A_new_address_replaces_the_old_one_but_hearsay_does_not()
+    {
+        var cid = New(Cid, Shopping);
+        cid.Joined(ToBob, Bob, Shopping, null, false, default, 1);
+        cid.Heard(ToBob, new(Bob, ["ws://10.0.0.8:1"], []), default, 1);
+        cid.Heard(ToBob, new(Bob, [AtBob], []), default, 1);
+        cid.Left(ToBob, Shopping, default);
+        Tell(cid, Bob, "ws://10.0.0.66:1");   // he may have moved, or somebody lies
+        Assert.Equal([AtBob, "ws://10.0.0.66:1"], cid.Dial(Home, At(5)).Select(dial => dial.Candidate.Address).Order(StringComparer.Ordinal));
+        Assert.Equal([AtBob], cid.Find(Bob)!.ProvenAddresses(Cid));
+    }
+
+    [Fact]
+    public void A_teller_who_lies_causes_few_dials_and_takes_nobodys_place()
+    {
+        var cid = New(Cid, Shopping);
+        Join(cid, "friend", 7);
+        cid.Left(new("friend"), Shopping, default);
+        cid.Joined(ToEve, Eve, Shopping, null, false, default, 1);
+        cid.Dial(Home, At(2));
+        var (now, dials) = (At(10), new List<SwarmCandidate>());
+        for (int minute = 0; minute < 10; minute++)
+        {
+            for (int i = 0; i < 200; i++)
+            {
+                now += TimeSpan.FromMilliseconds(300);
+                var who = KeyOf($"{minute} {i}");
+                cid.Heard(ToEve, new(who, ["ws://10.0.0.77:25", "ws://127.0.0.1:80", "ws://0.0.0.0:80", "ws://192.168.0.1"], [Shopping, Diary]), now, 1);
+                dials.AddRange(cid.Dial(Home, now).Select(dial => dial.Candidate));
+            }
+        }
+        Assert.InRange(dials.Count(dial => dial.KeyId != KeyOf("friend")), 8, 11 * Introducer.DialsPerMinuteMax);
+        Assert.All(dials, dial => Assert.StartsWith("ws://10.0.0.", dial.Address, StringComparison.Ordinal));
+        Assert.InRange(cid.Count, 1, Introducer.KnownMax);
+        Assert.Single(cid.Find(KeyOf("friend"))!.ProvenAddresses(Cid));
+        Tell(cid, Bob, AtBob);   // an honest one is heard all the same
+        Assert.Contains(cid.Dial(Home, now), dial => dial.Candidate == new SwarmCandidate(Bob, AtBob));
+    }
+
+    [Fact]
+    public void What_is_known_outlives_a_restart_and_not_its_object()
+    {
+        var before = New(Cid, Shopping);
+        Join(before, "friend", 7);
+        Assert.True(Acquaintance.TryRead(before.Find(KeyOf("friend"))!.Write(), out var stored, out _));
+        var after = New(Cid);
+        after.Restore(stored, 2);
+        Assert.Empty(after.Dial(Home, default));
+        after.Carry([Shopping], default);
+        Assert.Equal("ws://10.0.0.7:4000", Assert.Single(after.Dial(Home, default)).Candidate.Address);
+        after.Forget(Shopping);
+        Assert.Equal((0, KeyOf("friend")), (after.Count, Assert.Single(after.Changed)));
+    }
+
+    private static Introducer New(KeyId self, params ContentHash[] objects)
+    {
+        var made = new Introducer(self, peersWanted: 6);
+        made.Carry(objects, default);
+        return made;
+    }
+
+    // Somebody who says where he is.
+    private static void Join(Introducer here, string name, int number)
+    {
+        here.Joined(new(name), KeyOf(name), Shopping, null, false, default, 1);
+        here.Heard(new(name), new(KeyOf(name), [$"ws://10.0.0.{number}:4000"], []), default, 1);
+    }
+
+    // Ann, who is connected, tells of somebody.
+    private static void Tell(Introducer here, KeyId whom, string address)
+    {
+        here.Joined(ToAnn, Ann, Shopping, null, false, default, 1);
+        here.Heard(ToAnn, new(whom, [address], [Shopping]), default, 1);
+    }
+
+    private static IReadOnlyList<Introduction> Told(Introducer by, PeerId peer, TimeSpan now, int today = 1, Func<KeyId, bool>? isMember = null)
+    {
+        Assert.Contains(peer, by.ToTell(now));
+        return by.Tell(peer, by.NewsFor(peer, now, today).Select(news => news.Object), (_, key) => isMember?.Invoke(key) ?? true, today);
+    }
+
+    private static readonly AddressRange[] Home = [new(new byte[] { 10, 0, 0, 200 }, 24)];
+
+    private static TimeSpan At(double seconds) => TimeSpan.FromSeconds(seconds);
+
+    private static KeyId KeyOf(string name) => new(ContentHash.Of(Encoding.UTF8.GetBytes(name)));
+}
