@@ -31,11 +31,11 @@ internal sealed partial class AttachmentKeeper
     {
         var ids = (await _turns.Back(ObjectsAsync(of))).Where(MayName).ToList();
         await _turns.Back(_names.LookAtChangedAsync(ids, new(_turns, isAwaited: true)));
-        var named = ids.SelectMany(id => _names.Find(id)?.Named ?? [], (id, file) => (By: id, File: file)).DistinctBy(one => one.File.Key).ToList();
+        var named = ids.SelectMany(id => _names.Find(id)?.Named ?? [], (id, file) => (By: id, Named: file)).DistinctBy(one => one.Named.Key).ToList();
         var owed = new AttachmentsOwed(0, 0, 0, 0, 0, 0);
         if (named.Count == 0) return owed;
         Wake();
-        if (_isBegun) await _turns.Back(_offering.PlanAsync(() => named.Select(one => _records.Find(one.File.Key)).OfType<KeptRecord>()));
+        if (_isBegun) await _turns.Back(_offering.PlanAsync(() => named.Select(one => _records.Find(one.Named.Key)).OfType<KeptRecord>()));
         var peers = new Dictionary<ContentHash, IReadOnlyList<NearPeer>>();
         foreach (var id in ids) peers[id] = await _turns.Back(_setup.Peers.PeersAsync(id, _turns.Ended));
         if (wait is not null) Review(wait, peers);

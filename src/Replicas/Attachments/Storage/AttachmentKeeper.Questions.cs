@@ -45,14 +45,14 @@ internal sealed partial class AttachmentKeeper
             var files = await _turns.Back(NamedByAsync([of]));
             await _turns.Back(_names.TryLookAtOwnAsync());
             var peers = await _turns.Back(_setup.Peers.PeersAsync(of, _turns.Ended));
-            var asked = new List<(Attachment File, Task<Transfer> Answer)>();
+            var asked = new List<(Attachment Attachment, Task<Transfer> Answer)>();
             foreach (var file in files.DistinctBy(file => file.Id).Where(file => !_names.All.Any(obj => obj.Id != of && obj.Named.ContainsKey(file.Id))))
             {
                 var record = _records.Find(file.Id) is { IsWhole: true } noted ? noted : _records.AsStored(file.Id, null);
                 if (record is { IsWhole: true, Here: > 0 }) asked.Add((file, _offering.AskAsync(record, peers)));
             }
             await _turns.Back(Task.WhenAll(asked.Select(one => one.Answer)));
-            return [.. asked.Where(one => !one.Answer.Result.PeerHasAll).Select(one => one.File)];
+            return [.. asked.Where(one => !one.Answer.Result.PeerHasAll).Select(one => one.Attachment)];
         }, cancel);
 
     /// <summary>Deletes the attachments that nothing names, without waiting for the daily looks.</summary>
