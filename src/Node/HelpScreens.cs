@@ -100,7 +100,7 @@ internal static class HelpScreens
         HelpGroup.Permissions => "Choose who may write, with a permissions object ('hhs create caps')",
         HelpGroup.Spaces => "Change several objects together in transactions, also offline ('hhs create space')",
         HelpGroup.Network => "Choose which peers get what",
-        HelpGroup.Servers => "Run and inspect sync servers, trackers and clusters",
+        HelpGroup.Servers => "Run and inspect relays, trackers and clusters",
         HelpGroup.Demos => "See it work",
         _ => throw new System.Diagnostics.UnreachableException($"{group}"),
     };

@@ -146,7 +146,7 @@ internal sealed class LoopNames(LoopPeer peer)
 
     private static string WhyNobody(IReadOnlyList<BlindRelayState> doors) =>
         $"an invitation would not work: no connected peer has the object, and {(doors.Count == 0
-            ? "this page uses no relay. Name a sync server with open({ peers }), or a relay with open({ via })"
+            ? "this page uses no relay. Name a relay with open({ peers }), or a blind relay with open({ via })"
             : $"peers cannot reach this page: {string.Join("; ", doors.Select(door => door.Trouble))}. Invite again when hhs.doors() shows one that is open")}";
 
     // A page has WebSockets and nothing else.

@@ -36,7 +36,7 @@ public sealed class AlbumThroughServerTests : IAsyncDisposable
             hhs.objects.fetch-timeout = {{Hang.Wait.TotalSeconds}}s
             """);
         string[] files = [.. Enumerable.Range(0, photos + 2).Select(i => i < photos ? Write($"{i}.jpg", PhotoBytes + i) : Write($"{i}.mp4", videoBytes + i))];
-        // A hub hosts only what its operator has given it. So its backup has the empty album, and a sync server's has only the key.
+        // A hub hosts only what its operator has given it. So its backup has the empty album, and a relay's has only the key.
         string album = await (isHub ? _server : _ann).CreateSetAsync("album");
         _key = (await _server.HhsAsync("id", "--json")).Json[0].GetProperty("keyId").GetString()!;
         Copy(_server, _backup);

@@ -71,7 +71,7 @@ public sealed partial class HhsNode
 
     /// <summary>Deletes an object as <see cref="DropAsync"/> does, if connected peers show all its changes and attachments now.</summary>
     /// <param name="id">The object.</param>
-    /// <param name="cancel">Ends the wait before something is deleted. A sync server first gets the attachments that it lacks.</param>
+    /// <param name="cancel">Ends the wait before something is deleted. A relay first gets the attachments that it lacks.</param>
     /// <exception cref="HhsException">This may be the last copy of something. The message names such attachments.</exception>
     public async Task DropIfSyncedAsync(ContentHash id, CancellationToken cancel = default)
     {

@@ -64,6 +64,6 @@ internal static class DemoCommand
         box-office: three offices sell the same seats offline; each seat gets one owner.
         cluster: three nodes on one PostgreSQL act as one peer; one is killed, one leaves.
         archive: a phone syncs 1 % of a million cards, and edits them offline.
-        photos: files go from a phone to a laptop, by a sync server that cannot read them.
+        photos: files go from a phone to a laptop, by a relay that cannot read them.
         """;
 }

@@ -16,7 +16,7 @@ internal sealed class DiaryDemo(DemoStage stage)
 
     public async Task<int> RunAsync()
     {
-        stage.Say("Ann's laptop and phone start, Bob's laptop and tablet, and a sync server that stores what they share.");
+        stage.Say("Ann's laptop and phone start, Bob's laptop and tablet, and a relay that stores what they share.");
         await All.EachAsync(node => node.StartAsync());
 
         stage.Say("Ann creates an open shopping list, and an end-to-end encrypted diary.");
@@ -56,7 +56,7 @@ internal sealed class DiaryDemo(DemoStage stage)
 
     private Task<CommandReply> JoinAsync(DemoNode node, string target) => node.DoAsync($"join {target} --peer {_relay.Address} --until-synced");
 
-    // The list of a user's private objects reaches the sync server a moment after the objects.
+    // The list of a user's private objects reaches the relay a moment after the objects.
     private Task AddDeviceAsync(DemoNode node, string phrase)
     {
         return DemoTeam.UntilAsync(HasDiaryAsync, () => $"{node.Name} did not get the diary", stage.Cancel, pauseMs: 100);
@@ -75,7 +75,7 @@ internal sealed class DiaryDemo(DemoStage stage)
         _written.Add(new(text, IsOpen: id == _list, isAfterLoss, []));
     }
 
-    // Each node is asked, and the sync server's store is searched. The open list shows that the search finds what is there.
+    // Each node is asked, and the relay's store is searched. The open list shows that the search finds what is there.
     private async Task<IReadOnlyList<DiaryPage>> ReadAsync()
     {
         var texts = new Dictionary<DemoNode, string>();
@@ -112,7 +112,7 @@ internal sealed class DiaryDemo(DemoStage stage)
         1, 2   were there before the phone was lost. A device keeps what it has read.
         3, 4   were written by devices that had not received the revocation. The phone can read those.
         5, 6   were written after the revocation had arrived: the phone gets the entries, but no key.
-        The sync server stores all of it. Its store has the words of the open list, and none of the diary.
+        The relay stores all of it. Its store has the words of the open list, and none of the diary.
         """;
 }
 

@@ -5,7 +5,7 @@ using Hhs.Node.Demo.Nodes;
 
 namespace Hhs.Node.Demo;
 
-/// <summary><c>hhs demo --scenario photos</c>: files in a private map go from a phone to a laptop, by a sync server that cannot read them.</summary>
+/// <summary><c>hhs demo --scenario photos</c>: files in a private map go from a phone to a laptop, by a relay that cannot read them.</summary>
 internal sealed class PhotosDemo(DemoStage stage)
 {
     private readonly DemoNode _phone = stage.Add("phone"), _laptop = stage.Add("laptop"), _relay = stage.Add("relay", "relay --listen ws://127.0.0.1:0");
@@ -13,7 +13,7 @@ internal sealed class PhotosDemo(DemoStage stage)
 
     public async Task<int> RunAsync()
     {
-        stage.Say("A phone, a laptop and a sync server start. None is connected.");
+        stage.Say("A phone, a laptop and a relay start. None is connected.");
         await ((DemoNode[])[_phone, _laptop, _relay]).EachAsync(node => node.StartAsync());
 
         stage.Say("Offline, the phone attaches files of random bytes to an end-to-end encrypted map.");
@@ -25,7 +25,7 @@ internal sealed class PhotosDemo(DemoStage stage)
         }
         string phrase = (await _phone.DoAsync("id --words")).Last.Text("words");
 
-        stage.Say("The phone meets the sync server, hands all over, and is switched off.");
+        stage.Say("The phone meets the relay, hands all over, and is switched off.");
         await _phone.DoAsync($"join plants --peer {_relay.Address} --until-synced");
         await _phone.KillAsync();
 
@@ -39,7 +39,7 @@ internal sealed class PhotosDemo(DemoStage stage)
         string pictures = Directory.CreateDirectory(Path.Combine(_laptop.Folder, "pictures")).FullName;
         await _laptop.DoInFolderAsync("fetch plants --all --to pictures");
 
-        stage.Say("The files are compared, and the sync server's store is searched for any 16 bytes of them.");
+        stage.Say("The files are compared, and the relay's store is searched for any 16 bytes of them.");
         await _relay.KillAsync();
         var search = new ByteSearch([.. _files.Values]);
         long stored = SearchRelay(search);
@@ -70,7 +70,7 @@ internal sealed class PhotosDemo(DemoStage stage)
 
     private int End(Photo[] photos, long stored)
     {
-        stage.Table(["file", "size", "came", "on the laptop", "in the sync server's store"], photos.Select(photo => (string[])
+        stage.Table(["file", "size", "came", "on the laptop", "in the relay's store"], photos.Select(photo => (string[])
         [
             photo.Name, DemoScreen.Bytes(photo.Size), photo.CameByItself ? "by itself" : "when asked for",
             photo.IsSame ? "byte for byte" : "DIFFERENT", photo.IsReadable ? "READABLE" : "no 16 bytes",
@@ -78,12 +78,12 @@ internal sealed class PhotosDemo(DemoStage stage)
         string? fault = true switch
         {
             _ when !photos.All(photo => photo.IsSame) => "the laptop LACKS a file, or has other bytes",
-            _ when photos.Any(photo => photo.IsReadable) => "the sync server CAN READ a file",
-            _ when stored < photos.Sum(photo => photo.Size) => "the sync server has NOT KEPT all",
+            _ when photos.Any(photo => photo.IsReadable) => "the relay CAN READ a file",
+            _ when stored < photos.Sum(photo => photo.Size) => "the relay has NOT KEPT all",
             _ => null,
         };
-        string verdict = fault ?? "the laptop has every file, and the sync server can read none";
-        return stage.End(fault is null, verdict, new { files = photos, relayBytes = stored }, $"The sync server stores {DemoScreen.Bytes(stored)} of pieces.");
+        string verdict = fault ?? "the laptop has every file, and the relay can read none";
+        return stage.End(fault is null, verdict, new { files = photos, relayBytes = stored }, $"The relay stores {DemoScreen.Bytes(stored)} of pieces.");
     }
 
     private sealed record Photo(string Name, int Size, bool CameByItself, bool IsSame, bool IsReadable);

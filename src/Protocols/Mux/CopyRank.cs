@@ -10,6 +10,6 @@ internal enum CopyRank : byte
     /// <summary>A node that others can dial.</summary>
     Listening = 1,
 
-    /// <summary>A sync server.</summary>
+    /// <summary>A relay.</summary>
     Relay = 2,
 }

@@ -174,6 +174,6 @@ function connect({ port, dialled }) {
 }
 
 // A browser does not tell a page why a connection was refused.
-const NoAnswer = `nobody answers there, or not to pages of this site: a node or sync server must list ${location.origin} in hhs.transport.origins`;
+const NoAnswer = `nobody answers there, or not to pages of this site: a node or relay must list ${location.origin} in hhs.transport.origins`;
 const LookMs = 2000;
 const RuntimeBytes = 8_000_000;   // a little more than there are

@@ -7,7 +7,7 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Tests.Relay;
 
-/// <summary>How long a sync server keeps objects and files. It is stopped between all dates, and never comes to a sweep but that of its start.</summary>
+/// <summary>How long a relay keeps objects and files. It is stopped between all dates, and never comes to a sweep but that of its start.</summary>
 public sealed class RetentionTests : IAsyncLifetime
 {
     private readonly MeshNet _net = new();

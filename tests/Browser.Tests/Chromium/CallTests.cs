@@ -87,7 +87,7 @@ public sealed partial class CallTests(ChromiumFixture chromium) : IClassFixture<
             return [five, (await a.objects()).some(o => o.id === unwanted.id), (await it.status()).entries, (await it.entries({ from: 1 })).entries.map(e => [e.payload.action, e.counts]), conflict.candidates.map(c => c.value).sort(),
               await disputed.all() === conflict.candidates[1].value, record.nested(it.id, 'register').id === it.id, await it.invite().catch(e => e.message),
               known, own, links, (await it.original()).version, (await (await h.set('of friends', { original: 'd3c0937' })).original()).version];
-            """, """["5",false,2,[["ref-advance",true]],[1,2],true,true,"an invitation would not work: no connected peer has the object, and this page uses no relay. Name a sync server with open({ peers }), or a relay with open({ via })",["zebra",["own","read"],true,true,0,0,0,"InvalidOperation"],[1,null,1],[0,"InvalidOperation"],null,"d3c0937"]"""),
+            """, """["5",false,2,[["ref-advance",true]],[1,2],true,true,"an invitation would not work: no connected peer has the object, and this page uses no relay. Name a relay with open({ peers }), or a blind relay with open({ via })",["zebra",["own","read"],true,true,0,0,0,"InvalidOperation"],[1,null,1],[0,"InvalidOperation"],null,"d3c0937"]"""),
         ("Recovery", """
             const [a, b] = await Promise.all([hhs.open({ keep: false }), hhs.open({ keep: false })]);
             const notes = await a.map('notes', { private: true });

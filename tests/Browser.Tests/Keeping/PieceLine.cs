@@ -3,7 +3,7 @@ using Hhs.Model.Dag;
 
 namespace Hhs.Browser.Tests.Keeping;
 
-/// <summary>A slow line to a sync server, on a bench's clock. Transfers take turns, and the server waits half a minute for a file that it lacks.</summary>
+/// <summary>A slow line to a relay, on a bench's clock. Transfers take turns, and the server waits half a minute for a file that it lacks.</summary>
 internal sealed class PieceLine(KeeperBench bench, double secondsPerPiece)
 {
     private DateTimeOffset _freeAt;

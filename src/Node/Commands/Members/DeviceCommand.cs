@@ -16,7 +16,7 @@ internal static class DeviceCommand
     {
         var peer = new Option<string[]>("--peer")
         {
-            Description = "A sync server, or another device of yours, that has your private objects; repeat for more",
+            Description = "A relay, or another device of yours, that has your private objects; repeat for more",
             HelpName = "KEYID@ws://HOST:PORT", DefaultValueFactory = _ => [],
         };
         var tracker = Trackers.Option();
@@ -78,7 +78,7 @@ internal static class DeviceCommand
 
     private static CommandException Nobody(HhsNode node, PeerTrouble trouble, SearchTime time) => time.WasConnected || trouble.Declined
         ? CommandException.NotFound("no connected peer knows your private objects: give the --peer that another device of yours synced with. "
-            + $"A sync server with an allow list needs --allow {node.KeyId}, too")
+            + $"A relay with an allow list needs --allow {node.KeyId}, too")
         : new(ExitCode.Network, $"no peer could be reached{(trouble.Any is { } why ? $": {why}" : "")}");
 
     // Tells of each object whether this device reads it, or why not.
@@ -105,6 +105,6 @@ internal static class DeviceCommand
     }
 
     private const string Nothing = "no private objects of yours are here";
-    private const string HowToGetThem = "--peer downloads them from a sync server, or from another device";
+    private const string HowToGetThem = "--peer downloads them from a relay, or from another device";
     private static readonly TimeSpan BetweenLooks = TimeSpan.FromMilliseconds(100);
 }

@@ -43,8 +43,8 @@ internal static class AttachmentWait
         Say(Missing(owed), "did not come from any connected peer: repeat the command when the sender is online");
         Say(owed.WithoutRoom, "did not come for lack of room here: free some of the disk, or use 'hhs fetch'");
         Say(owed.ToOffer, "did not reach a connected peer: repeat the command, or leave 'hhs serve' running");
-        Say(owed.OnlyHere, "stayed here, and no connected peer has a copy: leave 'hhs serve' running until one fetches it, or use a sync server");
-        Say(owed.Declined, "stayed here, since a sync server has no room: ask its operator");
+        Say(owed.OnlyHere, "stayed here, and no connected peer has a copy: leave 'hhs serve' running until one fetches it, or use a relay");
+        Say(owed.Declined, "stayed here, since a relay has no room: ask its operator");
 
         void Say(int count, string what)
         {

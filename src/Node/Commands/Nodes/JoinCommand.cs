@@ -342,7 +342,7 @@ internal static class JoinCommand
     private static CommandException NobodyGave(ContentHash id, HhsSettings settings, PeerTrouble trouble, SearchTime time)
     {
         if (trouble.NoRoomFor(id) is { } full)
-            return CommandException.NotFound($"no connected peer has object {id}, and the sync server has no room for it: {full.Refused.Limit.Reason()}");
+            return CommandException.NotFound($"no connected peer has object {id}, and the relay has no room for it: {full.Refused.Limit.Reason()}");
         if (time.WasConnected || trouble.Declined)
             return CommandException.NotFound($"no connected peer has object {id}: check the id, or ask its sender to run 'hhs serve'");
         string reason = trouble.Any is { } why ? $": {why}" : "";

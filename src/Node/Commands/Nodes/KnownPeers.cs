@@ -15,7 +15,7 @@ internal static class KnownPeers
     /// <summary>The option for further peers.</summary>
     public static Option<string[]> Option() => new("--peer")
     {
-        Description = "A sync server, or another device of yours; repeat for more. Default: the peers that your objects were synced with",
+        Description = "A relay, or another device of yours; repeat for more. Default: the peers that your objects were synced with",
         HelpName = "KEYID@ws://HOST:PORT", DefaultValueFactory = _ => [],
     };
 

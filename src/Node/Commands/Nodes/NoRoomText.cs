@@ -11,7 +11,7 @@ internal static class NoRoomText
 {
     /// <summary>A warning for the first object that a relay refuses.</summary>
     public static string Warning(MeshProtocol.RelayFull full) =>
-        $"the sync server {full.Relay} is full and does not store all your objects: {full.Refused.Limit.Reason()}. 'hhs peers' names them";
+        $"the relay {full.Relay} is full and does not store all your objects: {full.Refused.Limit.Reason()}. 'hhs peers' names them";
 
     /// <summary>Lines to stand below a peer, one for each limit.</summary>
     public static IEnumerable<string> Lines(MeshProtocol.PeerInfo peer, IJournal journal)

@@ -21,7 +21,7 @@ internal static class RelayCommand
         };
         var peer = new Option<string[]>("--peer")
         {
-            Description = "Another sync server to stay connected to, which may download all objects stored here; repeat for more",
+            Description = "Another relay to stay connected to, which may download all objects stored here; repeat for more",
             HelpName = "KEYID@ws://HOST:PORT",
             DefaultValueFactory = _ => [],
         };
@@ -63,7 +63,7 @@ internal static class RelayCommand
             CustomParser = Numbers.Optional("--retain", "90", 1, 36_500),
         };
         var health = HealthOption.Make();
-        var command = new Command("relay", "Run a sync server that stores objects for peers, or a relay (--blind), until Ctrl-C")
+        var command = new Command("relay", "Run a sync server that stores objects for peers, or a blind relay (--blind), until Ctrl-C")
         {
             listen, peer, tracker, announce, blind, allow, serveAll, objects, objectsPerKey, bytes, bytesPerKey, objectBytes, retain, health,
         };

@@ -15,7 +15,7 @@ internal static class RelayListCommand
 
     public static Command Make()
     {
-        var command = new Command(Name, "Show how much each key stores on this sync server, and for which keys it had no room");
+        var command = new Command(Name, "Show how much each key stores on this relay, and for which keys it had no room");
         command.SetAction(async (parsed, cancel) =>
         {
             var context = new CommandContext(parsed);

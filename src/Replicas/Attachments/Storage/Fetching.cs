@@ -8,7 +8,7 @@ using Hhs.Model.Types.Attachments;
 namespace Hhs.Actors.Attachments;
 
 /// <summary>Fetching of wanted attachments: three at a time, each from one peer after another.</summary>
-/// <remarks>A sync server never says no: it waits half a minute for a file that it lacks. So transfers that only wait do not count.</remarks>
+/// <remarks>A relay never says no: it waits half a minute for a file that it lacks. So transfers that only wait do not count.</remarks>
 internal sealed class Fetching
 {
     private readonly KeeperSetup _setup;
@@ -243,7 +243,7 @@ internal sealed class Fetching
     /// <summary>Transfers that share the line.</summary>
     public const int AtOnce = 3;
 
-    private const int RunningMax = 12;   // each may take one of the 16 places that a sync server has for this device's lists and uploads, too
+    private const int RunningMax = 12;   // each may take one of the 16 places that a relay has for this device's lists and uploads, too
     private const int SilentMax = 256;
     private static readonly TimeSpan StalledAfter = TimeSpan.FromSeconds(2), MoveOnAfter = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan[] Pauses = [.. new[] { 1, 5, 60, 120, 240, 480, 600 }.Select(seconds => TimeSpan.FromSeconds(seconds))];
