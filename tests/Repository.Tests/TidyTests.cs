@@ -257,7 +257,7 @@ public sealed partial class TidyTests
         ["Protocols/Sync"] = "tests/Simulation.Tests",                    // a machine for two sides is tested as a swarm
         ["Replicas/Attachments"] = "tests/Actors.Tests/Attachments",
         ["Replicas/Handles"] = "tests/Actors.Tests/Node",                 // a handle is tested over a node
-        ["Replicas/Attachments/Storage"] = "tests/Browser.Tests/Keeping",             // over an event loop, on a virtual clock
+        ["Replicas/Attachments/Storage"] = "tests/Peer.Tests/Attachments/Storage",   // over an event loop, on a virtual clock
         ["Replicas/Names"] = "tests/Actors.Tests/Node",
         ["Replicas/Journal"] = "tests/Contracts",                         // JournalContract
         ["Replicas/Objects"] = "tests/Actors.Tests/Node",                 // seen through the handles
