@@ -118,13 +118,17 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
     public async Task<IReadOnlyList<PeerAddress>> WhoHasAsync(ContentHash id)
     {
         IReadOnlyList<PeerAddress> found = [];
-        bool isDialling = false;
-        for (var until = Loop.Now + RelayWithin; ; await Task.Delay(RelayWithin / 50).ConfigureAwait(false))
+        var (until, isDialling) = (Loop.Now + RelayWithin, false);
+        var kept = Peers.Select(peer => PeerAddress.TryParse(peer.Address, out var address, out _) ? address.KeyId : default);
+        var wait = new SyncWait(SyncGoal.PeerHasOurs) { Keys = [.. kept], EndsAsync = _ => IsKnownAsync() };
+        if (await wait.ForAsync(new(this, id)).ConfigureAwait(false)) await IsKnownAsync().ConfigureAwait(false);
+        return found;
+
+        async Task<bool> IsKnownAsync()
         {
             await Loop.DoAsync(() => (found, isDialling) = (_connections.WhoHas(id), _connections.IsDialling)).ConfigureAwait(false);
-            if (found.Count > 0) return found;
             if (isDialling) until = Loop.Now + RelayWithin;
-            else if (Loop.Now > until || !Peers.Any(peer => peer.IsConnected)) return found;
+            return found.Count > 0 || (!isDialling && (Loop.Now > until || !Peers.Any(peer => peer.IsConnected)));
         }
     }
 
@@ -231,7 +235,7 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
     public async Task DropIfSyncedAsync(ContentHash id)
     {
         bool isHere = Journal.Contains(id, id) || new StoredPart(Journal, id).Head is not null;
-        if (isHere && await LastCopy.LossAsync(new(this, id), Kept, isConnected: Sessions.Count > 0, Loop.Time, default).ConfigureAwait(false) is { } loss)
+        if (isHere && await LastCopy.LossAsync(new(this, id), Kept, isConnected: Sessions.Count > 0, default).ConfigureAwait(false) is { } loss)
             throw new HhsException(new(RejectCode.InvalidOperation, loss));
         await DropAsync(id).ConfigureAwait(false);
     }
@@ -282,6 +286,9 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
 
     /// <inheritdoc/>
     public IOwnNotes Notes => Owed.Notes;
+
+    /// <inheritdoc/>
+    public TimeProvider Time => Loop.Time;
 
     /// <inheritdoc/>
     public async IAsyncEnumerable<object> ChangesAsync(

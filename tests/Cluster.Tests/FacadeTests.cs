@@ -9,6 +9,7 @@ using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Set;
+using Hhs.Protocols.Sync;
 
 namespace Hhs.Cluster.Tests;
 
@@ -153,6 +154,8 @@ public sealed class FacadeTests : IAsyncLifetime
         Assert.Equal(3, await set.Object.LogAsync(TestContext.Current.CancellationToken).CountAsync(TestContext.Current.CancellationToken));
         await set.Object.ProgressAsync();
         Assert.Equal(1, (await set.Object.ProgressWithAsync([Here.KeyId.Hash], TestContext.Current.CancellationToken)).Untaken);
+        Assert.Equal(1, (await set.Object.Host.AskAsync<SyncProgress>(set.Id, new ObjectProtocol.AwaitProgress(SyncGoal.Both, [Here.KeyId.Hash]))).Untaken);
+        Assert.Equal(1, (await set.Object.Host.AskAsync<SyncProgress>(set.Id, new ObjectProtocol.AwaitProgress(SyncGoal.PeerHasOurs, null))).Untaken);
     }
 
     [Fact(Timeout = Hang.Test)]

@@ -29,6 +29,7 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
     private readonly long _started = Stopwatch.GetTimestamp();
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly HandOver _handOver = new();
+    private readonly ProgressWaiters _waiters;
     private readonly Dictionary<PeerId, List<MeshProtocol.TopicMessage>> _left = [];   // said after we had begun to leave
     private readonly HashSet<PeerId> _parts = [];   // who holds a part, or wants to
     private readonly List<ContentHash> _untold = [];   // of the entries that have spans, those that no peer has been told of
@@ -43,6 +44,8 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
     {
         (_replica, _setup, _topic) = (replica, setup, replica.Id.ToString());
         (_peers, _sync) = (new(_topic), new(replica.Id));
+        _waiters = new(keys => _machine?.ProgressAt(Now, keys) ?? default, (asker, progress) => ((IActorRef)asker).Tell(progress),
+            after => Timers.StartSingleTimer(nameof(WaitersTick), WaitersTick.Instance, after));
         if (replica.Count == 0) Become(_note.Enter(Idle));
         else StartSyncing();
     }
@@ -85,11 +88,10 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
     /// <summary>No peer had the object.</summary>
     internal sealed record FetchFailed(Reject Why);
 
-    /// <summary>How far has the object come? Answered by a <see cref="SyncProgress"/>.</summary>
-    /// <param name="Keys">The key ids of the peers that count; null for all.</param>
-    internal sealed record GetProgress(ContentHash[]? Keys = null)
+    /// <summary>The time of the long polls is up.</summary>
+    private sealed record WaitersTick
     {
-        public static readonly GetProgress Instance = new();
+        public static readonly WaitersTick Instance = new();
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
@@ -144,7 +146,13 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
     {
         Receive<Leave>(_ => Context.Parent.Tell(Stays.Instance));
         Receive<ObjectProtocol.Judged>(_ => StartSyncing());
-        Receive<GetProgress>(_ => Sender.Tell(default(SyncProgress)));
+        ReceiveWaiters();
+    }
+
+    private void ReceiveWaiters()
+    {
+        Receive<ObjectProtocol.AwaitProgress>(question => _waiters.Add(question, Sender));
+        Receive<WaitersTick>(_ => _waiters.Answer(isTimeUp: true));
     }
 
     private void OnGaveUp(Reject why)
@@ -169,7 +177,7 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
         ReceivePeers();
         Receive<Leave>(OnLeave);
         Receive<ObjectProtocol.Judged>(OnJudged);
-        Receive<GetProgress>(get => Sender.Tell(_machine!.ProgressAt(Now, get.Keys)));
+        ReceiveWaiters();
         Receive<ObjectEffect.TellPart>(tell => Advance(new SyncInput.PartTold(tell.Peer, tell.Message, Now) { Took = tell.Took }));
         Receive<Retry>(_ => Advance(new SyncInput.RetryDeferred(Now)));
         Receive<Fetch>(_ => { });   // has been found meanwhile
@@ -207,7 +215,7 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
             messages?.ForEach(message => message.Release());
             LeaveIfAlone();
         });
-        Receive<GetProgress>(_ => Sender.Tell(default(SyncProgress)));
+        Receive<ObjectProtocol.AwaitProgress>(_ => Sender.Tell(default(SyncProgress)));
         ReceiveAny(_ => { });   // nothing is under way
     }
 
@@ -267,6 +275,7 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
     {
         foreach (var effect in effects) CarryOut(effect);
         _peers.Flush();
+        _waiters.Answer(isTimeUp: false);
         if (_untold.Count > 0) TellAnnounced(effects);
     }
 

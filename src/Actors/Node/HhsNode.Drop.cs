@@ -85,7 +85,7 @@ public sealed partial class HhsNode
         if (!Journal.Contains(id, id) && new StoredPart(Journal, id).Head is null) return null;
         bool isConnected = (await PeersAsync(cancel).ConfigureAwait(false)).Count > 0;
         var handle = await OpenAsync(id, cancel).ConfigureAwait(false);
-        return await LastCopy.LossAsync(handle, Kept, isConnected, TimeProvider.System, cancel).ConfigureAwait(false);
+        return await LastCopy.LossAsync(handle, Kept, isConnected, cancel).ConfigureAwait(false);
     }
 
     // It would be fetched again for that one.

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Akka.Event;
 using Hhs.Actors.Journal;
+using Hhs.Actors.Objects;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
@@ -24,15 +25,8 @@ public sealed partial class HhsNode : IPersonHost
         var waited = Stopwatch.StartNew();
         foreach (var id in Keeper.Home.Id is { } home && Journal.Contains(home, home) ? ids.Append(home) : ids)
         {
-            var handle = await FollowAsync(id).ConfigureAwait(false);
-            while (waited.Elapsed < HandOverWithin)
-            {
-                var progress = await handle.ProgressAsync().ConfigureAwait(false);
-                if (progress is { Peers: > 0, Untaken: 0 }) break;
-                bool hasNoPeers = progress.Peers + progress.Unheard == 0;
-                if (hasNoPeers && waited.Elapsed > PeersJoinWithin) break;
-                await Task.Delay(BetweenLooks).ConfigureAwait(false);
-            }
+            var wait = new SyncWait(SyncGoal.PeerHasOurs) { Patience = HandOverWithin - waited.Elapsed, PatienceAlone = PeersJoinWithin - waited.Elapsed };
+            await wait.ForAsync(await FollowAsync(id).ConfigureAwait(false)).ConfigureAwait(false);
         }
     }
 
@@ -80,7 +74,6 @@ public sealed partial class HhsNode : IPersonHost
 
     void IPersonHost.Dial(ObjectInvitation invitation) => NamedObjects.Dial(this, invitation);
 
-    private static readonly TimeSpan BetweenLooks = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan HandOverWithin = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan PeersJoinWithin = TimeSpan.FromMilliseconds(500);
 }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Akka.Event;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
@@ -40,9 +39,7 @@ public sealed partial class HhsNode
         if (Keeper.Home.Id is { } id && Journal.Contains(id, id))
         {
             var home = new ObjectHandle(_link, id);
-            var waited = Stopwatch.StartNew();
-            while (waited.Elapsed < HandOverWithin && await home.ProgressAsync().ConfigureAwait(false) is { IsSynced: false } and not { Peers: 0, Unheard: 0 })
-                await Task.Delay(BetweenLooks).ConfigureAwait(false);
+            await new SyncWait(SyncGoal.WeHaveTheirs) { Patience = HandOverWithin, PatienceAlone = TimeSpan.Zero }.ForAsync(home).ConfigureAwait(false);
             await home.ApplyAsync(new LinkMessages.Tend()).ConfigureAwait(false);
         }
         await Owed.CloseLinksAsync(PeersJoinWithin).ConfigureAwait(false);

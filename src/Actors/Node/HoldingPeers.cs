@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Akka.Event;
 using Hhs.Actors.Mesh;
+using Hhs.Actors.Objects;
 using Hhs.Model.Hashing;
 using Hhs.Protocols.Invitation;
 
@@ -34,23 +35,13 @@ internal sealed class HoldingPeers(NodeLink link, IReadOnlyList<PeerAddress> pee
     {
         if (asked.Length == 0) return [];
         var handle = new ObjectHandle(link, id);
-        for (var waited = Stopwatch.StartNew(); ; await Task.Delay(BetweenLooks, cancel).ConfigureAwait(false))
-        {
-            var (holders, hasAll) = (new List<PeerAddress>(), false);
-            foreach (var peer in asked)
-            {
-                var progress = await handle.ProgressWithAsync([peer.KeyId], cancel).ConfigureAwait(false);
-                if (progress.Peers == 0) continue;
-                holders.Insert(progress.Untaken == 0 ? 0 : holders.Count, peer);
-                hasAll |= progress.Untaken == 0;
-            }
-            if (!hasAll && waited.Elapsed < patience) continue;
-            if (!hasAll && patience == link.FetchTimeout)
-                link.System.Log.Warning("No peer has all of object {0} yet: an invitation works when this node has synced", id);
-            return [.. holders.Take(InvitationCodec.PeersMax - 1)];   // one place is for this node's key
-        }
+        var wait = new SyncWait(SyncGoal.PeerHasOurs) { Keys = [.. asked.Select(peer => peer.KeyId)], Patience = patience };
+        if (!await wait.ForAsync(handle, cancel).ConfigureAwait(false) && patience == link.FetchTimeout)
+            link.System.Log.Warning("No peer has all of object {0} yet: an invitation works when this node has synced", id);
+        var shown = await Task.WhenAll(asked.Select(peer => handle.ProgressWithAsync([peer.KeyId], cancel))).ConfigureAwait(false);
+        var holders = asked.Zip(shown).Where(one => one.Second.Peers > 0).OrderBy(one => one.Second.Untaken).Select(one => one.First);
+        return [.. holders.Take(InvitationCodec.PeersMax - 1)];   // one place is for this node's key
     }
 
-    private static readonly TimeSpan BetweenLooks = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan Briefly = TimeSpan.FromSeconds(2);
 }

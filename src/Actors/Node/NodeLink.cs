@@ -172,7 +172,7 @@ internal sealed partial class NodeLink : IObjectHost
         && question is ObjectProtocol.Ask or ObjectProtocol.GetLog or ObjectProtocol.GetProgress or ObjectProtocol.GetProgressWith or ObjectProtocol.GetStatus;
 
     public Task<T> AskAsync<T>(ContentHash id, object message, CancellationToken cancel = default) =>
-        AskAsync<T>(new ObjectsProtocol.ToObject(id, message), null, cancel);
+        AskAsync<T>(new ObjectsProtocol.ToObject(id, message), message is ObjectProtocol.AwaitProgress ? AnswerWithin : null, cancel);
 
     public async Task<ObjectProtocol.Status> WhenHereAsync(ContentHash id, CancellationToken cancel)
     {
@@ -190,6 +190,8 @@ internal sealed partial class NodeLink : IObjectHost
     }
 
     public IOwnNotes Notes => Facade!.Owed.Notes;
+
+    public TimeProvider Time => TimeProvider.System;   // the clock of the settings gives dates, and actors do not run on it
 
     public Task<string> InviteAsync(ContentHash id, SecretKey? link, CancellationToken cancel) => NamedObjects.InviteAsync(Facade!, id, link, cancel);
 

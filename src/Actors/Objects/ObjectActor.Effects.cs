@@ -24,8 +24,9 @@ public sealed partial class ObjectActor
 
     private void ReceiveInputs()
     {
-        Receive<ObjectProtocol.GetProgress>(_ => _gossip.Forward(GossipActor.GetProgress.Instance));
-        Receive<ObjectProtocol.GetProgressWith>(get => _gossip.Forward(new GossipActor.GetProgress(get.Keys)));
+        Receive<ObjectProtocol.GetProgress>(_ => _gossip.Forward(new ObjectProtocol.AwaitProgress(SyncGoal.None, null)));
+        Receive<ObjectProtocol.GetProgressWith>(get => _gossip.Forward(new ObjectProtocol.AwaitProgress(SyncGoal.None, get.Keys)));
+        Receive<ObjectProtocol.AwaitProgress>(question => _gossip.Forward(question));
         Receive<GossipActor.FetchFailed>(failed => _machine.CannotCome(failed.Why));
         Receive<SyncEffect.PartAsked>(asked =>
         {

@@ -103,6 +103,7 @@ internal sealed partial class PartActor : HandlerActor, IWithTimers
         Receive<GetTrouble>(_ => Sender.Tell(WhyNot));
         Receive<ObjectProtocol.GetProgress>(progress => _whole.Forward(progress), _ => _whole is not null);
         Receive<ObjectProtocol.GetProgress>(_ => { ProgressAsync(_machine.AskProgress(), Context.Parent, [.. _observed.Ids]).PipeTo(Sender); });
+        Receive<ObjectProtocol.AwaitProgress>(_ => Sender.Tell(new ObjectProtocol.Refused(new(RejectCode.Unsupported, "a part has no long polls"))));
         Receive<ObjectProtocol.Grew>(grew =>
         {
             Context.Watch(Sender);

@@ -69,7 +69,7 @@ internal sealed class LoopObject : LoopReplica
         Sync?.Release();
     }
 
-    protected override SyncProgress AskProgress() => Sync?.ProgressAt(Loop.Now) ?? default;
+    protected override SyncProgress AskProgress(ContentHash[]? keys) => Sync?.ProgressAt(Loop.Now, keys) ?? default;
 
     protected override void Step(SyncInput input) => Carry(_sync.Advance(input));
 

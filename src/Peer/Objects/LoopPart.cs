@@ -21,7 +21,7 @@ internal sealed class LoopPart : LoopReplica
 
     public override PartMachine Machine { get; }
 
-    protected override SyncProgress AskProgress() => Machine.AskProgress();
+    protected override SyncProgress AskProgress(ContentHash[]? keys) => Machine.AskProgress();
 
     protected override void Step(SyncInput input) => Machine.Advance(input);
 

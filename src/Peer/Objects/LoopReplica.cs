@@ -15,12 +15,14 @@ internal abstract class LoopReplica
 {
     private readonly Dictionary<PeerId, ISyncLink> _peers = [];
     private readonly LoopTimers<SyncTimer> _timers;
+    private readonly ProgressWaiters _waiters;
     private bool _isOver;
 
     protected LoopReplica(ContentHash id, LoopObjects objects)
     {
         (Id, Topic, Objects) = (id, id.ToString(), objects);
         _timers = new(Loop, timer => Advance(new SyncInput.TimerFired(timer, Loop.Now)));
+        _waiters = new(AskProgress, (asker, progress) => Answer(asker, progress), after => Loop.After(after, () => AnswerWaiters(isTimeUp: true)));
     }
 
     public ContentHash Id { get; }
@@ -55,7 +57,9 @@ internal abstract class LoopReplica
     /// <summary>Something of <see cref="ObjectProtocol"/> is said to the object.</summary>
     public virtual void Say(object message, object asker)
     {
-        if (message is ObjectProtocol.GetProgress) Answer(asker, AskProgress());
+        if (message is ObjectProtocol.GetProgress) Answer(asker, AskProgress(null));
+        else if (message is ObjectProtocol.GetProgressWith(var keys)) Answer(asker, AskProgress(keys));
+        else if (message is ObjectProtocol.AwaitProgress question) _waiters.Add(question, asker);
         else if (!Machine.Say(message, asker)) throw new UnreachableException(message.GetType().Name);   // a new message must be understood there
     }
 
@@ -85,7 +89,8 @@ internal abstract class LoopReplica
 
     protected EventLoop Loop => Objects.Loop;
 
-    protected abstract SyncProgress AskProgress();
+    /// <summary>The progress with the peers that have these key ids; null for all peers, which a part always counts.</summary>
+    protected abstract SyncProgress AskProgress(ContentHash[]? keys);
 
     /// <summary>Gives an input to the sync, and carries out what comes of it.</summary>
     protected abstract void Step(SyncInput input);
@@ -93,6 +98,7 @@ internal abstract class LoopReplica
     protected void Advance(SyncInput input)
     {
         if (!_isOver) Step(input);
+        if (!_waiters.IsEmpty) Loop.Post(() => AnswerWaiters(isTimeUp: false));   // a call goes on at once when it is answered, so not within a step
     }
 
     protected virtual void CarryOut(ObjectEffect effect)
@@ -142,6 +148,11 @@ internal abstract class LoopReplica
             if (asker is ChangeReader reader && question is ObjectProtocol.Ask) AskFirst(reader);
             else Say(question, asker);
         }
+    }
+
+    private void AnswerWaiters(bool isTimeUp)
+    {
+        if (!_isOver) _waiters.Answer(isTimeUp);
     }
 
     // Entries that are not stored yet stay out of the answer: they are told as a change later.

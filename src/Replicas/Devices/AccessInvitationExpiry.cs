@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
 using Hhs.Actors.Journal;
+using Hhs.Actors.Objects;
 using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Node;
@@ -45,7 +45,8 @@ internal sealed class AccessInvitationExpiry(IJournal journal, IObjectHost objec
         if (!isDue && (size == 0 || _looked.GetValueOrDefault(note.Link) == size)) return;   // the object may sleep on
         var handle = new ObjectHandle(objects, note.Id);
         var link = size == 0 ? null : (await handle.AllLinksAsync(cancel).ConfigureAwait(false)).Find(note.Link);
-        if (isDue && link is { IsOpen: true } && await IsHeardAsync(handle, patience, cancel).ConfigureAwait(false))
+        var news = new SyncWait(SyncGoal.WeHaveTheirs) { Patience = patience };
+        if (isDue && link is { IsOpen: true } && await news.ForAsync(handle, cancel).ConfigureAwait(false))
         {
             await handle.CloseLinkAsync(note.Link, cancel).ConfigureAwait(false);
             link = (await handle.AllLinksAsync(cancel).ConfigureAwait(false)).Find(note.Link);
@@ -55,20 +56,6 @@ internal sealed class AccessInvitationExpiry(IJournal journal, IObjectHost objec
         else _looked[note.Link] = size;
     }
 
-    private static async Task<bool> IsHeardAsync(ObjectHandle handle, TimeSpan patience, CancellationToken cancel)
-    {
-        long began = Stopwatch.GetTimestamp();
-        // A peer that has only just connected may be about to say more, so it takes two looks.
-        for (bool before = false; ; await Task.Delay(BetweenLooks, cancel).ConfigureAwait(false))
-        {
-            bool isSynced = (await handle.ProgressAsync(cancel).ConfigureAwait(false)).IsSynced;
-            if (isSynced && before) return true;
-            if (!isSynced && Stopwatch.GetElapsedTime(began) >= patience) return false;
-            before = isSynced;
-        }
-    }
-
     private const int TogetherMax = 64;
-    private static readonly TimeSpan BetweenLooks = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan UnknownFor = TimeSpan.FromDays(30);   // after its end, a link that never came here is left to the device that opened it
 }

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text;
 using Hhs.Actors.Journal;
+using Hhs.Actors.Objects;
 using Hhs.Actors.Private;
 using Hhs.Model;
 using Hhs.Model.Dag;
@@ -9,6 +10,7 @@ using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Record;
+using Hhs.Protocols.Sync;
 
 namespace Hhs.Actors.Node;
 
@@ -142,21 +144,20 @@ internal sealed class PersonHome(IPersonHost host)
         int entries = 0;
         bool hasInviter = new Inviters(host.Journal).Of(coming.Id) is not null;
         var still = Stopwatch.StartNew();
-        for (bool before = false; still.Elapsed < host.Patience; await Task.Delay(BetweenLooks).ConfigureAwait(false))
+        await new SyncWait(SyncGoal.WeHaveTheirs) { EndsAsync = IsStalledAsync }.ForAsync(coming).ConfigureAwait(false);
+        return true;
+
+        async Task<bool> IsStalledAsync(SyncProgress progress)
         {
-            var progress = await coming.ProgressAsync().ConfigureAwait(false);
-            // One that has only just connected may be about to say more, so it takes two looks.
-            if (progress.IsSynced && before) return true;
             // From whom it came has it, though on a slow line it takes a while to say so.
             if (progress.Peers + progress.Unheard == 0 && still.Elapsed > PeersJoinWithin
                 && !(hasInviter && await host.IsConnectedAsync().ConfigureAwait(false))) return true;
-            before = progress.IsSynced;
             int now = (await coming.StatusAsync().ConfigureAwait(false)).Entries;
             if (now > entries) still.Restart();
             entries = now;
             tell?.Invoke(entries);
+            return still.Elapsed >= host.Patience;
         }
-        return true;
     }
 
     /// <summary>An object was deleted from this device: home names it as long as another device has it.</summary>
@@ -264,6 +265,5 @@ internal sealed class PersonHome(IPersonHost host)
     private static readonly Reject NoHome = new(RejectCode.InvalidOperation,
         "your recovery phrase was written down with an early version: type it once on this device, with 'hhs device add'");
 
-    private static readonly TimeSpan BetweenLooks = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan PeersJoinWithin = TimeSpan.FromSeconds(3);
 }

@@ -10,6 +10,9 @@ internal interface IObjectHost : IPresenceHost
     /// <summary>The notes of this device about members and links.</summary>
     IOwnNotes Notes { get; }
 
+    /// <summary>The clock that its sync runs on.</summary>
+    TimeProvider Time { get; }
+
     /// <summary>Says something of <see cref="ObjectProtocol"/> to an object, and answers what comes back.</summary>
     Task<T> AskAsync<T>(ContentHash id, object message, CancellationToken cancel = default);
 

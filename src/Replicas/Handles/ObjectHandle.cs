@@ -141,9 +141,9 @@ public sealed partial class ObjectHandle
     /// <summary>How far the object has come up with its connected peers; for a nested one, how far the root has.</summary>
     public Task<SyncProgress> ProgressAsync(CancellationToken cancel = default) => SendAsync<SyncProgress>(ObjectProtocol.GetProgress.Instance, cancel);
 
-    /// <summary>The same of a whole object, with only the peers that have one of these key ids.</summary>
-    internal Task<SyncProgress> ProgressWithAsync(ContentHash[] keys, CancellationToken cancel) =>
-        SendAsync<SyncProgress>(new ObjectProtocol.GetProgressWith(keys), cancel);
+    /// <summary>The same of a whole object, with only the peers that have one of these key ids; null for all peers.</summary>
+    internal Task<SyncProgress> ProgressWithAsync(ContentHash[]? keys, CancellationToken cancel) =>
+        keys is null ? ProgressAsync(cancel) : SendAsync<SyncProgress>(new ObjectProtocol.GetProgressWith(keys), cancel);
 
     /// <summary>The log's entries in arrival order; a nested object is in its root's log.</summary>
     public async IAsyncEnumerable<Entry> LogAsync([EnumeratorCancellation] CancellationToken cancel = default)
@@ -176,14 +176,7 @@ public sealed partial class ObjectHandle
     public async Task WhenSyncedAsync(CancellationToken cancel = default)
     {
         await WhenHereAsync(cancel).ConfigureAwait(false);
-        // A peer that has only just connected may be about to say more, so it takes two looks.
-        for (bool before = false; ;)
-        {
-            bool now = (await ProgressAsync(cancel).ConfigureAwait(false)).IsSynced;
-            if (now && before) return;
-            before = now;
-            await Task.Delay(BetweenLooks, cancel).ConfigureAwait(false);
-        }
+        await new SyncWait(SyncGoal.WeHaveTheirs).ForAsync(this, cancel).ConfigureAwait(false);
     }
 
     /// <summary>Changes from now on, until cancelled. A reader that lags sees each change, later.</summary>

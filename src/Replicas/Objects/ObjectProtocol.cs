@@ -135,6 +135,13 @@ public static class ObjectProtocol
     /// <summary>The same of a whole object, with only the peers that have one of these key ids.</summary>
     internal sealed record GetProgressWith(ContentHash[] Keys);
 
+    /// <summary>The same as a long poll: see <see cref="ProgressWaiters"/>. Without keys all peers count.</summary>
+    internal sealed record AwaitProgress(SyncGoal Goal, ContentHash[]? Keys)
+    {
+        public bool IsMetBy(SyncProgress progress) =>
+            (!Goal.HasFlag(SyncGoal.WeHaveTheirs) || progress.IsSynced) && (!Goal.HasFlag(SyncGoal.PeerHasOurs) || progress is { Peers: > 0, Untaken: 0 });
+    }
+
     /// <summary>The log's entries from a number on, in arrival order. Answered by <see cref="Log"/>.</summary>
     public sealed record GetLog(int From, int CountMax);
 
@@ -173,7 +180,7 @@ public static class ObjectProtocol
     /// <summary>Whether the sender of a message waits for an answer.</summary>
     internal static bool IsQuestion(object message) =>
         message is Awaited or ShareWith or Apply or Ask or GetLog or GetProgress or GetProgressWith or GetStatus or Open or Subscribe or CreateWith or Take
-            or ApplyAll;
+            or ApplyAll or AwaitProgress;
 
     /// <summary>Tell the sender, another object, of all that becomes durable here, as <see cref="Grew"/>.</summary>
     internal sealed record Follow

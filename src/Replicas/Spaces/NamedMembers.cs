@@ -1,4 +1,5 @@
 using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
 using Hhs.Model;
 using Hhs.Model.Json;
 
@@ -55,16 +56,11 @@ internal sealed class NamedMembers(IReadOnlyList<SpaceMember> members)
         .ToDictionary(counter => counter.Name[prefix.Length..], StringComparer.Ordinal);
 
     // The members may be on their way, also to a creator that has lost its store. A peer that stalls costs ten seconds.
-    private async Task CatchUpAsync(ObjectHandle space, CancellationToken cancel)
+    private Task<bool> CatchUpAsync(ObjectHandle space, CancellationToken cancel)
     {
         bool mayJustHaveCome = space.Followed is not null && members.Count == 0;   // its peers are counted a moment after its first entry
-        for (int look = 0; look < LooksMax; look++)
-        {
-            var progress = await space.ProgressAsync(cancel).ConfigureAwait(false);
-            if (progress.IsSynced) return;
-            if (progress is { Peers: 0, Unheard: 0 } && (!mayJustHaveCome || look >= LooksForPeers)) return;
-            await Task.Delay(BetweenLooks, cancel).ConfigureAwait(false);
-        }
+        var alone = mayJustHaveCome ? PeersJoinWithin : TimeSpan.Zero;
+        return new SyncWait(SyncGoal.WeHaveTheirs) { Patience = CatchUpWithin, PatienceAlone = alone, Settle = TimeSpan.Zero }.ForAsync(space, cancel);
     }
 
     private static async Task<bool> TryAddAsync(ObjectHandle space, NamedMemberMessages.AddOnce member, CancellationToken cancel)
@@ -88,7 +84,7 @@ internal sealed class NamedMembers(IReadOnlyList<SpaceMember> members)
     }
 
     private const int NamesShown = 24;
-    private const int LooksForPeers = 100;
-    private const int LooksMax = 500;
+    private static readonly TimeSpan PeersJoinWithin = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan CatchUpWithin = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan BetweenLooks = TimeSpan.FromMilliseconds(20);
 }

@@ -10,7 +10,6 @@ using Hhs.Model.Types.Attachments;
 using Hhs.Model.Types.Log;
 using Hhs.Peer;
 using Hhs.Peer.Calls;
-using Hhs.Peer.Sessions;
 using Hhs.Peer.Store;
 
 namespace Hhs.Browser.Tests.Attachments;
@@ -108,16 +107,5 @@ public sealed class DamageTests
             }
             if (holds()) return;
         }
-    }
-
-    private sealed class Pipe(Channel<byte[]> from, Channel<byte[]> to) : IFrames
-    {
-        public static Channel<byte[]> New() => Channel.CreateUnbounded<byte[]>(new() { AllowSynchronousContinuations = true });
-
-        public Task SendAsync(ReadOnlyMemory<byte> frame) => to.Writer.WriteAsync(frame.ToArray()).AsTask();
-
-        public async Task<byte[]?> ReceiveAsync() => await from.Reader.ReadAsync().ConfigureAwait(false);
-
-        public void Close(string why) => to.Writer.TryComplete();
     }
 }

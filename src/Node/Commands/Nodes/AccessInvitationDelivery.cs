@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
 using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Nodes;
@@ -15,26 +16,23 @@ internal static class AccessInvitationDelivery
         var trouble = CommandIo.Current is null ? PeerTrouble.Watch(node, context.Report.Json) : null;   // a running node tells its own troubles
         foreach (var peer in peers) node.AddPeer(peer);
         var waited = Stopwatch.StartNew();
-        // A peer that has only just connected may be about to say more, so it takes two looks.
-        for (bool before = false; waited.Elapsed < context.Settings.Objects.FetchTimeout; await Task.Delay(BetweenLooks, cancel))
+        var wait = new SyncWait(SyncGoal.Both)
         {
-            bool isConnected = (await node.PeersAsync(cancel)).Any(session => peers.Any(peer => peer.KeyId == session.KeyId.Hash));
-            // A running node has other peers, too. A guest does not ask those.
-            bool hasIt = isConnected && await handle.ProgressWithAsync([.. peers.Select(peer => peer.KeyId)], cancel) is { IsSynced: true, Untaken: 0 };
-            if (hasIt && before)
-            {
-                JoinCommand.KeepInviters(node, handle, context.Settings with { Peers = [.. peers], Trackers = [] });   // a removal asks there first
-                await node.HandOverAsync([]);
-                return true;
-            }
-            before = hasIt;
-            if (!isConnected && (trouble?.IsHeardOf(peers, []) ?? waited.Elapsed > ConnectsWithin)) break;
+            Keys = [.. peers.Select(peer => peer.KeyId)],   // a running node has other peers, too, and a guest does not ask those
+            Patience = context.Settings.Objects.FetchTimeout,
+            EndsAsync = async _ => (trouble?.IsHeardOf(peers, []) ?? waited.Elapsed > ConnectsWithin)
+                && !(await node.PeersAsync(cancel)).Any(session => peers.Any(peer => peer.KeyId == session.KeyId.Hash)),
+        };
+        if (await wait.ForAsync(handle, cancel))
+        {
+            JoinCommand.KeepInviters(node, handle, context.Settings with { Peers = [.. peers], Trackers = [] });   // a removal asks there first
+            await node.HandOverAsync([]);
+            return true;
         }
         Failure.Warn(Console.Error, context.Report.Json, "the peers that the invitation names have not received it yet, so nobody can join there: "
             + $"send it with 'hhs join {target} --peer {peers[0]} --until-synced'");
         return false;
     }
 
-    private static readonly TimeSpan BetweenLooks = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan ConnectsWithin = TimeSpan.FromSeconds(10);
 }

@@ -17,6 +17,7 @@ using Hhs.Node.Control;
 using Hhs.Node.Output;
 using Hhs.Protocols.Invitation;
 using Hhs.Protocols.Relay;
+using Hhs.Protocols.Sync;
 
 namespace Hhs.Node.Commands.Nodes;
 
@@ -297,32 +298,30 @@ internal static class JoinCommand
     }
 
     // Other peers may connect and write at any time: what is waited for is all that those who are connected have announced, and that one of
-    // them has what was written here. What has only just connected may be about to say more, so it takes two looks.
+    // them has what was written here.
     private static async Task<(ObjectProtocol.Status Status, bool IsTaken)> SyncAsync(
         HhsNode node, HhsSettings settings, ObjectHandle handle, PeerTrouble trouble, SearchTime time, ArrivalLine arrival, CancellationToken cancel)
     {
-        bool shared = false, before = false;
-        while (true)
+        var (last, isShared, isOver) = (default(SyncProgress), false, false);
+        var wait = new SyncWait(SyncGoal.Both) { EndsAsync = IsOverAsync };
+        ObjectProtocol.Status status;
+        bool isTaken;
+        do (isTaken, status) = (await wait.ForAsync(handle, cancel), await handle.StatusAsync(cancel));
+        while (!isOver && status.Part is { IsWholeComing: true });
+        if (!isOver || last.IsSynced) return (status, isTaken);
+        if (await MisfitAsync(node, handle.Id) is { } misfit)
+            throw new CommandException(ExitCode.Failed, $"{misfit}. 'hhs original {handle.Id.Short}' shows which version this device follows");
+        if (!isShared) throw NobodyGave(handle.Id, settings, trouble, time);
+        throw new CommandException(ExitCode.Failed,
+            $"not synced after {settings.Objects.FetchTimeout.TotalSeconds:0} s, at {status.Entries} entries ({arrival.Doing(last)}): "
+            + "repeat the command with a longer --timeout. The downloaded entries are kept");
+
+        async Task<bool> IsOverAsync(SyncProgress progress)
         {
-            var progress = await handle.ProgressAsync();
-            bool isSettled = progress is { IsSynced: true, Untaken: 0 } && before;
-            if (isSettled && await handle.StatusAsync() is { Part: not { IsWholeComing: true } } status) return (status, true);
-            before = progress.IsSynced;
-            shared |= progress.Peers + progress.Unheard > 0;
+            (last, isShared) = (progress, isShared || progress.Peers + progress.Unheard > 0);
             ThrowIfHopeless(trouble, settings.Peers);
-            if (await time.IsOverAsync())
-            {
-                if (progress.IsSynced) return (await handle.StatusAsync(), progress.Untaken == 0);
-                if (await MisfitAsync(node, handle.Id) is { } misfit)
-                    throw new CommandException(ExitCode.Failed, $"{misfit}. 'hhs original {handle.Id.Short}' shows which version this device follows");
-                if (!shared) throw NobodyGave(handle.Id, settings, trouble, time);
-                int entries = (await handle.StatusAsync()).Entries;
-                throw new CommandException(ExitCode.Failed,
-                    $"not synced after {settings.Objects.FetchTimeout.TotalSeconds:0} s, at {entries} entries ({arrival.Doing(progress)}): "
-                    + "repeat the command with a longer --timeout. The downloaded entries are kept");
-            }
             await arrival.TellAsync(handle, progress);
-            await Task.Delay(Often, cancel);
+            return isOver = await time.IsOverAsync();
         }
     }
 

@@ -1,4 +1,5 @@
 using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
 
 namespace Hhs.Actors.Attachments;
 
@@ -9,9 +10,8 @@ internal static class LastCopy
     /// <param name="handle">The object, which is here.</param>
     /// <param name="kept">The keeper of attachments.</param>
     /// <param name="isConnected">Whether any peer is connected.</param>
-    /// <param name="time">Times the wait for peers.</param>
     /// <param name="cancel">Ends the wait.</param>
-    public static async Task<string?> LossAsync(ObjectHandle handle, AttachmentKeeper kept, bool isConnected, TimeProvider time, CancellationToken cancel)
+    public static async Task<string?> LossAsync(ObjectHandle handle, AttachmentKeeper kept, bool isConnected, CancellationToken cancel)
     {
         if (await kept.OnlyHereAsync(handle.Id, cancel).ConfigureAwait(false) is { Count: > 0 } files)
         {
@@ -22,15 +22,10 @@ internal static class LastCopy
         if ((await handle.StatusAsync(cancel).ConfigureAwait(false)).Part is { Unconfirmed: var count })
             return count > 0 ? $"{count} of your changes are not confirmed by a peer yet" : null;
         // An object that slept has to be woken first, and peers then say what they have.
-        for (int look = 0; await handle.ProgressAsync(cancel).ConfigureAwait(false) is not { Peers: > 0, Untaken: 0 }; look++)
-        {
-            if (!isConnected || look == LooksMax) return "no connected peer has all of the object, so this may be the last copy";
-            await Task.Delay(Often, time, cancel).ConfigureAwait(false);
-        }
-        return null;
+        var wait = new SyncWait(SyncGoal.PeerHasOurs) { Patience = isConnected ? PeersAnswerWithin : TimeSpan.Zero };
+        return await wait.ForAsync(handle, cancel).ConfigureAwait(false) ? null : "no connected peer has all of the object, so this may be the last copy";
     }
 
     private const int NamedMax = 10;
-    private const int LooksMax = 60;
-    private static readonly TimeSpan Often = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan PeersAnswerWithin = TimeSpan.FromSeconds(3);
 }

@@ -1,0 +1,16 @@
+using System.Threading.Channels;
+using Hhs.Peer.Sessions;
+
+namespace Hhs.Browser.Tests;
+
+/// <summary>One end of a connection between peers that run on one thread.</summary>
+internal sealed class Pipe(Channel<byte[]> from, Channel<byte[]> to) : IFrames
+{
+    public static Channel<byte[]> New() => Channel.CreateUnbounded<byte[]>(new() { AllowSynchronousContinuations = true });
+
+    public Task SendAsync(ReadOnlyMemory<byte> frame) => to.Writer.WriteAsync(frame.ToArray()).AsTask();
+
+    public async Task<byte[]?> ReceiveAsync() => await from.Reader.ReadAsync().ConfigureAwait(false);
+
+    public void Close(string why) => to.Writer.TryComplete();
+}
