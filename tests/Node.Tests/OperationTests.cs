@@ -56,6 +56,7 @@ public sealed class OperationTests
     [Theory]
     [InlineData("0.0.0.0", "10.0.0.7", "node.example", "/metrics", true)]
     [InlineData("0.0.0.0", "10.0.0.7", "node.example", "/health/ready", true)]
+    [InlineData("0.0.0.0", "10.0.0.7", "node.example", "/bootstrap/seed-nodes", true)]
     [InlineData("0.0.0.0", "10.0.0.7", "10.0.0.1", "/actors", false)]
     [InlineData("0.0.0.0", "10.0.0.7", "localhost", "/cluster/members", false)]
     [InlineData("0.0.0.0", "127.0.0.1", "page.example", "/actors", false)]

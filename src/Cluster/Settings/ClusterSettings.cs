@@ -19,10 +19,10 @@ internal sealed record ClusterSettings(int NumberOfShards, TimeSpan LookAgain, T
         if (!Names(config)) return Config.Empty;
         var self = ClusterAddress.Parse(config.GetString("hhs.cluster.listen"), "hhs.cluster.listen");
         var seeds = config.GetStringList("hhs.cluster.seeds").Select(seed => ClusterAddress.Parse(seed, "hhs.cluster.seeds")).ToArray();
-        if (seeds.Length == 0)
+        if (seeds.Length == 0 && !config.HasPath("akka.discovery.method"))
         {
             throw new ConfigurationException(
-                $"hhs.cluster.seeds is empty: name the nodes that others find the cluster by, this one ({self}) first where it is the first of all");
+                $"hhs.cluster.seeds is empty: name the seed nodes ({self}, if this is the first node of all), or set akka.discovery.method");
         }
         return ConfigurationFactory.ParseString(
             $$"""

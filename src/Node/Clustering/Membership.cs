@@ -24,7 +24,7 @@ internal static class Membership
         if (settings.Identity is null && IdentityFile.PathOf(settings) is { } file)
             settings = settings with { Identity = IdentityFile.TryLoad(file) ?? throw NoIdentity(file) };
         SpareThreads();
-        return ClusterNode.StartAsync(settings, config);
+        return ClusterNode.StartAsync(settings, Bootstrap.IsNeeded(config) ? config.WithFallback(Bootstrap.Defaults) : config);
     }
 
     // Objects and commands block pool threads while they read the database, hundreds at once when another node has died.
@@ -36,7 +36,7 @@ internal static class Membership
         ThreadPool.SetMinThreads(Math.Max(workers, ThreadsMin), ports);
     }
 
-    /// <summary>How the cluster stands: as Akka.Management's route says it, and as the cells of a table.</summary>
+    /// <summary>How the cluster stands: as /cluster/members says it, and as the cells of a table.</summary>
     /// <exception cref="CommandException">The node is none of a cluster.</exception>
     public static async Task<(JsonObject Json, IReadOnlyList<IReadOnlyList<string>> Rows)> DescribeAsync(HhsNode node)
     {
@@ -91,8 +91,12 @@ internal static class Membership
     /// <summary>Why the node stopped by itself, if it is of another kind than the others; null if it did not.</summary>
     public static string? WhyItStopped(HhsNode node) => (CoordinatedShutdown.Get(node.System).ShutdownReason as UnlikeMemberReason)?.Text;
 
-    /// <summary>What Akka.Management answers for /cluster/members; null if the node is none of a cluster.</summary>
+    /// <summary>Answer of /cluster/members, a route that Akka.Management has only on the JVM; null if the node is none of a cluster.</summary>
     public static async Task<string?> MembersAsync(HhsNode node) => IsOne(node) ? JsonLine.Of(Json(await ClusterStatus.OfAsync(node.System))) : null;
+
+    /// <summary>Answer of /bootstrap/seed-nodes; null without discovery. A node with seeds answers, too, so that a running cluster can change over.</summary>
+    public static string? SeedNodes(HhsNode node) =>
+        IsOne(node) && node.System.Settings.Config.HasPath("akka.discovery.method") ? Bootstrap.SeedNodesOf(node.System) : null;
 
     private static bool IsOne(HhsNode node) => node.System.Settings.ProviderClass.Contains("ClusterActorRefProvider", StringComparison.Ordinal);
 

@@ -8,7 +8,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Hhs.Node.Health;
 
-/// <summary>HTTP for supervisors and Prometheus: /health/live, /health/ready, /metrics, /actors, and in a cluster /cluster/members.</summary>
+/// <summary>HTTP for supervisors and Prometheus: /health/live, /health/ready, /metrics, /actors, and in a cluster /cluster/members and /bootstrap.</summary>
 internal sealed class HealthEndpoint : IAsyncDisposable
 {
     private readonly HhsNode? _node;
@@ -59,8 +59,8 @@ internal sealed class HealthEndpoint : IAsyncDisposable
     /// <summary>The reason why a request is not answered; null if it is.</summary>
     internal static string? WhyForbidden(IPAddress listening, IPAddress? caller, HostString asked, string path)
     {
-        // Probes and Prometheus on other machines ask by a name. These paths say nothing of single peers or objects.
-        if (!IPAddress.IsLoopback(listening) && path is "/health/live" or "/health/ready" or "/metrics") return null;
+        // Probes, Prometheus and new nodes on other machines ask by a name. These paths say nothing of single peers or objects.
+        if (!IPAddress.IsLoopback(listening) && path is "/health/live" or "/health/ready" or "/metrics" or SeedsPath) return null;
         if (caller is null || !IPAddress.IsLoopback(caller)) return "other machines get /health/live, /health/ready and /metrics";
         return IsForThisMachine(asked) ? null : "ask by an IP address or localhost";
     }
@@ -75,6 +75,7 @@ internal sealed class HealthEndpoint : IAsyncDisposable
         "/health/ready" => (StatusCodes.Status200OK, Plain, "ready\n"),
         "/metrics" => (StatusCodes.Status200OK, "text/plain; version=0.0.4", _metrics.Write()),
         "/cluster/members" when await MembersAsync() is { } members => (StatusCodes.Status200OK, Json, members),
+        SeedsPath when _node is not null && Membership.SeedNodes(_node) is { } seeds => (StatusCodes.Status200OK, Json, seeds),
         _ when ActorsAt($"{path}/") is { } actors => (StatusCodes.Status200OK, Json, actors),
         _ => (StatusCodes.Status404NotFound, Plain, ""),
     };
@@ -96,4 +97,5 @@ internal sealed class HealthEndpoint : IAsyncDisposable
     private const string ActorsPath = "/actors/";
     private const string Json = "application/json";
     private const string Plain = "text/plain; charset=utf-8";
+    private const string SeedsPath = "/bootstrap/seed-nodes";
 }

@@ -30,6 +30,7 @@ public sealed class ServeTests(SharedPostgres postgres)
         Assert.Equal(HttpStatusCode.ServiceUnavailable, notReady.StatusCode);
         Assert.Contains("not up in its cluster", await notReady.Content.ReadAsStringAsync(TestContext.Current.CancellationToken), StringComparison.Ordinal);
         Assert.Equal(HttpStatusCode.OK, (await http.GetAsync("/health/live", TestContext.Current.CancellationToken)).StatusCode);
+        Assert.Equal(HttpStatusCode.NotFound, (await http.GetAsync("/bootstrap/seed-nodes", TestContext.Current.CancellationToken)).StatusCode);   // no discovery
 
         await using var first = HhsProcess.Start("serve", "--config", configs[0], "--json");
         await ListeningAsync(first);

@@ -1,0 +1,51 @@
+using Akka.Actor;
+using Akka.Cluster;
+using Akka.Configuration;
+using Akka.Management.Cluster.Bootstrap;
+using Akka.Management.Dsl;
+using Hhs.Node.Output;
+using static Akka.Management.Cluster.Bootstrap.ContactPoint.HttpBootstrapJsonProtocol;
+
+namespace Hhs.Node.Clustering;
+
+/// <summary>Cluster Bootstrap of Akka.Management, for a node without seeds. The health port is its contact point (decision 066).</summary>
+internal static class Bootstrap
+{
+    public static bool IsNeeded(Config config) => config.GetStringList("hhs.cluster.seeds", []).Count == 0;
+
+    /// <summary>Begins to look for the cluster by <c>akka.discovery.method</c>.</summary>
+    public static async Task StartAsync(ActorSystem system, string? health)
+    {
+        if (health is null) throw CommandException.BadInput("nodes without seeds find each other at their health ports: give --health ADDRESS:PORT");
+        var self = new UriBuilder(health) { Host = Akka.Cluster.Cluster.Get(system).SelfAddress.Host };
+        try
+        {
+            // Asking for the routes is the only way to tell Bootstrap which contact point is its own.
+            _ = ClusterBootstrap.Get(system).Routes(ManagementRouteProviderSettings.Create(self.Uri, readOnly: true));
+            await ClusterBootstrap.Get(system).Start();
+        }
+        catch (ArgumentException wrong)
+        {
+            throw CommandException.BadInput($"akka.discovery.method cannot be used: {wrong.Message}");
+        }
+    }
+
+    /// <summary>Answer of /bootstrap/seed-nodes: the members that a new node can join.</summary>
+    public static string SeedNodesOf(ActorSystem system)
+    {
+        var cluster = Akka.Cluster.Cluster.Get(system);
+        var seeds = cluster.State.Members.Except(cluster.State.Unreachable)
+            .Where(m => m.Status is MemberStatus.Joining or MemberStatus.WeaklyUp or MemberStatus.Up)
+            .Select(m => new ClusterMember(m.Address, m.UniqueAddress.Uid, m.Status, m.Roles));
+        return Newtonsoft.Json.JsonConvert.SerializeObject(new SeedNodes(cluster.SelfAddress, [.. seeds]));
+    }
+
+    // Not in cluster.conf: there they would change an app's own Akka.Management.
+    public const string Defaults =
+        """
+        # Without a fallback port, Bootstrap looks up this machine's name. Several nodes may share a host.
+        akka.management.cluster.bootstrap.contact-point { fallback-port = 4080, filter-on-fallback-port = off }
+        # Bootstrap looks only once. If the nodes that it found have died since, this one must be started again.
+        akka.cluster.shutdown-after-unsuccessful-join-seed-nodes = 60s
+        """;
+}
