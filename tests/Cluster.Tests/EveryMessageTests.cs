@@ -1,5 +1,5 @@
-using System.ComponentModel;
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
@@ -198,7 +198,7 @@ public sealed class EveryMessageTests : IAsyncLifetime
     }
 
     // Those that make a new object need nothing but the capabilities of a capability object.
-    private static bool IsCreateOfNew(MethodInfo method) => method.Name.StartsWith("Create", StringComparison.Ordinal) && !method.IsDefined(typeof(EditorBrowsableAttribute))
+    private static bool IsCreateOfNew(MethodInfo method) => method.Name.StartsWith("Create", StringComparison.Ordinal) && !method.IsDefined(typeof(OverloadResolutionPriorityAttribute))
         && method.GetParameters().All(parameter => parameter.IsOptional || parameter.ParameterType == typeof(CancellationToken) || parameter.ParameterType == typeof(IReadOnlyDictionary<string, string[]>));
 
     private async Task<ObjectHandle> CreateAsync(MethodInfo create)

@@ -40,7 +40,7 @@ public sealed class PublicApiTests
     }
 
     // Read from the projects, so that a new package cannot be forgotten here. The tool is no library.
-    private static IEnumerable<string> Packages() => Repository.Files
+    internal static IEnumerable<string> Packages() => Repository.Files
         .Where(file => file.StartsWith("src/", StringComparison.Ordinal) && file.EndsWith(".csproj", StringComparison.Ordinal))
         .Where(project => Repository.Read(project).Contains("Package.targets", StringComparison.Ordinal))
         .Select(project => Path.GetFileNameWithoutExtension(project))

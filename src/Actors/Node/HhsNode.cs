@@ -3,10 +3,8 @@ using System.Runtime.InteropServices;
 using Akka.Actor;
 using Akka.Actor.Setup;
 using Akka.Configuration;
-using Hhs.Actors.Audiences;
 using Hhs.Actors.BlindRelay;
 using Hhs.Actors.Collections;
-using Hhs.Actors.Discovery;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Journal.Postgres;
 using Hhs.Actors.LocalDiscovery;
@@ -16,12 +14,8 @@ using Hhs.Actors.Private;
 using Hhs.Actors.Relay;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Telemetry;
-using Hhs.Actors.Tracker;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
-using Hhs.Model.Json;
-using Hhs.Model.Types;
-using Hhs.Protocols.Relay;
 
 namespace Hhs.Actors.Node;
 
@@ -136,22 +130,27 @@ public sealed partial class HhsNode : IAsyncDisposable
     /// <summary>What the node signs by, for programs that write beside it.</summary>
     internal SecretKey Identity => _ready.Identity;
 
-    /// <summary>The addresses that the node accepts connections on, with the ports really bound.</summary>
-    public IReadOnlyList<Uri> Listening => _ready.Listening;
-
-    /// <summary>The addresses at which relays pass callers on to this node, by <see cref="HhsSettings.Via"/>.</summary>
-    /// <remarks>They stay the same for as long as the store is there.</remarks>
-    public IReadOnlyList<PeerAddress> Doors => _ready.Doors;
-
     /// <summary>The node's store, for reading and for settings.</summary>
     public IJournal Journal => _ready.Journal;
 
     /// <summary>The actor system that the node runs in.</summary>
     public ActorSystem System => _link.System;
 
+    /// <summary>Lists, names and deletes the objects that are here, and creates objects without a name.</summary>
+    public NodeObjects Objects => field ??= new(this, _link);
+
+    /// <summary>Connects to peers, blocks them, and keeps the allow lists of objects.</summary>
+    public NodePeers Peers => field ??= new(_link, _ready);
+
+    /// <summary>Your devices, and your recovery phrase.</summary>
+    public UserDevices Devices => field ??= new(this, Keeper, ThrowIfStopped);
+
+    /// <summary>Names the members of private objects, and undoes their changes.</summary>
+    public PrivateMembers Members => field ??= new(this, _link, ThrowIfStopped);
+
     /// <summary>The address that a peer can be given for this node.</summary>
     /// <remarks>For <c>0.0.0.0</c> or <c>[::]</c> it has the announced address, a name of the certificate, or the machine's first address.</remarks>
-    /// <param name="index">Which of <see cref="Listening"/>.</param>
+    /// <param name="index">Which of <see cref="NodePeers.Listening"/>.</param>
     /// <exception cref="InvalidOperationException">The node does not listen.</exception>
     /// <exception cref="ArgumentOutOfRangeException">It listens on fewer addresses.</exception>
     public PeerAddress Address(int index = 0)
@@ -161,22 +160,6 @@ public sealed partial class HhsNode : IAsyncDisposable
         ArgumentOutOfRangeException.ThrowIfNegative(index);
         ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual(index, Listening.Count);
         return AddressesOf(Listening[index]).First();
-    }
-
-    /// <summary>Stays connected to a peer from now on.</summary>
-    public void AddPeer(PeerAddress address)
-    {
-        _link.AddedPeers.TryAdd(Given.NotNull(address), true);
-        _link.KnowsPeers = true;
-        _link.Node.Tell(new MeshProtocol.AddPeer(address));
-    }
-
-    /// <summary>Announces objects to a tracker from now on, and finds peers by it.</summary>
-    public void AddTracker(TrackerAddress address)
-    {
-        ArgumentNullException.ThrowIfNull(address);
-        _link.KnowsPeers = true;
-        _link.Node.Tell(new NodeProtocol.AddTracker(address));
     }
 
     /// <summary>Whether peers on the same network find this node without an address.</summary>
@@ -197,42 +180,6 @@ public sealed partial class HhsNode : IAsyncDisposable
         _link.Node.Tell(new LocalDiscoveryActor.Seek(id, keys, isToBegin));
     }
 
-    /// <summary>Talks to the owner of a key no more, until <see cref="Unblock"/>: sessions are closed, dials refused. Kept over restarts.</summary>
-    public void Block(KeyId key)
-    {
-        Journal.PutSetting(StoreKeys.Blocked + key, ReadOnlyMemory<byte>.Empty);
-        _link.Node.Tell(new MeshProtocol.Block(key));
-    }
-
-    /// <summary>Talks to the owner of a key again.</summary>
-    public void Unblock(KeyId key)
-    {
-        Journal.PutSetting(StoreKeys.Blocked + key, null);
-        _link.Node.Tell(new MeshProtocol.Unblock(key));
-    }
-
-    /// <summary>Finds peers in another way beside trackers; see <see cref="DiscoveryProtocol"/> for what the actor is told.</summary>
-    /// <param name="source">The actor.</param>
-    /// <param name="priority">Lower ones are asked first; trackers have 100.</param>
-    public void AddDiscovery(IActorRef source, int priority) => _link.Node.Tell(new DiscoveryProtocol.AddSource(Given.NotNull(source), priority));
-
-    /// <summary>Whether peers are looked for and let in for an object. Not kept over a restart.</summary>
-    public void SetMode(ContentHash id, TopicMode mode) => _link.Node.Tell(new DiscoveryActor.SetMode(id, mode));
-
-    /// <summary>Offers an object to these alone from now on; kept over restarts.</summary>
-    /// <remarks>Whoever has it already keeps it, and can pass it on. It can be said before the object is here.</remarks>
-    public Task OfferToAsync(ContentHash id, Audience audience, CancellationToken cancel = default) =>
-        _link.AskAsync<Status.Success>(new AudiencesActor.Set(id, Given.NotNull(audience) switch
-        {
-            Audience.Keys(var keys) => new Audience.Keys(Given.Items(keys)),
-            Audience.Holders(var authority, var capability) => new Audience.Holders(authority, Given.NotNull(capability)),
-            var everyone => everyone,
-        }), cancel: cancel);
-
-    /// <summary>To whom an object is offered.</summary>
-    public Task<Audience> AudienceAsync(ContentHash id, CancellationToken cancel = default) =>
-        _link.AskAsync<Audience>(new AudiencesActor.Get(id), cancel: cancel);
-
     /// <summary>Why this node should get no work for the moment; null if it is ready.</summary>
     /// <remarks>Its store takes no writes, it is not up in its cluster, or it has stopped.</remarks>
     public async Task<string?> WhyNotReadyAsync(CancellationToken cancel = default)
@@ -251,37 +198,9 @@ public sealed partial class HhsNode : IAsyncDisposable
         }
     }
 
-    /// <summary>The open sessions.</summary>
-    public async Task<IReadOnlyList<MeshProtocol.PeerInfo>> PeersAsync(CancellationToken cancel = default) =>
-        (await _link.AskAsync<MeshProtocol.Peers>(MeshProtocol.GetPeers.Instance, cancel: cancel).ConfigureAwait(false)).Sessions;
-
-    /// <summary>Who is blocked.</summary>
-    public async Task<IReadOnlyList<KeyId>> BlockedAsync(CancellationToken cancel = default) =>
-        (await _link.AskAsync<MeshProtocol.Peers>(MeshProtocol.GetPeers.Instance, cancel: cancel).ConfigureAwait(false)).Blocked;
-
-    /// <summary>What this node hosts for others, if it is a relay.</summary>
-    public async Task<IReadOnlyList<HostedObject>> HostedAsync(CancellationToken cancel = default) =>
-        (await HostingAsync(cancel).ConfigureAwait(false)).Objects;
-
-    /// <summary>The same, and the keys for which there was no room.</summary>
+    /// <summary>The objects that this node hosts as a relay, and the keys for which there was no room.</summary>
     internal Task<RelayProtocol.Hosted> HostingAsync(CancellationToken cancel = default) =>
         _link.AskAsync<RelayProtocol.Hosted>(RelayProtocol.GetHosted.Instance, cancel: cancel);
-
-    /// <summary>Ids and entry counts of what is stored here.</summary>
-    public async Task<IReadOnlyList<(ContentHash Id, long Entries)>> ObjectsAsync(CancellationToken cancel = default) =>
-        (await _link.AskAsync<ObjectsProtocol.Objects>(ObjectsProtocol.GetObjects.Instance, cancel: cancel).ConfigureAwait(false)).Stored;
-
-    /// <summary>Creates an object of any known type from its create payload.</summary>
-    public Task<ObjectHandle> CreateAsync(Literal.Map createPayload, CancellationToken cancel = default) =>
-        CreateAsync(new ObjectsProtocol.Create(createPayload), cancel);
-
-    /// <summary>The same for an object of one of the original's types that is shared with a version of the original.</summary>
-    /// <param name="createPayload">The payload.</param>
-    /// <param name="original">The version, see <see cref="OriginalVersion"/>. Without one it is that of the settings, unless the log shows another.</param>
-    /// <param name="cancel">Ends the wait.</param>
-    /// <exception cref="ArgumentException">No such version is known here.</exception>
-    public Task<ObjectHandle> CreateAsync(Literal.Map createPayload, string original, CancellationToken cancel) =>
-        CreateAsync(new ObjectsProtocol.Create(createPayload) { Rules = OriginalVersion.Find(Given.NotNull(original)) }, cancel);
 
     internal async Task<ObjectHandle> CreateAsync(ObjectsProtocol.Create create, CancellationToken cancel = default)
     {
@@ -290,60 +209,6 @@ public sealed partial class HhsNode : IAsyncDisposable
         var applied = await _link.AskAsync<ObjectProtocol.Applied>(create, cancel: cancel).ConfigureAwait(false);
         if (create.IsPrivate) Keeper.Look();
         return new(_link, applied.Entry) { TypeId = create.Payload.Text("type") ?? "" };
-    }
-
-    /// <summary>Opens an object that is stored here or that a peer has; the rest of it arrives as peers supply it.</summary>
-    /// <exception cref="HhsException">
-    /// No peer had it in time, or it is of another type than the method names.
-    /// <see cref="FollowAsync(ContentHash, CancellationToken)"/> waits for as long as it takes.
-    /// </exception>
-    public Task<ObjectHandle> OpenAsync(ContentHash id) => OpenAsync(id, CancellationToken.None);
-
-    /// <summary>Opens an object that is stored here or that a peer has; the rest of it arrives as peers supply it.</summary>
-    /// <param name="id">The object's id.</param>
-    /// <param name="cancel">Ends the wait for peers.</param>
-    /// <exception cref="HhsException">
-    /// No peer had it in time, or it is of another type than the method names.
-    /// <see cref="FollowAsync(ContentHash, CancellationToken)"/> waits for as long as it takes.
-    /// </exception>
-    public Task<ObjectHandle> OpenAsync(ContentHash id, CancellationToken cancel) => OpenAsync(id, "", cancel);
-
-    /// <summary>A handle of an object that may not be here yet: answered at once, and filled when a peer that has the object is connected.</summary>
-    /// <remarks>
-    /// Until then, reading and writing throw <see cref="ObjectNotHereException"/>, and <see cref="ObjectHandle.WhenHereAsync"/> waits.
-    /// The changes of the handle begin with all that there is.
-    /// The object is looked for as long as the node runs, or until <see cref="Unfollow"/>. After a restart, follow it again.
-    /// </remarks>
-    /// <exception cref="HhsException">
-    /// Too many followed objects are still missing (<c>hhs.objects.awaited-max</c>), or it is here and of another type than the method names.
-    /// </exception>
-    public Task<ObjectHandle> FollowAsync(ContentHash id, CancellationToken cancel = default) => FollowAsync(id, "", cancel);
-
-    /// <summary>Looks no longer for an object that is followed and not here yet; one that is here stays.</summary>
-    public void Unfollow(ContentHash id) => _link.Node.Tell(new AwaitedActor.Forget(id));
-
-    private async Task<ObjectHandle> OpenAsync(ContentHash id, string type, CancellationToken cancel)
-    {
-        var within = _link.FetchTimeout + NodeLink.AnswerWithin;
-        var status = await _link.AskAsync<ObjectProtocol.Status>(new ObjectsProtocol.Open(id), within, cancel).ConfigureAwait(false);
-        ObjectHandle.RequireType(id, status.TypeId, type);
-        return new(_link, id) { TypeId = status.TypeId };
-    }
-
-    private async Task<ObjectHandle> FollowAsync(ContentHash id, string type, CancellationToken cancel)
-    {
-        var handle = new ObjectHandle(_link, id) { Followed = type };
-        try
-        {
-            string typeId = (await handle.StatusAsync(cancel).ConfigureAwait(false)).TypeId;
-            ObjectHandle.RequireType(id, typeId, type);
-            handle.TypeId = typeId;
-        }
-        catch (ObjectNotHereException)
-        {
-            await _link.AskAsync<Status.Success>(new AwaitedActor.Await(id), cancel: cancel).ConfigureAwait(false);
-        }
-        return handle;
     }
 
     /// <exception cref="ObjectDisposedException">It has been.</exception>

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Numerics;
 using System.Runtime.CompilerServices;
 using Hhs.Actors.Objects;
@@ -11,7 +10,6 @@ using Hhs.Model.Types.Log;
 using Hhs.Model.Types.Sequence;
 using Hhs.Model.Types.Set;
 using Hhs.Protocols.Sync;
-using static System.ComponentModel.EditorBrowsableState;
 
 namespace Hhs.Actors.Node;
 

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
@@ -7,7 +6,6 @@ using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Space;
-using static System.ComponentModel.EditorBrowsableState;
 
 namespace Hhs.Actors.Node;
 

@@ -1,6 +1,6 @@
-using System.ComponentModel;
 using System.Linq.Expressions;
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Hhs.Actors.Audiences;
 using Hhs.Actors.Collections;
@@ -53,7 +53,7 @@ internal sealed class PublicCalls
         from each in _targets
         from found in each.Type.GetMethods(BindingFlags.Public | (each.Target is null ? BindingFlags.Static : BindingFlags.Instance))
         where found.DeclaringType != typeof(object) && !found.IsSpecialName && found.Name != nameof(Equals)
-        where !found.IsDefined(typeof(EditorBrowsableAttribute)) && !found.GetParameters().Any(parameter => parameter.IsOut)
+        where !IsWithoutToken(found) && !found.GetParameters().Any(parameter => parameter.IsOut)
         let method = found.IsGenericMethod ? found.MakeGenericMethod([.. found.GetGenericArguments().Select(open => TypeFor(found, open))]) : found
         select new Call(each.Target, method, [.. method.GetParameters().Select(ArgumentFor)]);
 
@@ -74,6 +74,7 @@ internal sealed class PublicCalls
         ];
         object[] handles =
         [
+            node.Devices, node.Members, node.Objects, node.Parts, node.Peers,
             node, set, set.Object, text, text.Typing(), list, list.Typing(), space, new Transaction().Increment(counter),
             await node.CreateCounterAsync(), await node.CreateGrowSetAsync(), await node.CreateLogAsync(), await node.CreateRecordAsync(),
             await node.CreateRegisterAsync(), await node.CreateCapabilitiesAsync(new Dictionary<string, string[]> { ["x"] = ["creator"] }),
@@ -114,8 +115,13 @@ internal sealed class PublicCalls
         _byName["part"] = "all";
     }
 
+    // An overload for programs that were built before calls took a token.
+    private static bool IsWithoutToken(MethodInfo method) =>
+        method.IsDefined(typeof(OverloadResolutionPriorityAttribute)) && method.GetParameters().All(one => one.ParameterType != typeof(CancellationToken));
+
     private static Type TypeFor(MethodInfo method, Type open) => (method.Name, open.Name) switch
     {
+        (_, "THandle") => typeof(SetHandle),
         (_, "TValue") => typeof(int),
         (nameof(SpaceHandle.MemberAsync), _) => typeof(CounterMember),
         (nameof(HhsNode.SpaceAsync), _) => typeof(Shop),

@@ -103,7 +103,8 @@ public sealed class ResultsAsJsonTests
     private static readonly Type[] OfTheSystem = [typeof(BigInteger), typeof((ContentHash, long)), typeof((ContentHash, ContentHash))];
 
     // What is used, and not looked at.
-    private static readonly Type[] NoData = [typeof(HhsNode), typeof(ActorSystem), typeof(Props), typeof(IJournal), typeof(ObjectHandle), typeof(CapabilitiesHandle), typeof(SetHandle), typeof(TextTyping), typeof(SequenceTyping), typeof(ObjectPresence), typeof(AttachmentStore)];
+    private static readonly Type[] NoData = [typeof(HhsNode), typeof(ActorSystem), typeof(Props), typeof(IJournal), typeof(ObjectHandle), typeof(CapabilitiesHandle), typeof(SetHandle), typeof(TextTyping), typeof(SequenceTyping), typeof(ObjectPresence), typeof(AttachmentStore),
+        typeof(NodeObjects), typeof(NodeParts), typeof(NodePeers), typeof(PrivateMembers), typeof(UserDevices)];
 
     // Views of a space that is here: written, and not read.
     private static readonly Type[] Views = [typeof(SpaceCreate), typeof(SpaceSnapshot), typeof(TransactionOutcome)];

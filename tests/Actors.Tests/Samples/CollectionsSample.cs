@@ -49,7 +49,7 @@ public sealed class CollectionsSample
     public async Task What_is_sold_leaves_the_stock()
     {
         await using var node = await HhsNode.StartAsync(new HhsSettings());
-        var shop = await node.CreateSpaceAsync();
+        var shop = await node.SpaceAsync("shop");
         var products = await shop.AddMapAsync<Product>("products");
         var sales = await shop.AddLogAsync<Sale>("sales");
         await shop.TransactAsync(tx => tx.Put(products, "pen", new Product("Pen", 1.10m, Stock: 2)));

@@ -18,11 +18,11 @@ public sealed class FacadeSample
     private static async Task ShareAsync()
     {
         await using var ann = await HhsNode.StartAsync(new HhsSettings { DataDirectory = "ann", Listen = [new Uri("ws://127.0.0.1:0")] });
-        var list = await ann.CreateSetAsync();
+        var list = await ann.SetAsync("shopping");
         await list.AddAsync("bread");                                // returns when it is on disk
 
         await using var bob = await HhsNode.StartAsync(new HhsSettings { Peers = [ann.Address()] });
-        var copy = await bob.FollowSetAsync(list.Id);                // Bob needs only the id
+        var copy = await bob.FollowAsync<SetHandle>(list.Id);        // Bob needs only the id
         await foreach (var change in copy.ChangesAsync())
         {
             Console.WriteLine($"bob sees {change.Added[0]}");

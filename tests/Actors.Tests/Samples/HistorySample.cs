@@ -9,7 +9,7 @@ public sealed class HistorySample
     public async Task Ann_sees_what_she_has_written()
     {
         await using var node = await HhsNode.StartAsync(new() { Name = "Ann" });
-        var notes = await node.CreateTextAsync();
+        var notes = await node.TextAsync("notes");
         await notes.InsertAsync(0, "Buy milk");
         var change = (await notes.Object.HistoryAsync())[0];
         var did = await notes.CompareAsync(change.Before, change.Version);

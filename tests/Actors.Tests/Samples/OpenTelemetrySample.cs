@@ -29,7 +29,7 @@ public sealed class OpenTelemetrySample : IDisposable
         using var host = builder.Build();
         await host.StartAsync(TestContext.Current.CancellationToken);
         await using var node = await HhsNode.StartAsync(new HhsSettings());
-        var list = await node.CreateSetAsync();
+        var list = await node.SetAsync("groceries");
         await list.AddAsync("bread");
     }
 

@@ -12,12 +12,12 @@ public sealed class PartSample
     public async Task A_phone_has_the_end_of_a_log()
     {
         await using var desk = await HhsNode.StartAsync(new HhsSettings { Listen = [new Uri("ws://127.0.0.1:0")] });
-        var diary = await desk.CreateLogAsync();
+        var diary = await desk.LogAsync("diary");
         for (int i = 0; i < 30; i++) await diary.AppendAsync($"day {i}");
         var id = diary.Object.Id;
 
         await using var phone = await HhsNode.StartAsync(new HhsSettings { Peers = [desk.Address()] });
-        var recent = new LogHandle(await phone.TakePartAsync(id, "last 10", trusted: [desk.KeyId]));
+        var recent = new LogHandle(await phone.Parts.TakeAsync(id, "last 10", trusted: [desk.KeyId]));
         int count = await recent.CountAsync();                       // of all records: 30
         foreach (var record in await recent.RecordsAsync(skip: count - 10)) Console.WriteLine(record.Value);
         await recent.AppendAsync("written on the train");            // offline, too
@@ -26,8 +26,8 @@ public sealed class PartSample
         Console.WriteLine($"{rests?.Holds}, as {rests?.ClaimedBy} said at {rests?.TakenAt}");
 
         Assert.Equal((30, "last 10"), (count, rests?.Holds));
-        await phone.DropPartAsync(id);
-        Assert.Empty(await phone.PartsAsync());
+        await phone.Parts.DropAsync(id);
+        Assert.Empty(await phone.Parts.ListAsync());
     }
 
     [Fact(Timeout = Hang.Test)]

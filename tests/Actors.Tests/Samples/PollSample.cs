@@ -19,7 +19,7 @@ public sealed class PollSample
         await using var alice = await HhsNode.StartAsync(new HhsSettings { Types = Types, Listen = [Loopback] });
         await using var bob = await HhsNode.StartAsync(new HhsSettings { Types = Types, Peers = [alice.Address()] });
         var people = await PeopleAsync(alice, bob);
-        var poll = await alice.CreateAsync(PollType.Create("lunch", Rules(people), "soup", "salad"));
+        var poll = await alice.Objects.CreateAsync(PollType.Create("lunch", Rules(people), "soup", "salad"));
         await poll.ApplyAsync(new CapabilityMessages.AdvanceReference());
         await poll.ApplyAsync(new PollMessages.Write(PollType.Vote("soup")));
 
@@ -56,7 +56,7 @@ public sealed class PollSample
                 await using var alice = await HhsNode.StartAsync(new HhsSettings { Types = Types, Peers = [relay.Address()] });
                 await using var bob = await HhsNode.StartAsync(new HhsSettings { Types = Types, Peers = [relay.Address()] });
                 var people = await PeopleAsync(alice, bob);
-                var poll = await alice.CreateAsync(PollType.Create("lunch", Rules(people), "soup", "salad"));
+                var poll = await alice.Objects.CreateAsync(PollType.Create("lunch", Rules(people), "soup", "salad"));
                 await poll.ApplyAsync(new CapabilityMessages.AdvanceReference());
                 await poll.ApplyAsync(new PollMessages.Write(PollType.Vote("soup")));
 
@@ -69,8 +69,8 @@ public sealed class PollSample
                 await copy.ApplyAsync(new PollMessages.Write(PollType.Vote("salad")));
                 await Eventually.Holds(async () => (await ReadAsync(poll)).Tally["salad"] == 1, "bob's vote has come through the relay");
 
-                Assert.Equal([relay.KeyId], (await alice.PeersAsync()).Select(peer => peer.KeyId));
-                Assert.Equal([relay.KeyId], (await bob.PeersAsync()).Select(peer => peer.KeyId));
+                Assert.Equal([relay.KeyId], (await alice.Peers.ListAsync()).Select(peer => peer.KeyId));
+                Assert.Equal([relay.KeyId], (await bob.Peers.ListAsync()).Select(peer => peer.KeyId));
                 (id, shown) = (poll.Id, (await ReadAsync(poll)).ToString());
                 Assert.Equal(shown, (await ReadAsync(copy)).ToString());
                 await KeptUnread(relay, kept, (await poll.StatusAsync()).Entries);
@@ -100,7 +100,7 @@ public sealed class PollSample
             Assert.Contains($"the type '{PollType.Id}'", refused.Message, StringComparison.Ordinal);
         }
         Assert.Equal(entries, (await kept.StatusAsync()).Entries);
-        var created = await Assert.ThrowsAsync<HhsException>(() => relay.CreateAsync(PollType.Create("own", new("", new Dictionary<string, string>(), [], true), "a")));
+        var created = await Assert.ThrowsAsync<HhsException>(() => relay.Objects.CreateAsync(PollType.Create("own", new("", new Dictionary<string, string>(), [], true), "a")));
         Assert.Equal(RejectCode.Unsupported, created.Why.Code);
     }
 
@@ -111,7 +111,7 @@ public sealed class PollSample
 
     private static async Task<CapabilitiesHandle> PeopleAsync(HhsNode chair, HhsNode voter)
     {
-        var people = await chair.CreateCapabilitiesAsync("people", new Dictionary<string, string[]> { ["voter"] = ["creator"], ["chair"] = ["creator"] });
+        var people = await chair.CapabilitiesAsync("people", new Dictionary<string, string[]> { ["voter"] = ["creator"], ["chair"] = ["creator"] });
         await people.AddIdentityAsync(voter.PublicKey);
         await people.GrantAsync(voter.KeyId, "voter");
         return people;

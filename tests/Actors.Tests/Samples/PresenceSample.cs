@@ -10,7 +10,7 @@ public sealed class PresenceSample
     public async Task A_handle_shows_the_name_of_its_node()
     {
         await using var node = await HhsNode.StartAsync(new() { Name = "Ann", IsOffline = true });
-        var notes = await node.CreateTextAsync();
+        var notes = await node.TextAsync("notes");
         using var drawn = new CancellationTokenSource();
         var cancel = drawn.Token;
         await Assert.ThrowsAnyAsync<OperationCanceledException>(async () =>

@@ -13,15 +13,15 @@ public sealed class PrivateSample
         await using var ann = await HhsNode.StartAsync(new HhsSettings { Listen = [new Uri("ws://127.0.0.1:0")] });
         await using var bob = await HhsNode.StartAsync(new HhsSettings { Peers = [ann.Address()] });
         await using var eve = await HhsNode.StartAsync(new HhsSettings());
-        string card = await bob.CardAsync();                         // what 'hhs id --card' shows there
+        string card = await bob.Devices.CardAsync();                 // what 'hhs id --card' shows there
 
-        var diary = await ann.CreatePrivateTextAsync();
+        var diary = await ann.TextAsync("diary", isPrivate: true);
         await diary.InsertAsync(0, "zebras in the garden");
         await diary.Object.AddMemberAsync(card, MemberRight.Read);
         var people = await diary.Object.MembersAsync();              // key ids, rights, devices
-        string? words = await ann.WordsAsync();                      // to be shown once, and written down
+        string? words = await ann.Devices.WordsAsync();              // to be shown once, and written down
 
-        var copy = await bob.FollowTextAsync(diary.Id);
+        var copy = await bob.FollowAsync<TextHandle>(diary.Id);
         await foreach (var change in copy.ChangesAsync())            // begins once Bob has access
         {
             Console.WriteLine($"bob reads {change.Splices[0].Inserted}");
@@ -31,10 +31,10 @@ public sealed class PrivateSample
         string invitation = await diary.Object.InviteAsync(MemberRight.Write, expires: TimeSpan.FromDays(7));
         await eve.JoinAsync(invitation);                             // reads and writes from now on
         Assert.Equal("zebras in the garden", await copy.TextAsync());
-        Assert.Equal("zebras in the garden", await (await eve.FollowTextAsync(diary.Id)).TextAsync());
+        Assert.Equal("zebras in the garden", await (await eve.FollowAsync<TextHandle>(diary.Id)).TextAsync());
         Assert.Equal((2, 24), (people.Count, words!.Split(' ').Length));
 
-        var notes = await ann.PrivateMapAsync<Note>("notes");
+        var notes = await ann.MapAsync<Note>("notes", isPrivate: true);
         await notes.AddAsync(new Note("feed the zebras"));
         Assert.True((await (await notes.RecordAsync()).Object.StatusAsync()).IsPrivate);
     }

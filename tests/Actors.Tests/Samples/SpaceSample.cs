@@ -11,7 +11,7 @@ public sealed class SpaceSample
     public async Task A_seat_is_sold_once()
     {
         await using var node = await HhsNode.StartAsync(new HhsSettings());
-        var theatre = await node.CreateSpaceAsync();
+        var theatre = await node.SpaceAsync("theatre");
         var seats = await theatre.AddRecordAsync("seats");
         var stock = await theatre.AddCounterAsync("stock", initial: 300);
 

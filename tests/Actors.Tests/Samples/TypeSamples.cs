@@ -15,7 +15,7 @@ public sealed class TypeSamples
     public async Task A_counter_is_added_to()
     {
         await using var node = await HhsNode.StartAsync(new HhsSettings());
-        var visits = await node.CreateCounterAsync();
+        var visits = await node.CounterAsync("visits");
         await visits.IncrementAsync();
         await visits.IncrementAsync(-3);
         var total = await visits.ValueAsync();                       // a BigInteger
@@ -26,7 +26,7 @@ public sealed class TypeSamples
     public async Task A_grow_only_set_keeps_what_it_has()
     {
         await using var node = await HhsNode.StartAsync(new HhsSettings());
-        var releases = await node.CreateGrowSetAsync();
+        var releases = await node.GrowSetAsync("releases");
         await releases.AddAsync("1.0", "1.1");
         bool isOut = await releases.ContainsAsync("1.1");
         Assert.True(isOut);
@@ -36,7 +36,7 @@ public sealed class TypeSamples
     public async Task A_log_is_appended_to()
     {
         await using var node = await HhsNode.StartAsync(new HhsSettings());
-        var events = await node.CreateLogAsync();
+        var events = await node.LogAsync("events");
         await events.AppendAsync("door opened");
         var latest = await events.RecordsAsync(skip: Math.Max(0, await events.CountAsync() - 20));
         Assert.Equal("door opened", Assert.Single(latest).Value);
@@ -46,7 +46,7 @@ public sealed class TypeSamples
     public async Task A_record_has_fields_by_its_schema()
     {
         await using var node = await HhsNode.StartAsync(new HhsSettings());
-        var page = await node.CreateRecordAsync(initial: Literal.Map.Of(("title", "Home")), schema: new Dictionary<string, FieldRule>
+        var page = await node.RecordAsync("page", initial: Literal.Map.Of(("title", "Home")), schema: new Dictionary<string, FieldRule>
         {
             ["title"] = new("string", IsRequired: true, Max: 80),
             ["visits"] = new("object", ContentType: CounterType.Id),
@@ -61,7 +61,7 @@ public sealed class TypeSamples
     public async Task A_register_shows_its_conflicts()
     {
         await using var node = await HhsNode.StartAsync(new HhsSettings());
-        var title = await node.CreateRegisterAsync();
+        var title = await node.RegisterAsync("title");
         await title.SetAsync("Minutes of May");
         var shown = await title.ValueAsync();                        // null if there is none
         foreach (var conflict in await title.Object.ConflictsAsync())
@@ -75,7 +75,7 @@ public sealed class TypeSamples
     public async Task A_list_is_put_in_order()
     {
         await using var node = await HhsNode.StartAsync(new HhsSettings());
-        var steps = await node.CreateSequenceAsync();
+        var steps = await node.SequenceAsync("steps");
         await steps.InsertAsync(0, "mix", "bake", "weigh");
         await steps.MoveAsync(from: 2, before: 0);
         await steps.DeleteAsync(index: 1, count: 1);
@@ -93,7 +93,7 @@ public sealed class TypeSamples
     public async Task A_set_has_elements_and_nested_sets()
     {
         await using var node = await HhsNode.StartAsync(new HhsSettings());
-        var list = await node.CreateSetAsync();
+        var list = await node.SetAsync("groceries");
         await list.AddAsync("bread");
         await list.RemoveAsync("bread");                             // HhsException if it is not there
         bool there = await list.ContainsAsync("bread");
@@ -101,7 +101,7 @@ public sealed class TypeSamples
         Assert.False(there);
         Assert.Empty(all.Elements);
 
-        var lists = await node.CreateSetAsync(new SetOptions { Seed = HhsNode.NewSeed(), ContentType = SetType.Id }, forOriginals: false);
+        var lists = await node.SetAsync("lists", options => options with { ContentType = SetType.Id });
         var party = await lists.AddNestedSetAsync(new SetOptions { Seed = "party" });
         await lists.AddToNestedAsync(party, "cake");
         Assert.Single((await lists.NestedContentsAsync(party)).Elements);
@@ -111,7 +111,7 @@ public sealed class TypeSamples
     public async Task A_text_keeps_cursors_in_place()
     {
         await using var node = await HhsNode.StartAsync(new HhsSettings());
-        var notes = await node.CreateTextAsync();
+        var notes = await node.TextAsync("notes");
         await notes.InsertAsync(0, "world");
         var cursor = await notes.CursorAsync(5);                     // stays behind "world", whoever types
         await notes.InsertAsync(0, "Hello ");
@@ -134,7 +134,7 @@ public sealed class TypeSamples
     public async Task An_editor_writes_at_the_version_that_it_shows()
     {
         await using var node = await HhsNode.StartAsync(new HhsSettings());
-        var notes = await node.CreateTextAsync();
+        var notes = await node.TextAsync("notes");
         await notes.InsertAsync(0, "Hello world");
         var shown = await notes.EditAsync(Position.Empty, []);       // its one splice has the whole text
         await notes.InsertAsync(0, "> ");                            // by somebody else, meanwhile
@@ -150,8 +150,8 @@ public sealed class TypeSamples
     {
         await using var node = await HhsNode.StartAsync(new HhsSettings());
         await using var colleague = await HhsNode.StartAsync(new HhsSettings());
-        var team = await node.CreateCapabilitiesAsync(new Dictionary<string, string[]> { ["write"] = [] });
-        var notes = await node.CreateTextAsync(team.RequireAll("write"));
+        var team = await node.CapabilitiesAsync("team", new Dictionary<string, string[]> { ["write"] = [] });
+        var notes = await node.TextAsync("notes", authority: team.RequireAll("write"));
 
         await team.AddIdentityAsync(colleague.PublicKey);
         await team.GrantAsync(colleague.KeyId, "write");

@@ -9,7 +9,7 @@ public sealed class UndoSample
     public async Task A_change_is_reverted_and_a_version_restored()
     {
         await using var node = await HhsNode.StartAsync(new());
-        var notes = await node.CreateTextAsync();
+        var notes = await node.TextAsync("notes");
         await notes.InsertAsync(0, "Hello");
         var change = (await notes.Object.HistoryAsync())[0];
         await notes.InsertAsync(5, " world");

@@ -1,0 +1,64 @@
+using Akka.Actor;
+using Hhs.Actors.Objects;
+using Hhs.Model.Hashing;
+using Hhs.Model.Json;
+using Hhs.Model.Types;
+using Hhs.Model.Types.Authority;
+
+namespace Hhs.Actors.Node;
+
+/// <summary>Objects of a node by their ids: creating them without a name, listing, naming and deleting them.</summary>
+public sealed class NodeObjects
+{
+    private readonly HhsNode _node;
+    private readonly NodeLink _link;
+
+    internal NodeObjects(HhsNode node, NodeLink link) => (_node, _link) = (node, link);
+
+    /// <summary>Ids and entry counts of what is stored here.</summary>
+    public async Task<IReadOnlyList<(ContentHash Id, long Entries)>> ListAsync(CancellationToken cancel = default) =>
+        (await _link.AskAsync<ObjectsProtocol.Objects>(ObjectsProtocol.GetObjects.Instance, cancel: cancel).ConfigureAwait(false)).Stored;
+
+    /// <summary>Creates an empty object without a name.</summary>
+    /// <typeparam name="THandle">The handle of its type, such as <see cref="TextHandle"/>.</typeparam>
+    /// <param name="seed">Equal arguments make the same object on every node, except for a private one. With null, nobody can guess the id.</param>
+    /// <param name="isPrivate">Whether only its members read it.</param>
+    /// <param name="authority">Access rules, see <see cref="CapabilitiesHandle.Require"/>. With null, anybody who knows its id may do anything.</param>
+    /// <param name="cancel">Ends the wait.</param>
+    /// <exception cref="ArgumentException">That is no handle of a built-in type, or the type takes no authority.</exception>
+    public async Task<THandle> CreateAsync<THandle>(
+        string? seed = null, bool isPrivate = false, AuthorityRules? authority = null, CancellationToken cancel = default) where THandle : class
+    {
+        var type = TypeRegistry.BuiltIn.Describe(TypedHandles.TypeIdOf<THandle>())!;
+        var create = type.Create(new(seed ?? HhsNode.NewSeed(), null, _node.PublicKey, authority));
+        if (authority is not null && AuthorityRules.Read(create) is null) throw new ArgumentException($"{type.Title} takes no authority", nameof(authority));
+        var made = await CreateAsync(create, isPrivate, null, cancel).ConfigureAwait(false);
+        return await TypedHandles.OfAsync<THandle>(made, CancellationToken.None).ConfigureAwait(false);
+    }
+
+    /// <summary>Creates an object of any known type from its create payload. Equal payloads make the same object, except for a private one.</summary>
+    /// <param name="createPayload">The payload.</param>
+    /// <param name="isPrivate">Whether only its members read it.</param>
+    /// <param name="original">The TypeScript version to share it with, see <see cref="OriginalVersion"/>; null for that of the settings.</param>
+    /// <param name="cancel">Ends the wait.</param>
+    /// <exception cref="ArgumentException">No such version is known here.</exception>
+    /// <exception cref="HhsException">Objects of the type cannot be private: spaces, capability objects, those of the TypeScript version.</exception>
+    public Task<ObjectHandle> CreateAsync(Literal.Map createPayload, bool isPrivate = false, string? original = null, CancellationToken cancel = default) =>
+        _node.CreateAsync(
+            new ObjectsProtocol.Create(createPayload) { IsPrivate = isPrivate, Rules = original is null ? null : OriginalVersion.Find(original) }, cancel);
+
+    /// <summary>Looks no longer for an object that is followed and not here yet; one that is here stays.</summary>
+    public void Unfollow(ContentHash id) => _link.Node.Tell(new AwaitedActor.Forget(id));
+
+    /// <inheritdoc cref="HhsNode.NameAsync"/>
+    public Task NameAsync(ContentHash id, string name, CancellationToken cancel = default) => _node.NameAsync(id, name, cancel);
+
+    /// <inheritdoc cref="HhsNode.IdOfAsync"/>
+    public Task<ContentHash?> IdOfAsync(string name, CancellationToken cancel = default) => _node.IdOfAsync(name, cancel);
+
+    /// <inheritdoc cref="HhsNode.DropAsync"/>
+    public Task DropAsync(ContentHash id, CancellationToken cancel = default) => _node.DropAsync(id, cancel);
+
+    /// <inheritdoc cref="HhsNode.DropIfSyncedAsync"/>
+    public Task DropIfSyncedAsync(ContentHash id, CancellationToken cancel = default) => _node.DropIfSyncedAsync(id, cancel);
+}

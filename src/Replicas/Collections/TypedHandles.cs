@@ -1,0 +1,66 @@
+using Hhs.Actors.Collections;
+using Hhs.Actors.Objects;
+using Hhs.Model;
+using Hhs.Model.Json;
+using Hhs.Model.Types;
+using Hhs.Model.Types.Authority;
+using Hhs.Model.Types.Capabilities;
+using Hhs.Model.Types.Counter;
+using Hhs.Model.Types.GrowSet;
+using Hhs.Model.Types.Log;
+using Hhs.Model.Types.Record;
+using Hhs.Model.Types.Register;
+using Hhs.Model.Types.Sealed;
+using Hhs.Model.Types.Sequence;
+using Hhs.Model.Types.Set;
+using Hhs.Model.Types.Space;
+using Hhs.Model.Types.Text;
+
+namespace Hhs.Actors.Node;
+
+/// <summary>Handles of the built-in types, by their class and by an object's name.</summary>
+internal static class TypedHandles
+{
+    /// <exception cref="ArgumentException">The class is no handle of a built-in type.</exception>
+    public static string TypeIdOf<THandle>() => Kinds.TryGetValue(typeof(THandle), out var kind) ? kind.TypeId
+        : throw new ArgumentException($"{typeof(THandle).Name} is none of {string.Join(", ", Kinds.Keys.Select(handle => handle.Name))}");
+
+    public static async Task<THandle> OfAsync<THandle>(ObjectHandle handle, CancellationToken cancel)
+    {
+        if (typeof(THandle) != typeof(SpaceHandle) || handle.TypeId.Length == 0) return (THandle)Kinds[typeof(THandle)].Wrap(handle);
+        return (THandle)(object)new SpaceHandle(handle, await handle.AskAsync<SpaceCreate>(new SpaceMessages.GetCreate(), null, cancel).ConfigureAwait(false));
+    }
+
+    /// <summary>The object with a name, see <see cref="INamedObjects.OpenAsync"/>.</summary>
+    /// <exception cref="HhsException">It is of another type, or it is to be private and is open.</exception>
+    public static async Task<THandle> NamedAsync<THandle>(
+        INamedObjects objects, string name, Func<string, Literal.Map> create, bool isPrivate, AuthorityRules? authority, CancellationToken cancel)
+    {
+        var target = await objects.OpenAsync(name, seed => authority?.WriteTo(create(seed)) ?? create(seed), isPrivate, cancel).ConfigureAwait(false);
+        var found = target.Now.Object;
+        var (wanted, actual) = (TypeIdOf<THandle>(), found.TypeId);
+        bool isHere = actual.Length > 0;
+        // The type of a private object shows when this device is let in.
+        if (isHere && actual != SealedType.Id && TypeRegistry.BuiltIn.Describe(wanted) is { } type && TypeRegistry.BuiltIn.Describe(actual) != type)
+            throw new HhsException(new(RejectCode.InvalidOperation, $"'{name}' is a {Reject.Excerpt(actual)}, not {type.Title}: take another name"));
+        // A handle of its own, so that the changes of an object that is here begin now, whether it is new or was found.
+        var handle = new ObjectHandle(found.Host, found.Id) { TypeId = actual, Followed = isHere ? null : wanted };
+        if (isPrivate) handle = handle.OnlyPrivate();
+        if (isHere) await handle.CheckPrivateAsync(cancel).ConfigureAwait(false);
+        return await OfAsync<THandle>(handle, cancel).ConfigureAwait(false);
+    }
+
+    private static readonly Dictionary<Type, (string TypeId, Func<ObjectHandle, object> Wrap)> Kinds = new()
+    {
+        [typeof(CapabilitiesHandle)] = (CapabilityType.Ours.TypeId, handle => new CapabilitiesHandle(handle)),
+        [typeof(CounterHandle)] = (CounterType.Id, handle => new CounterHandle(handle)),
+        [typeof(GrowSetHandle)] = (GrowSetType.Id, handle => new GrowSetHandle(handle)),
+        [typeof(LogHandle)] = (LogType.Id, handle => new LogHandle(handle)),
+        [typeof(RecordHandle)] = (RecordType.Id, handle => new RecordHandle(handle)),
+        [typeof(RegisterHandle)] = (RegisterType.Id, handle => new RegisterHandle(handle)),
+        [typeof(SequenceHandle)] = (SequenceType.Id, handle => new SequenceHandle(handle)),
+        [typeof(SetHandle)] = (NativeSetType.Id, handle => new SetHandle(handle)),
+        [typeof(SpaceHandle)] = (SpaceType.Id, handle => new SpaceHandle(handle, null)),
+        [typeof(TextHandle)] = (TextType.Id, handle => new TextHandle(handle)),
+    };
+}
