@@ -23,6 +23,7 @@ internal static class CommandTable
         ["serve"] = new(() => ServeCommand.Make(Program.Served), StoreUse.Own, HelpGroup.Basics),
         ["share"] = new(ShareCommand.Make, StoreUse.Served, HelpGroup.Basics),
         ["join"] = new(() => JoinCommand.Make(Program.Served), StoreUse.Served, HelpGroup.Basics) { EndsItself = true },
+        ["sync"] = new(() => SyncCommand.Make(Program.Served), StoreUse.Served, HelpGroup.Basics) { EndsItself = true },
         ["list"] = new(ListCommand.Make, StoreUse.ServedOrCopy, HelpGroup.Basics),
         ["history"] = new(HistoryCommand.Make, StoreUse.ServedOrCopy, HelpGroup.Basics),
         ["log"] = new(LogCommand.Make, StoreUse.ServedOrCopy, HelpGroup.Basics),

@@ -131,7 +131,7 @@ internal static class HelpScreens
         Your data is in the folder ~/.hhs. For another folder, add --data DIR or set $HHS_DATA.
 
         Create a list and share it:
-          hhs create set shopping                  Create a list (a set of items) named shopping
+          hhs create set shopping                  Create a list named shopping. For a table: create map
           hhs add shopping milk bread              Add items, online or offline
           hhs remove shopping milk                 Remove an item
           hhs show shopping                        Show the items
@@ -143,8 +143,8 @@ internal static class HelpScreens
 
         Join it on another machine, or on this one in a second folder (--data bob):
           hhs join INVITATION --name shopping --data bob --until-synced
-                                                   Sync once. Repeat it to send and get changes, or leave
-                                                   out --until-synced to stay in sync until Ctrl-C
+                                                   Get a copy. Leave out --until-synced to stay in sync
+          hhs sync --data bob                      Send and get the changes of all your objects
           hhs list --data bob                      List what is there. Use show and add with --data bob, too
 
         Look at your data:

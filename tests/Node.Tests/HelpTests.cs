@@ -75,9 +75,9 @@ public sealed partial class HelpTests
         Assert.Contains("shopping", said["list"], StringComparison.Ordinal);
         Assert.Equal(said["show"], (await bob.HhsAsync("show", "shopping")).Output);
 
-        // The help says that joining again sends changes.
+        // The help says that syncing sends changes.
         await RunAsync(["add", "shopping", "eggs", "--data", "bob"]);
-        await RunAsync(examples.Single(words => words[0] == "join"));
+        await RunAsync(examples.Single(words => words[0] == "sync"));
         Assert.Contains("eggs", (await ann.HhsAsync("show", "shopping")).Output, StringComparison.Ordinal);
 
         async Task RunAsync(string[] words)
@@ -98,7 +98,7 @@ public sealed partial class HelpTests
                 _ => word,
             }),
             .. words.Contains("--data") ? [] : (string[])["--data", ann.Path],
-            .. words[0] == "join" ? ["--timeout", $"{Hang.Wait.TotalSeconds}"] : (string[])[],
+            .. words[0] is "join" or "sync" ? ["--timeout", $"{Hang.Wait.TotalSeconds}"] : (string[])[],
         ];
     }
 

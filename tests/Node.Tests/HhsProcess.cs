@@ -127,7 +127,7 @@ internal sealed class DataFolder : IDisposable
     /// <summary>Runs a command to its end: in this process, but for those that go on until they are stopped. Peers have as long as it takes, unless the test says otherwise.</summary>
     public Task<HhsProcess.Outcome> HhsAsync(params string[] arguments)
     {
-        string[] patience = arguments[0] == "join" && !arguments.Contains("--timeout") ? ["--timeout", $"{Hang.Wait.TotalSeconds}"] : [];
+        string[] patience = arguments[0] is "join" or "sync" && !arguments.Contains("--timeout") ? ["--timeout", $"{Hang.Wait.TotalSeconds}"] : [];
         return arguments is ["demo" or "relay" or "serve" or "tracker", ..] ? HhsProcess.RunAsync([.. arguments, "--data", Path]) : InProcess.RunAsync([.. arguments, .. patience, "--data", Path]);
     }
 

@@ -27,7 +27,7 @@ internal sealed partial class Terminal : IAsyncDisposable
         _shell = Process.Start(start)!;
         // Peers have as long as it takes, so that a slow machine fails no page.
         _shell.StandardInput.WriteLine($$"""
-            hhs() { if [[ $1 == join && $* != *--timeout* ]]; then command hhs "$@" --timeout {{Hang.Wait.TotalSeconds}}; else command hhs "$@"; fi; }
+            hhs() { if [[ ($1 == join || $1 == sync) && $* != *--timeout* ]]; then command hhs "$@" --timeout {{Hang.Wait.TotalSeconds}}; else command hhs "$@"; fi; }
             """);
     }
 

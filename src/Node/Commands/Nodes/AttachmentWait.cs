@@ -7,7 +7,7 @@ using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Nodes;
 
-/// <summary>The wait of <c>hhs join --until-synced</c> for attachments: those that come by rule, and those that peers lack.</summary>
+/// <summary>The wait of <c>hhs sync</c> for attachments: those that come by rule, and those that peers lack.</summary>
 internal static class AttachmentWait
 {
     /// <summary>Waits for as long as bytes move, since a large file can take hours. Answers what is left.</summary>
@@ -38,7 +38,7 @@ internal static class AttachmentWait
     }
 
     /// <summary>Says what is left.</summary>
-    public static void Warn(Report report, AttachmentsOwed owed)
+    public static void Warn(AttachmentsOwed owed, Action<string> warn)
     {
         Say(Missing(owed), "did not come from any connected peer: repeat the command when the sender is online");
         Say(owed.WithoutRoom, "did not come for lack of room here: free some of the disk, or use 'hhs fetch'");
@@ -48,7 +48,7 @@ internal static class AttachmentWait
 
         void Say(int count, string what)
         {
-            if (count > 0) Failure.Warn(Console.Error, report.Json, $"{NamedFiles.Count(count)} {what}");
+            if (count > 0) warn($"{NamedFiles.Count(count)} {what}");
         }
     }
 

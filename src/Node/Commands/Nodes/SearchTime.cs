@@ -1,10 +1,13 @@
 using System.Diagnostics;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
+using Hhs.Model.Hashing;
+using Hhs.Node.Output;
+using Hhs.Protocols.Relay;
 
 namespace Hhs.Node.Commands.Nodes;
 
-/// <summary>The time in which peers are to give an object.</summary>
+/// <summary>The time in which peers are to give an object, and the reason when none does.</summary>
 /// <remarks>
 /// It starts when one is connected, or all who were named have failed: while they are still dialled, nobody can say that they are not there or have not
 /// got it, however slow the machine or the way to them.
@@ -22,6 +25,22 @@ internal sealed class SearchTime(HhsNode node, HhsSettings settings, PeerTrouble
         WasConnected |= (await node.PeersAsync()).Count > 0;
         if (WasConnected || trouble.IsHeardOf(settings.Peers, settings.Trackers) || _dialling.Elapsed > LongestDial(settings)) _searching.Start();
         return _searching.Elapsed >= settings.Objects.FetchTimeout;
+    }
+
+    public void ThrowIfHopeless()
+    {
+        if (trouble.Store is { } store) throw new CommandException(ExitCode.Store, store);
+        if (trouble.Hopeless(settings.Peers) is { } why) throw new CommandException(ExitCode.Network, why);
+    }
+
+    public CommandException NobodyGave(ContentHash id)
+    {
+        if (trouble.NoRoomFor(id) is { } full)
+            return CommandException.NotFound($"no connected peer has object {id}, and the relay has no room for it: {full.Refused.Limit.Reason()}");
+        if (WasConnected || trouble.Declined)
+            return CommandException.NotFound($"no connected peer has object {id}: check the id, or ask its sender to run 'hhs serve'");
+        string reason = trouble.Any is { } why ? $": {why}" : "";
+        return new(ExitCode.Network, $"no peer could be reached within {settings.Objects.FetchTimeout.TotalSeconds:0} s{reason}");
     }
 
     /// <summary>How long it can take in all.</summary>

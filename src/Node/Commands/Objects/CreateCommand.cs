@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Hhs.Model.Types;
+using Hhs.Model.Types.Record;
 using Hhs.Node.Commands.Spaces;
 
 namespace Hhs.Node.Commands.Objects;
@@ -9,7 +10,9 @@ internal static class CreateCommand
 {
     public static Command Make()
     {
-        var create = new Command("create", "Create an object: a set, list, text, record, counter or another type");
+        var create = new Command("create", "Create an object: a map, set, list, text, record, counter or another type");
+        var map = new Command("map", "Create a map: rows by key, as a record stores them. Write with 'hhs set NAME KEY COLUMN VALUE' or 'hhs import'");
+        create.Subcommands.Add(CreateOptions.Of(map, _ => made => made.Governed(RecordPayloads.Create(made.Seed))));
         foreach (var type in Kinds.Types.Descriptions)
         {
             var command = type.ShortName switch

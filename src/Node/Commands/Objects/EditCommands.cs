@@ -84,7 +84,7 @@ internal static class EditCommands
             case (RecordType.Id, _): throw CommandException.BadInput("write hhs set RECORD FIELD --file FILE, or hhs set MAP KEY COLUMN --file FILE");
             default: throw Kinds.Wrong(handle, "set", "register or record");
         }
-        var fields = await NamedFields.AroundAsync(handle, place[0], place.ElementAtOrDefault(1), beginsMap: place.Length == 2);
+        var fields = await NamedFields.AroundAsync(handle, place[0], place.ElementAtOrDefault(1));
         string name = place is [var key, var column] ? fields.Cell(key, column) : place[0];
         _ = fields.ItemFor(name, "");
         return async files => (await fields.SetAsync(handle, name, files[0]), $"set {name}: {Values.Text(files[0])}");

@@ -36,16 +36,15 @@ internal sealed class NamedFields
     /// <summary>Looks at as much of a record as it takes to set one field, item or cell.</summary>
     /// <param name="record">The record.</param>
     /// <param name="name">What was typed for the field, or for the key of the row.</param>
-    /// <param name="column">The column; null where none was typed.</param>
-    /// <param name="beginsMap">Whether an empty record is taken for a map.</param>
-    public static async Task<NamedFields> AroundAsync(ObjectHandle record, string name, string? column, bool beginsMap = false)
+    /// <param name="column">The column; null where none was typed. With one, an empty record is taken for a map.</param>
+    public static async Task<NamedFields> AroundAsync(ObjectHandle record, string name, string? column)
     {
         var (key, property) = StoredItem.Of(name);
         var sample = await OfAsync(record, await record.AskAsync<IReadOnlyList<RecordField>>(new MapMessages.Sample([name, key ?? name])));
         string sought = column?.Replace('/', '-') ?? property;
         // A column that the first rows lack can have its numbers further down.
         var all = sample.ValuesOf(sought).Any() ? sample : await OfAsync(record);
-        return beginsMap && all is { _fields.Count: 0, _part: null } ? new([], [], null, hadItems: true) : all;
+        return column is not null && all is { _fields.Count: 0, _part: null } ? new([], [], null, hadItems: true) : all;
     }
 
     private static async Task<NamedFields> OfAsync(ObjectHandle record, IReadOnlyList<RecordField> fields)

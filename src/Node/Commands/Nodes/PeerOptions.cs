@@ -1,0 +1,60 @@
+using System.CommandLine;
+using Hhs.Actors.LocalDiscovery;
+using Hhs.Actors.Node;
+using Hhs.Actors.Settings;
+using Hhs.Model.Identity;
+using Hhs.Protocols.Invitation;
+
+namespace Hhs.Node.Commands.Nodes;
+
+/// <summary>Options of <c>hhs join</c> and <c>hhs sync</c>: which peers are asked, and for how long.</summary>
+internal sealed class PeerOptions
+{
+    private readonly Option<string[]> _peer = new("--peer")
+    {
+        Description = "A peer that may have it; repeat for more. Default: the peers that it came from",
+        HelpName = "KEYID@ws://HOST:PORT", DefaultValueFactory = _ => [],
+    };
+    private readonly Option<string[]> _tracker = Trackers.Option();
+    private readonly Option<int?> _timeout = new("--timeout")
+    {
+        Description = "Seconds to find an object and to sync it. They count once a peer is connected or all have failed. Default: hhs.objects.fetch-timeout",
+        HelpName = "S", CustomParser = Numbers.Optional("--timeout", "30", 1, JoinCommand.TimeoutSecondsMax),
+    };
+    private readonly Option<bool> _noLan = new("--no-lan") { Description = "Do not look for the inviting device on this network (local discovery)" };
+    private readonly TlsOptions _tls;
+
+    public PeerOptions(Command command)
+    {
+        foreach (var option in (Option[])[_peer, _tracker, _timeout, _noLan]) command.Options.Add(option);
+        _tls = new(command, listens: false);
+    }
+
+    /// <summary>The settings of the command's node, and the keys that it looks for on the local network.</summary>
+    /// <param name="parsed">The command line.</param>
+    /// <param name="settings">Those of the configuration.</param>
+    /// <param name="invitation">An invitation that was typed.</param>
+    /// <param name="kept">Reads from whom the object came. They are asked where nobody is named.</param>
+    public (HhsSettings Settings, KeyId[] Inviters) Read(ParseResult parsed, HhsSettings settings, ObjectInvitation? invitation, Func<ObjectInvitation?> kept)
+    {
+        settings = _tls.ApplyTo(settings, parsed) with
+        {
+            Listen = [],
+            Peers = [.. settings.Peers, .. Peers.Parse(parsed.GetValue(_peer)!)],
+            Trackers = [.. settings.Trackers, .. Trackers.Parse(parsed.GetValue(_tracker)!)],
+        };
+        var from = invitation ?? (settings.Peers.Count + settings.Trackers.Count > 0 ? null : kept());
+        if (from is not null)
+        {
+            settings = settings with
+            {
+                Peers = [.. settings.Peers, .. ObjectInvitations.PeersOf(from).Except(settings.Peers)],
+                Trackers = [.. settings.Trackers, .. Invitations.TrackersOf(from).Except(settings.Trackers)],
+            };
+        }
+        if (parsed.GetValue(_noLan) || LanSwitch.IsOff) settings = settings with { Lan = false, IsNeverOnLan = true };
+        if (parsed.GetValue(_timeout) is { } seconds)
+            settings = settings with { Objects = settings.Objects with { FetchTimeout = TimeSpan.FromSeconds(seconds) } };
+        return (settings, settings.IsNeverOnLan ? [] : [.. (from?.Peers ?? []).Select(peer => new KeyId(peer.KeyId))]);
+    }
+}
