@@ -52,7 +52,7 @@ public static class HhsServiceCollectionExtensions
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IExceptionHandler, RefusalHandler>());
         services.TryAddSingleton<HostedNode>();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IHostedService, HostedNode>(provider => provider.GetRequiredService<HostedNode>()));
-        services.TryAddSingleton<INamedObjects>(provider => new NamedObjects(provider.GetRequiredService<HostedNode>().NodeAsync));
+        services.TryAddSingleton<INamedObjects>(provider => provider.GetRequiredService<HostedNode>());
         // A constructor cannot wait otherwise. The container disposes of what it gives out, and the node is to end last.
         services.TryAddSingleton(provider => provider.GetRequiredService<HostedNode>().NodeAsync(CancellationToken.None).GetAwaiter().GetResult().Borrow());
         services.TryAddSingleton(provider => provider.GetRequiredService<HhsNode>().Attachments);

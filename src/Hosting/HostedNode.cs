@@ -1,8 +1,11 @@
 using Akka.Actor;
 using Akka.Actor.Setup;
 using Akka.Hosting;
+using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
+using Hhs.Model.Json;
+using Hhs.Protocols.Invitation;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -12,7 +15,7 @@ namespace Hhs.Hosting;
 
 /// <summary>The host's node. It starts before the host's other services, or with the first that needs it, and ends after them.</summary>
 internal sealed partial class HostedNode(IServiceProvider services, IOptions<HhsOptions> options, ILoggerFactory loggers)
-    : IHostedLifecycleService, IAsyncDisposable, IDisposable
+    : INamedObjects, IHostedLifecycleService, IAsyncDisposable, IDisposable
 {
     private readonly ILogger _log = loggers.CreateLogger<HostedNode>();
     private readonly Lock _lock = new();
@@ -31,6 +34,16 @@ internal sealed partial class HostedNode(IServiceProvider services, IOptions<Hhs
         }
         return _node.WaitAsync(cancel);
     }
+
+    // Collections are injected before the node runs.
+    public async Task<NamedTarget> OpenAsync(string name, Func<string, Literal.Map> create, bool isPrivate, CancellationToken cancel) =>
+        await (await NodeAsync(cancel).ConfigureAwait(false)).Device.OpenAsync(name, create, isPrivate, cancel).ConfigureAwait(false);
+
+    public async Task<ObjectHandle> JoinAsync(ObjectInvitation invitation, string? name, string? part, CancellationToken cancel) =>
+        await (await NodeAsync(cancel).ConfigureAwait(false)).Device.JoinAsync(invitation, name, part, cancel).ConfigureAwait(false);
+
+    public async Task JoinWithItemsAsync(ObjectInvitation invitation, string name, CancellationToken cancel) =>
+        await (await NodeAsync(cancel).ConfigureAwait(false)).Device.JoinWithItemsAsync(invitation, name, cancel).ConfigureAwait(false);
 
     /// <summary>Why the node had better be given no work for the moment; null if it is ready.</summary>
     public async Task<string?> WhyNotReadyAsync(CancellationToken cancel) => _node is not { IsCompletedSuccessfully: true } running

@@ -4,7 +4,7 @@ using Hhs.Model.Json;
 namespace Hhs.Peer;
 
 // Files in items. Source: docs/attachments.md.
-internal sealed partial class LoopPeer : IAttachmentHost
+internal sealed partial class LoopPeer
 {
     /// <summary>Adds attachments. Call it outside <see cref="InOneGoAsync{T}(Func{Task{T}})"/>, which would keep all pieces for one commit.</summary>
     public AttachmentWriter AttachmentWriter => field ??= new(this, _objects.Random);

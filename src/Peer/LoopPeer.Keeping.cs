@@ -1,5 +1,5 @@
 using Hhs.Actors.Attachments;
-using Hhs.Actors.Node;
+using Hhs.Actors.LocalDevice;
 using Hhs.Model.Hashing;
 using Hhs.Peer.Store;
 
@@ -9,27 +9,29 @@ namespace Hhs.Peer;
 internal sealed partial class LoopPeer
 {
     /// <summary>The keeper of attachments.</summary>
-    public AttachmentKeeper Kept { get; }
+    public AttachmentKeeper Kept => Device.Kept;
 
-    private AttachmentKeeper BeginToKeep(PeerEnvironment environment)
+    private Device NewDevice(PeerEnvironment environment)
     {
         void Note(Exception failure) => Noted?.Invoke($"attachments are seen to later: {failure.Message}");
         void Post(Action work) => Loop.Post(work);
-        var kept = new AttachmentKeeper(new(Journal, Identity, Types, this, AttachmentPeers, environment.Time, Post, DropAttachmentAsync, Note)
+        return new(this, new(Journal, Identity, Types, this, AttachmentPeers, environment.Time, Post, DeleteAsync, Note)
         {
             Settings = environment.Attachments,
             FreeBytes = environment.FreeBytes,
             Rank = environment.Rank,
             IsStepped = environment.IsStepped,
             IsShared = environment.IsStoreShared,
-        });
-        if (environment.IsAlone) return kept;
-        _objects.MayName += kept.Notice;
-        _objects.Refused += _ => kept.Refused();
-        _objects.RefusedPieces += kept.Refused;
+        }, isInOrder: true);
+    }
+
+    private void BeginToKeep()
+    {
+        _objects.MayName += Kept.Notice;
+        _objects.Refused += _ => Kept.Refused();
+        _objects.RefusedPieces += Kept.Refused;
         if (Journal is FileJournal file) file.CutOff += id => Loop.Post(() => OnCutOff(id));
-        kept.Begin();
-        return kept;
+        Kept.Begin();
     }
 
     private void OnCutOff(ContentHash id)
@@ -38,10 +40,4 @@ internal sealed partial class LoopPeer
         foreach (var session in Sessions.ToArray()) if (session.Has(id.ToString())) session.Reopen(id.ToString());
         Kept.LostPieces();
     }
-
-    private Task DropAttachmentAsync(ContentHash id) => Loop.DoAsync(() =>
-    {
-        if (_objects.DropAnyway(id) is { } why) throw new HhsException(why);
-        _connections.Offer(id);   // it is not here any more: sessions leave it
-    });
 }

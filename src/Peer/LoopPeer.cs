@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Journal;
+using Hhs.Actors.LocalDevice;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
@@ -26,7 +27,6 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
     private readonly LoopObjects _objects;
     private readonly Connections _connections;
     private readonly LoopBlindRelays _doors;
-    private readonly bool _isStepped;
     private readonly TimeSpan? _answerAfter;
     private readonly AsyncLocal<CallWrites?> _call = new();   // of the call whose work is running
 
@@ -48,30 +48,25 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
         _doors = new(Loop, Identity, _objects, _connections, connect, () => PeersChanged?.Invoke());
         Names = new(this);
         AttachmentPeers = new LoopTransfers(this, _connections, environment.Time);
-        Kept = BeginToKeep(environment);
-        if (!environment.IsAlone)
-        {
-            Names.DialKept();
-            Names.ComeInKept();
-            Loop.Post(_objects.OpenOwed);
-        }
+        _answerAfter = environment.AnswerAfter;
+        Device = NewDevice(environment);
+        if (!environment.IsAlone) BeginToKeep();
         _objects.Refused += why => _connections.Rest(why);
-        Keeper = new(new(this), failure => Noted?.Invoke($"the list of your private objects is not complete, and is tried again: {failure.Message}"));
-        Owed = new(this, this, new(this, Keeper.Home, environment.Time) { IsInOrder = true }, environment.Time);
-        if (environment is { IsAlone: false, IsStepped: false })
-        {
-            Keeper.Begin();
-            Owed.Begin(failure => Noted?.Invoke($"maintenance has failed, and is tried again: {failure.Message}"));
-        }
-        (_isStepped, _answerAfter) = (environment.IsStepped, environment.AnswerAfter);
+        if (environment.IsAlone) return;
+        Names.DialKept();
+        Loop.Post(_objects.OpenOwed);
+        if (!environment.IsStepped) Device.Begin(isOnline: true, _closed.Token);
     }
+
+    /// <summary>Names, joins and background work.</summary>
+    public Device Device { get; }
 
     public EventLoop Loop { get; }
 
     public IJournal Journal { get; }
 
     /// <summary>Upkeep of private objects that are not open, and the ends of links.</summary>
-    public KeyMaintenance Owed { get; }
+    public KeyMaintenance Owed => Device.Owed;
 
     /// <summary>The types that it knows.</summary>
     public TypeRegistry Types { get; }
@@ -79,7 +74,7 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
     /// <summary>Transfers of attachments with its peers.</summary>
     public IAttachmentPeers AttachmentPeers { get; }
 
-    /// <summary>Objects by name, and by invitations.</summary>
+    /// <summary>A page's rules for names, and the peers that it keeps.</summary>
     public LoopNames Names { get; }
 
     /// <summary>The version that each page wrote last in a text or list, by the page's name, the latest at the end.</summary>
@@ -209,39 +204,8 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
         _connections.Offer(id);
     });
 
-    /// <summary>Deletes an object from this peer, as a node does: see docs/deleting.md.</summary>
-    /// <exception cref="HhsException">Another object here is judged by it, or the store cannot be written.</exception>
-    public async Task DropAsync(ContentHash id)
-    {
-        Reject? why = null;
-        bool isPrivate = PrivateObjects.Is(Journal, id);
-        await Loop.DoAsync(() =>
-        {
-            var names = new LocalNames(Journal);
-            if ((why = _objects.Drop(id)) is not null) return;
-            foreach (var (name, _) in names.All.Where(name => name.Id == id)) names.Take(name);
-            _objects.Audiences.ForgetInviters(id);
-            new Inviters(Journal).Forget(id);
-            new PendingAccessInvitations(Journal, Identity).Forget(id);
-            _objects.Audiences.Set(id, null);
-            _connections.Offer(id);   // it is not here any more: sessions leave it
-        }).ConfigureAwait(false);
-        if (why is { } refused) throw new HhsException(refused);
-        if (isPrivate) await Keeper.LeaveAsync(id).ConfigureAwait(false);
-    }
-
-    /// <summary>The same, if connected peers show all its changes and attachments now.</summary>
-    /// <exception cref="HhsException">This may be the last copy of something.</exception>
-    public async Task DropIfSyncedAsync(ContentHash id)
-    {
-        bool isHere = Journal.Contains(id, id) || new StoredPart(Journal, id).Head is not null;
-        if (isHere && await LastCopy.LossAsync(new(this, id), Kept, isConnected: Sessions.Count > 0, default).ConfigureAwait(false) is { } loss)
-            throw new HhsException(new(RejectCode.InvalidOperation, loss));
-        await DropAsync(id).ConfigureAwait(false);
-    }
-
-    /// <summary>Remembers by whose invitation an object was joined.</summary>
-    public Task KeepInvitersAsync(ContentHash id, IReadOnlyCollection<KeyId> peers) => Loop.DoAsync(() => _objects.Audiences.KeepInviters(id, peers));
+    /// <inheritdoc/>
+    public Task DropAsync(ContentHash id) => Device.DropAsync(id);
 
     /// <summary>Does something on the event loop, and answers when all is stored that it has written or seen.</summary>
     /// <remarks>
@@ -282,7 +246,7 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
     }
 
     /// <inheritdoc/>
-    public Task<string> InviteAsync(ContentHash id, SecretKey? link, CancellationToken cancel) => Names.InviteAsync(new(this, id), link);
+    public Task<string> InviteAsync(ContentHash id, SecretKey? link, CancellationToken cancel) => Device.InviteAsync(id, link, cancel);
 
     /// <inheritdoc/>
     public IOwnNotes Notes => Owed.Notes;
@@ -326,9 +290,7 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _closed.Cancel();
-        Kept.End();
-        await Owed.EndAsync().ConfigureAwait(false);
-        if (!_isStepped) await Keeper.EndAsync().ConfigureAwait(false);
+        await Device.EndAsync().ConfigureAwait(false);
         if (!_objects.AreAlone) SetOnline(false);
         Loop.Post(() =>
         {

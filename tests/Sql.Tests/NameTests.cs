@@ -53,7 +53,7 @@ public sealed class NameTests(Databases databases) : IClassFixture<Databases>, I
         await using var stranger = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
         var foreign = await stranger.CreateSpaceAsync(new SpaceOptions { Seed = "theatre", Creators = [stranger.PublicKey, _node.PublicKey] });
         await foreign.AddRecordAsync("seats");
-        await (await _node.JoinAsync(await NamedObjects.InviteAsync(stranger, foreign.Id, null, default))).WhenSyncedAsync();
+        await (await _node.JoinAsync(await stranger.Device.InviteAsync(foreign.Id, null, default))).WhenSyncedAsync();
         var (file, tags) = (databases.New("sqlite").Target, await _node.CreateSetAsync());
         foreach (string name in (string[])["theatre", "theatre_seats", "tags", foreign.Id.ToString(), tags.Id.ToString()])
             await RefusedAsync("NameAsync", () => _node.TablesAsync(file, [name]));

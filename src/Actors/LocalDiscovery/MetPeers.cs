@@ -23,12 +23,6 @@ internal sealed class MetPeers(IJournal journal)
         if (all.Length > before.Count) journal.PutSetting(StoreKeys.Met + id, all.Take(KeysMax).SelectMany(key => key.Hash.ToBytes()).ToArray());
     }
 
-    /// <summary>Forgets who took part in an object.</summary>
-    public void Forget(ContentHash id)
-    {
-        if (journal.TryGetSetting(StoreKeys.Met + id, out _)) journal.PutSetting(StoreKeys.Met + id, null);
-    }
-
     private List<KeyId> Met(ContentHash id)
     {
         var met = new List<KeyId>();

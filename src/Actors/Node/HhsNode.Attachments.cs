@@ -5,7 +5,7 @@ using Hhs.Model.Json;
 namespace Hhs.Actors.Node;
 
 // Files in items. Source: docs/attachments.md.
-public sealed partial class HhsNode : IAttachmentHost
+public sealed partial class HhsNode
 {
     /// <summary>Adds and reads photos, PDFs and other files that items refer to.</summary>
     public AttachmentStore Attachments => field ??= new(this);

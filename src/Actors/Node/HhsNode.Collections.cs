@@ -25,7 +25,7 @@ public sealed partial class HhsNode
     public async Task<IReplicatedMap<T>> MapAsync<T>(string name, bool isPrivate, JsonTypeInfo<T>? type = null, CancellationToken cancel = default)
         where T : notnull
     {
-        var map = new ReplicatedMap<T>(name, _named, new(type), isPrivate);
+        var map = new ReplicatedMap<T>(name, Device, new(type), isPrivate);
         await ReadyAsync(map.GetAsync("", cancel)).ConfigureAwait(false);
         return map;
     }
@@ -40,7 +40,7 @@ public sealed partial class HhsNode
     public async Task<IReplicatedList<T>> ListAsync<T>(string name, bool isPrivate, JsonTypeInfo<T>? type = null, CancellationToken cancel = default)
         where T : notnull
     {
-        var list = new ReplicatedList<T>(name, _named, new(type), isPrivate);
+        var list = new ReplicatedList<T>(name, Device, new(type), isPrivate);
         await ReadyAsync(list.Items.GetAsync("", cancel)).ConfigureAwait(false);
         return list;
     }
@@ -55,7 +55,7 @@ public sealed partial class HhsNode
     public async Task<IReplicatedLog<T>> LogAsync<T>(string name, bool isPrivate, JsonTypeInfo<T>? type = null, CancellationToken cancel = default)
         where T : notnull
     {
-        var log = new ReplicatedLog<T>(name, _named, new(type), isPrivate);
+        var log = new ReplicatedLog<T>(name, Device, new(type), isPrivate);
         await ReadyAsync(log.CountAsync(cancel)).ConfigureAwait(false);
         return log;
     }
@@ -69,17 +69,13 @@ public sealed partial class HhsNode
     /// <exception cref="HhsException">The name, or that of a member, belongs to another type; or a map's items have a <c>[Counter]</c>.</exception>
     public async Task<IReplicatedSpace<T>> SpaceAsync<T>(string name, JsonSerializerContext? types = null, CancellationToken cancel = default) where T : class
     {
-        var space = new ReplicatedSpace<T>(name, _named, _ => Task.FromResult(PublicKey), new(types));
+        var space = new ReplicatedSpace<T>(name, Device, _ => Task.FromResult(PublicKey), new(types));
         await space.OpenAsync(cancel).ConfigureAwait(false);
         return space;
     }
 
     /// <summary>Whether several nodes have one store.</summary>
     internal bool IsShared => _settings.Singletons.IsShared;
-
-    // Any of several nodes can be the first that is asked for a name, and two at once.
-    internal async Task<string> SeedOfAsync(string name, CancellationToken cancel) =>
-        IsShared ? (await _link.AskAsync<NodeProtocol.Seed>(new NodeProtocol.GetSeed(name), null, cancel).ConfigureAwait(false)).Text : NewSeed();
 
     /// <summary>The trackers that the node was started with.</summary>
     internal IReadOnlyList<TrackerAddress> Trackers => _settings.Trackers;

@@ -1,6 +1,6 @@
-using Akka.Event;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Journal;
+using Hhs.Actors.LocalDevice;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Settings;
 using Hhs.Model.Hashing;
@@ -13,10 +13,9 @@ public sealed partial class HhsNode
 {
     private readonly Lock _keeperTurn = new();
     private Task _lastTurn = Task.CompletedTask;
-    private AttachmentKeeper? _kept;
 
     /// <summary>The keeper of attachments: one for all who share the node.</summary>
-    internal AttachmentKeeper Kept => _link.Facade!._kept!;
+    internal AttachmentKeeper Kept => Device.Kept;
 
     // The nodes of a cluster have one store, so they must not differ by which of them listen.
     internal static CopyRank RankBy(HhsSettings settings)
@@ -25,10 +24,16 @@ public sealed partial class HhsNode
         return settings.Listen.Count + settings.Via.Count > 0 || settings.Singletons.IsShared ? CopyRank.Listening : CopyRank.Dialling;
     }
 
-    private void BeginToKeep()
+    private Task LastKeeperTurn
+    {
+        get { lock (_keeperTurn) return _lastTurn; }
+    }
+
+    private Device NewDevice()
     {
         Task Drop(ContentHash id) => _link.AskAsync<ObjectsProtocol.Dropped>(new ObjectsProtocol.Drop(id));
-        _kept = new(new(Journal, Identity, _settings.TypesWithRules, _link, AttachmentPeers, _settings.Clock, PostToKeeper, Drop, NoteOfKeeper)
+        void Note(Exception failure) => ((IDeviceHost)this).Note("attachments are seen to later", failure);
+        return new(this, new(Journal, Identity, _settings.TypesWithRules, _link, AttachmentPeers, _settings.Clock, PostToKeeper, Drop, Note)
         {
             Settings = _settings.Attachments,
             FreeBytes = () => (Journal as SqliteJournal)?.FreeBytes,
@@ -36,26 +41,17 @@ public sealed partial class HhsNode
             PassOn = _ready.News.PassOn,
             IsShared = _settings.Journal.IsShared || _settings.Singletons.IsShared,
         });
-        _link.WhenStopped.Register(_kept.End);
-        _ready.Joins.Sought += _kept.Sought;
-        if (!_settings.IsOffline) _ready.News.GoTo(_kept);
+    }
+
+    private void BeginToKeep()
+    {
+        _link.WhenStopped.Register(Kept.End);
+        _ready.Joins.Sought += Kept.Sought;
+        if (!_settings.IsOffline) _ready.News.GoTo(Kept);
     }
 
     private void PostToKeeper(Action work)
     {
         lock (_keeperTurn) _lastTurn = _lastTurn.ContinueWith(_ => work(), CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
-    }
-
-    // The store is closed next.
-    private Task EndKeepingAsync()
-    {
-        Kept.End();
-        lock (_keeperTurn) return _lastTurn;
-    }
-
-    private void NoteOfKeeper(Exception failure)
-    {
-        if (failure is HhsException or JournalException or ObjectDisposedException) System.Log.Info("Attachments are seen to later: {0}", failure.Message);
-        else System.Log.Error(failure, "Attachments are seen to later");
     }
 }

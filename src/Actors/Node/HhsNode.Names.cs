@@ -13,7 +13,7 @@ public sealed partial class HhsNode
     /// <param name="cancel">Ends the wait.</param>
     /// <exception cref="HhsException">That cannot be a name, or another object has it.</exception>
     /// <exception cref="ObjectNotHereException">The object is not here: wait for a followed one with <see cref="ObjectHandle.WhenHereAsync"/>.</exception>
-    public Task NameAsync(ContentHash id, string name, CancellationToken cancel = default) => _named.GiveAsync(name, new(_link, id), cancel);
+    public Task NameAsync(ContentHash id, string name, CancellationToken cancel = default) => Device.GiveAsync(name, new(_link, id), cancel);
 
     /// <summary>The id of the object that has a name at this node; null if none has it.</summary>
     /// <param name="name">The name.</param>

@@ -34,55 +34,55 @@ public sealed partial class HhsNode
     /// <param name="cancel">Ends the wait.</param>
     /// <exception cref="HhsException">The name is that of another type of object, or of an open one where you ask for a private one.</exception>
     public Task<TextHandle> TextAsync(string name, bool isPrivate = false, AuthorityRules? authority = null, CancellationToken cancel = default) =>
-        TypedHandles.NamedAsync<TextHandle>(_named, name, TextPayloads.Create, isPrivate, authority, cancel);
+        TypedHandles.NamedAsync<TextHandle>(Device, name, TextPayloads.Create, isPrivate, authority, cancel);
 
     /// <summary>The sequence with a name: a list of JSON values.</summary>
     /// <inheritdoc cref="TextAsync"/>
     public Task<SequenceHandle> SequenceAsync(string name, bool isPrivate = false, AuthorityRules? authority = null, CancellationToken cancel = default) =>
-        TypedHandles.NamedAsync<SequenceHandle>(_named, name, SequencePayloads.Create, isPrivate, authority, cancel);
+        TypedHandles.NamedAsync<SequenceHandle>(Device, name, SequencePayloads.Create, isPrivate, authority, cancel);
 
     /// <summary>The log of JSON values with a name.</summary>
     /// <inheritdoc cref="TextAsync"/>
     public Task<LogHandle> LogAsync(string name, bool isPrivate = false, AuthorityRules? authority = null, CancellationToken cancel = default) =>
-        TypedHandles.NamedAsync<LogHandle>(_named, name, LogPayloads.Create, isPrivate, authority, cancel);
+        TypedHandles.NamedAsync<LogHandle>(Device, name, LogPayloads.Create, isPrivate, authority, cancel);
 
     /// <summary>The counter with a name. A new one begins at <paramref name="initial"/>.</summary>
     /// <inheritdoc cref="TextAsync"/>
     public Task<CounterHandle> CounterAsync(
         string name, long initial = 0, bool isPrivate = false, AuthorityRules? authority = null, CancellationToken cancel = default) =>
-        TypedHandles.NamedAsync<CounterHandle>(_named, name, seed => CounterPayloads.Create(seed, initial), isPrivate, authority, cancel);
+        TypedHandles.NamedAsync<CounterHandle>(Device, name, seed => CounterPayloads.Create(seed, initial), isPrivate, authority, cancel);
 
     /// <summary>The register with a name. A new one has the value <paramref name="initial"/>, or none.</summary>
     /// <inheritdoc cref="TextAsync"/>
     public Task<RegisterHandle> RegisterAsync(
         string name, Literal? initial = null, bool isPrivate = false, AuthorityRules? authority = null, CancellationToken cancel = default) =>
-        TypedHandles.NamedAsync<RegisterHandle>(_named, name, seed => RegisterPayloads.Create(seed, initial), isPrivate, authority, cancel);
+        TypedHandles.NamedAsync<RegisterHandle>(Device, name, seed => RegisterPayloads.Create(seed, initial), isPrivate, authority, cancel);
 
     /// <summary>The grow-only set with a name. A new one has the elements <paramref name="initial"/>.</summary>
     /// <inheritdoc cref="TextAsync"/>
     public Task<GrowSetHandle> GrowSetAsync(
         string name, IReadOnlyList<Literal>? initial = null, bool isPrivate = false, AuthorityRules? authority = null, CancellationToken cancel = default) =>
-        TypedHandles.NamedAsync<GrowSetHandle>(_named, name, seed => GrowSetPayloads.Create(seed, [.. initial ?? []]), isPrivate, authority, cancel);
+        TypedHandles.NamedAsync<GrowSetHandle>(Device, name, seed => GrowSetPayloads.Create(seed, [.. initial ?? []]), isPrivate, authority, cancel);
 
     /// <summary>The record with a name. A <paramref name="schema"/> refuses other fields than its own, except with <paramref name="isOpen"/>.</summary>
     /// <inheritdoc cref="TextAsync"/>
     public Task<RecordHandle> RecordAsync(
         string name, Literal.Map? initial = null, IReadOnlyDictionary<string, FieldRule>? schema = null, bool isOpen = false,
         bool isPrivate = false, AuthorityRules? authority = null, CancellationToken cancel = default) =>
-        TypedHandles.NamedAsync<RecordHandle>(_named, name, seed => RecordPayloads.Create(seed, initial, schema, isOpen), isPrivate, authority, cancel);
+        TypedHandles.NamedAsync<RecordHandle>(Device, name, seed => RecordPayloads.Create(seed, initial, schema, isOpen), isPrivate, authority, cancel);
 
     /// <summary>The set with a name. <paramref name="options"/> changes the defaults of a new one: <c>set => set with { ... }</c>.</summary>
     /// <inheritdoc cref="TextAsync"/>
     public Task<SetHandle> SetAsync(
         string name, Func<SetOptions, SetOptions>? options = null, bool isPrivate = false, AuthorityRules? authority = null,
         CancellationToken cancel = default) => TypedHandles.NamedAsync<SetHandle>(
-            _named, name, seed => SetPayloads.Create(With(new() { Seed = seed, Authority = authority }, options), false), isPrivate, null, cancel);
+            Device, name, seed => SetPayloads.Create(With(new() { Seed = seed, Authority = authority }, options), false), isPrivate, null, cancel);
 
     /// <summary>The space with a name. You are the creator of a new one, and <paramref name="options"/> changes its defaults.</summary>
     /// <inheritdoc cref="TextAsync"/>
     public Task<SpaceHandle> SpaceAsync(string name, Func<SpaceOptions, SpaceOptions>? options = null, CancellationToken cancel = default) =>
         TypedHandles.NamedAsync<SpaceHandle>(
-            _named, name, seed => SpacePayloads.Create(With(new() { Seed = seed, Creators = [PublicKey] }, options)), isPrivate: false, null, cancel);
+            Device, name, seed => SpacePayloads.Create(With(new() { Seed = seed, Creators = [PublicKey] }, options)), isPrivate: false, null, cancel);
 
     /// <summary>The permissions object with a name. A name that is new here makes a new one, and you are its creator.</summary>
     /// <param name="name">What the object is called at this node, also by <c>hhs</c>.</param>
@@ -92,7 +92,7 @@ public sealed partial class HhsNode
     /// <exception cref="HhsException">The name is that of another type of object.</exception>
     public Task<CapabilitiesHandle> CapabilitiesAsync(
         string name, IReadOnlyDictionary<string, string[]>? capabilities = null, bool forOriginals = false, CancellationToken cancel = default) =>
-        TypedHandles.NamedAsync<CapabilitiesHandle>(_named, name, seed => CapabilityPayloads.Create(
+        TypedHandles.NamedAsync<CapabilitiesHandle>(Device, name, seed => CapabilityPayloads.Create(
             forOriginals ? CapabilityType.Original : CapabilityType.Ours, seed, [PublicKey], capabilities ?? new Dictionary<string, string[]>()),
             isPrivate: false, null, cancel);
 

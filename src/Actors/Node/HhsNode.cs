@@ -1,12 +1,11 @@
-using System.Collections.Concurrent;
 using System.Runtime.InteropServices;
 using Akka.Actor;
 using Akka.Actor.Setup;
 using Akka.Configuration;
 using Hhs.Actors.BlindRelay;
-using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Journal.Postgres;
+using Hhs.Actors.LocalDevice;
 using Hhs.Actors.LocalDiscovery;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Objects;
@@ -29,22 +28,18 @@ public sealed partial class HhsNode : IAsyncDisposable
     private readonly NodeLink _link;
     private readonly NodeProtocol.Ready _ready;
     private readonly HhsSettings _settings;
-    private readonly NamedObjects _named;
     private readonly bool _borrowed;
     private bool _ownsSystem;
 
-    private HhsNode(NodeLink link, NodeProtocol.Ready ready, HhsSettings settings, NamedObjects? named = null)
+    private HhsNode(NodeLink link, NodeProtocol.Ready ready, HhsSettings settings, Device? borrowed = null)
     {
-        (_link, _ready, _settings, _borrowed) = (link, ready, settings, named is not null);
-        _named = named ?? new(_ => Task.FromResult(this));
+        (_link, _ready, _settings, _borrowed) = (link, ready, settings, borrowed is not null);
+        Device = borrowed ?? NewDevice();
         link.Facade ??= this;
     }
 
-    /// <summary>What names stand for here, as far as collections were opened by them.</summary>
-    internal ConcurrentDictionary<string, NamedTarget> Named { get; } = new(StringComparer.Ordinal);
-
-    /// <summary>Held while a name is looked up or given.</summary>
-    internal SemaphoreSlim Naming { get; } = new(1, 1);
+    /// <summary>Names, joins and background work: one for all who share the node.</summary>
+    internal Device Device { get; }
 
     /// <summary>Props of a node, to be spawned as a child of a host's own actor.</summary>
     /// <remarks>The actor system gets the dispatchers of <see cref="HhsSettings.Reference"/> where its configuration has none of their names.</remarks>
@@ -109,9 +104,7 @@ public sealed partial class HhsNode : IAsyncDisposable
             object answer = await node.Ask(NodeProtocol.GetReady.Instance, cancel).ConfigureAwait(false);
             var started = answer is Status.Failure failure ? throw failure.Cause : new HhsNode(link, (NodeProtocol.Ready)answer, settings);
             started.BeginToKeep();
-            started.Keeper.Begin(link.WhenStopped);
-            if (!settings.IsOffline) started.BeginOwedWork();
-            if (!settings.IsOffline) _ = OwedJoins.ResumeAsync(started, started._named, link.WhenStopped);
+            started.Device.Begin(!settings.IsOffline, link.WhenStopped);
             return started;
         }
         catch
@@ -221,17 +214,18 @@ public sealed partial class HhsNode : IAsyncDisposable
     internal void AbandonCalls() => _link.AreCallsOver = true;
 
     /// <summary>The same node for somebody who must not stop it: disposing of what is answered does nothing.</summary>
-    public HhsNode Borrow() => new(_link, _ready, _settings, _named) { _keeper = Keeper };
+    public HhsNode Borrow() => new(_link, _ready, _settings, Device);
 
     /// <summary>Stops: what was begun is finished, for as long as five seconds, what was acknowledged is stored, connections are closed.</summary>
     public async ValueTask DisposeAsync()
     {
         if (_borrowed) return;
-        await Owed.EndAsync().ConfigureAwait(false);
-        await _link.FinishAsync().ConfigureAwait(false);
-        (Journal as IServerStore)?.Outage.EndWaits();
-        await EndKeepingAsync().ConfigureAwait(false);
-        await Keeper.EndAsync().ConfigureAwait(false);
+        await Device.EndAsync(async () =>
+        {
+            await _link.FinishAsync().ConfigureAwait(false);
+            (Journal as IServerStore)?.Outage.EndWaits();
+        }).ConfigureAwait(false);
+        await LastKeeperTurn.ConfigureAwait(false);   // the store is closed next
         // A system that is one of several leaves them first, while the node still runs and can hand its objects over; the node's actors end with it.
         await (_ownsSystem ? _link.System.Terminate() : _link.StopNodeAsync()).ConfigureAwait(false);
     }

@@ -114,8 +114,7 @@ internal sealed partial class NodeLink : IObjectHost
             return Expect<T>(message, await AnswerAsync(asked, patience, either?.Token ?? _stopped.Token).ConfigureAwait(false));
         }
         // The object only knows that this device is no member. The pending invitation knows why it has not let the device in.
-        catch (HhsException refused) when (refused.Why == LocalObject.NotForUs && message is ObjectsProtocol.ToObject to && Facade is { } node
-            && new PendingAccessInvitations(node.Journal, node.Identity).RefusalFor(to.Id) is { } explained)
+        catch (HhsException refused) when (message is ObjectsProtocol.ToObject to && Facade?.Device.Entrance.Explain(refused, to.Id) is { } explained)
         {
             throw explained;
         }
@@ -193,7 +192,7 @@ internal sealed partial class NodeLink : IObjectHost
 
     public TimeProvider Time => TimeProvider.System;   // the clock of the settings gives dates, and actors do not run on it
 
-    public Task<string> InviteAsync(ContentHash id, SecretKey? link, CancellationToken cancel) => NamedObjects.InviteAsync(Facade!, id, link, cancel);
+    public Task<string> InviteAsync(ContentHash id, SecretKey? link, CancellationToken cancel) => Facade!.Device.InviteAsync(id, link, cancel);
 
     public Task DeliverAsync(string invitation, CancellationToken cancel) => Facade!.Holders.DeliverAsync(invitation, cancel);
 

@@ -187,11 +187,7 @@ public sealed partial class ObjectsActor : HandlerActor, IWithTimers
         try
         {
             DropPart(id);
-            if (!_services.IsShared)
-            {
-                StoredReplica.ForgetIndex(_services.Journal, id);
-                new SetAsideChanges(_services.Journal, id).Forget();
-            }
+            if (!_services.IsShared) DroppedKeys.ForgetBeforeEntries(_services.Journal, id);
             _services.JournalActor.Tell(new JournalProtocol.Drop(id));
         }
         catch (JournalException away) when (away.MayPass)

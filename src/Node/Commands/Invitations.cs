@@ -21,7 +21,7 @@ internal static class Invitations
 
     /// <summary>Whether what was typed is meant as an invitation, and not as an object's id.</summary>
     public static bool IsMeant(string text) =>
-        InvitationUri.LooksLike(text) || InvitationWords.LooksLike(text)
+        InvitationUri.LooksLike(text) || InvitationWords.LooksLike(text) || text.Contains($"#{InvitationUri.Prefix}", StringComparison.OrdinalIgnoreCase)
         || text.Split(' ') is [{ Length: < ContentHash.TextLength }, _, ..];
 
     /// <summary>The first words of an invitation, for comparing.</summary>

@@ -32,7 +32,7 @@ internal static class CallTable
         {
             return await (call.Flag("step") ? StepCalls.AsStepAsync(() => asked.DoAsync(call)) : asked.DoAsync(call)).ConfigureAwait(false);
         }
-        catch (HhsException refused) when (call.Has("id") && call.Peer.Names.Entrance.Explain(refused, call.Id("id")) is { } explained)
+        catch (HhsException refused) when (call.Has("id") && call.Peer.Device.Entrance.Explain(refused, call.Id("id")) is { } explained)
         {
             throw explained;
         }

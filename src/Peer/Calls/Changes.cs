@@ -38,7 +38,7 @@ internal static class Changes
         // An object that cannot be read yet is one change from nothing, as soon as it can.
         var since = call.Flag("all") ? Position.Empty : call.Version("since");
         if (handle.TypeId == SealedType.Id) since ??= Position.Empty;
-        await peer.Names.Entrance.WhenHereAsync(handle, cancel).ConfigureAwait(false);
+        await peer.Device.Entrance.WhenHereAsync(handle, cancel).ConfigureAwait(false);
         if (find is not null)
         {
             await foreach (var found in LiveQuery.AnswersAsync(handle, find, cancel).ConfigureAwait(false))

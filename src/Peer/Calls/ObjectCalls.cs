@@ -47,7 +47,7 @@ internal static class ObjectCalls
     {
         if (call.Has("path")) throw Call.Wrong("path", "is of a nested object: remove it from what holds it");
         var id = call.Id("id");
-        return await Told.DoneAsync(call.Flag("ifSynced") ? call.Peer.DropIfSyncedAsync(id) : call.Peer.DropAsync(id)).ConfigureAwait(false);
+        return await Told.DoneAsync(call.Flag("ifSynced") ? call.Peer.Device.DropIfSyncedAsync(id) : call.Peer.DropAsync(id)).ConfigureAwait(false);
     }
 
     private static async Task<Literal> OfferAsync(Call call) =>
@@ -56,7 +56,7 @@ internal static class ObjectCalls
     private static async Task<ObjectHandle> WhenHereAsync(Call call)
     {
         var handle = await call.ObjectAsync().ConfigureAwait(false);
-        await call.Peer.Names.Entrance.WhenHereAsync(handle).ConfigureAwait(false);
+        await call.Peer.Device.Entrance.WhenHereAsync(handle).ConfigureAwait(false);
         return handle;
     }
 

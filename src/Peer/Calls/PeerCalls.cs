@@ -22,7 +22,7 @@ internal static class PeerCalls
         Idempotent("peer.named", call => call.TextOrNothing("invitation") is { Length: > 0 } invitation ? OpenInvitedAsync(call, invitation) : OpenAsync(call)),
         Idempotent("peer.open", async call => call.Tell(await call.Peer.FollowAsync(call.Id("id")).ConfigureAwait(false))),
         Once("peer.join", JoinAsync),
-        Idempotent("peer.invite", async call => await call.Peer.Names.InviteAsync(await call.ObjectAsync().ConfigureAwait(false)).ConfigureAwait(false)),
+        Idempotent("peer.invite", async call => await (await call.ObjectAsync().ConfigureAwait(false)).InviteAsync().ConfigureAwait(false)),
         Idempotent("peer.peers", call => Task.FromResult(Told.List(call.Peer.Peers.Select(Peer)))),
         Idempotent("peer.doors", async call => Told.List((await call.Peer.DoorsAsync().ConfigureAwait(false)).Select(Door))),
         Idempotent("peer.standBy", call => Task.FromResult(Tell(() => call.Peer.StandBy(Address(call))))),
@@ -50,14 +50,17 @@ internal static class PeerCalls
     private static async Task<Literal> OpenAsync(Call call)
     {
         string name = call.Text("name");
-        var found = await call.Peer.Names.OpenAsync(name, () => NewObjects.Create(call), NewObjects.Original(call), call.Flag("private")).ConfigureAwait(false);
+        bool isPrivate = call.Flag("private");
+        var named = await call.Peer.Device.OpenAsync(name, _ => NewObjects.Create(call), NewObjects.Original(call), isPrivate, default).ConfigureAwait(false);
+        var found = named.Now.Object;
+        if (isPrivate && found.TypeId.Length > 0) await found.OnlyPrivate().CheckPrivateAsync(default).ConfigureAwait(false);
         return call.Tell(found, name);
     }
 
     private static async Task<Literal> OpenInvitedAsync(Call call, string invitation)
     {
         string wanted = call.Text("type");
-        var (found, name) = await call.Peer.Names.OpenInvitedAsync(invitation, call.Text("name"), RequireAsync).ConfigureAwait(false);
+        var (found, name) = await call.Peer.Names.OpenInvitedAsync(invitation, call.Text("name"), RequireAsync, call.Flag("withItems")).ConfigureAwait(false);
         return call.Tell(found, name);
 
         Task RequireAsync(ObjectHandle handle)

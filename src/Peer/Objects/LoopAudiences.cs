@@ -30,9 +30,6 @@ internal sealed class LoopAudiences(IJournal journal)
     /// <summary>An object was joined by an invitation that named these peers.</summary>
     public void KeepInviters(ContentHash id, IEnumerable<KeyId> peers) => journal.PutSetting(StoreKeys.JoinedBy + id, WithInviters(id, peers).Write());
 
-    /// <summary>Forgets who invited to an object.</summary>
-    public void ForgetInviters(ContentHash id) => journal.PutSetting(StoreKeys.JoinedBy + id, null);
-
     private Audience.Keys WithInviters(ContentHash id, IEnumerable<KeyId> peers) => new([.. peers.Concat(InvitersTo(id)).Distinct()]);
 
     private IEnumerable<KeyId> InvitersTo(ContentHash id) =>

@@ -131,17 +131,8 @@ internal sealed partial class LoopObjects(
         return null;
     }
 
-    /// <summary>Deletes an object with all that is stored of it; null, or why not.</summary>
+    /// <summary>Deletes the entries of an object, and what stands on them; null, or why not.</summary>
     public Reject? Drop(ContentHash id)
-    {
-        Commit();   // what others have written may refer to it
-        if (Dependents.FirstOf(id, journal) is { } other)
-            return new(RejectCode.InvalidOperation, $"object {id} holds the permissions of object {other}, which is here: delete that one first");
-        return DropAnyway(id);
-    }
-
-    /// <summary>The same for an attachment, by which nothing is judged: the other objects are not looked into.</summary>
-    public Reject? DropAnyway(ContentHash id)
     {
         Commit();
         if (_open.Remove(id, out var open))
@@ -151,10 +142,7 @@ internal sealed partial class LoopObjects(
         }
         return TryStore(() =>
         {
-            new StoredPart(journal, id).Drop();
-            new SetAsideChanges(journal, id).Forget();
-            StoredReplica.ForgetIndex(journal, id);
-            StoredReplica.ForgetOriginal(journal, id);
+            DroppedKeys.ForgetBeforeEntries(journal, id);
             journal.Drop(id);
             QuietObjects.Forget(journal, id);
             Quiet.Remove(id);
@@ -163,7 +151,8 @@ internal sealed partial class LoopObjects(
 
     private void Offer(LoopReplica changed) => offer(changed);
 
-    private static Reject? TryStore(Action change)
+    /// <summary>Changes the store; null, or why it has refused.</summary>
+    public static Reject? TryStore(Action change)
     {
         try
         {

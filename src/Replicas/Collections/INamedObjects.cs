@@ -1,6 +1,6 @@
 using Hhs.Actors.Node;
-using Hhs.Model.Hashing;
 using Hhs.Model.Json;
+using Hhs.Protocols.Invitation;
 
 namespace Hhs.Actors.Collections;
 
@@ -14,17 +14,13 @@ internal interface INamedObjects
     /// <param name="cancel">Ends the wait.</param>
     Task<NamedTarget> OpenAsync(string name, Func<string, Literal.Map> create, bool isPrivate, CancellationToken cancel);
 
-    Task<string> InviteAsync(ContentHash id, CancellationToken cancel);
-
-    /// <summary>The object that an invitation is to, and its type as far as it says that.</summary>
-    /// <exception cref="HhsException">It is no invitation.</exception>
-    (ContentHash Id, string TypeId) Read(string invitation);
-
-    /// <summary>Gives the name to the object of an invitation. All that was opened by the name follows.</summary>
-    /// <remarks>The object comes when a peer that has it is connected.</remarks>
-    /// <param name="name">The name.</param>
+    /// <summary>Takes part in the object of an invitation. It comes when a peer that has it is connected.</summary>
     /// <param name="invitation">The invitation, whose peers are believed.</param>
+    /// <param name="name">The name that the object gets, whichever had it before; null for none. All that was opened by the name follows.</param>
     /// <param name="part">What of the object; null for all of it.</param>
     /// <param name="cancel">Ends the wait.</param>
-    Task JoinAsync(string name, string invitation, string? part, CancellationToken cancel);
+    Task<ObjectHandle> JoinAsync(ObjectInvitation invitation, string? name, string? part, CancellationToken cancel);
+
+    /// <summary>The same, but it waits for the object, and first copies into it the items of the object that has the name.</summary>
+    Task JoinWithItemsAsync(ObjectInvitation invitation, string name, CancellationToken cancel);
 }

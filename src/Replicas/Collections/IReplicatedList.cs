@@ -45,6 +45,9 @@ public interface IReplicatedList<T> where T : notnull
 
     /// <summary>Takes part in somebody else's list from now on, see <see cref="IReplicatedMap{T}.JoinAsync"/>.</summary>
     Task JoinAsync(string invitation, CancellationToken cancel = default);
+
+    /// <summary>Joins, and appends the items of this list to the joined one, see <see cref="IReplicatedMap{T}.JoinWithItemsAsync"/>.</summary>
+    Task JoinWithItemsAsync(string invitation, CancellationToken cancel = default) => throw new NotSupportedException("this list copies no items");
 }
 
 /// <summary>An item of a list.</summary>

@@ -37,6 +37,9 @@ public interface IReplicatedLog<T> where T : notnull
     /// <summary>Takes part in somebody else's log from now on, see <see cref="IReplicatedMap{T}.JoinAsync"/>.</summary>
     Task JoinAsync(string invitation, CancellationToken cancel = default);
 
+    /// <summary>Joins, and appends the items of this log to the joined one, see <see cref="IReplicatedMap{T}.JoinWithItemsAsync"/>.</summary>
+    Task JoinWithItemsAsync(string invitation, CancellationToken cancel = default) => throw new NotSupportedException("this log copies no items");
+
     /// <summary>Takes the end of somebody else's log, such as <c>last 100</c>, and keeps it up, see <see cref="IReplicatedMap{T}.JoinPartAsync"/>.</summary>
     /// <remarks>Items keep their numbers: <see cref="CountAsync"/> counts those that are not here, too.</remarks>
     Task JoinPartAsync(string invitation, string part, CancellationToken cancel = default) => throw new NotSupportedException("this log takes no parts");

@@ -107,8 +107,13 @@ public interface IReplicatedMap<T> where T : notnull
     Task<string> InviteAsync(CancellationToken cancel = default);
 
     /// <summary>Takes part in somebody else's map from now on, under the name that this one has.</summary>
-    /// <exception cref="HhsException">This one has items already, which nobody has said to share; or it is no invitation to a map.</exception>
+    /// <exception cref="HhsException">This one has items already (see <see cref="JoinWithItemsAsync"/>), or it is no invitation to a map.</exception>
     Task JoinAsync(string invitation, CancellationToken cancel = default);
+
+    /// <summary>Joins somebody else's map, and copies the items of this one into it. A key that the joined map has keeps its item there.</summary>
+    /// <remarks>With items to copy, it waits for the joined map. Until it is done, this map stays as it is. A repeated call doubles nothing.</remarks>
+    /// <exception cref="HhsException">You may not write there, this map is private and the other is not, or it is no invitation to a map.</exception>
+    Task JoinWithItemsAsync(string invitation, CancellationToken cancel = default) => throw new NotSupportedException("this map copies no items");
 
     /// <summary>Takes a part of somebody else's map, such as <c>items a..f</c> or <c>item KEY</c>, and keeps it up; done when it is here.</summary>
     /// <remarks>

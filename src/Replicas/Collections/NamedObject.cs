@@ -4,7 +4,6 @@ using Hhs.Actors.Objects;
 using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Json;
-using Hhs.Model.Types.Log;
 using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Collections;
@@ -45,36 +44,28 @@ internal sealed class NamedObject(string name, string typeId, Func<string, Liter
         }
     }
 
-    public async Task<string> InviteAsync(CancellationToken cancel)
-    {
-        var target = await OpenAsync(cancel).ConfigureAwait(false);
-        return await objects.InviteAsync(target.Id, cancel).ConfigureAwait(false);
-    }
+    public async Task<string> InviteAsync(CancellationToken cancel) =>
+        await (await OpenAsync(cancel).ConfigureAwait(false)).InviteAsync(cancel).ConfigureAwait(false);
 
     /// <param name="invitation">The invitation.</param>
     /// <param name="count">How many items there are, which would be out of sight.</param>
     /// <param name="part">What of the object; null for all of it.</param>
     /// <param name="cancel">Ends the wait.</param>
-    public async Task JoinAsync(string invitation, IObjectQuery count, string? part, CancellationToken cancel)
+    /// <param name="withItems">Whether those items are copied into the joined object. Otherwise they refuse the join.</param>
+    public async Task JoinAsync(string invitation, IObjectQuery count, string? part, CancellationToken cancel, bool withItems = false)
     {
-        var (id, type) = objects.Read(Given.NotNull(invitation));
-        if (type.Length > 0 && type != typeId && type != SealedType.Id)
+        var read = ObjectInvitations.Read(invitation);
+        if (read.TypeName is { Length: > 0 } type && type != typeId && type != SealedType.Id)
             throw new HhsException(new(RejectCode.InvalidOperation, $"the invitation is to a {Reject.Excerpt(type)}, and '{name}' is a {typeId}"));
-        bool isOther = (await OpenAsync(cancel).ConfigureAwait(false)).Id != id;
-        if (isOther && await CountAsync(count, cancel).ConfigureAwait(false) is > 0 and var own)
-        {
-            var (items, them) = own == 1 ? ("item", "it") : ("items", "them");
-            // A host has its names from its start, so another name is the last resort. Nothing can be removed from a log.
-            string otherwise = typeId == LogType.Id
-                ? "join with a new log, which takes a new name in LogAsync or AddLog"
-                : $"remove {them}, join, and add {them} again";
-            string why = Hidden?.Invoke(own)
-                ?? $"'{name}' has {own} {items} of its own, which joining would hide. Two collections never merge: "
-                + $"let the other node join this one, or {otherwise}";
-            throw new HhsException(new(RejectCode.InvalidOperation, why));
-        }
-        await objects.JoinAsync(name, invitation, part, cancel).ConfigureAwait(false);
+        bool isOther = (await OpenAsync(cancel).ConfigureAwait(false)).Id != read.Object;
+        int own = isOther ? await CountAsync(count, cancel).ConfigureAwait(false) : 0;
+        if (own == 0) await objects.JoinAsync(read, name, part, cancel).ConfigureAwait(false);
+        else if (withItems) await objects.JoinWithItemsAsync(read, name, cancel).ConfigureAwait(false);
+        else throw new HhsException(new(RejectCode.InvalidOperation, Hidden?.Invoke(own) ?? WhyNotJoined(own)));
     }
+
+    private string WhyNotJoined(int own) => $"'{name}' has {own} {(own == 1 ? "item" : "items")} of its own, which joining would hide: "
+        + "let the other node join this one, or call JoinWithItemsAsync, which copies your items into the joined collection";
 
     /// <summary>What changes from now on; of an object that comes later, or takes the name, all that it has is a change.</summary>
     /// <param name="delta">What to tell.</param>

@@ -77,6 +77,9 @@ internal sealed class ReplicatedList<T> : IReplicatedList<T> where T : notnull
 
     public Task JoinAsync(string invitation, CancellationToken cancel = default) => _record.JoinAsync(invitation, new MapMessages.Count(), null, cancel);
 
+    public Task JoinWithItemsAsync(string invitation, CancellationToken cancel = default) =>
+        _record.JoinAsync(invitation, new MapMessages.Count(), null, cancel, withItems: true);
+
     // The place first: a key without an item is not seen, and an item without a place would be seen elsewhere.
     private async Task<IReadOnlyList<string>> InsertAsync(int index, IEnumerable<T> items, CancellationToken cancel)
     {

@@ -20,8 +20,10 @@ internal sealed class ReplicatedLog<T>(string name, INamedObjects objects, ItemS
 
     public async Task AppendRangeAsync(IEnumerable<T> items, CancellationToken cancel = default)
     {
+        ArgumentNullException.ThrowIfNull(items);
+        await _log.OpenAsync(cancel).ConfigureAwait(false);   // appends that each wait for the opening could overtake one another
         var underWay = new Queue<Task>();
-        foreach (var item in Given.NotNull(items))
+        foreach (var item in items)
         {
             underWay.Enqueue(_log.ApplyAsync(new LogMessages.Append(format.Write(item)), cancel));
             if (underWay.Count >= WritesAtOnce) await underWay.Dequeue().ConfigureAwait(false);
@@ -48,6 +50,9 @@ internal sealed class ReplicatedLog<T>(string name, INamedObjects objects, ItemS
     public Task<string> InviteAsync(CancellationToken cancel = default) => _log.InviteAsync(cancel);
 
     public Task JoinAsync(string invitation, CancellationToken cancel = default) => _log.JoinAsync(invitation, new LogMessages.GetCount(), null, cancel);
+
+    public Task JoinWithItemsAsync(string invitation, CancellationToken cancel = default) =>
+        _log.JoinAsync(invitation, new LogMessages.GetCount(), null, cancel, withItems: true);
 
     public Task JoinPartAsync(string invitation, string part, CancellationToken cancel = default) =>
         _log.JoinAsync(invitation, new LogMessages.GetCount(), Given.NotNull(part), cancel);

@@ -183,6 +183,9 @@ internal sealed partial class ReplicatedMap<T>(NamedObject record, ItemSerialize
 
     public Task JoinAsync(string invitation, CancellationToken cancel = default) => record.JoinAsync(invitation, new MapMessages.Count(), null, cancel);
 
+    public Task JoinWithItemsAsync(string invitation, CancellationToken cancel = default) =>
+        record.JoinAsync(invitation, new MapMessages.Count(), null, cancel, withItems: true);
+
     public Task JoinPartAsync(string invitation, string part, CancellationToken cancel = default) =>
         record.JoinAsync(invitation, new MapMessages.Count(), Given.NotNull(part), cancel);
 

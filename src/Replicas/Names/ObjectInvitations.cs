@@ -1,4 +1,5 @@
 using Hhs.Actors.Mesh;
+using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Protocols.Invitation;
@@ -8,10 +9,16 @@ namespace Hhs.Actors.Node;
 /// <summary>Invitations as people pass them on, made and read.</summary>
 internal static class ObjectInvitations
 {
-    /// <summary>Reads a link or words; false and what a person should know of the mistake.</summary>
+    /// <summary>Reads an invitation that an app was given.</summary>
+    /// <exception cref="HhsException">It is no invitation.</exception>
+    public static ObjectInvitation Read(string invitation) =>
+        TryRead(Given.NotNull(invitation), out var read, out string why) ? read : throw new HhsException(new(RejectCode.InvalidOperation, why));
+
+    /// <summary>Reads a link, words, or a page's address with the link behind its <c>#</c>; false and what a person should know of the mistake.</summary>
     public static bool TryRead(string text, out ObjectInvitation invitation, out string why)
     {
         invitation = null!;
+        text = text[Math.Max(0, text.LastIndexOf(InvitationUri.Prefix, StringComparison.OrdinalIgnoreCase))..];
         bool isDecoded = InvitationUri.LooksLike(text)
             ? InvitationUri.TryRead(text, out byte[] bytes, out var reason)
             : InvitationWords.TryRead(text, out bytes, out reason);

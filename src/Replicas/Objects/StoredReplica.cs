@@ -44,12 +44,6 @@ internal static class StoredReplica
     public static void KeepOriginal(IJournal journal, ContentHash id, string version) =>
         journal.PutSetting(StoreKeys.Original + id, Encoding.UTF8.GetBytes(OriginalVersion.Find(version).Name));   // the newest one is another some day
 
-    /// <summary>Forgets that.</summary>
-    public static void ForgetOriginal(IJournal journal, ContentHash id)
-    {
-        if (journal.TryGetSetting(StoreKeys.Original + id, out _)) journal.PutSetting(StoreKeys.Original + id, null);
-    }
-
     /// <summary>Keeps what an object has worked out from a long log, so that it opens quickly the next time. Called when nothing of it is under way.</summary>
     public static void KeepIndex(IJournal journal, Replica replica)
     {
@@ -65,12 +59,6 @@ internal static class StoredReplica
         Varint.Write(index.Length, packed);
         packed.Add(Deflate.Compress(index));
         return packed.Written.ToArray();
-    }
-
-    /// <summary>Forgets that.</summary>
-    public static void ForgetIndex(IJournal journal, ContentHash id)
-    {
-        if (journal.TryGetSetting(StoreKeys.Index + id, out _)) journal.PutSetting(StoreKeys.Index + id, null);
     }
 
     /// <summary>Takes an index that was kept; one that is damaged, or of a release without checksums, is made anew.</summary>

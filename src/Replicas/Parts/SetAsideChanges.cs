@@ -20,10 +20,5 @@ internal sealed class SetAsideChanges(IJournal journal, ContentHash id)
             journal.PutSetting(Prefix + i.ToString("d10", CultureInfo.InvariantCulture), JsonText.Write(operation));
     }
 
-    public void Forget()
-    {
-        foreach (var (name, _) in journal.Settings(Prefix)) journal.PutSetting(name, null);
-    }
-
     private string Prefix => $"{StoreKeys.SetAside}{id}/";
 }

@@ -303,11 +303,11 @@ public sealed class MapTests : TwoNodes
         var todos = await ann.MapAsync<Todo>("todos");
         await todos.AddAsync(new("mine", false));
         var refusal = await Assert.ThrowsAsync<HhsException>(async () => await todos.JoinAsync(await (await ann.MapAsync<Todo>("others")).InviteAsync()));
-        Assert.Matches("^'todos' has 1 item of its own.* let the other node join this one, or remove it, join, and add it again$", refusal.Message);
+        Assert.Matches("^'todos' has 1 item of its own.* let the other node join this one, or call JoinWithItemsAsync", refusal.Message);
         var notes = await ann.LogAsync<Todo>("notes");
         await notes.AppendAsync(new("mine", false));
         refusal = await Assert.ThrowsAsync<HhsException>(async () => await notes.JoinAsync(await (await ann.LogAsync<Todo>("log")).InviteAsync()));
-        Assert.Matches("^'notes' has 1 item of its own.* let the other node join this one, or .*AddLog", refusal.Message);
+        Assert.Matches("^'notes' has 1 item of its own.* let the other node join this one, or call JoinWithItemsAsync", refusal.Message);
         refusal = await Assert.ThrowsAsync<HhsException>(async () => await todos.JoinAsync(await (await ann.LogAsync<Todo>("log")).InviteAsync()));
         Assert.Contains("the invitation is to a hhs-actors/log_v1", refusal.Message, StringComparison.Ordinal);
         refusal = await Assert.ThrowsAsync<HhsException>(() => todos.JoinAsync("hhs:anything"));

@@ -118,7 +118,7 @@ public sealed class LinkTests
         }
         await his.PutAsync("b", "milk", Cancel);
         await Eventually.Holds(async () => await hers.GetAsync("b", Cancel) == "milk", "she has his item");
-        await Eventually.Holds(() => Task.FromResult(new PendingAccessInvitations(bob.Journal, bob.Identity).Objects.Count == 0), "the link is forgotten");
+        await Eventually.Holds(() => Task.FromResult(bob.Device.Entrance.Pending.Count == 0), "the link is forgotten");
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -131,7 +131,7 @@ public sealed class LinkTests
         await shared.CloseLinkAsync(KeyId.Parse((await shared.AllLinksAsync(Cancel)).Links.Single().Link), Cancel);
         var notes = await bob.PrivateMapAsync<string>("notes", cancel: Cancel);
         await notes.JoinAsync(closed, Cancel);
-        await Eventually.Holds(() => new PendingAccessInvitations(bob.Journal, bob.Identity).Objects.Count == 0, "the link is refused");
+        await Eventually.Holds(() => bob.Device.Entrance.Pending.Count == 0, "the link is refused");
         Assert.Contains("used up or revoked", (await Assert.ThrowsAsync<HhsException>(() => notes.CountAsync(Cancel))).Message, StringComparison.Ordinal);
 
         await bob.JoinAsync(await shared.InviteAsync(MemberRight.Write, cancel: Cancel), Cancel);

@@ -47,6 +47,31 @@ public sealed class InvitationCallsTests : IAsyncLifetime
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task The_own_items_come_along_once_and_a_second_link_gets_none_of_the_first_inviters()
+    {
+        var (todos, other) = (await _ann.MapAsync<string>("todos", cancel: Cancel), await _ann.MapAsync<string>("other", cancel: Cancel));
+        await todos.AddAsync("bread", Cancel);
+        await DoAsync("map.add", await NamedAsync("record", ""), ("item", "eggs"));
+        string link = await todos.InviteAsync(Cancel);
+
+        var joined = await NamedAsync("record", link, ("withItems", true));
+        Assert.Equal(joined, await NamedAsync("record", link, ("withItems", true)));
+        Assert.Equal(("todos", 2), (joined.Text("name"), await CountAsync(joined)));
+        var second = await NamedAsync("record", await other.InviteAsync(Cancel), ("withItems", true));
+        Assert.Equal(("todos-2", 0), (second.Text("name"), await CountAsync(second)));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task The_items_of_a_pages_list_come_behind_those_of_the_inviter()
+    {
+        var list = await _ann.CreateSequenceAsync();
+        await list.Object.ApplyAsync(new Actors.Objects.ObjectMessages.Do("insert", 0, "bread"));
+        await DoAsync("object.do", await NamedAsync("list", ""), ("what", "insert"), ("with", new Literal.Array(0, "eggs", "milk", "eggs")));
+        var joined = await NamedAsync("list", await list.Object.InviteAsync(Cancel), ("withItems", true));
+        Assert.Equal<Literal>(new Literal.Array("bread", "eggs", "milk", "eggs"), await DoAsync("object.value", joined));
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task A_link_to_something_else_is_refused_and_takes_no_name()
     {
         string link = await (await _ann.MapAsync<string>("todos", cancel: Cancel)).InviteAsync(Cancel);

@@ -51,7 +51,7 @@ public sealed class DoorsTests
 
         ann.SetOnline(false);
         Assert.False(Assert.Single(await ann.DoorsAsync()).IsOpen);
-        Assert.Contains("this page is offline", (await Assert.ThrowsAsync<HhsException>(() => ann.Names.InviteAsync(list.Object))).Message, StringComparison.Ordinal);
+        Assert.Contains("this page is offline", (await Assert.ThrowsAsync<HhsException>(() => list.Object.InviteAsync())).Message, StringComparison.Ordinal);
         await Eventually.Holds(() => bob.Peers is [{ Trouble: { } why }] && why.Contains("behind this relay is offline", StringComparison.Ordinal), "Bob is told why he does not get through");
         await list.AddAsync("of Ann, offline");
         ann.SetOnline(true);

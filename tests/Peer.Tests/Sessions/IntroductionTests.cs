@@ -36,7 +36,7 @@ public sealed class IntroductionTests : IAsyncLifetime
                 var list = new SetHandle(await ann.CreateAsync(SetPayloads.Create(new() { Seed = "shopping" }, forOriginals: false)));
                 await list.AddAsync("bread");
                 await ann.DoorsAsync();
-                string invitation = await ann.Names.InviteAsync(list.Object);
+                string invitation = await list.Object.InviteAsync();
                 (his, others) = (await JoinAsync(bob, invitation), await JoinAsync(cid, invitation));
                 await Eventually.Holds(() => bob.Sessions.Count == 2 && cid.Sessions.Count == 2, "Bob and Cid are connected, too");
                 // Who calls is not told what else is here.

@@ -23,7 +23,7 @@ internal static class AccessInvitationEntrance
         Report report, HhsNode node, ObjectHandle handle, SecretKey link, Func<Task<bool>> isOverAsync, Func<CommandException> nobody, CancellationToken cancel)
     {
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        var coming = handle.ComeInAsync(link, CardOf(node), ending.Token);
+        var coming = node.Device.Entrance.EnterAsync(handle, link, ending.Token);
         while (await Task.WhenAny(coming, Task.Delay(Often, cancel)) != coming)
         {
             cancel.ThrowIfCancellationRequested();
@@ -60,13 +60,11 @@ internal static class AccessInvitationEntrance
     public static async Task<bool> TendAsync(HhsNode node, ObjectHandle handle, SecretKey? link)
     {
         int before = (await handle.StatusAsync()).Entries;
-        if (link is not null) await handle.ComeInAsync(link, CardOf(node), CancellationToken.None);
+        if (link is not null) await node.Device.Entrance.EnterAsync(handle, link, CancellationToken.None);
         await handle.ApplyAsync(new LinkMessages.Tend());
         await node.SeeToOwnAsync();
         return (await handle.StatusAsync()).Entries > before;
     }
-
-    private static Card CardOf(HhsNode node) => new OwnPerson(node.Journal, node.Identity).Ensure().Card;
 
     private static readonly TimeSpan Often = TimeSpan.FromMilliseconds(100);
 }

@@ -34,13 +34,16 @@ internal static class JoinCommand
         };
         var original = OriginalOptions.VersionOption("Release of the TypeScript version that it is shared with, if its log does not tell");
         var moved = new Option<bool>("--moved") { Description = "Download the copy to which a private object has moved, and give it the object's name" };
-        var command = new Command("join", "Download an object from peers, and sync it until Ctrl-C") { what, name, until, original, moved };
+        var withItems = new Option<bool>("--with-items") { Description = "If --name is your own map, list or log: copy its items into the joined one" };
+        var command = new Command("join", "Download an object from peers, and sync it until Ctrl-C") { what, name, until, original, moved, withItems };
         var peers = new PeerOptions(command);
         WantedPart.AddTo(command);
         command.SetAction(async (parsed, cancel) =>
         {
             string asked = string.Join(' ', parsed.GetValue(what)!);
             var context = new CommandContext(parsed);
+            if (parsed.GetValue(withItems) && (parsed.GetValue(name) is null || parsed.GetValue(moved)))
+                throw CommandException.BadInput("--with-items needs the --name of your own items, and does not go with --moved");
             var named = Named(context, asked);
             var invitation = named is null && Invitations.IsMeant(asked) ? Invitations.Parse(asked) : null;
             var objectId = named ?? invitation?.Object ?? throw ObjectNames.BadId(asked);
@@ -56,7 +59,8 @@ internal static class JoinCommand
             async Task<int> JoinAsync(ContentHash joined, bool untilSynced)
             {
                 await SyncNode.RunAsync(context, settings, commands, joined, inviters, run => RunAsync(
-                    context, settings, inviters, run, joined, part, parsed.GetValue(original), parsed.GetValue(name), untilSynced, invitation?.Link, cancel));
+                    context, settings, inviters, run, joined, part, parsed.GetValue(original),
+                    parsed.GetValue(name), parsed.GetValue(withItems), untilSynced, invitation?.Link, cancel));
                 return ExitCode.Ok;
             }
         });
@@ -94,19 +98,20 @@ internal static class JoinCommand
 
     private static async Task RunAsync(
         CommandContext context, HhsSettings settings, KeyId[] inviters, SyncNode run, ContentHash id, WantedPart wanted, RuleSet? original,
-        string? name, bool untilSynced, SecretKey? link, CancellationToken cancel)
+        string? name, bool withItems, bool untilSynced, SecretKey? link, CancellationToken cancel)
     {
         var (node, time) = (run.Node, run.NewTime());
         var names = new ObjectNames(node.Journal);
-        if (name is not null) names.RequireFree(name, id);
+        if (name is not null) names.RequireFree(name, withItems && new LocalNames(node.Journal).TryFind(name, out var own) ? own : id);
         bool isNew = !node.Journal.Contains(id, id);
         // Before the first entry comes.
         if (original is not null && isNew) StoredReplica.KeepOriginal(node.Journal, id, original.Name);
         var part = wanted.Of(node.Journal, id);
+        if (withItems && part is not null) throw CommandException.BadInput("--with-items needs a full copy of the joined object");
         var handle = part is null
             ? await OpenAsync(node, id, null, time, cancel)
             : await TakeAsync(node, id, new(node, id, part, context.Report.Json), time, cancel);
-        if (name is not null) names.Give(name, id);
+        if (name is not null && !withItems) names.Give(name, id);
         if (original is not null && (await handle.OriginalAsync(cancel)).Version != original.Name)
             await handle.ShareWithOriginalAsync(original.Name, cancel);
         KeepInviters(node, handle, settings, inviters.Length > 0 ? inviters[0] : null);
@@ -122,6 +127,12 @@ internal static class JoinCommand
             time.ThrowIfHopeless();
             return await time.IsOverAsync();
         }, () => time.NobodyGave(id), cancel);
+        if (withItems)
+        {
+            if (!await new SyncWait(SyncGoal.WeHaveTheirs) { EndsAsync = _ => time.IsOverAsync() }.ForAsync(handle, cancel))
+                throw new CommandException(ExitCode.Failed, "not synced, so your items are not copied: repeat the command with a longer --timeout");
+            await node.Device.TakeNameWithItemsAsync(name!, handle, cancel);
+        }
         await (untilSynced ? run.UntilSyncedAsync(handle, time, link, isNew, name: null, cancel) : WatchAsync(context.Report, node, handle, cancel));
     }
 
@@ -141,21 +152,8 @@ internal static class JoinCommand
         }
     }
 
-    // Who is named now comes first, so that those before are forgotten some day.
-    internal static void KeepInviters(HhsNode node, ObjectHandle handle, HhsSettings settings, KeyId? owner = null)
-    {
-        var inviters = new Inviters(node.Journal);
-        var before = inviters.Of(handle.Id);
-        var former = before is null ? [] : ObjectInvitations.PeersOf(before);
-        var peers = settings.Peers.GroupBy(peer => peer.KeyId).UnionBy(former.GroupBy(peer => peer.KeyId), of => of.Key)
-            .Take(InvitationCodec.PeersMax).ToList();
-        var trackers = settings.Trackers.Select(tracker => Invitations.Tracker($"{tracker}")).Union(before?.Trackers ?? []).Take(InvitationCodec.PeersMax);
-        // Each address of a peer may be the one that works from here. Where all are too long together, the first ones are kept.
-        if (TryWrite(InvitationCodec.EndpointsMax, out byte[] invitation) || TryWrite(1, out invitation)) inviters.Keep(handle.Id, invitation);
-
-        bool TryWrite(int addressesMax, out byte[] bytes) => ObjectInvitations.TryWrite(
-            handle.Id, handle.TypeId, (owner ?? node.KeyId).Hash, [.. peers.SelectMany(of => of.Take(addressesMax))], [.. trackers], out bytes, out _);
-    }
+    internal static void KeepInviters(HhsNode node, ObjectHandle handle, HhsSettings settings, KeyId? owner = null) => new Inviters(node.Journal)
+        .Add(handle.Id, handle.TypeId, settings.Peers, settings.Trackers.Select(tracker => Invitations.Tracker($"{tracker}")), (owner ?? node.KeyId).Hash);
 
     private static async Task<ObjectHandle> TakeAsync(HhsNode node, ContentHash id, PartSearch part, SearchTime time, CancellationToken cancel)
     {

@@ -51,7 +51,7 @@ internal static class DropCommand
 
             async Task RequireNoLossAsync(string advice)
             {
-                if (!parsed.GetValue(lose) && await node.LossByDropAsync(id, cancel) is { } loss)
+                if (!parsed.GetValue(lose) && await node.Device.LossByDropAsync(id, cancel) is { } loss)
                     throw new CommandException(ExitCode.Refused, $"{loss}. {advice}; --lose-changes deletes '{name}' anyway");
             }
         });

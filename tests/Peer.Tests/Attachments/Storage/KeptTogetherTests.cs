@@ -122,7 +122,7 @@ public sealed class KeptTogetherTests
         await Eventually.Holds(async () => await Record.ExceptionAsync(DropAsync) is null, "the laptop has shown the video");
         Assert.False((page?.Journal ?? node!.Journal).Contains(album.Id, album.Id));
 
-        Task DropAsync() => isPage ? page!.DropIfSyncedAsync(album.Id) : node!.DropIfSyncedAsync(album.Id);
+        Task DropAsync() => isPage ? page!.Device.DropIfSyncedAsync(album.Id) : node!.DropIfSyncedAsync(album.Id);
     }
 
     [Fact(Timeout = Hang.Test)]

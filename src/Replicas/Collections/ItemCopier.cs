@@ -1,0 +1,90 @@
+using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
+using Hhs.Model;
+using Hhs.Model.Json;
+using Hhs.Model.Types.Authority;
+using Hhs.Model.Types.Log;
+using Hhs.Model.Types.Record;
+using Hhs.Model.Types.Sequence;
+
+namespace Hhs.Actors.Collections;
+
+/// <summary>Copies the items of a map, list or log into another one, and skips those that an earlier run has copied.</summary>
+/// <remarks>The key tells that of a map's item. Items of logs and sequences have no key, so the nonce of each copy names its original.</remarks>
+internal sealed class ItemCopier(ObjectHandle from, ObjectHandle to, string typeId)
+{
+    private readonly HashSet<string> _copied = new(StringComparer.Ordinal);
+
+    /// <summary>Checks that the items fit, and finds those that are copied already.</summary>
+    /// <exception cref="HhsException">They do not fit, or this device cannot read one of the two objects.</exception>
+    public static async Task<ItemCopier> BeginAsync(string name, ObjectHandle from, ObjectHandle to, CancellationToken cancel)
+    {
+        var own = await from.StatusAsync(cancel).ConfigureAwait(false);
+        string type = await to.AskAsync<string>(new ObjectMessages.GetTypeId(), null, cancel).ConfigureAwait(false);
+        Require(own.Part is null, "it is a partial copy");
+        Require(own.TypeId == type, $"it is a {Reject.Excerpt(own.TypeId)}, and the invitation is to a {Reject.Excerpt(type)}");
+        bool isMap = type == RecordType.Id
+            && (!await from.AskAsync<bool>(new MapMessages.HasFields(), null, cancel).ConfigureAwait(false)
+                || await from.AskAsync<bool>(new ListMessages.HasOrder(), null, cancel).ConfigureAwait(false));
+        Require(isMap || type is LogType.Id or SequenceType.Id, "it is no map, list or log");
+        Require(!own.IsPrivate || (await to.StatusAsync(cancel).ConfigureAwait(false)).IsPrivate, "it is private, and the joined object is not private");
+        var copier = new ItemCopier(from, to, type);
+        if (isMap) return copier;
+        await foreach (var page in to.LogAsync(cancel).Select(entry => entry.Hash).Chunk(ItemsAtOnce).WithCancellation(cancel).ConfigureAwait(false))
+        {
+            var operations = await to.AskAsync<IReadOnlyList<Literal?>>(new MemberMessages.GetOperations(page), null, cancel).ConfigureAwait(false);
+            copier._copied.UnionWith(operations.Select(operation => (operation as Literal.Map)?.Text(GuardedObject.Nonce)).OfType<string>());
+        }
+        return copier;
+
+        void Require(bool holds, string otherwise)
+        {
+            if (!holds) throw new HhsException(new(RejectCode.InvalidOperation, $"the items of '{name}' cannot come along: {otherwise}"));
+        }
+    }
+
+    /// <summary>Copies the items that are not copied yet, in their order, behind those that are there.</summary>
+    /// <param name="cancel">Ends it between two writes. A write that was left under way could be doubled by the next run.</param>
+    public Task CopyAsync(CancellationToken cancel) => typeId == RecordType.Id ? CopyItemsAsync(cancel) : CopyValuesAsync(cancel);
+
+    private async Task CopyItemsAsync(CancellationToken cancel)
+    {
+        var items = await ItemsAsync(from, new ListMessages.Get(), cancel).ConfigureAwait(false);
+        bool isList = await from.AskAsync<bool>(new ListMessages.HasOrder(), null, cancel).ConfigureAwait(false);
+        foreach (var some in items.Where(item => _copied.Add(item.Key)).Chunk(ItemsAtOnce))
+        {
+            var there = await ItemsAsync(to, new MapMessages.Get([.. some.Select(item => item.Key)]), cancel).ConfigureAwait(false);
+            var lacking = new MapMessages.New([.. some.ExceptBy(there.Select(item => item.Key), item => item.Key)]);
+            if (await ItemsAsync(to, lacking, cancel).ConfigureAwait(false) is not { Count: > 0 } added) continue;
+            List<IObjectCommand> writes = [];
+            if (isList && !await to.AskAsync<bool>(new ListMessages.HasOrder(), null, cancel).ConfigureAwait(false)) writes.Add(new ListMessages.Begin());
+            if (isList) writes.Add(new ListMessages.Insert(int.MaxValue, [.. added.Select(item => item.Key)]));
+            writes.AddRange(added.SelectMany(item => ItemBatches.Of([item])).Select(part => new MapMessages.Put(part)));
+            await to.ApplyAllAsync(writes, CancellationToken.None).ConfigureAwait(false);
+        }
+    }
+
+    private async Task CopyValuesAsync(CancellationToken cancel)
+    {
+        var values = (Literal.Array)(await from.AskAsync<PlainValue>(new ObjectMessages.GetValue(), null, cancel).ConfigureAwait(false)).Value!;
+        var (writes, equal) = (new List<IObjectCommand>(), new Dictionary<Literal, int>());
+        foreach (var value in values.Items.ToArray())
+        {
+            int number = equal[value] = equal.GetValueOrDefault(value) + 1;   // equal items are told apart by counting
+            string nonce = CanonicalJson.Hash(new Literal.Array(from.Id.ToString(), value, number)).ToString()[..NonceLength];
+            IObjectCommand add = typeId == LogType.Id ? new LogMessages.Append(value) : new ObjectMessages.Do("insert", -1, value);
+            if (_copied.Add(nonce)) writes.Add(new ObjectMessages.Marked(nonce, add));
+        }
+        foreach (var some in writes.Chunk(ItemsAtOnce))
+        {
+            cancel.ThrowIfCancellationRequested();
+            await to.ApplyAllAsync(some, CancellationToken.None).ConfigureAwait(false);
+        }
+    }
+
+    private static Task<IReadOnlyList<StoredItem>> ItemsAsync(ObjectHandle map, IObjectQuery query, CancellationToken cancel) =>
+        map.AskAsync<IReadOnlyList<StoredItem>>(query, null, cancel);
+
+    private const int ItemsAtOnce = 256;
+    private const int NonceLength = 20;   // 120 bits
+}

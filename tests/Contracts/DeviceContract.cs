@@ -1,0 +1,219 @@
+using Hhs.Actors.Collections;
+using Hhs.Actors.Journal;
+using Hhs.Actors.LocalDevice;
+using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
+using Hhs.Actors.Tests;
+using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
+
+namespace Hhs.Tests.Contracts;
+
+/// <summary>Names, joins, invitations and drops of Bob's device, beside Ann's node. Each driver inherits these tests.</summary>
+public abstract class DeviceContract : IAsyncLifetime
+{
+    private readonly List<IAsyncDisposable> _others = [];
+    private HhsNode _ann = null!;
+    private Running _bob = null!;
+
+    /// <summary>A device with its driver, and a way to set an allow list there.</summary>
+    private protected sealed record Running(Device Device, IJournal Store, IAsyncDisposable Driver, Func<ContentHash, KeyId, Task> OfferAsync);
+
+    /// <summary>Starts the device. Each start of one test has the same store.</summary>
+    /// <param name="cutOffFrom">A peer that it cannot reach until the next start; null for none.</param>
+    private protected abstract Task<Running> StartAsync(KeyId? cutOffFrom);
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    public async ValueTask InitializeAsync() => (_ann, _bob) = (await ListeningAsync(), await StartAsync(null));
+
+    public virtual async ValueTask DisposeAsync()
+    {
+        await _bob.Driver.DisposeAsync();
+        foreach (var other in _others) await other.DisposeAsync();
+        GC.SuppressFinalize(this);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Callers_of_a_new_name_get_one_object_also_after_a_restart()
+    {
+        await Task.WhenAll(Enumerable.Range(0, 8).Select(i => Task.Run(() => Map("todos").PutAsync($"key {i}", "item"))));
+        await RestartAsync();
+        Assert.Equal(8, await Map("todos").CountAsync());
+        Assert.Single(_bob.Store.Objects);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task An_address_with_the_invitation_behind_its_hash_is_joined_and_a_collection_that_is_open_follows()
+    {
+        var hers = await AnnsMapAsync();
+        var open = Map("todos");
+        Assert.Equal(0, await open.CountAsync());
+        await Map("todos").JoinAsync($"https://app.example/todos?a=1#{await hers.InviteAsync()}");
+        Assert.Equal("bread", (await open.ChangesAsync(withAll: true, Cancel).FirstAsync(Cancel)).Item);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_guest_invites_the_next_one_and_earlier_inviters_are_kept()
+    {
+        var hers = await AnnsMapAsync();
+        var his = await JoinedAsync(Map("todos"), await hers.InviteAsync());
+        var cid = await ListeningAsync();
+        Assert.Equal(his.Id, (await cid.JoinAsync(await his.InviteAsync(Cancel), Cancel)).Id);
+
+        await Map("todos").JoinAsync(Naming(his.Id, cid));
+        Assert.Equal([cid.KeyId.Hash, _ann.KeyId.Hash], new Inviters(_bob.Store).Of(his.Id)!.Peers.Select(peer => peer.KeyId));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Joins_go_on_after_a_restart_without_anybody_opening_their_names()
+    {
+        var (open, secret) = (await HandleAsync(await AnnsMapAsync()), await HandleAsync(await AnnsMapAsync("notes", isPrivate: true)));
+        await RestartAsync(_ann.KeyId);
+        await Map("todos").JoinAsync(await open.InviteAsync(Cancel));
+        await Map("notes", isPrivate: true).JoinAsync(await secret.InviteAsync(MemberRight.Write));
+        Assert.False(_bob.Store.Contains(open.Id, open.Id) || _bob.Store.Contains(secret.Id, secret.Id));
+
+        await RestartAsync();
+        await Eventually.Holds(() => _bob.Store.Contains(open.Id, open.Id), "the open object has come");
+        await Eventually.Holds(async () => (await secret.MembersAsync(Cancel)).Count == 2, "Bob has come in");
+    }
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_drop_leaves_only_the_keys_that_are_meant_to_stay(bool isPrivate)
+    {
+        var hers = await HandleAsync(await AnnsMapAsync(isPrivate: isPrivate));
+        var own = await HandleAsync(Map("own", isPrivate));
+        await JoinedAsync(Map("todos", isPrivate), await (isPrivate ? hers.InviteAsync(MemberRight.Write) : hers.InviteAsync(Cancel)));
+        await _bob.OfferAsync(hers.Id, _ann.KeyId);
+        await _bob.Device.Keeper.CompleteAsync();
+        await _bob.Device.Owed.TendAsync(Cancel);
+        Assert.Contains(StoreKeys.Invited + hers.Id, KeysAbout(hers.Id));
+        await RestartAsync(_ann.KeyId);   // no session writes beside the drop
+
+        foreach (var id in (ContentHash[])[own.Id, hers.Id])
+        {
+            await _bob.Device.DropAsync(id, Cancel);
+            Assert.False(_bob.Store.Contains(id, id));
+            Assert.Equal(isPrivate ? [StoreKeys.Left + id] : [], KeysAbout(id));
+        }
+        Assert.Empty(new LocalNames(_bob.Store).All);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task The_checked_drop_refuses_the_last_copy_and_deletes_one_that_a_peer_has()
+    {
+        var own = Map("own");
+        await own.AddAsync("eggs");
+        var id = (await HandleAsync(own)).Id;
+        Assert.Contains("the last copy", await RefusalAsync(_bob.Device.DropIfSyncedAsync(id, Cancel)), StringComparison.Ordinal);
+        Assert.Equal(1, await Map("own").CountAsync());
+
+        var his = await JoinedAsync(Map("todos"), await (await AnnsMapAsync()).InviteAsync());
+        await new SyncWait(SyncGoal.Both).ForAsync(his, Cancel);
+        await _bob.Device.DropIfSyncedAsync(his.Id, Cancel);
+        Assert.False(_bob.Store.Contains(his.Id, his.Id));
+    }
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_map_brings_its_items_and_a_key_that_both_have_keeps_the_joined_item(bool isPrivate)
+    {
+        var hers = await AnnsMapAsync(isPrivate: isPrivate);
+        var (open, joining) = (Map("todos", isPrivate), Map("todos", isPrivate));
+        await open.PutAsync([new("first", "cake"), new("second", "eggs")]);
+        string invitation = await (isPrivate ? (await HandleAsync(hers)).InviteAsync(MemberRight.Write) : hers.InviteAsync());
+        Assert.Contains("JoinWithItemsAsync", await RefusalAsync(joining.JoinAsync(invitation)), StringComparison.Ordinal);
+
+        await joining.JoinWithItemsAsync(invitation, Cancel);
+        Assert.Equal(["bread", "eggs"], (await open.ToDictionaryAsync()).Values.Order(StringComparer.Ordinal));
+        await Eventually.Holds(async () => await hers.GetAsync("second") == "eggs", "Ann has Bob's item");
+    }
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_list_and_a_log_keep_their_order_and_neither_two_joins_nor_an_interrupted_one_double_an_item(bool isPrivate)
+    {
+        ReplicatedList<string> herList = new("list", _ann.Device, new(), isPrivate), list = new("list", _bob.Device, new(), isPrivate);
+        ReplicatedLog<string> herLog = new("log", _ann.Device, new(), isPrivate), log = new("log", _bob.Device, new(), isPrivate);
+        await Task.WhenAll(herList.AddAsync("bread"), herLog.AppendAsync("bread"));
+        await Task.WhenAll(list.AddRangeAsync(["tea", "eggs", "tea"]), log.AppendRangeAsync(["tea", "eggs", "tea"]));
+        ObjectHandle[] hers = [await HandleAsync(herList.Items), (await herLog.LogAsync()).Object];
+        string[] invitations = await Task.WhenAll(hers.Select(one => isPrivate ? one.InviteAsync(MemberRight.Write) : one.InviteAsync(Cancel)));
+        var (ownList, ownLog) = ((await HandleAsync(list.Items)).Id, (await log.LogAsync()).Object.Id);
+        Task JoinAsync() => Task.WhenAll(list.JoinWithItemsAsync(invitations[0], Cancel), log.JoinWithItemsAsync(invitations[1], Cancel));
+        await Task.WhenAll(JoinAsync(), JoinAsync());
+
+        // As after a crash between the copying and the new name. The app writes on before it joins again.
+        await Task.WhenAll(_bob.Device.MoveNameAsync("list", ownList), _bob.Device.MoveNameAsync("log", ownLog));
+        await RestartAsync();
+        (list, log) = (new("list", _bob.Device, new(), isPrivate), new("log", _bob.Device, new(), isPrivate));
+        await Task.WhenAll(list.AddAsync("tea"), log.AppendAsync("tea"));
+        await JoinAsync();
+
+        string[] all = ["bread", "tea", "eggs", "tea", "tea"];
+        Assert.Equal(all, (await list.ToListAsync()).Select(each => each.Item));
+        Assert.Equal(all, (await log.ReadAsync()).Select(each => each.Item!));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Items_stay_where_they_are_if_the_guest_may_not_write_or_they_would_not_be_private_any_more()
+    {
+        var own = Map("todos", isPrivate: true);
+        await own.PutAsync("second", "eggs");
+        var (open, secret) = (await AnnsMapAsync(), await HandleAsync(await AnnsMapAsync("notes", isPrivate: true)));
+        Assert.Contains("is not private", await RefusalAsync(own.JoinWithItemsAsync(await open.InviteAsync(), Cancel)), StringComparison.Ordinal);
+        await RefusalAsync(own.JoinWithItemsAsync(await secret.InviteAsync(MemberRight.Read), Cancel));
+        Assert.Equal(["eggs"], (await Map("todos", isPrivate: true).ToDictionaryAsync()).Values);
+    }
+
+    private ReplicatedMap<string> Map(string name, bool isPrivate = false) => new(name, _bob.Device, new(), isPrivate);
+
+    private async Task<IReplicatedMap<string>> AnnsMapAsync(string name = "todos", bool isPrivate = false)
+    {
+        var map = new ReplicatedMap<string>(name, _ann.Device, new(), isPrivate);
+        await map.PutAsync("first", "bread");
+        return map;
+    }
+
+    // Done when Bob reads all that Ann has.
+    private async Task<ObjectHandle> JoinedAsync(ReplicatedMap<string> map, string invitation)
+    {
+        await map.JoinAsync(invitation);
+        var handle = await HandleAsync(map);
+        await _bob.Device.Entrance.WhenHereAsync(handle, Cancel);
+        await handle.WhenSyncedAsync(Cancel);
+        await Eventually.Holds(() => _bob.Device.Entrance.Pending.Count == 0, "the link is used");
+        return handle;
+    }
+
+    private async Task RestartAsync(KeyId? cutOffFrom = null)
+    {
+        await _bob.Driver.DisposeAsync();
+        _bob = await StartAsync(cutOffFrom);
+    }
+
+    private async Task<HhsNode> ListeningAsync()
+    {
+        var node = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
+        _others.Add(node);
+        return node;
+    }
+
+    private string[] KeysAbout(ContentHash id) =>
+        [.. _bob.Store.Settings("").Select(kept => kept.Key).Where(key => key.Contains(id.ToString(), StringComparison.Ordinal))];
+
+    private static string Naming(ContentHash id, HhsNode only)
+    {
+        Assert.True(ObjectInvitations.TryWrite(id, "", only.KeyId.Hash, [only.Address()], [], out byte[] bytes, out string why), why);
+        return Protocols.Invitation.InvitationUri.Write(bytes);
+    }
+
+    private static async Task<ObjectHandle> HandleAsync(IReplicatedMap<string> map) => (await map.RecordAsync()).Object;
+
+    private static async Task<string> RefusalAsync(Task refused) => (await Assert.ThrowsAsync<HhsException>(() => refused)).Message;
+}

@@ -1,0 +1,38 @@
+using Hhs.Actors.Audiences;
+using Hhs.Actors.Journal;
+using Hhs.Actors.Node;
+using Hhs.Model.Identity;
+using Hhs.Peer;
+using Hhs.Tests.Contracts;
+
+namespace Hhs.Browser.Tests.LocalDevice;
+
+public sealed class NodeDeviceTests : DeviceContract
+{
+    private readonly string _folder = Directory.CreateTempSubdirectory("hhs-device").FullName;
+
+    public override async ValueTask DisposeAsync()
+    {
+        await base.DisposeAsync();
+        Directory.Delete(_folder, recursive: true);
+    }
+
+    private protected override async Task<Running> StartAsync(KeyId? cutOffFrom)
+    {
+        var node = await HhsNode.StartAsync(new() { DataDirectory = _folder });
+        foreach (var key in await node.BlockedAsync()) node.Unblock(key);
+        if (cutOffFrom is { } peer) node.Block(peer);
+        return new(node.Device, node.Journal, node, (id, to) => node.OfferToAsync(id, new Audience.Keys([to])));
+    }
+}
+
+public sealed class LoopDeviceTests : DeviceContract
+{
+    private readonly MemoryJournal _store = new();
+
+    private protected override Task<Running> StartAsync(KeyId? cutOffFrom)
+    {
+        var peer = new LoopPeer(_store, address => cutOffFrom is null ? WebSocketFrames.ConnectAsync(address) : throw new IOException("nobody is there"));
+        return Task.FromResult(new Running(peer.Device, _store, peer, (id, to) => peer.OfferAsync(id, [to])));
+    }
+}
