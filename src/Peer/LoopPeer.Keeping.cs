@@ -27,6 +27,7 @@ internal sealed partial class LoopPeer
 
     private void BeginToKeep()
     {
+        _connections.Sought = Kept.Sought;
         _objects.MayName += Kept.Notice;
         _objects.Refused += _ => Kept.Refused();
         _objects.RefusedPieces += Kept.Refused;

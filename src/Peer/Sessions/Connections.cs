@@ -7,6 +7,7 @@ using Hhs.Protocols;
 using Hhs.Protocols.Doors;
 using Hhs.Protocols.PeerExchange;
 using Hhs.Protocols.Pool;
+using Hhs.Protocols.Session;
 
 namespace Hhs.Peer.Sessions;
 
@@ -46,6 +47,9 @@ internal sealed class Connections
 
     /// <summary>See <see cref="Actors.Attachments.IAttachmentPeers.PeerJoined"/>.</summary>
     public event Action<KeyId>? PeerJoined;
+
+    /// <summary>See <see cref="SessionEffect.Sought"/>.</summary>
+    public Action<KeyId, ContentHash>? Sought { get; set; }
 
     public EventLoop Loop => _loop;
 

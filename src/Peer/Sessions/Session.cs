@@ -231,8 +231,8 @@ internal sealed class Session : ISyncLink, IOpenTopics, ILink
             case SessionEffect.NoRoom(var topic, var limit): OnNoRoom(topic, limit); break;
             case SessionEffect.Presence(var heard, _): _owner.UsePresence().Heard(this, heard); break;
             case SessionEffect.Send(var frame, _, var drained): _ = _frames.SendAsync(_loop, frame, drained as Action, Close); break;
+            case SessionEffect.Sought(var id): _owner.Sought?.Invoke(Remote!.KeyId, id); break;
             case SessionEffect.Declined or SessionEffect.Dropped or SessionEffect.Entered or SessionEffect.Issue or SessionEffect.Measured: break;
-            case SessionEffect.Sought: break;   // a page is no hub
             default: throw new UnreachableException(effect.GetType().Name);   // a new effect must be carried out here
         }
     }

@@ -27,7 +27,7 @@ internal sealed class AlbumCheck(PeerWorld world, Team team, Plan plan)
     {
         foreach (string key in _album.Litter) _album.Founder.Write(_album.Open, new MapMessages.Remove(key));
         world.Pass(OnlineSeconds);
-        if (team.Copies is { } copies) return BehindHub(copies);
+        if (plan.HasHub) return BehindHub();
         // An attachment that gave way is fetched again after the next daily look.
         if (_album.Litter.Count > 0 || plan.Has(AlbumDeeds.TightDisk) || plan.Has("full-disk")) PassDay();
         HonestPeer[] readers = [_album.Founder, world.Honest[^1]];
@@ -35,7 +35,7 @@ internal sealed class AlbumCheck(PeerWorld world, Team team, Plan plan)
     }
 
     // Freeing does at once what 30 days do. The hub reads last, so it has large files only if it has fetched them for others.
-    private Violation? BehindHub(CopyCheck copies)
+    private Violation? BehindHub()
     {
         var deeds = new CopyDeeds(world, team, _random);
         foreach (string deed in (string[])[CopyDeeds.Freed, CopyDeeds.Asked, CopyDeeds.UntilSynced])
@@ -43,7 +43,7 @@ internal sealed class AlbumCheck(PeerWorld world, Team team, Plan plan)
             foreach (var peer in world.Honest) deeds.Do(deed, peer);
             world.Pass(OnlineSeconds);
         }
-        if (copies.Filled.Count > 0) PassDay();
+        if (world.Honest.Any(peer => peer.WasFull)) PassDay();
         return world.Unfair ?? Arrived() ?? Readable([.. world.Honest.Reverse()]) ?? Quiet() ?? _album.Wrong ?? world.Unfair;
     }
 

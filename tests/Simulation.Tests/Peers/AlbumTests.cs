@@ -14,8 +14,15 @@ public class AlbumTests
         Assert.True(found is null, $"{found}\n{history}");
     }
 
+    [Fact]
+    public void No_named_file_loses_its_last_copy_behind_a_hub() => Assert.All(Enumerable.Range(Plan.FirstWithHub + 1, 6), IsClean);
+
+    [Fact, Trait("Category", "Long"), Trait("Category", "Release")]
+    public void Nor_does_one_with_a_hundred_more_seeds() => Parallel.For(Plan.FirstWithHub + 100, Plan.FirstWithHub + 200, IsClean);
+
     [Theory]
     [InlineData(0)]
+    [InlineData(Plan.FirstWithHub - Plan.FirstWithAlbum)]
     public void A_seed_with_photos_always_gives_the_same_run(int number)
     {
         var plan = Plan.Draw(Plan.FirstWithAlbum + number);
@@ -27,4 +34,10 @@ public class AlbumTests
 
     [Fact, Trait("Category", "Long"), Trait("Category", "Release")]
     public void So_do_twenty_more() => Parallel.For(100, 120, A_seed_with_photos_always_gives_the_same_run);
+
+    private static void IsClean(int seed)
+    {
+        var found = HostileRun.Of(Plan.Draw(seed), out string history);
+        Assert.True(found is null, $"seed {seed}: {found}\n{history}");
+    }
 }

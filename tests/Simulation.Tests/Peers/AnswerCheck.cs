@@ -12,6 +12,7 @@ internal sealed class AnswerCheck(PeerWorld world, Team team, HonestPeer peer)
     private readonly Album _album = team.Album!;
     private readonly CopyCheck _copies = team.Copies!;
     private readonly LoopPeer _tab = peer.Tab;
+    private readonly PeerWait _wait = new();
     private readonly TimeSpan _asked = world.World.Now;
     private readonly Dictionary<HonestPeer, Session?> _sessions = world.Honest.ToDictionary(other => other, other => SessionBetween(world, peer, other));
 
@@ -28,46 +29,43 @@ internal sealed class AnswerCheck(PeerWorld world, Team team, HonestPeer peer)
     });
 
     /// <summary>Waits for the files of the open album, as <c>hhs join --until-synced</c> does.</summary>
-    public void UntilSynced() => Ask(() => _tab.Kept.OwedAsync(_album.Open), owed =>
+    public void UntilSynced() => Ask(() => _tab.Kept.OwedAsync(_album.Open, _wait), owed =>
     {
         if (owed.IsDone) Synced(owed);
         else if (world.World.Now - _asked < Patience) world.World.After(Often, UntilSynced);
     });
 
     /// <summary>Asks whether the open album may go, as <c>hhs drop --whole</c> does. The callback is left out if it may not.</summary>
-    public void MayDrop(Action drop) => Ask(() => _tab.Kept.ListAsync(_album.Open), files =>
+    public void MayDrop(Action drop) => Ask(() => _tab.Kept.OnlyHereAsync(_album.Open), files =>
     {
-        if (files.Any(file => file.Here == file.Attachment.Size && !file.IsElsewhere)) return;
+        if (files.Count > 0) return;
         var only = _album.NamedAt(peer, _album.Open).Where(photo => photo.IsWholeAt(peer) && !_copies.IsKeptBeside(peer, _album.Open, photo)).ToList();
         if (only.Count == 0) drop();
         else if (only.Find(IsLostByDrop) is { } last) world.Found(new("drop", $"{peer.Name} may drop the album, and has the only copy of {last}"));
     });
 
-    private bool IsLostByDrop(Photo photo) => WasNamedAt(peer, photo) && !IsAtOthers(photo)
+    private bool IsLostByDrop(Photo photo) => WasNamed(photo) && !IsAtOthers(photo)
         && !_album.NamedAt(peer, [.. _album.KeptBy(peer).Except([_album.Open])]).Contains(photo);
 
-    // A peer that cannot be asked now is believed: it has shown the file earlier.
+    // A peer that cannot be asked now is believed: it has shown the file earlier. Others are not asked twice within a moment.
     private void AtPeer(Photo photo)
     {
-        if (Neighbours.Any(other => _copies.HasHeld(other, photo, IsInReach(other) ? _asked : TimeSpan.Zero))) return;
+        if (Neighbours.Any(other => _copies.HasHeld(other, photo, IsInReach(other) ? _asked - YesLasts : TimeSpan.Zero))) return;
         world.Found(new("at a peer", $"{peer.Name} says that a peer has {photo}, and none has"));
     }
 
-    // The command warns of what is left. A peer takes small files by itself, if it has room.
+    // The command warns of what is left. Without a warning, this peer has all small files, and another peer has each file that this one has.
     private void Synced(AttachmentsOwed owed)
     {
         world.World.Trace($"{peer.Name} is synced: {owed}");
-        var small = _album.Photos.Where(photo => photo.Bytes.Length <= _album.FetchMax && WasNamedAt(peer, photo)).ToList();
-        if (owed.ToFetch == 0 && small.Find(photo => !_copies.HasHeld(peer, photo, _asked)) is { } missing)
+        var named = _album.Photos.Where(WasNamed).ToList();
+        if (owed.ToFetch == 0 && named.Find(photo => photo.Bytes.Length <= _album.FetchMax && !_copies.HasHeld(peer, photo, _asked)) is { } missing)
             world.Found(new("synced", $"{peer.Name} says \"synced\", and lacks {missing}"));
-        var takers = world.Honest.Where(other => IsInReach(other) && !_copies.Filled.Contains(other)).ToList();
-        if (owed.Declined == 0 && small.Find(IsUnsent) is { } unsent)
+        if (owed.Declined + owed.OnlyHere == 0 && named.Find(photo => photo.IsWholeAt(peer) && !IsAtOthers(photo)) is { } unsent)
             world.Found(new("synced", $"{peer.Name} says \"synced\", and no peer has {unsent}"));
-
-        bool IsUnsent(Photo photo) => photo.IsWholeAt(peer) && !IsAtOthers(photo) && takers.Exists(other => WasNamedAt(other, photo));
     }
 
-    private bool WasNamedAt(HonestPeer one, Photo photo) => _copies.HasNamed(one, _album.Open, photo, _asked);
+    private bool WasNamed(Photo photo) => _copies.HasNamed(peer, _album.Open, photo, _asked);
 
     private IEnumerable<HonestPeer> Neighbours => world.Honest.Where(other => peer.Dials(other) || other.Dials(peer));
 
@@ -96,5 +94,5 @@ internal sealed class AnswerCheck(PeerWorld world, Team team, HonestPeer peer)
 
     private bool IsAlive => peer.IsUp && peer.Tab == _tab;
 
-    private static readonly TimeSpan Often = TimeSpan.FromMilliseconds(200), Patience = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan Often = TimeSpan.FromMilliseconds(200), Patience = TimeSpan.FromSeconds(15), YesLasts = TimeSpan.FromSeconds(1.6);
 }

@@ -20,12 +20,9 @@ internal sealed class CopyCheck
         world.Stepped = Look;
     }
 
-    /// <summary>Peers whose disk has been full.</summary>
-    public HashSet<HonestPeer> Filled { get; } = [];
-
     /// <summary>Whether a peer has had the whole file at some time since then.</summary>
     public bool HasHeld(HonestPeer peer, Photo photo, TimeSpan since) =>
-        photo.IsWholeAt(peer) || (_heldUntil.TryGetValue((peer, photo), out var until) && until >= since);
+        Holds(peer, photo) || (_heldUntil.TryGetValue((peer, photo), out var until) && until >= since);
 
     /// <summary>Whether an object has named a photo at a peer all the time since then.</summary>
     public bool HasNamed(HonestPeer peer, ContentHash id, Photo photo, TimeSpan since) =>
@@ -33,7 +30,7 @@ internal sealed class CopyCheck
 
     /// <summary>Whether another peer has the file, and reads the object: that copy stays for as long as the object names it.</summary>
     public bool IsKeptBeside(HonestPeer peer, ContentHash id, Photo photo) =>
-        Others(peer).Any(other => photo.IsWholeAt(other) && other.Has(id) && _album.KeptBy(other).Contains(id));
+        Others(peer).Any(other => Holds(other, photo) && other.Has(id) && _album.KeptBy(other).Contains(id));
 
     /// <summary>A peer is about to lose its disk. Nobody is to blame for the files that go with it.</summary>
     public void Loses(HonestPeer peer)
@@ -41,7 +38,7 @@ internal sealed class CopyCheck
         foreach (var photo in _album.Photos.Where(photo => photo.IsWholeAt(peer)))
         {
             var namers = _world.Honest.SelectMany(one => NamersOf(one, photo)).Distinct();
-            if (namers.Any(id => !Others(peer).Any(other => photo.IsWholeAt(other) && NamersOf(other, photo).Contains(id)))) Forfeit(photo);
+            if (namers.Any(id => !Others(peer).Any(other => Holds(other, photo) && NamersOf(other, photo).Contains(id)))) Forfeit(photo);
             _heldUntil[(peer, photo)] = Now;
         }
     }
@@ -50,6 +47,9 @@ internal sealed class CopyCheck
     public void Drops(HonestPeer peer) => _droppedAt[peer] = Now;
 
     private TimeSpan Now => _world.World.Now;
+
+    // The store of a dead peer still shows what a lost disk has taken.
+    private bool Holds(HonestPeer peer, Photo photo) => peer.IsUp ? photo.IsWholeAt(peer) : _heldUntil.GetValueOrDefault((peer, photo)) == StillHeld;
 
     private IEnumerable<HonestPeer> Others(HonestPeer peer) => _world.Honest.Where(other => other != peer);
 

@@ -9,7 +9,7 @@ internal sealed class CopyDeeds(PeerWorld world, Team team, Random random)
 {
     public const string Asked = "asked", Freed = "freed", UntilSynced = "until-synced";
 
-    public static readonly string[] All = [Asked, "drop", "filed", Freed, "lost-disk", "no-room", "shortcut", UntilSynced];
+    public static readonly string[] All = [Asked, "drop", "filed", Freed, "lost-disk", "lost-video", "no-room", "shortcut", UntilSynced];
 
     private readonly Album _album = team.Album!;
     private readonly CopyCheck _copies = team.Copies!;
@@ -23,7 +23,8 @@ internal sealed class CopyDeeds(PeerWorld world, Team team, Random random)
             case "drop": AfterPhoto(peer, () => Drop(peer)); break;
             case "filed": File(peer); break;
             case Freed: Free(peer); break;
-            case "lost-disk": LoseDisk(random.Next(2) == 0 ? _album.Founder : peer); break;
+            case "lost-disk": LoseDisk(random.Next(2) == 0 ? _album.Founder : peer, asker: null); break;
+            case "lost-video": LoseVideo(AnyBut(_album.Founder)); break;
             case "no-room": Fill(peer); break;
             case "shortcut": if (AnyBut(peer) is var other && !peer.Dials(other)) peer.Dial(other); break;
             case UntilSynced: AfterPhoto(peer, () => Sync(peer, tries: 100)); break;
@@ -77,7 +78,7 @@ internal sealed class CopyDeeds(PeerWorld world, Team team, Random random)
     private void Fill(HonestPeer peer)
     {
         if (world.IsCalm) return;
-        _copies.Filled.Add(peer);
+        peer.WasFull = true;
         world.World.Trace($"the disk of {peer.Name} is full");
         peer.PieceDisk.Room = peer.PieceDisk.Length + random.Next(2 * Pieces.Bytes);
         _album.Add(peer, random.Next(2) == 0 ? 1 : 2 * Pieces.Bytes, random, null, _ => { });
@@ -101,10 +102,21 @@ internal sealed class CopyDeeds(PeerWorld world, Team team, Random random)
         });
     }
 
-    // Only the key is left. Another peer asks about its files as soon as the two are connected again.
-    private void LoseDisk(HonestPeer peer)
+    // The hub has shown a large file, and does not fetch it again by itself.
+    private void LoseVideo(HonestPeer owner) => _album.Add(owner, (int)_album.FetchMax + 1, random, null, video =>
     {
-        if (!peer.IsUp || !world.IsElsewhere(peer, team.All)) return;
+        _album.Name(owner, _album.Open, "video", video);
+        Within(1, () => _album.Read(_album.Founder, video, () => Within(0.2, () =>
+        {
+            new AnswerCheck(world, team, owner).Status(video);
+            Within(2, () => LoseDisk(_album.Founder, owner));
+        })));
+    });
+
+    // Only the key is left. Another peer asks about its files as soon as the two are connected again.
+    private void LoseDisk(HonestPeer peer, HonestPeer? asker)
+    {
+        if (world.IsCalm || !peer.IsUp || !world.IsElsewhere(peer, team.All)) return;
         world.World.Trace($"{peer.Name} loses its disk");
         _copies.Loses(peer);
         peer.Die();
@@ -112,7 +124,7 @@ internal sealed class CopyDeeds(PeerWorld world, Team team, Random random)
         if (peer.PieceDisk != peer.Disk) peer.PieceDisk.PutBack([]);
         Within(2, () =>
         {
-            var other = AnyBut(peer);
+            var other = asker ?? AnyBut(peer);
             peer.Restart(team);
             if (other.IsUp) other.Tab.DialNow();
             Within(1, () => Do(Any([Asked, UntilSynced, "drop", "no-room"]), other));

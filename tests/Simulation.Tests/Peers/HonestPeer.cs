@@ -60,6 +60,9 @@ internal sealed class HonestPeer : IListener
     /// <summary>Whether its process stands still: what comes meanwhile it finds all at once.</summary>
     public bool IsSuspended { get; set; }
 
+    /// <summary>Whether <see cref="CopyDeeds"/> have filled its disk. It may then fetch nothing until its next daily look.</summary>
+    public bool WasFull { get; set; }
+
     /// <summary>Size of what its disk begins with, its key.</summary>
     public long KeyBytes { get; private set; }
 
@@ -294,6 +297,7 @@ internal sealed class HonestPeer : IListener
     {
         _world.World.Trace($"{Name}: {what.Split('\n')[0]}");   // a stack is not always the same
         if (_world.HasAlbum && !IsUp) return;
+        if (WasFull && what.Contains("a peer waits for", StringComparison.Ordinal)) return;   // a hub without room says so
         if (what.Contains(nameof(CrashException), StringComparison.Ordinal)) Die();
         else if (what.StartsWith("attachments are seen to later", StringComparison.Ordinal) && !what.Contains("the disk is full", StringComparison.Ordinal))
             _world.Found(new("keeper", $"{Name}: {what}"));
