@@ -22,7 +22,16 @@ internal sealed class StoreSearch(KeeperSetup setup, Turns turns, KeptRecords re
     private long Next
     {
         get => Journal.TryGetSetting(StoreKeys.AttachmentSearch, out var next) && next.Length == sizeof(long) ? BitConverter.ToInt64(next.Span) : 0;
-        set => Journal.PutSetting(StoreKeys.AttachmentSearch, BitConverter.GetBytes(value));
+        set
+        {
+            try
+            {
+                Journal.PutSetting(StoreKeys.AttachmentSearch, BitConverter.GetBytes(value));
+            }
+            catch (JournalException)   // a full store must still list its files; the search is then done again
+            {
+            }
+        }
     }
 
     /// <summary>Does what is left of the first search. It passes over the objects that a relay hosts.</summary>
