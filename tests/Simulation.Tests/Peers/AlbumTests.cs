@@ -35,6 +35,18 @@ public class AlbumTests
     [Fact, Trait("Category", "Long"), Trait("Category", "Release")]
     public void So_do_twenty_more() => Parallel.For(100, 120, A_seed_with_photos_always_gives_the_same_run);
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_store_that_is_full_still_lists_its_files()
+    {
+        var world = new PeerWorld(1) { Attachments = new() };
+        var peer = world.AddHonest("p0");
+        peer.Disk.Room = 0;
+        var files = peer.Tab.Kept.ListAsync(null);
+        world.Pump();
+        world.Pass(10);
+        Assert.Empty(await files);
+    }
+
     private static void IsClean(int seed)
     {
         var found = HostileRun.Of(Plan.Draw(seed), out string history);
