@@ -85,8 +85,8 @@ internal sealed partial class FileJournal : IKeepsPhrase, IBlockJournal
     /// <inheritdoc/>
     public void PutSetting(string name, ReadOnlyMemory<byte>? value)
     {
-        _memory.TryGetSetting(name, out var before);
-        if (value is { } bytes && _memory.TryGetSetting(name, out before) && before.Span.SequenceEqual(bytes.Span)) return;
+        bool isSet = _memory.TryGetSetting(name, out var before);
+        if (value is { } bytes ? isSet && before.Span.SequenceEqual(bytes.Span) : !isSet) return;   // a full disk refuses even a write that changes nothing
         Write(new StoredChange.Setting(name, value));
         _forgotten += name.Length + before.Length;
         _memory.PutSetting(name, value);

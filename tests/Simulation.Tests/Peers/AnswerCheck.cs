@@ -6,7 +6,7 @@ using Hhs.Peer.Sessions;
 namespace Hhs.Simulation.Tests.Peers;
 
 /// <summary>One question to a peer about its files, and the check that "at a peer", "synced" and "safe to drop" are not said too early.</summary>
-/// <remarks>Files move while the peer asks around. So an answer is right if it was true at some time since the question.</remarks>
+/// <remarks>Files move while the peer asks around. So an answer is right if it was true since the question, or while a message was on its way.</remarks>
 internal sealed class AnswerCheck(PeerWorld world, Team team, HonestPeer peer)
 {
     private readonly Album _album = team.Album!;
@@ -69,7 +69,7 @@ internal sealed class AnswerCheck(PeerWorld world, Team team, HonestPeer peer)
 
     private IEnumerable<HonestPeer> Neighbours => world.Honest.Where(other => peer.Dials(other) || other.Dials(peer));
 
-    private bool IsAtOthers(Photo photo) => Neighbours.Any(other => _copies.HasHeld(other, photo, _asked));
+    private bool IsAtOthers(Photo photo) => Neighbours.Any(other => _copies.HasHeld(other, photo, _asked - CopyCheck.AnswerTakes));
 
     private bool IsInReach(HonestPeer other) => _sessions[other] is { } session && session == SessionBetween(world, peer, other);
 

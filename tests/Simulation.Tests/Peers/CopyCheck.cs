@@ -94,5 +94,8 @@ internal sealed class CopyCheck
     }
 
     private static readonly TimeSpan StillHeld = TimeSpan.MaxValue;
-    private static readonly TimeSpan LookTakes = TimeSpan.FromMilliseconds(10), AnswerTakes = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan LookTakes = TimeSpan.FromMilliseconds(10);
+
+    /// <summary>Longest time for which a peer's yes is on its way.</summary>
+    public static readonly TimeSpan AnswerTakes = TimeSpan.FromMilliseconds(100);
 }
