@@ -60,7 +60,9 @@ internal sealed class ReferenceFinder(IReadOnlyCollection<ContentHash> sought)
         {
             // A map's item leaves its changed properties in the state when it is removed, for a concurrent change that brings it back.
             if (isRemoved(ItemLayout.Field(key, ""))) return;
-            if (property.Length == 0 && Values(value).Distinct().ToList() is [Literal.Map added]) value = WithoutChanged(added, key, find);
+            // Beside a removal, a property's field may be that of the removed item, and hide a value that has lost a conflict.
+            bool isBesideRemoval = value is Literal.Array candidates && candidates.Items.Length > Values(value).Count();
+            if (property.Length == 0 && !isBesideRemoval && Values(value).Distinct().ToList() is [Literal.Map added]) value = WithoutChanged(added, key, find);
         }
         Met.UnionWith(inKey ?? []);
         In(value);
