@@ -83,6 +83,7 @@ public sealed partial class CallTests(ChromiumFixture chromium) : IClassFixture<
             if ((await unwanted.revert({ version, before })).length !== 1 || String(await unwanted.all()) !== '0') throw 'not reverted';
             await unwanted.restore(version);
             const five = String(await unwanted.all());
+            if (await unwanted.dropIfSynced().then(() => true, () => false)) throw 'dropped the only copy';
             await unwanted.drop();
             return [five, (await a.objects()).some(o => o.id === unwanted.id), (await it.status()).entries, (await it.entries({ from: 1 })).entries.map(e => [e.payload.action, e.counts]), conflict.candidates.map(c => c.value).sort(),
               await disputed.all() === conflict.candidates[1].value, record.nested(it.id, 'register').id === it.id, await it.invite().catch(e => e.message),
