@@ -12,7 +12,7 @@ internal sealed class CopyCheck
     private readonly Dictionary<HonestPeer, (LoopPeer Life, long Changes)> _seen = [];
     private readonly Dictionary<(HonestPeer Peer, Photo Photo), TimeSpan> _heldUntil = [];
     private readonly Dictionary<(HonestPeer Peer, ContentHash Object, Photo Photo), TimeSpan> _namedSince = [];
-    private readonly Dictionary<HonestPeer, TimeSpan> _droppedAt = [];
+    private readonly Dictionary<HonestPeer, TimeSpan> _droppedAt = [], _diedInWrite = [];
 
     public CopyCheck(PeerWorld world, Album album)
     {
@@ -58,6 +58,7 @@ internal sealed class CopyCheck
     private void Look(HonestPeer peer)
     {
         var state = (peer.Tab, peer.Disks.Sum(disk => disk.Changes));
+        if (!peer.IsUp) _diedInWrite[peer] = Now;
         if (!peer.IsUp || _seen.GetValueOrDefault(peer) == state) return;
         _seen[peer] = state;
         foreach (var id in _album.KeptBy(peer))
@@ -71,6 +72,7 @@ internal sealed class CopyCheck
             if (photo.IsWholeAt(peer)) _heldUntil[(peer, photo)] = StillHeld;
             else if (_heldUntil.GetValueOrDefault((peer, photo)) == StillHeld) OnDeleted(peer, photo);
         }
+        _diedInWrite.Remove(peer);
     }
 
     private void OnDeleted(HonestPeer peer, Photo photo)
@@ -79,7 +81,7 @@ internal sealed class CopyCheck
         _world.World.Trace($"{peer.Name} has deleted {photo}");
         foreach (var id in NamersOf(peer, photo).Where(id => !IsKeptBeside(peer, id, photo)))
         {
-            if (CouldNotKnow(peer, id, photo)) Forfeit(photo);
+            if (CouldNotKnow(peer, id, photo) || WasKeptAtCrash(peer, photo)) Forfeit(photo);
             else _world.Found(new("last copy", $"{peer.Name} has deleted {photo}, which {_album.NameOf(id)} names, and no reader of that object has it"));
         }
     }
@@ -87,6 +89,10 @@ internal sealed class CopyCheck
     // The name has come between the keeper's last look and the deletion, or the other peer has dropped the album while its yes was on the way.
     private bool CouldNotKnow(HonestPeer peer, ContentHash id, Photo photo) => !HasNamed(peer, id, photo, Now - LookTakes)
         || (id == _album.Open && _droppedAt.Any(drop => drop.Key != peer && Now - drop.Value < AnswerTakes && HasHeld(drop.Key, photo, drop.Value)));
+
+    // A deletion in which the peer has died shows only at its next start. The other copy may have been lost since.
+    private bool WasKeptAtCrash(HonestPeer peer, Photo photo) =>
+        peer.WasFull && _diedInWrite.TryGetValue(peer, out var then) && Others(peer).Any(other => HasHeld(other, photo, then));
 
     private void Forfeit(Photo photo)
     {
