@@ -72,11 +72,11 @@ public sealed class TransferTests : IAsyncDisposable
         Assert.Equal(new(TransferOutcome.Declined), await ann.Peers.OfferAsync(film.Id, relay.KeyId, Cancel));
         await HostsAsync(needed, replaced);
 
-        _clock.Pass(days: 60);
+        _clock.Pass(days: 70);
         Assert.True(await bob.Peers.RemindAsync(needed.Id, relay.KeyId, Cancel));
         await Eventually.Holds(async () => (await relay.HostedAsync()).Any(one => one.LastUsed == _clock.GetUtcNow()), "the relay has counted the use");
         Assert.Equal(0, bob.Journal.BytesOf(needed.Id));
-        _clock.Pass(days: 60);
+        _clock.Pass(days: 70);   // attachments stay for 121
         await HostsAsync(needed);
         Assert.Equal(Whole, await bob.Peers.FetchAsync(needed.Id, 3, relay.KeyId, Cancel));
 
