@@ -1,3 +1,4 @@
+using Hhs.Actors.Journal;
 using Hhs.Model;
 using Hhs.Model.Types.Attachments;
 using Hhs.Model.Types.Record;
@@ -67,7 +68,8 @@ internal sealed class CopyDeeds(PeerWorld world, Team team, Random random)
         if (random.Next(2) == 0) Within(0.4, () => Fill(peer));
         Within(0.4, () =>
         {
-            if (!peer.IsUp || !photo.IsWholeAt(peer)) return;
+            // Only files that are here are filed: no peer keeps one for an object that it does not have.
+            if (!peer.IsUp || !photo.IsWholeAt(peer) || _album.Photos.Exists(one => one.Id == photo.Reference.Preview?.Id && !one.IsWholeAt(peer))) return;
             peer.Papers = peer.Create(RecordPayloads.Create($"papers of {peer.Name}"));
             _album.Name(peer, peer.Papers.Value, photo.Reference.Name, photo);
             if (random.Next(2) == 0) _album.Name(peer, _album.Open, key, null);
@@ -85,7 +87,17 @@ internal sealed class CopyDeeds(PeerWorld world, Team team, Random random)
         Within(8, () => peer.PieceDisk.Room = long.MaxValue);
     }
 
-    private void Free(HonestPeer peer) => _album.Call(peer, RejectCode.NotStored, () => peer.Tab.Kept.FreeAsync());
+    private void Free(HonestPeer peer) => _album.Call(peer, RejectCode.NotStored, async () =>
+    {
+        try
+        {
+            await peer.Tab.Kept.FreeAsync().ConfigureAwait(false);
+        }
+        catch (JournalException failure) when (failure.Message == "the disk is full")
+        {
+            // Freeing writes notes first. Without room for those it says so.
+        }
+    });
 
     // The command's check of the entries is a node's, so the world does that part.
     private void Drop(HonestPeer peer)
