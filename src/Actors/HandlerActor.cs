@@ -7,7 +7,7 @@ namespace Hhs.Actors;
 /// Akka's generates code for every behaviour when that is first entered, which takes longer than all else that an actor does at a start.
 /// Handlers are tried in the order in which they were given. They are given in the constructor and in what is passed to <see cref="Become(Action)"/>.
 /// </remarks>
-public abstract class HandlerActor : UntypedActor
+[EditorBrowsable(Never)] public abstract class HandlerActor : UntypedActor
 {
     private List<Func<object, bool>> _handlers = [];
 

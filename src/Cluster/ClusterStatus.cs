@@ -15,6 +15,7 @@ namespace Hhs.Cluster;
 /// <param name="Reachable">Whether it is heard.</param>
 /// <param name="Shards">Parts of the objects that are there; null if it was not told in time.</param>
 /// <param name="Objects">Objects that are there; null if it was not told in time.</param>
+[EditorBrowsable(Never)]
 public sealed record ClusterMember(Address Address, long Uid, MemberStatus Status, IReadOnlyList<string> Roles, bool Reachable, int? Shards, int? Objects);
 
 /// <summary>State of the cluster, as one of its nodes sees it.</summary>
@@ -22,7 +23,7 @@ public sealed record ClusterMember(Address Address, long Uid, MemberStatus Statu
 /// <param name="Members">All nodes, the oldest first.</param>
 /// <param name="Leader">The node that lets others in and out; null while there is none.</param>
 /// <param name="Oldest">The node that runs what must run once; null while none is up.</param>
-public sealed record ClusterStatus(Address Self, IReadOnlyList<ClusterMember> Members, Address? Leader, Address? Oldest)
+[EditorBrowsable(Never)] public sealed record ClusterStatus(Address Self, IReadOnlyList<ClusterMember> Members, Address? Leader, Address? Oldest)
 {
     /// <summary>How far this node itself has come; <see cref="MemberStatus.Removed"/> if it is not a member.</summary>
     public MemberStatus SelfStatus => Members.FirstOrDefault(m => m.Address.Equals(Self))?.Status ?? MemberStatus.Removed;

@@ -3,7 +3,7 @@ using System.Text;
 namespace Hhs.Model;
 
 /// <summary>UTF-8 decoded as a browser's TextDecoder does it, for names that the original reads so.</summary>
-public static class BrowserUtf8
+[EditorBrowsable(Never)] public static class BrowserUtf8
 {
     /// <summary>Decodes; one leading byte order mark is dropped, ill-formed bytes become U+FFFD. Never throws.</summary>
     /// <remarks>Source: WHATWG Encoding "UTF-8 decode"; docs/protocol/topics.md#frames.</remarks>

@@ -2,7 +2,7 @@ namespace Hhs.Model;
 
 /// <summary>Bounds on what a peer can make us hold or compute. Each says what happens when it is hit.</summary>
 /// <remarks>Well above honest use: where the original accepts more, an entry over a bound is refused and named in the log.</remarks>
-public static class Limits
+[EditorBrowsable(Never)] public static class Limits
 {
     /// <summary>Deepest nesting of arrays and maps in a payload, but for those of newer originals.</summary>
     /// <remarks>A deeper one is refused as <see cref="RejectCode.OverLimit"/>.</remarks>

@@ -7,7 +7,6 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Parts;
 using Hhs.Actors.Private;
-using Hhs.Actors.Settings;
 using Hhs.Actors.Spaces;
 using Hhs.Model;
 using Hhs.Model.Dag;

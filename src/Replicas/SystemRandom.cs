@@ -4,7 +4,7 @@ using Hhs.Model;
 namespace Hhs.Actors.Settings;
 
 /// <summary>The operating system's randomness, for the pure layers.</summary>
-public sealed class SystemRandom : IRandomSource
+[EditorBrowsable(Never)] public sealed class SystemRandom : IRandomSource
 {
     /// <summary>The only instance.</summary>
     public static readonly SystemRandom Instance = new();

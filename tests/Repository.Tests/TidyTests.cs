@@ -263,6 +263,7 @@ public sealed partial class TidyTests
         ["Replicas/Objects"] = "tests/Actors.Tests/Node",                 // seen through the handles
         ["Replicas/History"] = "tests/Actors.Tests/History",
         ["Replicas/Devices"] = "tests/Actors.Tests/Private",
+        ["Replicas/LocalDevice"] = "tests/Peer.Tests/LocalDevice",
         ["Replicas/Private"] = "tests/Actors.Tests/Private",
         ["Replicas/Parts"] = "tests/Actors.Tests/Parts",
         ["Replicas/Spaces"] = "tests/Actors.Tests/Spaces",
@@ -305,7 +306,7 @@ public sealed partial class TidyTests
     private static partial Regex Impure();
 
     // Actors with another base class have their note from that one. Nested actors answer a single request, outside a node.
-    [GeneratedRegex(@"^(\w+ )*class \w+(<.*>)?(\([^{;]*?\))?\s*: (Handler|Receive|Untyped)Actor\b", RegexOptions.Multiline)]
+    [GeneratedRegex(@"^(\[EditorBrowsable\(Never\)\] )?(\w+ )*class \w+(<.*>)?(\([^{;]*?\))?\s*: (Handler|Receive|Untyped)Actor\b", RegexOptions.Multiline)]
     private static partial Regex ActorOfANode();
 
     [GeneratedRegex(@"\bThread\.Sleep\(|\bTask\.Delay\(\s*[\d(]|\bTask\.Delay\(\s*TimeSpan\.")]

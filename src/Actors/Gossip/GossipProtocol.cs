@@ -5,7 +5,7 @@ using Hhs.Model.Identity;
 namespace Hhs.Actors.Gossip;
 
 /// <summary>Events that gossip channels publish on the event stream.</summary>
-public static class GossipProtocol
+[EditorBrowsable(Never)] public static class GossipProtocol
 {
     /// <summary>Published when a peer has supplied entries that were not here, before they are judged: the way that changes take can be followed.</summary>
     /// <param name="Object">The object.</param>

@@ -14,7 +14,7 @@ namespace Hhs.Actors.Journal;
 /// When nothing waits, a store that folds (<see cref="IFoldsWhenIdle"/>) does so, one block at a time.
 /// A lone entry can bypass this actor: see <see cref="IAppendsAlone"/>.
 /// </remarks>
-public sealed class JournalActor : HandlerActor
+[EditorBrowsable(Never)] public sealed class JournalActor : HandlerActor
 {
     private readonly ActorNote _note = ActorNote.Begin(Context, "writes the batches of many objects in one go");
     private readonly IJournal _journal;

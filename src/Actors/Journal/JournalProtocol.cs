@@ -3,7 +3,7 @@ using Hhs.Model.Hashing;
 namespace Hhs.Actors.Journal;
 
 /// <summary>Messages to and from <see cref="JournalActor"/>.</summary>
-public static class JournalProtocol
+[EditorBrowsable(Never)] public static class JournalProtocol
 {
     /// <summary>Store these entries. Answered to the sender by <see cref="Appended"/> or <see cref="AppendFailed"/>, in the order sent.</summary>
     /// <param name="Batch">Entries of one object.</param>

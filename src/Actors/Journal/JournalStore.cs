@@ -4,7 +4,7 @@ using Hhs.Actors.Private;
 namespace Hhs.Actors.Journal;
 
 /// <summary>Opens the store that the settings say.</summary>
-public static class JournalStore
+[EditorBrowsable(Never)] public static class JournalStore
 {
     /// <summary>Name of the SQLite store in a data folder.</summary>
     public const string FileName = "store.db";

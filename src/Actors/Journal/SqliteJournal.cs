@@ -13,7 +13,7 @@ namespace Hhs.Actors.Journal;
 /// connection writes; reads take another from a pool, and see the last commit. The lock file beside the store stays; it
 /// holds nothing.
 /// </remarks>
-public sealed partial class SqliteJournal : IBlockJournal, ILookedAfter, IAppendsAlone
+[EditorBrowsable(Never)] public sealed partial class SqliteJournal : IBlockJournal, ILookedAfter, IAppendsAlone
 {
     private readonly string _path;
     private FileStream _lock;

@@ -8,7 +8,7 @@ namespace Hhs.Actors.Journal;
 /// Records are asked for one by one, so a page that cannot be read costs what is on it (and what depends on that), not all
 /// that comes behind it. Each copied record passed the same checks as on every reading. Peers supply the rest.
 /// </remarks>
-public static class SqliteSalvage
+[EditorBrowsable(Never)] public static class SqliteSalvage
 {
     /// <summary>Result of a salvage.</summary>
     /// <param name="Objects">Objects of which something was saved.</param>

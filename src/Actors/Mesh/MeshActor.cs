@@ -15,7 +15,7 @@ using Hhs.Protocols.Pool;
 namespace Hhs.Actors.Mesh;
 
 /// <summary>Listens, carries out what its <see cref="Dialler"/> decides, and knows which topics are carried and to whom each is open.</summary>
-public sealed partial class MeshActor : HandlerActor, IWithTimers
+[EditorBrowsable(Never)] public sealed partial class MeshActor : HandlerActor, IWithTimers
 {
     private readonly MeshSetup _setup;
     private readonly NodeInstance _instance;
@@ -374,6 +374,7 @@ public sealed partial class MeshActor : HandlerActor, IWithTimers
 /// <param name="Random">Randomness for handshakes and jitter.</param>
 /// <param name="Transports">Transports by address scheme.</param>
 /// <param name="Settings">Bounds and paces.</param>
+[EditorBrowsable(Never)]
 public sealed record MeshSetup(HandshakeSettings Handshake, IRandomSource Random, IReadOnlyDictionary<string, ITransport> Transports, MeshSettings Settings)
 {
     /// <summary>Whether peers are told that this node takes introductions.</summary>

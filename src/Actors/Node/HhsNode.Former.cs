@@ -6,6 +6,7 @@ using Akka.Configuration;
 using Hhs.Actors.Audiences;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Discovery;
+using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Parts;
@@ -172,6 +173,10 @@ public sealed partial class HhsNode
     [EditorBrowsable(Never)] public Task<ObjectHandle> CreateAsync(Literal.Map createPayload, string original, CancellationToken cancel) =>
         Objects.CreateAsync(createPayload, isPrivate: false, Given.NotNull(original), cancel);
     [EditorBrowsable(Never)] public void Unfollow(ContentHash id) => Objects.Unfollow(id);
+    [EditorBrowsable(Never)] public Task NameAsync(ContentHash id, string name, CancellationToken cancel = default) => Objects.NameAsync(id, name, cancel);
+    [EditorBrowsable(Never)] public Task<ContentHash?> IdOfAsync(string name, CancellationToken cancel = default) => Objects.IdOfAsync(name, cancel);
+    [EditorBrowsable(Never)] public Task DropAsync(ContentHash id, CancellationToken cancel = default) => Objects.DropAsync(id, cancel);
+    [EditorBrowsable(Never)] public Task DropIfSyncedAsync(ContentHash id, CancellationToken cancel = default) => Objects.DropIfSyncedAsync(id, cancel);
 
     // Now under Parts.
     [EditorBrowsable(Never)] public Task<ObjectHandle> TakePartAsync(
@@ -319,6 +324,20 @@ public sealed partial class HhsNode
         var made = await CreateAsync(SpacePayloads.Create(options), cancel).ConfigureAwait(false);
         if (keepsSeed) KeepSeed(options.Seed, made.Id);
         return await TypedHandles.OfAsync<SpaceHandle>(made, CancellationToken.None).ConfigureAwait(false);
+    }
+
+    // Only a seed from this node's own code counts: a stranger chooses that of a space which comes by sync.
+    private void KeepSeed(string seed, ContentHash space)
+    {
+        if (LocalNames.WhyNot(seed) is not null) return;
+        try
+        {
+            var seeds = LocalNames.OfSeeds(Journal);
+            if (!seeds.TryFind(seed, out var first) || !Journal.Contains(first, first)) seeds.Give(seed, space);
+        }
+        catch (JournalException)   // a space that is there opens on a full disk, too
+        {
+        }
     }
 
     private Task<ObjectHandle> CreateAsync(Literal.Map create, AuthorityRules? authority, CancellationToken cancel) =>

@@ -10,7 +10,7 @@ public sealed partial class HhsNode
     /// <summary>Takes part in an object that somebody has shared, by his invitation: the link or the words. Answers once it is here.</summary>
     /// <remarks>
     /// By an invitation that lets into a private object this device is a member then, and reads or writes: all that it takes is a connected peer with the log.
-    /// Its id then opens a handle of its type, as with <see cref="FollowTextAsync(ContentHash, CancellationToken)"/>.
+    /// Its id then opens a handle of its type, as with <see cref="FollowAsync{THandle}"/>.
     /// </remarks>
     /// <param name="invitation">
     /// What <see cref="ObjectHandle.InviteAsync(MemberRight, int, TimeSpan?, CancellationToken)"/> answers, or <c>hhs share</c> shows.

@@ -30,7 +30,7 @@ namespace Hhs.Actors.Node;
 /// <remarks>
 /// Phases: Starting, then Running or Failed. Whoever is told of a failure gets a <see cref="Status.Failure"/> that says what to do.
 /// </remarks>
-public sealed class NodeActor : HandlerActor, IWithUnboundedStash
+[EditorBrowsable(Never)] public sealed class NodeActor : HandlerActor, IWithUnboundedStash
 {
     private readonly ActorNote _note = ActorNote.Begin(Context, "opens the store, starts the others");
     private readonly ILoggingAdapter _log = Context.GetLogger();

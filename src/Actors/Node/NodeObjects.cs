@@ -50,15 +50,39 @@ public sealed class NodeObjects
     /// <summary>Looks no longer for an object that is followed and not here yet; one that is here stays.</summary>
     public void Unfollow(ContentHash id) => _link.Node.Tell(new AwaitedActor.Forget(id));
 
-    /// <inheritdoc cref="HhsNode.NameAsync"/>
-    public Task NameAsync(ContentHash id, string name, CancellationToken cancel = default) => _node.NameAsync(id, name, cancel);
+    /// <summary>Gives an object a name at this node, by which SQL, tables and <c>hhs</c> find it. The name is kept over restarts.</summary>
+    /// <remarks>An object can have several names. Giving it one that it has changes nothing.</remarks>
+    /// <param name="id">The object. It has to be here, and not nested in another.</param>
+    /// <param name="name">1 to 128 characters.</param>
+    /// <param name="cancel">Ends the wait.</param>
+    /// <exception cref="HhsException">That cannot be a name, or another object has it.</exception>
+    /// <exception cref="ObjectNotHereException">The object is not here: wait for a followed one with <see cref="ObjectHandle.WhenHereAsync"/>.</exception>
+    public Task NameAsync(ContentHash id, string name, CancellationToken cancel = default) => _node.Device.GiveAsync(name, new(_link, id), cancel);
 
-    /// <inheritdoc cref="HhsNode.IdOfAsync"/>
-    public Task<ContentHash?> IdOfAsync(string name, CancellationToken cancel = default) => _node.IdOfAsync(name, cancel);
+    /// <summary>The id of the object that has a name at this node; null if none has it.</summary>
+    /// <param name="name">The name.</param>
+    /// <param name="cancel">Ends the wait.</param>
+    public Task<ContentHash?> IdOfAsync(string name, CancellationToken cancel = default)
+    {
+        ArgumentNullException.ThrowIfNull(name);
+        _node.ThrowIfStopped();
+        return Task.Run(() => new LocalNames(_node.Journal).TryFind(name, out var id) ? id : (ContentHash?)null, cancel);   // a store can take its time
+    }
 
-    /// <inheritdoc cref="HhsNode.DropAsync"/>
-    public Task DropAsync(ContentHash id, CancellationToken cancel = default) => _node.DropAsync(id, cancel);
+    /// <summary>Deletes an object from this node: its entries, its names, and to whom it is offered. Peers keep theirs.</summary>
+    /// <remarks>
+    /// An object that is not here is no error. Changes and attachments that no peer has are lost: see <see cref="DropIfSyncedAsync"/>.
+    /// Peers that share the object do not bring it back. Opening, following or joining it does, and so does opening its former name.
+    /// Readers of its changes get an exception.
+    /// </remarks>
+    /// <param name="id">The object.</param>
+    /// <param name="cancel">Ends the wait before something is deleted.</param>
+    /// <exception cref="HhsException">Another object here is judged by it, or the store cannot be written.</exception>
+    public Task DropAsync(ContentHash id, CancellationToken cancel = default) => _node.Device.DropAsync(id, cancel);
 
-    /// <inheritdoc cref="HhsNode.DropIfSyncedAsync"/>
-    public Task DropIfSyncedAsync(ContentHash id, CancellationToken cancel = default) => _node.DropIfSyncedAsync(id, cancel);
+    /// <summary>Deletes an object as <see cref="DropAsync"/> does, if connected peers show all its changes and attachments now.</summary>
+    /// <param name="id">The object.</param>
+    /// <param name="cancel">Ends the wait before something is deleted. A relay first gets the attachments that it lacks.</param>
+    /// <exception cref="HhsException">This may be the last copy of something. The message names such attachments.</exception>
+    public Task DropIfSyncedAsync(ContentHash id, CancellationToken cancel = default) => _node.Device.DropIfSyncedAsync(id, cancel);
 }

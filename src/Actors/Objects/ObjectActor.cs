@@ -17,7 +17,7 @@ namespace Hhs.Actors.Objects;
 /// If the journal refuses a batch, the log in memory is ahead of the truth: the actor dies, and its successor starts from what is stored.
 /// That one is read-only if the journal takes no more writes. Where it may take them again, local writes try it, and offers of peers wait for that.
 /// </remarks>
-public sealed partial class ObjectActor : HandlerActor, IWithTimers, IWithUnboundedStash
+[EditorBrowsable(Never)] public sealed partial class ObjectActor : HandlerActor, IWithTimers, IWithUnboundedStash
 {
     private readonly ActorNote _note = ActorNote.Begin(Context, "judges, stores and shows one object");
     private readonly ContentHash _id;

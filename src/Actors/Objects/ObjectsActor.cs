@@ -4,7 +4,6 @@ using Akka.Actor.Internal;
 using Akka.Event;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
-using Hhs.Actors.Parts;
 using Hhs.Actors.Passivation;
 using Hhs.Actors.Private;
 using Hhs.Actors.Spaces;
@@ -22,7 +21,7 @@ namespace Hhs.Actors.Objects;
 /// judges an entry, stops that object alone; the next who asks starts it from what is stored. After damage, or a batch that the journal refused, it starts
 /// over by itself, at most three times a minute. A full store does not count towards that.</para>
 /// </remarks>
-public sealed partial class ObjectsActor : HandlerActor, IWithTimers
+[EditorBrowsable(Never)] public sealed partial class ObjectsActor : HandlerActor, IWithTimers
 {
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly ActiveObjects _active = new();

@@ -6,7 +6,7 @@ using Hhs.Protocols.Relay;
 namespace Hhs.Actors.Relay;
 
 /// <summary>Messages to and from a node's relay.</summary>
-public static class RelayProtocol
+[EditorBrowsable(Never)] public static class RelayProtocol
 {
     /// <summary>The object has grown beyond a bound: the relay takes no more of it, and no longer serves it.</summary>
     /// <remarks>Published on the event stream. In a cluster, that is the stream of the node that decides.</remarks>

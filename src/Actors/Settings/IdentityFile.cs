@@ -11,7 +11,7 @@ namespace Hhs.Actors.Settings;
 
 /// <summary>A node's identity on disk: JSON with suite, public key and secret key in Base64, readable by its owner only.</summary>
 /// <remarks>The original's tracker keeps the same fields. With a passphrase it is a <see cref="SealedIdentity"/>.</remarks>
-public static class IdentityFile
+[EditorBrowsable(Never)] public static class IdentityFile
 {
     /// <summary>Name of the file in a data folder.</summary>
     public const string Name = "identity.json";

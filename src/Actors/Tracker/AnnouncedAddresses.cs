@@ -5,7 +5,7 @@ using Hhs.Protocols.Tracker;
 namespace Hhs.Actors.Tracker;
 
 /// <summary>Addresses that a node is announced under.</summary>
-public static class AnnouncedAddresses
+[EditorBrowsable(Never)] public static class AnnouncedAddresses
 {
     /// <summary>Those that were set, or else those listened on that others can dial: not "all addresses of this machine", and no port 0.</summary>
     /// <param name="announce">The setting <c>hhs.announce</c>.</param>

@@ -15,7 +15,7 @@ namespace Hhs.Actors.Tracker;
 /// Ask it <see cref="TrackerProtocol.GetReady"/> to learn when it listens. What one connection does wrong ends that
 /// connection. Bounds are in <see cref="TrackerServerSettings"/>. Source: docs/protocol/trackers.md.
 /// </remarks>
-public sealed class TrackerActor : HandlerActor, IWithTimers, IWithUnboundedStash
+[EditorBrowsable(Never)] public sealed class TrackerActor : HandlerActor, IWithTimers, IWithUnboundedStash
 {
     private readonly ActorNote _note = ActorNote.Begin(Context, "tells peers of an object where others are");
     private readonly TrackerSetup _setup;
@@ -293,6 +293,6 @@ public sealed class TrackerActor : HandlerActor, IWithTimers, IWithUnboundedStas
 /// <param name="DataDirectory">Where announcements are kept over a restart; null keeps them in memory.</param>
 /// <param name="Settings">Bounds and paces.</param>
 /// <param name="Clock">The time; a test has its own.</param>
-public sealed record TrackerSetup(
+[EditorBrowsable(Never)] public sealed record TrackerSetup(
     HandshakeSettings Handshake, IRandomSource Random, IReadOnlyDictionary<string, ITransport> Transports, IReadOnlyList<Uri> Listen,
     string? DataDirectory, TrackerServerSettings Settings, TimeProvider Clock);

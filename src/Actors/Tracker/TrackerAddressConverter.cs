@@ -5,7 +5,7 @@ using Hhs.Model.Json.Converters;
 namespace Hhs.Actors.Mesh;
 
 /// <summary>A tracker's address in JSON: the text that people pass on.</summary>
-public sealed class TrackerAddressConverter : TextConverter<TrackerAddress>
+[EditorBrowsable(Never)] public sealed class TrackerAddressConverter : TextConverter<TrackerAddress>
 {
     /// <inheritdoc/>
     protected override bool TryRead(string text, [MaybeNullWhen(false)] out TrackerAddress value, out string why) =>

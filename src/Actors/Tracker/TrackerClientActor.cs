@@ -17,7 +17,7 @@ namespace Hhs.Actors.Tracker;
 /// that proves another is not told anything, and reported. What it names are mere candidates. The last goodbye is said when the
 /// actor stops, for which that waits up to <see cref="TrackerClientSettings.LeaveTimeout"/>.
 /// </remarks>
-public sealed class TrackerClientActor : HandlerActor, IWithTimers
+[EditorBrowsable(Never)] public sealed class TrackerClientActor : HandlerActor, IWithTimers
 {
     private readonly TrackerClientSetup _setup;
     private readonly ILoggingAdapter _log = Context.GetLogger();
@@ -170,7 +170,7 @@ public sealed class TrackerClientActor : HandlerActor, IWithTimers
 /// <param name="Journal">Remembers the key of a tracker that was met without one.</param>
 /// <param name="Announce">The addresses to announce, as others can dial them: see <see cref="AnnouncedAddresses"/>. None: nothing is announced.</param>
 /// <param name="Settings">Paces and bounds.</param>
-public sealed record TrackerClientSetup(
+[EditorBrowsable(Never)] public sealed record TrackerClientSetup(
     TrackerAddress Tracker, HandshakeSettings Handshake, IRandomSource Random, IReadOnlyDictionary<string, ITransport> Transports, IJournal Journal,
     IReadOnlyList<string> Announce, TrackerClientSettings Settings)
 {

@@ -5,7 +5,7 @@ using Hhs.Model.Identity;
 namespace Hhs.Actors.Tracker;
 
 /// <summary>Messages to and from trackers and their clients, beside <see cref="Discovery.DiscoveryProtocol"/>.</summary>
-public static class TrackerProtocol
+[EditorBrowsable(Never)] public static class TrackerProtocol
 {
     /// <summary>To a tracker; answered by <see cref="Ready"/> once it listens, or by a <see cref="Status.Failure"/>.</summary>
     public sealed record GetReady

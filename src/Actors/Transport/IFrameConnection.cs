@@ -35,15 +35,15 @@ public interface IFrameConnection
 }
 
 /// <summary>A whole frame has arrived.</summary>
-public sealed record FrameReceived(byte[] Bytes);
+[EditorBrowsable(Never)] public sealed record FrameReceived(byte[] Bytes);
 
 /// <summary>So many bytes of queued frames have left.</summary>
-public sealed record FramesSent(int Bytes);
+[EditorBrowsable(Never)] public sealed record FramesSent(int Bytes);
 
 /// <summary>The connection is over.</summary>
 /// <param name="Reason">What ended it, for a log.</param>
 /// <param name="Fault">What the remote did wrong; null where nobody did, or nobody can say.</param>
-public sealed record ConnectionClosed(string Reason, RejectCode? Fault = null);
+[EditorBrowsable(Never)] public sealed record ConnectionClosed(string Reason, RejectCode? Fault = null);
 
 /// <summary>Opens and accepts connections of one address scheme.</summary>
 public interface ITransport

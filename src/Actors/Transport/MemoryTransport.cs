@@ -6,7 +6,7 @@ using Hhs.Model;
 namespace Hhs.Actors.Transport;
 
 /// <summary>Connections inside one process, for tests and host apps that run several nodes. Addresses: <c>mem://name</c>.</summary>
-public sealed class MemoryTransport(ConnectionLimits limits) : ITransport
+[EditorBrowsable(Never)] public sealed class MemoryTransport(ConnectionLimits limits) : ITransport
 {
     private readonly ConcurrentDictionary<string, Listener> _listeners = new(StringComparer.Ordinal);
 

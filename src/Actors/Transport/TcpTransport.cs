@@ -10,7 +10,7 @@ namespace Hhs.Actors.Transport;
 /// A remote that stops in the middle of a frame, or that connects and sends none, is closed after the request timeout.
 /// </remarks>
 /// <param name="limits">Bounds of each connection.</param>
-public sealed class TcpTransport(ConnectionLimits limits) : ITransport
+[EditorBrowsable(Never)] public sealed class TcpTransport(ConnectionLimits limits) : ITransport
 {
     /// <summary>The same; the actor system is not needed any more.</summary>
     public TcpTransport(ActorSystem system, ConnectionLimits limits) : this(limits) => ArgumentNullException.ThrowIfNull(system);

@@ -24,7 +24,7 @@ namespace Hhs.Actors.Transport;
 /// </remarks>
 /// <param name="limits">Bounds of each connection.</param>
 /// <param name="tls">Certificates, for <c>wss://</c>; null for <c>ws://</c>.</param>
-public sealed class WebSocketTransport(ConnectionLimits limits, TlsSettings? tls = null) : ITransport
+[EditorBrowsable(Never)] public sealed class WebSocketTransport(ConnectionLimits limits, TlsSettings? tls = null) : ITransport
 {
     private readonly HashSet<string> _refusedOrigins = [];
 

@@ -9,7 +9,7 @@ internal sealed record StoredEvent(string Manifest, byte[] Bytes);
 
 /// <summary>Akka serializer for <see cref="StoredEvent"/>s, whose bytes it stores as they are.</summary>
 /// <remarks>Reading never fails: an event that is damaged must not keep those around it from being read. Whoever knows the kind checks it.</remarks>
-public sealed class StoredEventSerializer : SerializerWithStringManifest
+[EditorBrowsable(Never)] public sealed class StoredEventSerializer : SerializerWithStringManifest
 {
     /// <summary>Made by Akka.</summary>
     public StoredEventSerializer(ExtendedActorSystem system) : base(system)

@@ -121,7 +121,7 @@ internal sealed class NodeCompatibilityActor : ReceiveActor, IWithTimers
 }
 
 /// <summary>Shutdown reason of a node that is incompatible with an older member of the cluster.</summary>
-public sealed class UnlikeMemberReason(string text) : CoordinatedShutdown.Reason
+[EditorBrowsable(Never)] public sealed class UnlikeMemberReason(string text) : CoordinatedShutdown.Reason
 {
     /// <summary>Which member, on what, and what each has.</summary>
     public string Text => text;

@@ -13,7 +13,7 @@ namespace Hhs.Cluster.Wire;
 /// once, payloads, travels as JSON and is read as strictly as from a peer.
 /// In the place of what cannot be written or read is an <see cref="ObjectProtocol.Refused"/> that says why: somebody waits for an answer.
 /// </remarks>
-public sealed partial class FacadeSerializer : SerializerWithStringManifest
+[EditorBrowsable(Never)] public sealed partial class FacadeSerializer : SerializerWithStringManifest
 {
     private readonly Hyperion.Serializer _hyperion;
     private readonly long _bytesMax;

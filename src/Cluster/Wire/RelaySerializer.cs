@@ -7,7 +7,7 @@ namespace Hhs.Cluster.Wire;
 
 /// <summary>Akka serializer for messages about objects and peers' sessions, by <see cref="NodeMessageFormats"/>.</summary>
 /// <remarks>A <see cref="ToEntity"/> is the object's id and the message, whose manifest stands behind its own.</remarks>
-public sealed class RelaySerializer : SerializerWithStringManifest
+[EditorBrowsable(Never)] public sealed class RelaySerializer : SerializerWithStringManifest
 {
     private readonly MessageFormats _formats;
 

@@ -5,7 +5,7 @@ namespace Hhs.Cluster.Wire;
 
 /// <summary>Akka serializer for messages to and from cluster singletons, by <see cref="SingletonFormats"/>.</summary>
 /// <remarks>Made by Akka.</remarks>
-public sealed class SingletonSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
+[EditorBrowsable(Never)] public sealed class SingletonSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
     /// <inheritdoc/>
     public override int Identifier => 4843;

@@ -13,7 +13,7 @@ namespace Hhs.Model.Types;
 /// An object of the original's types follows the <see cref="RuleSet"/> that its log tells, which a tag of the entry that told it says from
 /// then on. Source: docs/protocol/rule-sets.md#which-one-an-object-follows.
 /// </remarks>
-public sealed partial class Replica
+[EditorBrowsable(Never)] public sealed partial class Replica
 {
     private readonly ObjectScope _scope;
     private readonly TypeRegistry _types;

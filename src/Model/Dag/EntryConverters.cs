@@ -4,7 +4,7 @@ using Hhs.Model.Dag;
 namespace Hhs.Model.Json.Converters;
 
 /// <summary>A position as the list of its entries.</summary>
-public sealed class PositionConverter : FormConverter<Position>
+[EditorBrowsable(Never)] public sealed class PositionConverter : FormConverter<Position>
 {
     /// <inheritdoc/>
     protected override Literal ToLiteral(Position value, FieldNames names) => Write(value);
@@ -18,7 +18,7 @@ public sealed class PositionConverter : FormConverter<Position>
 }
 
 /// <summary>A header as an object of payload hash, predecessors and its own hash, which is checked when it is read.</summary>
-public sealed class HeaderConverter : FormConverter<Header>
+[EditorBrowsable(Never)] public sealed class HeaderConverter : FormConverter<Header>
 {
     /// <inheritdoc/>
     protected override Literal ToLiteral(Header value, FieldNames names) => Write(value, names);
@@ -40,7 +40,7 @@ public sealed class HeaderConverter : FormConverter<Header>
 }
 
 /// <summary>An entry as an object of its header and payload, which have to belong together when it is read.</summary>
-public sealed class EntryConverter : FormConverter<Entry>
+[EditorBrowsable(Never)] public sealed class EntryConverter : FormConverter<Entry>
 {
     /// <inheritdoc/>
     protected override Literal ToLiteral(Entry value, FieldNames names) => Literal.Map.Of(

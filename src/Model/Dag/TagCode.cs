@@ -8,7 +8,7 @@ namespace Hhs.Model.Dag;
 /// <remarks>
 /// Shape: for each tag u16 key length (big-endian), key; then 0xFF and a 32-byte hash, or u16 length (big-endian, below 0xFF00) and text.
 /// </remarks>
-public static class TagCode
+[EditorBrowsable(Never)] public static class TagCode
 {
     /// <summary>The tags as bytes.</summary>
     /// <exception cref="ArgumentException">A key has over 65,535 bytes, or a value over 65,279.</exception>

@@ -3,7 +3,7 @@ using Hhs.Model.Hashing;
 namespace Hhs.Model.Json.Converters;
 
 /// <summary>A content hash as its 44 characters.</summary>
-public sealed class ContentHashConverter : TextConverter<ContentHash>
+[EditorBrowsable(Never)] public sealed class ContentHashConverter : TextConverter<ContentHash>
 {
     /// <inheritdoc/>
     protected override bool TryRead(string text, out ContentHash value, out string why)

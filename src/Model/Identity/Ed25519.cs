@@ -9,7 +9,7 @@ namespace Hhs.Model.Identity;
 /// yes for each library used (argued at each); whatever it refuses is judged again, exactly.
 /// Source: docs/protocol/identities.md#verification.
 /// </remarks>
-public sealed class Ed25519 : ISignatureSuite
+[EditorBrowsable(Never)] public sealed class Ed25519 : ISignatureSuite
 {
     private Ed25519() { }
 

@@ -8,7 +8,7 @@ namespace Hhs.Model.Identity;
 /// be anything. So one byte string has many texts, and a payload's hash covers the one that was sent. All else, the
 /// url-safe alphabet included, is refused. Source: WHATWG Infra "forgiving-base64 decode"; docs/protocol/identities.md#base64-of-keys-and-signatures.
 /// </remarks>
-public static class ForgivingBase64
+[EditorBrowsable(Never)] public static class ForgivingBase64
 {
     /// <summary>Decodes text that a peer sent. Never throws.</summary>
     /// <param name="text">The text.</param>

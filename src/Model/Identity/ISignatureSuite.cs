@@ -1,7 +1,7 @@
 namespace Hhs.Model.Identity;
 
 /// <summary>A signature algorithm, found by the name that stands in a serialized public key.</summary>
-public interface ISignatureSuite
+[EditorBrowsable(Never)] public interface ISignatureSuite
 {
     /// <summary>The name in serialized keys, such as <c>ed25519</c>.</summary>
     string Name { get; }
@@ -11,7 +11,7 @@ public interface ISignatureSuite
 }
 
 /// <summary>The suites this node knows.</summary>
-public static class SignatureSuites
+[EditorBrowsable(Never)] public static class SignatureSuites
 {
     /// <summary>The suite of that name, or null: its keys can be stored and named, but nothing verifies under them.</summary>
     /// <remarks>The original knows <c>ml-dsa-65</c> and <c>ed25519+ml-dsa-65</c> too. Source: docs/protocol/identities.md#public-keys.</remarks>

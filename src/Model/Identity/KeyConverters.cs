@@ -6,7 +6,7 @@ using Hhs.Model.Identity;
 namespace Hhs.Model.Json.Converters;
 
 /// <summary>A key id as its 44 characters.</summary>
-public sealed class KeyIdConverter : TextConverter<KeyId>
+[EditorBrowsable(Never)] public sealed class KeyIdConverter : TextConverter<KeyId>
 {
     /// <inheritdoc/>
     protected override bool TryRead(string text, out KeyId value, out string why)
@@ -17,7 +17,7 @@ public sealed class KeyIdConverter : TextConverter<KeyId>
 }
 
 /// <summary>A public key in Base64, as payloads carry it.</summary>
-public sealed class PublicKeyConverter : TextConverter<PublicKey>
+[EditorBrowsable(Never)] public sealed class PublicKeyConverter : TextConverter<PublicKey>
 {
     /// <inheritdoc/>
     protected override bool TryRead(string text, [NotNullWhen(true)] out PublicKey? value, out string why)
@@ -32,15 +32,15 @@ public sealed class PublicKeyConverter : TextConverter<PublicKey>
 }
 
 /// <summary>Guard that keeps secret keys out of all JSON.</summary>
-public sealed class SecretKeyConverter : JsonConverter<SecretKey>
+[EditorBrowsable(Never)] public sealed class SecretKeyConverter : JsonConverter<SecretKey>
 {
     /// <summary>Never reads.</summary>
     /// <exception cref="NotSupportedException">Always.</exception>
-    public override SecretKey Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) => throw new NotSupportedException(Never);
+    public override SecretKey Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) => throw new NotSupportedException(Why);
 
     /// <summary>Never writes.</summary>
     /// <exception cref="NotSupportedException">Always.</exception>
-    public override void Write(Utf8JsonWriter writer, SecretKey value, JsonSerializerOptions options) => throw new NotSupportedException(Never);
+    public override void Write(Utf8JsonWriter writer, SecretKey value, JsonSerializerOptions options) => throw new NotSupportedException(Why);
 
-    private const string Never = "a secret key is never written to JSON, nor read from it: leave it out, or take its PublicKey";
+    private const string Why = "a secret key is never written to JSON, nor read from it: leave it out, or take its PublicKey";
 }

@@ -9,7 +9,7 @@ namespace Hhs.Model.Identity;
 /// are not, so such a payload can be replayed elsewhere. Later originals and our own types sign over more.
 /// Source: docs/protocol/identities.md#signed-payloads-of-the-originals-types.
 /// </remarks>
-public static class SignedPayload
+[EditorBrowsable(Never)] public static class SignedPayload
 {
     /// <summary>The field that names the author's key.</summary>
     public const string Author = "author";

@@ -4,7 +4,7 @@ namespace Hhs.Model.Identity;
 
 /// <summary>X25519 key agreement (RFC 7748), from the same library as Ed25519.</summary>
 /// <remarks>Scalars and points have 32 bytes. Errors: <see cref="ArgumentException"/> for another length.</remarks>
-public static class X25519
+[EditorBrowsable(Never)] public static class X25519
 {
     /// <summary>Length of scalars, public keys and shared secrets.</summary>
     public const int SizeBytes = 32;

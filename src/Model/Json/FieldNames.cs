@@ -5,7 +5,7 @@ namespace Hhs.Model.Json.Converters;
 
 /// <summary>Field names in JSON, by the options that it is written with.</summary>
 /// <param name="options">Whose naming policy counts.</param>
-public readonly struct FieldNames(JsonSerializerOptions options)
+[EditorBrowsable(Never)] public readonly struct FieldNames(JsonSerializerOptions options)
 {
     /// <summary>The name of a field that C# calls this.</summary>
     public string this[string name] => options.PropertyNamingPolicy?.ConvertName(name) ?? name;

@@ -6,7 +6,7 @@ namespace Hhs.Model.Json.Converters;
 /// <summary>A value that a serializer cannot put together from its parts, as plain JSON, by way of a <see cref="Literal"/>.</summary>
 /// <remarks>Errors: <see cref="JsonException"/> says what is wrong or missing.</remarks>
 /// <typeparam name="T">The type.</typeparam>
-public abstract class FormConverter<T> : JsonConverter<T> where T : class
+[EditorBrowsable(Never)] public abstract class FormConverter<T> : JsonConverter<T> where T : class
 {
     /// <summary>The value as a literal.</summary>
     protected abstract Literal ToLiteral(T value, FieldNames names);
@@ -26,7 +26,7 @@ public abstract class FormConverter<T> : JsonConverter<T> where T : class
 
 /// <summary>A list of tuples as a list of plain objects: a serializer makes empty ones of them.</summary>
 /// <typeparam name="T">The tuple.</typeparam>
-public abstract class TuplesConverter<T> : FormConverter<IReadOnlyList<T>>
+[EditorBrowsable(Never)] public abstract class TuplesConverter<T> : FormConverter<IReadOnlyList<T>>
 {
     /// <summary>The object for a tuple.</summary>
     protected abstract Literal.Map ToMap(T tuple, FieldNames names);

@@ -3,7 +3,7 @@ using Hhs.Model.Hashing;
 namespace Hhs.Model.Json.Converters;
 
 /// <summary>Elements of a set with their hashes.</summary>
-public sealed class HashedElementsConverter : TuplesConverter<(ContentHash Hash, Literal Element)>
+[EditorBrowsable(Never)] public sealed class HashedElementsConverter : TuplesConverter<(ContentHash Hash, Literal Element)>
 {
     /// <inheritdoc/>
     protected override Literal.Map ToMap((ContentHash Hash, Literal Element) tuple, FieldNames names) =>

@@ -2,7 +2,7 @@ namespace Hhs.Model.Json;
 
 /// <summary>The JSON text of a literal as it travels and is stored: arrays in natural order, RFC 8259 escapes.</summary>
 /// <remarks>One literal has one text (keys in ordinal order), which <see cref="LiteralReader"/> reads back to the same literal.</remarks>
-public static class JsonText
+[EditorBrowsable(Never)] public static class JsonText
 {
     /// <summary>The text as UTF-8 in a new array.</summary>
     public static byte[] Write(Literal literal) => CanonicalJson.InScratch(literal, CanonicalJson.Form.Stored).ToArray();

@@ -10,7 +10,7 @@ namespace Hhs.Model.Json.Converters;
 /// JSON's null is C#'s null, and inside a value it is refused. Errors: <see cref="JsonException"/> says why.
 /// </remarks>
 /// <typeparam name="T">Any literal, or one kind of them.</typeparam>
-public sealed class LiteralConverter<T> : JsonConverter<T> where T : Literal
+[EditorBrowsable(Never)] public sealed class LiteralConverter<T> : JsonConverter<T> where T : Literal
 {
     /// <inheritdoc/>
     public override T Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>

@@ -12,7 +12,7 @@ namespace Hhs.Model.Json;
 /// original takes: of equal keys the last wins, a lone surrogate in a string becomes U+FFFD. Never throws on any input.
 /// Source: RFC 8259; docs/protocol/canonical-text.md#the-text-that-is-sent-and-stored.
 /// </remarks>
-public ref struct LiteralReader
+[EditorBrowsable(Never)] public ref struct LiteralReader
 {
     private readonly ReadOnlySpan<byte> _text;
     private readonly Source _source;

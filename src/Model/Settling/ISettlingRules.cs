@@ -4,7 +4,7 @@ namespace Hhs.Model.Settling;
 
 /// <summary>Rules that the settling engine applies to entries; what they mean is the caller's.</summary>
 /// <typeparam name="TState">The state that entries are applied to; immutable.</typeparam>
-public interface ISettlingRules<TState> where TState : class
+[EditorBrowsable(Never)] public interface ISettlingRules<TState> where TState : class
 {
     /// <summary>The entry's rank.</summary>
     Rank RankOf(int entry);

@@ -12,7 +12,7 @@ namespace Hhs.Model.Settling;
 /// <param name="Seniority">How early the author got a say: 0 for creators, <see cref="NoSeniority"/> for who has none.</param>
 /// <param name="High">The first 16 bytes of the hash that decides between equals.</param>
 /// <param name="Low">The last 16 bytes.</param>
-public readonly record struct Rank(long Seniority, UInt128 High, UInt128 Low) : IComparable<Rank>
+[EditorBrowsable(Never)] public readonly record struct Rank(long Seniority, UInt128 High, UInt128 Low) : IComparable<Rank>
 {
     /// <summary>The rank of an entry.</summary>
     /// <param name="seniority">The author's seniority there.</param>

@@ -5,7 +5,7 @@ namespace Hhs.Model.Settling;
 /// <summary>An entry at its place in a settled order, with all before it: so the last one stands for the whole order.</summary>
 /// <remarks>Immutable, and shared by all orders that begin alike.</remarks>
 /// <typeparam name="TState">The state that entries are applied to.</typeparam>
-public sealed class Settled<TState> where TState : class
+[EditorBrowsable(Never)] public sealed class Settled<TState> where TState : class
 {
     internal Settled(Settled<TState>? before, int entry, bool isSeal, DagVersion authority, SettledVerdict verdict, TState state)
     {

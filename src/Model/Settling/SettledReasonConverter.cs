@@ -6,7 +6,7 @@ namespace Hhs.Model.Json.Converters;
 
 /// <summary>A <see cref="SettledReason"/> as an object whose <c>kind</c> says which it is.</summary>
 /// <remarks>Written by hand: a source generator takes one type of a name, and the fates of transactions have one called Revived, too.</remarks>
-public sealed class SettledReasonConverter : FormConverter<SettledReason>
+[EditorBrowsable(Never)] public sealed class SettledReasonConverter : FormConverter<SettledReason>
 {
     /// <inheritdoc/>
     protected override Literal ToLiteral(SettledReason value, FieldNames names) => value switch

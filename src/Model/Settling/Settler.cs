@@ -9,7 +9,7 @@ namespace Hhs.Model.Settling;
 /// with what came, and after the last seal. Not thread-safe. Source: docs/protocol/spaces.md.
 /// </remarks>
 /// <typeparam name="TState">The state that entries are applied to; immutable.</typeparam>
-public sealed class Settler<TState>(DagLog log, ISettlingRules<TState> rules) where TState : class
+[EditorBrowsable(Never)] public sealed class Settler<TState>(DagLog log, ISettlingRules<TState> rules) where TState : class
 {
     private readonly List<Settled<TState>?> _own = [];   // by entry: the version that is it and its history
     private readonly List<long> _historySizes = [];

@@ -11,7 +11,7 @@ namespace Hhs.Model.States;
 /// It travels beside the log and never in it. Who has the log can check it: a wrong one, with the log, proves that its author lied.
 /// Source: docs/protocol/states.md#claims.
 /// </remarks>
-public sealed class StateClaim
+[EditorBrowsable(Never)] public sealed class StateClaim
 {
     private readonly string _signature;
 

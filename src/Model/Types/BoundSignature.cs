@@ -11,7 +11,7 @@ namespace Hhs.Model.Types.Authority;
 /// Strict where <see cref="SignedPayload"/> has to be as lax as the original: one spelling of a signature, 64 bytes of it.
 /// Source: docs/protocol/identities.md#signed-payloads-of-our-types.
 /// </remarks>
-public static class BoundSignature
+[EditorBrowsable(Never)] public static class BoundSignature
 {
     /// <summary>The payload with author and signature set, for one object at one predecessor set.</summary>
     public static Literal.Map Sign(Literal.Map payload, SecretKey author, ObjectScope scope, string typeId, Position prevEntryHashes)

@@ -15,7 +15,7 @@ public interface IForeignObjects
 }
 
 /// <summary>No other objects.</summary>
-public sealed class NoForeignObjects : IForeignObjects
+[EditorBrowsable(Never)] public sealed class NoForeignObjects : IForeignObjects
 {
     private NoForeignObjects() { }
 

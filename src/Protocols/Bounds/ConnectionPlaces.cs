@@ -9,7 +9,7 @@ namespace Hhs.Protocols.Tracker;
 /// <typeparam name="T">A connection.</typeparam>
 /// <param name="max">Connections in all.</param>
 /// <param name="perHostMax">Connections of one host.</param>
-public sealed class ConnectionPlaces<T>(int max, int perHostMax) where T : class
+[EditorBrowsable(Never)] public sealed class ConnectionPlaces<T>(int max, int perHostMax) where T : class
 {
     private readonly Dictionary<T, Place> _all = [];
     private readonly Dictionary<string, int> _hosts = new(StringComparer.Ordinal);

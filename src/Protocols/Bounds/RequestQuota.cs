@@ -7,7 +7,7 @@ namespace Hhs.Protocols.Tracker;
 /// </remarks>
 /// <param name="most">Requests of one source that pass in a window.</param>
 /// <param name="window">How long a window is.</param>
-public sealed class RequestQuota<TSource>(int most, TimeSpan window) where TSource : notnull
+[EditorBrowsable(Never)] public sealed class RequestQuota<TSource>(int most, TimeSpan window) where TSource : notnull
 {
     private readonly Dictionary<TSource, int> _counts = [];
     private TimeSpan _windowEnds = TimeSpan.MinValue;

@@ -11,7 +11,7 @@ namespace Hhs.Protocols.Channel;
 /// in which they are sent, and opened in the order of arrival. Source: docs/protocol/secure-channel.md.
 /// Not safe for use by two threads at once.
 /// </remarks>
-public sealed class SecureChannel : IDisposable
+[EditorBrowsable(Never)] public sealed class SecureChannel : IDisposable
 {
     private readonly SealedBox _send, _receive;
     private ulong _sent, _received;

@@ -4,7 +4,7 @@ using Hhs.Protocols.Channel;
 namespace Hhs.Protocols.Handshake;
 
 /// <summary>Instruction of a handshake to its caller, who carries them out in the order given.</summary>
-public abstract record HandshakeEffect
+[EditorBrowsable(Never)] public abstract record HandshakeEffect
 {
     private HandshakeEffect() { }   // closed: an effect is one of those below
 

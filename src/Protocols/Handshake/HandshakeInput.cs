@@ -1,7 +1,7 @@
 namespace Hhs.Protocols.Handshake;
 
 /// <summary>Input of a handshake.</summary>
-public abstract record HandshakeInput
+[EditorBrowsable(Never)] public abstract record HandshakeInput
 {
     private HandshakeInput() { }   // closed: an input is one of those below
 

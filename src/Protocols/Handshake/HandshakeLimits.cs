@@ -1,7 +1,7 @@
 namespace Hhs.Protocols.Handshake;
 
 /// <summary>Bounds of the handshake, in bytes and in time: everything here comes from somebody who has not proved anything yet.</summary>
-public static class HandshakeLimits
+[EditorBrowsable(Never)] public static class HandshakeLimits
 {
     /// <summary>Longest message, in bytes; a longer one closes the connection.</summary>
     /// <remarks>The original's longest (hybrid keys and signatures) stay under 8 KiB.</remarks>

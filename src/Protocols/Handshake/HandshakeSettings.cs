@@ -5,7 +5,7 @@ namespace Hhs.Protocols.Handshake;
 /// <summary>Our own identity and key agreements, for both roles of a handshake.</summary>
 /// <param name="Own">Our identity.</param>
 /// <param name="Agreements">Key agreements we take part in, the preferred first; at least one.</param>
-public sealed record HandshakeSettings(SecretKey Own, IReadOnlyList<KeyAgreement> Agreements)
+[EditorBrowsable(Never)] public sealed record HandshakeSettings(SecretKey Own, IReadOnlyList<KeyAgreement> Agreements)
 {
     /// <summary>Key agreements we take part in, the preferred first.</summary>
     /// <exception cref="ArgumentException">There is none.</exception>

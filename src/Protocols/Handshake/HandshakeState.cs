@@ -1,7 +1,7 @@
 namespace Hhs.Protocols.Handshake;
 
 /// <summary>State of a handshake, by what it awaits. Made by <see cref="IHandshake"/>, kept by the caller, looked into by nobody else.</summary>
-public abstract record HandshakeState
+[EditorBrowsable(Never)] public abstract record HandshakeState
 {
     private HandshakeState() { }   // closed: a state is one of those below
 

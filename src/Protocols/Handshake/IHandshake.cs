@@ -5,7 +5,7 @@ namespace Hhs.Protocols.Handshake;
 /// <summary>The outcome of one step.</summary>
 /// <param name="Next">State to go on from.</param>
 /// <param name="Effects">What to do, in this order.</param>
-public sealed record HandshakeStep(HandshakeState Next, IReadOnlyList<HandshakeEffect> Effects)
+[EditorBrowsable(Never)] public sealed record HandshakeStep(HandshakeState Next, IReadOnlyList<HandshakeEffect> Effects)
 {
     internal HandshakeStep(HandshakeState next, params HandshakeEffect[] effects) : this(next, (IReadOnlyList<HandshakeEffect>)effects) { }
 
@@ -19,7 +19,7 @@ public sealed record HandshakeStep(HandshakeState Next, IReadOnlyList<HandshakeE
 /// Frames are given in the order of arrival, each step's effects carried out before the next frame: then a frame that came
 /// glued to message 3 is not lost, as it is in the original. Source: docs/protocol/handshake.md.
 /// </remarks>
-public interface IHandshake
+[EditorBrowsable(Never)] public interface IHandshake
 {
     /// <summary>The first step, once the transport is open.</summary>
     HandshakeStep Start();

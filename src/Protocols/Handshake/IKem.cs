@@ -5,7 +5,7 @@ namespace Hhs.Protocols.Handshake;
 
 /// <summary>A key encapsulation mechanism: one side publishes a key, the other makes a secret that only its holder can open.</summary>
 /// <remarks>Bytes of a peer never raise an exception. Source: docs/protocol/handshake.md#key-agreement.</remarks>
-public interface IKem
+[EditorBrowsable(Never)] public interface IKem
 {
     /// <summary>A fresh key pair.</summary>
     KemKeyPair Generate(IRandomSource random);
@@ -20,7 +20,7 @@ public interface IKem
 }
 
 /// <summary>One connection's key pair.</summary>
-public sealed class KemKeyPair(byte[] publicKey, byte[] secretKey)
+[EditorBrowsable(Never)] public sealed class KemKeyPair(byte[] publicKey, byte[] secretKey)
 {
     /// <summary>The half that is sent.</summary>
     public ReadOnlyMemory<byte> PublicKey { get; } = publicKey;

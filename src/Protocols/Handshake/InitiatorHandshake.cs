@@ -8,7 +8,7 @@ namespace Hhs.Protocols.Handshake;
 /// <param name="settings">Our identity and key agreements.</param>
 /// <param name="random">Source of the nonce and of the ephemeral key.</param>
 /// <param name="expectedRemote">The key that must be there, or null when anyone will do.</param>
-public sealed class InitiatorHandshake(HandshakeSettings settings, IRandomSource random, KeyId? expectedRemote) : IHandshake
+[EditorBrowsable(Never)] public sealed class InitiatorHandshake(HandshakeSettings settings, IRandomSource random, KeyId? expectedRemote) : IHandshake
 {
     /// <summary>Sends message 1: a nonce and the names of our key agreements.</summary>
     public HandshakeStep Start()

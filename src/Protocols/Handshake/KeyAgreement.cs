@@ -12,7 +12,7 @@ namespace Hhs.Protocols.Handshake;
 /// names it does not know; and message 1 is in the transcript that the responder signs, so nobody can strip it on the way.</para>
 /// <para>More KEMs, post-quantum ones included, join as further instances.</para>
 /// </remarks>
-public sealed class KeyAgreement
+[EditorBrowsable(Never)] public sealed class KeyAgreement
 {
     private readonly byte[] _identity, _initiatorToResponder, _responderToInitiator;
 

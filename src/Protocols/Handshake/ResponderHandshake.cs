@@ -6,7 +6,7 @@ namespace Hhs.Protocols.Handshake;
 /// <summary>Handshake of the side that was dialled. It proves itself first, then learns who called.</summary>
 /// <param name="settings">Our identity and key agreements.</param>
 /// <param name="random">Source of the connection's KEM key.</param>
-public sealed class ResponderHandshake(HandshakeSettings settings, IRandomSource random) : IHandshake
+[EditorBrowsable(Never)] public sealed class ResponderHandshake(HandshakeSettings settings, IRandomSource random) : IHandshake
 {
     /// <summary>Waits for message 1.</summary>
     public HandshakeStep Start() =>

@@ -3,7 +3,7 @@ using Hhs.Model.Identity;
 namespace Hhs.Protocols.Handshake;
 
 /// <summary>Somebody who has proved, in this connection's handshake, to hold a key. Only a handshake makes one.</summary>
-public sealed class VerifiedPeer
+[EditorBrowsable(Never)] public sealed class VerifiedPeer
 {
     internal VerifiedPeer(PublicKey key, PeerKind kind) => (Key, Kind) = (key, kind);
 

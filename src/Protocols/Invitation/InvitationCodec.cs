@@ -17,7 +17,7 @@ namespace Hhs.Protocols.Invitation;
 /// Version 2 has the 32 secret bytes of a link behind the object id: releases that do not know it say that a newer one does.
 /// One invitation has one spelling. Errors: every fault of the bytes is a <see cref="Reject"/>.
 /// </remarks>
-public static class InvitationCodec
+[EditorBrowsable(Never)] public static class InvitationCodec
 {
     /// <summary>Longest invitation, in bytes: still a QR code that a telephone reads.</summary>
     public const int BytesMax = 1023;

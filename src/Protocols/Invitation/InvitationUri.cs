@@ -4,7 +4,7 @@ using Hhs.Model;
 namespace Hhs.Protocols.Invitation;
 
 /// <summary>An invitation as a link: <c>hhs:</c> and its bytes in URL-safe Base64 (RFC 4648 section 5), without padding.</summary>
-public static class InvitationUri
+[EditorBrowsable(Never)] public static class InvitationUri
 {
     /// <summary>What every link begins with.</summary>
     public const string Prefix = "hhs:";

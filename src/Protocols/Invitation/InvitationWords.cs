@@ -9,7 +9,7 @@ namespace Hhs.Protocols.Invitation;
 /// Letters that are easily taken for others in speech or script (c, p, q, x, z; e) are not used. Case does not matter.
 /// The first words hold the version and the beginning of the object's id: enough to compare two invitations, not enough to join.
 /// </remarks>
-public static class InvitationWords
+[EditorBrowsable(Never)] public static class InvitationWords
 {
     /// <summary>How many words are shown for comparing: 40 bits of the object's id.</summary>
     public const int HintWords = 4;

@@ -4,7 +4,7 @@ namespace Hhs.Protocols.Invitation;
 
 /// <summary>An address in an invitation, such as <c>wss://node.example:443/hhs</c>: one spelling for one address.</summary>
 /// <remarks>Shape: scheme <c>ws</c>, <c>wss</c> or <c>tcp</c>, a host, a port above zero, at most a path and query; printable ASCII.</remarks>
-public sealed record InvitedEndpoint
+[EditorBrowsable(Never)] public sealed record InvitedEndpoint
 {
     private InvitedEndpoint(string scheme, string host, int port, string path) => (Scheme, Host, Port, Path) = (scheme, host, port, path);
 

@@ -13,6 +13,7 @@ namespace Hhs.Protocols.Invitation;
 /// <param name="TypeName">The object's type for the eye, such as <c>hhs/text_v1</c>; empty when it is not said. Not to be trusted.</param>
 /// <param name="Peers">Who has it, in the order in which to ask.</param>
 /// <param name="Trackers">Who knows where such peers are.</param>
+[EditorBrowsable(Never)]
 public sealed record ObjectInvitation(ContentHash Object, string TypeName, IReadOnlyList<InvitedPeer> Peers, IReadOnlyList<InvitedTracker> Trackers)
 {
     /// <summary>Key of a link that lets its holder into a private object; null where there is none. Source: docs/protocol/private.md.</summary>
@@ -22,12 +23,12 @@ public sealed record ObjectInvitation(ContentHash Object, string TypeName, IRead
 /// <summary>A peer that has the object.</summary>
 /// <param name="KeyId">The key id that it must prove.</param>
 /// <param name="Endpoints">Where it can be dialled; empty when a tracker must say that.</param>
-public sealed record InvitedPeer(ContentHash KeyId, IReadOnlyList<InvitedEndpoint> Endpoints);
+[EditorBrowsable(Never)] public sealed record InvitedPeer(ContentHash KeyId, IReadOnlyList<InvitedEndpoint> Endpoints);
 
 /// <summary>A tracker.</summary>
 /// <param name="KeyId">The key id that it must prove; null where whoever answers will do.</param>
 /// <param name="Endpoint">Where it is.</param>
-public sealed record InvitedTracker(ContentHash? KeyId, InvitedEndpoint Endpoint)
+[EditorBrowsable(Never)] public sealed record InvitedTracker(ContentHash? KeyId, InvitedEndpoint Endpoint)
 {
     /// <inheritdoc/>
     public override string ToString() => KeyId is { } key ? $"{key}@{Endpoint}" : $"{Endpoint}";

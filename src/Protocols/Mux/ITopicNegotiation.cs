@@ -3,7 +3,7 @@ using Hhs.Model;
 namespace Hhs.Protocols.Mux;
 
 /// <summary>State of a negotiation, by what it awaits. Made by <see cref="ITopicNegotiation"/>, kept by the caller.</summary>
-public abstract record NegotiationState
+[EditorBrowsable(Never)] public abstract record NegotiationState
 {
     private NegotiationState() { }   // closed: a state is one of those below
 
@@ -24,7 +24,7 @@ public abstract record NegotiationState
 }
 
 /// <summary>Input of a negotiation.</summary>
-public abstract record NegotiationInput
+[EditorBrowsable(Never)] public abstract record NegotiationInput
 {
     private NegotiationInput() { }   // closed: an input is one of those below
 
@@ -39,7 +39,7 @@ public abstract record NegotiationInput
 }
 
 /// <summary>Instruction of a negotiation to its caller, who carries them out in the order given.</summary>
-public abstract record NegotiationEffect
+[EditorBrowsable(Never)] public abstract record NegotiationEffect
 {
     private NegotiationEffect() { }   // closed: an effect is one of those below
 
@@ -64,7 +64,7 @@ public abstract record NegotiationEffect
 /// <summary>The outcome of one step.</summary>
 /// <param name="Next">State to go on from.</param>
 /// <param name="Effects">What to do, in this order.</param>
-public sealed record NegotiationStep(NegotiationState Next, IReadOnlyList<NegotiationEffect> Effects)
+[EditorBrowsable(Never)] public sealed record NegotiationStep(NegotiationState Next, IReadOnlyList<NegotiationEffect> Effects)
 {
     internal NegotiationStep(NegotiationState next, params NegotiationEffect[] effects) : this(next, (IReadOnlyList<NegotiationEffect>)effects) { }
 
@@ -74,7 +74,7 @@ public sealed record NegotiationStep(NegotiationState Next, IReadOnlyList<Negoti
 
 /// <summary>One side of the first exchange on a fresh channel: the admission ticket for the connection.</summary>
 /// <remarks>Interests on an open connection are the mesh's business, not this machine's. Source: docs/protocol/topics.md.</remarks>
-public interface ITopicNegotiation
+[EditorBrowsable(Never)] public interface ITopicNegotiation
 {
     /// <summary>The first step, once the channel is established.</summary>
     NegotiationStep Start();

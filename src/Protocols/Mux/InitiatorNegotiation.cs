@@ -5,7 +5,7 @@ namespace Hhs.Protocols.Mux;
 /// <summary>The side that dialled: asks for one topic, and goes by the very next frame.</summary>
 /// <param name="topic">The topic to ask for.</param>
 /// <param name="peer">What the handshake showed about the peer.</param>
-public sealed class InitiatorNegotiation(string topic, PeerKind peer) : ITopicNegotiation
+[EditorBrowsable(Never)] public sealed class InitiatorNegotiation(string topic, PeerKind peer) : ITopicNegotiation
 {
     /// <summary>Sends the interest.</summary>
     public NegotiationStep Start() => new(

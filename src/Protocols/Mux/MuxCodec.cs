@@ -16,7 +16,7 @@ namespace Hhs.Protocols.Mux;
 /// Topics are read as browsers read UTF-8: a leading byte order mark goes, bad bytes become U+FFFD.
 /// Source: docs/protocol/topics.md.
 /// </remarks>
-public static class MuxCodec
+[EditorBrowsable(Never)] public static class MuxCodec
 {
     /// <summary>Longest topic, in bytes of UTF-8: what its length field can say. A control frame with a longer one is dropped.</summary>
     public const int TopicBytesMax = ushort.MaxValue;

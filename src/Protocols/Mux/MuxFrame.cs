@@ -8,7 +8,7 @@ namespace Hhs.Protocols.Mux;
 /// A topic is an object's id in honest use, but any text is let through. Source: docs/protocol/topics.md. Hello, ping and pong pass
 /// between our own nodes only: the original would drop them as unknown control frames.
 /// </remarks>
-public abstract record MuxFrame
+[EditorBrowsable(Never)] public abstract record MuxFrame
 {
     private MuxFrame() { }   // closed: a frame is one of those below
 

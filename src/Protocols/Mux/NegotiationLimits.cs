@@ -1,7 +1,7 @@
 namespace Hhs.Protocols.Mux;
 
 /// <summary>Times of the negotiation.</summary>
-public static class NegotiationLimits
+[EditorBrowsable(Never)] public static class NegotiationLimits
 {
     /// <summary>Longest wait for an interest, or for the answer to one; then the connection is closed.</summary>
     /// <remarks>Source: docs/protocol/topics.md#a-connection-with-an-original.</remarks>

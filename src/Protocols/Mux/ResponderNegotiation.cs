@@ -3,7 +3,7 @@ using Hhs.Model;
 namespace Hhs.Protocols.Mux;
 
 /// <summary>The side that was dialled: waits for one interest, and has it judged by its own side.</summary>
-public sealed class ResponderNegotiation : ITopicNegotiation
+[EditorBrowsable(Never)] public sealed class ResponderNegotiation : ITopicNegotiation
 {
     /// <summary>Waits for the interest.</summary>
     public NegotiationStep Start() =>

@@ -3,7 +3,7 @@ namespace Hhs.Protocols.Pool;
 /// <summary>Leaky bucket of a peer's charges: forgiven as time passes.</summary>
 /// <param name="max">Charges at which it is enough.</param>
 /// <param name="forgivenPerMinute">Points forgiven a minute, one by one.</param>
-public sealed class ChargeMeter(int max, int forgivenPerMinute)
+[EditorBrowsable(Never)] public sealed class ChargeMeter(int max, int forgivenPerMinute)
 {
     private readonly TimeSpan _each = TimeSpan.FromMinutes(1) / forgivenPerMinute;
     private TimeSpan _last;

@@ -9,14 +9,14 @@ namespace Hhs.Protocols.Pool;
 /// <param name="Instance">The node at its other end; null for the original, which does not say.</param>
 /// <param name="Dialled">The address that we dialled; null when it came in.</param>
 /// <param name="At">When it was opened.</param>
-public sealed record PooledConnection(PeerId Peer, KeyId KeyId, NodeInstance? Instance, string? Dialled, TimeSpan At)
+[EditorBrowsable(Never)] public sealed record PooledConnection(PeerId Peer, KeyId KeyId, NodeInstance? Instance, string? Dialled, TimeSpan At)
 {
     /// <summary>Whether a relay passes on what is said, and both ends would rather do without it.</summary>
     internal bool IsThroughDoor { get; init; }
 }
 
 /// <summary>Decision about a new connection.</summary>
-public abstract record PoolVerdict
+[EditorBrowsable(Never)] public abstract record PoolVerdict
 {
     private PoolVerdict() { }   // closed: a verdict is one of those below
 
@@ -41,7 +41,7 @@ public abstract record PoolVerdict
 /// <param name="self">Our own key id.</param>
 /// <param name="instance">Our own instance.</param>
 /// <param name="perKeyMax">Connections a key id may have: devices that share a key.</param>
-public sealed class ConnectionPool(KeyId self, NodeInstance instance, int perKeyMax)
+[EditorBrowsable(Never)] public sealed class ConnectionPool(KeyId self, NodeInstance instance, int perKeyMax)
 {
     private readonly Dictionary<PeerId, PooledConnection> _connections = [];
     private readonly Dictionary<KeyId, List<PooledConnection>> _byKey = [];

@@ -4,7 +4,7 @@ namespace Hhs.Protocols.Pool;
 /// <typeparam name="T">What is dialled; each is in the queue once.</typeparam>
 /// <param name="atOnceMax">Dials under way at a time.</param>
 /// <param name="perSecondMax">Dials begun in any second.</param>
-public sealed class DialQueue<T>(int atOnceMax, int perSecondMax) where T : notnull
+[EditorBrowsable(Never)] public sealed class DialQueue<T>(int atOnceMax, int perSecondMax) where T : notnull
 {
     private readonly LinkedList<T> _waiting = new();
     private readonly Dictionary<T, LinkedListNode<T>> _nodes = [];

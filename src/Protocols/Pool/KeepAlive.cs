@@ -8,7 +8,7 @@ namespace Hhs.Protocols.Pool;
 /// </remarks>
 /// <param name="every">Silence after which a ping is sent.</param>
 /// <param name="timeout">Longest wait after a ping.</param>
-public sealed class KeepAlive(TimeSpan every, TimeSpan timeout)
+[EditorBrowsable(Never)] public sealed class KeepAlive(TimeSpan every, TimeSpan timeout)
 {
     private TimeSpan _heard, _deaf;
     private TimeSpan? _asked;
@@ -63,7 +63,7 @@ public sealed class KeepAlive(TimeSpan every, TimeSpan timeout)
 }
 
 /// <summary>Next step of a <see cref="KeepAlive"/>.</summary>
-public enum KeepAliveStep
+[EditorBrowsable(Never)] public enum KeepAliveStep
 {
     /// <summary>Nothing.</summary>
     Wait,

@@ -6,7 +6,7 @@ namespace Hhs.Protocols.Pool;
 /// <summary>One running node: 16 random bytes made at its start, so that two devices under one key can be told apart.</summary>
 /// <param name="High">The first 8 bytes, big-endian.</param>
 /// <param name="Low">The last 8 bytes, big-endian.</param>
-public readonly record struct NodeInstance(ulong High, ulong Low) : IComparable<NodeInstance>
+[EditorBrowsable(Never)] public readonly record struct NodeInstance(ulong High, ulong Low) : IComparable<NodeInstance>
 {
     /// <summary>Length in bytes.</summary>
     public const int Length = 16;

@@ -7,7 +7,7 @@ namespace Hhs.Protocols.Relay;
 /// <summary>Objects that wait to be fetched: key ids take turns, so that one with many does not hold up the others.</summary>
 /// <param name="max">Fetches under way at a time.</param>
 /// <param name="perKeyMax">Of one key id.</param>
-public sealed class FetchQueue(int max, int perKeyMax)
+[EditorBrowsable(Never)] public sealed class FetchQueue(int max, int perKeyMax)
 {
     private readonly Dictionary<KeyId, Queue<ContentHash>> _waiting = [];
     private readonly Queue<KeyId> _turns = new();

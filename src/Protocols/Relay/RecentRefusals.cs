@@ -6,7 +6,7 @@ namespace Hhs.Protocols.Relay;
 /// <param name="Key">The key.</param>
 /// <param name="Limit">The limit of the last refusal.</param>
 /// <param name="At">The time of the last refusal.</param>
-public sealed record RefusedKey(KeyId Key, RelayLimit Limit, DateTimeOffset At);
+[EditorBrowsable(Never)] public sealed record RefusedKey(KeyId Key, RelayLimit Limit, DateTimeOffset At);
 
 /// <summary>The keys that a relay has refused last, for its operator. Keys cost nothing, so the oldest ones are forgotten.</summary>
 internal sealed class RecentRefusals

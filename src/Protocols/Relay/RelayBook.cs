@@ -14,7 +14,7 @@ namespace Hhs.Protocols.Relay;
 /// </remarks>
 /// <param name="allowed">Key ids that may have objects hosted; null for all.</param>
 /// <param name="quotas">The bounds.</param>
-public sealed class RelayBook(IReadOnlySet<KeyId>? allowed, RelayQuotaSettings quotas)
+[EditorBrowsable(Never)] public sealed class RelayBook(IReadOnlySet<KeyId>? allowed, RelayQuotaSettings quotas)
 {
     private readonly Dictionary<ContentHash, HostedObject> _hosted = [];
     private readonly Dictionary<KeyId, Share> _shares = [];

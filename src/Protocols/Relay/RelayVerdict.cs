@@ -5,7 +5,7 @@ namespace Hhs.Protocols.Relay;
 
 /// <summary>Answer of a relay to a request for an object.</summary>
 /// <param name="Dropped">Objects that are hosted no more from now on: they were due, and made room. Oldest first.</param>
-public abstract record RelayVerdict(IReadOnlyList<ContentHash> Dropped)
+[EditorBrowsable(Never)] public abstract record RelayVerdict(IReadOnlyList<ContentHash> Dropped)
 {
     /// <summary>It is to be fetched, and is hosted from now on.</summary>
     public sealed record Accepted(IReadOnlyList<ContentHash> Dropped) : RelayVerdict(Dropped);

@@ -1,7 +1,7 @@
 namespace Hhs.Protocols.Swarm;
 
 /// <summary>Effects of a swarm.</summary>
-public abstract record SwarmEffect
+[EditorBrowsable(Never)] public abstract record SwarmEffect
 {
     private SwarmEffect() { }   // closed: whoever carries effects out must know them all
 

@@ -4,7 +4,7 @@ namespace Hhs.Protocols.Swarm;
 
 /// <summary>Inputs of a swarm.</summary>
 /// <param name="Now">Time since any fixed start; never goes back between two inputs.</param>
-public abstract record SwarmInput(TimeSpan Now)
+[EditorBrowsable(Never)] public abstract record SwarmInput(TimeSpan Now)
 {
     /// <summary>What kept us from a key is over: its candidates are tried at once, as if they had never failed.</summary>
     public sealed record Reachable(KeyId KeyId, TimeSpan Now) : SwarmInput(Now);

@@ -11,7 +11,7 @@ namespace Hhs.Protocols.Swarm;
 /// </remarks>
 /// <param name="self">Our own key id, which is never dialled.</param>
 /// <param name="settings">Sizes and paces.</param>
-public sealed class TopicSwarm(KeyId self, SwarmSettings settings)
+[EditorBrowsable(Never)] public sealed class TopicSwarm(KeyId self, SwarmSettings settings)
 {
     private readonly Dictionary<SwarmCandidate, Attempts> _candidates = [];
     private readonly SortedDictionary<PeerId, Connection> _peers = [];

@@ -11,7 +11,7 @@ namespace Hhs.Protocols.Sync;
 /// Synchronous; from memory, payloads excepted. Only what is durable and admitted shows here, and it never shrinks. Arrival
 /// numbers are dense from 0 and topological: an entry's predecessors have smaller ones.
 /// </remarks>
-public interface ISyncReplica
+[EditorBrowsable(Never)] public interface ISyncReplica
 {
     /// <summary>The object's id, which is its first entry's hash and the topic.</summary>
     ContentHash Id { get; }

@@ -17,7 +17,7 @@ namespace Hhs.Protocols.Sync;
 /// <param name="id">The object's id.</param>
 /// <param name="every">Time between the first two rounds of asking. While peers are silent it doubles, up to half a minute.</param>
 /// <param name="within">Time after which the fetch is given up; the original's is 10 s.</param>
-public sealed class InitFetch(ContentHash id, TimeSpan every, TimeSpan within)
+[EditorBrowsable(Never)] public sealed class InitFetch(ContentHash id, TimeSpan every, TimeSpan within)
 {
     private readonly List<PeerId> _peers = [];   // the next to be asked first
     private readonly byte[] _request = Encode(new SyncMessage.InitRequest(id));

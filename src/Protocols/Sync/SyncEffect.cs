@@ -8,7 +8,7 @@ using Hhs.Protocols.Parts;
 namespace Hhs.Protocols.Sync;
 
 /// <summary>Effects of a sync machine. Carry them out in the order given.</summary>
-public abstract record SyncEffect
+[EditorBrowsable(Never)] public abstract record SyncEffect
 {
     private SyncEffect() { }   // closed: whoever carries effects out must know them all
 

@@ -7,7 +7,7 @@ namespace Hhs.Protocols.Sync;
 
 /// <summary>Inputs of a sync machine.</summary>
 /// <param name="Now">Time since any fixed start; never goes back between two inputs.</param>
-public abstract record SyncInput(TimeSpan Now)
+[EditorBrowsable(Never)] public abstract record SyncInput(TimeSpan Now)
 {
     /// <summary>Our replica grew: by local writes, by offered entries, or otherwise. The replica already contains them.</summary>
     public sealed record EntriesAdmitted(IReadOnlyList<ContentHash> Entries, TimeSpan Now) : SyncInput(Now);

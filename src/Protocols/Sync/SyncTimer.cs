@@ -1,10 +1,10 @@
 namespace Hhs.Protocols.Sync;
 
 /// <summary>Timer of a sync machine: its purpose, and the peer if it is one peer's.</summary>
-public readonly record struct SyncTimer(SyncTimerKind Kind, PeerId? Peer = null);
+[EditorBrowsable(Never)] public readonly record struct SyncTimer(SyncTimerKind Kind, PeerId? Peer = null);
 
 /// <summary>Purposes of a sync machine's timers.</summary>
-public enum SyncTimerKind
+[EditorBrowsable(Never)] public enum SyncTimerKind
 {
     /// <summary>Growth is gathered before it is announced.</summary>
     Announce,

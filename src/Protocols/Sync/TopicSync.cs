@@ -13,7 +13,7 @@ namespace Hhs.Protocols.Sync;
 /// One an object and node. No clock, socket or thread in here: inputs in, effects out. Everything that a peer can make it
 /// hold is bounded by <see cref="SyncSettings"/>. Source: docs/protocol/sync-messages.md, docs/sync.md.
 /// </remarks>
-public sealed class TopicSync
+[EditorBrowsable(Never)] public sealed class TopicSync
 {
     private readonly SyncContext _context;
     private readonly PendingEntries _pending;

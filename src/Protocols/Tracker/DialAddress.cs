@@ -5,7 +5,7 @@ namespace Hhs.Protocols.Tracker;
 /// Shape: a scheme as RFC 3986 spells it in lower case, then at least one printable ASCII character. Whether somebody is there
 /// shows only a dial. Source: docs/protocol/trackers.md.
 /// </remarks>
-public static class DialAddress
+[EditorBrowsable(Never)] public static class DialAddress
 {
     /// <summary>Whether the text is an address that may be stored, passed on, or dialled.</summary>
     public static bool IsValid(string text)

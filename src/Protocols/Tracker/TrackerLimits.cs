@@ -7,7 +7,7 @@ namespace Hhs.Protocols.Tracker;
 /// A message over a bound is refused as <see cref="RejectCode.OverLimit"/>, unless the bound says otherwise.
 /// The original has none, and its client says everything in one message. So these are well above what a node carries.
 /// </remarks>
-public static class TrackerLimits
+[EditorBrowsable(Never)] public static class TrackerLimits
 {
     /// <summary>Longest request, in bytes: that many topics with times of validity fit twice.</summary>
     public const int RequestBytesMax = 256 << 10;

@@ -7,14 +7,14 @@ namespace Hhs.Protocols.Tracker;
 /// <summary>Client of a tracker: its key, and the network that it asks from.</summary>
 /// <param name="KeyId">The key that the handshake proved.</param>
 /// <param name="Network">The network that the connection came from: what a full registry is shared out between.</param>
-public readonly record struct TrackerAsker(KeyId KeyId, string Network);
+[EditorBrowsable(Never)] public readonly record struct TrackerAsker(KeyId KeyId, string Network);
 
 /// <summary>An announcement, for keeping it over a restart.</summary>
 /// <param name="Topic">The topic.</param>
 /// <param name="Peer">Who announced it.</param>
 /// <param name="Network">Where the announcement came from.</param>
 /// <param name="Expires">When it is forgotten, on the registry's clock.</param>
-public sealed record TrackerRegistration(string Topic, TrackerPeer Peer, string Network, TimeSpan Expires)
+[EditorBrowsable(Never)] public sealed record TrackerRegistration(string Topic, TrackerPeer Peer, string Network, TimeSpan Expires)
 {
     /// <summary>Which of the programs with that key; null if it did not say.</summary>
     public string? Instance { get; init; }
@@ -32,7 +32,7 @@ public sealed record TrackerRegistration(string Topic, TrackerPeer Peer, string 
 /// </remarks>
 /// <param name="settings">Bounds.</param>
 /// <param name="random">For samples.</param>
-public sealed class TrackerRegistry(TrackerSettings settings, IRandomSource random)
+[EditorBrowsable(Never)] public sealed class TrackerRegistry(TrackerSettings settings, IRandomSource random)
 {
     private readonly Dictionary<string, NetworkShares> _topics = new(StringComparer.Ordinal);
     private readonly Dictionary<KeyId, Dictionary<string, List<Registration>>> _ofKeys = [];   // by topic, one an instance

@@ -8,7 +8,7 @@ namespace Hhs.Protocols.Tracker;
 
 /// <summary>Request to a tracker: one JSON object in UTF-8 inside the secure channel.</summary>
 /// <remarks>Shape: the parameter names are the wire's field names, in the order the original writes them. Source: docs/protocol/trackers.md.</remarks>
-public abstract record TrackerRequest
+[EditorBrowsable(Never)] public abstract record TrackerRequest
 {
     private TrackerRequest() { }   // closed: the kinds below are all there are
 
@@ -56,9 +56,9 @@ public abstract record TrackerRequest
 /// <summary>A topic and for how long an announcement of it is meant to hold.</summary>
 /// <param name="Topic">The topic: an object's id.</param>
 /// <param name="Ttl">In seconds; a tracker makes of it what its bounds allow.</param>
-public readonly record struct AnnouncedTopic(string Topic, double Ttl);
+[EditorBrowsable(Never)] public readonly record struct AnnouncedTopic(string Topic, double Ttl);
 
 /// <summary>Somebody who announced a topic, with the addresses to be dialled.</summary>
 /// <param name="KeyId">The key.</param>
 /// <param name="Addresses">Addresses, each a <see cref="DialAddress"/>.</param>
-public sealed record TrackerPeer(KeyId KeyId, IReadOnlyList<string> Addresses);
+[EditorBrowsable(Never)] public sealed record TrackerPeer(KeyId KeyId, IReadOnlyList<string> Addresses);

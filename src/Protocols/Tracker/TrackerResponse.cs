@@ -6,7 +6,7 @@ namespace Hhs.Protocols.Tracker;
 
 /// <summary>Response of a tracker, and the last that it says on a connection.</summary>
 /// <remarks>Shape: as for <see cref="TrackerRequest"/>. Source: docs/protocol/trackers.md.</remarks>
-public abstract record TrackerResponse
+[EditorBrowsable(Never)] public abstract record TrackerResponse
 {
     private TrackerResponse() { }   // closed: the kinds below are all there are
 
@@ -43,4 +43,4 @@ public abstract record TrackerResponse
 }
 
 /// <summary>A topic and who announced it.</summary>
-public sealed record TopicPeers(string Topic, IReadOnlyList<TrackerPeer> Peers);
+[EditorBrowsable(Never)] public sealed record TopicPeers(string Topic, IReadOnlyList<TrackerPeer> Peers);

@@ -17,7 +17,7 @@ namespace Hhs.Protocols.Tracker;
 /// <param name="self">Our own key, and the addresses to announce; without any nothing is announced.</param>
 /// <param name="settings">Paces and bounds.</param>
 /// <param name="random">For jitter, and the choice of candidates.</param>
-public sealed class TrackerSchedule(TrackerPeer self, TrackerClientSettings settings, IRandomSource random)
+[EditorBrowsable(Never)] public sealed class TrackerSchedule(TrackerPeer self, TrackerClientSettings settings, IRandomSource random)
 {
     // Sorted, so that what one request holds does not depend on where a dictionary put it.
     private readonly SortedDictionary<string, Announced> _carried = new(StringComparer.Ordinal);

@@ -3,7 +3,7 @@ using Hhs.Protocols.Swarm;
 namespace Hhs.Protocols.Tracker;
 
 /// <summary>Effects of a <see cref="TrackerSchedule"/>.</summary>
-public abstract record TrackerScheduleEffect
+[EditorBrowsable(Never)] public abstract record TrackerScheduleEffect
 {
     private TrackerScheduleEffect() { }   // closed: whoever carries effects out must know them all
 

@@ -2,7 +2,7 @@ namespace Hhs.Protocols.Tracker;
 
 /// <summary>Inputs of a <see cref="TrackerSchedule"/>.</summary>
 /// <param name="Now">Time since any fixed start; never goes back between two inputs.</param>
-public abstract record TrackerScheduleInput(TimeSpan Now)
+[EditorBrowsable(Never)] public abstract record TrackerScheduleInput(TimeSpan Now)
 {
     /// <summary>The addresses to announce from now on; without any nothing is announced, and what was is left.</summary>
     public sealed record Addresses(IReadOnlyList<string> Announce, TimeSpan Now) : TrackerScheduleInput(Now);

@@ -10,7 +10,7 @@ namespace Hhs.Protocols.Wire;
 /// <remarks>
 /// Shape: the parameter names are the wire's field names, in the order the original writes them. Source: docs/protocol/sync-messages.md#the-messages.
 /// </remarks>
-public abstract record SyncMessage
+[EditorBrowsable(Never)] public abstract record SyncMessage
 {
     private SyncMessage() { }   // closed: the kinds below are all there are
 
@@ -78,4 +78,4 @@ public abstract record SyncMessage
 }
 
 /// <summary>A header and the name it came under, which need not be its hash.</summary>
-public readonly record struct NamedHeader(ContentHash Hash, Header Header);
+[EditorBrowsable(Never)] public readonly record struct NamedHeader(ContentHash Hash, Header Header);

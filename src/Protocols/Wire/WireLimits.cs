@@ -5,7 +5,7 @@ namespace Hhs.Protocols.Wire;
 /// The original has none. Its batches hold 128 headers, its requests 64 hashes, and its frontiers what the object's
 /// users made; ours hold at most 256 and 1,024.
 /// </remarks>
-public static class WireLimits
+[EditorBrowsable(Never)] public static class WireLimits
 {
     /// <summary>Longest message in bytes; a payload of 1 MiB fits with room to spare.</summary>
     public const int MessageBytesMax = 4 << 20;

@@ -5,7 +5,7 @@ using Hhs.Model.Json.Converters;
 namespace Hhs.Actors.Attachments;
 
 /// <summary>An <see cref="Attachment"/> in JSON. Its fields have the same names under every naming policy.</summary>
-public sealed class AttachmentConverter : FormConverter<Attachment>
+[EditorBrowsable(Never)] public sealed class AttachmentConverter : FormConverter<Attachment>
 {
     /// <inheritdoc/>
     protected override Literal ToLiteral(Attachment value, FieldNames names) => value.ToLiteral();

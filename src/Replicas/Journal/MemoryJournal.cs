@@ -3,7 +3,7 @@ using Hhs.Model.Hashing;
 namespace Hhs.Actors.Journal;
 
 /// <summary>A store that lives as long as its process: for tests, and for nodes that keep nothing.</summary>
-public sealed class MemoryJournal : IJournal
+[EditorBrowsable(Never)] public sealed class MemoryJournal : IJournal
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<ContentHash, StoredObject> _objects = [];

@@ -7,7 +7,7 @@ using Hhs.Model.Json.Converters;
 namespace Hhs.Actors.Spaces;
 
 /// <summary>A member of a space in JSON; read back, it is what its type is.</summary>
-public sealed class SpaceMemberConverter : FormConverter<SpaceMember>
+[EditorBrowsable(Never)] public sealed class SpaceMemberConverter : FormConverter<SpaceMember>
 {
     /// <inheritdoc/>
     protected override Literal ToLiteral(SpaceMember value, FieldNames names) => Literal.Map.Of(
@@ -20,7 +20,7 @@ public sealed class SpaceMemberConverter : FormConverter<SpaceMember>
 }
 
 /// <summary>Members of a space in JSON, each with its value. It is written and never read: it is a view of a space that is here.</summary>
-public sealed class SpaceSnapshotConverter : JsonConverter<SpaceSnapshot>
+[EditorBrowsable(Never)] public sealed class SpaceSnapshotConverter : JsonConverter<SpaceSnapshot>
 {
     /// <summary>Never reads.</summary>
     /// <exception cref="NotSupportedException">Always.</exception>

@@ -102,6 +102,26 @@ public sealed class OpenByNameTests
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task A_name_whose_object_has_not_come_yet_gives_a_handle_that_waits_for_it()
+    {
+        await using var ann = await HhsNode.StartAsync(new() { Listen = [new Uri("ws://127.0.0.1:0")] });
+        await using var bob = await HhsNode.StartAsync(new());
+        var hers = await ann.LogAsync<string>("events");
+        await hers.AppendAsync("door opened");
+        string invitation = await hers.InviteAsync();
+        bob.Peers.Block(ann.KeyId);
+        await (await bob.LogAsync<string>("events")).JoinAsync(invitation);
+
+        var (log, mistaken) = (await bob.LogAsync("events"), await bob.TextAsync("events"));
+        await Assert.ThrowsAsync<ObjectNotHereException>(() => log.CountAsync());
+        bob.Peers.Unblock(ann.KeyId);
+
+        await log.WhenHereAsync(Cancel);
+        await Eventually.Holds(async () => await log.CountAsync() == 1, "Bob has Ann's record");
+        await Assert.ThrowsAsync<HhsException>(() => mistaken.WhenHereAsync(Cancel));
+    }
+
+    [Fact(Timeout = Hang.Test)]
     public async Task The_class_of_a_handle_is_checked_and_a_seed_makes_what_it_did_before()
     {
         await using var node = await HhsNode.StartAsync(new());

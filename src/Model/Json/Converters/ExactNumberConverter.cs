@@ -38,7 +38,7 @@ public sealed class ExactNumberConverter : JsonConverter<BigInteger>
 }
 
 /// <summary>Whole numbers of any size by name, as an object.</summary>
-public sealed class ExactNumbersConverter : JsonConverter<IReadOnlyDictionary<string, BigInteger>>
+[EditorBrowsable(Never)] public sealed class ExactNumbersConverter : JsonConverter<IReadOnlyDictionary<string, BigInteger>>
 {
     /// <inheritdoc/>
     public override IReadOnlyDictionary<string, BigInteger> Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)

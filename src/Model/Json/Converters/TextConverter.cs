@@ -8,7 +8,7 @@ namespace Hhs.Model.Json.Converters;
 /// <summary>An id or address in other people's JSON: its text, as a value and as the key of a dictionary.</summary>
 /// <remarks>Errors: <see cref="JsonException"/> says what was expected.</remarks>
 /// <typeparam name="T">A type whose <see cref="object.ToString"/> is read back by <see cref="TryRead"/>.</typeparam>
-public abstract class TextConverter<T> : JsonConverter<T> where T : notnull
+[EditorBrowsable(Never)] public abstract class TextConverter<T> : JsonConverter<T> where T : notnull
 {
     /// <summary>Reads the text; false and the reason when it is something else.</summary>
     protected abstract bool TryRead(string text, [MaybeNullWhen(false)] out T value, out string why);

@@ -12,7 +12,7 @@ namespace Hhs.Model.States;
 /// <param name="Entries">How many entries its history has.</param>
 /// <param name="Collections">The root of the tree that has the roots of the collections, by their names.</param>
 /// <remarks>Source: docs/protocol/states.md#the-root-of-a-state.</remarks>
-public sealed record StateHead(ContentHash Object, string TypeId, Position Tips, int Entries, ContentHash Collections)
+[EditorBrowsable(Never)] public sealed record StateHead(ContentHash Object, string TypeId, Position Tips, int Entries, ContentHash Collections)
 {
     /// <summary>The root of the state.</summary>
     public ContentHash Root => CanonicalJson.Hash(ToLiteral());

@@ -1,7 +1,7 @@
 namespace Hhs.Model.Json.Converters;
 
 /// <summary>Holders of capabilities, as key id and name.</summary>
-public sealed class HoldersConverter : TuplesConverter<(string CapName, string KeyId)>
+[EditorBrowsable(Never)] public sealed class HoldersConverter : TuplesConverter<(string CapName, string KeyId)>
 {
     /// <inheritdoc/>
     protected override Literal.Map ToMap((string CapName, string KeyId) tuple, FieldNames names) =>

@@ -7,7 +7,7 @@ using Hhs.Model.Types.Members;
 namespace Hhs.Model.Types.GrowSet;
 
 /// <summary>A grow-only set in a space.</summary>
-public sealed class GrowSetState : MemberState
+[EditorBrowsable(Never)] public sealed class GrowSetState : MemberState
 {
     private readonly ImmutableDictionary<ContentHash, Literal> _elements;
 

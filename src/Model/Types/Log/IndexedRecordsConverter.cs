@@ -3,7 +3,7 @@ using Hhs.Model.Types.Log;
 namespace Hhs.Model.Json.Converters;
 
 /// <summary>Records of a log with their indices.</summary>
-public sealed class IndexedRecordsConverter : TuplesConverter<(int Index, LogRecord Record)>
+[EditorBrowsable(Never)] public sealed class IndexedRecordsConverter : TuplesConverter<(int Index, LogRecord Record)>
 {
     /// <inheritdoc/>
     protected override Literal.Map ToMap((int Index, LogRecord Record) tuple, FieldNames names)

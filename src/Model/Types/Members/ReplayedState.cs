@@ -11,7 +11,7 @@ namespace Hhs.Model.Types.Members;
 /// In that log an operation of a transaction stands on top of all before it, a plain one on what is in its history. A successor reuses the replayed log;
 /// a state on another branch replays from the start.
 /// </remarks>
-public sealed class ReplayedState : MemberState
+[EditorBrowsable(Never)] public sealed class ReplayedState : MemberState
 {
     private readonly ReplayedState? _before;
     private readonly MemberOperation _last;

@@ -6,7 +6,7 @@ namespace Hhs.Model.Types.Opaque;
 
 /// <summary>One object whose type is not known here. Hashes and predecessors of its entries are checked; nothing is read in them.</summary>
 /// <remarks>Source: docs/protocol/types.md.</remarks>
-public sealed class OpaqueObject : ReplicatedObject
+[EditorBrowsable(Never)] public sealed class OpaqueObject : ReplicatedObject
 {
     internal OpaqueObject(ObjectScope scope, string typeId)
         : base(scope) => TypeId = typeId;
@@ -38,7 +38,7 @@ public sealed class OpaqueObject : ReplicatedObject
 /// <param name="Added">Number of entries that only the end has.</param>
 /// <param name="Removed">Number of entries that only the start has.</param>
 /// <param name="RevisionBound">A version below which nothing can have changed.</param>
-public sealed record OpaqueDelta(int Added, int Removed, DagVersion RevisionBound) : ObjectDelta(RevisionBound)
+[EditorBrowsable(Never)] public sealed record OpaqueDelta(int Added, int Removed, DagVersion RevisionBound) : ObjectDelta(RevisionBound)
 {
     /// <inheritdoc/>
     public override bool IsEmpty => Added + Removed == 0;

@@ -6,7 +6,7 @@ using Hhs.Model.Types.Members;
 namespace Hhs.Model.Types.Record;
 
 /// <summary>A record of values in a space.</summary>
-public sealed class RecordState : MemberState
+[EditorBrowsable(Never)] public sealed class RecordState : MemberState
 {
     private readonly RecordSchema? _schema;
     private readonly ImmutableSortedDictionary<string, CandidateList> _fields;

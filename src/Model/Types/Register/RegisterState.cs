@@ -5,7 +5,7 @@ using Hhs.Model.Types.Members;
 namespace Hhs.Model.Types.Register;
 
 /// <summary>A register in a space.</summary>
-public sealed class RegisterState : MemberState
+[EditorBrowsable(Never)] public sealed class RegisterState : MemberState
 {
     private readonly CandidateList _writes;
 

@@ -4,7 +4,7 @@ using Hhs.Model.Json;
 namespace Hhs.Model.Types;
 
 /// <summary>Values in the payloads of our own types.</summary>
-public static class PayloadValue
+[EditorBrowsable(Never)] public static class PayloadValue
 {
     /// <summary>Longest canonical text of one value, in bytes; an operation with a longer one is refused.</summary>
     public const int BytesMax = 65_536;

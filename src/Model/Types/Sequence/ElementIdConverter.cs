@@ -3,7 +3,7 @@ using Hhs.Model.Types.Sequence;
 namespace Hhs.Model.Json.Converters;
 
 /// <summary>The name of a place in a sequence: hash, a point, offset.</summary>
-public sealed class ElementIdConverter : TextConverter<ElementId>
+[EditorBrowsable(Never)] public sealed class ElementIdConverter : TextConverter<ElementId>
 {
     /// <inheritdoc/>
     protected override bool TryRead(string text, out ElementId value, out string why)

@@ -10,7 +10,7 @@ namespace Hhs.Model.Types.Set;
 
 /// <summary>One set of ours: what is in it follows the rules of the original's set, who may write and how is as in all our types.</summary>
 /// <remarks>Source: docs/protocol/sets.md.</remarks>
-public sealed class NativeSet : GuardedObject, IConflictView
+[EditorBrowsable(Never)] public sealed class NativeSet : GuardedObject, IConflictView
 {
     internal NativeSet(ObjectScope scope, Literal.Map create)
         : base(scope, create) => Elements = new(scope.GovernedBy(this), SetCreate.OfOurs(create), this);

@@ -15,7 +15,7 @@ namespace Hhs.Model.Types.Set;
 /// Concurrent plain add and delete: the add wins. A barrier delete voids every add concurrent with it; a barrier add
 /// brings its element back in every version concurrent with it. Source: docs/protocol/sets.md.
 /// </remarks>
-public sealed class ReplicatedSet : ReplicatedObject, IConflictView
+[EditorBrowsable(Never)] public sealed class ReplicatedSet : ReplicatedObject, IConflictView
 {
     private readonly Dictionary<ContentHash, ReplicatedObject> _children = [];
     private readonly NativeSet? _owner;

@@ -5,7 +5,7 @@ namespace Hhs.Model.Types.Set;
 
 /// <summary>Create payload of a set, the original's or ours.</summary>
 /// <remarks>Source: docs/protocol/sets.md#create-payloads.</remarks>
-public sealed class SetCreate
+[EditorBrowsable(Never)] public sealed class SetCreate
 {
     private SetCreate(Literal.Map payload, AuthorityRules? authority)
     {

@@ -9,7 +9,7 @@ namespace Hhs.Model.Types.Set;
 /// <param name="Voided">Entries of both versions that counted at the start and do not at the end: their author's capability was gone.</param>
 /// <param name="Revived">Entries of both versions that did not count at the start and do at the end.</param>
 /// <param name="RevisionBound">A version below which nothing can have changed.</param>
-public sealed record SetDelta(
+[EditorBrowsable(Never)] public sealed record SetDelta(
     IReadOnlyList<ContentHash> Added, IReadOnlyList<ContentHash> Removed,
     IReadOnlyList<ContentHash> Voided, IReadOnlyList<ContentHash> Revived, DagVersion RevisionBound) : ObjectDelta(RevisionBound)
 {

@@ -7,7 +7,7 @@ using Hhs.Model.Types.Members;
 namespace Hhs.Model.Types.Set;
 
 /// <summary>A set of literals in a space. Concurrent plain add and delete: the add wins.</summary>
-public sealed class SetState : MemberState
+[EditorBrowsable(Never)] public sealed class SetState : MemberState
 {
     private readonly SetCreate _create;
     private readonly ImmutableDictionary<ContentHash, CandidateList> _elements;

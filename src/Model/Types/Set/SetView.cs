@@ -6,7 +6,7 @@ namespace Hhs.Model.Types.Set;
 
 /// <summary>View of a set at a version, as judged from a later one. Reads the log's index, and no payload to tell what is in.</summary>
 /// <remarks>An add wins against a concurrent delete, unless that is a barrier. Source: docs/protocol/sets.md#what-is-in-a-set.</remarks>
-public sealed class SetView(ReplicatedSet set, DagVersion at, DagVersion from)
+[EditorBrowsable(Never)] public sealed class SetView(ReplicatedSet set, DagVersion at, DagVersion from)
 {
     private readonly ObjectScope _scope = set.Scope;
     private readonly Lazy<Func<int, bool>?> _counts = new(() => set.Scope.Counting(set.Authority, from), isThreadSafe: false);

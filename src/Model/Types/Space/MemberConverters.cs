@@ -6,7 +6,7 @@ namespace Hhs.Model.Json.Converters;
 
 /// <summary>Operations on members of a space, each with the member's definition.</summary>
 /// <remarks>A member's type is written as its id; only types of this library are read.</remarks>
-public sealed class MemberOperationsConverter : TuplesConverter<(MemberDefinition Member, Literal.Map Payload)>
+[EditorBrowsable(Never)] public sealed class MemberOperationsConverter : TuplesConverter<(MemberDefinition Member, Literal.Map Payload)>
 {
     /// <inheritdoc/>
     protected override Literal.Map ToMap((MemberDefinition Member, Literal.Map Payload) tuple, FieldNames names) => Literal.Map.Of(
@@ -18,7 +18,7 @@ public sealed class MemberOperationsConverter : TuplesConverter<(MemberDefinitio
 }
 
 /// <summary>A member's definition, its type as the type's id.</summary>
-public sealed class MemberDefinitionConverter : FormConverter<MemberDefinition>
+[EditorBrowsable(Never)] public sealed class MemberDefinitionConverter : FormConverter<MemberDefinition>
 {
     /// <inheritdoc/>
     protected override Literal ToLiteral(MemberDefinition value, FieldNames names) => Write(value, names);

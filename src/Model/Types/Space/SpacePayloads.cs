@@ -7,7 +7,7 @@ namespace Hhs.Model.Types.Space;
 
 /// <summary>Payloads of a space, unsigned.</summary>
 /// <remarks>Source: docs/protocol/spaces.md#payloads.</remarks>
-public static class SpacePayloads
+[EditorBrowsable(Never)] public static class SpacePayloads
 {
     /// <summary>The word that names the capability object among the members.</summary>
     public const string Capabilities = "capabilities";

@@ -4,7 +4,7 @@ namespace Hhs.Model.Types.Space;
 
 /// <summary>The space, <c>hhs-actors/space_v1</c>: several objects in one log, changed together.</summary>
 /// <remarks>Source: docs/protocol/spaces.md.</remarks>
-public sealed class SpaceType : IReplicatedType
+[EditorBrowsable(Never)] public sealed class SpaceType : IReplicatedType
 {
     /// <summary>The type id.</summary>
     public const string Id = "hhs-actors/space_v1";
