@@ -346,6 +346,28 @@ public abstract class JournalContract : IDisposable
     }
 
     [Fact]
+    public void A_reader_of_a_dropped_object_takes_nothing_of_the_next_for_damage()
+    {
+        Journal.Append(ObjectId(1), [.. Chain(5)]);
+        using var reading = Journal.ReadIndex(ObjectId(1)).GetEnumerator();
+        Assert.True(reading.MoveNext());
+        Journal.Drop(ObjectId(1));
+        Journal.Append(ObjectId(2), [.. Chain(5, "of another")]);
+        while (reading.MoveNext()) { }
+        Assert.Empty(Journal.Quarantine);
+        Assert.Equal(5, Journal.Names(ObjectId(2)).Length);
+    }
+
+    [Fact]
+    public void An_object_that_was_acquired_and_never_written_is_not_listed()
+    {
+        Journal.Acquire(ObjectId(1));
+        Assert.Empty(Journal.Objects);
+        Reopen();
+        Assert.Empty(Journal.Objects);
+    }
+
+    [Fact]
     public void An_object_takes_the_bytes_of_its_entries()
     {
         Assert.Equal(0, Journal.BytesOf(ObjectId(1)));

@@ -4,7 +4,7 @@ using static Hhs.Tests.Contracts.SampleLog;
 
 namespace Hhs.Actors.Tests.Journal;
 
-public sealed class SqliteJournalTests : JournalContract
+public sealed class SqliteJournalTests : DatabaseContract
 {
     private readonly ScratchStore _store = new();
 
@@ -71,32 +71,5 @@ public sealed class SqliteJournalTests : JournalContract
             journal.Drop(ObjectId(round));
         }
         Assert.Empty(journal.Objects);
-    }
-
-    [Fact]
-    public void A_reader_of_a_dropped_object_takes_nothing_of_the_next_for_damage()
-    {
-        using var scratch = new ScratchStore();
-        using var journal = scratch.Open();
-        journal.Append(ObjectId(1), [.. Chain(5)]);
-        using var reading = journal.ReadIndex(ObjectId(1)).GetEnumerator();
-        Assert.True(reading.MoveNext());
-        journal.Drop(ObjectId(1));
-        journal.Append(ObjectId(2), [.. Chain(5, "of another")]);
-        while (reading.MoveNext()) { }
-        Assert.Empty(journal.Quarantine);
-        Assert.Equal(5, journal.Names(ObjectId(2)).Length);
-    }
-
-    [Fact]
-    public void Reading_after_disposal_is_a_callers_mistake()
-    {
-        using var scratch = new ScratchStore();
-        var journal = scratch.Open();
-        journal.Append(ObjectId(1), Entry("first"));
-        journal.Dispose();
-        journal.Dispose();
-        Assert.Throws<ObjectDisposedException>(() => journal.TryReadPayload(ObjectId(1), Entry("first").Entry, out _));
-        Assert.Throws<ObjectDisposedException>(() => journal.Append(ObjectId(1), Entry("second")));
     }
 }

@@ -122,7 +122,7 @@ public abstract class AkkaDamageTests : IDisposable
     }
 }
 
-[Trait("Category", "Long"), Trait("Category", "Release")]   // CI runs them on PostgreSQL
+[Trait("Category", "Long"), Trait("Category", "Release")]   // every run of CI has them on PostgreSQL
 public sealed class AkkaOnSqliteDamageTests() : AkkaDamageTests(new AkkaSqlite());
 
 [Collection(PostgresCollection.Name)]

@@ -80,7 +80,7 @@ public abstract class AkkaFencingTests : FencingContract, IDisposable
     }
 }
 
-[Trait("Category", "Long"), Trait("Category", "Release")]   // CI runs them on PostgreSQL
+[Trait("Category", "Long"), Trait("Category", "Release")]
 public sealed class AkkaOnSqliteFencingTests() : AkkaFencingTests(new AkkaSqlite());
 
 [Collection(PostgresCollection.Name)]
