@@ -13,13 +13,6 @@ using Hhs.Protocols;
 
 namespace Hhs.Cluster.Tests;
 
-/// <summary>Those that count what the whole process does.</summary>
-[CollectionDefinition(Name, DisableParallelization = true)]
-public sealed class AloneCollection
-{
-    internal const string Name = "alone";
-}
-
 /// <summary>What an object says to all: from its node to another once, however many sessions that has.</summary>
 [Collection(AloneCollection.Name)]
 public sealed class AnnouncementsTests(ITestOutputHelper output)

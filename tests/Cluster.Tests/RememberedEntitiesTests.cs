@@ -22,8 +22,7 @@ public sealed class RememberedEntitiesTests(SharedPostgres postgres)
         string schema = SharedPostgres.NewSchema();
         var settings = new JournalSettings { Provider = JournalProvider.PostgreSql, PostgreSql = postgres.Settings(schema) };
         await using var cluster = await TestCluster.OfAsync(3, node => node with { Store = null, Journal = settings }, On);
-        await CreateFirstAsync(cluster[0]);
-        for (int i = 1; i < 8; i++) await cluster[0].CreateSetAsync(new SetOptions { Seed = $"set {i}" });
+        for (int i = 0; i < 8; i++) await CreateAsync(cluster[0], $"set {i}");
         await Eventually.Holds(async () => await TestCluster.EntitiesAtAsync(cluster[2]) > 0 && await SumAsync(cluster, 3) == 8, "the third has some");
 
         Assert.True((long)postgres.Server.Sql($"SELECT count(*) FROM {schema}.sharding_event")! > 0, "what is remembered is in the nodes' database");
@@ -32,19 +31,19 @@ public sealed class RememberedEntitiesTests(SharedPostgres postgres)
         await Eventually.Holds(async () => await SumAsync(cluster, 2) == 8, "all are at those that are left");
     }
 
-    // The first object waits for Akka's SQL plugin to start. On a busy machine that takes longer than a call waits.
-    private static Task CreateFirstAsync(HhsNode node) => Eventually.Holds(async () =>
+    // The first object at each node waits for Akka's SQL plugin to start there. On a busy machine that takes longer than a call waits.
+    private static Task CreateAsync(HhsNode node, string seed) => Eventually.Holds(async () =>
     {
         try
         {
-            await node.CreateSetAsync(new SetOptions { Seed = "set 0" });
+            await node.CreateSetAsync(new SetOptions { Seed = seed });
             return true;
         }
         catch (HhsException late) when (late.Why.Code == RejectCode.TimedOut)
         {
             return false;
         }
-    }, "the first object is made");
+    }, $"'{seed}' is made");
 
     private static async Task<int> SumAsync(TestCluster cluster, int nodes)
     {
@@ -58,8 +57,7 @@ public sealed class RememberedEntitiesTests(SharedPostgres postgres)
     {
         var settings = new JournalSettings { Provider = JournalProvider.PostgreSql, PostgreSql = postgres.Settings(SharedPostgres.NewSchema()) };
         await using var cluster = await TestCluster.OfAsync(1, node => node with { Store = null, Journal = settings }, On);
-        await CreateFirstAsync(cluster[0]);
-        for (int i = 1; i < 20; i++) await cluster[0].CreateSetAsync(new SetOptions { Seed = $"set {i}" });
+        for (int i = 0; i < 20; i++) await CreateAsync(cluster[0], $"set {i}");
         await cluster.LeaveAsync(cluster[0]);
         await cluster.AddAsync(node => node with { Store = null, Journal = settings }, On);
         await Eventually.Holds(async () => await TestCluster.EntitiesAtAsync(cluster[0]) == 20, "all are back");

@@ -1,3 +1,5 @@
+using Hhs.Actors.Tests;
+
 namespace Hhs.Network.Tests;
 
 /// <summary>Nodes are reached from another machine: at the addresses that they print, by names, and after a link was down.</summary>
@@ -55,9 +57,14 @@ public sealed class AddressTests : IDisposable
         ann.Inside("link", "set", "card", "down");
         await using var serving = NetworkCommand.Start(ann, At("ann"), "serve", "--via", await relay.AfterAsync("listening"), "--config", At("patient.conf"));
         string door = await serving.AfterAsync("listening");
+        // A link that comes back during a dial ends no pause: that begins only when the dial has failed.
+        await Eventually.Holds(async () => IsPausing(await NetworkCommand.RunAsync(ann, At("ann"), "actors", "--json")), "the first dial has failed");
         ann.Inside("link", "set", "card", "up");
         await NetworkCommand.RunAsync(bob, At("bob"), "join", id, "--peer", door, "--until-synced", "--timeout", $"{Hang.Wait.TotalSeconds}");
     }
+
+    private static bool IsPausing(string actors) =>
+        actors.Contains("to stand by there", StringComparison.Ordinal) && !actors.Contains("stands by at a relay", StringComparison.Ordinal);
 
     private string At(string name) => Path.Combine(_folder, name);
 }

@@ -5,6 +5,7 @@ using Hhs.Node.Tests;
 namespace Hhs.Cluster.Tests.Executable;
 
 /// <summary>The demo of the cluster, small, as people run it.</summary>
+[Collection(AloneCollection.Name)]
 [Trait("Category", "Long")]
 [Trait("Category", "Release")]
 public sealed class ClusterDemoTests

@@ -15,7 +15,7 @@ public sealed class UpkeepTests(SharedPostgres postgres)
     public async Task Nodes_are_restarted_in_turn_and_a_dead_one_is_replaced_and_all_writes_stay()
     {
         using var data = new DataFolder();
-        var places = NodePlace.Choose(data.Path, 4);
+        var places = Places.Choose(data.Path, 4);
         string schema = data.Write("schema.conf", $"hhs.journal.postgresql.schema = {SharedPostgres.NewSchema()}");
         await data.HhsAsync("id");
         var nodes = new HhsProcess[4];
@@ -61,10 +61,13 @@ public sealed class UpkeepTests(SharedPostgres postgres)
         // In use when its row says that it is up: /health/ready is then 200, too.
         async Task StartAsync(int node, IEnumerable<NodePlace> seeds)
         {
-            if (nodes[node] is { } before) await before.DisposeAsync();
+            var before = nodes[node];
+            if (before is not null) await before.DisposeAsync();
             string config = places[node].WriteConfig([.. seeds], postgres.Server.ConnectionString, schema);
             // On a busy machine a node may be silent for longer than the demo takes for its death.
             File.AppendAllText(config, "\nakka.cluster.failure-detector.acceptable-heartbeat-pause = 60s");
+            // The first seed founds a cluster of its own if no other answers in time, and the demo gives them 3 s.
+            if (node == 0 && before is not null) File.AppendAllText(config, $"\nakka.cluster.seed-node-timeout = {Hang.Wait.TotalSeconds}s");
             nodes[node] = HhsProcess.Start("serve", "--config", config, "--json");
             await nodes[node].LineWithAsync("listening");
             await Eventually.Holds(async () => (await HhsAsync(node, "cluster", "status")).Output.Split('\n').Any(row => row.StartsWith(Name(node), StringComparison.Ordinal) && row.Contains("Up", StringComparison.Ordinal)), "it is up");

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Text.RegularExpressions;
 using Hhs.Actors.Tests;
+using Hhs.Network.Tests;
 using Hhs.Node.Demo.Clusters;
 using Hhs.Node.Output;
 using Hhs.Node.Tests;
@@ -24,14 +25,14 @@ public sealed partial class ClusterOutageTests
         Assert.SkipWhen(PostgresServer.Missing is not null, PostgresServer.Missing ?? "");
         using var server = PostgresServer.Start();
         using var data = new DataFolder();
-        var places = NodePlace.Choose(data.Path, 3);
+        var places = Places.Choose(data.Path, 3);
         string store = StoreConfig.Of(kind, server, server.Port, giveUpAfter: "5s");
         await data.HhsAsync("id");
         await using var first = await StartAsync(places[0], places, store);
         await using var second = await StartAsync(places[1], places, store);
         await using var third = await StartAsync(places[2], places, store);
         await Eventually.Holds(async () => (await At(places[0], "cluster", "status")).Output.Split("Up").Length == 4, "all are up");
-        foreach (string log in Logs) Assert.Equal(ExitCode.Ok, (await At(places[0], "create", "log", log)).Code);
+        foreach (string log in Logs) await Eventually.Holds(() => IsMadeAsync(places[0], log), $"the log '{log}' is made");
         using var end = new CancellationTokenSource();
         var writers = Task.WhenAll(places.Select((place, node) => WriteAsync(place, node, end.Token)));
 
@@ -60,10 +61,19 @@ public sealed partial class ClusterOutageTests
         string config = place.WriteConfig(all, "", more: null);
         // On a busy machine a node may be silent for longer than the demo takes for its death.
         File.AppendAllText(config, $"\n{store}\nakka.cluster.failure-detector.acceptable-heartbeat-pause = 60s");
-        var node = HhsProcess.Start("serve", "--config", config);
-        await node.LineWithAsync("listening");
-        return node;
+        for (int tries = 1; ; tries++)
+        {
+            var node = HhsProcess.Start("serve", "--config", config);
+            if (await node.Output.FirstLineAsync(line => line.Contains("listening", StringComparison.Ordinal)) is not null) return node;
+            await using var ended = node;
+            // The short patience of this test holds for the opening of the store, too. A busy machine needs longer to start Akka's SQL plugin.
+            Assert.True(await ended.EndAsync() == ExitCode.Store && tries < StartsMax, ended.Errors);
+        }
     }
+
+    // A command whose answer came too late may have made it all the same.
+    private static async Task<bool> IsMadeAsync(NodePlace place, string log) =>
+        (await At(place, "create", "log", log)).Code == ExitCode.Ok || (await At(place, "show", log)).Code == ExitCode.Ok;
 
     private static async Task KillForAsync(PostgresServer server, TimeSpan time, Func<bool> until)
     {
@@ -93,6 +103,7 @@ public sealed partial class ClusterOutageTests
     // Without a configuration: a command finds no store of its own, so it fails if the node has ended.
     private static Task<HhsProcess.Outcome> At(NodePlace place, params string[] arguments) => InProcess.RunAsync([.. arguments, "--data", place.Folder]);
 
+    private const int StartsMax = 20;
     private static readonly string[] Logs = ["one", "two", "three", "four", "five", "six"];
 
     [GeneratedRegex(@"line-\d+-\d+")]

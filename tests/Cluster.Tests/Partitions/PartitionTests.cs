@@ -7,6 +7,7 @@ namespace Hhs.Cluster.Tests.Partitions;
 
 /// <summary>Both sides of a cut live and are written to. What either acknowledged is never lost, and no log forks.</summary>
 /// <remarks>The third node is the minority. Times that are printed are for the hasty settings of <see cref="PartitionCluster"/>.</remarks>
+[Collection(AloneCollection.Name)]
 [Trait("Category", "Long")]
 [Trait("Category", "Release")]
 public sealed class PartitionTests(PartitionCluster cluster) : IClassFixture<PartitionCluster>
