@@ -11,12 +11,7 @@ public sealed class TwoHomesTests
     public Task They_sync_and_the_relay_sees_no_word_of_it() => SyncAsync(null);
 
     [Fact(Timeout = Hang.Test)]
-    public Task So_they_do_when_the_caller_runs_a_released_version()
-    {
-        string? released = Environment.GetEnvironmentVariable("HHS_RELEASED");
-        Assert.SkipUnless(released is { Length: > 0 }, "HHS_RELEASED names no executable of a released version");
-        return SyncAsync(released);
-    }
+    public Task So_they_do_when_the_caller_runs_a_released_version() => SyncAsync(ReleasedProgram.Any());
 
     private static async Task SyncAsync(string? released)
     {

@@ -16,7 +16,7 @@ public sealed class AlbumThroughServerTests : IAsyncDisposable
     [InlineData("serve")]
     public Task A_small_album_arrives(string server) => PassAsync(server, photos: 10, videoBytes: 600_000, fetchMax: 200_000, bytesPerSecond: 2_000_000);
 
-    [Theory(Timeout = Hang.Test), Trait("Category", "Release")]
+    [Theory(Timeout = Hang.Test), Trait("Category", "Release"), Trait("Category", "Soak")]
     [InlineData("relay")]
     [InlineData("serve")]
     public Task Two_hundred_photos_and_two_videos_of_50_MB_arrive(string server) =>

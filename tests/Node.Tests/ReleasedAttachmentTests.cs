@@ -16,8 +16,7 @@ public sealed class ReleasedAttachmentTests
     [InlineData("serve")]
     public async Task It_passes_references_on_and_gets_no_attachment(string command)
     {
-        string? released = Environment.GetEnvironmentVariable("HHS_RELEASED");
-        Assert.SkipUnless(released is { Length: > 0 }, "HHS_RELEASED names no executable of a released version");
+        string released = ReleasedProgram.Before(1645, "attachments");
         var cancel = TestContext.Current.CancellationToken;
         using var data = new DataFolder();
         var settings = new HhsSettings { Introduce = false, Objects = new() { FetchTimeout = Hang.Wait } };

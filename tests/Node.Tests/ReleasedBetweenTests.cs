@@ -17,8 +17,7 @@ public sealed class ReleasedBetweenTests
     [InlineData(true)]
     public async Task Stamped_edits_and_undos_pass_and_all_three_show_one_text(bool isPrivate)
     {
-        string? released = Environment.GetEnvironmentVariable("HHS_RELEASED");
-        Assert.SkipUnless(released is { Length: > 0 }, "HHS_RELEASED names no executable of a released version");
+        string released = ReleasedProgram.Any();
         var cancel = TestContext.Current.CancellationToken;
         using var data = new DataFolder();
         string card = (await OldAsync("id", "--card", "--json")).GetProperty("card").GetString()!;

@@ -6,6 +6,7 @@ namespace Hhs.Node.Tests;
 [Trait("Category", "Long"), Trait("Category", "Release")]
 public sealed class ReleasedCounterTests : IDisposable
 {
+    private string _released = "";
     private readonly DataFolder _gent = new(), _rome = new(), _oslo = new(), _bern = new();
 
     public void Dispose()
@@ -16,6 +17,7 @@ public sealed class ReleasedCounterTests : IDisposable
     [Fact(Timeout = Hang.Test)]
     public async Task A_released_version_shows_one_of_the_totals_and_its_sales_are_counts()
     {
+        _released = ReleasedProgram.Before(1534, "additions to cells");
         await RunAsync(_oslo, "import", _oslo.Write("products.csv", "key,Stock\npen,10\n"));
         await CarryAsync(_oslo, _gent, _rome);
 
@@ -66,15 +68,13 @@ public sealed class ReleasedCounterTests : IDisposable
 
     private async Task<string> RunAsync(DataFolder shop, params string[] arguments)
     {
-        string? released = Environment.GetEnvironmentVariable("HHS_RELEASED");
-        Assert.SkipUnless(released is { Length: > 0 }, "HHS_RELEASED names no executable of a released version");
         if (shop == _gent || shop == _rome)
         {
             var outcome = await shop.HhsAsync(arguments);
             Assert.True(outcome.Code == 0, outcome.Errors);
             return outcome.Output;
         }
-        await using var hhs = HhsProcess.StartOther(released, [.. arguments, "--data", shop.Path]);
+        await using var hhs = HhsProcess.StartOther(_released, [.. arguments, "--data", shop.Path]);
         string output = await hhs.Output.ReadToEndAsync(TestContext.Current.CancellationToken);
         Assert.True(await hhs.EndAsync() == 0, hhs.Errors);
         return output;

@@ -11,8 +11,7 @@ public sealed class ReleasedShopTests
     [Fact(Timeout = Hang.Test)]
     public async Task A_released_version_syncs_a_shop_shows_it_and_loses_the_last_pen()
     {
-        string? released = Environment.GetEnvironmentVariable("HHS_RELEASED");
-        Assert.SkipUnless(released is { Length: > 0 }, "HHS_RELEASED names no executable of a released version");
+        string released = ReleasedProgram.Any();
         var cancel = TestContext.Current.CancellationToken;
         using var data = new DataFolder();
         await using var ann = await HhsNode.StartAsync(new HhsSettings { Introduce = false, Listen = [new("ws://127.0.0.1:0")] });

@@ -22,12 +22,12 @@ internal sealed class SampleApp : IAsyncDisposable
     public string Output { get { lock (_output) return _output.ToString(); } }
 
     /// <summary>Builds a sample in a folder of its own, with the package in place of the sources.</summary>
-    public static async Task BuildAsync(Release release, string sample)
+    public static async Task BuildAsync(Packed packed, string sample)
     {
-        string prefix = $"samples/{sample}/";
+        string prefix = $"samples/{sample}/", version = packed.Packages["Hhs.Hosting"].Text("version");
         foreach (string file in Repository.Tests.Repository.Files.Where(file => file.StartsWith(prefix, StringComparison.Ordinal)))
-            release.Outside.Write(file, Repository.Tests.Repository.Read(file).Replace("""<ProjectReference Include="../../src/Hosting/Hhs.Hosting.csproj" />""", $"""<PackageReference Include="Hhs.Hosting" Version="{release.Version}" />""", StringComparison.Ordinal));
-        release.Outside.Write("samples/Directory.Build.props", """
+            packed.Outside.Write(file, Repository.Tests.Repository.Read(file).Replace("""<ProjectReference Include="../../src/Hosting/Hhs.Hosting.csproj" />""", $"""<PackageReference Include="Hhs.Hosting" Version="{version}" />""", StringComparison.Ordinal));
+        packed.Outside.Write("samples/Directory.Build.props", """
             <Project>
               <PropertyGroup>
                 <TargetFramework>net10.0</TargetFramework>
@@ -38,11 +38,11 @@ internal sealed class SampleApp : IAsyncDisposable
               </PropertyGroup>
             </Project>
             """);
-        await release.Outside.DotnetAsync($"samples/{sample}", "build", "-o", release.Outside.At($"apps/{sample}"));
+        await packed.Outside.DotnetAsync($"samples/{sample}", "build", "-o", packed.Outside.At($"apps/{sample}"));
     }
 
-    public static SampleApp Start(Release release, string sample, params string[] arguments) =>
-        new(release.Outside.Start(release.Outside.At($"apps/{sample}/Hhs.Samples.{sample}{(OperatingSystem.IsWindows() ? ".exe" : "")}"), release.Outside.At($"apps/{sample}"), arguments));
+    public static SampleApp Start(Packed packed, string sample, params string[] arguments) =>
+        new(packed.Outside.Start(packed.Outside.At($"apps/{sample}/Hhs.Samples.{sample}{(OperatingSystem.IsWindows() ? ".exe" : "")}"), packed.Outside.At($"apps/{sample}"), arguments));
 
     /// <summary>What stands behind a text up to the end of its line, as soon as the app has written that.</summary>
     public async Task<string> ReadBehindAsync(string text)

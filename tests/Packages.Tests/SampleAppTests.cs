@@ -4,15 +4,15 @@ using Hhs.Actors.Tests;
 namespace Hhs.Packages.Tests;
 
 /// <summary>The apps of samples/ on the packages, in two processes that sync.</summary>
-[Collection(Release.Collection)]
+[Collection(Packed.Collection)]
 [Trait("Category", "Long")]
 [Trait("Category", "Release")]
-public sealed class SampleAppTests(Release release)
+public sealed class SampleAppTests(Packed packed)
 {
     [Fact(Timeout = Hang.Test)]
     public async Task Two_to_do_apps_agree_again_after_one_was_stopped()
     {
-        await SampleApp.BuildAsync(release, "Todo");
+        await SampleApp.BuildAsync(packed, "Todo");
         await using var bobs = Todo("bob", "ws://127.0.0.1:0");
         using var bob = await ClientAsync(bobs);
         string key, listening;
@@ -35,22 +35,22 @@ public sealed class SampleAppTests(Release release)
     [Fact(Timeout = Hang.Test)]
     public async Task A_private_key_in_the_folder_of_a_web_project_is_not_published_with_it()
     {
-        release.Outside.Write("samples/Todo/data/identity.json", "{}");
-        release.Outside.Write("samples/Todo/data/store.db.lock", "");
-        release.Outside.Write("samples/Todo/data/other.json", "{}");
-        await SampleApp.BuildAsync(release, "Todo");
-        await release.Outside.DotnetAsync("samples/Todo", "publish", "-o", release.Outside.At("published"));
+        packed.Outside.Write("samples/Todo/data/identity.json", "{}");
+        packed.Outside.Write("samples/Todo/data/store.db.lock", "");
+        packed.Outside.Write("samples/Todo/data/other.json", "{}");
+        await SampleApp.BuildAsync(packed, "Todo");
+        await packed.Outside.DotnetAsync("samples/Todo", "publish", "-o", packed.Outside.At("published"));
         foreach (string output in (string[])["apps/Todo", "published"])
-            Assert.Equal(["other.json"], Directory.GetFiles(release.Outside.At($"{output}/data")).Select(Path.GetFileName));
+            Assert.Equal(["other.json"], Directory.GetFiles(packed.Outside.At($"{output}/data")).Select(Path.GetFileName));
     }
 
     [Fact(Timeout = Hang.Test)]
     public async Task Workers_know_of_each_others_disks()
     {
-        await SampleApp.BuildAsync(release, "Worker");
-        await using var ann = SampleApp.Start(release, "Worker", "--machine", "ann", "--Hhs:data-directory", "ann", "--Hhs:listen:0", "ws://127.0.0.1:0");
+        await SampleApp.BuildAsync(packed, "Worker");
+        await using var ann = SampleApp.Start(packed, "Worker", "--machine", "ann", "--Hhs:data-directory", "ann", "--Hhs:listen:0", "ws://127.0.0.1:0");
         string invitation = await ann.ReadBehindAsync("--join ");
-        await using var bob = SampleApp.Start(release, "Worker", "--machine", "bob", "--Hhs:data-directory", "bob", "--Hhs:listen:0", "ws://127.0.0.1:0", "--join", invitation);
+        await using var bob = SampleApp.Start(packed, "Worker", "--machine", "bob", "--Hhs:data-directory", "bob", "--Hhs:listen:0", "ws://127.0.0.1:0", "--join", invitation);
         await ann.ReadBehindAsync("bob has ");
         await bob.ReadBehindAsync("ann has ");
         Assert.Equal((0, 0), (await ann.StopAsync(), await bob.StopAsync()));
@@ -59,11 +59,11 @@ public sealed class SampleAppTests(Release release)
     [Fact(Timeout = Hang.Test)]
     public async Task People_chat_and_read_later_what_was_said()
     {
-        await SampleApp.BuildAsync(release, "Chat");
-        await using var ann = SampleApp.Start(release, "Chat", "ann", "ws://127.0.0.1:0");
+        await SampleApp.BuildAsync(packed, "Chat");
+        await using var ann = SampleApp.Start(packed, "Chat", "ann", "ws://127.0.0.1:0");
         string invitation = await ann.ReadBehindAsync("Others join with: dotnet run NAME ");
         await ann.Input.WriteLineAsync("Is anybody there?");
-        await using var bob = SampleApp.Start(release, "Chat", "bob", invitation);
+        await using var bob = SampleApp.Start(packed, "Chat", "bob", invitation);
         await bob.ReadBehindAsync("ann: Is anybody");
         await bob.Input.WriteLineAsync("I am.");
         await ann.ReadBehindAsync("bob: I");
@@ -74,7 +74,7 @@ public sealed class SampleAppTests(Release release)
         }
     }
 
-    private SampleApp Todo(string folder, string listen) => SampleApp.Start(release, "Todo", "--urls", "http://127.0.0.1:0", "--Hhs:data-directory", folder, "--Hhs:listen:0", listen);
+    private SampleApp Todo(string folder, string listen) => SampleApp.Start(packed, "Todo", "--urls", "http://127.0.0.1:0", "--Hhs:data-directory", folder, "--Hhs:listen:0", listen);
 
     private static async Task<HttpClient> ClientAsync(SampleApp app) => new() { BaseAddress = new(await app.ReadBehindAsync("Now listening on: ")) };
 }

@@ -16,6 +16,7 @@ public sealed class ToolTests(Release release)
     }
 
     [Fact]
+    [Trait("Category", "Soak")]
     public async Task The_tool_can_be_compiled_ahead_for_this_platform()
     {
         var outside = release.Outside;

@@ -26,7 +26,7 @@ public sealed class CounterOracleTests
     [InlineData(true, 10_000, 30)]
     public void So_it_is_in_many_longer_histories(bool isPrivate, int first, int seeds)
     {
-        foreach (int seed in Enumerable.Range(first, seeds)) new History(seed, isPrivate).Run(steps: 150);
+        foreach (int seed in Enumerable.Range(first, Edition.Of(seeds, inCi: seeds / 10))) new History(seed, isPrivate).Run(steps: 150);
     }
 
     private sealed class Write(ContentHash entry, bool isCount, decimal value, IEnumerable<Write> seen)

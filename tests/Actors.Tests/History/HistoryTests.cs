@@ -188,7 +188,7 @@ public sealed class HistoryTests : IAsyncLifetime
     [InlineData(false, false), InlineData(false, true), InlineData(true, false), InlineData(true, true)]
     public async Task So_do_those_of_many_seeds(bool isPrivate, bool isNested)
     {
-        for (int seed = 100; seed < 160; seed++) await CheckRandomAsync(seed, isPrivate, isNested);
+        for (int seed = 100; seed < 100 + Edition.Of(60, inCi: 10); seed++) await CheckRandomAsync(seed, isPrivate, isNested);
     }
 
     [Fact(Timeout = Hang.Test)]

@@ -24,7 +24,7 @@ public sealed class PatchOracleTests
     [Fact]
     [Trait("Category", "Long")]
     [Trait("Category", "Release")]
-    public void So_they_do_in_many_histories() => Run(1_000, 3_600);
+    public void So_they_do_in_many_histories() => Run(1_000, Edition.Of(3_600, inCi: 200));
 
     private static void Run(int first, int count)
     {

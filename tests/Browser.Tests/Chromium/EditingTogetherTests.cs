@@ -15,10 +15,11 @@ public sealed class EditingTogetherTests(ChromiumFixture chromium) : IClassFixtu
     public Task Both_editors_end_with_one_text_and_the_relay_learns_nothing_of_a_private_one() => RunAsync(seed: 1, actions: 15, killsAll: false);
 
     [Theory(Timeout = Hang.Test), Trait("Category", "Release")]
-    [InlineData(2)]
-    [InlineData(3)]
-    [InlineData(4)]
-    public Task So_it_is_after_long_typing_when_each_loses_the_tab_with_the_store_in_each_text(int seed) => RunAsync(seed, actions: 200, killsAll: true);
+    [MemberData(nameof(Seeds))]
+    public Task So_it_is_after_long_typing_when_each_loses_the_tab_with_the_store_in_each_text(int seed) =>
+        RunAsync(seed, actions: Edition.Of(200, inCi: 50), killsAll: true);
+
+    public static TheoryData<int> Seeds => [.. Enumerable.Range(2, Edition.Of(3, inCi: 1))];
 
     private async Task RunAsync(int seed, int actions, bool killsAll)
     {

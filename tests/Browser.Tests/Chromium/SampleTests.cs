@@ -86,7 +86,7 @@ public sealed class SampleTests(ChromiumFixture chromium) : IClassFixture<Chromi
     }
 
     [Fact(Timeout = Hang.Test)]
-    [Trait("Category", "Release")]
+    [Trait("Category", "Release"), Trait("Category", "Soak")]
     public Task Each_script_runs_with_a_long_list_at_each_visit_and_for_a_guest_who_has_a_list_already() => RunScriptsAsync(Items, visits: 2, keepsRuntime: false);
 
     // ReadmeTests and BlindRelayTests run the two whole pages with a short list.

@@ -43,7 +43,7 @@ public sealed class PartFollowTests
         for (int seed = 1_000; seed < 1_020; seed++) Follow(typeId, isGuarded, seed, isLed: true);
     }
 
-    [Theory, MemberData(nameof(Kinds)), Trait("Category", "Long"), Trait("Category", "Release")]
+    [Theory, MemberData(nameof(Kinds)), Trait("Category", "Long"), Trait("Category", "Release"), Trait("Category", "Soak")]
     public void So_it_has_in_thousands_of_other_histories(string typeId, bool isGuarded)
     {
         for (int seed = 1_020; seed < 1_300; seed++) Follow(typeId, isGuarded, seed, isLed: true);

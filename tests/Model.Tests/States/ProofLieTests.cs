@@ -106,7 +106,7 @@ public sealed class ProofLieTests
     public void Whatever_the_bytes_what_is_believed_is_true() => Fuzz(0, 6_000);
 
     [Fact, Trait("Category", "Long"), Trait("Category", "Release")]
-    public void Whatever_a_million_other_bytes_are_what_is_believed_is_true() => Fuzz(1_000, 1_000_000);
+    public void Whatever_a_million_other_bytes_are_what_is_believed_is_true() => Fuzz(1_000, Edition.Of(1_000_000, inCi: 100_000));
 
     private static void Fuzz(int first, int count)
     {

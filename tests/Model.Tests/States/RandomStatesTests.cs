@@ -19,7 +19,7 @@ public sealed class RandomStatesTests
     [Theory, MemberData(nameof(Kinds)), Trait("Category", "Long"), Trait("Category", "Release")]
     public void Hundreds_of_histories_come_to_the_states_that_the_page_describes(string kind) => Compare(kind, 1000, 50);
 
-    [Theory, MemberData(nameof(Kinds)), Trait("Category", "Long"), Trait("Category", "Release")]
+    [Theory, MemberData(nameof(Kinds)), Trait("Category", "Long"), Trait("Category", "Release"), Trait("Category", "Soak")]
     public void So_do_twenty_thousand(string kind) => Compare(kind, 1050, 20_000 / StateHistories.Kinds.Length);
 
     [Theory, MemberData(nameof(Kinds))]

@@ -18,7 +18,7 @@ public sealed class FamilyYearTests : IAsyncDisposable
 
     [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Long")]
-    [Trait("Category", "Release")]
+    [Trait("Category", "Release"), Trait("Category", "Soak")]
     public async Task Every_device_says_what_each_command_of_a_year_has_said()
     {
         _relaying = _relayData.Start("relay", "--listen", "ws://127.0.0.1:0", "--json");

@@ -42,7 +42,7 @@ public sealed class EditCallsTests : IAsyncLifetime
     [MemberData(nameof(Kinds))]
     public async Task Editors_agree_for_many_seeds(bool isPrivate, bool isNested)
     {
-        for (int seed = 100; seed < 200; seed++) await TypeAtRandomAsync(seed, isPrivate, isNested, rounds: 80);
+        for (int seed = 100; seed < 100 + Edition.Of(100, inCi: 15); seed++) await TypeAtRandomAsync(seed, isPrivate, isNested, rounds: 80);
     }
 
     [Theory(Timeout = Hang.Test)]

@@ -48,7 +48,7 @@ public sealed class ObjectPartTests
         for (int seed = 100; seed < 102; seed++) Run(typeId, isGuarded, seed);
     }
 
-    [Theory, MemberData(nameof(Kinds)), Trait("Category", "Long"), Trait("Category", "Release")]
+    [Theory, MemberData(nameof(Kinds)), Trait("Category", "Long"), Trait("Category", "Release"), Trait("Category", "Soak")]
     public void So_it_is_in_hundreds_of_other_runs(string typeId, bool isGuarded)
     {
         for (int seed = 102; seed < 120; seed++) Run(typeId, isGuarded, seed);

@@ -12,7 +12,7 @@ public class HostileWorldTests
     [InlineData(10_000)]
     public void So_it_does_with_a_dozen_more_seeds(int first) => Parallel.For(first, first + 12, seed => Run(seed, 1));
 
-    [Theory, Trait("Category", "Long"), Trait("Category", "Release")]
+    [Theory, Trait("Category", "Long"), Trait("Category", "Release"), Trait("Category", "Soak")]
     [InlineData(1_000)]
     [InlineData(3_000)]
     [InlineData(10_012)]
@@ -27,7 +27,8 @@ public class HostileWorldTests
 
     [Theory, Trait("Category", "Long"), Trait("Category", "Release")]
     [InlineData(1_000)]
-    public void So_do_they_with_forty_more_seeds(int first) => Parallel.For(first, first + 40, seed => Run(Plan.FirstWithDiary + seed, 1));
+    public void So_do_they_with_forty_more_seeds(int first) =>
+        Parallel.For(first, first + Edition.Of(40, inCi: 8), seed => Run(Plan.FirstWithDiary + seed, 1));
 
     [Theory]
     [InlineData("late-texts ex-manager late-texts late-texts")]
@@ -44,7 +45,8 @@ public class HostileWorldTests
 
     [Theory, Trait("Category", "Long"), Trait("Category", "Release")]
     [InlineData(0)]
-    public void So_does_it_with_forty_seeds(int first) => Parallel.For(first, first + 40, seed => Run(Plan.FirstWithFamily + seed, 1));
+    public void So_does_it_with_forty_seeds(int first) =>
+        Parallel.For(first, first + Edition.Of(40, inCi: 8), seed => Run(Plan.FirstWithFamily + seed, 1));
 
     [Theory]
     [InlineData("hhs/set_v1@d3c0937?")]

@@ -11,7 +11,7 @@ public sealed class CrowdTests
     public void In_the_end_everybody_sees_who_is_there_and_nobody_else() => Run(1, 8);
 
     [Fact, Trait("Category", "Long"), Trait("Category", "Release")]
-    public void The_same_holds_for_many_seeds() => Run(1000, 500);
+    public void The_same_holds_for_many_seeds() => Run(1000, Edition.Of(500, inCi: 100));
 
     private static void Run(int first, int count)
     {

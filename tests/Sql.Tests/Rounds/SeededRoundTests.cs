@@ -12,7 +12,8 @@ public sealed class SeededRoundTests
     [Fact(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]
     public async Task The_same_holds_for_thousands_of_seeds()
     {
-        int[] seeds = [.. (Environment.GetEnvironmentVariable("HHS_SEEDS") ?? "1000,2000").Split(',').Select(number => int.Parse(number, null))];
+        string chosen = Environment.GetEnvironmentVariable("HHS_SEEDS") ?? $"1000,{Edition.Of(2000, inCi: 200)}";
+        int[] seeds = [.. chosen.Split(',').Select(number => int.Parse(number, null))];
         foreach (int[] some in Enumerable.Range(seeds[0], seeds[1]).Chunk(100)) await RunAsync(some[0], some.Length);
     }
 

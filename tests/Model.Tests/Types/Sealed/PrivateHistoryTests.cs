@@ -22,8 +22,8 @@ public sealed class PrivateHistoryTests
     [InlineData(1_000)]
     public void So_it_is_in_hundreds_of_histories(int first)
     {
-        int readers = Enumerable.Range(first, 400).Sum(Run);
-        Assert.True(readers > 700, $"{readers} readers");
+        int count = Edition.Of(400, inCi: 80), readers = Enumerable.Range(first, count).Sum(Run);
+        Assert.True(readers > count * 7 / 4, $"{readers} readers");
     }
 
     // Answers how many read all of it in the end.

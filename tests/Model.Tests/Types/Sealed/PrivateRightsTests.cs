@@ -25,7 +25,7 @@ public sealed class PrivateRightsTests
     [InlineData(10_000)]
     public void So_it_does_of_thousands(int first)
     {
-        for (int seed = first; seed < first + 3_000; seed++) Run(seed);
+        for (int seed = first; seed < first + Edition.Of(3_000, inCi: 300); seed++) Run(seed);
     }
 
     [Fact]
@@ -38,7 +38,7 @@ public sealed class PrivateRightsTests
     [Fact, Trait("Category", "Long"), Trait("Category", "Release")]
     public void So_they_are_in_hundreds_of_objects()
     {
-        for (int seed = 10_000; seed < 10_500; seed++) Decide(seed);
+        for (int seed = 10_000; seed < 10_000 + Edition.Of(500, inCi: 60); seed++) Decide(seed);
     }
 
     // Managers and guests act on earlier versions, and now and then the owner brings back late texts, or closes what is spent.

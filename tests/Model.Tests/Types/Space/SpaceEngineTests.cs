@@ -16,7 +16,7 @@ public sealed class SpaceEngineTests
     public void The_engine_settles_as_the_oracle_does_in_hundreds_of_histories(int batch) => Compare(batch);
 
     [Theory]
-    [Trait("Category", "Long"), Trait("Category", "Release")]
+    [Trait("Category", "Long"), Trait("Category", "Release"), Trait("Category", "Soak")]
     [MemberData(nameof(Most))]
     public void The_engine_settles_as_the_oracle_does_in_thousands_of_histories(int batch) => Compare(batch);
 

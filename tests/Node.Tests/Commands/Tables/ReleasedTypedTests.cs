@@ -14,8 +14,7 @@ public sealed class ReleasedTypedTests
     [InlineData("sqlite"), InlineData("postgres")]
     public async Task A_released_version_is_refused_and_this_one_takes_the_edits_by_their_types(string kind)
     {
-        string? released = Environment.GetEnvironmentVariable("HHS_RELEASED");
-        Assert.SkipUnless(released is { Length: > 0 }, "HHS_RELEASED names no executable of a released version");
+        string released = ReleasedProgram.Before(1542, "typed tables");
         using var folder = new DataFolder();
         using var target = new SqlTarget(folder, kind);
         await using (var app = await HhsNode.StartAsync(new() { DataDirectory = folder.Path }))

@@ -1,0 +1,25 @@
+using System.Diagnostics;
+
+namespace Hhs.Tests;
+
+/// <summary>The executable of a released version, which HHS_RELEASED names. A test that asks for it is skipped without it.</summary>
+internal static class ReleasedProgram
+{
+    public static string Any()
+    {
+        string? program = Environment.GetEnvironmentVariable("HHS_RELEASED");
+        Assert.SkipUnless(program is { Length: > 0 }, "HHS_RELEASED names no executable of a released version");
+        return program;
+    }
+
+    /// <summary>One that lacks a feature, which came with version 0.1.<paramref name="commits"/>.</summary>
+    public static string Before(int commits, string feature)
+    {
+        string program = Any();
+        using var asked = Process.Start(new ProcessStartInfo(program, "--version") { RedirectStandardOutput = true })!;
+        var version = Version.Parse(asked.StandardOutput.ReadToEnd().Trim().Split('+', '-')[0]);
+        var first = new Version(0, 1, commits);
+        Assert.SkipUnless(version < first, $"this needs a release without {feature}: one before {first}, and HHS_RELEASED is {version}");
+        return program;
+    }
+}
