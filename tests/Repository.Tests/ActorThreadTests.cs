@@ -140,7 +140,7 @@ public sealed class ActorThreadTests
     private static readonly HashSet<string?> OnOwnThread =
     [
         "Become", "Enter", "Receive", "ReceiveAny", "ReceiveAsync", "ReceiveNews", "ObjectStrategy", "OneForOneStrategy", "nameof",
-        "EntryIntake.target", "RulesOf", "_budget.Next", "_intake.Add", "_part.Open", "ObjectMachine", "PartMachine",
+        "EntryIntake.target", "RulesOf", "_budget.Next", "_intake.Add", "_part.Open", "ObjectMachine", "PartMachine", "ProgressWaiters",
         .. typeof(Enumerable).GetMethods().Select(method => method.Name), "ConvertAll", "Exists", "FindAll", "RemoveAll", "RemoveWhere",
     ];
 

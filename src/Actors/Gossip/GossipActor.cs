@@ -44,7 +44,7 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
     {
         (_replica, _setup, _topic) = (replica, setup, replica.Id.ToString());
         (_peers, _sync) = (new(_topic), new(replica.Id));
-        _waiters = new(keys => _machine?.ProgressAt(Now, keys) ?? default, (asker, progress) => ((IActorRef)asker).Tell(progress),
+        _waiters = new ProgressWaiters(keys => _machine?.ProgressAt(Now, keys) ?? default, (asker, progress) => ((IActorRef)asker).Tell(progress),
             after => Timers.StartSingleTimer(nameof(WaitersTick), WaitersTick.Instance, after));
         if (replica.Count == 0) Become(_note.Enter(Idle));
         else StartSyncing();
