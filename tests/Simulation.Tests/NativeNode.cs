@@ -136,7 +136,7 @@ internal class NativeNode(World world, string name, int seed, SyncSettings setti
             case SyncEffect.Issue: break;
             case SyncEffect.Misbehaved(var peer, var why, var charge):
                 world.Trace($"{name} charges {peer} {charge}: {why}");
-                Charges[peer] = Penalties.GetValueOrDefault(peer) + charge;
+                Charges[peer] = Charges.GetValueOrDefault(peer) + charge;
                 break;
             case SyncEffect.Offer(var from, var entries):
                 foreach (var entry in entries)

@@ -83,7 +83,7 @@ internal sealed class Host
 
     public T Sent<T>(PeerId peer) where T : SyncMessage => Assert.Single(Sent(peer).OfType<T>());
 
-    public int ChargeOf(PeerId peer) => Penalties.GetValueOrDefault(peer);
+    public int ChargeOf(PeerId peer) => Charges.GetValueOrDefault(peer);
 
     public Header Write(string what)
     {

@@ -41,7 +41,7 @@ public sealed class WideEntriesTests
         PeerId old = Join(host, "old", takesWide: false), recent = Join(host, "recent", takesWide: true);
         Assert.Equal(narrow, Read(host.SentEntries(old)).Frontier);
         Assert.Equal(Position.Of(above.Hash), Read(host.SentEntries(recent)).Frontier);
-        Assert.Equal((0, true), (host.ChargeOf(old), host.Penalties.ContainsKey(old)));   // people are told, and it is not to blame
+        Assert.Equal((0, true), (host.ChargeOf(old), host.Charges.ContainsKey(old)));   // people are told, and it is not to blame
 
         host.Hear(old, new SyncMessage.HeaderRequest("0123456789abcdef", replica.Id, [.. narrow, above.Hash], [replica.Id], 10_000, true) { Packed = true });
         Assert.Equal(narrow, Position.Of([.. Read(host.SentEntries(old)).Entries.Select(entry => entry.Hash)]));

@@ -53,7 +53,7 @@ internal sealed class FetchRun
     public int Payloads => _payloads.Values.Sum();
 
     /// <summary>What the source was charged, over all its connections.</summary>
-    public int ChargeOf(NativeNode source) => Empty.Penalties.Where(c => NameOf(c.Key.Text) == source.Name).Sum(c => c.Value);
+    public int ChargeOf(NativeNode source) => Empty.Charges.Where(c => NameOf(c.Key.Text) == source.Name).Sum(c => c.Value);
 
     public static void Fill(NativeNode node, int entries)
     {

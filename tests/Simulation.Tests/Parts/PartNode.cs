@@ -95,7 +95,7 @@ internal sealed class PartNode(World world, string name, int seed, NotesPart par
                 break;
             case SyncEffect.Misbehaved(var peer, var why, var charge):
                 world.Trace($"{name} charges {peer} {charge}: {why}");
-                Charges[peer] = Penalties.GetValueOrDefault(peer) + charge;
+                Charges[peer] = Charges.GetValueOrDefault(peer) + charge;
                 break;
             case SyncEffect.Offer(_, var entries): Later(world.Between(0.2, 12), () => Judge(entries)); break;
             case SyncEffect.Send(var peer, var message):
