@@ -1,14 +1,14 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Tests;
-using Hhs.Browser.Tests.Store;
+using Hhs.Peer.Tests.Store;
 using Hhs.Model;
 using Hhs.Model.Types.Counter;
 using Hhs.Peer;
 using Hhs.Peer.Store;
 using Hhs.Protocols.Invitation;
 
-namespace Hhs.Browser.Tests;
+namespace Hhs.Peer.Tests;
 
 /// <summary>A page whose store is full, or that is reloaded, while it still has something to do.</summary>
 public sealed class KeyMaintenanceTests : IDisposable

@@ -2,7 +2,7 @@ using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Tests;
-using Hhs.Browser.Tests.Store;
+using Hhs.Peer.Tests.Store;
 using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
@@ -16,7 +16,7 @@ using Hhs.Peer.Sessions;
 using Hhs.Peer.Store;
 using Hhs.Protocols.Invitation;
 
-namespace Hhs.Browser.Tests;
+namespace Hhs.Peer.Tests;
 
 /// <summary>A tab's peer beside a node, over a real WebSocket. Here .NET runs it; in a browser it is the same code.</summary>
 public sealed class LoopPeerTests

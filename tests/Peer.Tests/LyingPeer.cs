@@ -12,7 +12,7 @@ using Hhs.Protocols.Mux;
 using Hhs.Protocols.Pool;
 using Hhs.Protocols.Wire;
 
-namespace Hhs.Browser.Tests;
+namespace Hhs.Peer.Tests;
 
 /// <summary>A peer that a tab dials, in memory: keeps to the protocol, and shows entries that it has made up.</summary>
 /// <param name="object">What it has: the create entry first.</param>

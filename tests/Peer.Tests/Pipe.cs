@@ -1,7 +1,7 @@
 using System.Threading.Channels;
 using Hhs.Peer.Sessions;
 
-namespace Hhs.Browser.Tests;
+namespace Hhs.Peer.Tests;
 
 /// <summary>One end of a connection between peers that run on one thread.</summary>
 internal sealed class Pipe(Channel<byte[]> from, Channel<byte[]> to) : IFrames

@@ -2,7 +2,7 @@ using System.Net.WebSockets;
 using System.Text;
 using Hhs.Peer.Sessions;
 
-namespace Hhs.Browser.Tests;
+namespace Hhs.Peer.Tests;
 
 /// <summary>A WebSocket of .NET, in the place of the browser's.</summary>
 internal sealed class WebSocketFrames(WebSocket socket) : IFrames

@@ -1,6 +1,6 @@
 using System.Text.Json;
 using Hhs.Actors.Journal;
-using Hhs.Browser.Tests.Calls;
+using Hhs.Peer.Tests.Calls;
 using Hhs.Peer;
 
 namespace Hhs.Browser.Tests.Chromium;

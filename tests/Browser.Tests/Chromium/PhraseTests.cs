@@ -2,7 +2,7 @@ using Hhs.Actors.Journal;
 using Hhs.Actors.Private;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Tests.Private;
-using Hhs.Browser.Tests.Store;
+using Hhs.Peer.Tests.Store;
 using Hhs.Model.Identity;
 using Hhs.Peer.Store;
 using PuppeteerSharp;

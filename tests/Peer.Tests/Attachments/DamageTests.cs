@@ -3,8 +3,8 @@ using Hhs.Actors.Attachments;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
-using Hhs.Browser.Tests.Keeping;
-using Hhs.Browser.Tests.Store;
+using Hhs.Peer.Tests.Attachments.Storage;
+using Hhs.Peer.Tests.Store;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Attachments;
 using Hhs.Model.Types.Log;
@@ -12,7 +12,7 @@ using Hhs.Peer;
 using Hhs.Peer.Calls;
 using Hhs.Peer.Store;
 
-namespace Hhs.Browser.Tests.Attachments;
+namespace Hhs.Peer.Tests.Attachments;
 
 /// <summary>A page finds a damaged piece, and gets it again. Both peers run on one thread and a virtual clock.</summary>
 public sealed class DamageTests

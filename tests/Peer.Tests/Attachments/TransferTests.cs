@@ -13,7 +13,7 @@ using Hhs.Model.Types.Attachments;
 using Hhs.Peer;
 using Hhs.Protocols.Relay;
 
-namespace Hhs.Browser.Tests.Attachments;
+namespace Hhs.Peer.Tests.Attachments;
 
 /// <summary>Transfers of a node and of a page.</summary>
 public sealed class TransferTests : IAsyncDisposable

@@ -2,7 +2,7 @@ using Hhs.Actors.Attachments;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 
-namespace Hhs.Browser.Tests.Attachments;
+namespace Hhs.Peer.Tests.Attachments;
 
 /// <summary>A device whose keeper does not hear of added attachments, and so leaves their transfers to the test.</summary>
 internal sealed class Unkept(IAttachmentHost device) : IAttachmentHost, IAttachmentKeeper

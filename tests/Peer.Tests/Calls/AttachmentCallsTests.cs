@@ -1,6 +1,6 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Tests;
-using Hhs.Browser.Tests.Store;
+using Hhs.Peer.Tests.Store;
 using Hhs.Model;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Attachments;
@@ -9,7 +9,7 @@ using Hhs.Peer;
 using Hhs.Peer.Calls;
 using Hhs.Peer.Store;
 
-namespace Hhs.Browser.Tests.Calls;
+namespace Hhs.Peer.Tests.Calls;
 
 /// <summary>Attachments in the peer of a page, with its two files.</summary>
 public sealed class AttachmentCallsTests

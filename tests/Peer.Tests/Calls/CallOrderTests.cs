@@ -4,7 +4,7 @@ using Hhs.Actors.Parts;
 using Hhs.Actors.Tests;
 using Hhs.Peer;
 
-namespace Hhs.Browser.Tests.Calls;
+namespace Hhs.Peer.Tests.Calls;
 
 /// <summary>A page need not wait for one call before the next.</summary>
 public sealed class CallOrderTests

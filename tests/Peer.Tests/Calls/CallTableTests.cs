@@ -3,7 +3,7 @@ using Hhs.Actors.Journal;
 using Hhs.Peer;
 using Hhs.Peer.Calls;
 
-namespace Hhs.Browser.Tests.Calls;
+namespace Hhs.Peer.Tests.Calls;
 
 public sealed partial class CallTableTests
 {

@@ -4,7 +4,7 @@ using Hhs.Actors.Tests;
 using Hhs.Model.Json;
 using Hhs.Peer.Calls;
 
-namespace Hhs.Browser.Tests.Calls;
+namespace Hhs.Peer.Tests.Calls;
 
 /// <summary>Numbers of items to which pages add.</summary>
 public sealed class CounterCallsTests

@@ -10,7 +10,7 @@ using Hhs.Model.Types.Text;
 using Hhs.Peer;
 using Hhs.Peer.Calls;
 
-namespace Hhs.Browser.Tests.Calls;
+namespace Hhs.Peer.Tests.Calls;
 
 /// <summary>The calls of editors: <c>edit</c> and cursors.</summary>
 public sealed class EditCallsTests : IAsyncLifetime

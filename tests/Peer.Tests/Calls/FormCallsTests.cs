@@ -1,6 +1,6 @@
 using Hhs.Model.Json;
 
-namespace Hhs.Browser.Tests.Calls;
+namespace Hhs.Peer.Tests.Calls;
 
 /// <summary>Versions of items in pages, and forms that are saved at them.</summary>
 public sealed class FormCallsTests

@@ -6,7 +6,7 @@ using Hhs.Model.Json;
 using Hhs.Peer;
 using Hhs.Peer.Calls;
 
-namespace Hhs.Browser.Tests.Calls;
+namespace Hhs.Peer.Tests.Calls;
 
 /// <summary>Guests, names and late texts as pages use them, and a page that is opened while it owes a key.</summary>
 public sealed class GuestCallsTests

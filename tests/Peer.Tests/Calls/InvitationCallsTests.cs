@@ -5,7 +5,7 @@ using Hhs.Model.Json;
 using Hhs.Peer;
 using Hhs.Peer.Calls;
 
-namespace Hhs.Browser.Tests.Calls;
+namespace Hhs.Peer.Tests.Calls;
 
 /// <summary>A page that is opened with somebody's invitation.</summary>
 public sealed class InvitationCallsTests : IAsyncLifetime

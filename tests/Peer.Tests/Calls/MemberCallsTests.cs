@@ -9,7 +9,7 @@ using Hhs.Model.Types.Sealed;
 using Hhs.Peer;
 using Hhs.Peer.Calls;
 
-namespace Hhs.Browser.Tests.Calls;
+namespace Hhs.Peer.Tests.Calls;
 
 /// <summary>Private objects as pages use them.</summary>
 public sealed class MemberCallsTests

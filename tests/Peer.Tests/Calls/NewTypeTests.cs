@@ -5,7 +5,7 @@ using Hhs.Model.Types;
 using Hhs.Peer;
 using Hhs.Peer.Calls;
 
-namespace Hhs.Browser.Tests.Calls;
+namespace Hhs.Peer.Tests.Calls;
 
 public sealed class NewTypeTests
 {

@@ -7,7 +7,7 @@ using Hhs.Model.Json;
 using Hhs.Peer;
 using Hhs.Peer.Calls;
 
-namespace Hhs.Browser.Tests.Calls;
+namespace Hhs.Peer.Tests.Calls;
 
 /// <summary>A page with one map, and a store of its own. Arguments and answers are JSON, with <c>'</c> for <c>"</c>.</summary>
 internal sealed class PageMap : IAsyncDisposable

@@ -4,7 +4,7 @@ using Hhs.Model.Json;
 using Hhs.Peer;
 using Hhs.Peer.Calls;
 
-namespace Hhs.Browser.Tests.Calls;
+namespace Hhs.Peer.Tests.Calls;
 
 /// <summary>Undo, revert and restore as a page calls them.</summary>
 public sealed class PatchCallsTests : IAsyncLifetime

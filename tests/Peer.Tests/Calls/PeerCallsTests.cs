@@ -8,7 +8,7 @@ using Hhs.Peer;
 using Hhs.Peer.Calls;
 using Hhs.Protocols.Invitation;
 
-namespace Hhs.Browser.Tests.Calls;
+namespace Hhs.Peer.Tests.Calls;
 
 public sealed class PeerCallsTests
 {

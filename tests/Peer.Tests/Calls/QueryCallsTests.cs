@@ -2,7 +2,7 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Model.Json;
 
-namespace Hhs.Browser.Tests.Calls;
+namespace Hhs.Peer.Tests.Calls;
 
 /// <summary>Queries of pages, against a filter and a sort of all items.</summary>
 public sealed class QueryCallsTests

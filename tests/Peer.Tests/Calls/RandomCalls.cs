@@ -6,7 +6,7 @@ using Hhs.Model.Json;
 using Hhs.Peer;
 using Hhs.Peer.Calls;
 
-namespace Hhs.Browser.Tests.Calls;
+namespace Hhs.Peer.Tests.Calls;
 
 /// <summary>Calls of all kinds about an object of each type, by a seed, and what they answer.</summary>
 internal static partial class RandomCalls

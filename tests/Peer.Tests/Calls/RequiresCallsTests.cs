@@ -5,7 +5,7 @@ using Hhs.Model.Json;
 using Hhs.Peer;
 using Hhs.Peer.Calls;
 
-namespace Hhs.Browser.Tests.Calls;
+namespace Hhs.Peer.Tests.Calls;
 
 /// <summary>The option <c>requires</c>, as a page gives it.</summary>
 public sealed class RequiresCallsTests

@@ -3,7 +3,7 @@ using Hhs.Model.Json;
 using Hhs.Peer;
 using Hhs.Peer.Calls;
 
-namespace Hhs.Browser.Tests.Calls;
+namespace Hhs.Peer.Tests.Calls;
 
 /// <summary>The order in which a page gets items, and its writes on what it has shown.</summary>
 public sealed class ShownCallsTests : IAsyncLifetime

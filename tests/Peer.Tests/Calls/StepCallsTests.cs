@@ -3,7 +3,7 @@ using Hhs.Model.Json;
 using Hhs.Peer;
 using Hhs.Peer.Calls;
 
-namespace Hhs.Browser.Tests.Calls;
+namespace Hhs.Peer.Tests.Calls;
 
 /// <summary>Calls that answer what they wrote, and undos that are repeated for the next tab.</summary>
 public sealed class StepCallsTests : IAsyncLifetime

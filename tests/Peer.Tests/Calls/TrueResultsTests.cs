@@ -4,7 +4,7 @@ using Hhs.Model.Json;
 using Hhs.Peer;
 using Hhs.Peer.Calls;
 
-namespace Hhs.Browser.Tests.Calls;
+namespace Hhs.Peer.Tests.Calls;
 
 /// <summary>Calls of a page that get a wrong key: they say what came of it.</summary>
 public sealed class TrueResultsTests

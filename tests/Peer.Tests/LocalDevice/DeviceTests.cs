@@ -5,7 +5,7 @@ using Hhs.Model.Identity;
 using Hhs.Peer;
 using Hhs.Tests.Contracts;
 
-namespace Hhs.Browser.Tests.LocalDevice;
+namespace Hhs.Peer.Tests.LocalDevice;
 
 public sealed class NodeDeviceTests : DeviceContract
 {

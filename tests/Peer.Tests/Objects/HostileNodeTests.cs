@@ -11,7 +11,7 @@ using Hhs.Model.Json;
 using Hhs.Model.Types.Capabilities;
 using Hhs.Peer;
 
-namespace Hhs.Browser.Tests.Objects;
+namespace Hhs.Peer.Tests.Objects;
 
 /// <summary>What a tab does about peers that are not what they say, or say what is not so.</summary>
 public sealed class HostileNodeTests

@@ -7,7 +7,7 @@ using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Set;
 using Hhs.Peer;
 
-namespace Hhs.Browser.Tests.Objects;
+namespace Hhs.Peer.Tests.Objects;
 
 /// <summary>A set that another object says who may write, on a node and in a tab.</summary>
 public sealed class PermissionsTests : IAsyncLifetime

@@ -5,7 +5,7 @@ using Hhs.Actors.Tests;
 using Hhs.Model.Settling;
 using Hhs.Peer;
 
-namespace Hhs.Browser.Tests.Objects;
+namespace Hhs.Peer.Tests.Objects;
 
 public sealed class SpaceTests
 {

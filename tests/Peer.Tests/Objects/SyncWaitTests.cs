@@ -4,14 +4,14 @@ using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Settings;
-using Hhs.Browser.Tests.Keeping;
+using Hhs.Peer.Tests.Attachments.Storage;
 using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Types.Log;
 using Hhs.Peer;
 using Hhs.Protocols.Sync;
 
-namespace Hhs.Browser.Tests.Objects;
+namespace Hhs.Peer.Tests.Objects;
 
 /// <summary>The wait for a sync: when it ends, on a virtual clock, and what it answers, in a node and in a page.</summary>
 public sealed class SyncWaitTests

@@ -9,7 +9,7 @@ using Hhs.Model.Types.Log;
 using Hhs.Peer;
 using Hhs.Peer.Sessions;
 
-namespace Hhs.Browser.Tests.Originals;
+namespace Hhs.Peer.Tests.Originals;
 
 /// <summary>A tab's peer and the TypeScript original, which is played from a recording.</summary>
 public sealed class OriginalTests : IAsyncDisposable

@@ -10,7 +10,7 @@ using Hhs.Protocols.Handshake;
 using Hhs.Protocols.Mux;
 using Hhs.Protocols.Wire;
 
-namespace Hhs.Browser.Tests.Originals;
+namespace Hhs.Peer.Tests.Originals;
 
 /// <summary>A connection to an original that has one set: it answers with the frames of a session that was recorded with a real one.</summary>
 /// <param name="own">Who it is.</param>

@@ -11,7 +11,7 @@ using Hhs.Peer;
 using Hhs.Peer.Calls;
 using Hhs.Peer.Sessions;
 
-namespace Hhs.Browser.Tests.Sessions;
+namespace Hhs.Peer.Tests.Sessions;
 
 /// <summary>Tabs that know nothing but a relay that hosts nothing.</summary>
 public sealed class DoorsTests

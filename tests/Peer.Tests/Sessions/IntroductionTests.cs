@@ -7,7 +7,7 @@ using Hhs.Model.Types.Set;
 using Hhs.Peer;
 using Hhs.Peer.Sessions;
 
-namespace Hhs.Browser.Tests.Sessions;
+namespace Hhs.Peer.Tests.Sessions;
 
 /// <summary>Pages of people who know the same third.</summary>
 public sealed class IntroductionTests : IAsyncLifetime

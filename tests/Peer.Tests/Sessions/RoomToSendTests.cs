@@ -1,6 +1,6 @@
 using Hhs.Peer.Sessions;
 
-namespace Hhs.Browser.Tests.Sessions;
+namespace Hhs.Peer.Tests.Sessions;
 
 /// <summary>Connections of a browser, which takes all that it is given.</summary>
 public sealed class RoomToSendTests

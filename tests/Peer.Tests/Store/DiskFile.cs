@@ -1,6 +1,6 @@
 using Hhs.Peer.Store;
 
-namespace Hhs.Browser.Tests.Store;
+namespace Hhs.Peer.Tests.Store;
 
 /// <summary>A file as a browser gives it to a worker, on the disk of the test.</summary>
 internal sealed class DiskFile(string path) : IStoreFile

@@ -4,7 +4,7 @@ using Hhs.Peer.Store;
 using Hhs.Tests.Contracts;
 using static Hhs.Tests.Contracts.SampleLog;
 
-namespace Hhs.Browser.Tests.Store;
+namespace Hhs.Peer.Tests.Store;
 
 public sealed class FileJournalTests : JournalContract
 {

@@ -6,7 +6,7 @@ using Hhs.Model.Identity;
 using Hhs.Peer.Store;
 using static Hhs.Tests.Contracts.SampleLog;
 
-namespace Hhs.Browser.Tests.Store;
+namespace Hhs.Peer.Tests.Store;
 
 public sealed class FilePhraseTests : PhraseContract
 {

@@ -1,6 +1,6 @@
 using Hhs.Peer.Store;
 
-namespace Hhs.Browser.Tests.Store;
+namespace Hhs.Peer.Tests.Store;
 
 /// <summary>A file in memory that can be full, and can crash before a write or in its middle.</summary>
 internal sealed class MemoryFile : IStoreFile

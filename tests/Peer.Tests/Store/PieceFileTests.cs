@@ -6,7 +6,7 @@ using Hhs.Model.Types.Attachments;
 using Hhs.Peer.Store;
 using Hhs.Tests.Contracts;
 
-namespace Hhs.Browser.Tests.Store;
+namespace Hhs.Peer.Tests.Store;
 
 /// <summary>Attachments in a page's store: records in one file, pieces in the slots of another.</summary>
 public sealed class PieceFileTests

@@ -9,7 +9,7 @@ using Hhs.Model.Identity;
 using Hhs.Model.Types.Record;
 using Hhs.Peer;
 
-namespace Hhs.Browser.Tests.Keeping;
+namespace Hhs.Peer.Tests.Attachments.Storage;
 
 /// <summary>A file goes only to peers that may download an object that names it, over real sockets.</summary>
 public sealed class AllowListTests

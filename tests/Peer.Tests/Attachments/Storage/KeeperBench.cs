@@ -14,7 +14,7 @@ using Hhs.Peer;
 using Hhs.Protocols.Mux;
 using Hhs.Protocols.Session;
 
-namespace Hhs.Browser.Tests.Keeping;
+namespace Hhs.Peer.Tests.Attachments.Storage;
 
 /// <summary>A keeper over real objects, on one thread and a virtual clock. Its peers are scripted.</summary>
 internal sealed class KeeperBench : IAttachmentHost, IAttachmentPeers

@@ -13,7 +13,7 @@ using Hhs.Model.Types.Register;
 using Hhs.Model.Types.Space;
 using Hhs.Protocols.Mux;
 
-namespace Hhs.Browser.Tests.Keeping;
+namespace Hhs.Peer.Tests.Attachments.Storage;
 
 /// <summary>When an attachment is deleted, and above all when it is not.</summary>
 public sealed class KeeperDeletingTests : IDisposable

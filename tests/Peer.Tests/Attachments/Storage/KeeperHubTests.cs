@@ -2,7 +2,7 @@ using Hhs.Actors.Attachments;
 using Hhs.Actors.Node;
 using Hhs.Protocols.Mux;
 
-namespace Hhs.Browser.Tests.Keeping;
+namespace Hhs.Peer.Tests.Attachments.Storage;
 
 /// <summary>A node that listens fetches large files for its peers. Ann has the film, and Bob wants it.</summary>
 public sealed class KeeperHubTests

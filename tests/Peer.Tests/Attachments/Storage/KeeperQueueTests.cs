@@ -4,7 +4,7 @@ using Hhs.Model;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Attachments;
 
-namespace Hhs.Browser.Tests.Keeping;
+namespace Hhs.Peer.Tests.Attachments.Storage;
 
 /// <summary>Files that wait for each other on a slow line.</summary>
 public sealed class KeeperQueueTests : IDisposable

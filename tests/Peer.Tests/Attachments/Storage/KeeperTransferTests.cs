@@ -3,7 +3,7 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Model.Json;
 
-namespace Hhs.Browser.Tests.Keeping;
+namespace Hhs.Peer.Tests.Attachments.Storage;
 
 /// <summary>When a device asks for attachments, and when it offers them.</summary>
 public sealed class KeeperTransferTests : IDisposable

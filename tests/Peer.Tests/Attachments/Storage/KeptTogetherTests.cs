@@ -8,7 +8,7 @@ using Hhs.Model.Types.Log;
 using Hhs.Model.Types.Record;
 using Hhs.Peer;
 
-namespace Hhs.Browser.Tests.Keeping;
+namespace Hhs.Peer.Tests.Attachments.Storage;
 
 /// <summary>Nodes and pages get attachments by themselves, over real sockets.</summary>
 public sealed class KeptTogetherTests

@@ -2,7 +2,7 @@ using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 
-namespace Hhs.Browser.Tests.Keeping;
+namespace Hhs.Peer.Tests.Attachments.Storage;
 
 /// <summary>A copy goes only while another one exists that something keeps, and a remembered yes proves nothing.</summary>
 public sealed class OnlyCopyTests : IDisposable

@@ -1,7 +1,7 @@
 using Hhs.Actors.Node;
 using Hhs.Model.Dag;
 
-namespace Hhs.Browser.Tests.Keeping;
+namespace Hhs.Peer.Tests.Attachments.Storage;
 
 /// <summary>A slow line to a relay, on a bench's clock. Transfers take turns, and the server waits half a minute for a file that it lacks.</summary>
 internal sealed class PieceLine(KeeperBench bench, double secondsPerPiece)

@@ -16,7 +16,7 @@ using Hhs.Model.Types.Space;
 using Hhs.Model.Types.Text;
 using Hhs.Peer;
 
-namespace Hhs.Browser.Tests.Keeping;
+namespace Hhs.Peer.Tests.Attachments.Storage;
 
 /// <summary>The spellings and places in which an id keeps its file, and those in which it is over.</summary>
 public sealed class ReferencePlaceTests : IDisposable

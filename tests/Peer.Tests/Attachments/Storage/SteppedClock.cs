@@ -1,4 +1,4 @@
-namespace Hhs.Browser.Tests.Keeping;
+namespace Hhs.Peer.Tests.Attachments.Storage;
 
 /// <summary>A clock that jumps from timer to timer.</summary>
 internal sealed class SteppedClock : TimeProvider
