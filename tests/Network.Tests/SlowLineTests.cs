@@ -6,7 +6,7 @@ using Hhs.Actors.Tests;
 namespace Hhs.Network.Tests;
 
 /// <summary>Bob downloads Ann's film on a slow line, while she goes on writing.</summary>
-[Trait("Category", "Long"), Trait("Category", "Release")]
+[Trait("Category", "Long"), Trait("Category", "Release"), Trait("Category", "Soak")]
 public sealed class SlowLineTests
 {
     [Theory(Timeout = Hang.Test)]

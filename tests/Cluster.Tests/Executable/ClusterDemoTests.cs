@@ -7,7 +7,7 @@ namespace Hhs.Cluster.Tests.Executable;
 /// <summary>The demo of the cluster, small, as people run it.</summary>
 [Collection(AloneCollection.Name)]
 [Trait("Category", "Long")]
-[Trait("Category", "Release")]
+[Trait("Category", "Release"), Trait("Category", "Soak")]
 public sealed class ClusterDemoTests
 {
     [Fact(Timeout = Hang.Test)]

@@ -9,7 +9,7 @@ namespace Hhs.Cluster.Tests.Partitions;
 /// <remarks>The third node is the minority. Times that are printed are for the hasty settings of <see cref="PartitionCluster"/>.</remarks>
 [Collection(AloneCollection.Name)]
 [Trait("Category", "Long")]
-[Trait("Category", "Release")]
+[Trait("Category", "Release"), Trait("Category", "Soak")]
 public sealed class PartitionTests(PartitionCluster cluster) : IClassFixture<PartitionCluster>
 {
     [Fact(Timeout = Hang.Test)]
