@@ -1,4 +1,3 @@
-using Hhs.Actors.Journal;
 using Hhs.Model;
 using Hhs.Model.Types.Attachments;
 using Hhs.Model.Types.Record;
@@ -87,17 +86,7 @@ internal sealed class CopyDeeds(PeerWorld world, Team team, Random random)
         Within(8, () => peer.PieceDisk.Room = long.MaxValue);
     }
 
-    private void Free(HonestPeer peer) => _album.Call(peer, RejectCode.NotStored, async () =>
-    {
-        try
-        {
-            await peer.Tab.Kept.FreeAsync().ConfigureAwait(false);
-        }
-        catch (JournalException failure) when (failure.Message == "the disk is full")
-        {
-            // Freeing writes notes first. Without room for those it says so.
-        }
-    });
+    private void Free(HonestPeer peer) => _album.Call(peer, RejectCode.NotStored, () => peer.Tab.Kept.FreeAsync());
 
     // The command's check of the entries is a node's, so the world does that part.
     private void Drop(HonestPeer peer)

@@ -1,4 +1,7 @@
 using System.Runtime.CompilerServices;
+using Hhs.Actors.Journal;
+using Hhs.Actors.Node;
+using Hhs.Model;
 
 namespace Hhs.Actors.Attachments;
 
@@ -39,7 +42,18 @@ internal sealed class Turns(KeeperSetup setup)
         Post(() => OnEnd(TryAsync(), Answer));
         return done.Task.WaitAsync(cancel);
 
-        async Task<T> TryAsync() => await Back(work());
+        // Questions write notes, too. Their callers hear of a full disk as those of any write do.
+        async Task<T> TryAsync()
+        {
+            try
+            {
+                return await Back(work());
+            }
+            catch (JournalException full) when (full.Fault == JournalFault.Full)
+            {
+                throw new HhsException(new(RejectCode.NotStored, $"the store refused: {full.Message}"));
+            }
+        }
 
         // The caller must not go on inside a turn: on an event loop its writes would be answered before they are stored.
         void Answer(Task<T> ended)
