@@ -16,14 +16,6 @@ internal sealed class AttachmentReader(IAttachmentHost host)
         await HereAsync(attachment, cancel).ConfigureAwait(false),
         attachment.Size == 0 || await host.Kept.IsElsewhereAsync(attachment, cancel).ConfigureAwait(false));
 
-    /// <summary>The file's bytes in a piece; null if the piece is not here.</summary>
-    /// <exception cref="HhsException">The reference does not fit its object.</exception>
-    public async Task<ReadOnlyMemory<byte>?> TryReadAsync(Attachment attachment, int piece, CancellationToken cancel)
-    {
-        if ((await AskAsync(attachment, piece, cancel).ConfigureAwait(false)).Box is not { } box) return null;
-        return Open(attachment, piece, box);
-    }
-
     /// <summary>A stream of the file, once its first piece is here and opens. The file is wanted until the stream is disposed of.</summary>
     /// <remarks>So a web server hears of a missing or broken file before it has begun its answer.</remarks>
     public async Task<Stream> OpenAsync(Attachment attachment, CancellationToken cancel)

@@ -44,7 +44,8 @@ internal sealed partial class AttachmentKeeper
             if (!MayName(of) || _setup.IsOfOthers(of)) return [];
             var files = await _turns.Back(NamedByAsync([of]));
             await _turns.Back(_names.TryLookAtOwnAsync());
-            var peers = await _turns.Back(_setup.Peers.PeersAsync(of, _turns.Ended));
+            var connected = await _turns.Back(_setup.Peers.PeersAsync(of, _turns.Ended));
+            var peers = files.Count == 0 ? [] : await _turns.Back(_names.KeepersAsync(of, connected));
             var asked = new List<(Attachment Attachment, Task<Transfer> Answer)>();
             foreach (var file in files.DistinctBy(file => file.Id).Where(file => !_names.All.Any(obj => obj.Id != of && obj.Named.ContainsKey(file.Id))))
             {

@@ -71,7 +71,10 @@ internal sealed class DiskRoom(KeeperSetup setup, Turns turns, KeptRecords recor
         var namers = names.NamersOf(record);
         var keepers = peers.FindAll(peer => record.AnswerOf(peer.Key) is { HasAll: true } && (namers.Count > 0 || peer.IsRelay));
         foreach (var obj in namers.TakeWhile(_ => keepers.Count > 0))
-            keepers = [.. keepers.IntersectBy(await turns.Back(setup.Peers.TakingPartAsync(obj, turns.Ended)), peer => peer.Key)];
+        {
+            var takingPart = await turns.Back(setup.Peers.TakingPartAsync(obj, turns.Ended));
+            keepers = await turns.Back(names.KeepersAsync(obj, keepers.IntersectBy(takingPart, peer => peer.Key)));
+        }
         if (wants.IsOpen(record.Id) || !(await turns.Back(offering.AskAsync(record, keepers))).PeerHasAll) return false;
         await turns.Back(names.TryLookAtOwnAsync());   // it may have been moved meanwhile
         return names.NamersOf(record).SetEquals(namers);

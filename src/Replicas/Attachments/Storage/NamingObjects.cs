@@ -6,6 +6,7 @@ using Hhs.Actors.Private;
 using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
+using Hhs.Protocols.Session;
 
 namespace Hhs.Actors.Attachments;
 
@@ -35,6 +36,16 @@ internal sealed class NamingObjects(KeeperSetup setup, Turns turns, KeptRecords 
     /// <summary>The objects that name an attachment. One that could not be read whole counts if it has ever done so.</summary>
     public HashSet<ContentHash> NamersOf(KeptRecord record) =>
         [.. _objects.Values.Where(obj => obj.Named.ContainsKey(record.Id) || (!obj.IsWhole && record.By.Contains(obj.Id))).Select(obj => obj.Id)];
+
+    /// <summary>Those of an object's peers that keep its attachments. A peer that only carries a private object sees no reference in it.</summary>
+    /// <remarks>A relay counts all the same: devices remind it of the files.</remarks>
+    public async Task<List<NearPeer>> KeepersAsync(ContentHash id, IEnumerable<NearPeer> peers)
+    {
+        List<NearPeer> all = [.. peers];
+        if (all.TrueForAll(peer => peer.IsRelay) || !PrivateObjects.Is(setup.Journal, id)) return all;
+        var readers = (await turns.Back(new ObjectHandle(setup.Objects, id).AllPeopleAsync(turns.Ended))).Keys();
+        return all.FindAll(peer => peer.IsRelay || readers.Contains(peer.Key));
+    }
 
     /// <summary>Looks at the own objects that have changed. It does not throw: a full store refuses notes, and the names are read all the same.</summary>
     public Task TryLookAtOwnAsync() => Task.WhenAny(LookAtChangedAsync(OwnMarked, new(turns, isAwaited: true)));
