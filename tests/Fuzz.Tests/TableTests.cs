@@ -58,6 +58,7 @@ public partial class TableTests
         ["OfTheHost.TryOpen"] = "hands short boxes to what 'sealed' tests, and long ones to HostCrypto",
         ["SecureLink.TryOpen"] = "hands frames to what 'handshake' and 'sealed' test",
         ["SodiumProvider.TryOpen"] = "takes the name of a library from our own code",
+        ["TimeCells.TryRead"] = "is DateTimeOffset.TryParse of .NET",
     };
 
     [GeneratedRegex("^Try(Read|Decode|Parse|Open|Take)")]
