@@ -1,8 +1,10 @@
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
 using Hhs.Model;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Record;
+using Hhs.Model.Types.Sequence;
 using static Hhs.Peer.Calls.PageCall;
 
 namespace Hhs.Peer.Calls;
@@ -36,6 +38,9 @@ internal static class MapCalls
         }),
         Idempotent("map.get", GetAsync),
         Idempotent("map.all", AllAsync),
+        Idempotent("map.inOrder", call => TypeCalls.ShowAsync(call, async (list, at) =>
+            new PageItems(call).Tell(await list.AskAsync<IReadOnlyList<StoredItem>>(new ListMessages.Get(), at).ConfigureAwait(false)))),
+        Once("map.splice", SpliceAsync),
         Idempotent("map.find", FindAsync),
         Idempotent("map.count", async call => await call.AskAsync<int>(new QueryMessages.Count(new PageQuery(call).Read())).ConfigureAwait(false)),
     ];
@@ -79,6 +84,24 @@ internal static class MapCalls
             return items.Tell(await ItemForms.SaveAsync(await call.ObjectAsync().ConfigureAwait(false), form, version).ConfigureAwait(false));
         await WriteAsync(call, form, isWhole: true).ConfigureAwait(false);
         return await GetAsync(call).ConfigureAwait(false);
+    }
+
+    // In a list of C#: removes 'count' items at 'index', or moves them 'before' another, and inserts 'items'. Indices count in the keys that are 'shown'.
+    private static async Task<Literal> SpliceAsync(Call call)
+    {
+        List<string> now = [.. (await call.AskAsync<IReadOnlyList<StoredItem>>(new ListMessages.Get()).ConfigureAwait(false)).Select(item => item.Key)];
+        var shown = call.Has("shown") ? call.Texts("shown") : [.. now];
+        int index = call.Number("index"), count = call.Number("count"), before = call.Number("before", index);
+        if (index < 0 || count < 0 || count > shown.Count - index || before < 0 || before > shown.Count)
+            throw Call.Wrong("index", $"is out of range: the list has {shown.Count} items");
+        string[] taken = [.. shown.Skip(index).Take(count).Where(now.Remove)];
+        int place = shown.Skip(before).FirstOrDefault(now.ToHashSet(StringComparer.Ordinal).Contains) is { } next ? now.IndexOf(next) : int.MaxValue;
+        var added = call.Texts("keys").Zip(call.List("items"), (key, item) => Item(new(call.Peer, Literal.Map.Of(("item", item))), key));
+        var writes = taken.Select(IObjectCommand (key) => call.Has("before") ? new ListMessages.Move(key, place) : new MapMessages.Remove(key)).ToList();
+        writes.AddRange(call.Texts("keys").Chunk(SequencePayloads.ItemsMax).Select(keys => new ListMessages.Insert(place, keys)));
+        writes.AddRange(added.SelectMany(item => ItemBatches.Of([item])).Select(part => new MapMessages.Put(part)));
+        if (writes.Count > 0 && !await call.AskAsync<bool>(new ListMessages.HasOrder()).ConfigureAwait(false)) writes.Insert(0, new ListMessages.Begin());
+        return await Told.DoneAsync((await call.ObjectAsync().ConfigureAwait(false)).ApplyAllAsync(writes)).ConfigureAwait(false);
     }
 
     private static async Task<Literal> GetAsync(Call call)

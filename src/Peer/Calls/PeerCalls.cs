@@ -65,7 +65,8 @@ internal static class PeerCalls
 
         Task RequireAsync(ObjectHandle handle)
         {
-            if (call.NameOf(handle.TypeId) is { Length: > 0 } type && type != wanted)
+            // A list of C# is a record. The items of a page's own list cannot be copied into one.
+            if (call.NameOf(handle.TypeId) is { Length: > 0 } type && type != wanted && (type, wanted, call.Flag("withItems")) is not ("record", "list", false))
                 throw Call.Wrong("invitation", $"is to an object of the type {Reject.Excerpt(type)}, not {wanted}");
             return call.Flag("private") ? handle.OnlyPrivate().CheckPrivateAsync(default) : Task.CompletedTask;
         }

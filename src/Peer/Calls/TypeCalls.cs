@@ -61,8 +61,8 @@ internal static class TypeCalls
         return default;
     }
 
-    // With the version, at which the page writes from then on.
-    private static async Task<Literal> ShowAsync(Call call, Func<ObjectHandle, Position, Task<Literal>> read)
+    /// <summary>What is read, with the version, at which the page writes from then on.</summary>
+    public static async Task<Literal> ShowAsync(Call call, Func<ObjectHandle, Position, Task<Literal>> read)
     {
         var handle = await call.ObjectAsync().ConfigureAwait(false);
         var at = call.At ?? (await handle.StatusAsync().ConfigureAwait(false)).Frontier;

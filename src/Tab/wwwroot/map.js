@@ -1,4 +1,4 @@
-// Maps of items: their counters, forms and queries. Types: hhs.d.ts.
+// Maps of items, with their counters, forms and queries, and lists of items. Types: hhs.d.ts.
 
 import { copyOf, HhsError } from './link.js';
 import { reused } from './live.js';
@@ -63,6 +63,54 @@ export class ReplicatedMap extends ReplicatedObject {
   nothing() { return { items: [{ key: '', removed: true }] }; }
 }
 
+/** A list of C#: a map with an order. Indices count in what the page shows: what it was told last, with what it has written since. */
+export class ItemList extends ReplicatedObject {
+  listensAs = 'map';
+  #told = null;    // the keys
+  #shown = null;   // with what was written since
+
+  keys() { return [...this.#told ?? []]; }
+  insert(index, ...items) { return this.#splice({ index, count: 0, items, keys: items.map(newKey) }); }
+  async delete(index, count = 1) { await this.#splice({ index, count }); }
+  async move(from, before) { await this.#splice({ index: from, count: 1, before: before ?? -1 }); }   // without `before` it would delete
+  update(key, item) { return this.ask('map.update', { key, item }); }
+  async compare(from, to) { return (await super.compare(from, to)).map(({ key, item, removed }) => ({ key, item: item ?? null, removed: removed === true })); }
+  seen(name, { keys }) { if (name === 'splices') this.#shown = this.#told = keys; }
+
+  async all({ at } = {}) {
+    const { value } = await this.askAll('map.inOrder', { at });
+    if (!at) this.#shown = this.#told = value.map(({ key }) => key);
+    return value.map(({ item }) => item);
+  }
+
+  // One splice for each change, from the first item that differs to the last.
+  async *told(from, signal, as) {
+    if (as) return yield* super.told(from, signal, as);
+    let before = from.all ? null : (await this.ask('map.inOrder', { at: from.since })).value;
+    for await (const [{ isAnew }, feed] of super.told({ all: true }, signal, 'any')) {
+      const { value: now, version } = await this.ask('map.inOrder'), old = isAnew ? [] : before ?? [], most = Math.min(old.length, now.length);
+      let index = 0, end = 0;
+      while (index < most && isSame(old[index], now[index])) index++;
+      while (end < most - index && isSame(old.at(-1 - end), now.at(-1 - end))) end++;
+      const removed = old.length - index - end, inserted = now.slice(index, now.length - end).map(({ item }) => item);
+      const splices = removed > 0 || inserted.length > 0 ? [{ index, removed, inserted }] : [];
+      if (splices.length > 0 || isAnew || !before) yield [{ splices, keys: now.map(({ key }) => key), version, ...(isAnew && { isAnew }) }, feed];
+      before = now;
+    }
+  }
+
+  async #splice({ index, count, before, items = [], keys = [] }) {
+    const [told, shown] = [this.#told, this.#shown], next = this.#shown = shown && [...shown], taken = next?.splice(index, count, ...keys);
+    if (before !== undefined) next?.splice(before > index ? before - 1 : before, 0, ...taken);
+    return this.ask('map.splice', { index, count, before, items, keys, shown }).then(() => keys, failure => {
+      if (told === this.#told) [this.#told, this.#shown] = [told && [...told], shown];   // a copy: of several that fail, the first goes back
+      throw failure;
+    });
+  }
+}
+
+const newKey = () => [...crypto.getRandomValues(new Uint8Array(8))].map(byte => byte.toString(16).padStart(2, '0')).join('');
+const isSame = (one, other) => JSON.stringify(one) === JSON.stringify(other);
 const mapOf = entries => new Map(entries.map(({ key, item }) => [key, item]));
 
 // The peer checks the rest of a query (PageQuery.cs).

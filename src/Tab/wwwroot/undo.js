@@ -224,9 +224,9 @@ const namesOf = objects => String([...new Set(objects.map(({ place }) => `${plac
 
 // The calls that can be undone.
 const Writes = new Set([
-  'counter.add', 'list.delete', 'list.insert', 'list.move', 'map.add', 'map.increment', 'map.put', 'map.remove', 'map.save', 'map.update', 'object.do',
-  'object.resolve', 'object.restore', 'object.revert', 'record.remove', 'record.set', 'register.clear', 'register.set', 'set.add', 'set.remove', 'text.delete',
-  'text.insert',
+  'counter.add', 'list.delete', 'list.insert', 'list.move', 'map.add', 'map.increment', 'map.put', 'map.remove', 'map.save', 'map.splice', 'map.update',
+  'object.do', 'object.resolve', 'object.restore', 'object.revert', 'record.remove', 'record.set', 'register.clear', 'register.set', 'set.add', 'set.remove',
+  'text.delete', 'text.insert',
 ]);
 export const StepRestMs = 500;
 const StepsMax = 100, EntriesMax = 100_000;   // of each stack: beyond them its oldest steps go
