@@ -31,6 +31,13 @@ internal static class FormMessages
         }
     }
 
+    /// <summary>The change that a delta tells, with the version that it leads to: null if that has too many tips, or a part has a new snapshot.</summary>
+    public sealed record Batches(IObjectDelta Delta) : IObjectDelta
+    {
+        public object? Between(ReplicatedObject target, DagVersion before, DagVersion after) =>
+            Delta.Between(target, before, after) is { } told ? (told, target.Scope.Compared is null ? ObjectMessages.Changes.Told(target, after) : null) : null;
+    }
+
     /// <summary>An item as it was when a form was opened; answers a list, which is empty if the version is none of that item.</summary>
     public sealed record Opened(string Key, Position Version) : ObjectQuery<ReplicatedRecord>
     {

@@ -40,6 +40,9 @@ public interface IReplicatedList<T> where T : notnull
     /// <param name="cancel">Ends it.</param>
     IAsyncEnumerable<ListChange<T>> ChangesAsync(bool withAll = false, CancellationToken cancel = default);
 
+    /// <inheritdoc cref="IReplicatedMap{T}.ChangesSinceAsync"/>
+    IAsyncEnumerable<ChangeBatch<ListChange<T>>> ChangesSinceAsync(string? version, CancellationToken cancel = default) => throw new NotSupportedException();
+
     /// <summary>An invitation for somebody else's <see cref="JoinAsync"/>, see <see cref="IReplicatedMap{T}.InviteAsync"/>.</summary>
     Task<string> InviteAsync(CancellationToken cancel = default);
 

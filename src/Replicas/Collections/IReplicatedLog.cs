@@ -31,6 +31,9 @@ public interface IReplicatedLog<T> where T : notnull
     /// <param name="cancel">Ends it.</param>
     IAsyncEnumerable<LogItem<T>> ChangesAsync(bool withAll = false, CancellationToken cancel = default);
 
+    /// <inheritdoc cref="IReplicatedMap{T}.ChangesSinceAsync"/>
+    IAsyncEnumerable<ChangeBatch<LogItem<T>>> ChangesSinceAsync(string? version, CancellationToken cancel = default) => throw new NotSupportedException();
+
     /// <summary>An invitation for somebody else's <see cref="JoinAsync"/>, see <see cref="IReplicatedMap{T}.InviteAsync"/>.</summary>
     Task<string> InviteAsync(CancellationToken cancel = default);
 

@@ -87,6 +87,10 @@ public interface IReplicatedMap<T> where T : notnull
     /// <param name="cancel">Ends it.</param>
     IAsyncEnumerable<ItemChange<T>> ChangesAsync(bool withAll, CancellationToken cancel = default);
 
+    /// <summary>The changes since the version of a batch that you have stored, as one batch, and then each until cancelled. Null gives all first.</summary>
+    /// <exception cref="HhsException">The text is no version, or that version is not here.</exception>
+    IAsyncEnumerable<ChangeBatch<ItemChange<T>>> ChangesSinceAsync(string? version, CancellationToken cancel = default) => throw new NotSupportedException();
+
     /// <summary>The properties about which people who wrote at the same time disagree; the last value of each is shown meanwhile.</summary>
     /// <remarks>Also a number that they changed to the same value, since a sale may be lost in that. See <see cref="CounterAttribute"/>.</remarks>
     Task<IReadOnlyList<ItemConflict>> ConflictsAsync(CancellationToken cancel = default);
@@ -136,6 +140,9 @@ public sealed record ItemChange<T>(string Key, T? Item, bool IsRemoved)
     /// <summary>Why the item cannot be read; null if it can.</summary>
     public string? Problem { get; init; }
 }
+
+/// <summary>Changes that have come together, and the version to go on from once you have handled them.</summary>
+public sealed record ChangeBatch<TChange>(IReadOnlyList<TChange> Changes, string Version);
 
 /// <summary>A property about which people who wrote at the same time disagree.</summary>
 /// <param name="Key">The item's key.</param>

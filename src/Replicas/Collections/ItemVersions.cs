@@ -43,9 +43,9 @@ internal static class ItemVersions
     public static string TextOf(ContentHash write) => Base64Url.EncodeToString(write.ToBytes());
 
     /// <summary>The writes that a text names; null if it is no version. The text comes from anybody.</summary>
-    public static Position? Parse(string text)
+    public static Position? Parse(string text, int writesMax = WritesMax)
     {
-        if (text.Length >= WritesMax * (HashUnits + 1)) return null;
+        if (text.Length >= writesMax * (HashUnits + 1)) return null;
         var writes = new List<ContentHash>();
         foreach (string each in text.Split('.'))
         {

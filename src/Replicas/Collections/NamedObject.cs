@@ -71,7 +71,8 @@ internal sealed class NamedObject(string name, string typeId, Func<string, Liter
     /// <param name="delta">What to tell.</param>
     /// <param name="withAll">Whether all that is here already comes first, as a change from nothing.</param>
     /// <param name="cancel">Ends it.</param>
-    public async IAsyncEnumerable<T> ChangesAsync<T>(IObjectDelta delta, bool withAll, [EnumeratorCancellation] CancellationToken cancel)
+    /// <param name="from">With <paramref name="withAll"/>: only what has changed since this version comes first.</param>
+    public async IAsyncEnumerable<T> ChangesAsync<T>(IObjectDelta delta, bool withAll, [EnumeratorCancellation] CancellationToken cancel, Position? from = null)
     {
         var named = await TargetAsync(cancel).ConfigureAwait(false);
         while (true)
@@ -80,12 +81,25 @@ internal sealed class NamedObject(string name, string typeId, Func<string, Liter
             using var either = CancellationTokenSource.CreateLinkedTokenSource(cancel, left);
             target = Of(target);
             var told = withAll || target.TypeId.Length == 0
-                ? target.ChangesAsync<T>(delta, Position.Empty, either.Token)
+                ? target.ChangesAsync<T>(delta, from ?? Position.Empty, either.Token)
                 : target.SubscribeAsync<T>(delta, null, either.Token);
             await using var changes = told.GetAsyncEnumerator(either.Token);
             while (await NextAsync(changes, left, cancel).ConfigureAwait(false)) yield return changes.Current;
             if (!left.IsCancellationRequested) yield break;
-            withAll = true;
+            (withAll, from) = (true, null);
+        }
+    }
+
+    /// <summary>What has changed since the version of a batch, or since nothing, and then each change.</summary>
+    public async IAsyncEnumerable<ChangeBatch<TChange>> BatchesAsync<TTold, TChange>(
+        IObjectDelta delta, string? version, Func<TTold, IEnumerable<TChange>> read, [EnumeratorCancellation] CancellationToken cancel)
+    {
+        var since = string.IsNullOrEmpty(version) ? Position.Empty : ItemVersions.Parse(version, Limits.PrevEntryHashesMax);
+        if (since is null) throw new HhsException(new(RejectCode.InvalidOperation, $"'{Reject.Excerpt(version!)}' is no version of a batch of changes"));
+        await foreach (var (told, reached) in ChangesAsync<(object, Position?)>(new FormMessages.Batches(delta), true, cancel, since).ConfigureAwait(false))
+        {
+            since = reached ?? since;   // the version before repeats changes, and misses none
+            yield return new([.. read((TTold)told)], string.Join('.', since.Select(ItemVersions.TextOf)));
         }
     }
 

@@ -64,14 +64,11 @@ internal sealed class ReplicatedList<T> : IReplicatedList<T> where T : notnull
     {
         var stream = _record.ChangesAsync<IReadOnlyList<ListMessages.Placed>>(_format.Versioned(new ListMessages.Changes()), withAll, cancel);
         await foreach (var changes in stream.ConfigureAwait(false))
-        {
-            foreach (var (item, index) in changes)
-            {
-                var change = _items.Change(item);
-                yield return new(change.Key, index, change.Item) { Problem = change.Problem };
-            }
-        }
+            foreach (var change in Read(changes)) yield return change;
     }
+
+    public IAsyncEnumerable<ChangeBatch<ListChange<T>>> ChangesSinceAsync(string? version, CancellationToken cancel = default) =>
+        _record.BatchesAsync<IReadOnlyList<ListMessages.Placed>, ListChange<T>>(_format.Versioned(new ListMessages.Changes()), version, Read, cancel);
 
     public Task<string> InviteAsync(CancellationToken cancel = default) => _record.InviteAsync(cancel);
 
@@ -79,6 +76,11 @@ internal sealed class ReplicatedList<T> : IReplicatedList<T> where T : notnull
 
     public Task JoinWithItemsAsync(string invitation, CancellationToken cancel = default) =>
         _record.JoinAsync(invitation, new MapMessages.Count(), null, cancel, withItems: true);
+
+    private IEnumerable<ListChange<T>> Read(IReadOnlyList<ListMessages.Placed> changes) =>
+        from placed in changes
+        let change = _items.Change(placed.Item)
+        select new ListChange<T>(change.Key, placed.Index, change.Item) { Problem = change.Problem };
 
     // The place first: a key without an item is not seen, and an item without a place would be seen elsewhere.
     private async Task<IReadOnlyList<string>> InsertAsync(int index, IEnumerable<T> items, CancellationToken cancel)

@@ -47,6 +47,9 @@ internal sealed class ReplicatedLog<T>(string name, INamedObjects objects, ItemS
             foreach (var (index, record) in delta.Added) yield return ItemOf(index, record);
     }
 
+    public IAsyncEnumerable<ChangeBatch<LogItem<T>>> ChangesSinceAsync(string? version, CancellationToken cancel = default) =>
+        _log.BatchesAsync(new ObjectMessages.Changes(), version, (LogDelta delta) => delta.Added.Select(added => ItemOf(added.Index, added.Record)), cancel);
+
     public Task<string> InviteAsync(CancellationToken cancel = default) => _log.InviteAsync(cancel);
 
     public Task JoinAsync(string invitation, CancellationToken cancel = default) => _log.JoinAsync(invitation, new LogMessages.GetCount(), null, cancel);

@@ -166,6 +166,9 @@ internal sealed partial class ReplicatedMap<T>(NamedObject record, ItemSerialize
             foreach (var item in items) yield return Change(item);
     }
 
+    public IAsyncEnumerable<ChangeBatch<ItemChange<T>>> ChangesSinceAsync(string? version, CancellationToken cancel = default) =>
+        record.BatchesAsync(format.Versioned(new MapMessages.Changes()), version, (IReadOnlyList<StoredItem> items) => items.Select(Change), cancel);
+
     public async Task<IReadOnlyList<ItemConflict>> ConflictsAsync(CancellationToken cancel = default)
     {
         var conflicts = await (await record.OpenAsync(cancel).ConfigureAwait(false)).ConflictsAsync(cancel: cancel).ConfigureAwait(false);
