@@ -97,6 +97,34 @@ public sealed partial class PackageTests(Packed packed)
         Assert.Contains("HHS0001", refused.Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void The_hosting_package_has_the_scripts_and_their_runtime_and_no_page()
+    {
+        Assert.SkipUnless(Directory.Exists(Packed.WebFolder), "the tab's files are not built: dotnet publish src/Tab -c Release -o artifacts/tab");
+        var files = packed.Packages["Hhs.Hosting"].Files;
+        var runtime = Directory.GetFiles(Path.Combine(Packed.WebFolder, "_framework")).Select(file => $"_framework/{Path.GetFileName(file)}");
+        Assert.All([.. runtime, "hhs.js", "hhs.d.ts", "react.js", "worker.js", "offline.js"], file => Assert.Contains($"hhs-web/{file}", files));
+        Assert.DoesNotContain(files, file => file.Contains(".html", StringComparison.Ordinal) || file.Contains("playground", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("Microsoft.NET.Sdk.Web", true)]
+    [InlineData("Microsoft.NET.Sdk.Worker", false)]
+    public async Task Only_web_projects_get_the_scripts_beside_the_app(string sdk, bool getsThem)
+    {
+        using var outside = new Outside();
+        outside.Write("package/buildTransitive/Hhs.Hosting.targets", packed.Packages["Hhs.Hosting"].Read("buildTransitive/Hhs.Hosting.targets"));
+        outside.Write("package/hhs-web/_framework/dotnet.js", "");
+        outside.Write("app/app.csproj", $"""
+            <Project Sdk="{sdk}">
+              <PropertyGroup><TargetFramework>net10.0</TargetFramework><NuGetAudit>false</NuGetAudit></PropertyGroup>
+              <Import Project="../package/buildTransitive/Hhs.Hosting.targets" />
+            </Project>
+            """);
+        await outside.DotnetAsync("app", "msbuild", "-restore", "-t:AssignTargetPaths;_CopySourceItemsToOutputDirectory", "-p:OutDir=out/", "-p:UseAppHost=false", "-p:StaticWebAssetsEnabled=false");
+        Assert.Equal(getsThem, File.Exists(outside.At("app/out/hhs-web/_framework/dotnet.js")));
+    }
+
     [GeneratedRegex(@"\]\((?!https://)")]
     private static partial Regex RelativeLink();
 

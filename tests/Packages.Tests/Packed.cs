@@ -9,6 +9,11 @@ public sealed class Packed : IAsyncLifetime
     internal const string Collection = "Packed";
     internal const string Suffix = "build";
 
+    /// <summary>The runtime that the tests in a browser use, if it is published. Without this option, packing could publish one, for minutes.</summary>
+    internal static string WithWebFolder => $"-p:HhsWebFolder={WebFolder}";
+
+    internal static string WebFolder => Repository.Tests.Repository.At("artifacts/tab/wwwroot");
+
     internal Outside Outside { get; } = new();
 
     internal IReadOnlyDictionary<string, Package> Packages { get; private set; } = new Dictionary<string, Package>();
@@ -21,7 +26,7 @@ public sealed class Packed : IAsyncLifetime
         Commits = await GitAsync("rev-parse", "--is-shallow-repository") == "false" ? await GitAsync("rev-list", "--count", "HEAD", "--") ?? "0" : "0";
         string configuration = typeof(Packed).Assembly.GetCustomAttribute<AssemblyConfigurationAttribute>()!.Configuration;
         Outside.MakeFeed();
-        await Outside.DotnetAsync(Repository.Tests.Repository.Root, "pack", "--no-build", "-c", configuration, "--version-suffix", Suffix, "-o", Outside.At("feed"));
+        await Outside.DotnetAsync(Repository.Tests.Repository.Root, "pack", "--no-build", "-c", configuration, "--version-suffix", Suffix, "-o", Outside.At("feed"), WithWebFolder);
         Packages = Directory.GetFiles(Outside.At("feed")).Select(file => new Package(file)).ToDictionary(p => p.Id, StringComparer.Ordinal);
     }
 

@@ -23,7 +23,7 @@ public sealed class Release : IAsyncLifetime
         Outside.MakeFeed();
         HostSolution.Write(Outside);
         // The build that is tested has had the analyzers, which take half of the time.
-        await Outside.DotnetAsync(Checkout, "pack", "--version-suffix", "test", "-o", Outside.At("feed"), "-p:RunAnalyzers=false");
+        await Outside.DotnetAsync(Checkout, "pack", "--version-suffix", "test", "-o", Outside.At("feed"), "-p:RunAnalyzers=false", Packed.WithWebFolder);
         Version = new Package(Directory.GetFiles(Outside.At("feed"), "hhs.*").Single()).Text("version");
     }
 
