@@ -26,6 +26,9 @@ public sealed class CollectionsTests
         foreach (var map in products)
         {
             Assert.Equal(saved, (await map.ChangesAsync(withAll: true).FirstAsync()).Item);
+            var batch = await map.ChangesSinceAsync(null).FirstAsync();
+            Assert.Equal(saved, Assert.Single(batch.Changes).Item);
+            Assert.NotEmpty(batch.Version);
             Assert.Equal(["Name", "Price"], (await map.ConflictsAsync()).Select(conflict => conflict.Property));
         }
 

@@ -61,6 +61,26 @@ public sealed class CollectionsSample
         Assert.Equal(1, (await shop.ReadAsync()).ItemOf(products, "pen")!.Stock);
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task Each_order_is_shipped_once()
+    {
+        await using var node = await HhsNode.StartAsync(new HhsSettings());
+        var orders = await node.LogAsync<string>("orders");
+        List<string?> shipped = [];
+        string? stored = null;
+        foreach (string next in (string[])["pen", "ink"])
+        {
+            await orders.AppendAsync(next);
+            await foreach (var batch in orders.ChangesSinceAsync(stored))
+            {
+                foreach (var order in batch.Changes) shipped.Add(order.Item);
+                stored = batch.Version;
+                if (shipped.Contains(next)) break;
+            }
+        }
+        Assert.Equal(["pen", "ink"], shipped);
+    }
+
     private sealed record Todo(string Text, bool Done);
 
     private sealed record Step(string Text, int Minutes);
