@@ -94,6 +94,7 @@ internal sealed class NamedObject(string name, string typeId, Func<string, Liter
     public async IAsyncEnumerable<ChangeBatch<TChange>> BatchesAsync<TTold, TChange>(
         IObjectDelta delta, string? version, Func<TTold, IEnumerable<TChange>> read, [EnumeratorCancellation] CancellationToken cancel)
     {
+        cancel.ThrowIfCancellationRequested();
         var since = string.IsNullOrEmpty(version) ? Position.Empty : ItemVersions.Parse(version, Limits.PrevEntryHashesMax);
         if (since is null) throw new HhsException(new(RejectCode.InvalidOperation, $"'{Reject.Excerpt(version!)}' is no version of a batch of changes"));
         await foreach (var (told, reached) in ChangesAsync<(object, Position?)>(new FormMessages.Batches(delta), true, cancel, since).ConfigureAwait(false))
