@@ -11,7 +11,7 @@ namespace Hhs.Hosting;
 /// Two of one type are told apart by their names: <c>[FromKeyedServices("archive")] IReplicatedMap&lt;Todo&gt; archive</c>. A name stands for one collection of
 /// one type: another one under it would mix its items with those that are there.
 /// </remarks>
-public sealed class HhsBuilder
+public sealed partial class HhsBuilder
 {
     internal HhsBuilder(IServiceCollection services) => Services = services;
 
@@ -23,21 +23,22 @@ public sealed class HhsBuilder
     /// <param name="type">What a source generator has made for the type (<c>AppJson.Default.Todo</c>); null to look at it by reflection.</param>
     /// <exception cref="ArgumentException">That cannot be a name, or is another collection's.</exception>
     public HhsBuilder AddMap<T>(string name, JsonTypeInfo<T>? type = null) where T : notnull =>
-        Add<IReplicatedMap<T>>(name, objects => new ReplicatedMap<T>(name, objects, new(type)), (map, cancel) => map.RecordAsync(cancel));
+        Add<IReplicatedMap<T>>(name, objects => new ReplicatedMap<T>(name, objects, new(type)), (map, cancel) => map.RecordAsync(cancel)).Serve(name, "map");
 
     /// <summary>Adds a list of items in an order that people choose, to be injected as <see cref="IReplicatedList{T}"/>.</summary>
     /// <param name="name">What the list is called at this node, as for a map.</param>
     /// <param name="type">As for a map.</param>
     /// <exception cref="ArgumentException">That cannot be a name, or is another collection's.</exception>
     public HhsBuilder AddList<T>(string name, JsonTypeInfo<T>? type = null) where T : notnull =>
-        Add<IReplicatedList<T>>(name, objects => new ReplicatedList<T>(name, objects, new(type)), (list, cancel) => list.Items.RecordAsync(cancel));
+        Add<IReplicatedList<T>>(name, objects => new ReplicatedList<T>(name, objects, new(type)), (list, cancel) => list.Items.RecordAsync(cancel))
+            .Serve(name, "list");
 
     /// <summary>Adds a log to which everybody appends items, to be injected as <see cref="IReplicatedLog{T}"/>.</summary>
     /// <param name="name">What the log is called at this node, as for a map.</param>
     /// <param name="type">As for a map.</param>
     /// <exception cref="ArgumentException">That cannot be a name, or is another collection's.</exception>
     public HhsBuilder AddLog<T>(string name, JsonTypeInfo<T>? type = null) where T : notnull =>
-        Add<IReplicatedLog<T>>(name, objects => new ReplicatedLog<T>(name, objects, new(type)), (log, cancel) => log.LogAsync(cancel));
+        Add<IReplicatedLog<T>>(name, objects => new ReplicatedLog<T>(name, objects, new(type)), (log, cancel) => log.LogAsync(cancel)).Serve(name, "log");
 
     /// <summary>Adds a map that only its members read, to be injected as <see cref="IReplicatedMap{T}"/>.</summary>
     /// <remarks>

@@ -3,6 +3,7 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Hosting;
 using Microsoft.AspNetCore.Diagnostics;
+using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
@@ -52,7 +53,11 @@ public static class HhsServiceCollectionExtensions
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IExceptionHandler, RefusalHandler>());
         services.TryAddSingleton<HostedNode>();
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IHostedService, HostedNode>(provider => provider.GetRequiredService<HostedNode>()));
-        services.TryAddSingleton<INamedObjects>(provider => provider.GetRequiredService<HostedNode>());
+        services.TryAddSingleton<ServedObjects>();
+        services.TryAddSingleton<INamedObjects>(provider => provider.GetRequiredService<ServedObjects>());
+        services.TryAddSingleton(provider => new HhsUsers(provider.GetRequiredService<HostedNode>(), provider.GetRequiredService<ServedObjects>(),
+            provider.GetRequiredService<IOptions<HhsLoginOptions>>().Value, provider.GetService<TimeProvider>() ?? TimeProvider.System));
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupFilter, TokenFilter>());
         // A constructor cannot wait otherwise. The container disposes of what it gives out, and the node is to end last.
         services.TryAddSingleton(provider => provider.GetRequiredService<HostedNode>().NodeAsync(CancellationToken.None).GetAwaiter().GetResult().Borrow());
         services.TryAddSingleton(provider => provider.GetRequiredService<HhsNode>().Attachments);

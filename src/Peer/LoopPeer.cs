@@ -14,6 +14,7 @@ using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
+using Hhs.Peer.Login;
 using Hhs.Peer.Objects;
 using Hhs.Peer.Sessions;
 
@@ -28,6 +29,7 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
     private readonly LoopBlindRelays _doors;
     private readonly TimeSpan? _answerAfter;
     private readonly AsyncLocal<CallWrites?> _call = new();   // of the call whose work is running
+    private LoginClient? _login;
 
     /// <summary>Starts. Its identity is kept in the journal.</summary>
     /// <param name="journal">Where replicas are kept; used by nobody else.</param>
@@ -43,7 +45,9 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
         Loop = new(() => _objects!.Commit(), failure => Noted?.Invoke($"a step failed: {failure}"), environment);
         _objects = new(journal, Identity, Types, Loop, environment, verify, opened => _connections!.Offer(opened.Id), why => Noted?.Invoke(why));
         var clock = environment is { IsAlone: false, IsStepped: false } ? environment.Time : null;
-        _connections = new(_objects, connect, environment.Dialling, clock, () => PeersChanged?.Invoke());
+        Task<IFrames> DialAsync(Uri address) => _login?.ConnectAsync(connect, address) ?? connect(address);
+        PeersChanged += () => _login?.Changed();
+        _connections = new(_objects, DialAsync, environment.Dialling, clock, () => PeersChanged?.Invoke());
         _doors = new(Loop, Identity, _objects, _connections, connect, () => PeersChanged?.Invoke());
         Names = new(this);
         AttachmentPeers = new LoopTransfers(this, _connections, environment.Time);
@@ -52,6 +56,7 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
         if (!environment.IsAlone) BeginToKeep();
         _objects.Refused += why => _connections.Rest(why);
         if (environment.IsAlone) return;
+        if (journal.Settings(StoreKeys.Login).Count > 0) _ = Login;   // it chooses the key that signs, also for a write that comes first
         Names.DialKept();
         Loop.Post(_objects.OpenOwed);
         if (!environment.IsStepped) Device.Begin(isOnline: true, _closed.Token);
@@ -75,6 +80,9 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
 
     /// <summary>A page's rules for names, and the peers that it keeps.</summary>
     public LoopNames Names { get; }
+
+    /// <summary>Its side of an app's login. On the event loop.</summary>
+    public LoginClient Login => _login ??= new(_objects, _connections, Kept);
 
     /// <summary>The version that each page wrote last in a text or list, by the page's name, the latest at the end.</summary>
     public OrderedDictionary<string, Position> WrittenByPages { get; } = new(StringComparer.Ordinal);

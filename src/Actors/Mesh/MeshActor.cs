@@ -339,6 +339,9 @@ namespace Hhs.Actors.Mesh;
             Journal = _setup.Journal,
             IsThroughDoor = isThroughDoor,
         };
+        // Users are not introduced to each other, and get nothing of discovery or of a relay.
+        if (connection is ILoginConnection)
+            setup = setup with { Watcher = ActorRefs.Nobody, Relay = null, TakesIntroductions = false, Rank = CopyRank.Listening };
         _sessions[id] = new(Context.ActorOf(PeerSessionActor.Props(setup), id.Text), isInbound: target is null);
     }
 

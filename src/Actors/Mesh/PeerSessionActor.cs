@@ -54,7 +54,9 @@ internal sealed partial class PeerSessionActor : HandlerActor, IWithTimers, IWit
         {
             _topics = new(_session.Remote!.KeyId, _setup, _carried);
             _session.Admitted(_topics, Now);
+            (_connection as ILoginConnection)?.Identified(_session.Remote.Key, Self);
         });
+        Receive<AllowList>(list => _session.TopicsChanged(_topics!.Allow(list.Topics), Now));
         Receive<MeshProtocol.Probe>(_ =>
         {
             if (_connection.IsStranded) _session.Close(new(RejectCode.TimedOut, "this machine has another address now"));

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using Hhs.Actors.Attachments;
 using Hhs.Model.Hashing;
@@ -13,10 +14,11 @@ internal sealed class PeerTopics : IOpenTopics
     private readonly SessionSetup _setup;
     private readonly Dictionary<string, CarriedTopic> _alsoOpen = new(StringComparer.Ordinal);
     private CarriedTopics _topics = CarriedTopics.None;
+    private ImmutableHashSet<string>? _allowed;   // for a logged-in user, in the place of the objects' audiences
 
     public PeerTopics(KeyId peer, SessionSetup setup, CarriedTopics topics)
     {
-        (_peer, _setup) = (peer, setup);
+        (_peer, _setup, _allowed) = (peer, setup, setup.Connection is ILoginConnection ? [] : null);
         Change(topics, topics.ToSome.Keys);
     }
 
@@ -41,8 +43,12 @@ internal sealed class PeerTopics : IOpenTopics
     public bool IsQuiet(string topic) => TryFind(topic, out var carried) && carried.IsQuiet;
 
     // A node without allow lists reads nothing from its store here.
-    public bool Shares(string topic, bool isVisited) => _topics.ToSome.IsEmpty || _setup.Journal is not { } journal
-        || AttachmentAudience.Admits(journal, ContentHash.Parse(topic), isVisited, id => Contains(id.ToString()));
+    public bool Shares(string topic, bool isVisited)
+    {
+        if (_setup.Connection is ILoginConnection login) return login.Shares(ContentHash.Parse(topic), isVisited);
+        return _topics.ToSome.IsEmpty || _setup.Journal is not { } journal
+            || AttachmentAudience.Admits(journal, ContentHash.Parse(topic), isVisited, id => Contains(id.ToString()));
+    }
 
     public bool MayFetch(string topic) => MayUseRelay && !_topics.Contains(topic) && ContentHash.TryParse(topic, out _);
 
@@ -51,8 +57,18 @@ internal sealed class PeerTopics : IOpenTopics
     private bool MayUseRelay => _setup.Relay?.Admits(_peer) == true;
 
     // The same work, and so the same time, for what is forbidden as for what is not here.
-    public bool TryFind(string topic, [NotNullWhen(true)] out CarriedTopic? carried) =>
-        _topics.ToEveryone.TryGetValue(topic, out carried) || _alsoOpen.TryGetValue(topic, out carried);
+    public bool TryFind(string topic, [NotNullWhen(true)] out CarriedTopic? carried)
+    {
+        if (_allowed is null) return _topics.ToEveryone.TryGetValue(topic, out carried) || _alsoOpen.TryGetValue(topic, out carried);
+        return _allowed.Contains(topic) ? _topics.TryFind(topic, out carried) : _topics.ToEveryone.TryGetValue(topic, out carried) && carried.IsQuiet;
+    }
+
+    /// <summary>Takes the allow list of a logged-in user. Returns the topics that have opened or closed.</summary>
+    public string[] Allow(ImmutableHashSet<string> topics)
+    {
+        (var before, _allowed) = (_allowed!, topics);
+        return [.. before.SymmetricExcept(topics)];
+    }
 
     /// <summary>These are the topics now, of which some have changed.</summary>
     public void Change(CarriedTopics topics, IEnumerable<string> changed)

@@ -339,11 +339,9 @@ namespace Hhs.Actors.Node;
             {
                 Identity = _identity, Doors = [.. _doors], News = _news, Joins = _joins,
             }));
-        Receive<NodeProtocol.GetSeed>(get =>
-        {
-            var signature = _identity.Sign(Encoding.UTF8.GetBytes($"hhs-actors/name {get.Name}"));
-            Sender.Tell(new NodeProtocol.Seed(Convert.ToBase64String(SHA256.HashData(signature))));
-        });
+        Receive<NodeProtocol.GetSeed>(get => Sender.Tell(new NodeProtocol.Seed(SeedOf(_identity, get.Name))));
+        Receive<MeshActor.Accepted>(_mesh.Forward);
+        Receive<UserChanged>(Context.System.EventStream.Publish);
         Receive<NodeProtocol.ClaimState>(claim => Sender.Tell(StateClaim.Make(claim.Head, _identity)));
         // The node answers this itself, so that the health check of any host knows as much as 'hhs serve'.
         Receive<NodeProtocol.GetReadiness>(_ =>
@@ -434,6 +432,10 @@ namespace Hhs.Actors.Node;
         Receive<PresenceRequest>(_mesh.Forward);
         Receive<VisitProtocol.IToMesh>(_mesh.Forward);
     }
+
+    /// <summary>See <see cref="NodeProtocol.Seed"/>.</summary>
+    internal static string SeedOf(SecretKey identity, string name) =>
+        Convert.ToBase64String(SHA256.HashData(identity.Sign(Encoding.UTF8.GetBytes($"hhs-actors/name {name}"))));
 
     private void Fail(Exception cause)
     {

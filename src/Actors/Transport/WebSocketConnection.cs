@@ -4,8 +4,8 @@ using Hhs.Model;
 
 namespace Hhs.Actors.Transport;
 
-/// <summary>One WebSocket: a frame is a message.</summary>
-internal sealed class WebSocketConnection(WebSocket socket, WatchedStream bytes, string remote, ConnectionLimits limits) : FramePump(limits)
+/// <summary>One WebSocket: a frame is a message. Without the bytes under it, only the session's pings notice a silent remote.</summary>
+internal class WebSocketConnection(WebSocket socket, WatchedStream? bytes, string remote, ConnectionLimits limits) : FramePump(limits)
 {
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly int _frameBytesMax = limits.FrameBytesMax;
@@ -20,7 +20,7 @@ internal sealed class WebSocketConnection(WebSocket socket, WatchedStream bytes,
     protected override async ValueTask<byte[]?> ReadFrameAsync(CancellationToken cancel)
     {
         int length = 0;
-        _watch ??= new(socket, bytes, _keepAlive, () => Close("the remote is gone: it answers no ping"));
+        if (bytes is not null) _watch ??= new(socket, bytes, _keepAlive, () => Close("the remote is gone: it answers no ping"));
         while (true)
         {
             if (length == _buffer.Length) Array.Resize(ref _buffer, Math.Min(_buffer.Length * 2, _frameBytesMax + 1));
@@ -40,7 +40,7 @@ internal sealed class WebSocketConnection(WebSocket socket, WatchedStream bytes,
     {
         try
         {
-            return await _watch!.ReceiveAsync(_buffer.AsMemory(at), cancel).ConfigureAwait(false);
+            return await (_watch?.ReceiveAsync(_buffer.AsMemory(at), cancel) ?? socket.ReceiveAsync(_buffer.AsMemory(at), cancel)).ConfigureAwait(false);
         }
         catch (WebSocketException failure) when (failure is { WebSocketErrorCode: WebSocketError.Faulted, InnerException: null })
         {

@@ -45,6 +45,7 @@ internal static class SingletonFormats
         Of<RelayProtocol.Hosted>("hosted-2",
             (m, to) => { to.Put(m.Objects, one => Put(to, one)); to.Put(m.Refused, one => Put(to, one)); },
             from => new(from.List(() => Hosted(from))) { Refused = from.List(() => Refused(from)) }),
+        Of<UserChanged>("user-changed-1", (m, to) => to.Put(m.User), from => new(from.Hash())),
         Of<VisitProtocol.EndVisit>("end-visit-1",
             (m, to) => { to.Put(m.Id); to.Put(m.Peer.Hash); to.Write((byte)m.Kind); },
             from => new(from.Hash(), new(from.Hash()), from.Known<VisitKind>(from.ReadByte()))),

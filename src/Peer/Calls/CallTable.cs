@@ -11,7 +11,8 @@ internal static class CallTable
 {
     private static readonly Dictionary<string, PageCall> ByName = ((IEnumerable<PageCall>)
         [.. PeerCalls.All, .. PresenceCalls.All, .. ObjectCalls.All, .. TypeCalls.All, .. MapCalls.All, .. CapabilityCalls.All,
-            .. HistoryCalls.All, .. PatchCalls.All, .. PersonCalls.All, .. MemberCalls.All, .. SpaceCalls.All, .. TextCalls.All, .. AttachmentCalls.All])
+            .. HistoryCalls.All, .. PatchCalls.All, .. PersonCalls.All, .. MemberCalls.All, .. SpaceCalls.All, .. TextCalls.All, .. AttachmentCalls.All,
+            .. LoginCalls.All])
         .ToDictionary(call => call.Name, StringComparer.Ordinal);
 
     /// <summary>All calls.</summary>

@@ -30,6 +30,11 @@ internal static class Changes
             await foreach (var status in handle.AccessChangesAsync(cancel).ConfigureAwait(false)) yield return Access(status);
             yield break;
         }
+        if (call.TextOrNothing("as") == "sync")
+        {
+            await foreach (var state in peer.Login.StatesAsync(handle.Root, cancel).ConfigureAwait(false)) yield return LoginCalls.Tell(state);
+            yield break;
+        }
         if (call.TextOrNothing("as") == "presence")
         {
             await foreach (var news in PresenceCalls.ChangesAsync(call, handle, cancel).ConfigureAwait(false)) yield return news;

@@ -58,6 +58,7 @@ internal sealed partial class LoopObjects(
     {
         IsAlone = AreAlone,
         MayName = id => MayName?.Invoke(id),
+        WriterOf = id => WriterOf is null ? identity : WriterOf(id),
         StampFor = asker => (CallWrites.Of(asker)?.Stamps ?? environment.Stamps).Now(environment.Time),
         HasLeft = asker => asker is TaskCompletionSource<object> { Task.IsCompleted: true },
         HoldsAnswerBack = asker => CallWrites.Of(asker) is not null,
@@ -73,6 +74,12 @@ internal sealed partial class LoopObjects(
 
     /// <inheritdoc cref="ReplicaSetup.MayName"/>
     public event Action<ContentHash>? MayName;
+
+    /// <inheritdoc cref="ReplicaSetup.WriterOf"/>
+    public Func<ContentHash, SecretKey?>? WriterOf { get; set; }
+
+    /// <summary>Told of an object that has grown, or has heard from a peer.</summary>
+    public Action<ContentHash>? Moved { get; set; }
 
     public void Note(string what) => note(what);
 

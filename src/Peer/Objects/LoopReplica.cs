@@ -98,6 +98,7 @@ internal abstract class LoopReplica
     protected void Advance(SyncInput input)
     {
         if (!_isOver) Step(input);
+        if (input is not (SyncInput.TimerFired or SyncInput.Drained)) Objects.Moved?.Invoke(Id);
         if (!_waiters.IsEmpty) Loop.Post(() => AnswerWaiters(isTimeUp: false));   // a call goes on at once when it is answered, so not within a step
     }
 

@@ -125,6 +125,9 @@ namespace Hhs.Protocols.Sync;
         return _context.Replica.Frontier.Equals(peer.Announced) ? peer.Announced : null;
     }
 
+    /// <summary>The frontier that the owner of a key has told last; null if it takes no part now.</summary>
+    internal Position? AnnouncedBy(KeyId key) => _context.Peers.Values.LastOrDefault(peer => peer.KeyId == key)?.Announced;
+
     /// <summary>The machine is not used any more.</summary>
     internal void Release() => _pending.Release();
 

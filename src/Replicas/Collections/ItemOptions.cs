@@ -23,6 +23,15 @@ internal static class ItemOptions
         return (JsonTypeInfo<T>)type;
     }
 
+    /// <summary>The same type with the names that JavaScript gives to properties, unless the app's options have a naming policy.</summary>
+    public static JsonTypeInfo<T> ForWeb<T>(JsonTypeInfo<T>? known)
+    {
+        if (known is null) return (JsonTypeInfo<T>)JsonSerializerOptions.Web.GetTypeInfo(typeof(T));
+        var web = new JsonSerializerOptions(known.Options) { TypeInfoResolver = known.Options.TypeInfoResolver ?? known.OriginatingResolver };
+        web.PropertyNamingPolicy ??= JsonNamingPolicy.CamelCase;
+        return (JsonTypeInfo<T>)web.GetTypeInfo(typeof(T));
+    }
+
     private static bool HasTwins(JsonTypeInfo type, HashSet<Type> seen) => seen.Add(type.Type)
         && (type.Properties.DistinctBy(property => property.Name, StringComparer.OrdinalIgnoreCase).Count() < type.Properties.Count
             || TypesIn(type).Any(inner => type.Options.TryGetTypeInfo(inner, out var its) && HasTwins(its, seen)));

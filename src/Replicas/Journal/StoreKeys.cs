@@ -79,6 +79,9 @@ internal static class StoreKeys
     /// <summary>By object: why its link has not let this device in.</summary>
     public const string LinkRefused = "link-refused/";
 
+    /// <summary>At a server: the devices and rights of users. At a device: its server and user, and by name the server's collections.</summary>
+    public const string Login = "login/";
+
     /// <summary>By number and key: a member key of this device beside the node's own.</summary>
     public const string Member = "member/";
 

@@ -20,6 +20,9 @@ internal static class Accents
     /// <summary>Whether two names look the same.</summary>
     public static bool AreSame(string name, string other) => Spellings(name)[^1] == Spellings(other)[^1];
 
+    /// <summary>The one spelling of a name that pages send.</summary>
+    public static string Composed(string name) => Spellings(Seen(name)) is [_, var composed, _] ? composed : Seen(name);
+
     /// <summary>A name without what comes along when it is copied from a page.</summary>
     /// <remarks>That is blanks around it or of another kind, marks of the writing direction, and invisible hyphens.</remarks>
     public static string Seen(string name) =>

@@ -164,7 +164,9 @@ internal sealed class ObjectMachine(LocalObject local, ReplicaSetup setup, Actio
     protected override void Write(IReadOnlyList<IObjectCommand> commands, Byline? by, Request request)
     {
         if (Replica.Object is not null && TryRefuseAsReadOnly(request.Asker)) return;
-        var written = local.Write(commands, Setup.Identity, Admit, StampOf(by, request.Asker));
+        var written = (Setup.WriterOf is null ? Setup.Identity : Setup.WriterOf(Replica.Id)) is { } writer
+            ? local.Write(commands, writer, Admit, StampOf(by, request.Asker))
+            : new([], default, new(new(RejectCode.InvalidOperation, "the server gives you no right to write here")));
         if (written.Admitted.Count > 0) Do(new ObjectEffect.Wrote(written.Admitted, request.Asker));
         object answer = written.AnswerTo(by);
         if (answer is ObjectProtocol.Applied applied) Acknowledge(request.Asker, applied);

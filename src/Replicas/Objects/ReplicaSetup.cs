@@ -18,6 +18,9 @@ internal sealed record ReplicaSetup(IForeignObjects Foreign, SecretKey Identity,
     /// <summary>Time and name of what an asker writes now; null for neither.</summary>
     public Func<object, Stamp>? StampFor { get; init; }
 
+    /// <summary>The key that signs in an object, or null where writes are refused. Without it, <see cref="Identity"/> signs in all.</summary>
+    public Func<ContentHash, SecretKey?>? WriterOf { get; init; }
+
     /// <summary>Told of an object that has stored entries which may name attachments; null for nobody.</summary>
     public Action<ContentHash>? MayName { get; init; }
 

@@ -2,7 +2,8 @@
 
 import { Attachments, setFetchMax } from './attachments.js';
 import { HhsError, OwnLink } from './link.js';
-import { ReplicatedMap } from './map.js';
+import { Login } from './login.js';
+import { ItemList, ReplicatedMap } from './map.js';
 import { kinds, ReplicatedObject } from './objects.js';
 import { defaultStore, SharedLink } from './tabs.js';
 import { stepsOf } from './undo.js';
@@ -11,10 +12,12 @@ export { live } from './live.js';
 export { HhsError, ReplicatedObject };
 
 /** Opens the store of this site, and starts a peer, or joins the one that another tab has started. */
-export async function open({ store, peers = [], via = [], keep = true, runtime, onLoading, name, times = true, fetchMax } = {}) {
+export async function open({ store, peers = [], via = [], keep = true, runtime, onLoading, name, times = true, fetchMax, server, token } = {}) {
   if (typeof (name ?? '') !== 'string' || typeof times !== 'boolean') throw new HhsError('InvalidOperation', "'name' is to be a text, and 'times' true or false");
-  const from = folder(runtime), [why] = await Promise.all([whyNothingIsKept(keep), refresh(from)]);
-  const link = why ? new OwnLink(from, why, onLoading) : new SharedLink(from, store ?? await defaultStore(from), onLoading);
+  if (server && store) throw new HhsError('InvalidOperation', "with a 'server', each user has a store: leave 'store' out");
+  const login = server ? new Login(server, token) : null, from = folder(runtime ?? login?.runtime);
+  const [why, ofUser] = await Promise.all([whyNothingIsKept(keep), login?.findStore(), refresh(from)]);
+  const link = why ? new OwnLink(from, why, onLoading) : new SharedLink(from, store ?? ofUser ?? await defaultStore(from), onLoading);
   if (name || !times) link.stamps = { name, times };
   const { notKept } = await link.ready;
   // After sleep, too: a connection may look open through which nothing comes any more.
@@ -23,7 +26,8 @@ export async function open({ store, peers = [], via = [], keep = true, runtime, 
   document.addEventListener('visibilitychange', () => document.hidden || dial(), { signal: link.ending });
   try {
     if (fetchMax !== undefined) await setFetchMax(link, fetchMax);
-    const hhs = new Hhs(link, await link.call('peer.id'), notKept);
+    await login?.begin(link);
+    const hhs = new Hhs(link, await link.call('peer.id'), notKept, login);
     for (const address of peers) await hhs.connect(address);
     for (const address of via) await link.wish(`door ${address}`, 'peer.standBy', { address });
     return hhs;
@@ -37,10 +41,13 @@ export async function open({ store, peers = [], via = [], keep = true, runtime, 
 performance.setResourceTimingBufferSize?.(10_000);
 
 /** Lets this page open without a network from now on. Done when all its files are kept. */
-export async function keepOffline({ runtime } = {}) {
-  const from = folder(runtime);
+export async function keepOffline({ runtime, server } = {}) {
+  const served = runtime ? undefined : server && new Login(server).runtime, from = folder(runtime ?? served);
+  // MapHhs lets the worker serve folders above its own: here the nearest one that has this page, too.
+  let above = new URL(served ? '..' : '.', from);
+  while (served && !location.pathname.startsWith(above.pathname)) above = new URL('..', above);
   if (!('serviceWorker' in navigator)) throw new HhsError('Unsupported', 'this browser keeps no sites for offline use, or not this one: that takes https or localhost');
-  const register = async () => navigator.serviceWorker.register(new URL('offline.js', from), { updateViaCache: 'none' });
+  const register = async () => navigator.serviceWorker.register(new URL('offline.js', from), { scope: above.href, updateViaCache: 'none' });
   const registration = await register().catch(failure => { throw new HhsError('NotStored', failure.message); }), { scope } = registration;
   if (!location.href.startsWith(scope)) throw new HhsError('InvalidOperation', `offline.js serves pages in its own folder alone, which is ${scope}`);
   if (document.readyState !== 'complete') await new Promise(loaded => addEventListener('load', loaded, { once: true }));
@@ -78,10 +85,11 @@ async function whyNothingIsKept(keep) {
 
 class Hhs {
   #link;
+  #login;
   #attachments;
 
-  constructor(link, { keyId, publicKey }, notKept) {
-    this.#link = link;
+  constructor(link, { keyId, publicKey }, notKept, login) {
+    [this.#link, this.#login] = [link, login];
     this.#attachments = new Attachments(link);
     this.keyId = keyId;
     this.publicKey = publicKey;
@@ -135,9 +143,17 @@ class Hhs {
   doors() { return this.#link.call('peer.doors'); }
   connect(address) { return this.#link.wish(`peer ${address}`, 'peer.connect', { address }); }
   disconnect(address) { return this.#link.wish(`peer ${address}`, 'peer.disconnect', { address }); }
-  goOnline(online = true) { return this.#link.wish('online', 'peer.online', { online }); }
+  async goOnline(online = true) { await Promise.all([this.#link.wish('online', 'peer.online', { online }), online && this.#login?.check()]); }
   onPeers(told) { return this.#link.onPeers(told); }
   onCleared(told) { return this.#link.onCleared(told); }
+
+  onSignedOut(told) { return this.#login?.onSignedOut(told) ?? (() => {}); }
+
+  async signOut({ lose = false } = {}) {
+    if (!this.#login) throw new HhsError('InvalidOperation', 'only a store that was opened with a server has a user');
+    await Promise.all([...this.#link.editors].map(finish => finish()));
+    await stepsOf(this.#link).inTurn(() => this.#login.signOut(lose));
+  }
 
   /** Connects two peers that one page has, such as those of the playground. */
   meet(other) {
@@ -152,15 +168,28 @@ class Hhs {
   }
 
   async #named(name, type, options, kind = kinds[type], more) {
+    if (this.#login && !(options?.local || options?.private || options?.invitation)) return this.#ofServer(normal(name), type, kind, more);
     const asked = { ...options, name: normal(name), type };
     const find = async () => {
       const told = await this.#link.call('peer.named', asked);
       // In a store that was deleted the name is that of a new object. By its invitation it would wait for peers, who may never let it in again.
       Object.assign(asked, { name: told.name, invitation: undefined });
-      if (!told.type || told.type === type) return told;
+      if (type === 'list' && told.type === 'record') kind = ItemList;   // a list of C#
+      if (!told.type || told.type === type || kind === ItemList) return told;
       throw new HhsError('InvalidOperation', `'${told.name}' is of the type ${told.type}, not ${type}. ${OtherApp}`);
     };
     return this.#object({ ...await find(), ...more, private: options?.private, find }, kind);   // what was joined may still have to come, and be open
+  }
+
+  async #ofServer(name, type, kind, more) {
+    const wanted = kind === ReplicatedMap ? 'map' : type;
+    const find = async () => {
+      const told = await this.#link.call('login.open', { name });
+      if (told.kind === wanted) return { ...told, type: wanted === 'list' ? 'record' : type };
+      throw new HhsError('InvalidOperation', `'${name}' is a ${told.kind} at the server: open it by hhs.${told.kind}()`);
+    };
+    if (['map', 'list', 'text', 'log'].includes(wanted)) return this.#object({ ...await find(), ...more, find }, wanted === 'list' ? ItemList : kind);
+    throw new HhsError('InvalidOperation', `a server has maps, lists, texts and logs. For a ${type} of this store alone, add { local: true }`);
   }
 
   #object(told, kind = kinds[told.type] ?? ReplicatedObject) { return new kind(this.#link, told); }

@@ -40,10 +40,12 @@ class Live {
   };
 
   async #follow(following) {
-    const { signal } = following;
+    const { signal } = following, { link } = this.#object.place;
     try {
       for await (const value of this.#object.watch?.(this.#query, { signal }) ?? readings(this.#object, signal)) this.#show(reused(this.#value, value), null);
+      if (link.isSignedOut) this.#show(undefined, null);
     } catch (failure) {
+      if (link.isSignedOut) return this.#show(undefined, null);
       const isOver = signal.aborted || (failure.code === 'Closed' && this.#value !== undefined);
       if (!isOver) this.#show(failure.code === 'Cleared' ? undefined : this.#value, failure);
     } finally {

@@ -78,6 +78,26 @@ export class ReplicatedObject {
     return () => { isOver = true; stop?.(); };
   }
 
+  /** Tells the state of the sync with the app's server, now and after each change of it. Answers a function that ends it. */
+  onSync(told) {
+    const ending = new AbortController();
+    this.#followSync(told, ending.signal).catch(failure => this.#link.ending.aborted || this.#link.isSignedOut || reportError(failure))
+      .then(() => { if (this.#link.isSignedOut && !ending.signal.aborted) told(SignedOut); });
+    return () => ending.abort();
+  }
+
+  dismissRejected() { return this.ask('login.dismiss'); }
+
+  async #followSync(told, signal) {
+    let runs, rejected;
+    for await (const [{ isAnew, ...state }, feed] of this.told({}, signal, 'sync')) {
+      if (feed.length > 0 || !state.status) continue;
+      if (runs !== JSON.stringify(state.rejected)) rejected = (await Promise.all(state.rejected.map(run => this.compare(...run)))).flat();
+      runs = JSON.stringify(state.rejected);
+      if (!signal.aborted) told({ ...state, rejected });
+    }
+  }
+
   /** Waits until something of the object is here, and can be read if an invitation lets in. Answers it as what it is. */
   async whenHere() {
     const told = await this.ask('object.whenHere');
@@ -146,6 +166,8 @@ export class ReplicatedObject {
 
   #goesOn(failure) { return failure?.code === 'Cleared' && !!this.#find; }
 }
+
+const SignedOut = Object.freeze({ access: 'none', status: 'signedOut', trouble: null, unsaved: 0, rejected: [] });
 
 class ReplicatedSet extends ReplicatedObject {
   listensAs = 'set';

@@ -1,4 +1,4 @@
-import type { Query, ReplicatedMap, ReplicatedObject, Undo, ValueOf } from './hhs.js';
+import type { Query, ReplicatedMap, ReplicatedObject, SyncState, Undo, ValueOf } from './hhs.js';
 
 /**
  * What `map.find(query)` answers, now and after each change; `undefined` until it is read, also after the query has changed.
@@ -17,6 +17,9 @@ export function useAll<O extends ReplicatedObject>(object: O | null | undefined)
  * Components that name the same objects share the steps, which outlast them.
  */
 export function useUndo(...objects: (ReplicatedObject | null | undefined)[]): Pick<Undo, 'undo' | 'redo' | 'group' | 'canUndo' | 'canRedo'>;
+
+/** The state of an object's sync with your app's server. Until it is read, and without an object, it is `'none'` and `'offline'`. */
+export function useSync<Change, Difference>(object: ReplicatedObject<Change, Difference> | null | undefined): SyncState<Difference>;
 
 /** The people who are shown in an object. It shows nobody: `object.presence.set` does. */
 export function usePresence(object: ReplicatedObject | null | undefined): ReplicatedObject['presence']['people'];

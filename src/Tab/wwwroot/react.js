@@ -1,6 +1,6 @@
 // Hooks for React 18 and later. Each takes null for an object that the app has yet to open. Types: react.d.ts.
 
-import { useCallback, useMemo, useSyncExternalStore } from 'react';
+import { useCallback, useEffect, useMemo, useState, useSyncExternalStore } from 'react';
 import { live } from './live.js';
 import { undoOfExactly } from './undo.js';
 
@@ -33,6 +33,14 @@ export function usePresence(object) {
   return useSyncExternalStore(subscribe, () => presence?.people ?? Nobody, () => Nobody);
 }
 
+/** The state of an object's sync with the app's server. */
+export function useSync(object) {
+  const [told, tell] = useState();
+  useEffect(() => object?.onSync(state => tell({ object, state })), [object]);
+  return told && told.object === object ? told.state : NotYet;
+}
+
+const NotYet = Object.freeze({ access: 'none', status: 'offline', trouble: null, unsaved: 0, rejected: [] });
 const never = () => () => {};
 const Nobody = Object.freeze([]);
 const NoSteps = { undo: async () => false, redo: async () => false, group: work => work(), onChange: never, canUndo: false, canRedo: false };

@@ -4,7 +4,7 @@ import { chacha20poly1305, sha256 } from './noble.js';
 import { calls as fileCalls, erasure, isOurs, isThere, markAsMade, open, openKey } from './store.js';
 
 const ports = new Map(), listeners = new Map();
-let page, started, last = 0;
+let page, started, login, last = 0;
 
 // Where a part of it does not come, the runtime may wait for ever. All that it gives up for has a status.
 const broken = new Promise((_, failed) => addEventListener('unhandledrejection', ({ reason }) => { if (reason?.status !== undefined) failed(reason); }));
@@ -16,6 +16,7 @@ onmessage = async ({ data }) => {
     if (data.load) return postMessage({ loaded: await load().catch(failure => `${failure}`) });   // whoever needs it hears why not
     if (data.start) started = start(data.start);
     await started;
+    if (data.call === 'login.begin') data.args = takeLogin(JSON.parse(data.args));
     if (data.call) {
       const before = erasure, answer = await page.Call(data.call, data.args);
       if (erasure !== before) await erasure;
@@ -37,6 +38,13 @@ onmessage = async ({ data }) => {
     postMessage(data.call ? { tab, n, answer: `-Failed ${why}` } : data.listen ? { tab, n, change: `-Failed ${why}` } : { failed: why });
   }
 };
+
+// The token stays here, for the next dial. A socket has the claims of the login that opened it, so a new login needs a new one.
+function takeLogin({ protocols, since, ...args }) {
+  const isNew = !!protocols && !!login && login.since !== since;
+  if (protocols) login = { address: args.address, protocols, since };
+  return JSON.stringify({ ...args, isNew });
+}
 
 function ignore(isMeant) {
   for (const [number, its] of listeners) {
@@ -154,7 +162,7 @@ const portCalls = {
   next: () => ++numbers,
   dial: (n, address) => new Promise(done => {
     let socket;
-    try { socket = new WebSocket(address); } catch (failure) { return done(failure.message); }
+    try { socket = new WebSocket(address, address === login?.address ? login.protocols : []); } catch (failure) { return done(failure.message); }
     socket.binaryType = 'arraybuffer';
     ports.set(n, { postMessage: frame => frame && socket.send(frame), close: () => socket.close(), unsent: () => socket.bufferedAmount });
     socket.onopen = () => done('');

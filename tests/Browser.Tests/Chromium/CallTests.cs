@@ -157,6 +157,26 @@ public sealed partial class CallTests(ChromiumFixture chromium) : IClassFixture<
             return [splices, cursor.slice(1), await it.indexOf(cursor), await it.indexOf(cursor, { at: version })];
             """, """[[{"index":0,"inserted":"my ","removed":0}],[4,"R"],8,null]"""),
         ("ReplicatedList", "const it = await h.list('list'); await it.insert(0, 'a', 'b', 'c'); await it.move(2, 0); await it.delete(1); return await it.all();", """["c","b"]"""),
+        ("ItemList", """
+            await h.map('steps');
+            const [it, other] = [await h.list('steps'), await h.list('steps')], texts = items => items.map(item => item.text).join(''), steps = h.undo(it);
+            const [a] = await it.insert(0, ...[...'abc'].map(text => ({ text })));
+            const { frontier } = await it.status(), known = [texts(await it.all()), it.keys()[0] === a];
+            // What comes now is not shown in it.
+            await other.insert(0, { text: '0' });
+            await Promise.all([it.insert(1, { text: 'x' }), it.move(0, 4), it.delete(1)]);
+            known.push(...await Promise.all([it.delete(2, 2), it.move(0)].map(call => call.catch(refused => refused.code))));
+            await it.update(a, { done: true });
+            await steps.group(() => it.delete(2));
+            known.push(texts(await other.all()), await steps.undo(), (await it.all()).at(-1), (await it.compare(frontier, (await it.status()).frontier)).length);
+            for await (const { splices: [{ index, removed, inserted }] } of it.changes({ since: frontier })) { known.push([index, removed, texts(inserted)]); break; }
+            const changes = it.changes(), next = changes.next();
+            await other.insert(1, { text: 'y' });
+            known.push((await next).value.splices);
+            await changes.return();
+            await it.delete(1);
+            return [...known, await new Promise(done => { const end = hhs.live(it).subscribe(items => items && done(texts(items), end())); })];
+            """, """["abc",true,"InvalidOperation","InvalidOperation","0xc",true,{"done":true,"text":"a"},4,[0,3,"0xca"],[{"index":1,"removed":0,"inserted":[{"text":"y"}]}],"0xca"]"""),
         ("Positions", """
             const it = await a.text('positions'), list = await a.list('places');
             await it.insert(0, 'one two');

@@ -1,6 +1,7 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Private;
 using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Attachments;
 
@@ -55,6 +56,18 @@ internal sealed partial class AttachmentKeeper
             await _turns.Back(Task.WhenAll(asked.Select(one => one.Answer)));
             return [.. asked.Where(one => !one.Answer.Result.PeerHasAll).Select(one => one.Attachment)];
         }, cancel);
+
+    /// <summary>Counts the attachments of an object that are whole here, and that a peer has not shown. The peer is asked again for the next count.</summary>
+    /// <remarks>The caller keeps <paramref name="saved"/>, so that a note is not read again once the peer has the file.</remarks>
+    public Task<int> UnsavedAsync(ContentHash of, KeyId peer, HashSet<ContentHash> saved) => _turns.RunAsync(async () =>
+    {
+        await _turns.Back(Task.WhenAny(_names.LookAtNewsAsync(of)));   // a full store refuses notes, and the names are read all the same
+        var here = (_names.Find(of)?.Named.Keys.Except(saved) ?? []).Select(_records.Find).OfType<KeptRecord>().Where(record => record.IsWhole);
+        var isSaved = here.ToLookup(record => record.Here == 0 || record.AnswerOf(peer) is { HasAll: true }, record => record.Id);
+        saved.UnionWith(isSaved[true]);
+        _turns.Start(ShowAsync(isSaved[false].Where(id => !_offering.IsPlanned(id, peer))));
+        return isSaved[false].Count();
+    }, CancellationToken.None);
 
     /// <summary>Deletes the attachments that nothing names, without waiting for the daily looks.</summary>
     public Task<FreedAttachments> FreeAsync(CancellationToken cancel = default) => _turns.RunAsync(async () =>

@@ -1,0 +1,40 @@
+using System.Security.Claims;
+using Hhs.Actors.Collections;
+using Hhs.Hosting;
+using Microsoft.AspNetCore.Routing;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Microsoft.AspNetCore.Builder;
+
+/// <summary>Lets an app's logged-in users sync with its node. Source: docs/login.md.</summary>
+public static class HhsEndpointExtensions
+{
+    /// <summary>Adds the endpoint that pages and apps sync with, behind the app's own authentication. Below it, anybody gets <c>hhs.js</c>.</summary>
+    /// <param name="endpoints">The app.</param>
+    /// <param name="pattern">The path, such as <c>/sync</c>.</param>
+    /// <param name="access">
+    /// Returns a user's <see cref="Access"/> to a collection, or a task of it. It can take the <see cref="ClaimsPrincipal"/>, the collection's name,
+    /// a <see cref="CancellationToken"/> and services. It also runs outside of requests.
+    /// </param>
+    /// <exception cref="InvalidOperationException">The app has not called <c>AddHhs</c>, or has called this before.</exception>
+    public static IEndpointConventionBuilder MapHhs(this IEndpointRouteBuilder endpoints, string pattern, Delegate access)
+    {
+        var services = endpoints.ServiceProvider;
+        var served = services.GetService<ServedObjects>() ?? throw new InvalidOperationException("MapHhs needs a node: call services.AddHhs first");
+        if (served.Callback is not null) throw new InvalidOperationException("an app has one MapHhs: decide about all names in its callback");
+        var options = services.GetRequiredService<HhsUsers>().Options;
+        served.Callback = new(access, services, options.CallbackTimeout);
+        WebFiles.Map(endpoints, pattern, options.WebFolder);
+        var pipeline = endpoints.CreateApplicationBuilder().UseWebSockets();
+        pipeline.Run(ActivatorUtilities.CreateInstance<LoginEndpoint>(services).AnswerAsync);
+        return endpoints.Map(pattern, pipeline.Build()).DisableRequestTimeout();
+    }
+
+    /// <inheritdoc cref="MapHhs(IEndpointRouteBuilder, string, Delegate)"/>
+    public static IEndpointConventionBuilder MapHhs(this IEndpointRouteBuilder endpoints, string pattern, Func<ClaimsPrincipal, string, Access> access) =>
+        endpoints.MapHhs(pattern, (Delegate)access);
+
+    /// <inheritdoc cref="MapHhs(IEndpointRouteBuilder, string, Delegate)"/>
+    public static IEndpointConventionBuilder MapHhs(this IEndpointRouteBuilder endpoints, string pattern, Func<ClaimsPrincipal, string, Task<Access>> access) =>
+        endpoints.MapHhs(pattern, (Delegate)access);
+}

@@ -1,0 +1,45 @@
+using System.Reflection;
+using System.Security.Claims;
+using Hhs.Actors.Collections;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Hhs.Hosting;
+
+/// <summary>The callback of <c>MapHhs</c>. Its parameters are bound by their types, and services come from a new scope for each call.</summary>
+internal sealed class AccessCallback
+{
+    private readonly Delegate _callback;
+    private readonly IServiceProvider _services;
+    private readonly TimeSpan _timeout;
+
+    public AccessCallback(Delegate callback, IServiceProvider services, TimeSpan timeout)
+    {
+        (_callback, _services, _timeout) = (callback, services, timeout);
+        var result = callback.Method.ReturnType;
+        if (result != typeof(Access) && result != typeof(Task<Access>) && result != typeof(ValueTask<Access>))
+            throw new ArgumentException($"the callback returns {result.Name}: it has to return Access or Task<Access>", nameof(callback));
+    }
+
+    /// <summary>Throws what the callback throws, or a <see cref="TimeoutException"/>.</summary>
+    public async Task<Access> AskAsync(ClaimsPrincipal user, string name)
+    {
+        using var patience = new CancellationTokenSource(_timeout);
+        var cancel = patience.Token;
+        var access = await Task.Run(() => CallAsync(user, name, cancel), cancel).WaitAsync(_timeout, CancellationToken.None).ConfigureAwait(false);
+        return Enum.IsDefined(access) ? access : throw new InvalidOperationException($"the callback returned {access}, which is no Access");
+    }
+
+    private async Task<Access> CallAsync(ClaimsPrincipal user, string name, CancellationToken cancel)
+    {
+        await using var scope = _services.CreateAsyncScope();
+        object? result = _callback.DynamicInvoke([.. _callback.Method.GetParameters().Select(Bind)]);
+        if (result is ValueTask<Access> later) return await later.ConfigureAwait(false);
+        return result as Access? ?? await ((Task<Access>)result!).ConfigureAwait(false);
+
+        object Bind(ParameterInfo parameter)
+        {
+            if (Array.Find<object>([user, name, cancel], given => parameter.ParameterType.IsInstanceOfType(given)) is { } given) return given;
+            return scope.ServiceProvider.GetRequiredKeyedService(parameter.ParameterType, parameter.GetCustomAttribute<FromKeyedServicesAttribute>()?.Key);
+        }
+    }
+}

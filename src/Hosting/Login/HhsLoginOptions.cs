@@ -1,0 +1,26 @@
+using System.Security.Claims;
+
+namespace Hhs.Hosting;
+
+/// <summary>Options of <c>MapHhs</c>. Set them by <c>services.Configure&lt;HhsLoginOptions&gt;</c>.</summary>
+public sealed class HhsLoginOptions
+{
+    /// <summary>Finds the id of a user, which must never change. A login without one is refused.</summary>
+    public Func<ClaimsPrincipal, string?> UserId { get; set; } =
+        user => user.FindFirstValue(ClaimTypes.NameIdentifier) ?? user.FindFirstValue("sub") ?? user.Identity?.Name;
+
+    /// <summary>Devices of one user. A further one retires the device that was unused longest, and is refused while all are connected.</summary>
+    public int DevicesMax { get; set; } = 20;
+
+    /// <summary>Collections that one device can have open, and that one user can make the server create.</summary>
+    public int NamesMax { get; set; } = 1000;
+
+    /// <summary>How often the callback is asked again for each open collection.</summary>
+    public TimeSpan CheckEvery { get; set; } = TimeSpan.FromMinutes(1);
+
+    /// <summary>A callback that takes longer counts as one that has thrown.</summary>
+    public TimeSpan CallbackTimeout { get; set; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>The folder with <c>hhs.js</c> and its runtime; null for the files of the package.</summary>
+    public string? WebFolder { get; set; }
+}

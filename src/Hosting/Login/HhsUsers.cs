@@ -1,0 +1,105 @@
+using System.Collections.Concurrent;
+using System.Text;
+using Akka.Actor;
+using Akka.Event;
+using Hhs.Actors.Mesh;
+using Hhs.Actors.Node;
+using Hhs.Actors.Telemetry;
+using Hhs.Model.Hashing;
+
+namespace Hhs.Hosting;
+
+/// <summary>The users of an app with <c>MapHhs</c>. Inject it, and tell it when a user's rights change. Source: docs/login.md.</summary>
+public sealed class HhsUsers
+{
+    private readonly HostedNode _host;
+    private readonly ServedObjects _served;
+    private readonly ConcurrentDictionary<LoginSocket, ContentHash> _sockets = new();
+    private readonly SemaphoreSlim[] _turns = [.. Enumerable.Range(0, 1024).Select(_ => new SemaphoreSlim(1))];   // users share them by their hashes
+    private int _isListening;
+
+    internal HhsUsers(HostedNode host, ServedObjects served, HhsLoginOptions options, TimeProvider time) =>
+        (_host, _served, Options, Time) = (host, served, options, time);
+
+    internal HhsLoginOptions Options { get; }
+
+    internal TimeProvider Time { get; }
+
+    /// <summary>Asks the callback again for all collections of a user, also for devices that are offline. Call it after you change a user's rights.</summary>
+    /// <remarks>It throws what the callback throws. Call it again then.</remarks>
+    /// <param name="userId">The id, see <see cref="HhsLoginOptions.UserId"/>.</param>
+    /// <param name="cancel">Ends the wait, and not the work.</param>
+    public Task RefreshAsync(string userId, CancellationToken cancel = default) =>
+        ChangeAsync(HashOf(userId), rights => rights.RefreshAsync()).WaitAsync(cancel);
+
+    /// <summary>Ends all rights and connections of a user at once. The user gets in again only by a later login that the callback allows.</summary>
+    /// <inheritdoc cref="RefreshAsync" path="/param"/>
+    public Task RevokeAsync(string userId, CancellationToken cancel = default) => RevokeAsync(HashOf(userId)).WaitAsync(cancel);
+
+    internal static ContentHash HashOf(string userId) => ContentHash.Of(Encoding.UTF8.GetBytes($"hhs-actors/user {Given.NotNull(userId)}"));
+
+    internal IReadOnlyList<LoginSocket> SocketsOf(ContentHash user) => [.. _sockets.Where(socket => socket.Value == user).Select(socket => socket.Key)];
+
+    internal void Add(LoginSocket socket, ContentHash user, HhsNode node)
+    {
+        _sockets[socket] = user;
+        if (Interlocked.Exchange(ref _isListening, 1) == 0 && node.IsShared)
+            node.System.EventStream.Subscribe(node.System.ActorOf(Props.Create(() => new NewsActor(this)), "hhs-users"), typeof(UserChanged));
+    }
+
+    internal void Remove(LoginSocket socket) => _sockets.TryRemove(socket, out _);
+
+    /// <summary>Does work on a user's rights, after all that was begun for that user.</summary>
+    internal async Task InTurnAsync(ContentHash user, Func<UserRights, Task> work)
+    {
+        var node = await _host.NodeAsync(CancellationToken.None).ConfigureAwait(false);
+        var (rights, turn) = (new UserRights(node, _served, Options, user), _turns[(uint)user.GetHashCode() % _turns.Length]);
+        await turn.WaitAsync().ConfigureAwait(false);
+        try
+        {
+            await work(rights).ConfigureAwait(false);
+        }
+        finally
+        {
+            turn.Release();
+            if (rights.HasRevoked) _ = TellSocketsAsync(user, node);
+        }
+    }
+
+    // Cookies and tokens tell their time in whole seconds. A login that begins after this call must be in a later one.
+    private async Task RevokeAsync(ContentHash user)
+    {
+        var end = DateTimeOffset.FromUnixTimeSeconds(Time.GetUtcNow().ToUnixTimeSeconds() + 1);
+        new LoginRecords((await _host.NodeAsync(CancellationToken.None).ConfigureAwait(false)).Journal).Revoke(user, end);
+        var rest = end - Time.GetUtcNow();
+        var secondOver = Task.Delay(TimeSpan.FromMilliseconds(Math.Clamp(rest.TotalMilliseconds, 0, 1000) + 20));
+        await ChangeAsync(user, rights => rights.RevokeAsync(_ => true)).ConfigureAwait(false);
+        await secondOver.ConfigureAwait(false);
+    }
+
+    // The sockets first, so that the user gets nothing more while the revocations are written.
+    private async Task ChangeAsync(ContentHash user, Func<UserRights, Task> change)
+    {
+        if (_served.Callback is null) throw new InvalidOperationException("the app has no users yet: call app.MapHhs first");
+        await TellSocketsAsync(user, await _host.NodeAsync(CancellationToken.None).ConfigureAwait(false)).ConfigureAwait(false);
+        await InTurnAsync(user, change).ConfigureAwait(false);
+    }
+
+    // News that is lost between the nodes of a cluster waits for the next regular check.
+    private Task TellSocketsAsync(ContentHash user, HhsNode node)
+    {
+        node.TellOtherNodes(new UserChanged(user));
+        return CheckAsync(user);
+    }
+
+    private Task CheckAsync(ContentHash user) => Task.WhenAll(SocketsOf(user).Select(socket => Task.Run(() => socket.CheckAsync(isNews: true))));
+
+    private sealed class NewsActor : ReceiveActor
+    {
+        public NewsActor(HhsUsers users)
+        {
+            ActorNote.Begin(Context, "hears from other nodes that a user's rights have changed");
+            Receive<UserChanged>(changed => { _ = users.CheckAsync(changed.User); });
+        }
+    }
+}

@@ -1,0 +1,77 @@
+using System.Buffers.Text;
+using System.Text;
+using System.Text.Json;
+using Hhs.Actors.Attachments;
+using Hhs.Actors.Node;
+using Hhs.Model.Types.Attachments;
+using Microsoft.AspNetCore.Authentication;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+
+namespace Hhs.Hosting;
+
+/// <summary>The endpoint of <c>MapHhs</c>. A plain request learns who is logged in, and a WebSocket syncs. Source: docs/protocol/login.md.</summary>
+internal sealed class LoginEndpoint(HostedNode host, HhsUsers users, ServedObjects served, IHostApplicationLifetime lifetime, ILogger<HhsUsers> log)
+{
+    public async Task AnswerAsync(HttpContext http)
+    {
+        http.Response.Headers.CacheControl = "no-store";
+        var login = http.Features.Get<IAuthenticateResultFeature>()?.AuthenticateResult?.Properties;
+        string? id = http.User.Identity?.IsAuthenticated == true ? users.Options.UserId(http.User) : null;
+        var (node, now) = (await host.NodeAsync(http.RequestAborted).ConfigureAwait(false), users.Time.GetUtcNow());
+        var user = HhsUsers.HashOf(id ?? "");
+        // Only a page that may read this endpoint's answers has the pass: one of this origin, or one that the app's CORS policy allows, with a token.
+        bool hasToken = http.Request.Headers.Authorization.Count > 0;
+        string pass = Base64Url.EncodeToString(Convert.FromBase64String(NodeActor.SeedOf(node.Identity, $"\tpass {user} {hasToken}")));
+        string origin = $"{http.Request.Headers.Origin}";
+        bool isOwnOrigin = origin.Length == 0 || origin.Equals($"{http.Request.Scheme}://{http.Request.Host}", StringComparison.OrdinalIgnoreCase);
+        bool isSocket = http.WebSockets.IsWebSocketRequest;
+        bool mayAsk = isOwnOrigin || (isSocket ? http.WebSockets.WebSocketRequestedProtocols.Contains($"hhs.pass.{pass}") : hasToken);
+        bool isLoggedIn = !string.IsNullOrEmpty(id) && !(login?.ExpiresUtc <= now);
+        if (!isLoggedIn) await RefuseAsync(http, 401, "nobody is logged in, or the login has no user id").ConfigureAwait(false);
+        else if (!mayAsk) await RefuseAsync(http, 403, "a page of another origin needs a token").ConfigureAwait(false);
+        else if (!isSocket) await http.Response.WriteAsJsonAsync(new Dictionary<string, string>
+        {
+            ["user"] = $"{user}", ["key"] = $"{node.KeyId}", ["pass"] = pass, ["since"] = $"{login?.IssuedUtc?.ToUnixTimeSeconds()}",
+        }, JsonSerializerOptions.Default).ConfigureAwait(false);
+        else if (users.SocketsOf(user).Count >= 2 * users.Options.DevicesMax) await RefuseAsync(http, 429, "too many connections").ConfigureAwait(false);
+        else await SyncAsync(http, node, new(user, default, http.User, login?.IssuedUtc, now), login?.ExpiresUtc - now).ConfigureAwait(false);
+    }
+
+    // The app authenticates a socket once, so even one of a long login ends after a while.
+    private async Task SyncAsync(HttpContext http, HhsNode node, LoginDevice login, TimeSpan? left)
+    {
+        using var expiry = new CancellationTokenSource(left < SocketLifeMax ? left.Value : SocketLifeMax, users.Time);
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(expiry.Token, lifetime.ApplicationStopping);
+        var accept = new WebSocketAcceptContext { SubProtocol = http.WebSockets.WebSocketRequestedProtocols.Contains("hhs") ? "hhs" : null };
+        accept.KeepAliveInterval = node.Limits.KeepAlive;
+        using var socket = await http.WebSockets.AcceptWebSocketAsync(accept).ConfigureAwait(false);
+        if (node.FetchMax == new AttachmentSettings().FetchMax) node.Kept.SetFetchMax(Pieces.FileBytesMax);   // devices come and go
+        await new LoginSocket(socket, $"{http.Connection.RemoteIpAddress}", login, node, users, served, log).RunAsync(end.Token).ConfigureAwait(false);
+    }
+
+    private static Task RefuseAsync(HttpContext http, int status, string why) => Results.Text(why, statusCode: status).ExecuteAsync(http);
+
+    private static readonly TimeSpan SocketLifeMax = TimeSpan.FromHours(1);
+}
+
+/// <summary>Moves the token of a page's WebSocket into the Authorization header, before the app authenticates.</summary>
+/// <remarks>A browser sets no header on a WebSocket, and a token in the address would be logged. So it travels as a subprotocol.</remarks>
+internal sealed class TokenFilter : IStartupFilter
+{
+    public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) => app => next(app.Use((http, rest) =>
+    {
+        var headers = http.Request.Headers;
+        var protocols = headers.GetCommaSeparatedValues("Sec-WebSocket-Protocol").ToLookup(name => name.StartsWith(Prefix, StringComparison.Ordinal));
+        if (protocols[true].FirstOrDefault()?[Prefix.Length..] is not { } token || !Base64Url.IsValid(token)) return rest(http);
+        headers.Authorization = $"Bearer {Encoding.UTF8.GetString(Base64Url.DecodeFromChars(token))}";
+        headers.SecWebSocketProtocol = string.Join(", ", protocols[false]);
+        headers.Remove("Cookie");   // any site can send it beside a token that is worth nothing
+        return rest(http);
+    }));
+
+    private const string Prefix = "hhs.token.";
+}

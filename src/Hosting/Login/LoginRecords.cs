@@ -1,0 +1,97 @@
+using System.Security.Claims;
+using System.Text;
+using Hhs.Actors.Journal;
+using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
+
+namespace Hhs.Hosting;
+
+/// <summary>A user's device with its latest login.</summary>
+/// <param name="User">Hash of the user's id.</param>
+/// <param name="Key">The key that its handshake has proved.</param>
+/// <param name="Claims">The callback is asked with them, also while the device is offline.</param>
+/// <param name="Issued">When the login began; null where the app's authentication does not tell.</param>
+/// <param name="Used">When the device connected last.</param>
+internal sealed record LoginDevice(ContentHash User, KeyId Key, ClaimsPrincipal Claims, DateTimeOffset? Issued, DateTimeOffset Used);
+
+/// <summary>A device's right in one collection. <c>Writer</c> is the key that holds the permission, and null for a viewer.</summary>
+internal sealed record DeviceRight(KeyId Device, string Name, ContentHash Object, KeyId? Writer);
+
+/// <summary>Devices and their rights in the store. Each has a setting of its own, so the nodes of a cluster never overwrite each other's.</summary>
+internal sealed class LoginRecords(IJournal journal)
+{
+    public IReadOnlyList<LoginDevice> DevicesOf(ContentHash user) => [.. All($"device/{user}/").Select(found => ReadDevice(user, found.Name, found.Text))];
+
+    // A claim can hold the bearer token itself, and so can the identity's bootstrap context.
+    public void Put(LoginDevice device)
+    {
+        using var bytes = new MemoryStream();
+        using var writer = new BinaryWriter(bytes);
+        new ClaimsPrincipal(device.Claims.Identities.Select(identity => new ClaimsIdentity(
+            identity.Claims.Where(claim => !claim.Type.EndsWith("token", StringComparison.OrdinalIgnoreCase)),
+            identity.AuthenticationType, identity.NameClaimType, identity.RoleClaimType))).WriteTo(writer);
+        Put($"device/{device.User}/{device.Key}", $"{device.Issued?.UtcTicks} {device.Used.UtcTicks} {Convert.ToBase64String(bytes.ToArray())}");
+    }
+
+    public void Forget(LoginDevice device) => Put($"device/{device.User}/{device.Key}", null);
+
+    public ContentHash? OwnerOf(KeyId key) => Get($"owner/{key}") is { } user ? ContentHash.Parse(user) : null;
+
+    public void SetOwner(KeyId key, ContentHash? user) => Put($"owner/{key}", user?.ToString());
+
+    /// <summary>The rights of all devices of a user, in one collection or in all.</summary>
+    public IReadOnlyList<DeviceRight> RightsOf(ContentHash user, string? name = null) =>
+        [.. All($"right/{user}/{(name is null ? "" : $"{name}\t")}")
+            .Select(found => ReadRight(name is null ? found.Name : $"{name}\t{found.Name}", found.Text))];
+
+    public void Put(ContentHash user, DeviceRight right) => Put($"right/{user}/{right.Name}\t{right.Device}", $"{right.Object} {right.Writer}");
+
+    public void Forget(ContentHash user, DeviceRight right) => Put($"right/{user}/{right.Name}\t{right.Device}", null);
+
+    /// <summary>Counts a collection that a user makes the server create; false if that is one too many.</summary>
+    public bool TryCountCreated(ContentHash user, int most)
+    {
+        int count = (int)(Number(Get($"created/{user}")) ?? 0);
+        if (count < most) Put($"created/{user}", $"{count + 1}");
+        return count < most;
+    }
+
+    /// <summary>Logins that began before this time have ended.</summary>
+    public DateTimeOffset? RevokedAt(ContentHash user) => Time(Get($"revoked/{user}"));
+
+    public void Revoke(ContentHash user, DateTimeOffset at) => Put($"revoked/{user}", $"{at.UtcTicks}");
+
+    /// <summary>Whether the readers of an object get a file that another object has named first.</summary>
+    public bool IsCopied(ContentHash file, ContentHash to) => Get($"copied/{to}/{file}") is not null;
+
+    public void SetCopied(ContentHash file, ContentHash to) => Put($"copied/{to}/{file}", "");
+
+    private static LoginDevice ReadDevice(ContentHash user, string key, string text)
+    {
+        string[] parts = text.Split(' ');
+        using var claims = new BinaryReader(new MemoryStream(Convert.FromBase64String(parts[2])));
+        return new(user, KeyId.Parse(key), new(claims), Time(parts[0]), Time(parts[1])!.Value);
+    }
+
+    private static DeviceRight ReadRight(string key, string text)
+    {
+        var (names, ids) = (key.Split('\t'), text.Split(' '));
+        return new(KeyId.Parse(names[1]), names[0], ContentHash.Parse(ids[0]), KeyId.TryParse(ids[1], out var writer) ? writer : null);
+    }
+
+    private static DateTimeOffset? Time(string? text) => Number(text) is { } ticks ? new(ticks, TimeSpan.Zero) : null;
+
+    private static long? Number(string? text) => long.TryParse(text, out long number) ? number : null;
+
+    private string? Get(string key) => journal.TryGetSetting(StoreKeys.Login + key, out var value) ? Encoding.UTF8.GetString(value.Span) : null;
+
+    private IEnumerable<(string Name, string Text)> All(string prefix) => journal.Settings(StoreKeys.Login + prefix)
+        .Select(found => (found.Key[(StoreKeys.Login.Length + prefix.Length)..], Encoding.UTF8.GetString(found.Value.Span)));
+
+    private void Put(string key, string? text)
+    {
+        if (Get(key) == text) return;   // each write waits for the disk
+        if (text is null) journal.PutSetting(StoreKeys.Login + key, null);
+        else journal.PutSetting(StoreKeys.Login + key, Encoding.UTF8.GetBytes(text));
+    }
+}

@@ -1,0 +1,77 @@
+using Hhs.Actors.Audiences;
+using Hhs.Actors.Collections;
+using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
+using Hhs.Model.Hashing;
+using Hhs.Model.Json;
+using Hhs.Model.Types;
+using Hhs.Model.Types.Authority;
+using Hhs.Model.Types.Capabilities;
+using Hhs.Model.Types.Log;
+using Hhs.Model.Types.Record;
+using Hhs.Model.Types.Text;
+using Hhs.Protocols.Invitation;
+
+namespace Hhs.Hosting;
+
+/// <summary>A name that users can open, or a family of such. <c>Kind</c> is the call by which a page opens it.</summary>
+internal sealed record ServedName(string Name, string Kind, bool IsFamily)
+{
+    public bool Covers(string name) => IsFamily ? name.Length > Name.Length + 1 && name.StartsWith($"{Name}/", StringComparison.Ordinal) : name == Name;
+
+    public Literal.Map Create(string seed) => Kind switch
+    {
+        "log" => LogPayloads.Create(seed),
+        "text" => TextPayloads.Create(seed),
+        _ => RecordPayloads.Create(seed),
+    };
+}
+
+/// <summary>The objects of an app with a login. A new one is closed to all peers, and every write in it needs a permission.</summary>
+/// <remarks>The ids follow from the node's key and the name. So a cluster makes each object once, and so does a server that has lost its disk.</remarks>
+internal sealed class ServedObjects(HostedNode host, IEnumerable<ServedName> names) : INamedObjects
+{
+    /// <summary>The app's callback; null without <c>MapHhs</c>.</summary>
+    public AccessCallback? Callback { get; set; }
+
+    // A name in another spelling would lead to the same object, past the callback's check.
+    public ServedName? Find(string name) =>
+        LocalNames.WhyNot(name) is null && Accents.Composed(name) == name ? names.FirstOrDefault(served => served.Covers(name)) : null;
+
+    public async Task<NamedTarget> OpenAsync(string name, Func<string, Literal.Map> create, bool isPrivate, CancellationToken cancel)
+    {
+        var node = await host.NodeAsync(cancel).ConfigureAwait(false);
+        bool isServed = !isPrivate && names.Any(served => served.Covers(name) && (Callback is not null || served.IsFamily));
+        if (isServed && LocalNames.WhyNot(name) is null && await node.Objects.IdOfAsync(name, cancel).ConfigureAwait(false) is null)
+        {
+            var payloads = PayloadsOf(node, name, create);
+            foreach (var payload in payloads)
+            {
+                await node.Peers.OfferToAsync(IdOf(payload), new Audience.Keys([node.KeyId]), cancel).ConfigureAwait(false);
+                await node.Objects.CreateAsync(payload, cancel: cancel).ConfigureAwait(false);
+            }
+            await node.Objects.NameAsync(IdOf(payloads[^1]), name, cancel).ConfigureAwait(false);
+        }
+        return await host.OpenAsync(name, create, isPrivate, cancel).ConfigureAwait(false);
+    }
+
+    /// <summary>The permissions of an object; null for one that was made without a login, or was joined.</summary>
+    public static ContentHash? PermissionsOf(HhsNode node, ContentHash id, string name, ServedName served) =>
+        PayloadsOf(node, name, served.Create) is [var permissions, var governed] && IdOf(governed) == id ? IdOf(permissions) : null;
+
+    public Task<ObjectHandle> JoinAsync(ObjectInvitation invitation, string? name, string? part, CancellationToken cancel) =>
+        host.JoinAsync(invitation, name, part, cancel);
+
+    public Task JoinWithItemsAsync(ObjectInvitation invitation, string name, CancellationToken cancel) => host.JoinWithItemsAsync(invitation, name, cancel);
+
+    private static Literal.Map[] PayloadsOf(HhsNode node, string name, Func<string, Literal.Map> create)
+    {
+        string seed = NodeActor.SeedOf(node.Identity, Accents.Composed(name));
+        const string write = WriterMessages.Permission;
+        var permissions = CapabilityPayloads.Create(CapabilityType.Ours, seed, [node.PublicKey], new Dictionary<string, string[]> { [write] = [] });
+        var rules = new AuthorityRules($"{IdOf(permissions)}", new Dictionary<string, string> { [AuthorityRules.All] = write }, [], RefAdvanceCreators: true);
+        return [permissions, rules.WriteTo(create(seed))];
+    }
+
+    private static ContentHash IdOf(Literal.Map create) => TypeRegistry.BuiltIn.CreateEntry(create, null).Hash;
+}

@@ -1,0 +1,159 @@
+using Hhs.Actors.Collections;
+using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
+using Hhs.Model;
+using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
+using Hhs.Protocols.Login;
+
+namespace Hhs.Hosting;
+
+/// <summary>Turns the callback's answers for one user into grants and revocations. One at a time works for a user on each node.</summary>
+/// <remarks>
+/// A revoked key is never granted again, since its writes from the time between would count then.
+/// A right is noted before its grant, and forgotten after its revocation. So the next answer finishes what a crash has left.
+/// </remarks>
+internal sealed class UserRights(HhsNode node, ServedObjects served, HhsLoginOptions options, ContentHash user)
+{
+    private readonly LoginRecords _records = new(node.Journal);
+
+    /// <summary>Whether a key was revoked, so that the user's sockets have to look again.</summary>
+    public bool HasRevoked { get; private set; }
+
+    /// <summary>Whether the app has revoked a login. One without a time has ended if its device was known by then.</summary>
+    public bool HasEnded(LoginDevice device) =>
+        _records.RevokedAt(user) is { } revoked && (device.Issued ?? _records.DevicesOf(user).FirstOrDefault(old => old.Key == device.Key)?.Used) < revoked;
+
+    /// <exception cref="HhsException">The key is another user's, or all devices of this one are connected.</exception>
+    public async Task BindAsync(LoginDevice device, IReadOnlyCollection<KeyId> connected)
+    {
+        RequireOwn(device.Key);
+        var others = _records.DevicesOf(user).Where(other => other.Key != device.Key).ToList();
+        if (others.Count >= options.DevicesMax)
+        {
+            var oldest = others.Where(other => !connected.Contains(other.Key)).MinBy(other => other.Used);
+            await RetireAsync(oldest ?? throw Refusal($"you have {options.DevicesMax} devices connected: close one of them")).ConfigureAwait(false);
+        }
+        _records.Put(device);
+        _records.SetOwner(device.Key, user);
+    }
+
+    public async Task RetireAsync(LoginDevice device)
+    {
+        await RevokeAsync(right => right.Device == device.Key).ConfigureAwait(false);
+        _records.SetOwner(device.Key, null);
+        _records.Forget(device);
+    }
+
+    /// <summary>Ends those of the user's rights that a condition chooses.</summary>
+    public async Task RevokeAsync(Func<DeviceRight, bool> isMeant, string? name = null)
+    {
+        foreach (var right in _records.RightsOf(user, name).Where(isMeant))
+        {
+            await RevokeWriterAsync(right).ConfigureAwait(false);
+            _records.Forget(user, right);
+        }
+    }
+
+    /// <summary>Gives a device the access that the callback has answered. Returns the message for the device.</summary>
+    /// <exception cref="HhsException">A limit is reached, or the object has no permissions and the user is a viewer.</exception>
+    public async Task<LoginMessage> ApplyAsync(LoginDevice device, string name, PublicKey writer, Access access)
+    {
+        var old = _records.RightsOf(user, name).FirstOrDefault(right => right.Device == device.Key);
+        if (access != Access.Write) await LowerAsync(device, name, access, old).ConfigureAwait(false);
+        else if (old is not null && old.Writer != writer.KeyId) await RevokeWriterAsync(old).ConfigureAwait(false);
+        var none = new LoginMessage.Opened(name, Access.None, "", []);
+        var known = await node.Objects.IdOfAsync(name).ConfigureAwait(false);
+        if (served.Find(name) is not { } type || (known is null && access == Access.None)) return none;
+        if (known is null && !_records.TryCountCreated(user, options.NamesMax)) throw Refusal($"you have created {options.NamesMax} collections, the most");
+        var id = known ?? (await served.OpenAsync(name, type.Create, false, default).ConfigureAwait(false)).Now.Object.Id;
+        var permissions = await PermissionsAsync(id, name).ConfigureAwait(false);
+        if (permissions is not null && await IsRetiredAsync(permissions, writer.KeyId).ConfigureAwait(false))
+            return new LoginMessage.Retired(name, writer.KeyId);
+        if (access == Access.None) return none;
+        if (permissions is null && access == Access.Read) throw Refusal($"'{name}' was made without permissions, so it cannot have viewers");
+        RequireOwn(writer.KeyId);
+        _records.Put(user, new(device.Key, name, id, access == Access.Write ? writer.KeyId : null));
+        if (permissions is null) return new LoginMessage.Opened(name, access, type.Kind, [id]);
+        if (access == Access.Write) await GrantAsync(permissions, id, writer).ConfigureAwait(false);
+        return new LoginMessage.Opened(name, access, type.Kind, [id, permissions.Id]);
+    }
+
+    /// <summary>Asks the callback again for all rights of the user, with the claims of each device's latest login.</summary>
+    public async Task RefreshAsync()
+    {
+        var devices = _records.DevicesOf(user).ToDictionary(device => device.Key);
+        foreach (var right in _records.RightsOf(user))
+        {
+            if (!devices.TryGetValue(right.Device, out var device)) continue;   // another node retires it just now
+            var access = await served.Callback!.AskAsync(device.Claims, right.Name).ConfigureAwait(false);
+            if (access != Access.Write) await LowerAsync(device, right.Name, access, right).ConfigureAwait(false);
+        }
+    }
+
+    // A viewer could send what she signs with the key of another device. So news from a login also holds for all older ones, whatever their claims say.
+    private async Task LowerAsync(LoginDevice device, string name, Access access, DeviceRight? old)
+    {
+        bool isNews = access == Access.None ? old is not null : old is not { Writer: null };
+        foreach (var right in _records.RightsOf(user, name).Where(right => right.Writer is not null))
+        {
+            var other = _records.DevicesOf(user).FirstOrDefault(one => one.Key == right.Device && one.Key != device.Key);
+            bool hasOwnSay = other is not null && (!isNews || other.Issued > device.Issued);
+            if (hasOwnSay && await served.Callback!.AskAsync(other!.Claims, name).ConfigureAwait(false) == Access.Write) continue;
+            await RevokeWriterAsync(right).ConfigureAwait(false);
+            _records.Put(user, right with { Writer = null });
+        }
+        if (access == Access.None) await RevokeAsync(right => right.Device == device.Key, name).ConfigureAwait(false);
+    }
+
+    private async Task GrantAsync(CapabilitiesHandle permissions, ContentHash id, PublicKey writer)
+    {
+        _records.SetOwner(writer.KeyId, user);
+        if (!await permissions.HasAsync(writer.KeyId, WriterMessages.Permission).ConfigureAwait(false))
+        {
+            IObjectCommand[] grant = [new CapabilityMessages.AddIdentity(writer), new CapabilityMessages.Grant(writer.KeyId, WriterMessages.Permission)];
+            await permissions.Object.ApplyAllAsync(grant).ConfigureAwait(false);
+        }
+        await AdvanceAsync(id, writer.KeyId, mayWrite: true).ConfigureAwait(false);
+    }
+
+    private async Task RevokeWriterAsync(DeviceRight right)
+    {
+        if (right.Writer is not { } writer || await PermissionsAsync(right.Object, right.Name).ConfigureAwait(false) is not { } permissions) return;
+        HasRevoked = true;
+        if (await permissions.HasAsync(writer, WriterMessages.Permission).ConfigureAwait(false))
+            await permissions.RevokeAsync(writer, WriterMessages.Permission).ConfigureAwait(false);
+        await AdvanceAsync(right.Object, writer, mayWrite: false).ConfigureAwait(false);
+        if (writer != right.Device) _records.SetOwner(writer, null);
+    }
+
+    // In a cluster the object's node may hear of the change in the permissions a moment later.
+    private async Task AdvanceAsync(ContentHash id, KeyId writer, bool mayWrite)
+    {
+        var handle = await node.OpenAsync(id).ConfigureAwait(false);
+        for (int tries = 0; await handle.AskAsync<bool>(new WriterMessages.MayWrite(writer)).ConfigureAwait(false) != mayWrite; tries++)
+        {
+            if (tries == TriesMax) throw new HhsException(new(RejectCode.TimedOut, $"the new permissions have not reached object {id}"));
+            await Task.Delay(TimeSpan.FromMilliseconds(50 * tries * tries)).ConfigureAwait(false);
+            await handle.AdvanceReferenceAsync().ConfigureAwait(false);
+        }
+    }
+
+    private static async Task<bool> IsRetiredAsync(CapabilitiesHandle permissions, KeyId writer) =>
+        await permissions.Object.AskAsync<bool>(new WriterMessages.IsEnrolled(writer)).ConfigureAwait(false)
+        && !await permissions.HasAsync(writer, WriterMessages.Permission).ConfigureAwait(false);
+
+    // The app may have dropped the object, or serve the name no more.
+    private async Task<CapabilitiesHandle?> PermissionsAsync(ContentHash id, string name) =>
+        node.Journal.Contains(id, id) && served.Find(name) is { } type && ServedObjects.PermissionsOf(node, id, name, type) is { } permissions
+            ? new(await node.OpenAsync(permissions).ConfigureAwait(false)) : null;
+
+    private void RequireOwn(KeyId key)
+    {
+        if (key == node.KeyId || (_records.OwnerOf(key) is { } owner && owner != user)) throw Refusal("this device belongs to another user");
+    }
+
+    private static HhsException Refusal(string why) => new(new(RejectCode.InvalidOperation, why));
+
+    private const int TriesMax = 8;
+}

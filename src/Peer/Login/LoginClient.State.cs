@@ -1,0 +1,149 @@
+using System.Runtime.CompilerServices;
+using Hhs.Actors.Collections;
+using Hhs.Actors.Journal;
+using Hhs.Actors.Node;
+using Hhs.Model;
+using Hhs.Model.Hashing;
+using Hhs.Peer.Objects;
+using Hhs.Protocols.Login;
+
+namespace Hhs.Peer.Login;
+
+// The state of the sync, which is worked out after the events of an object. A long fetch or upload costs few looks.
+internal sealed partial class LoginClient
+{
+    private readonly HashSet<ServerObject> _moved = [], _toKeep = [];
+    private TaskCompletionSource _changed = new();
+
+    /// <summary>The state of an object, now and after each change of it.</summary>
+    /// <exception cref="HhsException">The object is not the server's.</exception>
+    public async IAsyncEnumerable<SyncState> StatesAsync(ContentHash id, [EnumeratorCancellation] CancellationToken cancel)
+    {
+        await Loop.DoAsync(() => Look(Of(id))).ConfigureAwait(false);
+        SyncState? told = null;
+        while (true) yield return told = await UntilAsync(() => StateOf(Of(id)) is var now && now != told ? now : null, cancel).ConfigureAwait(false);
+    }
+
+    /// <summary>Shows the writes that were rejected by now no more.</summary>
+    public void Dismiss(ContentHash id)
+    {
+        Of(id).Dismissed = _objects.Get(id).Local!.Replica.Log.Count;
+        Keep(Of(id));
+        Look(Of(id));
+    }
+
+    /// <summary>Refuses all further writes, and has the server forget this device. The caller then deletes the store.</summary>
+    /// <exception cref="HhsException">Writes are unsaved, also after a short wait, and <paramref name="lose"/> is false.</exception>
+    public async Task SignOutAsync(bool lose)
+    {
+        for (var until = Loop.Now + SavedWithin; ; await Task.Delay(LookAfter * 5, Loop.Time).ConfigureAwait(false))
+        {
+            int unsaved = 0;
+            List<ServerObject> withFiles = [];
+            await Loop.DoAsync(() => withFiles = lose ? [] : [.. _byId.Values.Where(HasFiles)]).ConfigureAwait(false);
+            foreach (var named in withFiles) unsaved += await UnsavedFilesAsync(named).ConfigureAwait(false);
+            await Loop.DoAsync(() =>
+            {
+                _objects.Commit();
+                unsaved += lose ? 0 : _byId.Values.Sum(named => Judge(named)?.Unsaved ?? 0);
+                _isSignedOut = unsaved == 0 && (lose || _trouble?.Status != SyncStatus.OtherServer);
+                if (_isSignedOut) _socket?.Say(new LoginMessage.Ended());
+            }).ConfigureAwait(false);
+            if (_isSignedOut) break;
+            if (_socket is not null && Loop.Now < until) continue;
+            string what = unsaved > 0 ? $"{unsaved} of your changes and files" : "your data";
+            throw new HhsException(new(RejectCode.Declined, $"the server has not saved {what} yet: connect first, or sign out with 'lose'"));
+        }
+        // The server closes the socket when it has forgotten the device.
+        await Task.WhenAny(UntilAsync(() => _socket is null ? "" : null, default), Task.Delay(SavedWithin, Loop.Time)).ConfigureAwait(false);
+    }
+
+    private ServerObject Of(ContentHash id) =>
+        _byId.GetValueOrDefault(id) ?? throw new HhsException(new(RejectCode.InvalidOperation, "only a collection of the server has a state of its sync"));
+
+    // A name stands for the object once all of it has come, with the grant.
+    private bool IsHere(ServerObject named) => new LocalNames(Journal).TryFind(named.Name, out var id) && id == named.Id;
+
+    private SyncState? StateOf(ServerObject named)
+    {
+        if (named.State is not { } state) return null;
+        if (_socket is null) return state with { Status = _trouble?.Status ?? SyncStatus.Offline, Trouble = _trouble?.Why };
+        return named.IsAnswered && state.Access == named.Access ? state with { Status = SyncStatus.Online } : state with { Trouble = named.Trouble };
+    }
+
+    private SyncState? Judge(ServerObject named)
+    {
+        if (_objects.Find(named.Id!.Value) is not LoopObject replica) return null;
+        if (replica.Sync?.AnnouncedBy(_own!.Server) is { } announced) named.Heard(announced, replica.Local.Replica.Log);
+        return named.StateOf(replica);
+    }
+
+    private void Moved(ContentHash id)
+    {
+        if (!_byId.TryGetValue(id, out var named) || !_moved.Add(named)) return;
+        if (named.State is { Unsaved: 0 }) Loop.Post(() => Look(named));   // "saved" must not outlast a write
+        else Loop.After(LookAfter, () => Look(named));
+    }
+
+    private void Look(ServerObject named)
+    {
+        _moved.Remove(named);
+        var id = named.Id!.Value;
+        bool isHere = IsHere(named), isSynced = (_objects.Find(id) as LoopObject)?.Sync?.ProgressAt(Loop.Now).IsSynced == true;
+        var state = isHere || isSynced ? Judge(named) : null;
+        if (!isHere && state?.Access == named.Access) new LocalNames(Journal).Give(named.Name, id);
+        else if (!isHere && named is { IsAnswered: true, Access: not Access.None }) Loop.After(LookAfter * 5, () => Moved(id));   // time alone ends a sync
+        if (state is not null) Take(named, state);
+        Signal();
+    }
+
+    private void Take(ServerObject named, SyncState state)
+    {
+        if (named.Access == Access.Write && _toKeep.Add(named)) Loop.After(KeepAfter, () => { if (_toKeep.Remove(named)) Keep(named); });
+        if (HasFiles(named)) _ = AddFilesAsync(named, state, ++named.Looks);
+        else (named.State, named.Looks) = (state, named.Looks + 1);
+    }
+
+    // The state is shown with its files, or it would say "saved" between a reference and its file.
+    private async Task AddFilesAsync(ServerObject named, SyncState state, int look)
+    {
+        int files = await UnsavedFilesAsync(named).ConfigureAwait(false);
+        await Loop.DoAsync(() =>
+        {
+            if (look == named.Looks) named.State = state with { Unsaved = state.Unsaved + files };
+            if (look == named.Looks && files > 0 && _socket is not null) Loop.After(KeepAfter, () => Moved(named.Id!.Value));   // no event tells of files
+            Signal();
+        }).ConfigureAwait(false);
+    }
+
+    private bool HasFiles(ServerObject named) => named.Access == Access.Write && NamingMarks.Has(Journal, named.Id!.Value);
+
+    private Task<int> UnsavedFilesAsync(ServerObject named) => _kept.UnsavedAsync(named.Id!.Value, _own!.Server, named.SavedFiles);
+
+    /// <summary>Has all states worked out again.</summary>
+    public void Changed()
+    {
+        foreach (var id in _byId.Keys) Moved(id);
+        Loop.Post(Signal);
+    }
+
+    private void Signal()
+    {
+        (var before, _changed) = (_changed, new());
+        before.SetResult();
+    }
+
+    // Asks on the loop, now and after each change, until there is an answer.
+    private async Task<T> UntilAsync<T>(Func<T?> ask, CancellationToken cancel) where T : class
+    {
+        while (true)
+        {
+            (T? Answer, Task Next) now = (null, Task.CompletedTask);
+            await Loop.DoAsync(() => now = (ask(), _changed.Task)).ConfigureAwait(false);
+            if (now.Answer is not null) return now.Answer;
+            await Task.WhenAny(now.Next, Loop.Ended).WaitAsync(cancel).ConfigureAwait(false);
+        }
+    }
+
+    private static readonly TimeSpan LookAfter = TimeSpan.FromMilliseconds(20), KeepAfter = TimeSpan.FromSeconds(1), SavedWithin = TimeSpan.FromSeconds(3);
+}

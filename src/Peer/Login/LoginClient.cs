@@ -1,0 +1,197 @@
+using Hhs.Actors.Attachments;
+using Hhs.Actors.Collections;
+using Hhs.Actors.Journal;
+using Hhs.Actors.Mesh;
+using Hhs.Actors.Node;
+using Hhs.Model;
+using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
+using Hhs.Peer.Objects;
+using Hhs.Peer.Sessions;
+using Hhs.Protocols.Login;
+
+namespace Hhs.Peer.Login;
+
+/// <summary>A device's side of an app's login: opens the server's collections by name, and keeps their rights. All of it runs on the event loop.</summary>
+/// <remarks>A store belongs to its first user and server for good. Source: docs/protocol/login.md.</remarks>
+internal sealed partial class LoginClient
+{
+    private readonly LoopObjects _objects;
+    private readonly Connections _connections;
+    private readonly AttachmentKeeper _kept;
+    private readonly Dictionary<string, ServerObject> _named = new(StringComparer.Ordinal);
+    private readonly Dictionary<ContentHash, ServerObject> _byId = [];
+    private LoginMessage.Welcome? _own;
+    private PeerAddress? _address;
+    private LoginFrames? _socket;   // once the server has welcomed this user
+    private (SyncStatus Status, string Why)? _trouble;
+    private bool _isSignedOut;
+
+    public LoginClient(LoopObjects objects, Connections connections, AttachmentKeeper keeper)
+    {
+        (_objects, _connections, _kept) = (objects, connections, keeper);
+        (objects.WriterOf, objects.Moved) = (WriterOf, Moved);
+        foreach (var (key, value) in Journal.Settings(Names))
+        {
+            var kept = ServerObject.Read(key[Names.Length..], objects.Identity, value.Span);
+            _named[kept.Name] = _byId[kept.Id!.Value] = kept;
+        }
+        if (Journal.TryGetSetting(Server, out var own) && LoginMessage.TryRead(own.Span, out var welcome)) _own = welcome as LoginMessage.Welcome;
+    }
+
+    /// <summary>Stays connected to the server from now on. Without a <paramref name="greeting"/> it cannot be asked now.</summary>
+    public void Begin(Uri address, LoginMessage.Welcome? greeting)
+    {
+        if (_own is null && greeting is not null) Journal.PutSetting(Server, greeting.ToBytes());
+        _own ??= greeting;
+        if (greeting is null) _trouble ??= (SyncStatus.Offline, "the server cannot be reached");
+        else if (IsOwn(greeting)) _trouble = null;
+        if (_own is not null) _connections.Add(_address = new(_own.Server.Hash, address));
+        if (greeting is not null) _connections.DialNow();
+        Changed();
+    }
+
+    /// <summary>The server has refused the login. The writes wait for the next one.</summary>
+    public void Expire(string why = "your login has expired: log in again") => Fail(SyncStatus.Expired, why);
+
+    /// <summary>Closes the socket, so that the next one has the newest login.</summary>
+    public void Reconnect() => _socket?.Close("there is a new login");
+
+    /// <summary>Dials as <paramref name="connect"/> does. A connection to the server also carries login messages.</summary>
+    public async Task<IFrames> ConnectAsync(Connect connect, Uri address)
+    {
+        if (address != _address?.Endpoint) return await connect(address).ConfigureAwait(false);
+        try
+        {
+            return new LoginFrames(await connect(address).ConfigureAwait(false), (from, message) => Loop.DoAsync(() => Hear(from, message)));
+        }
+        catch (Exception failure)
+        {
+            Loop.Post(() => Fail(_trouble?.Status ?? SyncStatus.Offline, _trouble?.Why ?? $"the server cannot be reached: {failure.Message}"));
+            throw;
+        }
+    }
+
+    /// <summary>A collection by its name. The first time, it waits for the server, and until all has come.</summary>
+    /// <exception cref="HhsException">The user has no access, or the server cannot be asked.</exception>
+    public async Task<(ContentHash Id, string Kind)> OpenAsync(string name, CancellationToken cancel)
+    {
+        if (LocalNames.WhyNot(name) is { } why) throw new HhsException(new(RejectCode.InvalidOperation, why));
+        ServerObject named = null!;
+        await Loop.DoAsync(() =>
+        {
+            if (!_named.TryGetValue(name, out named!)) _named[name] = named = new(name, _objects.Identity);
+            if (!IsHere(named)) Ask(named);
+        }).ConfigureAwait(false);
+        if (await UntilAsync(() => IsHere(named) ? "" : WhyNotOpen(named), cancel).ConfigureAwait(false) is { Length: > 0 } refusal)
+            throw new HhsException(new(RejectCode.Declined, $"'{name}' cannot be opened: {refusal}"));
+        return (named.Id!.Value, named.Kind);
+    }
+
+    private EventLoop Loop => _objects.Loop;
+
+    private IJournal Journal => _objects.Journal;
+
+    private SecretKey? WriterOf(ContentHash id)
+    {
+        if (_isSignedOut) return null;
+        if (!_byId.TryGetValue(id, out var named)) return _objects.Identity;
+        return named.Access == Access.Write ? named.Writer : null;
+    }
+
+    private string? WhyNotOpen(ServerObject named)
+    {
+        if (!_connections.IsOnline) return "you are offline";
+        if (named is { IsAnswered: true, Access: Access.None }) return "you have no access to it";
+        return _socket is null ? _trouble?.Why : named.Trouble;
+    }
+
+    private void Hear(LoginFrames from, LoginMessage? message)
+    {
+        if (message is LoginMessage.Welcome welcome) OnWelcome(from, welcome);
+        if (from != _socket) return;
+        switch (message)
+        {
+            case null:
+                _socket = null;
+                foreach (var named in _named.Values) (named.IsAnswered, named.Trouble) = (false, null);
+                break;
+            case LoginMessage.Opened opened when _named.TryGetValue(opened.Name, out var named): OnOpened(named, opened); break;
+            case LoginMessage.Retired(var name, var writer) when _named.TryGetValue(name, out var named):
+                if (writer == named.Writer.KeyId) named.RetireWriter();
+                Keep(named);
+                Ask(named);
+                break;
+            case LoginMessage.Trouble("", var why): Fail(SyncStatus.Offline, why); break;
+            case LoginMessage.Trouble(var name, var why) when _named.TryGetValue(name, out var named):
+                (named.IsAnswered, named.Trouble) = (false, why);
+                Loop.After(AskAgainAfter, () => { if (from == _socket && named is { IsAnswered: false, Id: not null }) Ask(named); });
+                break;
+            case LoginMessage.Ended:
+                foreach (var named in _byId.Values.Where(named => named.Access != Access.None)) Lose(named);
+                Expire("your login was revoked: log in again");
+                break;
+        }
+        Changed();
+    }
+
+    private void OnWelcome(LoginFrames from, LoginMessage.Welcome welcome)
+    {
+        if (!IsOwn(welcome) || _isSignedOut)
+        {
+            from.Close("this store is not for that login");
+            return;
+        }
+        (_socket, _trouble) = (from, null);
+        foreach (var named in _named.Values) Ask(named);
+    }
+
+    private bool IsOwn(LoginMessage.Welcome welcome)
+    {
+        if (welcome.Server != _own!.Server) Fail(SyncStatus.OtherServer, "the server has another identity than before: its operator has to restore it");
+        else if (welcome.User != _own.User) Expire("another user is logged in");
+        return welcome == _own;
+    }
+
+    private void OnOpened(ServerObject named, LoginMessage.Opened opened)
+    {
+        (named.IsAnswered, named.Trouble, named.Access) = (true, null, opened.Access);
+        if (opened.Objects is [var id, ..] && id != named.Id)
+        {
+            foreach (var one in opened.Objects) _objects.Audiences.Set(one, [_own!.Server]);
+            (named.Id, named.Kind, _byId[id]) = (id, opened.Kind, named);
+        }
+        Keep(named);
+        foreach (var one in opened.Objects) _objects.Follow(one);
+    }
+
+    private void Lose(ServerObject named)
+    {
+        if (named.Access == Access.Write) named.RetireWriter();
+        named.Access = Access.None;
+        Keep(named);
+    }
+
+    private void Ask(ServerObject named)
+    {
+        if (named.Id is null) (named.IsAnswered, named.Trouble) = (false, null);
+        _socket?.Say(LoginMessage.Open.By(named.Name, named.Writer, _objects.Identity.KeyId));
+    }
+
+    private void Fail(SyncStatus status, string why)
+    {
+        _trouble = (status, why);
+        Changed();
+    }
+
+    // A full store must not end the sync. The server says all again at the next connection.
+    private void Keep(ServerObject named)
+    {
+        byte[] bytes = named.ToBytes();
+        bool isKept = Journal.TryGetSetting(Names + named.Name, out var kept) && kept.Span.SequenceEqual(bytes);
+        if (named.Id is not null && !isKept) LoopObjects.TryStore(() => Journal.PutSetting(Names + named.Name, bytes));
+    }
+
+    private const string Server = StoreKeys.Login + "server", Names = StoreKeys.Login + "name/";
+    private static readonly TimeSpan AskAgainAfter = TimeSpan.FromSeconds(5);
+}

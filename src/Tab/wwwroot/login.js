@@ -1,0 +1,117 @@
+// The page's side of an app's own login: who is logged in, a store for each user, and signing out. Source: docs/login.md.
+import { HhsError } from './link.js';
+
+export class Login {
+  #url;
+  #token;
+  #key;        // in localStorage: the user whose store opens offline
+  #link;
+  #asked;      // the server's last answer
+  #onSignedOut = new Set();
+
+  constructor(server, token) {
+    if (token !== undefined && typeof token !== 'function') throw new HhsError('InvalidOperation', "'token' is to be a function that returns the token");
+    [this.#url, this.#token] = [new URL(server, document.baseURI).href.replace(/\/$/, ''), token];
+    this.#key = `hhs login ${this.#url}`;
+  }
+
+  /** The server has the runtime, but a worker has to come from the page's own origin. */
+  get runtime() { return new URL(this.#url).origin === location.origin ? this.#url : undefined; }
+
+  /** The store of the user who is logged in, or else of the one who was. */
+  async findStore() {
+    for (const key of remembered.keys().filter(key => key.startsWith(ToErase))) await erase(key.slice(ToErase.length)).catch(reportError);
+    this.#asked = await this.#ask();
+    if (this.#asked.user) remembered.set(this.#key, this.#asked.user);
+    this.user = this.#asked.user ?? remembered.get(this.#key);
+    if (!this.user) throw new HhsError('SignedOut', this.#asked.why);
+    return `${this.#key} ${this.user}`;
+  }
+
+  async begin(link) {
+    const { ending: signal } = this.#link = link;
+    const isStillOurs = () => remembered.isKept && remembered.get(this.#key) !== this.user && this.#end();
+    for (const event of ['storage', 'pageshow']) addEventListener(event, isStillOurs, { signal });
+    for (const event of ['online', 'focus']) addEventListener(event, () => this.check(), { signal });
+    const timer = setInterval(() => link.call('peer.peers').then(peers => this.#isConnected(peers) || this.check(), () => {}), CheckMs);
+    signal.addEventListener('abort', () => clearInterval(timer));
+    await this.#tell();
+  }
+
+  /** Asks the server again. A browser does not tell why a WebSocket was refused. */
+  async check() {
+    const asked = this.#asked = await this.#ask();
+    if (!asked.user || asked.user === this.user) return this.#tell().catch(() => {});
+    remembered.set(this.#key, asked.user);
+    await this.#end();
+  }
+
+  onSignedOut(told) {
+    this.#onSignedOut.add(told);
+    return () => this.#onSignedOut.delete(told);
+  }
+
+  // The mark outlasts a crash. Other tabs close when they see that nobody is remembered.
+  async signOut(lose) {
+    const store = `${this.#key} ${this.user}`;
+    await this.#link.call('login.signOut', { lose });
+    remembered.set(ToErase + store, '');
+    remembered.set(this.#key, null);
+    await this.#end();
+    await erase(store);
+  }
+
+  async #end() {
+    if (this.#link.isSignedOut) return;
+    this.#link.isSignedOut = true;
+    await this.#link.close();
+    for (const told of this.#onSignedOut) queueMicrotask(told);   // one that throws stops no other
+  }
+
+  get #address() { return this.#url.replace(/^http/, 'ws'); }
+
+  #isConnected(peers) { return peers.some(({ address, isConnected }) => isConnected && address.endsWith(`@${this.#address}`)); }
+
+  #tell() { return this.#link.wish('login', 'login.begin', { ...this.#asked, address: this.#address }); }
+
+  async #ask() {
+    try {
+      const token = await this.#token?.(), headers = token ? { authorization: `Bearer ${token}` } : {};
+      const answer = await fetch(this.#url, { headers, cache: 'no-store', redirect: 'manual', signal: AbortSignal.timeout(CheckMs) });
+      if (answer.type === 'opaqueredirect' || [401, 403].includes(answer.status)) return { isExpired: true, why: 'nobody is logged in: log in first' };
+      const { user, key, pass, since } = await answer.json().catch(() => { throw new Error(`${this.#url} answers ${answer.status}, and not as MapHhs does`); });
+      const sent = token ? [`hhs.token.${btoa(token).replace(/\+/g, '-').replace(/\//g, '_').replace(/=/g, '')}`] : [];
+      return { user, key, since, protocols: ['hhs', `hhs.pass.${pass}`, ...sent] };
+    } catch (failure) {
+      return { why: `nobody has logged in here yet, and the server cannot be asked: ${failure.message}` };
+    }
+  }
+}
+
+// Under the store's lock, so that no tab has its files open. A suspended tab keeps them, and the next open() tries again.
+async function erase(store) {
+  const folder = await navigator.storage?.getDirectory?.().catch(() => null), start = encodeURIComponent(store);
+  const removeAll = async () => {
+    const files = [];
+    for await (const file of folder.keys()) if (file.startsWith(`${start}.`)) files.push(file);
+    for (const file of files) await folder.removeEntry(file);
+  };
+  for (let left = folder ? 50 : 0; left > 0; left--) {
+    const trouble = await navigator.locks.request(`hhs ${store}`, { signal: AbortSignal.timeout(EraseMs) }, removeAll).then(() => null, failure => failure);
+    if (!trouble) break;
+    if (left === 1 || trouble.name === 'TimeoutError') throw new HhsError('NotStored', 'you are signed out, but another tab still has your data: close it');
+    await new Promise(next => setTimeout(next, EraseMs / 50));
+  }
+  for (const key of remembered.keys().filter(key => key === ToErase + store || key.includes(start))) remembered.set(key, null);
+}
+
+// A browser can refuse localStorage. Then nobody is remembered offline.
+const guarded = (use, otherwise) => { try { return use(); } catch { return otherwise; } };
+const remembered = {
+  get isKept() { return guarded(() => !!localStorage, false); },
+  keys: () => guarded(() => Object.keys(localStorage), []),
+  get: key => guarded(() => localStorage.getItem(key), null),
+  set: (key, value) => guarded(() => value === null ? localStorage.removeItem(key) : localStorage.setItem(key, value)),
+};
+
+const ToErase = 'hhs erase ', CheckMs = 5000, EraseMs = 10_000;
