@@ -41,7 +41,7 @@ public sealed partial class CommandTests
     [GeneratedRegex(@"(?:new (?:Prepared)?Command|=> Make)\(""([a-z][a-z-]*)""")]
     private static partial Regex Command();
 
-    [GeneratedRegex(@"(?:new(?: Option<[^>]*>)?|Choice<\w+>)\(""(--[a-z-]+)""")]
+    [GeneratedRegex(@"(?:new(?: Option<[^>]*>)?|Choice<\w+>|Options\.\w+)\(""(--[a-z-]+)""")]
     private static partial Regex Option();
 
     // At the start of a line, in backticks or quotes, after dotnet run, and in a container.

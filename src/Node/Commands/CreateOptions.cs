@@ -27,18 +27,10 @@ internal sealed class CreateOptions
         Description = "The permissions object that decides who may write; needs --require",
         HelpName = "OBJECT",
     };
-    private readonly Option<string[]> _require = new("--require")
-    {
-        Description = "An operation and the permission that it needs; repeat for more. With all=PERMISSION, every write needs it",
-        HelpName = "OPERATION=PERMISSION",
-        DefaultValueFactory = _ => [],
-    };
-    private readonly Option<string[]> _advance = new("--ref-advance")
-    {
-        Description = "A permission whose holders may run 'hhs advance' on the object, as the creators may; repeat for more",
-        HelpName = "PERMISSION",
-        DefaultValueFactory = _ => [],
-    };
+    private readonly Option<string[]> _require = Options.Repeated("--require", "OPERATION=PERMISSION",
+        "An operation and the permission that it needs; repeat for more. With all=PERMISSION, every write needs it");
+    private readonly Option<string[]> _advance = Options.Repeated("--ref-advance", "PERMISSION",
+        "A permission whose holders may run 'hhs advance' on the object, as the creators may; repeat for more");
 
     private readonly Option<bool> _private = new("--private")
     {

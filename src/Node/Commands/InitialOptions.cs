@@ -10,18 +10,8 @@ namespace Hhs.Node.Commands;
 internal sealed class InitialOptions
 {
     private readonly Option<string?> _initial = new("--initial") { Description = "Initial value of a counter or register", HelpName = "VALUE" };
-    private readonly Option<string[]> _elements = new("--element")
-    {
-        Description = "An initial element of a set or growset; repeat for more",
-        HelpName = "TEXT",
-        DefaultValueFactory = _ => [],
-    };
-    private readonly Option<string[]> _fields = new("--value")
-    {
-        Description = "An initial field of a record; repeat for more",
-        HelpName = "FIELD=VALUE",
-        DefaultValueFactory = _ => [],
-    };
+    private readonly Option<string[]> _elements = Options.Repeated("--element", "TEXT", "An initial element of a set or growset; repeat for more");
+    private readonly Option<string[]> _fields = Options.Repeated("--value", "FIELD=VALUE", "An initial field of a record; repeat for more");
     private readonly Option<bool> _json = Values.JsonOption();
 
     /// <summary>Adds those that fit a type, or all.</summary>

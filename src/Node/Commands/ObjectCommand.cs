@@ -18,11 +18,8 @@ internal static class ObjectCommand
     public static Option<string?> Child() => new("--child") { Description = "Use the nested object with this id", HelpName = "ID" };
 
     /// <summary>The option that says in which version the indices of a command were counted.</summary>
-    public static Option<string[]> CountedAt() => new("--at")
-    {
-        Description = "Count indices in the version that you saw: repeat it for each entry of 'frontier' in 'hhs show --json'",
-        HelpName = "ENTRY", DefaultValueFactory = _ => [],
-    };
+    public static Option<string[]> CountedAt() => Options.Repeated("--at", "ENTRY",
+        "Count indices in the version that you saw: repeat it for each entry of 'frontier' in 'hhs show --json'");
 
     /// <summary>The version that <c>--at</c> names; null without it.</summary>
     public static Position? Version(string[] entries) => entries.Length == 0 ? null : Position.Of([.. entries.Select(EntryAt)]);

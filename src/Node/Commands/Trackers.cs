@@ -7,12 +7,8 @@ namespace Hhs.Node.Commands;
 /// <summary>The option <c>--tracker</c>: who knows where peers are.</summary>
 internal static class Trackers
 {
-    public static Option<string[]> Option() => new("--tracker")
-    {
-        Description = "A tracker at which this node finds peers and announces itself; repeat for more",
-        HelpName = "[KEYID@]ws://HOST:PORT",
-        DefaultValueFactory = _ => [],
-    };
+    public static Option<string[]> Option() => Options.Repeated("--tracker", "[KEYID@]ws://HOST:PORT",
+        "A tracker at which this node finds peers and announces itself; repeat for more");
 
     public static IEnumerable<TrackerAddress> Parse(IEnumerable<string> texts) =>
         texts.Select(text => TrackerAddress.TryParse(text, out var address, out string why) ? address : throw CommandException.BadInput(why));

@@ -14,11 +14,13 @@ internal static class DemoCommand
     {
         var scenario = new Option<string>("--scenario") { Description = Scenarios, DefaultValueFactory = _ => "sync", HelpName = "NAME" };
         scenario.AcceptOnlyFromAmong("sync", "permissions", "diary", "swarm", "box-office", "cluster", "archive", "photos");
-        var entries = Number("--entries", "N", "Entries that each node writes offline (2000), or cards of the archive (1000000)", "2000", 10, 1_000_000);
-        var nodes = Number("--nodes", "K", "Nodes, each a process with its own store (3, in the swarm 25)", "3", 2, 64);
-        var objects = Number("--objects", "M", "Objects of the swarm (200) or the cluster (1000)", "200", 1, 10_000);
-        var seats = Number("--seats", "N", "Seats of the box offices (100)", "100", 6, 1000);
-        var seed = Number("--seed", "N", "Decides what the box offices choose, and the ids of the cluster's objects. Default: random", "7", 0, int.MaxValue);
+        var entries = Options.Number("--entries", "N",
+            "Entries that each node writes offline (2000), or cards of the archive (1000000)", "2000", 10, 1_000_000);
+        var nodes = Options.Number("--nodes", "K", "Nodes, each a process with its own store (3, in the swarm 25)", "3", 2, 64);
+        var objects = Options.Number("--objects", "M", "Objects of the swarm (200) or the cluster (1000)", "200", 1, 10_000);
+        var seats = Options.Number("--seats", "N", "Seats of the box offices (100)", "100", 6, 1000);
+        var seed = Options.Number("--seed", "N",
+            "Decides what the box offices choose, and the ids of the cluster's objects. Default: random", "7", 0, int.MaxValue);
         var keep = new Option<bool>("--keep") { Description = "Leave the stores in place, and say where they are" };
         var command = new Command("demo", "Watch nodes edit offline and sync, with the commands that they run")
         {
@@ -52,9 +54,6 @@ internal static class DemoCommand
         });
         return command;
     }
-
-    private static Option<int?> Number(string name, string helpName, string description, string example, int least, int most) =>
-        new(name) { Description = description, HelpName = helpName, CustomParser = Numbers.Optional(name, example, least, most) };
 
     private const string Scenarios = """
         sync: nodes edit one set offline and meet; one is killed and restarted.

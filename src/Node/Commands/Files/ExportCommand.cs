@@ -17,12 +17,8 @@ internal static class ExportCommand
             Arity = ArgumentArity.OneOrMore,
         };
         var to = new Option<string?>("--to") { Description = "The file to write. Default: standard output", HelpName = "FILE", CustomParser = Paths.Parse };
-        var archive = new Option<string?>("--archive")
-        {
-            Description = "Write the objects with their full history into this file, for 'hhs import'. It includes the objects that they refer to",
-            HelpName = "FILE",
-            CustomParser = Paths.Parse,
-        };
+        var archive = Options.Path("--archive", "FILE",
+            "Write the objects with their full history into this file, for 'hhs import'. It includes the objects that they refer to");
         var without = new Option<bool>("--without-attachments") { Description = "Leave attached files out of the archive" };
         var format = ImportCommand.Choice<FileFormat>("--format", "The format, if the file's name does not tell. Default: csv");
         format.HelpName = format.HelpName!.Replace("|xlsx", "", StringComparison.Ordinal);   // workbooks are only read

@@ -38,22 +38,10 @@ internal static class ImportCommand
     private static readonly Option<char?> Separator = SeparatorOption("Separator between cells");
     private static readonly Option<DecimalMark?> Decimal = Choice<DecimalMark>("--decimal", "Decimal mark of numbers");
     private static readonly Option<DateOrder?> Dates = Choice<DateOrder>("--dates", "Order of day and month in dates such as 01/02/2024");
-    private static readonly Option<string[]> Text = new("--text")
-    {
-        Description = "A column to import as text, whatever it looks like; repeat for more",
-        HelpName = "COLUMN",
-        DefaultValueFactory = _ => [],
-    };
-    private static readonly Option<string[]> Number = new("--number")
-    {
-        Description = "A column to import as numbers, without a currency or other unit; repeat for more", HelpName = "COLUMN", DefaultValueFactory = _ => [],
-    };
-    private static readonly Option<int?> Header = new("--header")
-    {
-        Description = "Line with the column names; 0 for none",
-        HelpName = "LINE",
-        CustomParser = Numbers.Optional("--header", "1 or 0", 0, int.MaxValue),
-    };
+    private static readonly Option<string[]> Text = Options.Repeated("--text", "COLUMN", "A column to import as text, whatever it looks like; repeat for more");
+    private static readonly Option<string[]> Number = Options.Repeated("--number", "COLUMN",
+        "A column to import as numbers, without a currency or other unit; repeat for more");
+    private static readonly Option<int?> Header = Options.Number("--header", "LINE", "Line with the column names; 0 for none", "1 or 0", 0, int.MaxValue);
     private static readonly Option<string?> Sheet = new("--sheet") { Description = "Sheet of a workbook", HelpName = "NAME" };
     private static readonly Option<string?> Name = new("--import")
     {
@@ -125,7 +113,7 @@ internal static class ImportCommand
         try
         {
             var progress = Caller.Progress<int>(parsed, "rows");
-            var report = await ObjectFiles.ImportAsync(target, () => MakeAsync(node, name), null, file, Options(parsed), progress, cancel);
+            var report = await ObjectFiles.ImportAsync(target, () => MakeAsync(node, name), null, file, OptionsOf(parsed), progress, cancel);
             ImportTold.Write(context.Report, report, name, What(target), parsed.GetValue(DryRun));
             return report.NotTaken > 0 ? ExitCode.Failed : ExitCode.Ok;
         }
@@ -156,7 +144,7 @@ internal static class ImportCommand
         }
     }
 
-    private static ImportOptions Options(ParseResult parsed) => new()
+    private static ImportOptions OptionsOf(ParseResult parsed) => new()
     {
         Key = parsed.GetValue(Key),
         Format = parsed.GetValue(Format),

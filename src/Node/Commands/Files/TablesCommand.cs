@@ -43,11 +43,8 @@ internal static class TablesCommand
         {
             Description = "Write edits of the tables back to the objects: row by row, or in a space transaction by transaction",
         };
-        var refers = new Option<string[]>("--refers")
-        {
-            Description = "A column with keys of another table's rows; hhs_dangling lists the keys without a row. Repeat for more",
-            HelpName = "TABLE.COLUMN=TABLE", DefaultValueFactory = _ => [],
-        };
+        var refers = Options.Repeated("--refers", "TABLE.COLUMN=TABLE",
+            "A column with keys of another table's rows; hhs_dangling lists the keys without a row. Repeat for more");
         var command = new PreparedCommand("add", "Mirror objects as live tables in SQLite or PostgreSQL, which 'hhs serve' keeps up to date", Caller.Prepare)
         {
             objects, to, writes, refers, isSure,

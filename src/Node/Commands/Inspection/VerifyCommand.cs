@@ -15,12 +15,7 @@ internal static class VerifyCommand
     public static Command Make()
     {
         var forget = new Option<bool>("--forget") { Description = "Empty the quarantine afterwards" };
-        var salvage = new Option<string?>("--salvage")
-        {
-            Description = "Copy the readable entries of a corrupt store into a new store in this folder",
-            HelpName = "FOLDER",
-            CustomParser = Paths.Parse,
-        };
+        var salvage = Options.Path("--salvage", "FOLDER", "Copy the readable entries of a corrupt store into a new store in this folder");
         var command = new Command("verify", "Check every stored entry again, and list the damaged ones") { forget, salvage };
         command.SetAction((parsed, cancel) => parsed.GetValue(salvage) is { } folder
             ? Task.FromResult(Salvage(new(parsed), folder))

@@ -14,11 +14,7 @@ internal static class DeviceCommand
 {
     public static Command Make()
     {
-        var peer = new Option<string[]>("--peer")
-        {
-            Description = "A relay, or another device of yours, that has your private objects; repeat for more",
-            HelpName = "KEYID@ws://HOST:PORT", DefaultValueFactory = _ => [],
-        };
+        var peer = Options.Repeated("--peer", "KEYID@ws://HOST:PORT", "A relay, or another device of yours, that has your private objects; repeat for more");
         var tracker = Trackers.Option();
         var add = new Command("add", "Make this one of your devices: asks for your recovery phrase, and restores your private objects") { peer, tracker };
         var tls = new TlsOptions(add, listens: false);

@@ -11,12 +11,8 @@ internal sealed class ClusterOptions
         Description = "Run as a node of a cluster. The other nodes reach it at this address",
         HelpName = "HOST:PORT",
     };
-    private readonly Option<string[]> _seeds = new("--seed-node")
-    {
-        Description = "A seed node of the cluster; the first node names itself, too. Repeat for more, in the same order on every node",
-        HelpName = "HOST:PORT",
-        DefaultValueFactory = _ => [],
-    };
+    private readonly Option<string[]> _seeds = Options.Repeated("--seed-node", "HOST:PORT",
+        "A seed node of the cluster; the first node names itself, too. Repeat for more, in the same order on every node");
 
     public ClusterOptions(Command command)
     {

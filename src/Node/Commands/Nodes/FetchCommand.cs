@@ -23,17 +23,10 @@ internal sealed class FetchCommand(Report report, TransferBar bar, SavedFiles? f
         var target = ObjectCommand.Target();
         var names = new Argument<string[]>("ATTACHMENT") { Description = "Name or id, as 'hhs attachments' shows them", Arity = ArgumentArity.ZeroOrMore };
         var all = new Option<bool>("--all") { Description = "All attachments of the object. Their previews are left out" };
-        var to = new Option<string?>("--to")
-        {
-            Description = "Save them as files in this folder. No file there is replaced. Default: only download them into the store",
-            HelpName = "FOLDER", CustomParser = Paths.Parse,
-        };
+        var to = Options.Path("--to", "FOLDER", "Save them as files in this folder. No file there is replaced. Default: only download them into the store");
         var peer = KnownPeers.Option();
-        var timeout = new Option<int?>("--timeout")
-        {
-            Description = "Give up after so many seconds in which nothing arrives. Default: hhs.objects.fetch-timeout",
-            HelpName = "S", CustomParser = Numbers.Optional("--timeout", "30", 1, JoinCommand.TimeoutSecondsMax),
-        };
+        var timeout = Options.Number("--timeout", "S",
+            "Give up after so many seconds in which nothing arrives. Default: hhs.objects.fetch-timeout", "30", 1, JoinCommand.TimeoutSecondsMax);
         var command = new PreparedCommand("fetch", "Download attachments of an object, and save them as files", Caller.Prepare)
         {
             target, names, all, to, peer, timeout,

@@ -13,11 +13,8 @@ namespace Hhs.Node.Commands.Nodes;
 internal static class KnownPeers
 {
     /// <summary>The option for further peers.</summary>
-    public static Option<string[]> Option() => new("--peer")
-    {
-        Description = "A relay, or another device of yours; repeat for more. Default: the peers that your objects were synced with",
-        HelpName = "KEYID@ws://HOST:PORT", DefaultValueFactory = _ => [],
-    };
+    public static Option<string[]> Option() => Options.Repeated("--peer", "KEYID@ws://HOST:PORT",
+        "A relay, or another device of yours; repeat for more. Default: the peers that your objects were synced with");
 
     /// <summary>Starts the node, and waits until each object has a peer, or there is nobody left to wait for.</summary>
     /// <param name="context">The command's.</param>

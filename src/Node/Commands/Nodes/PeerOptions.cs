@@ -10,17 +10,12 @@ namespace Hhs.Node.Commands.Nodes;
 /// <summary>Options of <c>hhs join</c> and <c>hhs sync</c>: which peers are asked, and for how long.</summary>
 internal sealed class PeerOptions
 {
-    private readonly Option<string[]> _peer = new("--peer")
-    {
-        Description = "A peer that may have it; repeat for more. Default: the peers that it came from",
-        HelpName = "KEYID@ws://HOST:PORT", DefaultValueFactory = _ => [],
-    };
+    private readonly Option<string[]> _peer = Options.Repeated("--peer", "KEYID@ws://HOST:PORT",
+        "A peer that may have it; repeat for more. Default: the peers that it came from");
     private readonly Option<string[]> _tracker = Trackers.Option();
-    private readonly Option<int?> _timeout = new("--timeout")
-    {
-        Description = "Seconds to find an object and to sync it. They count once a peer is connected or all have failed. Default: hhs.objects.fetch-timeout",
-        HelpName = "S", CustomParser = Numbers.Optional("--timeout", "30", 1, JoinCommand.TimeoutSecondsMax),
-    };
+    private readonly Option<int?> _timeout = Options.Number("--timeout", "S",
+        "Seconds to find an object and to sync it. They count once a peer is connected or all have failed. Default: hhs.objects.fetch-timeout",
+        "30", 1, JoinCommand.TimeoutSecondsMax);
     private readonly Option<bool> _noLan = new("--no-lan") { Description = "Do not look for the inviting device on this network (local discovery)" };
     private readonly TlsOptions _tls;
 

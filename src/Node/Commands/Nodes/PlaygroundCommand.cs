@@ -14,12 +14,7 @@ internal static class PlaygroundCommand
 {
     public static Command Make()
     {
-        var port = new Option<int?>("--port")
-        {
-            Description = "Port on 127.0.0.1 for the page. Default: a free one",
-            HelpName = "PORT",
-            CustomParser = Numbers.Optional("--port", "8080", 0, 65_535),
-        };
+        var port = Options.Number("--port", "PORT", "Port on 127.0.0.1 for the page. Default: a free one", "8080", 0, 65_535);
         var open = new Option<bool>("--open") { Description = "Open it in the browser" };
         var command = new Command("playground", "Try it in a web page, with peers side by side, until Ctrl-C") { port, open };
         command.SetAction((parsed, cancel) => RunAsync(new(parsed), parsed.GetValue(port) ?? 0, parsed.GetValue(open), cancel));

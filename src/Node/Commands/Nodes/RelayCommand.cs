@@ -13,25 +13,12 @@ internal static class RelayCommand
 {
     public static Command Make(StoreCommands commands)
     {
-        var listen = new Option<string[]>("--listen")
-        {
-            Description = "Address to accept connections on, such as ws://127.0.0.1:4000; port 0 takes a free one; repeat for more",
-            HelpName = "ws://HOST:PORT",
-            DefaultValueFactory = _ => [],
-        };
-        var peer = new Option<string[]>("--peer")
-        {
-            Description = "Another relay to stay connected to, which may download all objects stored here; repeat for more",
-            HelpName = "KEYID@ws://HOST:PORT",
-            DefaultValueFactory = _ => [],
-        };
+        var listen = Options.Repeated("--listen", "ws://HOST:PORT",
+            "Address to accept connections on, such as ws://127.0.0.1:4000; port 0 takes a free one; repeat for more");
+        var peer = Options.Repeated("--peer", "KEYID@ws://HOST:PORT",
+            "Another relay to stay connected to, which may download all objects stored here; repeat for more");
         var tracker = Trackers.Option();
-        var announce = new Option<string[]>("--announce")
-        {
-            Description = "Address that trackers give to others; repeat for more. Default: those of --listen",
-            HelpName = "ws://HOST:PORT",
-            DefaultValueFactory = _ => [],
-        };
+        var announce = Options.Repeated("--announce", "ws://HOST:PORT", "Address that trackers give to others; repeat for more. Default: those of --listen");
         var blind = new Option<bool>("--blind") { Description = "Store nothing; only relay encrypted connections to nodes behind routers ('hhs serve --via')" };
         var allow = new Option<string[]>("--allow")
         {
@@ -41,27 +28,12 @@ internal static class RelayCommand
             AllowMultipleArgumentsPerToken = true,
         };
         var serveAll = new Option<bool>("--serve-all") { Description = "With --allow: still let anybody download an object whose id they know" };
-        var objects = new Option<int?>("--objects-max")
-        {
-            Description = "Most objects stored in all",
-            HelpName = "N",
-            CustomParser = Numbers.Optional("--objects-max", "10000", 1, int.MaxValue),
-        };
-        var objectsPerKey = new Option<int?>("--objects-per-key-max")
-        {
-            Description = "Most objects stored for one key",
-            HelpName = "N",
-            CustomParser = Numbers.Optional("--objects-per-key-max", "1000", 1, int.MaxValue),
-        };
+        var objects = Options.Number("--objects-max", "N", "Most objects stored in all", "10000", 1, int.MaxValue);
+        var objectsPerKey = Options.Number("--objects-per-key-max", "N", "Most objects stored for one key", "1000", 1, int.MaxValue);
         var bytes = new Option<string?>("--bytes-max") { Description = "Most bytes stored in all, such as 10GiB", HelpName = "SIZE" };
         var bytesPerKey = new Option<string?>("--bytes-per-key-max") { Description = "Most bytes stored for one key", HelpName = "SIZE" };
         var objectBytes = new Option<string?>("--object-bytes-max") { Description = "Most bytes of one object", HelpName = "SIZE" };
-        var retain = new Option<int?>("--retain")
-        {
-            Description = "Days after which an unused object is deleted",
-            HelpName = "DAYS",
-            CustomParser = Numbers.Optional("--retain", "90", 1, 36_500),
-        };
+        var retain = Options.Number("--retain", "DAYS", "Days after which an unused object is deleted", "90", 1, 36_500);
         var health = HealthOption.Make();
         var command = new Command("relay", "Run a sync server that stores objects for peers, or a blind relay (--blind), until Ctrl-C")
         {

@@ -19,34 +19,17 @@ internal static class ServeCommand
 {
     public static Command Make(StoreCommands commands)
     {
-        var listen = new Option<string[]>("--listen")
-        {
-            Description = "Address to accept connections on, such as ws://127.0.0.1:4000; port 0 takes a free one",
-            HelpName = "ws://HOST:PORT",
-            DefaultValueFactory = _ => [],
-        };
-        var peer = new Option<string[]>("--peer")
-        {
-            Description = "A peer to stay connected to; repeat for more",
-            HelpName = "KEYID@ws://HOST:PORT",
-            DefaultValueFactory = _ => [],
-        };
-        var via = new Option<string[]>("--via")
-        {
-            Description = "Relay by which peers reach this node behind a router (NAT); repeat for more",
-            HelpName = "KEYID@wss://HOST", DefaultValueFactory = _ => [],
-        };
+        var listen = Options.Repeated("--listen", "ws://HOST:PORT", "Address to accept connections on, such as ws://127.0.0.1:4000; port 0 takes a free one");
+        var peer = Options.Repeated("--peer", "KEYID@ws://HOST:PORT", "A peer to stay connected to; repeat for more");
+        var via = Options.Repeated("--via", "KEYID@wss://HOST", "Relay by which peers reach this node behind a router (NAT); repeat for more");
         var lan = new Option<bool>("--lan")
         {
             Description = "Turn on local discovery: peers on this network find this node without an address. Default if you give no address",
         };
         var noLan = new Option<bool>("--no-lan") { Description = "Turn off local discovery" };
         var tracker = Trackers.Option();
-        var announce = new Option<string[]>("--announce")
-        {
-            Description = "Address that invitations, peer exchange and trackers give to others; repeat for more. Default: those of --listen",
-            HelpName = "ws://HOST:PORT", DefaultValueFactory = _ => [],
-        };
+        var announce = Options.Repeated("--announce", "ws://HOST:PORT",
+            "Address that invitations, peer exchange and trackers give to others; repeat for more. Default: those of --listen");
         var health = HealthOption.Make();
         var command = new Command("serve", "Sync all your objects with peers, until Ctrl-C") { listen, peer, via, lan, noLan, tracker, announce, health };
         var tls = new TlsOptions(command, listens: true);

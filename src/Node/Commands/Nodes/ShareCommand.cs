@@ -18,18 +18,9 @@ internal static class ShareCommand
     public static Command Make()
     {
         var target = ObjectCommand.Target();
-        var peer = new Option<string[]>("--peer")
-        {
-            Description = "Address of a peer that has the object; repeat for more. Default: where this node listens",
-            HelpName = "KEYID@ws://HOST:PORT",
-            DefaultValueFactory = _ => [],
-        };
-        var tracker = new Option<string[]>("--tracker")
-        {
-            Description = "A tracker that knows peers; repeat for more",
-            HelpName = "[KEYID@]ws://HOST:PORT",
-            DefaultValueFactory = _ => [],
-        };
+        var peer = Options.Repeated("--peer", "KEYID@ws://HOST:PORT",
+            "Address of a peer that has the object; repeat for more. Default: where this node listens");
+        var tracker = Options.Repeated("--tracker", "[KEYID@]ws://HOST:PORT", "A tracker that knows peers; repeat for more");
         var words = new Option<bool>("--words") { Description = "Also print it as words, to be read aloud and typed" };
         var noQr = new Option<bool>("--no-qr") { Description = "Leave out the QR code" };
         var command = new Command("share", "Print an invitation to an object, for 'hhs join'") { target, peer, tracker, words, noQr };

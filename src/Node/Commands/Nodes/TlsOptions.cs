@@ -7,24 +7,10 @@ namespace Hhs.Node.Commands.Nodes;
 /// <summary>Certificates of <c>wss://</c> as options of a command; what is not given is the configuration's.</summary>
 internal sealed class TlsOptions
 {
-    private readonly Option<string?> _certificate = new("--tls-cert")
-    {
-        Description = "Certificate for listening on wss:// (PEM, followed by its intermediate certificates)",
-        HelpName = "FILE",
-        CustomParser = Paths.Parse,
-    };
-    private readonly Option<string?> _key = new("--tls-key")
-    {
-        Description = "Its private key (PEM, not encrypted). Default: in the same file",
-        HelpName = "FILE",
-        CustomParser = Paths.Parse,
-    };
-    private readonly Option<string?> _ca = new("--tls-ca")
-    {
-        Description = "Certificate authorities to trust for wss://, besides the system's (PEM)",
-        HelpName = "FILE",
-        CustomParser = Paths.Parse,
-    };
+    private readonly Option<string?> _certificate = Options.Path("--tls-cert", "FILE",
+        "Certificate for listening on wss:// (PEM, followed by its intermediate certificates)");
+    private readonly Option<string?> _key = Options.Path("--tls-key", "FILE", "Its private key (PEM, not encrypted). Default: in the same file");
+    private readonly Option<string?> _ca = Options.Path("--tls-ca", "FILE", "Certificate authorities to trust for wss://, besides the system's (PEM)");
 
     public TlsOptions(Command command, bool listens, bool dials = true)
     {

@@ -19,12 +19,8 @@ internal static class TrackerCommand
 {
     public static Command Make()
     {
-        var listen = new Option<string[]>("--listen")
-        {
-            Description = "Address to accept connections on, such as ws://127.0.0.1:4433, wss:// or tcp://; port 0 takes a free one; repeat for more",
-            HelpName = "ws://HOST:PORT",
-            DefaultValueFactory = _ => [],
-        };
+        var listen = Options.Repeated("--listen", "ws://HOST:PORT",
+            "Address to accept connections on, such as ws://127.0.0.1:4433, wss:// or tcp://; port 0 takes a free one; repeat for more");
         var announcements = new Option<int?>("--max-announcements") { Description = "Most announcements in all", HelpName = "N" };
         var peers = new Option<int?>("--max-peers") { Description = "Most peers for one topic", HelpName = "N" };
         var connections = new Option<int?>("--max-connections") { Description = "Most connections at once", HelpName = "N" };

@@ -10,12 +10,8 @@ internal static class CreateCaps
 {
     public static Command Make()
     {
-        var caps = new Option<string[]>("--cap")
-        {
-            Description = "A permission, and the permissions whose holders may grant and revoke it (default: only the creator); repeat for more",
-            HelpName = "NAME[=MANAGER,...]",
-            DefaultValueFactory = _ => [],
-        };
+        var caps = Options.Repeated("--cap", "NAME[=MANAGER,...]",
+            "A permission, and the permissions whose holders may grant and revoke it (default: only the creator); repeat for more");
         var command = new Command("caps", "Create a permissions object, which decides who may write. You are its creator") { caps };
         var originals = new OriginalOptions(command, "There, a grant counts again once a deleted permission is created again");
         return CreateOptions.Of(command, parsed =>

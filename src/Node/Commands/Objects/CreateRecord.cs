@@ -18,12 +18,7 @@ internal static class CreateRecord
             HelpName = "FIELD=TYPE",
             DefaultValueFactory = _ => [],
         };
-        var required = new Option<string[]>("--required")
-        {
-            Description = "A field of the schema that is never removed; needs a --value",
-            HelpName = "FIELD",
-            DefaultValueFactory = _ => [],
-        };
+        var required = Options.Repeated("--required", "FIELD", "A field of the schema that is never removed; needs a --value");
         var open = new Option<bool>("--open") { Description = "Also allow fields that are not in the schema" };
         var command = new Command("record", "Create a record. Operations: set, remove, add, keep, update") { fields, required, open };
         initial.AddTo(command, type);

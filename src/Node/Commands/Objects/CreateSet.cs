@@ -9,12 +9,7 @@ internal static class CreateSet
 {
     public static Command Make()
     {
-        var elements = new Option<string[]>("--element")
-        {
-            Description = "An initial element of the set; repeat for more",
-            HelpName = "TEXT",
-            DefaultValueFactory = _ => [],
-        };
+        var elements = Options.Repeated("--element", "TEXT", "An initial element of the set; repeat for more");
         var barrierAdd = new Option<bool>("--barrier-add") { Description = "Add wins: 'hhs add --barrier' wins over concurrent removes" };
         var barrierDelete = new Option<bool>("--barrier-delete") { Description = "Remove wins: 'hhs remove --barrier' wins over concurrent adds" };
         var redundant = new Option<bool>("--accept-redundant-delete") { Description = "Allow removing an element that is not in the set" };

@@ -218,12 +218,8 @@ internal sealed class Elements
 
     public Argument<string[]> Texts { get; } = new("ELEMENT") { Description = "Elements, as text", Arity = ArgumentArity.ZeroOrMore };
 
-    public Option<string[]> Jsons { get; } = new("--json-element")
-    {
-        Description = "An element as JSON: a number, text, array, object, true or false; repeat for more",
-        HelpName = "JSON",
-        DefaultValueFactory = _ => [],
-    };
+    public Option<string[]> Jsons { get; } = Options.Repeated("--json-element", "JSON",
+        "An element as JSON: a number, text, array, object, true or false; repeat for more");
 
     public Option<bool> Stdin { get; } = new("--stdin")
     {

@@ -13,12 +13,7 @@ internal static class ShowCommand
     {
         var target = ObjectCommand.Target();
         var child = ObjectCommand.Child();
-        var at = new Option<string[]>("--at")
-        {
-            Description = "Show the version at this entry of 'hhs log'; repeat for a version with several latest entries",
-            HelpName = "ENTRY",
-            DefaultValueFactory = _ => [],
-        };
+        var at = Options.Repeated("--at", "ENTRY", "Show the version at this entry of 'hhs log'; repeat for a version with several latest entries");
         var command = new Command("show", "Show the contents of an object") { target, child, at };
         command.SetAction((parsed, _) => RunAsync(new(parsed), parsed.GetValue(target)!, parsed.GetValue(child), ObjectCommand.Version(parsed.GetValue(at)!)));
         return command;

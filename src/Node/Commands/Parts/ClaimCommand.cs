@@ -15,12 +15,8 @@ namespace Hhs.Node.Commands.Parts;
 /// <summary><c>hhs claim</c>: signs what an object comes to, or holds what somebody else has signed against the log that is here.</summary>
 internal static class ClaimCommand
 {
-    private static readonly Option<string?> Check = new("--check")
-    {
-        Description = "Check the signed snapshot in this file ('-': standard input) against the full copy here",
-        HelpName = "FILE",
-        CustomParser = Paths.Parse,
-    };
+    private static readonly Option<string?> Check = Options.Path("--check", "FILE",
+        "Check the signed snapshot in this file ('-': standard input) against the full copy here");
 
     private static readonly Option<string?> Content = new("--check-content") { Hidden = true };
 

@@ -14,21 +14,13 @@ namespace Hhs.Node.Commands.Parts;
 /// <param name="isAboutPart">Whether it makes no sense for a whole object.</param>
 internal sealed class WantedPart(PartTerms? asked, IReadOnlyList<KeyId> believed, bool isAboutPart)
 {
-    private static readonly Option<string[]> Part = new("--part")
-    {
-        Description = "Partial sync: keep only this part; repeat for more. "
-            + "Parts: 'last 100', 'first 100', 'items a..f', 'item KEY', 'fields a..f', 'field NAME', 'element VALUE', 'hashes 00..7f'. "
-            + "'all' is everything but the history",
-        HelpName = "PART",
-        DefaultValueFactory = _ => [],
-    };
+    private static readonly Option<string[]> Part = Options.Repeated("--part", "PART",
+        "Partial sync: keep only this part; repeat for more. "
+        + "Parts: 'last 100', 'first 100', 'items a..f', 'item KEY', 'fields a..f', 'field NAME', 'element VALUE', 'hashes 00..7f'. "
+        + "'all' is everything but the history");
 
-    private static readonly Option<string[]> Trust = new("--trust")
-    {
-        Description = "Trust snapshots signed by this key; repeat for more. The keys in --peer and in the invitation are trusted, too",
-        HelpName = "KEYID",
-        DefaultValueFactory = _ => [],
-    };
+    private static readonly Option<string[]> Trust = Options.Repeated("--trust", "KEYID",
+        "Trust snapshots signed by this key; repeat for more. The keys in --peer and in the invitation are trusted, too");
 
     private static readonly Option<bool> StateFirst = new("--state-first")
     {

@@ -9,29 +9,16 @@ namespace Hhs.Node.Commands.Spaces;
 /// <summary><c>hhs tx SPACE</c>.</summary>
 internal static class TransactCommand
 {
-    private static readonly Option<string?> File = new("--file")
-    {
-        Description = "JSON: {\"require\":[...], \"do\":[...], \"onConflict\":...}, with texts as for --require and --do, or with JSON payloads",
-        HelpName = "FILE",
-        CustomParser = Paths.Parse,
-    };
+    private static readonly Option<string?> File = Options.Path("--file", "FILE",
+        "JSON: {\"require\":[...], \"do\":[...], \"onConflict\":...}, with texts as for --require and --do, or with JSON payloads");
 
     private static readonly Option<string?> Content = new("--file-content") { Hidden = true };
 
     public static Command Make()
     {
-        var require = new Option<string[]>("--require")
-        {
-            Description = "A precondition: \"seats absent 12\", \"stock atLeast 1\". Put || between alternatives; repeat for more",
-            HelpName = "CONDITION",
-            DefaultValueFactory = _ => [],
-        };
-        var does = new Option<string[]>("--do")
-        {
-            Description = "An operation: \"seats set 12=ann\", \"stock add -1\". Repeat for more, in order",
-            HelpName = "OPERATION",
-            DefaultValueFactory = _ => [],
-        };
+        var require = Options.Repeated("--require", "CONDITION",
+            "A precondition: \"seats absent 12\", \"stock atLeast 1\". Put || between alternatives; repeat for more");
+        var does = Options.Repeated("--do", "OPERATION", "An operation: \"seats set 12=ann\", \"stock add -1\". Repeat for more, in order");
         var onConflict = new Option<string>("--on-conflict")
         {
             Description = "If a concurrent transaction wins: void rolls this one back, review also lists it in 'hhs review'",
