@@ -18,6 +18,13 @@ public readonly record struct Reject(RejectCode Code, string Detail)
         return text[..end] + "...";
     }
 
+    /// <summary>The end of a method that tries something and refuses: gives the reason, and answers false.</summary>
+    internal static bool Refuse(RejectCode code, string detail, out Reject why)
+    {
+        why = new(code, detail);
+        return false;
+    }
+
     private const int ExcerptUnitsMax = 64;
 
     /// <inheritdoc/>

@@ -54,8 +54,7 @@ public sealed class Header
             || map.Text("payloadHash") is not { } payload || !ContentHash.TryParse(payload, out var payloadHash)
             || !map.TryGet("prevEntryHashes", out var prev))
         {
-            why = new(RejectCode.Malformed, "a header has the two fields payloadHash and prevEntryHashes");
-            return false;
+            return Reject.Refuse(RejectCode.Malformed, "a header has the two fields payloadHash and prevEntryHashes", out why);
         }
         if (!Position.TryRead(prev, Limits.PrevEntryHashesReadMax, out var prevEntryHashes, out why)) return false;
         header = new(payloadHash, prevEntryHashes);

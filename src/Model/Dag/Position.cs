@@ -71,10 +71,7 @@ public sealed class Position : IReadOnlyList<ContentHash>, IEquatable<Position>
         {
             var (key, value) = map.Entries[i];
             if (value is not Literal.String { Value: "" } || !ContentHash.TryParse(key, out hashes[i]))
-            {
-                why = new(RejectCode.Malformed, "a set of hashes maps each hash to the empty string");
-                return false;
-            }
+                return Reject.Refuse(RejectCode.Malformed, "a set of hashes maps each hash to the empty string", out why);
         }
         position = new(hashes);   // map keys are distinct and in ordinal order already
         return true;

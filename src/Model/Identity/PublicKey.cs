@@ -52,15 +52,8 @@ public sealed class PublicKey : IEquatable<PublicKey>
         key = null;
         why = default;
         if (serialized.Length > Limits.PublicKeyBytesMax)
-        {
-            why = new(RejectCode.OverLimit, $"public key of {serialized.Length} bytes, at most {Limits.PublicKeyBytesMax} allowed");
-            return false;
-        }
-        if (serialized.Length < 4)
-        {
-            why = new(RejectCode.Malformed, "a serialized public key starts with the length of its suite name");
-            return false;
-        }
+            return Reject.Refuse(RejectCode.OverLimit, $"public key of {serialized.Length} bytes, at most {Limits.PublicKeyBytesMax} allowed", out why);
+        if (serialized.Length < 4) return Reject.Refuse(RejectCode.Malformed, "a serialized public key starts with the length of its suite name", out why);
         uint named = BinaryPrimitives.ReadUInt32BigEndian(serialized);
         var rest = serialized[4..];
         int length = (int)Math.Min(named, (uint)rest.Length);
@@ -74,8 +67,7 @@ public sealed class PublicKey : IEquatable<PublicKey>
     {
         if (ForgivingBase64.TryDecode(text, Limits.PublicKeyBytesMax, out var bytes)) return TryDecode(bytes, out key, out why);
         key = null;
-        why = new(RejectCode.Malformed, "public key is not Base64, or too long");
-        return false;
+        return Reject.Refuse(RejectCode.Malformed, "public key is not Base64, or too long", out why);
     }
 
     /// <summary>Whether the signature over the message is this key's.</summary>
@@ -87,19 +79,11 @@ public sealed class PublicKey : IEquatable<PublicKey>
     internal bool TryVerify(ReadOnlySpan<byte> message, ReadOnlySpan<byte> signature, bool refusesWeak, out Reject why)
     {
         why = default;
-        if (SignatureSuites.Find(Suite) is not { } suite)
-        {
-            why = new(RejectCode.Unsupported, "signature suite is not known here");
-            return false;
-        }
+        if (SignatureSuites.Find(Suite) is not { } suite) return Reject.Refuse(RejectCode.Unsupported, "signature suite is not known here", out why);
         if (refusesWeak && WeakSignature.Is(Key.Span, signature))
-        {
-            why = new(RejectCode.BadSignature, "signature with a key or point that the rules do not allow");
-            return false;
-        }
+            return Reject.Refuse(RejectCode.BadSignature, "signature with a key or point that the rules do not allow", out why);
         if (suite.Verify(Key.Span, message, signature)) return true;
-        why = new(RejectCode.BadSignature, $"signature does not verify under {KeyId.Short}");
-        return false;
+        return Reject.Refuse(RejectCode.BadSignature, $"signature does not verify under {KeyId.Short}", out why);
     }
 
     /// <inheritdoc/>

@@ -45,19 +45,10 @@ namespace Hhs.Model.Identity;
     {
         signature = null;
         why = default;
-        if (!TryReadAuthor(payload, out var author))
-        {
-            why = new(RejectCode.Malformed, "no author and signature in the payload");
-            return false;
-        }
-        if (author != key.KeyId)
-        {
-            why = new(RejectCode.BadSignature, $"the author is {author.Short}, not {key.KeyId.Short}");
-            return false;
-        }
+        if (!TryReadAuthor(payload, out var author)) return Reject.Refuse(RejectCode.Malformed, "no author and signature in the payload", out why);
+        if (author != key.KeyId) return Reject.Refuse(RejectCode.BadSignature, $"the author is {author.Short}, not {key.KeyId.Short}", out why);
         if (ForgivingBase64.TryDecode(payload.Text(Signature), Limits.SignatureBytesMax, out signature)) return true;
-        why = new(RejectCode.Malformed, $"signature is not Base64, or too long: at most {Limits.SignatureBytesMax} bytes");
-        return false;
+        return Reject.Refuse(RejectCode.Malformed, $"signature is not Base64, or too long: at most {Limits.SignatureBytesMax} bytes", out why);
     }
 
     /// <summary>The bytes that are signed: the canonical payload without <c>signature</c>.</summary>

@@ -54,24 +54,12 @@ namespace Hhs.Model.Json;
     {
         literal = Literal.Boolean.False;
         why = default;
-        if (utf8.Length > bytesMax)
-        {
-            why = new(RejectCode.OverLimit, $"JSON text of {utf8.Length} bytes, at most {bytesMax} allowed");
-            return false;
-        }
-        if (!Utf8.IsValid(utf8))
-        {
-            why = new(RejectCode.Malformed, "ill-formed UTF-8 in JSON text");
-            return false;
-        }
+        if (utf8.Length > bytesMax) return Reject.Refuse(RejectCode.OverLimit, $"JSON text of {utf8.Length} bytes, at most {bytesMax} allowed", out why);
+        if (!Utf8.IsValid(utf8)) return Reject.Refuse(RejectCode.Malformed, "ill-formed UTF-8 in JSON text", out why);
         var reader = new LiteralReader(utf8, source);
         if (reader.Value(0) is not { } value) { why = reader._why; return false; }
         reader.SkipSpace();
-        if (reader._at != utf8.Length)
-        {
-            why = new(RejectCode.Malformed, $"bytes after the JSON value, from offset {reader._at}");
-            return false;
-        }
+        if (reader._at != utf8.Length) return Reject.Refuse(RejectCode.Malformed, $"bytes after the JSON value, from offset {reader._at}", out why);
         literal = value;
         return true;
     }

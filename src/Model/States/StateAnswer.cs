@@ -104,9 +104,5 @@ internal static class StateAnswer
         _ => throw new UnreachableException(range.ToString()),
     };
 
-    private static bool Fail(string detail, out Reject why)
-    {
-        why = new(RejectCode.Malformed, detail);
-        return false;
-    }
+    private static bool Fail(string detail, out Reject why) => Reject.Refuse(RejectCode.Malformed, detail, out why);
 }

@@ -49,11 +49,7 @@ internal static class OriginalSignature
         why = default;
         if (scope.Proven.Holds(payload, key, BindingOf(rules, scope, prevEntryHashes))) return true;
         if (!SignedPayload.TryReadSignature(payload, key, out byte[]? signature, out why)) return false;
-        if (rules.BindsSignatures && prevEntryHashes.Count == 0)
-        {
-            why = new(RejectCode.BadSignature, "a signed entry has predecessors");
-            return false;
-        }
+        if (rules.BindsSignatures && prevEntryHashes.Count == 0) return Reject.Refuse(RejectCode.BadSignature, "a signed entry has predecessors", out why);
         return key.TryVerify(MessageOf(payload, rules, scope, prevEntryHashes), signature, rules.RefusesWeakSignatures, out why);
     }
 

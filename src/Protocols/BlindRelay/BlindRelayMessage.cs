@@ -29,27 +29,14 @@ internal abstract record BlindRelayMessage
     public static bool TryRead(ReadOnlySpan<byte> bytes, out BlindRelayMessage? message, out Reject why)
     {
         (message, why) = (null, default);
-        if (bytes.Length is 0 or > BytesMax)
-        {
-            why = new(RejectCode.Malformed, $"a message of {bytes.Length} bytes to or from a door");
-            return false;
-        }
+        if (bytes.Length is 0 or > BytesMax) return Reject.Refuse(RejectCode.Malformed, $"a message of {bytes.Length} bytes to or from a door", out why);
         var rest = bytes[1..];
         if ((bytes[0] == StandKind && rest.Length != RelayedAddress.SecretBytes) || (bytes[0] == CallKind && !IsTicket(rest)))
-        {
-            why = new(RejectCode.Malformed, "a secret or a ticket of another length");
-            return false;
-        }
+            return Reject.Refuse(RejectCode.Malformed, "a secret or a ticket of another length", out why);
         if (bytes[0] == RefusedKind && !Utf8.IsValid(rest))
-        {
-            why = new(RejectCode.Malformed, "the relay's reason for its refusal is not UTF-8");
-            return false;
-        }
+            return Reject.Refuse(RejectCode.Malformed, "the relay's reason for its refusal is not UTF-8", out why);
         if (bytes[0] == StandingKind && rest.Length > 0)   // frames between peers begin so
-        {
-            why = new(RejectCode.Declined, "this node relays no connections: only 'hhs relay' and 'hhs relay --blind' do");
-            return false;
-        }
+            return Reject.Refuse(RejectCode.Declined, "this node relays no connections: only 'hhs relay' and 'hhs relay --blind' do", out why);
         message = bytes[0] switch
         {
             CallKind => new Call(Encoding.ASCII.GetString(rest)),

@@ -93,8 +93,7 @@ namespace Hhs.Protocols.Channel;
     private bool Broken(out Reject why)
     {
         _broken = true;
-        why = new(RejectCode.BadCiphertext, $"frame {_received} of the channel does not open");
-        return false;
+        return Reject.Refuse(RejectCode.BadCiphertext, $"frame {_received} of the channel does not open", out why);
     }
 
     private static void WriteNonce(Span<byte> nonce, ulong count)

@@ -33,17 +33,9 @@ internal static class FieldArray
     {
         fields = [];
         exact = false;
-        if (bytes.Length > HandshakeLimits.MessageBytesMax)
-        {
-            why = new(RejectCode.OverLimit, $"handshake message of {bytes.Length} bytes");
-            return false;
-        }
+        if (bytes.Length > HandshakeLimits.MessageBytesMax) return Reject.Refuse(RejectCode.OverLimit, $"handshake message of {bytes.Length} bytes", out why);
         if (!TryReadLength(bytes, 0, out uint count)) return Short(out why);
-        if (count > HandshakeLimits.FieldsMax)
-        {
-            why = new(RejectCode.OverLimit, $"handshake message of {count} fields");
-            return false;
-        }
+        if (count > HandshakeLimits.FieldsMax) return Reject.Refuse(RejectCode.OverLimit, $"handshake message of {count} fields", out why);
         if (count < wanted) return Short(out why);
 
         var read = new ReadOnlyMemory<byte>[count];
@@ -72,9 +64,5 @@ internal static class FieldArray
         return true;
     }
 
-    private static bool Short(out Reject why)
-    {
-        why = new(RejectCode.Malformed, "handshake message ends before its last field");
-        return false;
-    }
+    private static bool Short(out Reject why) => Reject.Refuse(RejectCode.Malformed, "handshake message ends before its last field", out why);
 }

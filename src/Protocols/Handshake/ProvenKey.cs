@@ -20,7 +20,6 @@ internal static class ProvenKey
         bool strict, bool exact, out Reject why)
     {
         if (!strict || (exact && key.Serialized.Span.SequenceEqual(serialized))) return key.TryVerify(transcript, signature, refusesWeak: true, out why);
-        why = new(RejectCode.Malformed, "handshake message with more or other bytes than it needs");
-        return false;
+        return Reject.Refuse(RejectCode.Malformed, "handshake message with more or other bytes than it needs", out why);
     }
 }

@@ -41,23 +41,23 @@ namespace Hhs.Protocols.Invitation;
     {
         bytes = [];
         why = default;
-        if (text.Length > TextCharsMax) return Refuse(RejectCode.OverLimit, $"an invitation has at most {WordsMax} words", out why);
+        if (text.Length > TextCharsMax) return Reject.Refuse(RejectCode.OverLimit, $"an invitation has at most {WordsMax} words", out why);
         string[] words = Split(text);
-        if (words.Length > WordsMax) return Refuse(RejectCode.OverLimit, $"an invitation has at most {WordsMax} words", out why);
+        if (words.Length > WordsMax) return Reject.Refuse(RejectCode.OverLimit, $"an invitation has at most {WordsMax} words", out why);
         int[] numbers = new int[words.Length];
         for (int i = 0; i < words.Length; i++)
         {
             if (TryNumber(words[i], out numbers[i])) continue;
             string shown = words[i][..Math.Min(words[i].Length, 12)];
-            return Refuse(RejectCode.Malformed, $"word {i + 1} is mistyped: '{shown}' is no word of an invitation", out why);
+            return Reject.Refuse(RejectCode.Malformed, $"word {i + 1} is mistyped: '{shown}' is no word of an invitation", out why);
         }
         if (words.Length < wordsMin)
         {
             string detail = $"{words.Length} words are only the beginning of an invitation: enough to compare it with another, not to join. "
                 + "All of the words are needed, or the link";
-            return Refuse(RejectCode.Malformed, detail, out why);
+            return Reject.Refuse(RejectCode.Malformed, detail, out why);
         }
-        if (words.Length % 2 != 0) return Refuse(RejectCode.Malformed, "the invitation is incomplete: a word is missing, or one too many", out why);
+        if (words.Length % 2 != 0) return Reject.Refuse(RejectCode.Malformed, "the invitation is incomplete: a word is missing, or one too many", out why);
         bytes = new byte[words.Length / 2 * 3];
         for (int i = 0, at = 0; i < numbers.Length; i += 2)
         {
@@ -66,12 +66,6 @@ namespace Hhs.Protocols.Invitation;
             bytes[at++] = (byte)numbers[i + 1];
         }
         return true;
-    }
-
-    private static bool Refuse(RejectCode code, string detail, out Reject why)
-    {
-        why = new(code, detail);
-        return false;
     }
 
     private static string[] Split(string text) => text.Split(Separators, StringSplitOptions.RemoveEmptyEntries);

@@ -44,11 +44,7 @@ internal sealed class Introduction
         var key = new KeyId(ContentHash.FromDigest(bytes[..ContentHash.SizeBytes]));
         int count = bytes[ContentHash.SizeBytes];
         bytes = bytes[(ContentHash.SizeBytes + 1)..];
-        if (count > AddressesMax)
-        {
-            why = new(RejectCode.OverLimit, $"an introduction with {count} addresses");
-            return false;
-        }
+        if (count > AddressesMax) return Reject.Refuse(RejectCode.OverLimit, $"an introduction with {count} addresses", out why);
         string[] addresses = new string[count];
         for (int i = 0; i < count; i++)
         {
@@ -56,8 +52,7 @@ internal sealed class Introduction
             addresses[i] = Encoding.Latin1.GetString(bytes.Slice(1, bytes[0]));
             bytes = bytes[(1 + bytes[0])..];
             if (IsValid(addresses[i])) continue;
-            why = new(RejectCode.Malformed, "an introduction with an address that is none");
-            return false;
+            return Reject.Refuse(RejectCode.Malformed, "an introduction with an address that is none", out why);
         }
         if (bytes.IsEmpty || bytes.Length <= bytes[0] * ContentHash.SizeBytes) return false;
         var objects = new ContentHash[bytes[0]];

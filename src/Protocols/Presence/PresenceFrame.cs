@@ -16,16 +16,16 @@ internal sealed record PresenceFrame(ContentHash Object, IReadOnlyList<PresenceS
     public static bool TryRead(ReadOnlyMemory<byte> bytes, [NotNullWhen(true)] out PresenceFrame? frame, out Reject why)
     {
         frame = null;
-        if (bytes.Length > PresenceLimits.FrameBytesMax) return Refuse(RejectCode.OverLimit, "a presence frame is too long", out why);
-        if (bytes.Length <= HeadBytes) return Refuse(RejectCode.Malformed, "a presence frame has no state", out why);
+        if (bytes.Length > PresenceLimits.FrameBytesMax) return Reject.Refuse(RejectCode.OverLimit, "a presence frame is too long", out why);
+        if (bytes.Length <= HeadBytes) return Reject.Refuse(RejectCode.Malformed, "a presence frame has no state", out why);
         var states = new List<PresenceState>();
         for (var rest = bytes[HeadBytes..]; !rest.IsEmpty; rest = rest[states[^1].Length..])
         {
             var head = rest.Span;
-            if (head.Length < PresenceState.HeadBytes) return Refuse(RejectCode.Malformed, "a state of presence is truncated", out why);
+            if (head.Length < PresenceState.HeadBytes) return Reject.Refuse(RejectCode.Malformed, "a state of presence is truncated", out why);
             int length = BinaryPrimitives.ReadUInt16BigEndian(head[LengthAt..]);
-            if (length > PresenceLimits.ValueBytesMax) return Refuse(RejectCode.OverLimit, "a value of presence is too long", out why);
-            if (head.Length < PresenceState.HeadBytes + length) return Refuse(RejectCode.Malformed, "a value of presence is truncated", out why);
+            if (length > PresenceLimits.ValueBytesMax) return Reject.Refuse(RejectCode.OverLimit, "a value of presence is too long", out why);
+            if (head.Length < PresenceState.HeadBytes + length) return Reject.Refuse(RejectCode.Malformed, "a value of presence is truncated", out why);
             long when = (long)(BinaryPrimitives.ReadUInt64BigEndian(head[PresenceSession.Length..]) >> 16);
             states.Add(new(PresenceSession.Read(head), when, head[AgeAt], rest.Slice(PresenceState.HeadBytes, length)));
         }
@@ -62,12 +62,6 @@ internal sealed record PresenceFrame(ContentHash Object, IReadOnlyList<PresenceS
         session.Write(to);
         BinaryPrimitives.WriteUInt16BigEndian(to[PresenceSession.Length..], (ushort)(when >> 32));
         BinaryPrimitives.WriteUInt32BigEndian(to[(PresenceSession.Length + 2)..], (uint)when);
-    }
-
-    private static bool Refuse(RejectCode code, string detail, out Reject why)
-    {
-        why = new(code, detail);
-        return false;
     }
 
     public const int HeadBytes = ContentHash.SizeBytes;

@@ -20,8 +20,7 @@ internal static class TrackerResponseReader
             case "leave_ack": response = new TrackerResponse.LeaveAck(); break;
             case "query_response": response = Peers(map); break;
             default:
-                why = new(RejectCode.Unsupported, "tracker response: a type that is not known");
-                return false;
+                return Reject.Refuse(RejectCode.Unsupported, "tracker response: a type that is not known", out why);
         }
         return response is not null || Fail("a field is missing, or of the wrong kind", out why);
     }
@@ -72,9 +71,5 @@ internal static class TrackerResponseReader
     // It ends up in a log, where it must not pass for another line.
     private static string Cut(string text) => string.Concat(text.Take(TrackerLimits.ErrorCharsMax).Select(c => char.IsControl(c) ? '?' : c));
 
-    private static bool Fail(string detail, out Reject why)
-    {
-        why = new(RejectCode.Malformed, $"tracker response: {detail}");
-        return false;
-    }
+    private static bool Fail(string detail, out Reject why) => Reject.Refuse(RejectCode.Malformed, $"tracker response: {detail}", out why);
 }

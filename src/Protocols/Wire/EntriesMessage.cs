@@ -45,10 +45,7 @@ internal sealed class EntriesMessage
         message = null;
         why = Broken;
         if (bytes.Length > WireLimits.MessageBytesMax)
-        {
-            why = new(RejectCode.OverLimit, $"a sync message of {bytes.Length} bytes, at most {WireLimits.MessageBytesMax} allowed");
-            return false;
-        }
+            return Reject.Refuse(RejectCode.OverLimit, $"a sync message of {bytes.Length} bytes, at most {WireLimits.MessageBytesMax} allowed", out why);
         if (!IsOne(bytes.Span)) return false;
         var rest = bytes.Span[1..];
         if (bytes.Span[0] == News) message = new(News, null, 0, bytes[1..]);
@@ -121,11 +118,7 @@ internal sealed class EntriesMessage
         for (int i = outside - 1; i >= 0; i--) hashes.Add(ContentHash.FromDigest(rest.Slice(i * ContentHash.SizeBytes, ContentHash.SizeBytes)));
         rest = rest[(outside * ContentHash.SizeBytes)..];
         if (!Varint.TryTake(ref rest, out int count)) return false;
-        if (count > CountMax)
-        {
-            why = new(RejectCode.OverLimit, $"{count} entries in a message, at most {CountMax} allowed");
-            return false;
-        }
+        if (count > CountMax) return Reject.Refuse(RejectCode.OverLimit, $"{count} entries in a message, at most {CountMax} allowed", out why);
         if (!TryLinks(ref rest, outside, count, out links)) return false;
         hashes.EnsureCapacity(outside + count);
         names = new(hashes, outside);

@@ -113,10 +113,7 @@ internal static class PartCodec
         var span = rest.Span;
         if (!Varint.TryTake(ref span, out int length)) return false;
         if (length > PartMessage.ProofBytesMax)
-        {
-            why = new(RejectCode.OverLimit, $"proofs of {length} bytes, at most {PartMessage.ProofBytesMax} allowed");
-            return false;
-        }
+            return Reject.Refuse(RejectCode.OverLimit, $"proofs of {length} bytes, at most {PartMessage.ProofBytesMax} allowed", out why);
         if (!Deflate.TryExpand(rest[^span.Length..], length, out byte[] proofs)) return false;
         (message, why) = (new PartMessage.Answer(number, proofs), default);
         return true;

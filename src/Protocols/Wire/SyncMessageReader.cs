@@ -20,10 +20,7 @@ internal ref struct SyncMessageReader
     {
         message = null;
         if (utf8.Length > WireLimits.MessageBytesMax)
-        {
-            why = new(RejectCode.OverLimit, $"a sync message of {utf8.Length} bytes, at most {WireLimits.MessageBytesMax} allowed");
-            return false;
-        }
+            return Reject.Refuse(RejectCode.OverLimit, $"a sync message of {utf8.Length} bytes, at most {WireLimits.MessageBytesMax} allowed", out why);
         var reader = new SyncMessageReader();
         if (reader.Cut(utf8)) message = reader.Message();
         why = reader._why;

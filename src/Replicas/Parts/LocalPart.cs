@@ -195,8 +195,7 @@ internal sealed class LocalPart(
         }
         catch (InvalidDataException wrong)
         {
-            why = new(RejectCode.InvalidOperation, wrong.Message);
-            return false;
+            return Reject.Refuse(RejectCode.InvalidOperation, wrong.Message, out why);
         }
     }
 

@@ -38,21 +38,21 @@ internal static class PersonWords
     public static bool TryRead(string text, [NotNullWhen(true)] out SecretKey? person, out Reject why)
     {
         person = null;
-        if (text.Length > TextCharsMax) return Refuse(RejectCode.OverLimit, $"this text is too long: a recovery phrase has {Count} words", out why);
+        if (text.Length > TextCharsMax) return Reject.Refuse(RejectCode.OverLimit, $"this text is too long: a recovery phrase has {Count} words", out why);
         string[] words = Split(text);
         if (Array.FindIndex(words, word => !InvitationWords.IsWord(word)) is >= 0 and var wrong)
         {
             string word = words[wrong][..Math.Min(words[wrong].Length, ShownCharsMax)];
-            return Refuse(RejectCode.Malformed, $"word {wrong + 1} is mistyped: '{word}' is no word of a recovery phrase", out why);
+            return Reject.Refuse(RejectCode.Malformed, $"word {wrong + 1} is mistyped: '{word}' is no word of a recovery phrase", out why);
         }
         if (words.Length != Count)
         {
             string these = words.Length == 1 ? "this is 1 word" : $"these are {words.Length} words";
-            return Refuse(RejectCode.Malformed, $"{these}, and a recovery phrase has {Count}", out why);
+            return Reject.Refuse(RejectCode.Malformed, $"{these}, and a recovery phrase has {Count}", out why);
         }
         why = default;
         person = Columns.Select(columns => SecretOf(Down(words, columns))).FirstOrDefault(secret => secret is not null);
-        return person is not null || Refuse(RejectCode.HashMismatch, "a word is mistyped, or in another place: the checksum does not fit", out why);
+        return person is not null || Reject.Refuse(RejectCode.HashMismatch, "a word is mistyped, or in another place: the checksum does not fit", out why);
     }
 
     /// <summary>The words of a text, without numbers and punctuation. If each word has a number from 1 on, they come in that order.</summary>
@@ -79,12 +79,6 @@ internal static class PersonWords
         if (!InvitationWords.TryRead(string.Join(' ', words), wordsMin: 0, out byte[] bytes, out _)) return null;
         var seed = bytes.AsSpan(0, SecretKey.SeedBytes);
         return bytes.AsSpan(SecretKey.SeedBytes).SequenceEqual(Checksum(seed)) ? SecretKey.FromSeed(seed) : null;
-    }
-
-    private static bool Refuse(RejectCode code, string detail, out Reject why)
-    {
-        why = new(code, detail);
-        return false;
     }
 
     private static byte[] Checksum(ReadOnlySpan<byte> seed) => ContentHash.Of([.. "hhs person:"u8, .. seed]).ToBytes()[..ChecksumBytes];

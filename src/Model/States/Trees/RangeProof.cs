@@ -177,11 +177,7 @@ internal sealed class RangeProof
         return true;
     }
 
-    private static bool Over(string what, int most, out Reject why)
-    {
-        why = new(RejectCode.OverLimit, $"a proof with more than {most} {what}");
-        return false;
-    }
+    private static bool Over(string what, int most, out Reject why) => Reject.Refuse(RejectCode.OverLimit, $"a proof with more than {most} {what}", out why);
 
     private static readonly Reject Broken = new(RejectCode.Malformed, "a proof that is not well formed");
     private static readonly Reject Wrong = new(RejectCode.HashMismatch, "the proof does not lead to the root");
