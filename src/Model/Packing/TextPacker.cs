@@ -93,8 +93,7 @@ internal sealed class TextPacker(int names = 0)
             else
             {
                 _text.Add((byte)TextMark.Hash);
-                hash.CopyTo(_raw.Room(ContentHash.SizeBytes));
-                _raw.Advance(ContentHash.SizeBytes);
+                _raw.AddHash(hash);
             }
             Know(hash);   // again, so that an author who is named in each text is always equally far back
             return true;

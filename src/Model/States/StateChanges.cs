@@ -35,8 +35,7 @@ internal static class StateChanges
         var proof = new JsonBuffer();
         StateAnswer.WriteName(state, collection, proof);
         RangeProof.WriteLevels(tree, first, last, proof);
-        Varint.Write(proof.Length, to);
-        to.Add(proof.Written);
+        to.AddCounted(proof.Written);
         WriteEdge(tree.Leaves[first].Items.TakeWhile(item => IsBefore(range, item.Key)), to);
         WriteEdge(tree.Leaves[last].Items.SkipWhile(item => IsBefore(range, item.Key) || IsIn(range, item.Key)), to);
         Varint.Write(keys.Count, to);

@@ -38,7 +38,7 @@ internal abstract record StoredChange
                 Varint.Write(batches.Count, to);
                 foreach (var batch in batches)
                 {
-                    Put(batch.ObjectId, to);
+                    to.AddHash(batch.ObjectId);
                     Varint.Write(batch.Entries.Count, to);
                     foreach (var entry in batch.Entries) Put(entry, to);
                 }
@@ -46,12 +46,12 @@ internal abstract record StoredChange
                 break;
             case Setting(var name, var value):
                 to.Add(value is null ? RemovedKind : SettingKind);
-                Put(Encoding.UTF8.GetBytes(name), to);
-                if (value is { } bytes) Put(bytes.Span, to);
+                to.AddCounted(Encoding.UTF8.GetBytes(name));
+                if (value is { } bytes) to.AddCounted(bytes.Span);
                 break;
             case Dropped(var id):
                 to.Add(DroppedKind);
-                Put(id, to);
+                to.AddHash(id);
                 break;
         }
         byte[] record = to.Written.ToArray();
@@ -87,18 +87,18 @@ internal abstract record StoredChange
 
     private static void Put(JournalEntry entry, JsonBuffer to)
     {
-        Put(entry.Entry, to);
-        Put(entry.Header.PayloadHash, to);
+        to.AddHash(entry.Entry);
+        to.AddHash(entry.Header.PayloadHash);
         Varint.Write(entry.Header.PrevEntryHashes.Count, to);
-        foreach (var prev in entry.Header.PrevEntryHashes) Put(prev, to);
-        Put(entry.Tags.Span, to);
-        Put(entry.Payload.Span, to);
+        foreach (var prev in entry.Header.PrevEntryHashes) to.AddHash(prev);
+        to.AddCounted(entry.Tags.Span);
+        to.AddCounted(entry.Payload.Span);
     }
 
     // The id; 1 and the create entry, or 0; the number of the first piece; how many, and the slot and length of each; the name of the last entry.
     private static void Put(PieceRun run, JsonBuffer to)
     {
-        Put(run.Id, to);
+        to.AddHash(run.Id);
         to.Add((byte)(run.Create is null ? 0 : 1));
         if (run.Create is { } create) Put(create, to);
         Varint.Write(run.First, to);
@@ -108,20 +108,7 @@ internal abstract record StoredChange
             Varint.Write(number, to);
             Varint.Write(length, to);
         }
-        Put(run.Last, to);
-    }
-
-    private static void Put(ContentHash hash, JsonBuffer to)
-    {
-        Span<byte> bytes = stackalloc byte[ContentHash.SizeBytes];
-        hash.CopyTo(bytes);
-        to.Add(bytes);
-    }
-
-    private static void Put(ReadOnlySpan<byte> bytes, JsonBuffer to)
-    {
-        Varint.Write(bytes.Length, to);
-        to.Add(bytes);
+        to.AddHash(run.Last);
     }
 
     private const byte EntriesKind = 1, SettingKind = 2, RemovedKind = 3, DroppedKind = 4;

@@ -40,7 +40,7 @@ internal static class EntriesWriter
         Open(EntriesMessage.Headers, requestId, sequence, to);
         Header[] ascending = [.. headers.Select(h => h.Header).Reverse()];
         Shape([.. ascending.Select(header => new EntryText(header, default))], null, to);
-        foreach (var header in ascending) Name(header.PayloadHash, to);
+        foreach (var header in ascending) to.AddHash(header.PayloadHash);
     }
 
     private static void Open(byte kind, string requestId, int number, JsonBuffer to)
@@ -61,7 +61,7 @@ internal static class EntriesWriter
         if (frontier is not null) Number(frontier);
 
         Varint.Write(outside.Count, to);
-        foreach (var name in outside) Name(name, to);
+        foreach (var name in outside) to.AddHash(name);
         Varint.Write(entries.Count, to);
         for (int at = 0; at < entries.Count; at++)
         {
@@ -101,11 +101,5 @@ internal static class EntriesWriter
             texts.Know(entry.Name);
         }
         to.Add(texts.ToArray());
-    }
-
-    private static void Name(ContentHash name, JsonBuffer to)
-    {
-        name.CopyTo(to.Room(ContentHash.SizeBytes));
-        to.Advance(ContentHash.SizeBytes);
     }
 }

@@ -32,14 +32,14 @@ internal static class PartCodec
                 break;
             case PartMessage.Ask(var number, var state, var collection, var range):
                 Open(Ask, number, to);
-                Name(state, to);
-                Bytes(Encoding.UTF8.GetBytes(collection), to);
+                to.AddHash(state);
+                to.AddCounted(Encoding.UTF8.GetBytes(collection));
                 range.WriteTo(to);
                 break;
             case PartMessage.AskChanges(var number, var state, var collection, var range, var since):
                 Open(AskChanges, number, to);
-                Name(state, to);
-                Bytes(Encoding.UTF8.GetBytes(collection), to);
+                to.AddHash(state);
+                to.AddCounted(Encoding.UTF8.GetBytes(collection));
                 range.WriteTo(to);
                 Names(since, to);
                 break;
@@ -54,7 +54,7 @@ internal static class PartCodec
                 break;
             case PartMessage.Covers(var number, var state, var entries):
                 Open(Covers, number, to);
-                Name(state, to);
+                to.AddHash(state);
                 Names(entries, to);
                 break;
             case PartMessage.Decline(var number, var why):
@@ -165,22 +165,10 @@ internal static class PartCodec
         Varint.Write(number, to);
     }
 
-    private static void Bytes(ReadOnlySpan<byte> bytes, JsonBuffer to)
-    {
-        Varint.Write(bytes.Length, to);
-        to.Add(bytes);
-    }
-
-    private static void Name(ContentHash name, JsonBuffer to)
-    {
-        name.CopyTo(to.Room(ContentHash.SizeBytes));
-        to.Advance(ContentHash.SizeBytes);
-    }
-
     private static void Names(IReadOnlyList<ContentHash> names, JsonBuffer to)
     {
         Varint.Write(names.Count, to);
-        foreach (var name in names) Name(name, to);
+        foreach (var name in names) to.AddHash(name);
     }
 
     private static bool TryBytes(ref ReadOnlySpan<byte> rest, int lengthMax, out byte[] bytes)

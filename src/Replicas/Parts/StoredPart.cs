@@ -146,24 +146,24 @@ internal sealed class StoredPart(IJournal journal, ContentHash id)
     private static byte[] Pack(PartBase part)
     {
         var bytes = new JsonBuffer();
-        Write(JsonText.Write(part.Create.Payload), bytes);
-        Write(JsonText.Write(part.Claim.ToLiteral()), bytes);
-        Write(System.Text.Encoding.ASCII.GetBytes(part.At.ToUnixTimeSeconds().ToString(CultureInfo.InvariantCulture)), bytes);
-        Write(System.Text.Encoding.UTF8.GetBytes(part.Holds), bytes);
+        bytes.AddCounted(JsonText.Write(part.Create.Payload));
+        bytes.AddCounted(JsonText.Write(part.Claim.ToLiteral()));
+        bytes.AddCounted(System.Text.Encoding.ASCII.GetBytes(part.At.ToUnixTimeSeconds().ToString(CultureInfo.InvariantCulture)));
+        bytes.AddCounted(System.Text.Encoding.UTF8.GetBytes(part.Holds));
         Varint.Write(part.Ranges.Count, bytes);
         foreach (var range in part.Ranges)
         {
-            Write(System.Text.Encoding.UTF8.GetBytes(range.Collection), bytes);
+            bytes.AddCounted(System.Text.Encoding.UTF8.GetBytes(range.Collection));
             range.Range.WriteTo(bytes);
             foreach (int number in (ReadOnlySpan<int>)[range.Before, range.Size, range.Items.Count]) Varint.Write(number, bytes);
             foreach (var item in range.Items)
             {
-                Write(item.Key.Span, bytes);
+                bytes.AddCounted(item.Key.Span);
                 Varint.Write(item.Size, bytes);
-                Write(item.Value.Span, bytes);
+                bytes.AddCounted(item.Value.Span);
             }
         }
-        Write(System.Text.Encoding.UTF8.GetBytes(part.Rules ?? ""), bytes);
+        bytes.AddCounted(System.Text.Encoding.UTF8.GetBytes(part.Rules ?? ""));
         var packed = new JsonBuffer();
         Varint.Write(bytes.Length, packed);
         packed.Add(Deflate.Compress(bytes.Written));
@@ -176,46 +176,33 @@ internal sealed class StoredPart(IJournal journal, ContentHash id)
         var head = packed.Span;
         if (!Varint.TryTake(ref head, out int length) || !Deflate.TryExpand(packed[^head.Length..], length, out byte[] bytes)) return false;
         ReadOnlyMemory<byte> rest = bytes;
-        if (!TryTake(ref rest, out var create) || !LiteralReader.TryRead(create.Span, out var payload, out _)) return false;
-        if (!TryTake(ref rest, out var text) || !LiteralReader.TryRead(text.Span, out var claimed, out _)) return false;
+        if (!BinaryFields.TryTake(ref rest, out var create) || !LiteralReader.TryRead(create.Span, out var payload, out _)) return false;
+        if (!BinaryFields.TryTake(ref rest, out var text) || !LiteralReader.TryRead(text.Span, out var claimed, out _)) return false;
         if (!StateClaim.TryRead(claimed, out var claim, out _)) return false;
-        if (!TryTake(ref rest, out var at) || !long.TryParse(at.Span, CultureInfo.InvariantCulture, out long seconds)) return false;
+        if (!BinaryFields.TryTake(ref rest, out var at) || !long.TryParse(at.Span, CultureInfo.InvariantCulture, out long seconds)) return false;
         if (seconds is < 0 or > SecondsMax) return false;
-        if (!TryTake(ref rest, out var holds) || !RangeProof.TryTakeCount(ref rest, out int count)) return false;
+        if (!BinaryFields.TryTake(ref rest, out var holds) || !RangeProof.TryTakeCount(ref rest, out int count)) return false;
         var ranges = new List<HeldRange>();
         for (; count > 0 && !isHeadOnly; count--)
         {
-            if (!TryTake(ref rest, out var name) || !StateRange.TryTake(ref rest, out var wanted)) return false;
+            if (!BinaryFields.TryTake(ref rest, out var name) || !StateRange.TryTake(ref rest, out var wanted)) return false;
             if (!RangeProof.TryTakeCount(ref rest, out int before)) return false;
             if (!RangeProof.TryTakeCount(ref rest, out int size)) return false;
             if (!RangeProof.TryTakeCount(ref rest, out int items)) return false;
             var held = new List<StateItem>();
             for (; items > 0; items--)
             {
-                if (!TryTake(ref rest, out var key) || !RangeProof.TryTakeCount(ref rest, out int elements) || !TryTake(ref rest, out var value)) return false;
+                if (!BinaryFields.TryTake(ref rest, out var key) || !RangeProof.TryTakeCount(ref rest, out int elements)) return false;
+                if (!BinaryFields.TryTake(ref rest, out var value)) return false;
                 held.Add(new(key, value, elements));
             }
             ranges.Add(new(System.Text.Encoding.UTF8.GetString(name.Span), wanted, held, before, size));
         }
         if (Entry.First(payload, id) is not { } first) return false;
         // Releases that knew one rule set alone have not said which; of types of ours it says nothing.
-        string? rules = TryTake(ref rest, out var known) ? System.Text.Encoding.UTF8.GetString(known.Span) : RuleSet.D3c0937.Name;
+        string? rules = BinaryFields.TryTake(ref rest, out var known) ? System.Text.Encoding.UTF8.GetString(known.Span) : RuleSet.D3c0937.Name;
         if (rules.Length == 0 || isHeadOnly) rules = null;
         part = new(first, claim, ranges, DateTimeOffset.FromUnixTimeSeconds(seconds), System.Text.Encoding.UTF8.GetString(holds.Span)) { Rules = rules };
-        return true;
-    }
-
-    private static void Write(ReadOnlySpan<byte> part, JsonBuffer to)
-    {
-        Varint.Write(part.Length, to);
-        to.Add(part);
-    }
-
-    private static bool TryTake(ref ReadOnlyMemory<byte> from, out ReadOnlyMemory<byte> part)
-    {
-        part = default;
-        if (!RangeProof.TryTakeCount(ref from, out int length) || length > from.Length) return false;
-        (part, from) = (from[..length], from[length..]);
         return true;
     }
 

@@ -29,8 +29,8 @@ internal abstract record StateRange
         {
             case Keys(var from, var upTo):
                 to.Add(0);
-                Write(from.Span, to);
-                Write(upTo.Span, to);
+                to.AddCounted(from.Span);
+                to.AddCounted(upTo.Span);
                 break;
             case Last(var count):
                 to.Add(1);
@@ -52,24 +52,10 @@ internal abstract record StateRange
         if (from.Length == 0) return false;
         byte kind = from.Span[0];
         from = from[1..];
-        if (kind == 0) range = TryTakeKey(ref from, out var first) && TryTakeKey(ref from, out var last) ? new Keys(first, last) : null;
+        if (kind == 0) range = TreeItem.TryTakeKey(ref from, out var first) && TreeItem.TryTakeKey(ref from, out var last) ? new Keys(first, last) : null;
         else if (!RangeProof.TryTakeCount(ref from, out int number)) return false;
         else if (kind == 1) range = new Last(number);
         else if (kind == 2 && RangeProof.TryTakeCount(ref from, out int take)) range = new Places(number, take);
         return range is not null;
-    }
-
-    private static void Write(ReadOnlySpan<byte> key, JsonBuffer to)
-    {
-        Varint.Write(key.Length, to);
-        to.Add(key);
-    }
-
-    private static bool TryTakeKey(ref ReadOnlyMemory<byte> from, out ReadOnlyMemory<byte> key)
-    {
-        key = default;
-        if (!RangeProof.TryTakeCount(ref from, out int length) || length > Math.Min(from.Length, StateLimits.KeyBytesMax)) return false;
-        (key, from) = (from[..length], from[length..]);
-        return true;
     }
 }

@@ -49,8 +49,7 @@ internal readonly struct TreeItem
 
     public void WriteTo(JsonBuffer to)
     {
-        Varint.Write(Key.Length, to);
-        to.Add(Key.Span);
+        to.AddCounted(Key.Span);
         Varint.Write(Size, to);
         Varint.Write(Length, to);
         to.Add(Held.Span);
@@ -60,10 +59,9 @@ internal readonly struct TreeItem
     public static bool TryTake(ref ReadOnlyMemory<byte> from, out TreeItem item)
     {
         item = default;
-        var rest = from.Span;
-        if (!Varint.TryTake(ref rest, out int keyLength) || keyLength > Math.Min(rest.Length, StateLimits.KeyBytesMax)) return false;
-        var key = from.Slice(from.Length - rest.Length, keyLength);
-        rest = rest[keyLength..];
+        var behind = from;
+        if (!TryTakeKey(ref behind, out var key)) return false;
+        var rest = behind.Span;
         if (!Varint.TryTake(ref rest, out int size) || size < 1 || !Varint.TryTake(ref rest, out int length)) return false;
         int held = length <= ShortMax ? length : ContentHash.SizeBytes;
         if (held > rest.Length) return false;
@@ -71,6 +69,9 @@ internal readonly struct TreeItem
         from = from[(from.Length - rest.Length + held)..];
         return true;
     }
+
+    public static bool TryTakeKey(ref ReadOnlyMemory<byte> from, out ReadOnlyMemory<byte> key) =>
+        BinaryFields.TryTake(ref from, out key, StateLimits.KeyBytesMax);
 
     /// <summary>Longest value that a leaf has whole, in bytes.</summary>
     public const int ShortMax = 64;
@@ -86,23 +87,19 @@ internal readonly record struct TreeChild(ContentHash Hash, ReadOnlyMemory<byte>
 {
     public void WriteTo(JsonBuffer to)
     {
-        Hash.CopyTo(to.Room(ContentHash.SizeBytes));
-        to.Advance(ContentHash.SizeBytes);
-        Varint.Write(LastKey.Length, to);
-        to.Add(LastKey.Span);
+        to.AddHash(Hash);
+        to.AddCounted(LastKey.Span);
         Varint.Write(Size, to);
     }
 
     public static bool TryTake(ref ReadOnlyMemory<byte> from, out TreeChild child)
     {
         child = default;
-        var rest = from.Span;
-        if (rest.Length < ContentHash.SizeBytes) return false;
-        var hash = ContentHash.FromDigest(rest[..ContentHash.SizeBytes]);
-        rest = rest[ContentHash.SizeBytes..];
-        if (!Varint.TryTake(ref rest, out int keyLength) || keyLength > Math.Min(rest.Length, StateLimits.KeyBytesMax)) return false;
-        var key = from.Slice(from.Length - rest.Length, keyLength);
-        rest = rest[keyLength..];
+        if (from.Length < ContentHash.SizeBytes) return false;
+        var hash = ContentHash.FromDigest(from.Span[..ContentHash.SizeBytes]);
+        var behind = from[ContentHash.SizeBytes..];
+        if (!TreeItem.TryTakeKey(ref behind, out var key)) return false;
+        var rest = behind.Span;
         if (!Varint.TryTake(ref rest, out int size) || size < 1) return false;
         child = new(hash, key, size);
         from = from[^rest.Length..];

@@ -93,8 +93,7 @@ public sealed class ReplicatedSequence(ObjectScope scope, Literal.Map create) : 
         foreach (var item in _items)
         {
             byte[] text = item is null ? [] : JsonText.Write(item);
-            Varint.Write(text.Length, to);
-            to.Add(text);
+            to.AddCounted(text);
         }
     }
 
