@@ -18,20 +18,18 @@ internal sealed class SqliteBlock
     private readonly byte[] _names, _links, _texts;
     private readonly int _textBytes;
     private readonly bool _namesIntact, _linksIntact, _textsIntact;
-    private readonly bool _withTexts;
 
-    /// <summary>Takes the current row of a query that begins with <see cref="Index"/> or <see cref="All"/>.</summary>
-    private SqliteBlock(SqliteSession session, SqliteStatement row, ContentHash objectId, bool withTexts)
+    /// <summary>Takes the current row of a query that begins with <see cref="All"/>.</summary>
+    private SqliteBlock(SqliteSession session, SqliteStatement row, ContentHash objectId)
     {
-        (_session, Place, _withTexts) = (session, row.Integer(0), withTexts);
+        (_session, Place) = (session, row.Integer(0));
         long bytes = row.Integer(1), textBytes = row.Integer(2);
-        (_names, _links, _texts) = (row.Blob(5).ToArray(), row.Blob(6).ToArray(), withTexts ? row.Blob(8).ToArray() : []);
+        (_names, _links, _texts) = (row.Blob(5).ToArray(), row.Blob(6).ToArray(), row.Blob(8).ToArray());
         Count = _names.Length / ContentHash.SizeBytes;
         _textBytes = (int)Math.Clamp(textBytes, 0, int.MaxValue);
         _namesIntact = IsIntact(BlockPart.Names, _names, row.Integer(3));
         _linksIntact = IsIntact(BlockPart.Links, _links, row.Integer(4));
-        _textsIntact = withTexts && IsIntact(BlockPart.Texts, _texts, row.Integer(7));
-        Bytes = bytes;
+        _textsIntact = IsIntact(BlockPart.Texts, _texts, row.Integer(7));
 
         bool IsIntact(BlockPart part, ReadOnlySpan<byte> text, long checksum) =>
             RecordCode.BlockChecksum(objectId, Place, (long)part, part == BlockPart.Texts ? textBytes : bytes, text) == checksum;
@@ -41,22 +39,20 @@ internal sealed class SqliteBlock
 
     internal int Count { get; }
 
-    internal long Bytes { get; }
-
     internal long Number => RecordCode.Number(Place);
 
-    /// <summary>Whether every part that was read matches its checksum.</summary>
-    internal bool IsIntact => _namesIntact && _linksIntact && (_textsIntact || !_withTexts);
+    /// <summary>Whether every part matches its checksum.</summary>
+    internal bool IsIntact => _namesIntact && _linksIntact && _textsIntact;
 
     /// <summary>Whether an entry of that name is at a place of this block.</summary>
     internal bool Has(long place, ContentHash entry) => place >= Place && place < Place + Count && NameOf((int)(place - Place)) == entry;
 
-    /// <summary>The blocks of an object from a number on, without their payloads unless these are asked for.</summary>
-    internal static IEnumerable<SqliteBlock> Read(SqliteSession session, long objectNumber, ContentHash objectId, long from, bool withTexts)
+    /// <summary>The blocks of an object from a number on.</summary>
+    internal static IEnumerable<SqliteBlock> Read(SqliteSession session, long objectNumber, ContentHash objectId, long from)
     {
-        var rows = session[$"SELECT {(withTexts ? All : Index)} FROM block WHERE place >= ? AND place < ? ORDER BY place"]
+        var rows = session[$"SELECT {All} FROM block WHERE place >= ? AND place < ? ORDER BY place"]
             .Bind(RecordCode.Place(objectNumber, from)).Bind(RecordCode.Place(objectNumber + 1, 0));
-        while (rows.Step()) yield return new(session, rows, objectId, withTexts);
+        while (rows.Step()) yield return new(session, rows, objectId);
     }
 
     /// <summary>The block that has a place; null if it is in none.</summary>
@@ -66,7 +62,7 @@ internal sealed class SqliteBlock
             .Bind(place).Bind(place - RecordCode.Number(place));
         if (!row.Step()) return null;
         // The texts lie on pages of their own, which are not read for nothing.
-        var block = row.Integer(0) + (row.Blob(5).Length / ContentHash.SizeBytes) > place ? new SqliteBlock(session, row, objectId, withTexts: true) : null;
+        var block = row.Integer(0) + (row.Blob(5).Length / ContentHash.SizeBytes) > place ? new SqliteBlock(session, row, objectId) : null;
         row.Reset();
         return block;
     }

@@ -33,7 +33,7 @@ internal sealed class SqliteIndex(SqliteSession session, long objectNumber, Cont
     /// <summary>The records from a number on, in the order of their places.</summary>
     internal IEnumerable<IIndexRow> Rows(long from = 0)
     {
-        using var blocks = SqliteBlock.Read(session, objectNumber, objectId, from, withTexts: true).GetEnumerator();
+        using var blocks = SqliteBlock.Read(session, objectNumber, objectId, from).GetEnumerator();
         var block = blocks.MoveNext() ? blocks.Current : null;
         var rows = session[$"{Columns} WHERE place >= ? AND place < ? ORDER BY place"]
             .Bind(RecordCode.Place(objectNumber, from)).Bind(RecordCode.Place(objectNumber + 1, 0));

@@ -18,13 +18,6 @@ internal sealed class EventWriter
         return this;
     }
 
-    internal EventWriter Put(ContentHash hash)
-    {
-        hash.CopyTo(_bytes.GetSpan(ContentHash.SizeBytes));
-        _bytes.Advance(ContentHash.SizeBytes);
-        return this;
-    }
-
     internal EventWriter Put(ReadOnlySpan<byte> bytes)
     {
         BinaryPrimitives.WriteInt32BigEndian(_bytes.GetSpan(4), bytes.Length);
@@ -59,8 +52,6 @@ internal ref struct EventReader(ReadOnlySpan<byte> bytes)
     internal void Skip(int count) => Take(count);
 
     internal long Number() => Take(8) is { Length: 8 } number ? BinaryPrimitives.ReadInt64BigEndian(number) : 0;
-
-    internal ContentHash Hash() => Take(ContentHash.SizeBytes) is { Length: ContentHash.SizeBytes } hash ? ContentHash.FromDigest(hash) : default;
 
     internal ReadOnlySpan<byte> Bytes() => Take(4) is { Length: 4 } length ? Take(BinaryPrimitives.ReadInt32BigEndian(length)) : default;
 

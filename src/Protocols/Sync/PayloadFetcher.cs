@@ -7,7 +7,6 @@ namespace Hhs.Protocols.Sync;
 /// <remarks>A fast peer is asked for more, and another one where a peer is late.</remarks>
 internal sealed class PayloadFetcher(SyncContext context, PendingEntries pending)
 {
-    private readonly SyncSettings _settings = context.Settings;
     private readonly List<Fetch.Payloads> _fetches = [];
 
     /// <summary>Something may be asked for.</summary>

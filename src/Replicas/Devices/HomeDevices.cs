@@ -32,9 +32,6 @@ internal sealed class HomeDevices
     /// <summary>All devices, also removed ones, in the order of their keys.</summary>
     public IReadOnlyList<KeyId> All => [.. _cards.Keys.Union(_strikes.Keys).Order()];
 
-    /// <summary>The removals.</summary>
-    public IEnumerable<DeviceRevocation> Strikes => _strikes.Values;
-
     /// <summary>Whether the person has removed a device.</summary>
     public bool IsRemoved(KeyId device) => _strikes.ContainsKey(device);
 

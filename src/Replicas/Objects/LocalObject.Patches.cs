@@ -10,7 +10,7 @@ namespace Hhs.Actors.Objects;
 internal sealed partial class LocalObject
 {
     // Puts the operations of a patch in its place; other commands stay as they are.
-    private Reject? WhyNotPlanned(ref IReadOnlyList<IObjectCommand> commands, SecretKey author)
+    private Reject? WhyNotPlanned(ref IReadOnlyList<IObjectCommand> commands)
     {
         if (commands is not [var whole] || Innermost(whole) is not PatchMessages.Patching asked) return null;
         if (replica.Object!.Scope.Held is not null) return OnlyAPart;

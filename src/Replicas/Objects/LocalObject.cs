@@ -104,7 +104,7 @@ internal sealed partial class LocalObject(Replica replica, PayloadStore payloads
         ContentHash last = default;
         if (WhyNotUsable() is { } unusable) return new([], last, unusable);
         replica.AssumeObserved();
-        if (WhyNotPlanned(ref commands, author) is { } unplanned) return new([], last, new(unplanned));
+        if (WhyNotPlanned(ref commands) is { } unplanned) return new([], last, new(unplanned));
         if (WhyNotConcurrent(ref commands) is { } stale) return new([], last, new(stale));
         if (WhyNotAll(commands, author) is { } forbidden) return new([], last, new(forbidden));
         foreach (var command in commands)

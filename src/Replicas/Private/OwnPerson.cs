@@ -62,10 +62,9 @@ internal sealed class OwnPerson(IJournal journal, SecretKey identity)
 
     /// <summary>Has the device belong to the person with a phrase. A phrase that was here before is destroyed.</summary>
     /// <param name="person">The phrase's secret.</param>
-    /// <param name="isToKeep">Whether nobody has written it down yet.</param>
-    public void Take(SecretKey person, bool isToKeep = false) => Change(_ =>
+    public void Take(SecretKey person) => Change(_ =>
     {
-        var kept = Make(person, isToKeep);
+        var kept = Make(person, isToKeep: false);
         KeepHome(new(person), KnownIn(kept)!.Value.Card);
         return kept;
     });

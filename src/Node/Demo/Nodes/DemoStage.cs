@@ -17,8 +17,6 @@ internal sealed class DemoStage(Report report, string? configFile, bool keep, Ca
 
     public string Folder { get; } = Directory.CreateTempSubdirectory("hhs-demo-").FullName;
 
-    public Report Report => report;
-
     public DemoScreen Screen { get; } = new(report);
 
     public string? ConfigFile => configFile;
