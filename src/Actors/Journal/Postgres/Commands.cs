@@ -12,6 +12,13 @@ internal static class Commands
         return command;
     }
 
+    internal static void Add(this NpgsqlBatch batch, string sql, params object[] parameters)
+    {
+        var command = new NpgsqlBatchCommand(sql);
+        foreach (object value in parameters) command.Parameters.Add(new() { Value = value });
+        batch.BatchCommands.Add(command);
+    }
+
     internal static int Execute(this NpgsqlConnection connection, string sql, params object[] parameters)
     {
         using var command = connection.Command(sql, parameters);

@@ -113,15 +113,14 @@ internal sealed class PostgresCommit
         var after = before.Select(o => _after[o.Hash]).ToArray();
         long[] ids = [.. before.Select(o => o.Id)];
         using var batch = new NpgsqlBatch(connection);
-        Command(batch, "BEGIN");
-        Command(batch, "SELECT fence($1, $2, $3)", ids, before.Select(o => o.Epoch.Number).ToArray(), before.Select(o => o.Next).ToArray());
-        Command(batch, "INSERT INTO entry SELECT * FROM unnest($1, $2, $3, $4, $5, $6)",
+        batch.Add("BEGIN");
+        batch.Add("SELECT fence($1, $2, $3)", ids, before.Select(o => o.Epoch.Number).ToArray(), before.Select(o => o.Next).ToArray());
+        batch.Add("INSERT INTO entry SELECT * FROM unnest($1, $2, $3, $4, $5, $6)",
             _places.ToArray(), _hashes.ToArray(), _payloadHashes.ToArray(), _prevs.ToArray(), _tags.ToArray(), _checksums.ToArray());
-        Command(batch, "INSERT INTO payload SELECT * FROM unnest($1, $2, $3)", _places.ToArray(), _bodies.ToArray(), _payloadChecksums.ToArray());
+        batch.Add("INSERT INTO payload SELECT * FROM unnest($1, $2, $3)", _places.ToArray(), _bodies.ToArray(), _payloadChecksums.ToArray());
         foreach (var o in before.Where(o => o.AnyQuarantined))
-            Command(batch, "DELETE FROM quarantine WHERE object = $1 AND entry = ANY ($2)", o.Hash.ToBytes(), RowsOf(o).Select(row => _hashes[row]).ToArray());
-        Command(
-            batch,
+            batch.Add("DELETE FROM quarantine WHERE object = $1 AND entry = ANY ($2)", o.Hash.ToBytes(), RowsOf(o).Select(row => _hashes[row]).ToArray());
+        batch.Add(
             "UPDATE object o SET entries = w.entries, next = w.next, frontier = w.frontier, bytes = w.bytes "
                 + "FROM unnest($1, $2, $3, $4, $5) AS w (id, entries, next, frontier, bytes) WHERE o.id = w.id",
             ids,
@@ -129,7 +128,7 @@ internal sealed class PostgresCommit
             after.Select(o => o.Next).ToArray(),
             after.Select(o => FrontierCode.Write(o.Hash, o.Entries, o.Frontier)).ToArray(),
             after.Select(o => o.Bytes).ToArray());
-        Command(batch, "COMMIT");
+        batch.Add("COMMIT");
         return batch.ExecuteNonQuery();
     }
 
@@ -161,12 +160,5 @@ internal sealed class PostgresCommit
         after with { Numbers = after.Frontier?.Where(after.Numbers.ContainsKey).ToDictionary(tip => tip, tip => after.Numbers[tip]) ?? [] };
 
     private IEnumerable<int> RowsOf(HeldObject o) => Enumerable.Range(0, _places.Count).Where(row => _places[row] >> 32 == o.Id);
-
-    private static void Command(NpgsqlBatch batch, string sql, params object[] parameters)
-    {
-        var command = new NpgsqlBatchCommand(sql);
-        foreach (object value in parameters) command.Parameters.Add(new() { Value = value });
-        batch.BatchCommands.Add(command);
-    }
 
 }

@@ -17,13 +17,13 @@ internal sealed class PostgresIndex : IDisposable
         string payloads = withPayloads ? ", p.body, p.checksum" : "";
         string join = withPayloads ? "LEFT JOIN payload p ON p.place = e.place" : "";
         _batch = new(connection);
-        if (!inTransaction) Add("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY");
-        Add("SELECT id, entries, next, frontier FROM object WHERE hash = $1", objectId.ToBytes());
-        Add($"""
+        if (!inTransaction) _batch.Add("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY");
+        _batch.Add("SELECT id, entries, next, frontier FROM object WHERE hash = $1", objectId.ToBytes());
+        _batch.Add($"""
             SELECT e.place, e.hash, e.payload_hash, e.prev, e.tags, e.checksum{payloads} FROM entry e {join}
             WHERE e.place >= (SELECT id << 32 FROM object WHERE hash = $1) AND e.place < (SELECT (id + 1) << 32 FROM object WHERE hash = $1) ORDER BY e.place
             """, objectId.ToBytes());
-        if (!inTransaction) Add("COMMIT");
+        if (!inTransaction) _batch.Add("COMMIT");
         _reader = _batch.ExecuteReader();
         if (_reader.Read())
         {
@@ -52,13 +52,6 @@ internal sealed class PostgresIndex : IDisposable
             row.Load(_reader, _withPayloads);
             yield return row;
         }
-    }
-
-    private void Add(string sql, params object[] parameters)
-    {
-        var command = new NpgsqlBatchCommand(sql);
-        foreach (object value in parameters) command.Parameters.Add(new() { Value = value });
-        _batch.BatchCommands.Add(command);
     }
 
     public void Dispose()

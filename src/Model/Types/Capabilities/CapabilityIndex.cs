@@ -79,13 +79,7 @@ internal sealed class CapabilityIndex(ObjectScope scope)
         grantees.Add(pair[(cap!.Length + 1)..]);
         if (!isBarrier) return;
         if (!_revokes.TryGetValue(pair, out var revokes)) _revokes.Add(pair, revokes = []);
-        var hash = scope.Log.HashOf(entry);
-        int low = 0, high = revokes.Count;
-        while (low < high)
-        {
-            int middle = (low + high) / 2;
-            if (scope.Log.HashOf(revokes[middle]).CompareTo(hash) < 0) low = middle + 1; else high = middle;
-        }
-        revokes.Insert(low, entry);
+        var byHash = Comparer<int>.Create((one, other) => scope.Log.HashOf(one).CompareTo(scope.Log.HashOf(other)));
+        revokes.Insert(~revokes.BinarySearch(entry, byHash), entry);
     }
 }

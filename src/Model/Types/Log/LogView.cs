@@ -40,13 +40,8 @@ public sealed class LogView
     {
         var records = Records;
         if (ReferenceEquals(records, _log.Ordered)) return Missing + _log.RankOf(record);
-        int rank = _log.RankOf(record), low = 0, high = records.Count;
-        while (low < high)
-        {
-            int middle = (low + high) >>> 1;
-            if (_log.RankOf(records[middle]) < rank) low = middle + 1; else high = middle;
-        }
-        return Missing + low;
+        int at = records.BinarySearch(record, Comparer<int>.Create((one, other) => _log.RankOf(one).CompareTo(_log.RankOf(other))));
+        return Missing + (at < 0 ? ~at : at);
     }
 
     // The frontier's own list where everything in it counts: then nothing is copied.
