@@ -1,4 +1,6 @@
+using System.Diagnostics;
 using Akka.Actor;
+using Akka.Event;
 
 namespace Hhs.Actors;
 
@@ -9,7 +11,11 @@ namespace Hhs.Actors;
 /// </remarks>
 [EditorBrowsable(Never)] public abstract class HandlerActor : UntypedActor
 {
+    private readonly long _started = Stopwatch.GetTimestamp();
     private List<Func<object, bool>> _handlers = [];
+
+    /// <summary>Time since the actor was made, which it gives to its machine.</summary>
+    private protected virtual TimeSpan Now => Stopwatch.GetElapsedTime(_started);
 
     /// <summary>Handles the messages of a type, or those of them that are for this handler.</summary>
     protected void Receive<T>(Action<T> handler, Predicate<T>? isForIt = null) => Receive<T>(message =>
@@ -37,6 +43,13 @@ namespace Hhs.Actors;
 
     /// <inheritdoc/>
     protected sealed override void OnReceive(object message) => Handle(message, _handlers);
+
+    /// <summary>Supervision that logs a child's failure and stops that child.</summary>
+    internal static SupervisorStrategy LogAndStop(string message) => new OneForOneStrategy(failure =>
+    {
+        Context.GetLogger().Error(failure, message);
+        return Directive.Stop;
+    });
 
     private void Handle(object message, List<Func<object, bool>> handlers)
     {

@@ -1,7 +1,5 @@
 using System.Collections.Immutable;
-using System.Diagnostics;
 using Akka.Actor;
-using Akka.Event;
 using Hhs.Actors.Telemetry;
 using Hhs.Actors.Transport;
 using Hhs.Model;
@@ -18,7 +16,6 @@ internal sealed class BlindRelayActor : HandlerActor, IWithTimers
     private readonly BlindRelaySetup _setup;
     private readonly BlindRelayBook<IActorRef> _book;
     private readonly Dictionary<string, TaskCompletionSource<CallOutcome>> _callers = new(StringComparer.Ordinal);
-    private readonly long _started = Stopwatch.GetTimestamp();
 
     public static Props Props(BlindRelaySetup setup) => Akka.Actor.Props.Create(() => new BlindRelayActor(setup));
 
@@ -69,18 +66,12 @@ internal sealed class BlindRelayActor : HandlerActor, IWithTimers
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    private TimeSpan Now => Stopwatch.GetElapsedTime(_started);
-
     protected override void PostStop()
     {
         foreach (var caller in _callers.Values) caller.TrySetResult(new CallOutcome.Refused(CallRefusal.Nobody));
     }
 
-    protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(failure =>
-    {
-        Context.GetLogger().Error(failure, "The connection to a node behind this relay failed");
-        return Directive.Stop;
-    });
+    protected override SupervisorStrategy SupervisorStrategy() => LogAndStop("The connection to a node behind this relay failed");
 
     private void OnStand(Stand stand)
     {

@@ -25,9 +25,8 @@ internal sealed class StandbyActor : SecureLinkActor
     public StandbyActor(StandbySetup setup) : base("stands by at a relay, for callers")
     {
         _setup = setup;
-        var self = Self;
-        _network = new(() => self.Tell(NetworkChanged.Instance));
-        Receive<NetworkChanged>(_ => { });
+        _network = new(Self);
+        Receive<NetworkWatch.Changed>(_ => { });
         Receive<Dialled>(dialled =>
             Begin(dialled.Connection.Take(), new InitiatorHandshake(setup.Handshake, setup.Random, new(setup.Relay.KeyId)), setup.Patience));
         Receive<DialFailed>(failed =>
@@ -42,11 +41,6 @@ internal sealed class StandbyActor : SecureLinkActor
     private sealed record DialFailed(string Why);
 
     private sealed record Answered(DialledConnection? Connection);
-
-    private sealed record NetworkChanged
-    {
-        public static readonly NetworkChanged Instance = new();
-    }
 
     protected override void PreStart()
     {
@@ -105,7 +99,7 @@ internal sealed class StandbyActor : SecureLinkActor
             _answering--;
             if (answered.Connection is { } connection) _setup.Mesh.Tell(new MeshActor.Accepted(connection.Take(), IsThroughDoor: true));
         });
-        Receive<NetworkChanged>(_ =>
+        Receive<NetworkWatch.Changed>(_ =>
         {
             // After a sleep the relay may have given the connection up. A word shows that sooner than the next ping.
             if (_isStanding && !IsStranded) Say(new BlindRelayMessage.Stand(_setup.Secret).Write());

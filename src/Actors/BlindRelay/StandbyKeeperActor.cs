@@ -1,6 +1,4 @@
-using System.Diagnostics;
 using Akka.Actor;
-using Akka.Event;
 using Hhs.Actors.Telemetry;
 using Hhs.Actors.Transport;
 using Hhs.Protocols;
@@ -14,7 +12,6 @@ internal sealed class StandbyKeeperActor : HandlerActor, IWithTimers
     private readonly StandbySetup _setup;
     private readonly Dialler _dialler;
     private readonly NetworkWatch _network;
-    private readonly long _started = Stopwatch.GetTimestamp();
     private TimeSpan? _standingSince;
 
     public static Props Props(StandbySetup setup, DialSettings settings) => Akka.Actor.Props.Create(() => new StandbyKeeperActor(setup, settings));
@@ -23,27 +20,19 @@ internal sealed class StandbyKeeperActor : HandlerActor, IWithTimers
     {
         ActorNote.Begin(Context, "connects to a relay again and again, to stand by there");
         (_setup, _dialler) = (setup, new(setup.Handshake.Own.KeyId, default, settings, setup.Random));
-        var self = Self;
-        _network = new(() => self.Tell(NetworkChanged.Instance));
+        _network = new(Self);
         Receive<Tick>(_ => _dialler.TimerFired(Now));
         Receive<Standing>(_ => _standingSince = Now);
         Receive<Terminated>(_ => _dialler.Ended(Connection, new(null, Now - _standingSince), Now));
-        Receive<NetworkChanged>(_ => _dialler.Woken(Now));
+        Receive<NetworkWatch.Changed>(_ => _dialler.Woken(Now));
     }
 
     /// <summary>From the child: callers get through.</summary>
     internal sealed record Standing;
 
-    private sealed record NetworkChanged
-    {
-        public static readonly NetworkChanged Instance = new();
-    }
-
     private sealed record Tick;
 
     public ITimerScheduler Timers { get; set; } = null!;
-
-    private TimeSpan Now => Stopwatch.GetElapsedTime(_started);
 
     protected override void PreStart()
     {
@@ -60,11 +49,7 @@ internal sealed class StandbyKeeperActor : HandlerActor, IWithTimers
 
     protected override void PostStop() => _network.Dispose();
 
-    protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(failure =>
-    {
-        Context.GetLogger().Error(failure, "The connection to a relay failed");
-        return Directive.Stop;
-    });
+    protected override SupervisorStrategy SupervisorStrategy() => LogAndStop("The connection to a relay failed");
 
     // The child dials, watches the network and tells of trouble by itself. So the other effects need nothing here.
     private void CarryOut()

@@ -20,7 +20,6 @@ internal sealed class DiscoveryActor : HandlerActor, IWithTimers
     private readonly Dictionary<ContentHash, Sought> _topics = [];
     private readonly Dictionary<ContentHash, TopicMode> _modes = [];
     private readonly List<IActorRef> _followers = [];
-    private readonly long _started = Stopwatch.GetTimestamp();
     private bool _carriedChanged;
 
     public static Props Props(DiscoverySettings settings, KeyId self, IActorRef mesh, IReadOnlyList<string> schemes) =>
@@ -88,8 +87,6 @@ internal sealed class DiscoveryActor : HandlerActor, IWithTimers
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
-
-    private TimeSpan Now => Stopwatch.GetElapsedTime(_started);
 
     private bool CanAsk => _sources.Count > 0 || _settings.PoolReuse;
 

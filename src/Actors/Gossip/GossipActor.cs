@@ -26,7 +26,6 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
     private readonly GossipSetup _setup;
     private readonly TopicPeers _peers;
     private readonly string _topic;
-    private readonly long _started = Stopwatch.GetTimestamp();
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly HandOver _handOver = new();
     private readonly ProgressWaiters _waiters;
@@ -108,8 +107,6 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
         _machine?.Release();
         _setup.Mesh.Tell(new MeshProtocol.CloseTopic(_replica.Id, Self));
     }
-
-    private TimeSpan Now => Stopwatch.GetElapsedTime(_started);
 
     private void Idle()
     {

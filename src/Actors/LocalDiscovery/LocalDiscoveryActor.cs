@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using Akka.Actor;
@@ -23,7 +22,6 @@ internal sealed class LocalDiscoveryActor : HandlerActor, IWithTimers
     private readonly LocalPeers _neighbourhood;
     private readonly MetPeers _met;
     private readonly ILoggingAdapter _log = Context.GetLogger();
-    private readonly long _started = Stopwatch.GetTimestamp();
     private readonly Listeners _listeners = new();
     private readonly List<LanSocket> _sockets = [];
     private readonly NetworkWatch _watch;
@@ -41,8 +39,7 @@ internal sealed class LocalDiscoveryActor : HandlerActor, IWithTimers
     {
         ActorNote.Begin(Context, "finds peers on the local network");
         (_setup, _neighbourhood, _met) = (setup, new(setup.Self), new(setup.Journal));
-        var self = Self;
-        _watch = new(() => self.Tell(NetworkChanged.Instance));
+        _watch = new(Self);
         foreach (var key in setup.Named) _neighbourhood.LearnForAll(key);
         ReceiveKnown();
         Receive<GetNear>(_ => Sender.Tell(new Near(_port, [.. _networks.Select(network => network.Own)], _neighbourhood.All(Now))));
@@ -52,7 +49,7 @@ internal sealed class LocalDiscoveryActor : HandlerActor, IWithTimers
         Receive<AnswerCallers>(_ => OnAnswerCallers());
         Receive<Answering>(_ => { });
         Receive<NotAnswering>(failed => _log.Warning("Peers on the local network cannot connect to this node: {0}", failed.Why));
-        Receive<NetworkChanged>(_ => LookAtNetworks());
+        Receive<NetworkWatch.Changed>(_ => LookAtNetworks());
         Receive<SayTick>(_ => Say());
         Receive<HearTick>(tick => Hear(tick.Socket));
         Receive<Heard>(OnHeard);
@@ -101,17 +98,10 @@ internal sealed class LocalDiscoveryActor : HandlerActor, IWithTimers
 
     private sealed record SayTick;
 
-    private sealed record NetworkChanged
-    {
-        public static readonly NetworkChanged Instance = new();
-    }
-
     /// <summary>Whether an address is one at which somebody on the local network is called.</summary>
     internal static bool IsOfNeighbour(Uri address) => address.AbsolutePath.StartsWith($"/{Announcement.KnockPath}/", StringComparison.Ordinal);
 
     public ITimerScheduler Timers { get; set; } = null!;
-
-    private TimeSpan Now => Stopwatch.GetElapsedTime(_started);
 
     protected override void PreStart()
     {

@@ -21,7 +21,6 @@ namespace Hhs.Actors.Mesh;
     private readonly NodeInstance _instance;
     private readonly Dialler _dialler;
     private readonly ILoggingAdapter _log = Context.GetLogger();
-    private readonly long _started = Stopwatch.GetTimestamp();
     private readonly Dictionary<PeerId, Session> _sessions = [];
     private readonly Listeners _listeners = new();
     private readonly Dictionary<string, TopicPolicy> _policies = new(StringComparer.Ordinal);
@@ -45,8 +44,7 @@ namespace Hhs.Actors.Mesh;
         _setup = setup;
         _instance = NodeInstance.Make(setup.Random);
         _dialler = new(setup.Handshake.Own.KeyId, _instance, setup.Settings.Dialling, setup.Random);
-        var self = Self;
-        _network = new(() => self.Tell(NetworkChanged.Instance));
+        _network = new(Self);
         ReceiveTopics();
         ReceiveSessions();
         ReceiveVisits();
@@ -117,7 +115,7 @@ namespace Hhs.Actors.Mesh;
         Receive<MeshProtocol.RoomChanged>(OnRoomChanged);
         Receive<MeshProtocol.SessionEnded>(OnSessionEnded);
         Receive<MeshProtocol.ProbePeer>(probe => _dialler.Doubt(probe.KeyId));
-        Receive<NetworkChanged>(_ => _dialler.Woken(Now));
+        Receive<NetworkWatch.Changed>(_ => _dialler.Woken(Now));
     }
 
     /// <summary>Listen there. Answered by <see cref="Listening"/>, or by a <see cref="Status.Failure"/> with a <see cref="TransportException"/>.</summary>
@@ -130,11 +128,6 @@ namespace Hhs.Actors.Mesh;
     internal sealed record Accepted(IFrameConnection Connection, bool IsThroughDoor = false);
 
     private sealed record DialTick;
-
-    private sealed record NetworkChanged
-    {
-        public static readonly NetworkChanged Instance = new();
-    }
 
     private sealed record Dialled(Destination Where, DialledConnection Connection);
 
@@ -177,8 +170,6 @@ namespace Hhs.Actors.Mesh;
         _log.Error(failure, isPresence ? "Presence failed" : "A session failed");
         return isPresence ? Directive.Resume : Directive.Stop;
     });
-
-    private TimeSpan Now => Stopwatch.GetElapsedTime(_started);
 
     private PeerId SenderId => new(Sender.Path.Name);
 

@@ -24,7 +24,6 @@ internal sealed partial class PeerSessionActor : HandlerActor, IWithTimers, IWit
     private readonly UnsentFrames _unsent = new();
     private readonly Dictionary<string, (IActorRef Channel, TopicCredit Credit, bool IsQuiet)> _joined = new(StringComparer.Ordinal);
     private readonly HashSet<string> _misfits = new(StringComparer.Ordinal);   // topics of which nothing can come with this peer
-    private readonly long _started = Stopwatch.GetTimestamp();
     private CarriedTopics _carried;
     private PeerTopics? _topics;
     private TimeSpan? _openSince;
@@ -71,8 +70,6 @@ internal sealed partial class PeerSessionActor : HandlerActor, IWithTimers, IWit
     public IStash Stash { get; set; } = null!;
 
     public ITimerScheduler Timers { get; set; } = null!;
-
-    private TimeSpan Now => Stopwatch.GetElapsedTime(_started);
 
     protected override void PreStart()
     {

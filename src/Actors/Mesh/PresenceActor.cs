@@ -12,7 +12,6 @@ namespace Hhs.Actors.Mesh;
 internal sealed class PresenceActor : HandlerActor, IWithTimers
 {
     private readonly PresenceMachine _machine;
-    private readonly long _started = Stopwatch.GetTimestamp();
 
     public static Props Props(IRandomSource random) => Akka.Actor.Props.Create(() => new PresenceActor(random));
 
@@ -55,8 +54,6 @@ internal sealed class PresenceActor : HandlerActor, IWithTimers
         while (_machine.TryTake(out var effect)) CarryOut(effect);
         return handled;
     }
-
-    private TimeSpan Now => Stopwatch.GetElapsedTime(_started);
 
     private void CarryOut(PresenceEffect effect)
     {

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Akka.Actor;
 using Akka.Actor.Internal;
 using Akka.Event;
@@ -29,7 +28,6 @@ namespace Hhs.Actors.Objects;
     private readonly HashSet<ContentHash> _failed = [];   // until the next who asks: that starts them again, from what is stored
     private readonly PendingDrops _drops = new();
     private readonly HashSet<ContentHash> _contradicted = [];
-    private readonly long _started = Stopwatch.GetTimestamp();
     private ObjectServices _services;
 
     /// <summary>Props of a node's registry.</summary>
@@ -63,8 +61,6 @@ namespace Hhs.Actors.Objects;
 
     /// <inheritdoc/>
     public ITimerScheduler Timers { get; set; } = null!;
-
-    private TimeSpan Now => Stopwatch.GetElapsedTime(_started);
 
     /// <inheritdoc/>
     protected override void PreStart()

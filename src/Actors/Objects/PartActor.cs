@@ -76,7 +76,7 @@ internal sealed partial class PartActor : HandlerActor, IWithTimers
         return awaited.IsLate || base.AroundReceive(receive, awaited.Question);
     }
 
-    private TimeSpan Now => _setup.Now();
+    private protected override TimeSpan Now => _setup.Now();
 
     private void ReceivePeers()
     {

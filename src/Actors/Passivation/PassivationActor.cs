@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
 using Hhs.Actors.Journal;
@@ -38,7 +37,6 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
     private readonly AgreeingPeers _agreeing = new();
     private readonly HeldMessages _held;
     private readonly WakeBudget _budget;
-    private readonly long _started = Stopwatch.GetTimestamp();
 
     public static Props Props(PassivationSetup setup) => Akka.Actor.Props.Create(() => new PassivationActor(setup));
 
@@ -100,8 +98,6 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
         if ((_budget.NeedsTime || _handOver.IsAwaiting) && !Timers.IsTimerActive(nameof(Tick))) Timers.StartSingleTimer(nameof(Tick), Tick.Instance, TickAfter);
         return isKnown;
     }
-
-    private TimeSpan Now => Stopwatch.GetElapsedTime(_started);
 
     private void OnAsleep(PassivationProtocol.Asleep asleep)
     {

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Akka.Actor;
 using Akka.Event;
 using Hhs.Actors.Discovery;
@@ -24,7 +23,6 @@ internal sealed class PeerExchangeActor : HandlerActor, IWithTimers
     private readonly Introducer _introducer;
     private readonly Dictionary<PeerId, IActorRef> _sessions = [];
     private readonly ILoggingAdapter _log = Context.GetLogger();
-    private readonly long _started = Stopwatch.GetTimestamp();
     private readonly NetworkWatch _watch;
     private readonly FirstWords _firstWords = new();
     private IActorRef _neighbours = ActorRefs.Nobody;
@@ -40,8 +38,7 @@ internal sealed class PeerExchangeActor : HandlerActor, IWithTimers
     {
         ActorNote.Begin(Context, "introduces members of the same objects to one another");
         (_setup, _introducer) = (setup, new(setup.Self, setup.PeersWanted));
-        var self = Self;
-        _watch = new(() => self.Tell(NetworkChanged.Instance));
+        _watch = new(Self);
         foreach (var member in setup.Members.All()) _introducer.Restore(member, Today);
         ReceiveNews<DiscoveryProtocol.Carried>(carried => _introducer.Carry(carried.Topics, Now));
         ReceiveNews<MeshProtocol.TopicJoined>(OnJoined);
@@ -62,7 +59,7 @@ internal sealed class PeerExchangeActor : HandlerActor, IWithTimers
             _listening = listening;
             LookAtNetworks();
         });
-        ReceiveNews<NetworkChanged>(_ => LookAtNetworks());
+        ReceiveNews<NetworkWatch.Changed>(_ => LookAtNetworks());
         ReceiveNews<Forget>(forget => _introducer.Forget(forget.Id));
         ReceiveNews<Judged>(Tell);
         ReceiveNews<Kept>(_ => _isKeeping = false);
@@ -81,11 +78,6 @@ internal sealed class PeerExchangeActor : HandlerActor, IWithTimers
     /// <summary>The object is dropped here.</summary>
     internal sealed record Forget(ContentHash Id);
 
-    private sealed record NetworkChanged
-    {
-        public static readonly NetworkChanged Instance = new();
-    }
-
     private sealed record Look
     {
         public static readonly Look Instance = new();
@@ -97,8 +89,6 @@ internal sealed class PeerExchangeActor : HandlerActor, IWithTimers
     private sealed record Kept;
 
     public ITimerScheduler Timers { get; set; } = null!;
-
-    private TimeSpan Now => Stopwatch.GetElapsedTime(_started);
 
     private int Today => (int)(_setup.Clock.GetUtcNow() - DateTimeOffset.UnixEpoch).TotalDays;
 

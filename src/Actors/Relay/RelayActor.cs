@@ -108,7 +108,7 @@ internal sealed partial class RelayActor : HandlerActor, IWithTimers
 
     protected override void PostStop() => RelayMetrics.Hosts(-_counted.Objects, -_counted.Bytes);
 
-    private DateTimeOffset Now => _setup.Clock.GetUtcNow();
+    private new DateTimeOffset Now => _setup.Clock.GetUtcNow();
 
     private void OnHello(RelayDeskProtocol.Hello hello)
     {

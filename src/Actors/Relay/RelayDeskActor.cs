@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Akka.Actor;
 using Akka.Event;
 using Hhs.Actors.Discovery;
@@ -28,7 +27,6 @@ internal sealed class RelayDeskActor : HandlerActor, IWithTimers
     private readonly Dictionary<(ContentHash Id, KeyId Key), Asking> _asking = [];
     private readonly HashSet<IActorRef> _listing = [];   // they wait for the list of what is hosted
     private readonly HashSet<ContentHash> _usedUnheard = [];   // while no relay was known
-    private readonly long _started = Stopwatch.GetTimestamp();
     private IActorRef _where = ActorRefs.Nobody;   // where the relay is looked for
     private IActorRef? _relay;
     private long _incarnation, _known;
@@ -95,8 +93,6 @@ internal sealed class RelayDeskActor : HandlerActor, IWithTimers
         _log.Error(failure, "The relay failed");
         return failure is ActorInitializationException ? Directive.Stop : Directive.Resume;
     });
-
-    private TimeSpan Now => Stopwatch.GetElapsedTime(_started);
 
     private void OnOpen(MeshProtocol.OpenTopic open)
     {

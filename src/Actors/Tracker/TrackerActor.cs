@@ -81,7 +81,7 @@ namespace Hhs.Actors.Tracker;
     /// <inheritdoc/>
     public IStash Stash { get; set; } = null!;
 
-    private TimeSpan Now => _clock.GetElapsedTime(_started);
+    private protected override TimeSpan Now => _clock.GetElapsedTime(_started);
 
     /// <inheritdoc/>
     protected override void PreStart()
@@ -113,11 +113,7 @@ namespace Hhs.Actors.Tracker;
 
     // A connection that dies of our own bug takes nobody else's with it.
     /// <inheritdoc/>
-    protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(failure =>
-    {
-        _log.Error(failure, "A connection failed");
-        return Directive.Stop;
-    });
+    protected override SupervisorStrategy SupervisorStrategy() => LogAndStop("A connection failed");
 
     private void Starting()
     {

@@ -24,7 +24,6 @@ namespace Hhs.Actors.Tracker;
     private readonly TrackerSchedule _schedule;
     private readonly TrackerKeys _keys;
     private readonly Dictionary<string, Dictionary<IActorRef, DiscoveryProtocol.Find>> _askers = new(StringComparer.Ordinal);
-    private readonly long _started = Stopwatch.GetTimestamp();
     private string? _trouble;
 
     /// <summary>Props of a client.</summary>
@@ -56,8 +55,6 @@ namespace Hhs.Actors.Tracker;
     /// <inheritdoc/>
     public ITimerScheduler Timers { get; set; } = null!;
 
-    private TimeSpan Now => Stopwatch.GetElapsedTime(_started);
-
     /// <inheritdoc/>
     protected override void PostStop()
     {
@@ -78,11 +75,7 @@ namespace Hhs.Actors.Tracker;
 
     // An exchange that dies of our own bug has reported itself as failed.
     /// <inheritdoc/>
-    protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(failure =>
-    {
-        _log.Error(failure, "An exchange with a tracker failed");
-        return Directive.Stop;
-    });
+    protected override SupervisorStrategy SupervisorStrategy() => LogAndStop("An exchange with a tracker failed");
 
     private void OnFind(DiscoveryProtocol.Find find)
     {

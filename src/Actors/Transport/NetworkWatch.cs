@@ -1,16 +1,17 @@
 using System.Net.NetworkInformation;
+using Akka.Actor;
 
 namespace Hhs.Actors.Transport;
 
 /// <summary>Watch on the networks of this machine: tells when an address, a link or a gateway comes or goes, until it is disposed.</summary>
 internal sealed class NetworkWatch : IDisposable
 {
-    private readonly Action _changed;
+    private readonly IActorRef _watcher;
     private Task<string> _links = Task.Run(Links);   // a node's start does not wait for it
 
-    public NetworkWatch(Action changed)
+    public NetworkWatch(IActorRef watcher)
     {
-        _changed = changed;
+        _watcher = watcher;
         try
         {
             NetworkChange.NetworkAddressChanged += OnAddress;
@@ -22,20 +23,23 @@ internal sealed class NetworkWatch : IDisposable
         }
     }
 
+    /// <summary>To the watcher: the networks are others than before.</summary>
+    public sealed record Changed;
+
     public void Dispose()
     {
         NetworkChange.NetworkAddressChanged -= OnAddress;
         NetworkChange.NetworkAvailabilityChanged -= OnAvailability;
     }
 
-    private void OnAddress(object? sender, EventArgs args) => _changed();
+    private void OnAddress(object? sender, EventArgs args) => _watcher.Tell(new Changed());
 
     // A cable or a laptop's Wi-Fi can come back with the same address. Linux reports that here, and every other change of a route, too.
     private void OnAvailability(object? sender, NetworkAvailabilityEventArgs args)
     {
         string now = Links();
         var before = Interlocked.Exchange(ref _links, Task.FromResult(now));
-        if (before is not { IsCompletedSuccessfully: true } || before.Result != now) _changed();
+        if (before is not { IsCompletedSuccessfully: true } || before.Result != now) _watcher.Tell(new Changed());
     }
 
     private static string Links()
