@@ -2,7 +2,6 @@ using System.Buffers;
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Cluster.Journal;
 

@@ -3,10 +3,8 @@ using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Settings;
-using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
-using Hhs.Node.Output;
 using Hhs.Peer;
 
 namespace Hhs.Node.Commands;

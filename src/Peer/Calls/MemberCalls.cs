@@ -1,5 +1,4 @@
 using Hhs.Actors.Node;
-using Hhs.Actors.Private;
 using Hhs.Model;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;

@@ -3,7 +3,6 @@ using Hhs.Actors.Objects;
 using Hhs.Model.Dag;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
-using Hhs.Model.Types;
 using static Hhs.Peer.Calls.PageCall;
 
 namespace Hhs.Peer.Calls;

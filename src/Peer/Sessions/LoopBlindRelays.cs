@@ -1,5 +1,4 @@
 using Hhs.Actors.BlindRelay;
-using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
 using Hhs.Model;
 using Hhs.Model.Identity;

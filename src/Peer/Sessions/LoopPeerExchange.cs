@@ -1,4 +1,3 @@
-using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
 using Hhs.Actors.PeerExchange;
 using Hhs.Actors.Private;
@@ -7,7 +6,6 @@ using Hhs.Model.Identity;
 using Hhs.Peer.Objects;
 using Hhs.Protocols;
 using Hhs.Protocols.PeerExchange;
-using Hhs.Protocols.Session;
 using Hhs.Protocols.Swarm;
 
 namespace Hhs.Peer.Sessions;

@@ -1,5 +1,3 @@
-using System.Data.Common;
-
 namespace Hhs.Sql.Kept;
 
 /// <summary>References between the tables of a database, and the view <c>hhs_dangling</c> of those that lead nowhere.</summary>

@@ -1,5 +1,4 @@
 using Hhs.Actors.Node;
-using Hhs.Model.Hashing;
 using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Inspection;

@@ -5,7 +5,6 @@ using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Transport;
-using Hhs.Node.Control;
 using Hhs.Node.Output;
 using Hhs.Protocols.Invitation;
 using QRCoder;

@@ -6,7 +6,6 @@ using Hhs.Actors.Gossip;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Model.Dag;
-using Hhs.Model.Settling;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Space;
 using Hhs.Node.Commands;
