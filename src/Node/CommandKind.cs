@@ -1,5 +1,3 @@
-using System.CommandLine;
-
 namespace Hhs.Node;
 
 /// <summary>The way in which a command comes to its store while another process has it.</summary>

@@ -1,8 +1,6 @@
-using System.CommandLine;
 using System.CommandLine.Help;
 using System.CommandLine.Invocation;
 using Hhs.Node.Commands;
-using Hhs.Node.Output;
 
 namespace Hhs.Node;
 

@@ -1,10 +1,8 @@
-using System.CommandLine;
 using System.CommandLine.Invocation;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Transport;
 using Hhs.Node.Commands;
 using Hhs.Node.Control;
-using Hhs.Node.Output;
 
 namespace Hhs.Node;
 

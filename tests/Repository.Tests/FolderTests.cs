@@ -7,7 +7,8 @@ namespace Hhs.Repository.Tests;
 public sealed partial class FolderTests
 {
     [Fact]
-    [Refuses("src/Model/Hashing/Bad.cs", "using Hhs.Model.Dag;\nnamespace Hhs.Model.Hashing;\nclass Bad(DagLog log);")]
+    [Refuses("src/Model/Hashing/Bad.cs", "using Hhs.Model.Identity;\nnamespace Hhs.Model.Hashing;\nclass Bad(KeyId key);")]
+    [Refuses("src/Model/Hashing/Bad.cs", "namespace Hhs.Model.Hashing;\nclass Bad(DagLog log);")]   // the project imports its namespace
     public void Folders_use_only_what_lies_below_them()
     {
         string[] up = [.. UsesThatPointUp()];
@@ -53,7 +54,9 @@ public sealed partial class FolderTests
             string code = Literal().Replace(string.Join('\n', Repository.Code(path).Select(line => line.Text)), "");
             (Path, Folder) = (path, FolderOf(path));
             Namespace = NamespaceLine().Match(code).Groups[1].Value;
-            _usings = [.. UsingLine().Matches(code).Select(m => m.Groups[1].Value)];
+            string project = Folder.Split('/')[0];
+            var ofProject = UsingItem().Matches(Repository.Read($"src/{project}/Hhs.{project}.csproj"));
+            _usings = [.. UsingLine().Matches(code).Concat(ofProject).Select(m => m.Groups[1].Value)];
             Declared = [.. Declaration().Matches(code).Select(m => m.Groups[1].Value)];
             Named = [.. Name().Matches(UsingLine().Replace(code, "")).Select(m => m.Value).Distinct()];
         }
@@ -96,6 +99,9 @@ public sealed partial class FolderTests
 
     [GeneratedRegex(@"^using (?:static )?([\w.]+);", RegexOptions.Multiline)]
     private static partial Regex UsingLine();
+
+    [GeneratedRegex(@"<Using Include=""([\w.]+)""")]
+    private static partial Regex UsingItem();
 
     [GeneratedRegex(@"^(?:\[EditorBrowsable\(Never\)\] )?(?:(?:public|internal|sealed|static|abstract|partial|readonly|ref|unsafe)\s+)*(?:class|struct|interface|enum|record(?:\s+(?:class|struct))?|delegate\s+[\w<>?\[\],. ]+?)\s+(\w+)", RegexOptions.Multiline)]
     private static partial Regex Declaration();

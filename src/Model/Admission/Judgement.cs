@@ -1,5 +1,3 @@
-using Hhs.Model.Dag;
-
 namespace Hhs.Model.Types;
 
 /// <summary>The fates of a received entry. <see cref="Waiting"/> is not a fault of the sender.</summary>

@@ -1,5 +1,3 @@
-using Hhs.Model.Dag;
-using Hhs.Model.Json;
 using Hhs.Model.Parts;
 using Hhs.Model.States;
 using Hhs.Model.Types.Opaque;

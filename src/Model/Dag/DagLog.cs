@@ -1,6 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.InteropServices;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Model.Dag;
 

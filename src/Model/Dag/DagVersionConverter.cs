@@ -1,6 +1,5 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Hhs.Model.Dag;
 
 namespace Hhs.Model.Json.Converters;
 

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Hhs.Model.Dag;
 
 namespace Hhs.Model.Json.Converters;
 

@@ -1,5 +1,3 @@
-using Hhs.Model.Hashing;
-
 namespace Hhs.Model.Dag;
 
 /// <summary>The first entries of a log as a store gives them back: without what only their payloads tell.</summary>

@@ -2,8 +2,6 @@ using System.Collections;
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization;
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
 using Hhs.Model.Json.Converters;
 
 namespace Hhs.Model.Dag;

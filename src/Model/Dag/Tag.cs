@@ -1,5 +1,3 @@
-using Hhs.Model.Hashing;
-
 namespace Hhs.Model.Dag;
 
 /// <summary>One index key of an entry: a tag name and a value under it. Local, derived from the payload, never sent.</summary>

@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using System.Text;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Model.Dag;
 

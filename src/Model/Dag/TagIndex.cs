@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Model.Dag;
 

@@ -1,5 +1,3 @@
-using Hhs.Model.Hashing;
-
 namespace Hhs.Model.Dag;
 
 /// <summary>The entries without successors in a log that grows, by number and by name. Both are kept in order, since there can be tens of thousands.</summary>

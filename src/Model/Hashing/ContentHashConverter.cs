@@ -1,5 +1,3 @@
-using Hhs.Model.Hashing;
-
 namespace Hhs.Model.Json.Converters;
 
 /// <summary>A content hash as its 44 characters.</summary>

@@ -2,7 +2,6 @@ using System.Buffers.Binary;
 using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using System.Text.Json.Serialization;
-using Hhs.Model.Hashing;
 using Hhs.Model.Json.Converters;
 
 namespace Hhs.Model.Identity;

@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using Hhs.Model.Hashing;
 using Org.BouncyCastle.Crypto;
 using Org.BouncyCastle.Crypto.Parameters;
 using Managed = Org.BouncyCastle.Crypto.Modes.ChaCha20Poly1305;

@@ -1,5 +1,4 @@
 using System.Diagnostics.CodeAnalysis;
-using Hhs.Model.Json;
 
 namespace Hhs.Model.Identity;
 

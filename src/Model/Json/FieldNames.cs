@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Model.Json.Converters;
 

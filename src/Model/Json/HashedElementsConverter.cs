@@ -1,5 +1,3 @@
-using Hhs.Model.Hashing;
-
 namespace Hhs.Model.Json.Converters;
 
 /// <summary>Elements of a set with their hashes.</summary>

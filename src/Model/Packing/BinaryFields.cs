@@ -1,6 +1,3 @@
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
-
 namespace Hhs.Model.Packing;
 
 /// <summary>Fields that several binary formats have.</summary>

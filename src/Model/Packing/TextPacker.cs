@@ -1,7 +1,5 @@
 using System.Buffers;
 using System.Buffers.Text;
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
 
 namespace Hhs.Model.Packing;
 

@@ -1,7 +1,5 @@
 using System.Buffers.Text;
 using System.Diagnostics.CodeAnalysis;
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
 
 namespace Hhs.Model.Packing;
 

@@ -1,5 +1,3 @@
-using Hhs.Model.Json;
-
 namespace Hhs.Model.Packing;
 
 /// <summary>Variable-length integers (LEB128): seven bits a byte, the lowest first.</summary>

@@ -1,9 +1,7 @@
 using System.Globalization;
 using System.Numerics;
 using System.Text;
-using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
-using Hhs.Model.Json;
 using Hhs.Model.States;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Counter;

@@ -1,5 +1,4 @@
 using System.Text;
-using Hhs.Model.Json;
 using Hhs.Model.States;
 
 namespace Hhs.Model.Parts;

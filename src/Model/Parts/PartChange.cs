@@ -1,8 +1,5 @@
 using System.Diagnostics;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
-using Hhs.Model.Json;
 using Hhs.Model.States;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Counter;

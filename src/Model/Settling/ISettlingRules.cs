@@ -1,5 +1,3 @@
-using Hhs.Model.Dag;
-
 namespace Hhs.Model.Settling;
 
 /// <summary>Rules that the settling engine applies to entries; what they mean is the caller's.</summary>

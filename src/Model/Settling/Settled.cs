@@ -1,5 +1,3 @@
-using Hhs.Model.Dag;
-
 namespace Hhs.Model.Settling;
 
 /// <summary>An entry at its place in a settled order, with all before it: so the last one stands for the whole order.</summary>

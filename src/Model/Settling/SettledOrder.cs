@@ -1,5 +1,3 @@
-using Hhs.Model.Dag;
-
 namespace Hhs.Model.Settling;
 
 /// <summary>Topological sort of entries, ties broken by rank (Kahn's algorithm with a priority queue).</summary>

@@ -1,5 +1,3 @@
-using Hhs.Model.Dag;
-
 namespace Hhs.Model.Settling;
 
 /// <summary>Settling engine of a log: gives each version an order, and each entry in it a verdict.</summary>

@@ -1,8 +1,6 @@
 using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
 using System.Text;
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
 using Hhs.Model.Types;
 
 namespace Hhs.Model.States;

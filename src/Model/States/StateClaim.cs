@@ -1,6 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
 using Hhs.Model.Identity;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Capabilities;
 

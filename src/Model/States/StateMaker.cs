@@ -1,7 +1,4 @@
 using System.Text;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
 using Hhs.Model.Types;
 
 namespace Hhs.Model.States;

@@ -1,5 +1,3 @@
-using Hhs.Model.Dag;
-
 namespace Hhs.Model.Types.Authority;
 
 /// <summary>Judge of ref-advances, from the point of view of one version, where the rule set judges them at all.</summary>

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Hhs.Model.Json;
 
 namespace Hhs.Model.Types.Authority;
 

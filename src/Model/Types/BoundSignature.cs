@@ -1,6 +1,4 @@
-using Hhs.Model.Dag;
 using Hhs.Model.Identity;
-using Hhs.Model.Json;
 
 namespace Hhs.Model.Types.Authority;
 

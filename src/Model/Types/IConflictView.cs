@@ -1,7 +1,4 @@
 using System.Text;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
 
 namespace Hhs.Model.Types;
 

@@ -1,6 +1,3 @@
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
-
 namespace Hhs.Model.Types;
 
 /// <summary>Source of an object's payloads: a journal behind a bounded cache, or memory.</summary>

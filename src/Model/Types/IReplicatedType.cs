@@ -1,5 +1,3 @@
-using Hhs.Model.Json;
-
 namespace Hhs.Model.Types;
 
 /// <summary>Type of replicated objects: how create payloads look, and how objects are opened.</summary>

@@ -2,7 +2,6 @@ using System.Buffers;
 using System.Buffers.Binary;
 using System.Globalization;
 using System.Text;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Authority;
 
 namespace Hhs.Model.Types;

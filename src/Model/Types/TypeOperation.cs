@@ -1,6 +1,4 @@
 using System.Globalization;
-using Hhs.Model.Dag;
-using Hhs.Model.Json;
 
 namespace Hhs.Model.Types;
 

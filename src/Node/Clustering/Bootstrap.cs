@@ -3,7 +3,6 @@ using Akka.Cluster;
 using Akka.Configuration;
 using Akka.Management.Cluster.Bootstrap;
 using Akka.Management.Dsl;
-using Hhs.Node.Output;
 using static Akka.Management.Cluster.Bootstrap.ContactPoint.HttpBootstrapJsonProtocol;
 
 namespace Hhs.Node.Clustering;

@@ -7,7 +7,6 @@ using Hhs.Actors.Settings;
 using Hhs.Cluster;
 using Hhs.Cluster.Placement;
 using Hhs.Model.Hashing;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Clustering;
 

@@ -1,4 +1,3 @@
-using System.CommandLine;
 using System.Globalization;
 using Akka.Configuration;
 using Akka.Configuration.Hocon;
@@ -11,7 +10,6 @@ using Hhs.Actors.Transport;
 using Hhs.Model.Identity;
 using Hhs.Node.Clustering;
 using Hhs.Node.Control;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands;
 

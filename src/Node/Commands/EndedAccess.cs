@@ -7,7 +7,6 @@ using Hhs.Actors.Settings;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Types.Sealed;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands;
 

@@ -1,5 +1,3 @@
-using System.CommandLine;
-
 namespace Hhs.Node.Commands;
 
 /// <summary>Options that every command takes.</summary>

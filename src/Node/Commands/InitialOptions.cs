@@ -1,8 +1,6 @@
-using System.CommandLine;
 using System.Globalization;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands;
 

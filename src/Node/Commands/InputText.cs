@@ -1,6 +1,5 @@
 using System.Text;
 using System.Text.Unicode;
-using Hhs.Node.Output;
 using Microsoft.Win32.SafeHandles;
 
 namespace Hhs.Node.Commands;

@@ -3,7 +3,6 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Tracker;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
-using Hhs.Node.Output;
 using Hhs.Protocols.Invitation;
 
 namespace Hhs.Node.Commands;

@@ -1,7 +1,6 @@
 using Hhs.Actors.Node;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands;
 

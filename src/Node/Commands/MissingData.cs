@@ -1,7 +1,6 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Parts;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands;
 

@@ -2,7 +2,6 @@ using System.Text.Json.Nodes;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Model.Hashing;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands;
 

@@ -1,7 +1,6 @@
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Node;
 using Hhs.Model.Json;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands;
 

@@ -1,4 +1,3 @@
-using System.CommandLine;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
@@ -6,7 +5,6 @@ using Hhs.Actors.Parts;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands;
 

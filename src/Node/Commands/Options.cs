@@ -1,5 +1,3 @@
-using System.CommandLine;
-
 namespace Hhs.Node.Commands;
 
 /// <summary>Kinds of options that many commands have.</summary>

@@ -1,6 +1,5 @@
 using System.Globalization;
 using Hhs.Actors.Settings;
-using Hhs.Node.Output;
 using Microsoft.Win32.SafeHandles;
 
 namespace Hhs.Node.Commands;

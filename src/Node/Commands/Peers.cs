@@ -1,6 +1,5 @@
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands;
 

@@ -1,5 +1,3 @@
-using System.CommandLine;
-
 namespace Hhs.Node.Commands;
 
 /// <summary>Command whose arguments are completed by the process that they were typed in.</summary>

@@ -1,5 +1,3 @@
-using Hhs.Node.Output;
-
 namespace Hhs.Node.Commands;
 
 /// <summary>A question that a person answers with yes or no.</summary>

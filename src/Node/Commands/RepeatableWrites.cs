@@ -1,4 +1,3 @@
-using System.CommandLine;
 using System.Globalization;
 using System.Security.Cryptography;
 using Hhs.Actors.Node;
@@ -7,7 +6,6 @@ using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Set;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands;
 

@@ -16,7 +16,6 @@ using Hhs.Model.Types.Set;
 using Hhs.Model.Types.Sealed;
 using Hhs.Model.Types.Space;
 using Hhs.Model.Types.Text;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands;
 

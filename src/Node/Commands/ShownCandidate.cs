@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using Hhs.Model.Types;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands;
 

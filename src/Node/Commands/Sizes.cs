@@ -1,6 +1,4 @@
-using System.CommandLine;
 using System.Globalization;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands;
 

@@ -3,7 +3,6 @@ using System.Numerics;
 using Hhs.Actors.Spaces;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands;
 

@@ -1,8 +1,6 @@
-using System.CommandLine;
 using System.Text;
 using Hhs.Model;
 using Hhs.Model.Json;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands;
 

@@ -1,5 +1,3 @@
-using Hhs.Node.Output;
-
 namespace Hhs.Node.Control;
 
 /// <summary>Standard input on its way to the node that carries out a command. Nothing is read before the command asks for it.</summary>

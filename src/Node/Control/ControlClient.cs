@@ -1,5 +1,4 @@
 using System.Net.Sockets;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Control;
 

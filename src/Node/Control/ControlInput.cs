@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Control;
 

@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Net.Sockets;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Control;
 

@@ -1,5 +1,4 @@
 using Hhs.Actors.Journal;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Control;
 

@@ -1,9 +1,7 @@
-using System.CommandLine;
 using Hhs.Actors.Transport;
 using Hhs.Node.Commands;
 using Hhs.Node.Demo.Clusters;
 using Hhs.Node.Demo.Nodes;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Demo;
 

@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
 using Hhs.Node.Demo.Nodes;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Demo;
 

@@ -1,5 +1,4 @@
 using Hhs.Actors.Telemetry;
-using Hhs.Node.Output;
 using OpenTelemetry;
 using OpenTelemetry.Metrics;
 using OpenTelemetry.Resources;

@@ -3,7 +3,6 @@ using System.Net.Sockets;
 using Hhs.Actors.Node;
 using Hhs.Actors.Transport;
 using Hhs.Node.Clustering;
-using Hhs.Node.Output;
 using Microsoft.AspNetCore.Http;
 
 namespace Hhs.Node.Health;

@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Telemetry;
 using Hhs.Model.Hashing;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Health;
 

@@ -1,4 +1,3 @@
-using System.CommandLine;
 using Hhs.Model;
 
 namespace Hhs.Node.Output;

@@ -2,7 +2,6 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Transport;
-using Hhs.Node.Output;
 using Microsoft.AspNetCore.Http;
 
 namespace Hhs.Node.Playground;

@@ -3,7 +3,6 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Model;
 using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
 using Hhs.Model.Types.Attachments;
 using Hhs.Model.Types.Sealed;
 

@@ -1,4 +1,3 @@
-using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 
 namespace Hhs.Actors.Attachments;

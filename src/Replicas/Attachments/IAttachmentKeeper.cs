@@ -1,5 +1,3 @@
-using Hhs.Model.Hashing;
-
 namespace Hhs.Actors.Attachments;
 
 /// <summary>Keeper of attachments, as adding and reading see it: it decides what is fetched, offered and deleted.</summary>

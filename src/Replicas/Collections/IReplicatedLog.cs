@@ -1,5 +1,4 @@
 using Hhs.Actors.Node;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Collections;
 

@@ -1,7 +1,6 @@
 using System.Buffers.Text;
 using Hhs.Actors.Objects;
 using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
 using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Collections;

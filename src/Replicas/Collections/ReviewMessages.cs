@@ -1,7 +1,6 @@
 using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
 using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
 using Hhs.Model.Settling;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Record;

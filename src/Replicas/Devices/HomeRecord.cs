@@ -1,5 +1,4 @@
 using Hhs.Actors.Objects;
-using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
 

@@ -1,6 +1,5 @@
 using Hhs.Actors.Journal;
 using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Protocols.Invitation;
 

@@ -2,7 +2,6 @@ using System.Buffers.Binary;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Private;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Node;
 

@@ -1,7 +1,6 @@
 using Hhs.Actors.Objects;
 using Hhs.Actors.Private;
 using Hhs.Model;
-using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Types.Sealed;
 

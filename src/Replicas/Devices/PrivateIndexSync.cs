@@ -1,5 +1,3 @@
-using Hhs.Model.Hashing;
-
 namespace Hhs.Actors.Node;
 
 /// <summary>Keeper of a person's home, as long as a node or a tab runs.</summary>

@@ -1,5 +1,4 @@
 using Hhs.Model;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Node;
 

@@ -1,7 +1,6 @@
 using System.Runtime.InteropServices;
 using Hhs.Actors.Objects;
 using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Log;
 

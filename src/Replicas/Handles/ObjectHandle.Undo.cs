@@ -1,7 +1,6 @@
 using Hhs.Actors.Objects;
 using Hhs.Actors.Settings;
 using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
 using Hhs.Model.Types;
 
 namespace Hhs.Actors.Node;

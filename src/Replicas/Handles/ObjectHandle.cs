@@ -3,7 +3,6 @@ using System.Runtime.InteropServices;
 using Hhs.Actors.Objects;
 using Hhs.Model;
 using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Sealed;
 using Hhs.Protocols.Sync;

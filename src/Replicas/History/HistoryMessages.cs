@@ -1,7 +1,6 @@
 using System.Text;
 using Hhs.Model;
 using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Sequence;

@@ -1,5 +1,3 @@
-using Hhs.Model.Hashing;
-
 namespace Hhs.Actors.Journal;
 
 /// <summary>The settings of an object that a drop forgets. Each key is one of <see cref="StoreKeys"/> with the object's id behind it.</summary>

@@ -1,6 +1,5 @@
 using System.Numerics;
 using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
 using Hhs.Model.Packing;
 
 namespace Hhs.Actors.Journal;

@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Journal;
 

@@ -1,5 +1,4 @@
 using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Journal;
 

@@ -1,5 +1,3 @@
-using Hhs.Model.Hashing;
-
 namespace Hhs.Actors.Journal;
 
 /// <summary>A store that lives as long as its process: for tests, and for nodes that keep nothing.</summary>

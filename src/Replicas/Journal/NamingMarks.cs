@@ -1,5 +1,3 @@
-using Hhs.Model.Hashing;
-
 namespace Hhs.Actors.Journal;
 
 /// <summary>Marks of the objects that may name attachments. Only those are looked into, so a store without attachments pays nothing.</summary>

@@ -5,7 +5,6 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Parts;
 using Hhs.Actors.PeerExchange;
 using Hhs.Actors.Private;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.LocalDevice;
 

@@ -4,7 +4,6 @@ using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Model;
-using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
 

@@ -1,7 +1,6 @@
 using System.Text;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
-using Hhs.Model.Hashing;
 using Hhs.Protocols.Invitation;
 
 namespace Hhs.Actors.Node;

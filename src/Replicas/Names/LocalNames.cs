@@ -1,7 +1,6 @@
 using System.Text;
 using Hhs.Actors.Journal;
 using Hhs.Model;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Node;
 

@@ -1,6 +1,5 @@
 using Hhs.Actors.Mesh;
 using Hhs.Model;
-using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Protocols.Invitation;
 

@@ -1,6 +1,5 @@
 using System.Text.Json.Serialization;
 using Hhs.Model;
-using Hhs.Model.Hashing;
 using Hhs.Protocols.Pool;
 
 namespace Hhs.Actors.Mesh;

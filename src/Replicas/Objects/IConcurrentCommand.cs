@@ -1,6 +1,5 @@
 using Hhs.Model;
 using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
 using Hhs.Model.Types;
 
 namespace Hhs.Actors.Objects;

@@ -1,5 +1,4 @@
 using Hhs.Model;
-using Hhs.Model.Hashing;
 using Hhs.Model.Parts;
 using Hhs.Model.Types;
 

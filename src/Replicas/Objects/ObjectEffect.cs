@@ -1,6 +1,5 @@
 using Hhs.Actors.Journal;
 using Hhs.Model;
-using Hhs.Model.Hashing;
 using Hhs.Protocols;
 using Hhs.Protocols.Parts;
 

@@ -3,7 +3,6 @@ using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Model;
 using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types;

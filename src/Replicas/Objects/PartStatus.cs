@@ -1,4 +1,3 @@
-using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Objects;

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using Hhs.Actors.Journal;
 using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Attachments;

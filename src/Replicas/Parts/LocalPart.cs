@@ -2,7 +2,6 @@ using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
 using Hhs.Model;
 using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Parts;

@@ -1,6 +1,5 @@
 using Hhs.Actors.Journal;
 using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Sealed;

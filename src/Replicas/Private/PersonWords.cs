@@ -1,7 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Hhs.Actors.Settings;
 using Hhs.Model;
-using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Protocols.Invitation;
 

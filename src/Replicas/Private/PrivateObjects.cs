@@ -1,7 +1,6 @@
 using System.Text;
 using Hhs.Actors.Journal;
 using Hhs.Model;
-using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types;

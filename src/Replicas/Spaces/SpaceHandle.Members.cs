@@ -2,7 +2,6 @@ using System.Runtime.InteropServices;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
 using Hhs.Model;
-using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Authority;

@@ -1,6 +1,3 @@
-using Hhs.Model.Dag;
-using Hhs.Model.Json;
-
 namespace Hhs.Model.States;
 
 /// <summary>One collection of an object's state at a version, as the object's type tells it.</summary>

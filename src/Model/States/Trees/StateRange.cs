@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
-using Hhs.Model.Json;
 using Hhs.Model.Packing;
 
 namespace Hhs.Model.States;

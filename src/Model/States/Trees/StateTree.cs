@@ -1,5 +1,3 @@
-using Hhs.Model.Hashing;
-
 namespace Hhs.Model.States;
 
 /// <summary>Prolly tree over one collection: a Merkle tree whose shape depends on its content alone. Immutable.</summary>

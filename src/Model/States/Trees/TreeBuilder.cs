@@ -1,5 +1,3 @@
-using Hhs.Model.Hashing;
-
 namespace Hhs.Model.States;
 
 /// <summary>Builder of a collection's tree, item by item in their order.</summary>

@@ -1,8 +1,6 @@
 using System.Buffers;
 using System.Buffers.Text;
 using System.Diagnostics.CodeAnalysis;
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
 
 namespace Hhs.Model.Types.Attachments;
 

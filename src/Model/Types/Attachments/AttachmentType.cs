@@ -1,6 +1,3 @@
-using Hhs.Model.Dag;
-using Hhs.Model.Json;
-
 namespace Hhs.Model.Types.Attachments;
 
 /// <summary>Attachments, <c>hhs-actors/attachment_v1</c>: a log that can hold one encrypted file and nothing else.</summary>

@@ -1,6 +1,4 @@
 using System.Text.Json.Serialization;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
 using Hhs.Model.Json.Converters;
 
 namespace Hhs.Model.Types.Capabilities;

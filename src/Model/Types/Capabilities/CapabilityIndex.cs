@@ -1,5 +1,3 @@
-using Hhs.Model.Hashing;
-
 namespace Hhs.Model.Types.Capabilities;
 
 /// <summary>A grant or revoke, as views need it.</summary>

@@ -1,5 +1,3 @@
-using Hhs.Model.Dag;
-
 namespace Hhs.Model.Types.Capabilities;
 
 /// <summary>Judge of who holds which capability, by the rules of our type and of the original at d3c0937.</summary>

@@ -1,6 +1,4 @@
-using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
-using Hhs.Model.Json;
 
 namespace Hhs.Model.Types.Capabilities;
 

@@ -1,6 +1,3 @@
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-
 namespace Hhs.Model.Types.Capabilities;
 
 /// <summary>A capability at a version: its surviving origins in ordinal order, and its managers.</summary>

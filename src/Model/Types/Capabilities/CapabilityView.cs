@@ -1,6 +1,3 @@
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-
 namespace Hhs.Model.Types.Capabilities;
 
 /// <summary>View of a capability object at a version, as judged from a later one.</summary>

@@ -1,5 +1,3 @@
-using Hhs.Model.Dag;
-
 namespace Hhs.Model.Types.Capabilities;
 
 /// <summary>Judge of who holds which capability, from the point of view of one version; each has the rules of some rule sets.</summary>

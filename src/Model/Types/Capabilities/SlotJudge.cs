@@ -1,5 +1,3 @@
-using Hhs.Model.Dag;
-
 namespace Hhs.Model.Types.Capabilities;
 
 /// <summary>Judge of capabilities that are slots, on or off, as originals have them since autumn 2026.</summary>

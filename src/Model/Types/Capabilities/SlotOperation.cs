@@ -1,5 +1,3 @@
-using Hhs.Model.Dag;
-
 namespace Hhs.Model.Types.Capabilities;
 
 /// <summary>Grant or revoke, and whether it is live.</summary>

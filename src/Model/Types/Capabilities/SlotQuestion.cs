@@ -1,5 +1,3 @@
-using Hhs.Model.Dag;
-
 namespace Hhs.Model.Types.Capabilities;
 
 /// <summary>Question whether somebody holds a capability at a version, while some of the grants and revokes have no verdict yet.</summary>

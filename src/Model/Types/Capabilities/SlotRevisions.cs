@@ -1,6 +1,3 @@
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-
 namespace Hhs.Model.Types.Capabilities;
 
 /// <summary>Revisions of old grants and revokes: those that count from one version and not from another.</summary>

@@ -1,5 +1,3 @@
-using Hhs.Model.Dag;
-
 namespace Hhs.Model.Types.Capabilities;
 
 /// <summary>Verdicts on grants and revokes, as judged from one version: a live one counts, a void one is looked through.</summary>

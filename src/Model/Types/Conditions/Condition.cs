@@ -1,7 +1,3 @@
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
-
 namespace Hhs.Model.Types.Conditions;
 
 /// <summary>Something that must hold of an object, read and found well formed: whoever has one need not check it again.</summary>

@@ -1,5 +1,3 @@
-using Hhs.Model.Json;
-
 namespace Hhs.Model.Types.Conditions;
 
 /// <summary>Outcome of a condition at a version.</summary>

@@ -1,5 +1,3 @@
-using Hhs.Model.Json;
-
 namespace Hhs.Model.Types.Conditions;
 
 /// <summary>Values as explanations show them: bounded, whatever the object holds.</summary>

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Numerics;
-using Hhs.Model.Json;
 using Hhs.Model.Types.Members;
 
 namespace Hhs.Model.Types.Counter;

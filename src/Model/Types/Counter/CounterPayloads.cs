@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Numerics;
-using Hhs.Model.Json;
 
 namespace Hhs.Model.Types.Counter;
 

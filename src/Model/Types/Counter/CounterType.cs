@@ -1,6 +1,4 @@
 using System.Globalization;
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
 using Hhs.Model.States;
 using Hhs.Model.Types.Members;
 

@@ -1,6 +1,5 @@
 using System.Numerics;
 using System.Text.Json.Serialization;
-using Hhs.Model.Dag;
 using Hhs.Model.Json.Converters;
 
 namespace Hhs.Model.Types.Counter;

@@ -1,5 +1,3 @@
-using Hhs.Model.Json;
-
 namespace Hhs.Model.Types.GrowSet;
 
 /// <summary>Payloads of a grow-only set.</summary>

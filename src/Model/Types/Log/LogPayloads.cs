@@ -1,5 +1,3 @@
-using Hhs.Model.Json;
-
 namespace Hhs.Model.Types.Log;
 
 /// <summary>Payloads of a log.</summary>

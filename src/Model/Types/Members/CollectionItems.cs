@@ -2,8 +2,6 @@ using System.Buffers.Binary;
 using System.Globalization;
 using System.Numerics;
 using System.Text;
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
 using Hhs.Model.States;
 
 namespace Hhs.Model.Types.Members;

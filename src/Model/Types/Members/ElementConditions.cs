@@ -1,6 +1,3 @@
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
-
 namespace Hhs.Model.Types.Members;
 
 /// <summary>Conditions on sets: <c>has</c> and <c>lacks</c>.</summary>

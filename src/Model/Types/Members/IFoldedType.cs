@@ -1,6 +1,3 @@
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
-
 namespace Hhs.Model.Types.Members;
 
 /// <summary>A type whose objects, as members of a space, have states that can be kept and shared.</summary>

@@ -1,5 +1,3 @@
-using Hhs.Model.Json;
-
 namespace Hhs.Model.Types.Members;
 
 /// <summary>A condition on one member of a space.</summary>

@@ -1,6 +1,3 @@
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
-
 namespace Hhs.Model.Types.Members;
 
 /// <summary>One operation on a member of a space, at its place in the settled order.</summary>

@@ -1,7 +1,3 @@
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
-
 namespace Hhs.Model.Types.Members;
 
 /// <summary>A log of one member's operations, and the object on it.</summary>

@@ -1,4 +1,3 @@
-using Hhs.Model.Json;
 using Hhs.Model.States;
 
 namespace Hhs.Model.Types.Members;

@@ -1,7 +1,5 @@
 using System.Collections.Immutable;
 using System.Text;
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
 using Hhs.Model.States;
 
 namespace Hhs.Model.Types.Members;

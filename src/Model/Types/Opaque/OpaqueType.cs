@@ -1,5 +1,3 @@
-using Hhs.Model.Json;
-
 namespace Hhs.Model.Types.Opaque;
 
 /// <summary>A type that is not known here: its objects are kept and relayed, and not interpreted.</summary>

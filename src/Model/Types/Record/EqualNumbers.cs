@@ -1,5 +1,3 @@
-using Hhs.Model.Json;
-
 namespace Hhs.Model.Types.Record;
 
 /// <summary>Lost updates of a number in an item: two shops each change 10 to 9, and the equal values hide that 8 are left.</summary>

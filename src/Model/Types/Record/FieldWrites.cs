@@ -1,5 +1,3 @@
-using Hhs.Model.Json;
-
 namespace Hhs.Model.Types.Record;
 
 /// <summary>Writes and removals of fields, packed into as few operations as have room for them.</summary>

@@ -1,6 +1,3 @@
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-
 namespace Hhs.Model.Types.Record;
 
 /// <summary>Index of the entries that made a field of a record hold a nested object, at any version.</summary>

@@ -1,5 +1,3 @@
-using Hhs.Model.Json;
-
 namespace Hhs.Model.Types.Record;
 
 /// <summary>An addition to a property of an item: one <c>set</c> writes <c>pen/</c>, the new number in <c>pen/Stock</c>, and <c>pen/Stock/+</c>.</summary>

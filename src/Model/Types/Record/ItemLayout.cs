@@ -1,5 +1,3 @@
-using Hhs.Model.Json;
-
 namespace Hhs.Model.Types.Record;
 
 /// <summary>Fields of a record that is a map: <c>KEY/</c> holds an item as it was added, <c>KEY/PROPERTY</c> a property that was changed since.</summary>

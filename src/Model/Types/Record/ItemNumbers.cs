@@ -1,6 +1,3 @@
-using Hhs.Model.Dag;
-using Hhs.Model.Json;
-
 namespace Hhs.Model.Types.Record;
 
 /// <summary>Fields of a record at a version as readers see them: numbers of items are added up, and the fields of their amounts are hidden.</summary>

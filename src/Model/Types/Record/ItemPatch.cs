@@ -1,6 +1,3 @@
-using Hhs.Model.Dag;
-using Hhs.Model.Json;
-
 namespace Hhs.Model.Types.Record;
 
 /// <summary>Patch of the items of a map: one goes if it is as in <c>from</c>, and comes if it is not there. Its properties are patched one by one.</summary>

@@ -1,4 +1,3 @@
-using Hhs.Model.Json;
 using Hhs.Model.Types.Members;
 using CandidatesOf = System.Func<string, System.Collections.Generic.IReadOnlyList<Hhs.Model.Types.ConflictCandidate>>;
 

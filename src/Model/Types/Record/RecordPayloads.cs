@@ -1,6 +1,3 @@
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
-
 namespace Hhs.Model.Types.Record;
 
 /// <summary>Payloads of a record.</summary>

@@ -1,5 +1,3 @@
-using Hhs.Model.Json;
-
 namespace Hhs.Model.Types.Record;
 
 /// <summary>Schema of a record. Judged field by field, so valid operations never make an invalid record together.</summary>

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Hhs.Model.Json;
 using Hhs.Model.States;
 using Hhs.Model.Types.Members;
 

@@ -1,7 +1,3 @@
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
-
 namespace Hhs.Model.Types.Record;
 
 /// <summary>A record at a version, as judged from a later one.</summary>

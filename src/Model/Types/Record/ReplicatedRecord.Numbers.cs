@@ -1,6 +1,3 @@
-using Hhs.Model.Dag;
-using Hhs.Model.Json;
-
 namespace Hhs.Model.Types.Record;
 
 /// <summary>Additions to the items of a record that is a map, see <see cref="ItemNumbers"/>.</summary>

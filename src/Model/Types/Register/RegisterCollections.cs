@@ -1,4 +1,3 @@
-using Hhs.Model.Dag;
 using Hhs.Model.States;
 using Hhs.Model.Types.Members;
 

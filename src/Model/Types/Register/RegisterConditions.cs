@@ -1,4 +1,3 @@
-using Hhs.Model.Json;
 using Hhs.Model.Types.Members;
 
 namespace Hhs.Model.Types.Register;

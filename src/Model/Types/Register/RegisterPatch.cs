@@ -1,5 +1,3 @@
-using Hhs.Model.Json;
-
 namespace Hhs.Model.Types.Register;
 
 /// <summary>Patch of a register: it is written if it still shows what <c>from</c> does.</summary>

@@ -1,5 +1,3 @@
-using Hhs.Model.Json;
-
 namespace Hhs.Model.Types.Register;
 
 /// <summary>Payloads of a register.</summary>

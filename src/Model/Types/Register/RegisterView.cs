@@ -1,6 +1,3 @@
-using Hhs.Model.Dag;
-using Hhs.Model.Json;
-
 namespace Hhs.Model.Types.Register;
 
 /// <summary>A register at a version.</summary>

@@ -1,5 +1,3 @@
-using Hhs.Model.Hashing;
-
 namespace Hhs.Model.Types;
 
 /// <summary>Dependency of an entry or a view: what has to arrive first.</summary>

@@ -1,6 +1,3 @@
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
-
 namespace Hhs.Model.Types;
 
 /// <summary>The shape of a payload: which fields it has, which it must have, and what each must look like.</summary>

@@ -1,5 +1,3 @@
-using Hhs.Model.Json;
-
 namespace Hhs.Model.Types;
 
 /// <summary>Rule set of an object: how its entries are spelled and signed, which are admitted, and which count.</summary>

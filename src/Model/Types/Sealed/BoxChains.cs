@@ -1,6 +1,3 @@
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-
 namespace Hhs.Model.Types.Sealed;
 
 /// <summary>Chains of short boxes: each opens only with the epoch before, back to a long box that rests on nothing.</summary>

@@ -1,6 +1,3 @@
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-
 namespace Hhs.Model.Types.Sealed;
 
 /// <summary>Rules of who may write what into a private object on top of a version.</summary>

@@ -1,7 +1,3 @@
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
-
 namespace Hhs.Model.Types.Sealed;
 
 /// <summary>Contents of a private object, as its members have them: an object of its own type, on a graph of what they can open.</summary>

@@ -1,5 +1,4 @@
 using Hhs.Model.Identity;
-using Hhs.Model.Json;
 
 namespace Hhs.Model.Types.Sealed;
 

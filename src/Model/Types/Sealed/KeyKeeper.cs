@@ -1,6 +1,3 @@
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-
 namespace Hhs.Model.Types.Sealed;
 
 /// <summary>Choice of the epoch that a member writes under, so that those who read have its key and nobody else.</summary>

@@ -1,5 +1,3 @@
-using Hhs.Model.Hashing;
-
 namespace Hhs.Model.Types.Sealed;
 
 /// <summary>Keys of a private object that a member has: found in its log with his secrets, and kept in memory alone.</summary>

@@ -1,6 +1,3 @@
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-
 namespace Hhs.Model.Types.Sealed;
 
 /// <summary>Somebody who is to have the keys: a device, an owner's own key, or an open link.</summary>

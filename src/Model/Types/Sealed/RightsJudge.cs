@@ -1,5 +1,3 @@
-using Hhs.Model.Dag;
-
 namespace Hhs.Model.Types.Sealed;
 
 /// <summary>Judge of who may do what in a private object, from one version.</summary>

@@ -1,5 +1,3 @@
-using Hhs.Model.Dag;
-
 namespace Hhs.Model.Types.Sealed;
 
 /// <summary>People, devices and links of a private object at one version: the meaning of a key, and the guests that a manager has to look at.</summary>

@@ -1,5 +1,3 @@
-using Hhs.Model.Dag;
-
 namespace Hhs.Model.Types.Sealed;
 
 /// <summary>Index keys of a private object's entries: of what is plain alone.</summary>

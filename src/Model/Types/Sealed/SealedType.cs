@@ -1,5 +1,3 @@
-using Hhs.Model.Json;
-
 namespace Hhs.Model.Types.Sealed;
 
 /// <summary>Private objects, <c>hhs-actors/sealed_v1</c>: everybody can store and pass them on, and only members read them.</summary>

@@ -1,7 +1,3 @@
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
-
 namespace Hhs.Model.Types.Sealed;
 
 /// <summary>Upkeep of a private object by its members' nodes: keys for those who lack one, and the end of links that are spent.</summary>

@@ -1,7 +1,5 @@
 using System.Globalization;
 using System.Text.Json.Serialization;
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
 using Hhs.Model.Json.Converters;
 
 namespace Hhs.Model.Types.Sequence;

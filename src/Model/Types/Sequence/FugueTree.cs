@@ -1,6 +1,4 @@
 using System.Runtime.InteropServices;
-using Hhs.Model.Dag;
-using Hhs.Model.Json;
 using Hhs.Model.Packing;
 
 namespace Hhs.Model.Types.Sequence;

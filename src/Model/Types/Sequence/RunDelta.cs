@@ -1,5 +1,3 @@
-using Hhs.Model.Dag;
-
 namespace Hhs.Model.Types.Sequence;
 
 /// <summary>One change of an order: at an index of the old one, so many leave and these places come.</summary>

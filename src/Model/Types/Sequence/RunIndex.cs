@@ -1,7 +1,4 @@
 using System.Buffers.Binary;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
 using Hhs.Model.Packing;
 
 namespace Hhs.Model.Types.Sequence;

@@ -2,8 +2,6 @@ using Hhs.Model.Types.Authority;
 using System.Collections;
 using System.Diagnostics;
 using System.Runtime.InteropServices;
-using Hhs.Model.Dag;
-using Hhs.Model.Json;
 
 namespace Hhs.Model.Types.Sequence;
 

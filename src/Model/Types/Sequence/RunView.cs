@@ -1,5 +1,3 @@
-using Hhs.Model.Dag;
-
 namespace Hhs.Model.Types.Sequence;
 
 /// <summary>View of a list or text at a version, as judged from a later one.</summary>

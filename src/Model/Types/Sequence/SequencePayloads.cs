@@ -1,5 +1,3 @@
-using Hhs.Model.Json;
-
 namespace Hhs.Model.Types.Sequence;
 
 /// <summary>Payloads of a list.</summary>

@@ -1,6 +1,3 @@
-using Hhs.Model.Dag;
-using Hhs.Model.Json;
-
 namespace Hhs.Model.Types.Sequence;
 
 /// <summary>A list at a version.</summary>

@@ -1,4 +1,3 @@
-using Hhs.Model.Json;
 using Hhs.Model.Packing;
 
 namespace Hhs.Model.Types.Sequence;

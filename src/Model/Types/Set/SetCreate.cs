@@ -1,4 +1,3 @@
-using Hhs.Model.Json;
 using Hhs.Model.Types.Authority;
 
 namespace Hhs.Model.Types.Set;

@@ -1,6 +1,3 @@
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-
 namespace Hhs.Model.Types.Set;
 
 /// <summary>Difference of a set between two versions; all lists in ordinal order.</summary>

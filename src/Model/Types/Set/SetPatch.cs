@@ -1,6 +1,3 @@
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
-
 namespace Hhs.Model.Types.Set;
 
 /// <summary>Patch of a set: an element goes if it is there, and comes if it is not.</summary>

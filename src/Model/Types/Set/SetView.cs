@@ -1,7 +1,3 @@
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
-
 namespace Hhs.Model.Types.Set;
 
 /// <summary>View of a set at a version, as judged from a later one. Reads the log's index, and no payload to tell what is in.</summary>

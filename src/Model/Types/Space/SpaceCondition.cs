@@ -1,4 +1,3 @@
-using Hhs.Model.Json;
 using Hhs.Model.Types.Conditions;
 
 namespace Hhs.Model.Types.Space;

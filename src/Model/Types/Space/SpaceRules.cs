@@ -1,7 +1,4 @@
 using System.Diagnostics;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
 using Hhs.Model.Settling;
 using Hhs.Model.Types.Capabilities;
 using Hhs.Model.Types.Members;

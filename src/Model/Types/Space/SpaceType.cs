@@ -1,5 +1,3 @@
-using Hhs.Model.Json;
-
 namespace Hhs.Model.Types.Space;
 
 /// <summary>The space, <c>hhs-actors/space_v1</c>: several objects in one log, changed together.</summary>

@@ -1,7 +1,5 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
-using Hhs.Model.Dag;
-using Hhs.Model.Json;
 using Hhs.Model.States;
 using Hhs.Model.Types.Conditions;
 using Hhs.Model.Types.Members;

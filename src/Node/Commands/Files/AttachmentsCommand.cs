@@ -1,9 +1,7 @@
-using System.CommandLine;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Attachments;
 using Hhs.Model.Hashing;
 using Hhs.Model.Types.Sealed;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Files;
 

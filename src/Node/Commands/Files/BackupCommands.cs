@@ -1,4 +1,3 @@
-using System.CommandLine;
 using System.Globalization;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Journal;
@@ -6,7 +5,6 @@ using Hhs.Actors.Settings;
 using Hhs.Files;
 using Hhs.Model.Identity;
 using Hhs.Node.Control;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Files;
 

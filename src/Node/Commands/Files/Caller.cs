@@ -1,5 +1,3 @@
-using System.CommandLine;
-
 namespace Hhs.Node.Commands.Files;
 
 /// <summary>Folder, standard input and terminal of the process that a command was typed in. A running node that carries it out has others.</summary>

@@ -1,8 +1,6 @@
-using System.CommandLine;
 using System.Text.Json.Nodes;
 using Hhs.Files;
 using Hhs.Model.Types.Text;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Files;
 

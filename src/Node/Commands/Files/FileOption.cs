@@ -1,11 +1,9 @@
-using System.CommandLine;
 using System.CommandLine.Parsing;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Configuration;
 using Hhs.Actors.Node;
 using Hhs.Files;
 using Hhs.Model.Json;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Files;
 

@@ -1,11 +1,9 @@
-using System.CommandLine;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Files;
 using Hhs.Files.Reading;
 using Hhs.Model.Types.Log;
 using Hhs.Model.Types.Record;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Files;
 

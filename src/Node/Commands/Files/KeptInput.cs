@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using Hhs.Actors.Journal;
 using Hhs.Files;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Files;
 

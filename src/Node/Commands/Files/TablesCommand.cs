@@ -1,9 +1,7 @@
-using System.CommandLine;
 using System.Data.Common;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Node;
 using Hhs.Model.Hashing;
-using Hhs.Node.Output;
 using Hhs.Sql;
 using Hhs.Sql.Postgres;
 

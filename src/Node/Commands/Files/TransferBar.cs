@@ -1,6 +1,3 @@
-using System.CommandLine;
-using Hhs.Node.Output;
-
 namespace Hhs.Node.Commands.Files;
 
 /// <summary>Progress bar of files: one line of standard error that is written over, where the caller has a terminal.</summary>

@@ -1,9 +1,7 @@
-using System.CommandLine;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Telemetry;
 using Hhs.Node.Health;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Inspection;
 

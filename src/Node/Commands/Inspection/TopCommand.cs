@@ -1,8 +1,6 @@
-using System.CommandLine;
 using System.Globalization;
 using System.Text.Json;
 using Hhs.Node.Control;
-using Hhs.Node.Output;
 using Spectre.Console;
 using Spectre.Console.Rendering;
 

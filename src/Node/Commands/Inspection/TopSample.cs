@@ -1,5 +1,4 @@
 using Hhs.Actors.Node;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Inspection;
 

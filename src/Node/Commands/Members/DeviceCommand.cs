@@ -1,11 +1,9 @@
-using System.CommandLine;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
 using Hhs.Model;
 using Hhs.Model.Types.Sealed;
 using Hhs.Node.Commands.Nodes;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Members;
 

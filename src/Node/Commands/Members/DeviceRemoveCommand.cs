@@ -1,9 +1,7 @@
-using System.CommandLine;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Node;
 using Hhs.Actors.Private;
 using Hhs.Node.Commands.Nodes;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Members;
 

@@ -3,7 +3,6 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Private;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Members;
 

@@ -1,8 +1,6 @@
-using System.CommandLine;
 using Hhs.Actors.Node;
 using Hhs.Actors.Private;
 using Hhs.Node.Commands.Nodes;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Members;
 

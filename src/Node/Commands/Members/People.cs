@@ -1,6 +1,5 @@
 using Hhs.Actors.Node;
 using Hhs.Model.Identity;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Members;
 

@@ -1,6 +1,5 @@
 using Hhs.Actors.Node;
 using Hhs.Node.Commands.Nodes;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Members;
 

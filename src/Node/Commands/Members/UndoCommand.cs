@@ -1,10 +1,8 @@
-using System.CommandLine;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Node;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Types.Sealed;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Members;
 

@@ -2,7 +2,6 @@ using System.Diagnostics;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Nodes;
 

@@ -1,10 +1,8 @@
-using System.CommandLine;
 using System.Globalization;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
 using Hhs.Model.Identity;
 using Hhs.Model.Types.Sealed;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Nodes;
 

@@ -4,7 +4,6 @@ using System.Globalization;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Node;
 using Hhs.Actors.Telemetry;
-using Hhs.Node.Output;
 using Hhs.Protocols.Sync;
 
 namespace Hhs.Node.Commands.Nodes;

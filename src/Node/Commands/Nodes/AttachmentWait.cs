@@ -3,7 +3,6 @@ using System.Text.Json.Nodes;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Node;
 using Hhs.Model.Hashing;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Nodes;
 

@@ -1,9 +1,7 @@
-using System.CommandLine;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Model.Identity;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Nodes;
 

@@ -1,6 +1,3 @@
-using System.CommandLine;
-using Hhs.Node.Output;
-
 namespace Hhs.Node.Commands.Nodes;
 
 /// <summary>Options that place a node in a cluster; what is not given is the configuration's.</summary>

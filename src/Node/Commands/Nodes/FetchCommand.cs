@@ -1,4 +1,3 @@
-using System.CommandLine;
 using System.Diagnostics;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Journal;
@@ -7,7 +6,6 @@ using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Node.Commands.Files;
 using Hhs.Node.Control;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Nodes;
 

@@ -1,6 +1,5 @@
 using System.Globalization;
 using Hhs.Actors.Node;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Nodes;
 

@@ -1,8 +1,6 @@
-using System.CommandLine;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Private;
 using Hhs.Actors.Settings;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Nodes;
 

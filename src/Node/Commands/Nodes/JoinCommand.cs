@@ -1,4 +1,3 @@
-using System.CommandLine;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
@@ -11,7 +10,6 @@ using Hhs.Model.Types;
 using Hhs.Node.Commands.Objects;
 using Hhs.Node.Commands.Parts;
 using Hhs.Node.Control;
-using Hhs.Node.Output;
 using Hhs.Protocols.Invitation;
 
 namespace Hhs.Node.Commands.Nodes;

@@ -1,10 +1,8 @@
-using System.CommandLine;
 using System.Diagnostics;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
 using Hhs.Model.Hashing;
-using Hhs.Node.Output;
 using Hhs.Protocols.Invitation;
 
 namespace Hhs.Node.Commands.Nodes;

@@ -4,7 +4,6 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Nodes;
 

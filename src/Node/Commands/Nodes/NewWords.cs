@@ -1,11 +1,9 @@
-using System.CommandLine;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Node;
 using Hhs.Actors.Private;
 using Hhs.Actors.Settings;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Nodes;
 

@@ -1,7 +1,6 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Private;
-using Hhs.Node.Output;
 using Hhs.Protocols.Relay;
 
 namespace Hhs.Node.Commands.Nodes;

@@ -1,9 +1,7 @@
-using System.CommandLine;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Audiences;
 using Hhs.Actors.Node;
 using Hhs.Model.Hashing;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Nodes;
 

@@ -1,7 +1,6 @@
 using Hhs.Actors.Node;
 using Hhs.Actors.Private;
 using Hhs.Model.Identity;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Nodes;
 

@@ -1,4 +1,3 @@
-using System.CommandLine;
 using Hhs.Actors.LocalDiscovery;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;

@@ -9,7 +9,6 @@ using Hhs.Actors.Relay;
 using Hhs.Actors.Tracker;
 using Hhs.Model;
 using Hhs.Model.Hashing;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Nodes;
 

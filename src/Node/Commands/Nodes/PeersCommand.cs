@@ -1,10 +1,8 @@
-using System.CommandLine;
 using System.Globalization;
 using System.Text.Json.Nodes;
 using Hhs.Actors.LocalDiscovery;
 using Hhs.Actors.Mesh;
 using Hhs.Model.Identity;
-using Hhs.Node.Output;
 using Hhs.Protocols;
 
 namespace Hhs.Node.Commands.Nodes;

@@ -1,10 +1,8 @@
-using System.CommandLine;
 using System.ComponentModel;
 using System.Diagnostics;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
-using Hhs.Node.Output;
 using Hhs.Node.Playground;
 
 namespace Hhs.Node.Commands.Nodes;

@@ -1,10 +1,8 @@
-using System.CommandLine;
 using Hhs.Actors.Node;
 using Hhs.Actors.Relay;
 using Hhs.Model.Identity;
 using Hhs.Node.Control;
 using Hhs.Node.Health;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Nodes;
 

@@ -1,9 +1,7 @@
-using System.CommandLine;
 using System.Globalization;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Relay;
 using Hhs.Model.Identity;
-using Hhs.Node.Output;
 using Hhs.Protocols.Relay;
 
 namespace Hhs.Node.Commands.Nodes;

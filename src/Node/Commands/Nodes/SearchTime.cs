@@ -2,7 +2,6 @@ using System.Diagnostics;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
 using Hhs.Model.Hashing;
-using Hhs.Node.Output;
 using Hhs.Protocols.Relay;
 
 namespace Hhs.Node.Commands.Nodes;

@@ -1,4 +1,3 @@
-using System.CommandLine;
 using System.Net;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Journal;
@@ -9,7 +8,6 @@ using Hhs.Actors.Settings;
 using Hhs.Node.Clustering;
 using Hhs.Node.Control;
 using Hhs.Node.Health;
-using Hhs.Node.Output;
 using Hhs.Sql;
 
 namespace Hhs.Node.Commands.Nodes;

@@ -1,11 +1,9 @@
-using System.CommandLine;
 using System.Text.Json.Nodes;
 using Hhs.Actors.LocalDiscovery;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Transport;
-using Hhs.Node.Output;
 using Hhs.Protocols.Invitation;
 using QRCoder;
 

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.CommandLine;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
@@ -8,7 +7,6 @@ using Hhs.Actors.Settings;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Node.Control;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Nodes;
 

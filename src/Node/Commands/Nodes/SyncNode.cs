@@ -6,7 +6,6 @@ using Hhs.Actors.Settings;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Node.Control;
-using Hhs.Node.Output;
 using Hhs.Protocols.Sync;
 
 namespace Hhs.Node.Commands.Nodes;

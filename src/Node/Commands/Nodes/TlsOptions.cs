@@ -1,6 +1,4 @@
-using System.CommandLine;
 using Hhs.Actors.Settings;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Nodes;
 

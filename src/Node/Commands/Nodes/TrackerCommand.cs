@@ -1,4 +1,3 @@
-using System.CommandLine;
 using System.Net;
 using System.Text.Json.Nodes;
 using Akka.Actor;
@@ -9,7 +8,6 @@ using Hhs.Actors.Telemetry;
 using Hhs.Actors.Tracker;
 using Hhs.Actors.Transport;
 using Hhs.Node.Health;
-using Hhs.Node.Output;
 using Hhs.Protocols.Handshake;
 
 namespace Hhs.Node.Commands.Nodes;

@@ -1,4 +1,3 @@
-using System.CommandLine;
 using Hhs.Actors.Node;
 using Hhs.Actors.Parts;
 using Hhs.Model.Hashing;
@@ -6,7 +5,6 @@ using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Capabilities;
 using Hhs.Model.Types.Space;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Objects;
 

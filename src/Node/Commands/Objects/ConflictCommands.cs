@@ -1,4 +1,3 @@
-using System.CommandLine;
 using System.Globalization;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Node;
@@ -7,7 +6,6 @@ using Hhs.Model.Dag;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Space;
 using Hhs.Node.Commands.Spaces;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Objects;
 

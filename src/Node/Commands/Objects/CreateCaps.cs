@@ -1,7 +1,5 @@
-using System.CommandLine;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Capabilities;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Objects;
 

@@ -1,8 +1,6 @@
-using System.CommandLine;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Record;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Objects;
 

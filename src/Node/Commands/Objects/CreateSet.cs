@@ -1,6 +1,4 @@
-using System.CommandLine;
 using Hhs.Model.Types.Set;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Objects;
 

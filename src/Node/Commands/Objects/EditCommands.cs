@@ -1,4 +1,3 @@
-using System.CommandLine;
 using System.CommandLine.Parsing;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
@@ -10,7 +9,6 @@ using Hhs.Model.Types.Register;
 using Hhs.Model.Types.Sequence;
 using Hhs.Model.Types.Text;
 using Hhs.Node.Commands.Files;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Objects;
 

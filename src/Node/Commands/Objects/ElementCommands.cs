@@ -1,4 +1,3 @@
-using System.CommandLine;
 using System.Text.Json.Nodes;
 using System.Threading.Channels;
 using Hhs.Actors.Attachments;
@@ -10,7 +9,6 @@ using Hhs.Model.Types.Log;
 using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Set;
 using Hhs.Node.Commands.Files;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Objects;
 

@@ -1,4 +1,3 @@
-using System.CommandLine;
 using System.Globalization;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
@@ -6,7 +5,6 @@ using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Types.Counter;
 using Hhs.Model.Types.Record;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Objects;
 

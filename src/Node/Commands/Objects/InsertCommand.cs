@@ -1,4 +1,3 @@
-using System.CommandLine;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
@@ -7,7 +6,6 @@ using Hhs.Model.Json;
 using Hhs.Model.Types.Sequence;
 using Hhs.Model.Types.Text;
 using Hhs.Node.Commands.Files;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Objects;
 

@@ -1,4 +1,3 @@
-using System.CommandLine;
 using System.Globalization;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Journal;
@@ -6,7 +5,6 @@ using Hhs.Actors.Objects;
 using Hhs.Actors.Parts;
 using Hhs.Actors.Private;
 using Hhs.Model.Hashing;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Objects;
 

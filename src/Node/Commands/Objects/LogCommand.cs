@@ -1,4 +1,3 @@
-using System.CommandLine;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Parts;
@@ -7,7 +6,6 @@ using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Sealed;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Objects;
 

@@ -7,7 +7,6 @@ using Hhs.Files.Reading;
 using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Objects;
 

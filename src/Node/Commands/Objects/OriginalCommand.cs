@@ -1,8 +1,6 @@
-using System.CommandLine;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Objects;
 using Hhs.Model.Types;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Objects;
 

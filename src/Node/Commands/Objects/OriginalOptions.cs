@@ -1,4 +1,3 @@
-using System.CommandLine;
 using Hhs.Model.Types;
 
 namespace Hhs.Node.Commands.Objects;

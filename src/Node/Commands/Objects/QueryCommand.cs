@@ -1,4 +1,3 @@
-using System.CommandLine;
 using System.Data.Common;
 using System.Globalization;
 using System.Text.Json.Nodes;
@@ -8,7 +7,6 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Files.Spelling;
 using Hhs.Model;
-using Hhs.Node.Output;
 using Hhs.Sql;
 
 namespace Hhs.Node.Commands.Objects;

@@ -1,6 +1,4 @@
-using System.CommandLine;
 using System.Text.Json.Nodes;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Objects;
 

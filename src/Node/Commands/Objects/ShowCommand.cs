@@ -1,8 +1,6 @@
-using System.CommandLine;
 using Hhs.Model.Dag;
 using Hhs.Model.Types;
 using Hhs.Node.Commands.Parts;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Objects;
 

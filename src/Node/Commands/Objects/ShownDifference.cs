@@ -10,7 +10,6 @@ using Hhs.Model.Types.Record;
 using Hhs.Model.Types.Sequence;
 using Hhs.Model.Types.Set;
 using Hhs.Model.Types.Text;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Objects;
 

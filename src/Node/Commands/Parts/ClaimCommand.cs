@@ -1,4 +1,3 @@
-using System.CommandLine;
 using System.Globalization;
 using System.Text;
 using System.Text.Json.Nodes;
@@ -8,7 +7,6 @@ using Hhs.Actors.Parts;
 using Hhs.Model;
 using Hhs.Model.Json;
 using Hhs.Model.States;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Parts;
 

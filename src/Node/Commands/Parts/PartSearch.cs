@@ -3,7 +3,6 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Parts;
 using Hhs.Model.Hashing;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Parts;
 

@@ -5,7 +5,6 @@ using Hhs.Actors.Spaces;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Types.Space;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Spaces;
 

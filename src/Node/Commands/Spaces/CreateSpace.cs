@@ -1,8 +1,6 @@
-using System.CommandLine;
 using Hhs.Model.Identity;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Space;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Spaces;
 

@@ -1,7 +1,5 @@
-using System.CommandLine;
 using System.Text.Json.Nodes;
 using Hhs.Model.Json;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Spaces;
 

@@ -1,10 +1,8 @@
-using System.CommandLine;
 using System.Text.Json.Nodes;
 using Hhs.Actors.Node;
 using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Types.Space;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Spaces;
 

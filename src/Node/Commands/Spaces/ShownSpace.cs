@@ -4,7 +4,6 @@ using Hhs.Actors.Objects;
 using Hhs.Actors.Spaces;
 using Hhs.Model.Dag;
 using Hhs.Model.Json;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Spaces;
 

@@ -1,8 +1,6 @@
-using System.CommandLine;
 using Hhs.Actors.Node;
 using Hhs.Model.Hashing;
 using Hhs.Model.Types.Space;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Commands.Spaces;
 

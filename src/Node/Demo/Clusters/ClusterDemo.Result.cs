@@ -1,5 +1,4 @@
 using Hhs.Node.Demo.Nodes;
-using Hhs.Node.Output;
 using static Hhs.Node.Demo.Nodes.DemoScreen;
 using static Hhs.Node.Demo.Nodes.DemoStage;
 

@@ -3,7 +3,6 @@ using System.Diagnostics;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Settings;
 using Hhs.Node.Demo.Nodes;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Demo.Clusters;
 

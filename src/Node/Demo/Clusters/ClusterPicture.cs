@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Hhs.Node.Demo.Nodes;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Demo.Clusters;
 

@@ -4,7 +4,6 @@ using System.Text.RegularExpressions;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Demo.Nodes;
 

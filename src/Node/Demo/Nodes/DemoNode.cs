@@ -4,7 +4,6 @@ using Hhs.Actors.Settings;
 using Hhs.Model.Hashing;
 using Hhs.Node.Commands.Files;
 using Hhs.Node.Control;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Demo.Nodes;
 

@@ -1,7 +1,5 @@
-using System.CommandLine;
 using System.Diagnostics.Metrics;
 using Hhs.Actors.Telemetry;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Demo.Nodes;
 

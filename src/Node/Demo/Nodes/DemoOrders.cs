@@ -1,4 +1,3 @@
-using System.CommandLine;
 using System.Globalization;
 using System.Text.Json.Nodes;
 using Akka.Actor;
@@ -10,7 +9,6 @@ using Hhs.Model.Types;
 using Hhs.Model.Types.Space;
 using Hhs.Node.Commands;
 using Hhs.Node.Commands.Spaces;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Demo.Nodes;
 

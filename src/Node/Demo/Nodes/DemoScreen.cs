@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Text.RegularExpressions;
-using Hhs.Node.Output;
 using Spectre.Console;
 
 namespace Hhs.Node.Demo.Nodes;

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Text.Json;
-using Hhs.Node.Output;
 
 namespace Hhs.Node.Demo.Nodes;
 

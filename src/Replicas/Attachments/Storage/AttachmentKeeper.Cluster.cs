@@ -1,5 +1,3 @@
-using Hhs.Model.Hashing;
-
 namespace Hhs.Actors.Attachments;
 
 /// <summary>News that reach a keeper from other processes. The numbers travel between the nodes of a cluster.</summary>

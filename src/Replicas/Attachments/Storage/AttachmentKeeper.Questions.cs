@@ -1,6 +1,5 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Private;
-using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Attachments;

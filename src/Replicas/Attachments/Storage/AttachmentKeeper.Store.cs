@@ -1,5 +1,4 @@
 using Hhs.Actors.Private;
-using Hhs.Model.Hashing;
 using Hhs.Model.Types.Attachments;
 
 namespace Hhs.Actors.Attachments;

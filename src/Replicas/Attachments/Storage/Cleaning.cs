@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Parts;
-using Hhs.Model.Hashing;
 using Hhs.Model.Types.Attachments;
 
 namespace Hhs.Actors.Attachments;

@@ -1,4 +1,3 @@
-using Hhs.Model.Hashing;
 using Hhs.Model.Types.Attachments;
 using Hhs.Protocols.Session;
 

@@ -1,6 +1,5 @@
 using Hhs.Actors.Attachments;
 using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.States;
 using Hhs.Model.Types;

@@ -4,7 +4,6 @@ using Hhs.Actors.Objects;
 using Hhs.Actors.Parts;
 using Hhs.Actors.Private;
 using Hhs.Model;
-using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Protocols.Session;
 

@@ -1,6 +1,5 @@
 using System.Text;
 using Hhs.Actors.Journal;
-using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.States;
 using Hhs.Model.Types.Record;

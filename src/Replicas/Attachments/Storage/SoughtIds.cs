@@ -1,5 +1,4 @@
 using System.Text;
-using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Attachments;
 

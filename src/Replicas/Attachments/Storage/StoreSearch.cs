@@ -3,7 +3,6 @@ using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Parts;
 using Hhs.Actors.Private;
-using Hhs.Model.Hashing;
 using Hhs.Model.Types.Sealed;
 using Hhs.Model.Types.Text;
 
