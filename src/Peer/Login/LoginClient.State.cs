@@ -12,7 +12,7 @@ namespace Hhs.Peer.Login;
 // The state of the sync, which is worked out after the events of an object. A long fetch or upload costs few looks.
 internal sealed partial class LoginClient
 {
-    private readonly HashSet<ServerObject> _moved = [], _toKeep = [];
+    private readonly HashSet<ServerObject> _moved = [], _awaited = [], _toKeep = [];
     private TaskCompletionSource _changed = new();
 
     /// <summary>The state of an object, now and after each change of it.</summary>
@@ -81,7 +81,7 @@ internal sealed partial class LoginClient
     private void Moved(ContentHash id)
     {
         if (!_byId.TryGetValue(id, out var named) || !_moved.Add(named)) return;
-        if (named.State is { Unsaved: 0 }) Loop.Post(() => Look(named));   // "saved" must not outlast a write
+        if (named.State is null or { Unsaved: 0 }) Loop.Post(() => Look(named));   // somebody waits to open it, or "saved" must not outlast a write
         else Loop.After(LookAfter, () => Look(named));
     }
 
@@ -92,7 +92,8 @@ internal sealed partial class LoginClient
         bool isHere = IsHere(named), isSynced = (_objects.Find(id) as LoopObject)?.Sync?.ProgressAt(Loop.Now).IsSynced == true;
         var state = isHere || isSynced ? Judge(named) : null;
         if (!isHere && state?.Access == named.Access) new LocalNames(Journal).Give(named.Name, id);
-        else if (!isHere && named is { IsAnswered: true, Access: not Access.None }) Loop.After(LookAfter * 5, () => Moved(id));   // time alone ends a sync
+        else if (!isHere && named is { IsAnswered: true, Access: not Access.None } && _awaited.Add(named))
+            Loop.After(LookAfter * 5, () => { if (_awaited.Remove(named)) Moved(id); });   // time alone ends a sync
         if (state is not null) Take(named, state);
         Signal();
     }
