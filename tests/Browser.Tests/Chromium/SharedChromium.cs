@@ -17,7 +17,8 @@ public sealed class SharedChromium : IAsyncDisposable
 
     /// <summary>Starts a Chromium.</summary>
     /// <param name="profile">Folder of its data; null for one that goes with it.</param>
-    internal static Task<IBrowser> LaunchAsync(string? profile) => Puppeteer.LaunchAsync(new LaunchOptions
+    /// <param name="more">Further arguments.</param>
+    internal static Task<IBrowser> LaunchAsync(string? profile, params string[] more) => Puppeteer.LaunchAsync(new LaunchOptions
     {
         ExecutablePath = Executable, UserDataDir = profile, Timeout = (int)Hang.Wait.TotalMilliseconds, ProtocolTimeout = Hang.Test,
         Args =
@@ -27,6 +28,7 @@ public sealed class SharedChromium : IAsyncDisposable
             "--disable-sync", "--js-flags=--expose-gc",
             // A page lives for seconds here. A large window and a spare process would only cost processor time.
             "--window-size=400,300", "--disable-features=SpareRendererForSitePerProcess",
+            .. more,
         ],
     });
 
