@@ -4,6 +4,7 @@ using Hhs.Bench.BlindRelay;
 using Hhs.Bench.Cluster;
 using Hhs.Bench.Fuzz;
 using Hhs.Bench.Load;
+using Hhs.Bench.Login;
 using Hhs.Bench.Maps;
 using Hhs.Bench.Micro;
 using Hhs.Bench.Mutations;
@@ -42,6 +43,8 @@ switch (scenario)
     case "live": await LiveScenario.RunAsync(Console.Out, Number(1, 400)); break;
     case "load": await LoadScenario.RunAsync(Console.Out, Number(1, 1000), args.Length > 2 ? double.Parse(args[2], CultureInfo.InvariantCulture) : 0); break;
     case "load-node": await LoadNode.RunAsync(int.Parse(args[1]), int.Parse(args[2]), int.Parse(args[3])); break;
+    case "login": await LoginScenario.RunAsync(Console.Out, Number(1, 1000), Number(2, 100), TimeSpan.FromSeconds(Number(3, 20))); break;
+    case "login-node": await LoginServer.RunAsync(args[1], Number(2, 0), Number(3, 0), TimeSpan.FromMilliseconds(Number(4, 0))); break;
     case "maps": await MapsScenario.RunAsync(Console.Out, Number(1, 100_000)); break;
     case "maps-node": await MapsScenario.MeasureAsync(Console.Out, args[1], Number(2, 0)); break;
     case "micro": return MicroBenchmarks.Run(args.Length > 1 ? args[1] : "");
@@ -88,11 +91,12 @@ switch (scenario)
     case "smoke":
         await NodesScenario.RunAsync(Console.Out, (1_000, 1), (1_000, 8));
         await MapsScenario.RunAsync(Console.Out, 1_000);
+        await LoginScenario.RunAsync(Console.Out, users: 2, boards: 1, TimeSpan.FromMilliseconds(50));
         return await SoakScenario.RunAsync(Console.Out, commands: 2_000, sessions: 200, objects: 2_000);
     default:
         Console.Error.WriteLine($"unknown scenario '{scenario}': use one of akka-journal, attachments [MIB COUNT], cluster, coverage [SEEDS [MINUTES]], "
             + "dag, doors [SECONDS], fetch, fuzz [ROW] [MINUTES], gossip, histories [COUNT [FIRST SEED]], import [ROWS], journal, "
-            + "late [PROJECT [MILLISECONDS]], live [CHANGES], load [SESSIONS [MINUTES]], maps [ITEMS], micro [FILTER], "
+            + "late [PROJECT [MILLISECONDS]], live [CHANGES], load [SESSIONS [MINUTES]], login [USERS BOARDS [SECONDS]], maps [ITEMS], micro [FILTER], "
             + "model, mutants [NAME [SEEDS]], nodes [ENTRIES BRANCHES], objects [COUNT], parts [KEYS], peers [ROW...], phrase [OBJECTS], privacy [ASKS], "
             + "signed [ENTRIES], sim [COUNT [FIRST SEED]] or sim --seed SEED, sim-short [COUNT [FIRST SEED]], smoke, soak [COMMANDS SESSIONS OBJECTS], "
             + "space [TRANSACTIONS], sync, tab [ENTRIES CHANGES], tab-find [ITEMS], tables [ITEMS], text, text-trace, typing [EDITS]");
