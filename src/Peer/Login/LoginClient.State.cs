@@ -101,6 +101,7 @@ internal sealed partial class LoginClient
     private void Take(ServerObject named, SyncState state)
     {
         if (named.Access == Access.Write && _toKeep.Add(named)) Loop.After(KeepAfter, () => { if (_toKeep.Remove(named)) Keep(named); });
+        if (state.Unsaved > 0 && named.State is { Unsaved: 0 }) named.State = state;   // "saved" must not last while the files are counted
         if (HasFiles(named)) _ = AddFilesAsync(named, state, ++named.Looks);
         else (named.State, named.Looks) = (state, named.Looks + 1);
     }
