@@ -76,7 +76,9 @@ internal sealed partial class LoginClient
     /// <exception cref="HhsException">The user has no access, or the server cannot be asked.</exception>
     public async Task<(ContentHash Id, string Kind)> OpenAsync(string name, CancellationToken cancel)
     {
-        if (LocalNames.WhyNot(name) is { } why) throw new HhsException(new(RejectCode.InvalidOperation, why));
+        // Any number of blanks would pass for a name, and the server ends a socket whose request is too long.
+        string? odd = Accents.Seen(name) == name ? null : $"'{Reject.Excerpt(name)}' cannot be a name: it has extra blanks or invisible characters";
+        if ((LocalNames.WhyNot(name) ?? odd) is { } why) throw new HhsException(new(RejectCode.InvalidOperation, why));
         ServerObject named = null!;
         await Loop.DoAsync(() =>
         {
