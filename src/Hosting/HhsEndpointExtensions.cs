@@ -23,7 +23,7 @@ public static class HhsEndpointExtensions
         var served = services.GetService<ServedObjects>() ?? throw new InvalidOperationException("MapHhs needs a node: call services.AddHhs first");
         if (served.Callback is not null) throw new InvalidOperationException("an app has one MapHhs: decide about all names in its callback");
         var options = services.GetRequiredService<HhsUsers>().Options;
-        served.Callback = new(access, services, options.CallbackTimeout);
+        served.Callback = new(access, services, options);
         WebFiles.Map(endpoints, pattern, options.WebFolder);
         var pipeline = endpoints.CreateApplicationBuilder().UseWebSockets();
         pipeline.Run(ActivatorUtilities.CreateInstance<LoginEndpoint>(services).AnswerAsync);

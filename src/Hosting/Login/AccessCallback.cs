@@ -10,11 +10,11 @@ internal sealed class AccessCallback
 {
     private readonly Delegate _callback;
     private readonly IServiceProvider _services;
-    private readonly TimeSpan _timeout;
+    private readonly HhsLoginOptions _options;
 
-    public AccessCallback(Delegate callback, IServiceProvider services, TimeSpan timeout)
+    public AccessCallback(Delegate callback, IServiceProvider services, HhsLoginOptions options)
     {
-        (_callback, _services, _timeout) = (callback, services, timeout);
+        (_callback, _services, _options) = (callback, services, options);
         var result = callback.Method.ReturnType;
         if (result != typeof(Access) && result != typeof(Task<Access>) && result != typeof(ValueTask<Access>))
             throw new ArgumentException($"the callback returns {result.Name}: it has to return Access or Task<Access>", nameof(callback));
@@ -23,9 +23,9 @@ internal sealed class AccessCallback
     /// <summary>Throws what the callback throws, or a <see cref="TimeoutException"/>.</summary>
     public async Task<Access> AskAsync(ClaimsPrincipal user, string name)
     {
-        using var patience = new CancellationTokenSource(_timeout);
-        var cancel = patience.Token;
-        var access = await Task.Run(() => CallAsync(user, name, cancel), cancel).WaitAsync(_timeout, CancellationToken.None).ConfigureAwait(false);
+        using var patience = new CancellationTokenSource(_options.CallbackTimeout);
+        var (cancel, timeout) = (patience.Token, _options.CallbackTimeout);
+        var access = await Task.Run(() => CallAsync(user, name, cancel), cancel).WaitAsync(timeout, CancellationToken.None).ConfigureAwait(false);
         return Enum.IsDefined(access) ? access : throw new InvalidOperationException($"the callback returned {access}, which is no Access");
     }
 
