@@ -1,3 +1,4 @@
+using Hhs.Actors.Collections;
 using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
@@ -11,6 +12,7 @@ using Hhs.Protocols.Doors;
 using Hhs.Protocols.Handshake;
 using Hhs.Protocols.Invitation;
 using Hhs.Protocols.LocalDiscovery;
+using Hhs.Protocols.Login;
 using Hhs.Protocols.Mux;
 using Hhs.Protocols.Parts;
 using Hhs.Protocols.PeerExchange;
@@ -49,6 +51,7 @@ internal static partial class Parsers
             TrackerResponse.TryDecode(bytes, out var response, out var why) ? Reading.Taken(() => Bytes(response.Write), response.GetType().Name) : Reading.Refused(why)) { BytesPerByte = 300 },
         new("door", ["BlindRelayMessage.TryRead"], () => DoorMessages().Select(message => message.Write()), bytes =>
             BlindRelayMessage.TryRead(bytes, out var message, out var why) ? Reading.Taken(message is null ? null : message.Write, message?.GetType().Name ?? "") : Reading.Refused(why)),
+        new("login", ["LoginMessage.TryRead"], () => LoginMessages().Select(message => message.ToBytes()), ReadLogin) { BytesPerByte = 300, Pace = 10_000 },
         new("neighbour", ["Announcement.TryRead"], () => [Announcement.Make(Alice.KeyId, "a nonce!"u8, 24843, asks: true).Bytes.ToArray()], bytes =>
             Announcement.TryRead(bytes, out var said, out var why) ? Reading.Taken(() => said.Bytes.ToArray(), $"{said.Asks}") : Reading.Refused(why)),
         new("introduction", ["Introduction.TryRead"], () => Introductions().Select(said => said.Write()), bytes =>
@@ -70,6 +73,17 @@ internal static partial class Parsers
         new("endpoint", ["InvitedEndpoint.TryParse"], () => Texts("ws://127.0.0.1:4000", "wss://node.example/path?x=1", "tcp://[::1]:1"), bytes =>
             InvitedEndpoint.TryParse(Text(bytes), out var endpoint, out string why) ? Reading.Taken(() => Utf8(endpoint.ToString()), endpoint.Scheme) : Reading.Refused(why)) { BytesPerByte = 200 },
     ];
+
+    private static LoginMessage[] LoginMessages() =>
+    [
+        new LoginMessage.Welcome("user", Alice.KeyId), new LoginMessage.Open("boards/ü"), LoginMessage.Open.By("boards/a", Bob, Alice.KeyId),
+        new LoginMessage.Opened("boards/a", Access.None, "", []), new LoginMessage.Opened("boards/a", Access.Write, "map", [Alice.KeyId.Hash, Bob.KeyId.Hash]),
+        new LoginMessage.Retired("boards/a", Bob.KeyId), new LoginMessage.Trouble("", "why"), new LoginMessage.Ended(),
+    ];
+
+    // The server checks the proof of whatever it has read.
+    private static Reading ReadLogin(byte[] bytes) => LoginMessage.TryRead(bytes, out var message)
+        ? Reading.Taken(message.ToBytes, $"{message.GetType().Name} {(message as LoginMessage.Open)?.IsProvedFor(Alice.KeyId)}") : Reading.No;
 
     private static PresenceKeys PresenceKeys => new([(ContentHash.Of("epoch"u8), new byte[32])]);
 

@@ -1,5 +1,8 @@
+using System.Collections.Concurrent;
 using System.Net.Http.Json;
 using System.Net.WebSockets;
+using System.Threading.Channels;
+using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
@@ -8,24 +11,36 @@ using Hhs.Model.Identity;
 using Hhs.Peer;
 using Hhs.Peer.Sessions;
 using Hhs.Peer.Tests;
+using Hhs.Protocols.Login;
 
 namespace Hhs.Hosting.Tests.Login;
 
 /// <summary>The peer of a page, without a browser, logged in at a <see cref="TeamServer"/>.</summary>
 internal sealed class UserDevice : IAsyncDisposable
 {
-    private readonly Uri _server;
+    private readonly Uri _address;
+    private IFrames? _socket;
 
-    private UserDevice(Uri server, string token, IJournal journal) => (_server, Token, Peer) = (server, token, new(journal, ConnectAsync));
+    private UserDevice(TeamServer server, string token, IJournal journal, SecretKey? identity)
+    {
+        (_address, Server, Token) = (new UriBuilder(server.Address) { Scheme = "ws" }.Uri, server, token);
+        Peer = new(journal, ConnectAsync, environment: PeerEnvironment.OfSystem with { Identity = identity });
+    }
+
+    /// <summary>The server that answers at its address from now on; null for none. So no test needs a port twice.</summary>
+    public TeamServer? Server { get; set; }
+
+    /// <summary>The login messages that have come.</summary>
+    public ConcurrentQueue<LoginMessage> Heard { get; } = [];
 
     public LoopPeer Peer { get; }
 
     /// <summary>The token of the next connection.</summary>
     public string Token { get; set; }
 
-    public static async Task<UserDevice> LogInAsync(TeamServer server, string user, IJournal? journal = null)
+    public static async Task<UserDevice> LogInAsync(TeamServer server, string user, IJournal? journal = null, string? token = null, SecretKey? identity = null)
     {
-        var device = new UserDevice(server.Address, TeamServer.TokenOf(user), journal ?? new MemoryJournal());
+        var device = new UserDevice(server, token ?? TeamServer.TokenOf(user), journal ?? new MemoryJournal(), identity);
         await device.GreetAsync();
         return device;
     }
@@ -34,8 +49,8 @@ internal sealed class UserDevice : IAsyncDisposable
     public async Task GreetAsync()
     {
         using var http = new HttpClient { DefaultRequestHeaders = { Authorization = new("Bearer", Token) } };
-        var told = (await http.GetFromJsonAsync<Dictionary<string, string>>(_server))!;
-        await Peer.Loop.DoAsync(() => Peer.Login.Begin(new UriBuilder(_server) { Scheme = "ws" }.Uri, new(told["user"], KeyId.Parse(told["key"]))));
+        var told = (await http.GetFromJsonAsync<Dictionary<string, string>>(Server!.Address))!;
+        await Peer.Loop.DoAsync(() => Peer.Login.Begin(_address, new(told["user"], KeyId.Parse(told["key"]))));
     }
 
     public async Task<IReplicatedMap<Card>> OpenAsync(string name = "boards/a")
@@ -44,16 +59,67 @@ internal sealed class UserDevice : IAsyncDisposable
         return new ReplicatedMap<Card>(name, Peer.Device, new(ItemOptions.ForWeb<Card>(null)));
     }
 
+    public async Task<string[]> TitlesAsync(string name = "boards/a") =>
+        [.. (await (await OpenAsync(name)).ToDictionaryAsync()).Values.Select(card => card.Title).Order()];
+
+    public Task SeesAsync(string title, string name = "boards/a") => Eventually.Holds(async () => (await TitlesAsync(name)).Contains(title), title);
+
+    /// <summary>Adds a card, and waits until the server has it.</summary>
+    public async Task SaveAsync(string title, Attachment? file = null, string name = "boards/a")
+    {
+        await (await OpenAsync(name)).PutAsync(title, new(title, File: file));
+        await SavedAsync(name);
+    }
+
+    public Task<Attachment> AttachAsync(int bytes = 100) =>
+        Peer.AttachmentWriter.AddAsync(new MemoryStream(new byte[bytes]), "plan.pdf", null, null, null, default);
+
+    /// <summary>Asks the server for a file, whether or not anything here names it.</summary>
+    public async Task<TransferOutcome> FetchAsync(Attachment file) => (await Peer.AttachmentPeers.FetchAsync(file.Id, 1, Server!.Node.KeyId, default)).Outcome;
+
+    /// <summary>Sends a request past the checks of the page's own client, and waits for the next answer.</summary>
+    public async Task<LoginMessage> AskAsync(LoginMessage.Open open)
+    {
+        await Eventually.Holds(() => Peer.Peers is [{ IsConnected: true }], "connected");
+        int before = Heard.Count;
+        await Peer.Loop.DoAsync(() => _ = _socket!.SendAsync(open.ToBytes()));
+        await Eventually.Holds(() => Heard.Count > before, "an answer");
+        return Heard.ElementAt(before);
+    }
+
+    /// <summary>Connects two devices directly, which the server never helps them to do.</summary>
+    public void Meet(UserDevice other)
+    {
+        var (there, back) = (Channel.CreateUnbounded<byte[]>(), Channel.CreateUnbounded<byte[]>());
+        other.Peer.Take(new Pipe(there, back), null);
+        Peer.Take(new Pipe(back, there), other.Peer.Identity.KeyId);
+    }
+
+    /// <summary>Loses the way to the server, until <see cref="ComeBackAsync"/>.</summary>
+    public async Task LeaveAsync()
+    {
+        Server = null;
+        await Peer.Loop.DoAsync(Peer.Login.Reconnect);
+        await Eventually.Holds(() => Peer.Peers is [{ IsConnected: false }], "disconnected");
+    }
+
+    public Task ComeBackAsync(TeamServer server)
+    {
+        Server = server;
+        return GreetAsync();
+    }
+
+    public bool Has(ContentHash id) => Peer.Journal.Contains(id, id);
+
     public ContentHash IdOf(string name) => new LocalNames(Peer.Journal).TryFind(name, out var id) ? id : throw new KeyNotFoundException(name);
 
     /// <summary>Waits for a state of the sync.</summary>
     public async Task<SyncState> WhenAsync(Func<SyncState, bool> isMet, string name = "boards/a")
     {
-        await foreach (var state in Peer.Login.StatesAsync(IdOf(name), TestContext.Current.CancellationToken))
-        {
-            if (isMet(state)) return state;
-        }
-        throw new InvalidOperationException("the states have ended");
+        using var patience = new CancellationTokenSource(Eventually.Patience);
+        SyncState? last = null;
+        var failure = await Record.ExceptionAsync(async () => await Peer.Login.StatesAsync(IdOf(name), patience.Token).FirstAsync(now => isMet(last = now)));
+        return failure is null ? last! : throw new InvalidOperationException($"the last state was {last}, with {last?.Rejected.Count} rejected", failure);
     }
 
     public Task<SyncState> SavedAsync(string name = "boards/a") => WhenAsync(state => state is { Status: SyncStatus.Online, Unsaved: 0 }, name);
@@ -62,9 +128,26 @@ internal sealed class UserDevice : IAsyncDisposable
 
     private async Task<IFrames> ConnectAsync(Uri address)
     {
+        if (address != _address) return await WebSocketFrames.ConnectAsync(address);
+        var server = Server ?? throw new IOException("no network");
         var socket = new ClientWebSocket();
         socket.Options.SetRequestHeader("Authorization", $"Bearer {Token}");
-        await socket.ConnectAsync(address, CancellationToken.None);
-        return new WebSocketFrames(socket);
+        await socket.ConnectAsync(new UriBuilder(server.Address) { Scheme = "ws" }.Uri, CancellationToken.None);
+        return _socket = new Tapped(new WebSocketFrames(socket), this, server);
+    }
+
+    private sealed class Tapped(IFrames socket, UserDevice device, TeamServer server) : IFrames
+    {
+        public Task SendAsync(ReadOnlyMemory<byte> frame) => socket.SendAsync(frame);
+
+        public async Task<byte[]?> ReceiveAsync()
+        {
+            byte[]? bytes = await socket.ReceiveAsync();
+            if (device.Server != server) return null;   // it was dialling when it left
+            if (LoginMessage.TryRead(bytes, out var message)) device.Heard.Enqueue(message);
+            return bytes;
+        }
+
+        public void Close(string why) => socket.Close(why);
     }
 }

@@ -1,0 +1,142 @@
+using Hhs.Actors.Collections;
+using Hhs.Actors.Journal;
+using Hhs.Actors.Node;
+using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
+using Hhs.Model.Json;
+using Hhs.Model.Types.Authority;
+using Hhs.Model.Types.Record;
+using Hhs.Peer;
+using Hhs.Protocols.Login;
+
+namespace Hhs.Hosting.Tests.Login;
+
+/// <summary>Writes without the right count nowhere, however they come.</summary>
+public sealed class LostRightTests
+{
+    [Theory(Timeout = Hang.Test)]
+    [InlineData("eve", true), InlineData("vic", false)]
+    public async Task An_entry_that_is_signed_past_the_pages_checks_is_taken_only_from_a_writer(string user, bool isTaken)
+    {
+        await using var server = await new TeamServer().StartAsync();
+        var journal = new MemoryJournal();
+        (ContentHash id, Entry entry) = (default, null!);
+        await using (var device = await UserDevice.LogInAsync(server, user, journal))
+        {
+            id = (await (await device.OpenAsync()).RecordAsync()).Id;
+            await device.Peer.Loop.DoAsync(() =>
+            {
+                var target = (GuardedObject)device.Peer.Replicas.Get(id).Object!;
+                var (log, now) = (target.Scope.Log, target.Scope.Log.FrontierVersion);
+                entry = Entry.Make(target.Sign(RecordPayloads.Set(("forged", "yes")), now, device.Peer.Identity), log.PositionOf(now));
+            });
+        }
+        journal.Append([new(id, [new(entry.Header, JsonText.Write(entry.Payload), default)])]);
+        await server.AllGoneAsync(user);
+
+        await using var again = await UserDevice.LogInAsync(server, user, journal);
+        var board = await server.Node.OpenAsync(id);
+        await Eventually.Holds(async () => IsStored() || (!isTaken && await board.ProgressAsync() is { IsSynced: true, Untaken: 1 }), "the entry is judged");
+        Assert.Equal(isTaken, IsStored());
+
+        bool IsStored() => server.Node.Journal.Contains(id, entry.Hash);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task No_user_changes_the_permissions()
+    {
+        await using var server = await new TeamServer().StartAsync();
+        await using var ann = await UserDevice.LogInAsync(server, "ann");
+        await using var vic = await UserDevice.LogInAsync(server, "vic");
+        await ann.OpenAsync();
+        var permissions = new CapabilitiesHandle(await ann.Peer.FollowAsync(ann.Heard.OfType<LoginMessage.Opened>().First().Objects[1]));
+        var (own, viewer) = (ann.Peer.Identity.KeyId, vic.Peer.Identity.PublicKey);
+
+        // The page judges an entry by the same rules as the server.
+        Assert.True(await permissions.HasAsync(own, "write"));
+        await Assert.ThrowsAsync<HhsException>(() => permissions.AddIdentityAsync(viewer));
+        await Assert.ThrowsAsync<HhsException>(() => permissions.GrantAsync(own, "write"));
+        await Assert.ThrowsAsync<HhsException>(() => permissions.RevokeAsync(own, "write"));
+        await Assert.ThrowsAsync<HhsException>(() => permissions.DeleteCapabilityAsync("write"));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_demoted_users_offline_writes_are_rejected_and_she_can_dismiss_them()
+    {
+        await using var server = await new TeamServer().StartAsync();
+        await using var eve = await UserDevice.LogInAsync(server, "eve");
+        await eve.SaveAsync("important");
+        await eve.LeaveAsync();
+        await server.GiveAsync("eve", Access.Read);
+        var board = await eve.OpenAsync();
+        await board.AddAsync(new("too late"));
+        await board.RemoveAsync("important");
+
+        await eve.ComeBackAsync(server);
+        await eve.WhenAsync(state => state is { Access: Access.Read, Status: SyncStatus.Online, Unsaved: 0, Rejected.Count: 1 });
+        Assert.Equal(["important"], await eve.TitlesAsync());
+        await server.GiveAsync("eve", Access.Write);
+        await eve.WhenAsync(state => state.Access == Access.Write);
+        await eve.SaveAsync("next");
+        Assert.Equal(["important", "next"], await server.TitlesAsync());
+
+        await eve.Peer.Loop.DoAsync(() => eve.Peer.Login.Dismiss(eve.IdOf("boards/a")));
+        await eve.WhenAsync(state => state.Rejected.Count == 0);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Writes_that_a_demoted_user_sends_by_her_other_device_never_count_even_without_a_refresh()
+    {
+        await using var server = await new TeamServer().StartAsync();
+        await using var hidden = await UserDevice.LogInAsync(server, "eve");
+        await hidden.SaveAsync("before");
+        await hidden.LeaveAsync();
+        server.Rights[("eve", "boards/a")] = Access.Read;
+        await (await hidden.OpenAsync()).AddAsync(new("smuggled"));
+        var id = hidden.IdOf("boards/a");
+        var smuggled = await (await hidden.Peer.FollowAsync(id)).LogAsync().LastAsync();
+
+        await using var other = await UserDevice.LogInAsync(server, "eve");
+        await other.OpenAsync();
+        await hidden.Peer.OfferAsync(id, null);
+        await other.Peer.OfferAsync(id, null);
+        hidden.Meet(other);
+        await Eventually.Holds(() => server.Node.Journal.Contains(id, smuggled.Hash), "the entry has reached the server");
+        Assert.Equal(["before"], await server.TitlesAsync());
+
+        await server.GiveAsync("eve", Access.Write);
+        await other.WhenAsync(state => state.Access == Access.Write);
+        await other.SaveAsync("hired again");
+        await using var third = await UserDevice.LogInAsync(server, "eve");
+        var oldKey = LoginMessage.Open.By("boards/a", hidden.Peer.Identity, third.Peer.Identity.KeyId);
+        Assert.IsType<LoginMessage.Retired>(await third.AskAsync(oldKey));
+        Assert.Equal(["before", "hired again"], await server.TitlesAsync());
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_revocation_ends_all_devices_until_a_later_login()
+    {
+        await using var server = await new TeamServer().StartAsync();
+        await using var online = await UserDevice.LogInAsync(server, "eve");
+        await using var offline = await UserDevice.LogInAsync(server, "eve");
+        await online.SaveAsync("before");
+        await offline.SeesAsync("before");
+        await offline.LeaveAsync();
+
+        await server.Users.RevokeAsync("eve");
+        await server.Boards["a"].AddAsync(new("new"));
+        await online.WhenAsync(state => state is { Access: Access.None, Status: SyncStatus.Expired });
+        await (await offline.OpenAsync()).AddAsync(new("too late"));
+        await offline.ComeBackAsync(server);
+        await offline.WhenAsync(state => state is { Access: Access.None, Status: SyncStatus.Expired, Rejected.Count: 1 });
+        await using var fresh = await UserDevice.LogInAsync(server, "eve", token: online.Token);
+        Assert.Contains("revoked", (await Assert.ThrowsAsync<HhsException>(() => fresh.OpenAsync())).Message);
+        Assert.Equal(["before"], await online.TitlesAsync());
+
+        offline.Token = TeamServer.TokenOf("eve");
+        await offline.GreetAsync();
+        await offline.WhenAsync(state => state is { Access: Access.Write, Status: SyncStatus.Online });
+        await offline.SaveAsync("logged in again");
+        Assert.Equal(["before", "logged in again", "new"], await server.TitlesAsync());
+    }
+}
