@@ -43,7 +43,7 @@ switch (scenario)
     case "live": await LiveScenario.RunAsync(Console.Out, Number(1, 400)); break;
     case "load": await LoadScenario.RunAsync(Console.Out, Number(1, 1000), args.Length > 2 ? double.Parse(args[2], CultureInfo.InvariantCulture) : 0); break;
     case "load-node": await LoadNode.RunAsync(int.Parse(args[1]), int.Parse(args[2]), int.Parse(args[3])); break;
-    case "login": await LoginScenario.RunAsync(Console.Out, Number(1, 1000), Number(2, 100), TimeSpan.FromSeconds(Number(3, 20))); break;
+    case "login": await LoginScenario.RunAsync(Console.Out, Number(1, 1000), Number(2, 100), TimeSpan.FromSeconds(Number(3, 60))); break;
     case "login-node": await LoginServer.RunAsync(args[1], Number(2, 0), Number(3, 0), TimeSpan.FromMilliseconds(Number(4, 0))); break;
     case "maps": await MapsScenario.RunAsync(Console.Out, Number(1, 100_000)); break;
     case "maps-node": await MapsScenario.MeasureAsync(Console.Out, args[1], Number(2, 0)); break;

@@ -23,7 +23,7 @@ internal static class LoginScenario
         try
         {
             await MeasureOpeningAsync(output, server, devices, users, boards);
-            await MeasureChecksAsync(output, server, users, checkEvery);
+            await MeasureChecksAsync(output, server, checkEvery);
         }
         finally
         {
@@ -81,14 +81,13 @@ internal static class LoginScenario
         return clock.Elapsed.TotalMilliseconds;
     }
 
-    // Each period has one check of each user, as a minute has by default. The first one warms up, and lets the boards fall asleep.
-    private static async Task MeasureChecksAsync(TextWriter output, Process server, int users, TimeSpan period)
+    // Each period has one check of each user. The first one warms up. A period under a minute has an uneven share of the pings.
+    private static async Task MeasureChecksAsync(TextWriter output, Process server, TimeSpan period)
     {
         await PeriodAsync("on");
         var (idle, checking) = (await PeriodAsync("off"), await PeriodAsync("on"));
-        var each = (checking.Used - idle.Used) / Math.Max(1, checking.Checks);
-        output.WriteLine($"{checking.Checks} checks take {each.TotalMilliseconds:0.00} ms of the server's processor time each: "
-            + $"{100 * users * each.TotalMinutes:0.0} % of a core, once a minute. Without them it takes {100 * idle.Used / period:0.0} %.");
+        output.WriteLine($"With {checking.Checks} checks in {period.TotalSeconds} s the server takes {100 * checking.Used / period:0.0} % of a core, "
+            + $"and without them {100 * idle.Used / period:0.0} %.");
 
         async Task<(TimeSpan Used, long Checks)> PeriodAsync(string mode)
         {
