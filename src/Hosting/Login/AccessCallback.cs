@@ -32,7 +32,8 @@ internal sealed class AccessCallback
     private async Task<Access> CallAsync(ClaimsPrincipal user, string name, CancellationToken cancel)
     {
         await using var scope = _services.CreateAsyncScope();
-        object? result = _callback.DynamicInvoke([.. _callback.Method.GetParameters().Select(Bind)]);
+        var invoke = _callback.GetType().GetMethod(nameof(Action.Invoke))!;   // DynamicInvoke would wrap the app's exception
+        object? result = invoke.Invoke(_callback, BindingFlags.DoNotWrapExceptions, null, [.. _callback.Method.GetParameters().Select(Bind)], null);
         if (result is ValueTask<Access> later) return await later.ConfigureAwait(false);
         return result as Access? ?? await ((Task<Access>)result!).ConfigureAwait(false);
 
