@@ -3,8 +3,7 @@ import { createRoot } from 'react-dom/client';
 import { keepOffline, open } from 'hhs-actors';
 import { useAll, useSync } from 'hhs-actors/react';
 
-const call = (method, url) => fetch(url, { method, signal: AbortSignal.timeout(5000) })
-  .then(answer => answer.ok ? answer : Promise.reject(new Error(`${url}: ${answer.status}`)));
+const call = (method, url) => fetch(url, { method }).then(answer => answer.ok ? answer : Promise.reject(new Error(`${url}: ${answer.status}`)));
 const people = await call('GET', '/people').then(answer => answer.json(), () => []);   // nobody while offline
 const root = createRoot(document.getElementById('root'));
 

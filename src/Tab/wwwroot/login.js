@@ -77,9 +77,11 @@ export class Login {
   async #ask() {
     try {
       const token = await this.#token?.(), headers = token ? { authorization: `Bearer ${token}` } : {};
-      const answer = await fetch(this.#url, { headers, cache: 'no-store', redirect: 'manual', signal: AbortSignal.timeout(CheckMs) });
+      const signal = AbortSignal.timeout(remembered.get(this.#key) ? CheckMs : FirstMs);   // without a store to fall back on, a slow answer is worth more
+      const answer = await fetch(this.#url, { headers, cache: 'no-store', redirect: 'manual', signal });
       if (answer.type === 'opaqueredirect' || [401, 403].includes(answer.status)) return { isExpired: true, why: 'nobody is logged in: log in first' };
-      const { user, key, pass, since } = await answer.json().catch(() => { throw new Error(`${this.#url} answers ${answer.status}, and not as MapHhs does`); });
+      const { user, key, pass, since } = await answer.json().catch(() => ({}));
+      if (!pass) throw new Error(`${this.#url} answers ${answer.status}, and not as MapHhs does`);   // an error page can be JSON, too
       const sent = token ? [`hhs.token.${btoa(token).replace(/\+/g, '-').replace(/\//g, '_').replace(/=/g, '')}`] : [];
       return { user, key, since, protocols: ['hhs', `hhs.pass.${pass}`, ...sent] };
     } catch (failure) {
@@ -114,4 +116,4 @@ const remembered = {
   set: (key, value) => guarded(() => value === null ? localStorage.removeItem(key) : localStorage.setItem(key, value)),
 };
 
-const ToErase = 'hhs erase ', CheckMs = 5000, EraseMs = 10_000;
+const ToErase = 'hhs erase ', CheckMs = 5000, FirstMs = 60_000, EraseMs = 10_000;
