@@ -196,6 +196,12 @@ public sealed partial class CallTests(ChromiumFixture chromium) : IClassFixture<
             later.delete(0, 3);
             return [...shown, await there.all(), await places.all()];
             """, """["one two",["a","b"],"zero 1 and two",["first","a"]]"""),
+        ("ReplicatedObject, without a server", """
+            const it = await h.map('of no server', { local: true }), reported = new Promise(told => addEventListener('error', told, { once: true }));
+            h.onSignedOut(() => {})();
+            it.onSync(() => {});
+            return [(await reported).error.code, ...await Promise.all([it.dismissRejected(), h.signOut()].map(call => call.catch(refused => refused.code)))];
+            """, """["InvalidOperation","InvalidOperation","InvalidOperation"]"""),
         ("ReplicatedLog", "const it = await h.log('log'); await it.append('one'); await it.append('two'); return (await it.all({ skip: 1 })).map(r => r.value);", """["two"]"""),
         ("Capabilities", """
             const it = await h.capabilities('team', { capabilities: ['write'] });

@@ -1,0 +1,26 @@
+// Uses of an app's own server that have to compile, and some that must not.
+import { keepOffline, open } from '../../../src/Tab/wwwroot/hhs.js';
+import { useAll, useSync } from '../../../src/Tab/wwwroot/react.js';
+
+interface Card { title: string }
+const hhs = await open({ server: '/sync', token: async () => 'token' });
+const [board, steps, notes] = await Promise.all([hhs.map<Card>('boards/a'), hhs.list<Card>('steps/a'), hhs.text('notes/a')]);
+declare const opening: typeof board | null;
+await hhs.map<Card>('drafts', { local: true });
+await keepOffline({ server: '/sync' });
+
+export const titles: (string | undefined)[] = useSync(opening).rejected.map(({ item }) => item?.title);
+export const cards: Card[] | undefined = useAll(steps);
+export const unsaved: number = useSync(notes).unsaved;
+steps.onSync(({ rejected }) => rejected[0].item?.title)();
+notes.onSync(({ rejected }) => rejected[0].splices[0].inserted.length);
+await board.dismissRejected();
+hhs.onSignedOut(() => {})();
+await hhs.signOut({ lose: true });
+
+// @ts-expect-error: a token is asked for each connection
+await open({ server: '/sync', token: 'token' });
+// @ts-expect-error: there is no such status
+board.onSync(({ status }) => status === 'removed');
+// @ts-expect-error: a rejected card has the card's type
+useSync(board).rejected[0].item?.text;
