@@ -67,6 +67,7 @@ internal sealed partial class LoginClient
     private SyncState? StateOf(ServerObject named)
     {
         if (named.State is not { } state) return null;
+        if (_isRevoked) return state with { Status = SyncStatus.Expired, Trouble = Revoked };   // also while it dials again
         if (_socket is null) return state with { Status = _trouble?.Status ?? SyncStatus.Offline, Trouble = _trouble?.Why };
         return named.IsAnswered && state.Access == named.Access ? state with { Status = SyncStatus.Online } : state with { Trouble = named.Trouble };
     }

@@ -25,7 +25,7 @@ internal sealed partial class LoginClient
     private PeerAddress? _address;
     private LoginFrames? _socket;   // once the server has welcomed this user
     private (SyncStatus Status, string Why)? _trouble;
-    private bool _isSignedOut;
+    private bool _isSignedOut, _isRevoked;
 
     public LoginClient(LoopObjects objects, Connections connections, AttachmentKeeper keeper)
     {
@@ -131,7 +131,8 @@ internal sealed partial class LoginClient
                 break;
             case LoginMessage.Ended:
                 foreach (var named in _byId.Values.Where(named => named.Access != Access.None)) Lose(named);
-                Expire("your login was revoked: log in again");
+                _isRevoked = true;
+                Expire(Revoked);
                 break;
         }
         Changed();
@@ -158,6 +159,7 @@ internal sealed partial class LoginClient
     private void OnOpened(ServerObject named, LoginMessage.Opened opened)
     {
         (named.IsAnswered, named.Trouble, named.Access) = (true, null, opened.Access);
+        _isRevoked = false;
         if (opened.Objects is [var id, ..] && id != named.Id)
         {
             foreach (var one in opened.Objects) _objects.Audiences.Set(one, [_own!.Server]);
@@ -194,6 +196,7 @@ internal sealed partial class LoginClient
         if (named.Id is not null && !isKept) LoopObjects.TryStore(() => Journal.PutSetting(Names + named.Name, bytes));
     }
 
+    private const string Revoked = "your login was revoked: log in again";
     private const string Server = StoreKeys.Login + "server", Names = StoreKeys.Login + "name/";
     private static readonly TimeSpan AskAgainAfter = TimeSpan.FromSeconds(5);
 }
