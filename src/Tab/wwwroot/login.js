@@ -7,6 +7,7 @@ export class Login {
   #key;        // in localStorage: the user whose store opens offline
   #link;
   #asked;      // the server's last answer
+  #heardAt = 0;   // when it first named this login
   #onSignedOut = new Set();
 
   constructor(server, token) {
@@ -57,15 +58,18 @@ export class Login {
     await this.#link.call('login.signOut', { lose });
     remembered.set(ToErase + store, '');
     remembered.set(this.#key, null);
-    await this.#end();
-    await erase(store);
+    remembered.set(Ended + this.#url, remembered.get(Last + this.#url));   // the app's cookie may outlast this, at least offline
+    await this.#end(async () => {
+      await erase(store);
+      await new Promise(next => setTimeout(next, this.#heardAt + 1000 - performance.now()));   // logins are told apart by their second
+    });
   }
 
-  async #end() {
-    if (this.#link.isSignedOut) return;
+  // Callbacks come last, after the caller of signOut has gone on: one of them may leave the page.
+  async #end(then) {
+    if (this.#link.isSignedOut) return then?.();
     this.#link.isSignedOut = true;
-    await this.#link.close();
-    for (const told of this.#onSignedOut) queueMicrotask(told);   // one that throws stops no other
+    await this.#link.close().then(then).finally(() => this.#onSignedOut.forEach(told => setTimeout(told)));
   }
 
   get #address() { return this.#url.replace(/^http/, 'ws'); }
@@ -82,6 +86,9 @@ export class Login {
       if (answer.type === 'opaqueredirect' || [401, 403].includes(answer.status)) return { isExpired: true, why: 'nobody is logged in: log in first' };
       const { user, key, pass, since } = await answer.json().catch(() => ({}));
       if (!pass) throw new Error(`${this.#url} answers ${answer.status}, and not as MapHhs does`);   // an error page can be JSON, too
+      if (since && `${user} ${since}` === remembered.get(Ended + this.#url)) return { isExpired: true, why: 'you have signed out: log in again' };
+      if (`${user} ${since}` !== remembered.get(Last + this.#url)) this.#heardAt = performance.now();
+      remembered.set(Last + this.#url, `${user} ${since}`);
       const sent = token ? [`hhs.token.${btoa(token).replace(/\+/g, '-').replace(/\//g, '_').replace(/=/g, '')}`] : [];
       return { user, key, since, protocols: ['hhs', `hhs.pass.${pass}`, ...sent] };
     } catch (failure) {
@@ -116,4 +123,4 @@ const remembered = {
   set: (key, value) => guarded(() => value === null ? localStorage.removeItem(key) : localStorage.setItem(key, value)),
 };
 
-const ToErase = 'hhs erase ', CheckMs = 5000, FirstMs = 60_000, EraseMs = 10_000;
+const ToErase = 'hhs erase ', Last = 'hhs last ', Ended = 'hhs ended ', CheckMs = 5000, FirstMs = 60_000, EraseMs = 10_000;

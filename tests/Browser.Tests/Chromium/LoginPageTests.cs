@@ -186,13 +186,13 @@ public sealed class LoginPageTests(ChromiumFixture chromium) : IClassFixture<Chr
         }
 
         // The first tab has the store's files open.
-        await RunAsync(isOnline ? first : second, $"await h.signOut({(isOnline ? "" : "{ lose: true }")});");
+        await RunAsync(isOnline ? first : second, $"await h.signOut({(isOnline ? "" : "{ lose: true }")}); same(!!isSignedOut, false);");
         foreach (var tab in (IPage[])[first, second]) await RunAsync(tab, """
             await until(() => isSignedOut && state.status === 'signedOut' && cards.value === undefined);
             same([await search('secret'), await search('hhs login'), await board.all().catch(({ code }) => code)], [[], [], 'Closed']);
             same(await Array.fromAsync((await navigator.storage.getDirectory()).keys()), []);
             """);
-        if (!isOnline) await RunAsync(second, "same(await begin('a').catch(({ code }) => code), 'SignedOut');");
+        await RunAsync(second, "same(await begin('a').catch(({ code }) => code), 'SignedOut');");   // the app has not ended its cookie
         Assert.Equal("secret", await App.TitlesAsync("a"));
     }
 
