@@ -6,6 +6,7 @@ using Hhs.Actors.Journal;
 using Hhs.Bench.Peers;
 using Hhs.Browser.Tests.Deployed;
 using Hhs.Peer;
+using Hhs.Peer.App;
 
 namespace Hhs.Bench.Login;
 

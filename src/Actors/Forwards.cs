@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Hhs.Actors.Attachments;
 using Hhs.Actors.Audiences;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
@@ -8,6 +9,7 @@ using Hhs.Actors.Settings;
 using Hhs.Actors.Spaces;
 
 // Types that were in this assembly once: programs built against it find them.
+[assembly: TypeForwardedTo(typeof(AttachmentStore))]
 [assembly: TypeForwardedTo(typeof(Audience))]
 [assembly: TypeForwardedTo(typeof(Epoch))]
 [assembly: TypeForwardedTo(typeof(IJournal))]

@@ -21,6 +21,9 @@ internal sealed partial class LoopPeer : IDeviceHost
     /// <summary>Keeps the list of your private objects complete.</summary>
     public PrivateIndexSync Keeper => Device.Keeper;
 
+    /// <summary>The refusal of an invitation that would lead nowhere; null for the words of a page.</summary>
+    public string? WhyNobody { get; init; }
+
     string IPersonHost.DeviceName => OperatingSystem.IsBrowser() ? "browser" : Environment.MachineName;
 
     TimeSpan IPersonHost.Patience => LookFor;
@@ -89,7 +92,8 @@ internal sealed partial class LoopPeer : IDeviceHost
     {
         var status = await new ObjectHandle(this, id).StatusAsync(cancel).ConfigureAwait(false);
         var (others, doors) = (await WhoHasAsync(id).ConfigureAwait(false), await DoorsAsync().ConfigureAwait(false));
-        if (others.Count == 0 && !doors.Any(door => door.IsOpen)) throw new HhsException(new(RejectCode.InvalidOperation, WhyNobody(doors)));
+        if (others.Count == 0 && !doors.Any(door => door.IsOpen))
+            throw new HhsException(new(RejectCode.InvalidOperation, WhyNobody ?? WhyNoPeer(doors)));
         return new(status.TypeId, [.. others.Take(InvitationCodec.PeersMax - 1), .. doors.Select(door => door.Address).Take(InvitationCodec.EndpointsMax)], []);
     }
 
@@ -102,7 +106,7 @@ internal sealed partial class LoopPeer : IDeviceHost
 
     void IDeviceHost.Note(string what, Exception failure) => Noted?.Invoke($"{what}: {failure.Message}");
 
-    private static string WhyNobody(IReadOnlyList<BlindRelayState> doors) =>
+    private static string WhyNoPeer(IReadOnlyList<BlindRelayState> doors) =>
         $"an invitation would not work: no connected peer has the object, and {(doors.Count == 0
             ? "this page uses no relay. Name a relay with open({ peers }), or a blind relay with open({ via })"
             : $"peers cannot reach this page: {string.Join("; ", doors.Select(door => door.Trouble))}. Invite again when hhs.doors() shows one that is open")}";

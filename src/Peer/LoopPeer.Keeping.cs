@@ -22,7 +22,7 @@ internal sealed partial class LoopPeer
             Rank = environment.Rank,
             IsStepped = environment.IsStepped,
             IsShared = environment.IsStoreShared,
-        }, isInOrder: true);
+        }, isInOrder: true, environment.WakeUp);
     }
 
     private void BeginToKeep()

@@ -47,6 +47,7 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
         var clock = environment is { IsAlone: false, IsStepped: false } ? environment.Time : null;
         Task<IFrames> DialAsync(Uri address) => _login?.ConnectAsync(connect, address) ?? connect(address);
         PeersChanged += () => _login?.Changed();
+        if (environment.WakeUp is { } wakeUp) PeersChanged += wakeUp.Signal;
         _connections = new(_objects, DialAsync, environment.Dialling, clock, () => PeersChanged?.Invoke());
         _doors = new(Loop, Identity, _objects, _connections, connect, () => PeersChanged?.Invoke());
         Names = new(this);

@@ -42,7 +42,8 @@ public sealed partial class TidyTests
     [Refuses("src/Replicas/Bad.cs", "using Akka.Actor;")]
     public void What_all_runtimes_share_names_no_actor_socket_file_or_database()
     {
-        var found = Repository.Sources("src/Replicas").Some().SelectMany(file => Repository.Code(file)
+        const string Disk = "src/Replicas/Disk/";   // for nodes and apps. It is the highest folder, so nothing that a page runs uses it
+        var found = Repository.Sources("src/Replicas").Some().Where(file => !file.StartsWith(Disk, StringComparison.Ordinal)).SelectMany(file => Repository.Code(file)
             .Where(line => NotEverywhere().IsMatch(line.Text))
             .Select(line => $"{file}:{line.Number}: {line.Text.Trim()}"));
         NoneOf(found, "src/Replicas runs in browsers, too");
@@ -256,6 +257,8 @@ public sealed partial class TidyTests
         ["Model/Types/Set"] = "tests/Model.Tests/Types",                  // one folder of vector suites for all types
         ["Protocols/Sync"] = "tests/Simulation.Tests",                    // a machine for two sides is tested as a swarm
         ["Replicas/Attachments"] = "tests/Actors.Tests/Attachments",
+        ["Replicas/Disk"] = "tests/Actors.Tests/Attachments",
+        ["Replicas/Live"] = "tests/Peer.Tests/App",
         ["Replicas/Handles"] = "tests/Actors.Tests/Node",                 // a handle is tested over a node
         ["Replicas/Attachments/Storage"] = "tests/Peer.Tests/Attachments/Storage",   // over an event loop, on a virtual clock
         ["Replicas/Names"] = "tests/Actors.Tests/Node",

@@ -7,7 +7,7 @@ namespace Hhs.Actors.Journal;
 [EditorBrowsable(Never)] public static class JournalStore
 {
     /// <summary>Name of the SQLite store in a data folder.</summary>
-    public const string FileName = "store.db";
+    public const string FileName = KeyFile.NodeStore;
 
     /// <summary>Name of the lock by which the commands of a data folder take turns at a shared store.</summary>
     internal const string CommandsName = "commands";

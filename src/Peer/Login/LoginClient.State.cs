@@ -13,7 +13,7 @@ namespace Hhs.Peer.Login;
 internal sealed partial class LoginClient
 {
     private readonly HashSet<ServerObject> _moved = [], _awaited = [], _toKeep = [];
-    private TaskCompletionSource _changed = new();
+    private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);   // an app must not go on in the loop
 
     /// <summary>The state of an object, now and after each change of it.</summary>
     /// <exception cref="HhsException">The object is not the server's.</exception>
@@ -132,7 +132,7 @@ internal sealed partial class LoginClient
 
     private void Signal()
     {
-        (var before, _changed) = (_changed, new());
+        (var before, _changed) = (_changed, new(TaskCreationOptions.RunContinuationsAsynchronously));
         before.SetResult();
     }
 

@@ -39,6 +39,12 @@ internal sealed partial class LoginClient
         if (Journal.TryGetSetting(Server, out var own) && LoginMessage.TryRead(own.Span, out var welcome)) _own = welcome as LoginMessage.Welcome;
     }
 
+    /// <summary>The names of the server's collections that this device has opened.</summary>
+    public IEnumerable<string> Opened => _byId.Values.Select(named => named.Name);
+
+    /// <summary>Whether the server is among the peers that are kept.</summary>
+    public bool IsDialling => _address is not null;
+
     /// <summary>Stays connected to the server from now on. Without a <paramref name="greeting"/> it cannot be asked now.</summary>
     public void Begin(Uri address, LoginMessage.Welcome? greeting)
     {
@@ -104,7 +110,7 @@ internal sealed partial class LoginClient
     private string? WhyNotOpen(ServerObject named)
     {
         if (!_connections.IsOnline) return "you are offline";
-        if (named is { IsAnswered: true, Access: Access.None }) return "you have no access to it";
+        if (named is { IsAnswered: true, Access: Access.None }) return NoAccess;
         return _socket is null ? _trouble?.Why : named.Trouble;
     }
 
@@ -182,7 +188,8 @@ internal sealed partial class LoginClient
         _socket?.Say(LoginMessage.Open.By(named.Name, named.Writer, _objects.Identity.KeyId));
     }
 
-    private void Fail(SyncStatus status, string why)
+    /// <summary>Notes why nothing syncs now.</summary>
+    public void Fail(SyncStatus status, string why)
     {
         _trouble = (status, why);
         Changed();
@@ -195,6 +202,8 @@ internal sealed partial class LoginClient
         bool isKept = Journal.TryGetSetting(Names + named.Name, out var kept) && kept.Span.SequenceEqual(bytes);
         if (named.Id is not null && !isKept) LoopObjects.TryStore(() => Journal.PutSetting(Names + named.Name, bytes));
     }
+
+    public const string NoAccess = "you have no access to it";
 
     private const string Revoked = "your login was revoked: log in again";
     private const string Server = StoreKeys.Login + "server", Names = StoreKeys.Login + "name/";

@@ -1,5 +1,6 @@
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Mesh;
+using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Settings;
 using Hhs.Model;
@@ -51,6 +52,9 @@ internal sealed record PeerEnvironment(TimeProvider Time, IRandomSource Random, 
 
     /// <inheritdoc cref="KeeperSetup.IsShared"/>
     public bool IsStoreShared { get; init; }
+
+    /// <summary>For an app that rests while nothing happens; null where background work looks at intervals.</summary>
+    public WakeUp? WakeUp { get; init; }
 
     /// <summary>That of a page.</summary>
     public static readonly PeerEnvironment OfSystem = new(TimeProvider.System, SystemRandom.Instance) { Dialling = new MeshSettings().Dialling.ForPage() };

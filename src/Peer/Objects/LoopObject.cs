@@ -8,7 +8,7 @@ using Hhs.Protocols.Sync;
 namespace Hhs.Peer.Objects;
 
 /// <summary>One whole object on the event loop: carries out what its <see cref="ObjectMachine"/> and its <see cref="ObjectSync"/> decide.</summary>
-/// <remarks>A call is answered from memory, and <see cref="LoopPeer.InOneGoAsync"/> holds its answer back until the commit.</remarks>
+/// <remarks>A call is answered from memory, and <c>LoopPeer.InOneGoAsync</c> holds its answer back until the commit.</remarks>
 internal sealed class LoopObject : LoopReplica
 {
     private readonly ObjectSync _sync;

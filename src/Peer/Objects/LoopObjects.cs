@@ -278,6 +278,7 @@ internal sealed partial class LoopObjects(
         for (int i = 0; i < stored.Length; i++) stored[i].Stored(batches[i].Entries);
         foreach (var grown in stored) Observe(grown);
         TellObservers(stored);
+        environment.WakeUp?.Signal();
         return null;
     }
 

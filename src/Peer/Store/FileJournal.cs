@@ -33,6 +33,9 @@ internal sealed partial class FileJournal : IKeepsPhrase, IBlockJournal
         Opening = new(Version, null, [.. _quarantine]);
     }
 
+    /// <summary>Size of the records beyond which it takes no more entries. Objects can still be dropped then.</summary>
+    public long BytesMax { get; init; } = long.MaxValue;
+
     /// <inheritdoc/>
     public JournalOpening Opening { get; }
 
@@ -46,6 +49,7 @@ internal sealed partial class FileJournal : IKeepsPhrase, IBlockJournal
     /// <inheritdoc/>
     public void Append(IReadOnlyList<ObjectBatch> batches)
     {
+        if (_end - _forgotten > BytesMax) throw new JournalException(JournalFault.Full, $"it has {BytesMax >> 20} MiB, the most for an app: drop an object");
         long before = _end;
         var runs = new List<PieceRun>();
         try
@@ -152,6 +156,7 @@ internal sealed partial class FileJournal : IKeepsPhrase, IBlockJournal
 
     private void Load(IStoreFile file)
     {
+        if (file.Length > Array.MaxLength) throw new JournalException(JournalFault.ForeignSchema, "the file is larger than any store of this program");
         byte[] all = new byte[file.Length];
         file.Read(0, all);
         if (all.Length < FileRecord.FileHeadBytes)   // new, or a crash came at once

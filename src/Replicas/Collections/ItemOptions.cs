@@ -1,3 +1,5 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
@@ -8,8 +10,15 @@ namespace Hhs.Actors.Collections;
 /// <summary>Options by which System.Text.Json writes and reads items. A source generator and reflection give the same JSON.</summary>
 internal static class ItemOptions
 {
-    private static readonly JsonSerializerOptions ByReflection = Lenient(new() { TypeInfoResolver = new DefaultJsonTypeInfoResolver() });
-    private static readonly JsonSerializerOptions ByReflectionInAnyCase = new(ByReflection) { PropertyNameCaseInsensitive = true };
+    private static JsonSerializerOptions ByReflection => field ??= Lenient(new() { TypeInfoResolver = Reflected });
+
+    private static JsonSerializerOptions ByReflectionInAnyCase => field ??= new(ByReflection) { PropertyNameCaseInsensitive = true };
+
+    private static JsonSerializerOptions ByReflectionForWeb => field ??= new(JsonSerializerDefaults.Web) { TypeInfoResolver = Reflected };
+
+    [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = "Only nodes take a type without its metadata, and they are never trimmed.")]
+    private static DefaultJsonTypeInfoResolver Reflected =>
+        RuntimeFeature.IsDynamicCodeSupported ? new() : throw new NotSupportedException("an app that is compiled ahead needs a JsonSerializerContext");
 
     /// <summary>What is known of a type, by its app's own options with what items need, or by reflection.</summary>
     /// <remarks>Names that differ in case alone are one property, unless there are types that have two such properties themselves.</remarks>
@@ -26,7 +35,7 @@ internal static class ItemOptions
     /// <summary>The same type with the names that JavaScript gives to properties, unless the app's options have a naming policy.</summary>
     public static JsonTypeInfo<T> ForWeb<T>(JsonTypeInfo<T>? known)
     {
-        if (known is null) return (JsonTypeInfo<T>)JsonSerializerOptions.Web.GetTypeInfo(typeof(T));
+        if (known is null) return (JsonTypeInfo<T>)ByReflectionForWeb.GetTypeInfo(typeof(T));
         var web = new JsonSerializerOptions(known.Options) { TypeInfoResolver = known.Options.TypeInfoResolver ?? known.OriginatingResolver };
         web.PropertyNamingPolicy ??= JsonNamingPolicy.CamelCase;
         return (JsonTypeInfo<T>)web.GetTypeInfo(typeof(T));
@@ -49,6 +58,7 @@ internal static class ItemOptions
             .Select(property => property.PropertyType),
     ];
 
+    [UnconditionalSuppressMessage("AOT", "IL3050", Justification = "The source generator has made the converter of each enum in an item.")]
     private static JsonSerializerOptions Lenient(JsonSerializerOptions options)
     {
         options.Converters.Add(new JsonStringEnumConverter());

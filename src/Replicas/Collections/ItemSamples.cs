@@ -8,6 +8,9 @@ namespace Hhs.Actors.Collections;
 /// <summary>Made-up items, numbered from 0 to <see cref="Last"/>, that show how a type reads what is stored. Number 0 has no properties.</summary>
 internal static class ItemSamples
 {
+    /// <summary>The values of an enum. An app that is compiled ahead may lack the code for an array of them.</summary>
+    public static object[] ValuesOf(Type type) => [.. Enum.GetValuesAsUnderlyingType(type).Cast<object>().Select(number => Enum.ToObject(type, number))];
+
     /// <summary>The stored form of a record, without one of its properties.</summary>
     public static Literal.Map RecordOf(JsonTypeInfo type, int sample, string? without, int depth = 0)
     {
@@ -31,7 +34,7 @@ internal static class ItemSamples
         return TypedValues.KindOf(type) switch
         {
             ValueKind.Text => sample switch { 1 => "a", 2 => " Bc ", _ => "" },
-            ValueKind.Listed when type.IsEnum => Enum.GetValues(type) is { Length: > 0 } all ? all.GetValue(sample % all.Length) : null,
+            ValueKind.Listed when type.IsEnum => ValuesOf(type) is { Length: > 0 } all ? all[sample % all.Length] : null,
             ValueKind.Listed => sample == 1,
             ValueKind.Exact or ValueKind.Double or ValueKind.Single =>
                 Convert.ChangeType(sample switch { 1 => 1m, 2 => 123.0625m, _ => isSigned ? -7m : 0m }, type, CultureInfo.InvariantCulture),

@@ -11,7 +11,7 @@ internal sealed partial class ItemSerializer<T>
     public QueryProperty? Queried(IReadOnlyList<MemberInfo> members)
     {
         string way = "";
-        foreach (var member in members) way += $"{member.MetadataToken}{member.Name}.";
+        foreach (var member in members) way += $"{member.DeclaringType}:{member.Name} ";
         if (_queried.TryGetValue(way, out var known)) return known;
         return _queried[way] = QueryProperty.Of(
             _type,

@@ -95,13 +95,14 @@ internal static class ListMessages
         {
             if (target is not ReplicatedRecord record || record.Delta(before, after) is not { IsEmpty: false } delta) return null;
             var changed = MapItems.KeysOf(delta.Fields);
-            var moved = delta.Children.Values
-                .OfType<SequenceDelta>()
-                .SelectMany(order => order.Splices)
+            var splices = delta.Children.Values.OfType<SequenceDelta>().SelectMany(order => order.Splices).ToList();
+            var moved = splices
                 .SelectMany(splice => splice.Inserted)
                 .OfType<Literal.String>()
                 .Select(key => key.Value);
             var told = new HashSet<string>(changed.Concat(moved), StringComparer.Ordinal);
+            // An item that has outlived its removal loses its place, and goes to the end.
+            if (splices.Exists(splice => splice.Removed > 0)) told.UnionWith(KeysOf(record, before).Except(KeysOf(record, after)));
             var placed = InOrder(record, after).Select((item, index) => new Placed(item, index)).Where(each => told.Remove(each.Item.Key)).ToList();
             // A place without an item yet is nothing to tell.
             var gone = changed.Where(told.Contains).Select(key => new Placed(new(key, null, Literal.Map.Empty), -1));
@@ -116,10 +117,12 @@ internal static class ListMessages
     {
         var items = MapItems.At(record, at);
         var seen = new HashSet<string>(StringComparer.Ordinal);
-        foreach (var each in OrderOf(record, at)?.View(at).Items() ?? [])
-            if (each is Literal.String { Value: var key } && items.Get(key) is { } item && seen.Add(key)) yield return item;
+        foreach (string key in KeysOf(record, at)) if (items.Get(key) is { } item && seen.Add(key)) yield return item;
         foreach (var item in items.All.Where(item => !seen.Contains(item.Key)).OrderBy(item => item.Key, StringComparer.Ordinal)) yield return item;
     }
+
+    private static IEnumerable<string> KeysOf(ReplicatedRecord record, DagVersion at) =>
+        OrderOf(record, at)?.View(at).Items().OfType<Literal.String>().Select(key => key.Value) ?? [];
 
     // Where in the order an index is, counting items and not keys, and leaving one out.
     private static int PlaceOf(ReplicatedRecord record, DagVersion at, int index, string? without)

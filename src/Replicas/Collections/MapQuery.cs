@@ -87,9 +87,15 @@ public sealed class MapQuery<T> where T : notnull
     public async IAsyncEnumerable<IReadOnlyList<KeyValuePair<string, T>>> WatchAsync([EnumeratorCancellation] CancellationToken cancel = default)
     {
         if (_most > ItemQuery.LiveItemsMax) throw new HhsException(ItemQuery.TooManyLive);
+        await foreach (var answer in AnswersAsync(cancel).ConfigureAwait(false)) yield return PairsOf(answer);
+    }
+
+    /// <summary>The same, of any size, with each item as it is stored.</summary>
+    internal IAsyncEnumerable<List<QueryMatch<T>>> AnswersAsync(CancellationToken cancel)
+    {
         var run = _start(_terms);
         ItemSerializer<T>? format = null;
-        await foreach (var answer in LiveQuery.RepeatAsync(run.NewsAsync, AskAsync, AreSame, cancel).ConfigureAwait(false)) yield return PairsOf(answer);
+        return LiveQuery.RepeatAsync(run.NewsAsync, AskAsync, AreSame, cancel);
 
         // Answers are compared as they are stored: items may have no Equals, and the reader may change them.
         async Task<List<QueryMatch<T>>?> AskAsync(CancellationToken stop) => (await run.AnswerAsync(stop).ConfigureAwait(false))

@@ -16,6 +16,7 @@ namespace Hhs.Actors.Collections;
 /// <param name="isPrivate">Whether only members are to read it.</param>
 internal sealed class NamedObject(string name, string typeId, Func<string, Literal.Map> create, INamedObjects objects, bool isPrivate = false)
 {
+    private readonly SemaphoreSlim _sending = new(1, 1);
     private NamedTarget? _target;
     private ObjectHandle? _private;
 
@@ -29,6 +30,21 @@ internal sealed class NamedObject(string name, string typeId, Func<string, Liter
 
     public async Task ApplyAsync(IObjectCommand command, CancellationToken cancel) =>
         await (await OpenAsync(cancel).ConfigureAwait(false)).ApplyAsync(command, cancel).ConfigureAwait(false);
+
+    /// <summary>Begins writes in the order of their calls, also where they wait for the opening, and nobody awaits one before the next.</summary>
+    /// <returns>The write, which is on its way.</returns>
+    public async Task<TWrite> InOrderAsync<TWrite>(Func<Task<TWrite>> begin, CancellationToken cancel) where TWrite : Task
+    {
+        await _sending.WaitAsync(cancel).ConfigureAwait(false);
+        try
+        {
+            return await begin().ConfigureAwait(false);
+        }
+        finally
+        {
+            _sending.Release();
+        }
+    }
 
     /// <summary>Writes an operation; false where it is refused for the reason given.</summary>
     public async Task<bool> TryApplyAsync(IObjectCommand command, Reject unless, CancellationToken cancel)

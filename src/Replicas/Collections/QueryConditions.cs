@@ -1,5 +1,6 @@
 using System.Collections;
 using System.Collections.Immutable;
+using System.Diagnostics.CodeAnalysis;
 using System.Linq.Expressions;
 using static Hhs.Actors.Collections.QueryExpressions;
 
@@ -113,6 +114,7 @@ internal sealed class QueryConditions<T> where T : notnull
     }
 
     // Other collections may have their own idea of what is equal.
+    [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "Without these properties the query reads all items, and has the same answer.")]
     private static bool IsPlainList(object? values, Type element)
     {
         if (values?.GetType() is not { } type) return false;
@@ -121,7 +123,7 @@ internal sealed class QueryConditions<T> where T : notnull
         if (type.GenericTypeArguments[0] != element) return false;
         if (kind != typeof(HashSet<>))
             return kind == typeof(List<>) || kind == typeof(ImmutableList<>) || kind.Name.StartsWith(OfCollectionExpression, StringComparison.Ordinal);
-        object comparer = type.GetProperty(nameof(HashSet<>.Comparer))!.GetValue(values)!;
+        if (type.GetProperty(nameof(HashSet<>.Comparer))?.GetValue(values) is not { } comparer) return false;
         object? byDefault = comparer.GetType().BaseType!.GetProperty(nameof(EqualityComparer<>.Default))?.GetValue(null);
         return comparer == byDefault || comparer.Equals(StringComparer.Ordinal);
     }

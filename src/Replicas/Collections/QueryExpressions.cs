@@ -1,5 +1,7 @@
+using System.Collections;
 using System.Linq.Expressions;
 using System.Reflection;
+using System.Runtime.CompilerServices;
 
 namespace Hhs.Actors.Collections;
 
@@ -74,6 +76,16 @@ internal static class QueryExpressions
         return wide <= TypeCode.UInt64 && SizeOf(wide) > SizeOf(narrow) && (IsSigned(wide) || !IsSigned(narrow));
     }
 
+    // An app that is compiled ahead can only interpret. So array.Contains(x) asks the array itself, and not a span of it.
+    private static Expression? WithoutSpan(Expression? node)
+    {
+        if (node is not MethodCallExpression { Method.Name: "Contains", Arguments: [_, _] or [_, _, ConstantExpression { Value: null }] } call)
+            return node;
+        if (call.Arguments[0] is not MethodCallExpression { Method.Name: "op_Implicit", Arguments: [{ Type.IsArray: true } array] }) return node;
+        Func<IList?, object?, bool> contains = (all, one) => all?.Contains(one) == true;
+        return Expression.Invoke(Expression.Constant(contains), array, Expression.Convert(call.Arguments[1], typeof(object)));
+    }
+
     private sealed class Inspection(ParameterExpression? item) : ExpressionVisitor
     {
         public bool HasItem { get; private set; }
@@ -82,6 +94,7 @@ internal static class QueryExpressions
 
         public override Expression? Visit(Expression? node)
         {
+            if (!RuntimeFeature.IsDynamicCodeSupported) node = WithoutSpan(node);
             HasItem |= node is not null && node == item;
             HasSpans |= node?.Type.IsByRefLike == true;
             if (node is MethodCallExpression { Object: { } text, Arguments: [var start] } call && call.Method == StartsWithByCulture)

@@ -109,7 +109,7 @@ internal sealed class QueryProperty
     {
         var type = Bare(_path[^1]);
         var listed = new List<byte[]>();
-        foreach (object value in type.IsEnum ? Enum.GetValues(type) : new[] { false, true })
+        foreach (object value in type.IsEnum ? ItemSamples.ValuesOf(type) : [false, true])
         {
             if (ItemSamples.Stored(_path[^1], value) is { } stored && Constant(_path.Length - 1, stored, ValueKind.Listed) is { } key)
                 listed.AddRange(JsonText.Write(stored), key);

@@ -86,12 +86,14 @@ internal sealed class ReplicatedList<T> : IReplicatedList<T> where T : notnull
     private async Task<IReadOnlyList<string>> InsertAsync(int index, IEnumerable<T> items, CancellationToken cancel)
     {
         StoredItem[] added = [.. items.Select(item => _format.Write(StoredItem.NewKey(), item))];
-        await BeginAsync(cancel).ConfigureAwait(false);
-        var places = added.Chunk(SequencePayloads.ItemsMax)
-            .Select(some => _record.ApplyAsync(new ListMessages.Insert(index, [.. some.Select(each => each.Key)]), cancel))
-            .ToList();
+        var places = await _record.InOrderAsync(async () =>
+        {
+            await BeginAsync(cancel).ConfigureAwait(false);
+            return Task.WhenAll(added.Chunk(SequencePayloads.ItemsMax)
+                .Select(some => _record.ApplyAsync(new ListMessages.Insert(index, [.. some.Select(each => each.Key)]), cancel)));
+        }, cancel).ConfigureAwait(false);
         await _items.PutAsync(added, cancel).ConfigureAwait(false);
-        await Task.WhenAll(places).ConfigureAwait(false);
+        await places.ConfigureAwait(false);
         return [.. added.Select(each => each.Key)];
     }
 

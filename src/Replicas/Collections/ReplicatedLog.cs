@@ -14,8 +14,12 @@ internal sealed class ReplicatedLog<T>(string name, INamedObjects objects, ItemS
     /// <summary>How its items are written and read.</summary>
     internal ItemSerializer<T> Format => format;
 
-    public async Task<ContentHash> AppendAsync(T item, CancellationToken cancel = default) =>
-        await (await _log.OpenAsync(cancel).ConfigureAwait(false)).ApplyAsync(new LogMessages.Append(format.Write(item)), cancel).ConfigureAwait(false);
+    public async Task<ContentHash> AppendAsync(T item, CancellationToken cancel = default)
+    {
+        var append = new LogMessages.Append(format.Write(item));
+        var stored = _log.InOrderAsync(async () => (await _log.OpenAsync(cancel).ConfigureAwait(false)).ApplyAsync(append, cancel), cancel);
+        return await stored.Unwrap().ConfigureAwait(false);
+    }
 
     public async Task AppendRangeAsync(IEnumerable<T> items, CancellationToken cancel = default)
     {

@@ -11,7 +11,6 @@ namespace Hhs.Actors.Collections;
 /// <summary>A map over a record, see <see cref="StoredItem"/> for how.</summary>
 internal sealed partial class ReplicatedMap<T>(NamedObject record, ItemSerializer<T> format) : IReplicatedMap<T> where T : notnull
 {
-    private readonly SemaphoreSlim _sending = new(1, 1);
     private readonly ItemTurns _turns = new();
 
     // A caller may begin any number of updates at once. They wait here, and not in the object, where they would hold up all others.
@@ -40,21 +39,14 @@ internal sealed partial class ReplicatedMap<T>(NamedObject record, ItemSerialize
 
     private async Task PutOneAsync(IReadOnlyList<StoredItem> one, CancellationToken cancel)
     {
-        Task stored;
-        // Sent in the order of the calls, also where nobody waits for one before the next.
-        await _sending.WaitAsync(cancel).ConfigureAwait(false);
-        try
+        var stored = await record.InOrderAsync(async () =>
         {
             one = await UnderStoredNamesAsync(one, cancel).ConfigureAwait(false);
             var changed = await NewAsync(one, cancel).ConfigureAwait(false);
             // Where the disk has it already, what is on its way there can still be something else.
-            stored = changed.Count == 0 ? record.TryApplyAsync(new MapMessages.Put(one) { OnlyIfDifferent = true }, MapMessages.NothingToDo, cancel)
+            return changed.Count == 0 ? record.TryApplyAsync(new MapMessages.Put(one) { OnlyIfDifferent = true }, MapMessages.NothingToDo, cancel)
                 : Task.WhenAll(ItemBatches.Of(changed).Select(part => record.ApplyAsync(new MapMessages.Put(part), cancel)));
-        }
-        finally
-        {
-            _sending.Release();
-        }
+        }, cancel).ConfigureAwait(false);
         await stored.ConfigureAwait(false);
     }
 

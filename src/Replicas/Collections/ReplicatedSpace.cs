@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using Hhs.Actors.Node;
 using Hhs.Actors.Spaces;
@@ -13,6 +14,7 @@ namespace Hhs.Actors.Collections;
 /// <param name="objects">Where it is found.</param>
 /// <param name="ownKey">The node's key, as soon as the node runs.</param>
 /// <param name="shape">The declared members.</param>
+[RequiresUnreferencedCode(SpaceShape.NeedsReflection), RequiresDynamicCode(SpaceShape.NeedsReflection)]
 internal sealed class ReplicatedSpace<T>(string name, INamedObjects objects, Func<CancellationToken, Task<PublicKey>> ownKey, SpaceShape<T> shape)
     : IReplicatedSpace<T> where T : class
 {

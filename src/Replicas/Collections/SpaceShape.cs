@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
@@ -15,7 +16,13 @@ using Hhs.Model.Types.Text;
 
 namespace Hhs.Actors.Collections;
 
+internal static class SpaceShape
+{
+    public const string NeedsReflection = "A space's class is read by reflection. In a trimmed app, use the SpaceHandle of SpaceAsync(name).";
+}
+
 /// <summary>Members that an app's class declares by the parameters of its constructor.</summary>
+[RequiresUnreferencedCode(SpaceShape.NeedsReflection), RequiresDynamicCode(SpaceShape.NeedsReflection)]
 internal sealed class SpaceShape<T> where T : class
 {
     private readonly ConstructorInfo _constructor;

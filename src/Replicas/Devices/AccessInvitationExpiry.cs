@@ -19,12 +19,14 @@ internal sealed class AccessInvitationExpiry(IJournal journal, IObjectHost objec
     /// <param name="now">The time.</param>
     /// <param name="patience">How long to wait for a peer: an object that was asleep has heard none yet.</param>
     /// <param name="cancel">Ends it.</param>
-    public async Task SeeToAsync(DateTimeOffset now, TimeSpan patience, CancellationToken cancel)
+    /// <returns>Whether there was none.</returns>
+    public async Task<bool> SeeToAsync(DateTimeOffset now, TimeSpan patience, CancellationToken cancel)
     {
         var all = await notes.LinksAsync().ConfigureAwait(false);
         foreach (var gone in _looked.Keys.Except(all.Select(note => note.Link))) _looked.TryRemove(gone, out _);
         foreach (var some in all.Chunk(TogetherMax))
             await Task.WhenAll(some.Select(note => TryAsync(note, now, patience, cancel))).ConfigureAwait(false);
+        return all.Count == 0;
     }
 
     private async Task TryAsync(AccessInvitationNote note, DateTimeOffset now, TimeSpan patience, CancellationToken cancel)

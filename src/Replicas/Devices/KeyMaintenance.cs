@@ -14,7 +14,8 @@ namespace Hhs.Actors.Node;
 /// <param name="objects">Whatever runs the objects.</param>
 /// <param name="notes">The notes about links.</param>
 /// <param name="clock">The time.</param>
-internal sealed class KeyMaintenance(IPersonHost host, IObjectHost objects, OwnNotes notes, TimeProvider clock)
+/// <param name="wakeUp">Without it, it also looks when nothing has happened.</param>
+internal sealed class KeyMaintenance(IPersonHost host, IObjectHost objects, OwnNotes notes, TimeProvider clock, WakeUp? wakeUp = null)
 {
     private readonly StoredPrivateObjects _private = new(host.Journal);
     private readonly AccessInvitationExpiry _links = new(host.Journal, objects, notes);
@@ -37,7 +38,8 @@ internal sealed class KeyMaintenance(IPersonHost host, IObjectHost objects, OwnN
     }
 
     /// <summary>Closes the links whose time is over, where a peer is heard in time.</summary>
-    public Task CloseLinksAsync(TimeSpan patience, CancellationToken cancel = default) => _links.SeeToAsync(clock.GetUtcNow(), patience, cancel);
+    /// <returns>Whether there is no link.</returns>
+    public Task<bool> CloseLinksAsync(TimeSpan patience, CancellationToken cancel = default) => _links.SeeToAsync(clock.GetUtcNow(), patience, cancel);
 
     /// <summary>Writes what is owed in each private object that has grown since the last look. False if one of them has to be looked into again.</summary>
     public async Task<bool> TendAsync(CancellationToken cancel = default)
@@ -87,9 +89,13 @@ internal sealed class KeyMaintenance(IPersonHost host, IObjectHost objects, OwnN
         {
             try
             {
-                if (!host.Journal.TryGetSetting(StoreKeys.Person, out _)) continue;   // a device without a person is no member of anything
-                if (--untilTending < 0 && await TendAsync(end).ConfigureAwait(false)) untilTending = RoundsBetweenTendings;
-                await CloseLinksAsync(PeerWithin, end).ConfigureAwait(false);
+                var (next, isDone) = (wakeUp?.Next, true);
+                if (host.Journal.TryGetSetting(StoreKeys.Person, out _))   // a device without a person is no member of anything
+                {
+                    if (--untilTending < 0 && await TendAsync(end).ConfigureAwait(false)) untilTending = RoundsBetweenTendings;
+                    isDone = await CloseLinksAsync(PeerWithin, end).ConfigureAwait(false) && untilTending >= 0;
+                }
+                if (isDone && next is not null) await next.WaitAsync(end).ConfigureAwait(false);
             }
             catch (Exception failure) when (!end.IsCancellationRequested)   // whatever it is, the next round tries again
             {

@@ -4,7 +4,8 @@ namespace Hhs.Actors.Node;
 /// <remarks>It looks soon after something was made here, and now and then for what has come from others.</remarks>
 /// <param name="home">The home.</param>
 /// <param name="note">Told what went wrong; it is tried again.</param>
-internal sealed class PrivateIndexSync(PersonHome home, Action<Exception> note)
+/// <param name="wakeUp">Without it, it also looks when nothing has happened.</param>
+internal sealed class PrivateIndexSync(PersonHome home, Action<Exception> note, WakeUp? wakeUp = null)
 {
     private readonly SemaphoreSlim _due = new(0);
     private readonly CancellationTokenSource _end = new();
@@ -17,7 +18,11 @@ internal sealed class PrivateIndexSync(PersonHome home, Action<Exception> note)
     public void Begin(CancellationToken stopped = default) => _running = RunAsync(CancellationTokenSource.CreateLinkedTokenSource(_end.Token, stopped).Token);
 
     /// <summary>Something was made that belongs there.</summary>
-    public void Look() => _due.Release();
+    public void Look()
+    {
+        _due.Release();
+        wakeUp?.Signal();
+    }
 
     /// <summary>Has all objects that home names come to this device, from now on.</summary>
     public void FetchAll()
@@ -47,9 +52,11 @@ internal sealed class PrivateIndexSync(PersonHome home, Action<Exception> note)
             while (true)
             {
                 await Task.Delay(Soon, end).ConfigureAwait(false);   // what is made together is written together, with names
+                var next = wakeUp?.Next;
                 bool isDue = false;
                 while (await _due.WaitAsync(0, CancellationToken.None).ConfigureAwait(false)) isDue = true;
-                await TryAsync(() => home.CompleteAsync(onlyNews: !isDue)).ConfigureAwait(false);
+                bool isDone = await TryAsync(() => home.CompleteAsync(onlyNews: !isDue)).ConfigureAwait(false);
+                if (isDone && next is not null) await next.WaitAsync(end).ConfigureAwait(false);
                 if (await _due.WaitAsync(Often, end).ConfigureAwait(false)) Look();   // who ends meanwhile is to know
             }
         }
@@ -64,15 +71,17 @@ internal sealed class PrivateIndexSync(PersonHome home, Action<Exception> note)
     /// <summary>An object was deleted from this device.</summary>
     public Task LeaveAsync(ContentHash id) => TryAsync(() => home.LeaveAsync(id));
 
-    private async Task TryAsync(Func<Task> work)
+    private async Task<bool> TryAsync(Func<Task> work)
     {
         try
         {
             await work().ConfigureAwait(false);
+            return true;
         }
         catch (Exception failure)   // whatever it is, nothing that people have asked for fails with it
         {
             note(failure);
+            return false;
         }
     }
 

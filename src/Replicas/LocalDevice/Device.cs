@@ -21,12 +21,13 @@ internal sealed partial class Device : INamedObjects
     /// <param name="host">The driver.</param>
     /// <param name="setup">Its objects, its clock, and the rules for attachments.</param>
     /// <param name="isInOrder">See <see cref="OwnNotes.IsInOrder"/>.</param>
-    public Device(IDeviceHost host, KeeperSetup setup, bool isInOrder = false)
+    /// <param name="wakeUp">Signalled when the store has grown, or a peer has come. With null, background work looks at intervals.</param>
+    public Device(IDeviceHost host, KeeperSetup setup, bool isInOrder = false, WakeUp? wakeUp = null)
     {
         (_host, _setup, _names) = (host, setup, new(host.Journal));
         Kept = new(setup);
-        Keeper = new(new(host), failure => host.Note("the list of your private objects is not complete, and is tried again", failure));
-        Owed = new(host, setup.Objects, new(host, Keeper.Home, setup.Time) { IsInOrder = isInOrder }, setup.Time);
+        Keeper = new(new(host), failure => host.Note("the list of your private objects is not complete, and is tried again", failure), wakeUp);
+        Owed = new(host, setup.Objects, new(host, Keeper.Home, setup.Time) { IsInOrder = isInOrder }, setup.Time, wakeUp);
         Entrance = new(host);
     }
 

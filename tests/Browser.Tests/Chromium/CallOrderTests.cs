@@ -1,7 +1,8 @@
 using System.Text.Json;
 using Hhs.Actors.Journal;
-using Hhs.Peer.Tests.Calls;
 using Hhs.Peer;
+using Hhs.Peer.App;
+using Hhs.Peer.Tests.Calls;
 
 namespace Hhs.Browser.Tests.Chromium;
 

@@ -4,6 +4,7 @@ using System.Text;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Settings;
 using Hhs.Model.Identity;
+using Hhs.Peer.App;
 using Hhs.Peer.Sessions;
 using Hhs.Protocols.Channel;
 using Hhs.Protocols.Handshake;

@@ -5,6 +5,7 @@ using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Model.Identity;
 using Hhs.Peer;
+using Hhs.Peer.App;
 using Hhs.Peer.Sessions;
 
 namespace Hhs.Browser.Tests.Deployed;

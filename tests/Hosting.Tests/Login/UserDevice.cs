@@ -9,6 +9,7 @@ using Hhs.Actors.Node;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Peer;
+using Hhs.Peer.App;
 using Hhs.Peer.Sessions;
 using Hhs.Peer.Tests;
 using Hhs.Protocols.Login;

@@ -36,3 +36,20 @@ public sealed class LoopDeviceTests : DeviceContract
         return Task.FromResult(new Running(peer.Device, _store, peer, (id, to) => peer.OfferAsync(id, [to])));
     }
 }
+
+public sealed class AppDeviceTests : DeviceContract
+{
+    private readonly string _folder = Directory.CreateTempSubdirectory("hhs-device").FullName;
+
+    public override async ValueTask DisposeAsync()
+    {
+        await base.DisposeAsync();
+        Directory.Delete(_folder, recursive: true);
+    }
+
+    private protected override Task<Running> StartAsync(KeyId? cutOffFrom)
+    {
+        var app = new HhsPeer { Folder = _folder, Connect = cutOffFrom is null ? WebSocketFrames.ConnectAsync : _ => throw new IOException("nobody is there") };
+        return Task.FromResult(new Running(app.Opened.Device, app.Opened.Journal, app, (id, to) => app.Opened.OfferAsync(id, [to])));
+    }
+}

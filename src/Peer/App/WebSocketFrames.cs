@@ -1,24 +1,24 @@
 using System.Net.WebSockets;
+using System.Runtime.Versioning;
 using System.Text;
 using Hhs.Peer.Sessions;
 
-namespace Hhs.Peer.Tests;
+namespace Hhs.Peer.App;
 
-/// <summary>A WebSocket of .NET, in the place of the browser's.</summary>
+/// <summary>A WebSocket of .NET as a connection.</summary>
+[UnsupportedOSPlatform("browser")]
 internal sealed class WebSocketFrames(WebSocket socket) : IFrames
 {
-    private readonly WebSocket _socket = socket;
     private readonly CancellationTokenSource _closed = new();
     private Task _sending = Task.CompletedTask;
 
-    /// <summary>Connects.</summary>
-    /// <exception cref="WebSocketException">Nobody answers there, or not to this page.</exception>
+    /// <exception cref="WebSocketException">Nobody answers there.</exception>
     public static Task<IFrames> ConnectAsync(Uri address) => ConnectAsync(address, null);
 
     /// <summary>Connects as a page of some site.</summary>
     public static async Task<IFrames> ConnectAsync(Uri address, string? origin)
     {
-        var client = new ClientWebSocket();
+        var client = new ClientWebSocket { Options = { KeepAliveInterval = TimeSpan.Zero } };   // the session has its own pings
         if (origin is not null) client.Options.SetRequestHeader("Origin", origin);
         using var patience = new CancellationTokenSource(ConnectWithin);
         await client.ConnectAsync(address, patience.Token).ConfigureAwait(false);
@@ -26,12 +26,15 @@ internal sealed class WebSocketFrames(WebSocket socket) : IFrames
     }
 
     // A WebSocket takes one message at a time.
-    public Task SendAsync(ReadOnlyMemory<byte> frame) => _sending = SendAfterAsync(_sending, frame);
+    public Task SendAsync(ReadOnlyMemory<byte> frame)
+    {
+        lock (_closed) return _sending = SendAfterAsync(_sending, frame);
+    }
 
     private async Task SendAfterAsync(Task before, ReadOnlyMemory<byte> frame)
     {
         await before.ConfigureAwait(false);
-        await _socket.SendAsync(frame, WebSocketMessageType.Binary, true, _closed.Token).ConfigureAwait(false);
+        await socket.SendAsync(frame, WebSocketMessageType.Binary, true, _closed.Token).ConfigureAwait(false);
     }
 
     public async Task<byte[]?> ReceiveAsync()
@@ -44,7 +47,7 @@ internal sealed class WebSocketFrames(WebSocket socket) : IFrames
                 if (length >= FrameBytesMax) return null;   // no peer of ours sends that
                 Array.Resize(ref buffer, 2 * length);
             }
-            var part = await _socket.ReceiveAsync(buffer.AsMemory(length), _closed.Token).ConfigureAwait(false);
+            var part = await socket.ReceiveAsync(buffer.AsMemory(length), _closed.Token).ConfigureAwait(false);
             if (part.MessageType == WebSocketMessageType.Close) return null;
             length += part.Count;
             if (part.EndOfMessage) return buffer[..length];
@@ -55,22 +58,23 @@ internal sealed class WebSocketFrames(WebSocket socket) : IFrames
 
     private async Task CloseAsync(string why)
     {
-        try
-        {
-            // The protocol takes 123 bytes of reason.
-            byte[] reason = Encoding.UTF8.GetBytes(why);
-            if (_socket.State == WebSocketState.Open)
-                await _socket.CloseOutputAsync(WebSocketCloseStatus.NormalClosure, Encoding.ASCII.GetString(reason[..Math.Min(reason.Length, 120)]), CancellationToken.None).ConfigureAwait(false);
-        }
-        catch (Exception gone) when (gone is WebSocketException or InvalidOperationException or ObjectDisposedException)
-        {
-            // The other end was faster.
-        }
+        _closed.CancelAfter(CloseWithin);   // a dead connection takes nothing
+        string reason = Encoding.ASCII.GetString(Encoding.ASCII.GetBytes(why[..Math.Min(why.Length, ReasonBytesMax)]));
+        await SayAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);   // the other end may have been faster
         await _closed.CancelAsync().ConfigureAwait(false);
-        _socket.Dispose();
+        socket.Dispose();
+
+        async Task SayAsync()
+        {
+            await _sending.ConfigureAwait(false);
+            await socket.CloseOutputAsync(WebSocketCloseStatus.NormalClosure, reason, _closed.Token).ConfigureAwait(false);
+        }
     }
 
+    public static readonly TimeSpan ConnectWithin = TimeSpan.FromSeconds(15);
+
+    private const int ReasonBytesMax = 120;
     private const int FirstBytes = 16 << 10;
     private const int FrameBytesMax = 8 << 20;
-    private static readonly TimeSpan ConnectWithin = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan CloseWithin = TimeSpan.FromSeconds(2);
 }

@@ -7,11 +7,14 @@ internal sealed class KeyFile(string path) : IKeyFile
     /// <summary>Its name in a data folder.</summary>
     public const string FileName = "recovery.key";
 
+    /// <summary>The name of a node's SQLite store there.</summary>
+    public const string NodeStore = "store.db";
+
     /// <summary>The file of a data folder; null without one.</summary>
     public static KeyFile? In(string? directory) => directory is null ? null : new(Path.GetFullPath(Path.Combine(directory, FileName)));
 
     /// <summary>The file of a SQLite store. An app can have several stores in one folder.</summary>
-    public static KeyFile Beside(string store) => Path.GetFileName(store) == JournalStore.FileName ? In(Path.GetDirectoryName(store))! : new(store + ".key");
+    public static KeyFile Beside(string store) => Path.GetFileName(store) == NodeStore ? In(Path.GetDirectoryName(store))! : new(store + ".key");
 
     public string Name => path;
 

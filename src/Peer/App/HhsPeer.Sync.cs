@@ -1,0 +1,121 @@
+using System.Runtime.CompilerServices;
+using Hhs.Actors.Collections;
+using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
+using Hhs.Model;
+using Hhs.Model.Hashing;
+using Hhs.Peer.App;
+
+namespace Hhs.Peer;
+
+// Syncing on demand, and the login at an app's server.
+public sealed partial class HhsPeer
+{
+    /// <summary>Connects anew, and waits until all changes have come and gone. Call it when the app wakes, or in a background job.</summary>
+    /// <returns>False if the time has run out. <see cref="Connections"/> has the reason, and the sync goes on by itself.</returns>
+    /// <remarks>It also waits until your attachments have left. It does not wait for those of others.</remarks>
+    public async Task<bool> SyncAsync(TimeSpan within, CancellationToken cancel = default)
+    {
+        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        patience.CancelAfter(within);
+        var peer = await OpenedAsync(cancel).ConfigureAwait(false);
+        try
+        {
+            return await SyncAllAsync(peer, patience.Token).WaitAsync(patience.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>The state of a collection's sync with the <see cref="Server"/>, now and after each change.</summary>
+    /// <exception cref="HhsException">The collection is not the server's, or cannot be opened.</exception>
+    public async IAsyncEnumerable<SyncState> SyncStatesAsync(string name, [EnumeratorCancellation] CancellationToken cancel = default)
+    {
+        var peer = await OpenedAsync(cancel).ConfigureAwait(false);
+        var id = await FetchAsync(peer, name, cancel).ConfigureAwait(false);
+        await foreach (var state in peer.Login.StatesAsync(id, cancel).ConfigureAwait(false)) yield return state;
+    }
+
+    /// <summary>Empties <see cref="SyncState.Rejected"/> of a collection.</summary>
+    public async Task DismissRejectedAsync(string name, CancellationToken cancel = default)
+    {
+        var peer = await OpenedAsync(cancel).ConfigureAwait(false);
+        var id = await FetchAsync(peer, name, cancel).ConfigureAwait(false);
+        await peer.Loop.DoAsync(() => peer.Login.Dismiss(id)).ConfigureAwait(false);
+    }
+
+    /// <summary>Deletes the store with its key, also offline, and disposes of this peer. Make a new one for the next user.</summary>
+    /// <param name="lose">Whether writes that the server has not stored are discarded.</param>
+    /// <exception cref="HhsException">Writes are unsaved, and <paramref name="lose"/> is false.</exception>
+    public async Task SignOutAsync(bool lose = false)
+    {
+        if (Server is null) throw new InvalidOperationException("only a peer with a Server has a user who can sign out");
+        await (await OpenedAsync(default).ConfigureAwait(false)).Login.SignOutAsync(lose).ConfigureAwait(false);
+        await DisposeAsync().ConfigureAwait(false);
+        new StoreFolder(Folder).Erase();
+    }
+
+    // A collection that is here opens without the network.
+    private async Task<ContentHash> FetchAsync(LoopPeer peer, string name, CancellationToken cancel)
+    {
+        if (_server is null) throw new HhsException(new(RejectCode.InvalidOperation, "this peer has no Server"));
+        if (!new LocalNames(peer.Journal).TryFind(name, out _)) await _server.GreetAsync(peer, cancel).ConfigureAwait(false);
+        var (id, kind) = await peer.Login.OpenAsync(Accents.Composed(name), cancel).ConfigureAwait(false);
+        return _ofServer.GetValueOrDefault(name, kind) == kind ? id
+            : throw new HhsException(new(RejectCode.InvalidOperation, $"'{name}' is a {kind} at the server, and not a {_ofServer[name]}"));
+    }
+
+    // After a sleep, a dead connection looks alive, and its last word is that all is synced. Only a new one proves it.
+    private async Task<bool> SyncAllAsync(LoopPeer peer, CancellationToken cancel)
+    {
+        (IReadOnlyList<string> served, bool hasOtherPeers) = ([], false);
+        await peer.Loop.DoAsync(() =>
+        {
+            peer.SetOnline(false);
+            peer.SetOnline(true);
+            hasOtherPeers = Via.Count > 0 || peer.Peers.Count > (_server is not null && peer.Login.IsDialling ? 1 : 0);
+            if (_server is not null) served = [.. peer.Login.Opened.Union(_ofServer.Keys.Select(Accents.Composed))];
+        }).ConfigureAwait(false);
+        if (!hasOtherPeers && _server is null) return false;
+        await peer.Keeper.CompleteAsync().ConfigureAwait(false);
+        var others = new LocalNames(peer.Journal).All.Where(named => !served.Contains(named.Name)).Select(named => named.Id);
+        if (peer.Keeper.Home.Id is { } home) others = others.Append(home);
+        if (!hasOtherPeers) others = [];
+        await Task.WhenAll([.. served.Select(name => SyncWithServerAsync(peer, name, cancel)), .. others.Select(id => SyncWithPeersAsync(peer, id, cancel))])
+            .ConfigureAwait(false);
+        // Without any object, nothing above has needed a peer.
+        while (Via.Count == 0 && !peer.Peers.Any(one => one.IsConnected)) await Task.Delay(AskAgainAfter / 10, cancel).ConfigureAwait(false);
+        return true;
+    }
+
+    private async Task SyncWithServerAsync(LoopPeer peer, string name, CancellationToken cancel)
+    {
+        for (; ; await Task.Delay(AskAgainAfter, cancel).ConfigureAwait(false))
+        {
+            try
+            {
+                var saved = SyncStatesAsync(name, cancel).Where(now => now is { Status: SyncStatus.Online, Unsaved: 0 });
+                var state = await saved.FirstAsync(cancel).ConfigureAwait(false);
+                var handle = await peer.FollowAsync(await FetchAsync(peer, name, cancel).ConfigureAwait(false)).ConfigureAwait(false);
+                if (state.Access != Access.None) await new SyncWait(SyncGoal.WeHaveTheirs).ForAsync(handle, cancel).ConfigureAwait(false);
+                return;
+            }
+            catch (HhsException refused) when (refused.Why.Code == RejectCode.Declined)
+            {
+                if (refused.Message.EndsWith(Login.LoginClient.NoAccess, StringComparison.Ordinal)) return;   // else the network may come yet
+            }
+        }
+    }
+
+    private static async Task SyncWithPeersAsync(LoopPeer peer, ContentHash id, CancellationToken cancel)
+    {
+        var handle = await peer.FollowAsync(id).ConfigureAwait(false);
+        await handle.WhenHereAsync(cancel).ConfigureAwait(false);
+        await new SyncWait(SyncGoal.Both).ForAsync(handle, cancel).ConfigureAwait(false);
+        while ((await peer.Kept.OnlyHereAsync(id, cancel).ConfigureAwait(false)).Count > 0) await Task.Delay(AskAgainAfter, cancel).ConfigureAwait(false);
+    }
+
+    private static readonly TimeSpan AskAgainAfter = TimeSpan.FromSeconds(1);
+}

@@ -1,0 +1,75 @@
+using Hhs.Actors.Configuration;
+using Hhs.Actors.Journal;
+using Hhs.Actors.Private;
+using Hhs.Peer.Store;
+
+namespace Hhs.Peer.App;
+
+/// <summary>The folder of an app's store. Errors: <see cref="JournalException"/>, with the cause.</summary>
+internal sealed class StoreFolder(string given)
+{
+    private readonly string _path = Path.GetFullPath(HomeFolder.Resolve(given)
+        ?? throw new JournalException(JournalFault.Unwritable, $"There is no home folder for {given}: give the whole path."));
+
+    private string Records => Path.Join(_path, "store.hhs");
+
+    private string Pieces => Path.Join(_path, "attachments.hhs");
+
+    /// <param name="warn">Told of damage, which does not keep the store from opening.</param>
+    public FileJournal Open(Action<string> warn)
+    {
+        if (File.Exists(Path.Join(_path, KeyFile.NodeStore)))
+            throw new JournalException(JournalFault.ForeignSchema, $"{_path} is the folder of a node: choose another one, and sync with the node.");
+        var files = new List<StoreFile>();
+        try
+        {
+            Directory.CreateDirectory(_path);
+            foreach (string path in (string[])[Records, Pieces]) files.Add(new(path));
+            long length = files[0].Length;
+            var store = new FileJournal(files[0], files[1], SpareBytes) { RecoveryKey = KeyFile.In(_path), BytesMax = BytesMax };
+            if (store.Quarantine.Count > 0) warn($"{Records} is damaged. The rest is used, and lost changes come again from a peer that has them.");
+            if (files[0].Length < length) warn($"The end of {Records} is dropped: a crash has cut a write off before it returned, or the file is damaged.");
+            new PersonSetting(store).Tidy(warn);
+            return store;
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or JournalException)
+        {
+            files.ForEach(file => file.Dispose());
+            throw Explained(failure);
+        }
+    }
+
+    /// <summary>Deletes the files of a closed store. The records go last, since they have the key.</summary>
+    public void Erase()
+    {
+        KeyFile.In(_path)!.Erase();
+        File.Delete(Pieces);
+        File.Delete(Records);
+    }
+
+    /// <summary>Free bytes of its disk; null where the system does not tell.</summary>
+    public long? FreeBytes()
+    {
+        try
+        {
+            return new DriveInfo(_path).AvailableFreeSpace;
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            return null;
+        }
+    }
+
+    private JournalException Explained(Exception failure) => failure switch
+    {
+        JournalException { Fault: var fault } => new(fault, $"{Records} cannot be opened: {failure.Message}", failure),
+        IOException { HResult: LockedOnLinux or LockedOnApple or LockedOnWindows } =>
+            new(JournalFault.Locked, $"{_path} is in use by another process, or by another HhsPeer: close that one, or choose another folder.", failure),
+        _ => new(JournalFault.Unwritable, $"The folder {_path} cannot be written: {failure.Message}", failure),
+    };
+
+    // The store is read into one array, and is up to three times this size while it is written anew.
+    private const long BytesMax = 512 << 20;
+    private const long SpareBytes = 2 << 20;   // attachments leave so much to lists
+    private const int LockedOnLinux = 11, LockedOnApple = 35, LockedOnWindows = unchecked((int)0x80070020);
+}

@@ -1,0 +1,97 @@
+using System.Text.Json.Serialization;
+using Hhs.Actors.Collections;
+using Hhs.Actors.Node;
+using Hhs.Peer;
+
+namespace Hhs.Hosting.Tests.Login;
+
+/// <summary>An app on a device, logged in by a token.</summary>
+public sealed partial class AppLoginTests : IDisposable
+{
+    private readonly string _folder = Directory.CreateTempSubdirectory("hhs-app").FullName;
+    private volatile string _token = TeamServer.TokenOf("ann");
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Writes_wait_through_a_restart_and_a_bad_token_and_signing_out_leaves_no_file()
+    {
+        await using var server = await new TeamServer().StartAsync();
+        await server.Boards["a"].AddAsync(new("of the server"));
+        await using (var first = Start(server))
+        {
+            first.Map("boards/a", CardJson.Default.Card);
+            Assert.True(await first.SyncAsync(Hang.Wait, Cancel));
+        }
+
+        _token = "expired";
+        await using var app = Start(server);
+        var board = app.Map("boards/a", CardJson.Default.Card);
+        await board.AddAsync(new("offline"));
+        await app.SyncStatesAsync("boards/a", Cancel).FirstAsync(state => state is { Status: SyncStatus.Expired, Unsaved: 1 }, Cancel);
+        Assert.Contains("has not saved", (await Assert.ThrowsAsync<HhsException>(() => app.SignOutAsync())).Message, StringComparison.Ordinal);
+
+        _token = TeamServer.TokenOf("ann");
+        Assert.True(await app.SyncAsync(Hang.Wait, Cancel));
+        Assert.Equal(["of the server", "offline"], await server.TitlesAsync());
+        Assert.Equal(2, await board.CountAsync());
+        await app.SignOutAsync();
+        Assert.Empty(Directory.GetFileSystemEntries(_folder));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_wrong_token_another_team_another_type_and_another_user_are_refused_by_name()
+    {
+        await using var server = await new TeamServer().StartAsync();
+        await using var app = Start(server);
+        _token = "wrong";
+        await RefusedAsync("does not accept your token", app.Map("boards/a", CardJson.Default.Card).CountAsync());
+        _token = TeamServer.TokenOf("ann");
+        await RefusedAsync("no access", app.Map("boards/b", CardJson.Default.Card).CountAsync());
+        await RefusedAsync("is a map at the server", app.Log("boards/a", CardJson.Default.Card).CountAsync());
+        var board = app.Map("boards/a", CardJson.Default.Card);
+        Assert.True(await app.SyncAsync(Hang.Wait, Cancel));
+
+        _token = TeamServer.TokenOf("eve");
+        await app.SyncAsync(TimeSpan.Zero, Cancel);
+        await app.SyncStatesAsync("boards/a", Cancel).FirstAsync(state => state.Trouble == "another user is logged in", Cancel);
+        await board.AddAsync(new("of ann"));
+        Assert.Empty(await server.TitlesAsync());
+
+        static async Task RefusedAsync(string words, Task call) =>
+            Assert.Contains(words, (await Assert.ThrowsAsync<HhsException>(() => call)).Message, StringComparison.Ordinal);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_removed_user_is_told_what_was_rejected()
+    {
+        await using var server = await new TeamServer().StartAsync();
+        await using var app = Start(server);
+        var board = app.Map("boards/a", CardJson.Default.Card);
+        Assert.True(await app.SyncAsync(Hang.Wait, Cancel));
+        app.Opened.SetOnline(false);
+        await board.PutAsync("late", new("too late"));
+        await server.GiveAsync("ann", Access.Read);
+        Assert.True(await app.SyncAsync(Hang.Wait, Cancel));
+
+        var (before, version) = (await app.SyncStatesAsync("boards/a", Cancel).FirstAsync(state => state.Rejected.Count > 0, Cancel)).Rejected.Single();
+        Assert.False((await (await board.RecordAsync()).CompareAsync(before, version)).IsEmpty);
+        await app.DismissRejectedAsync("boards/a", Cancel);
+        await app.SyncStatesAsync("boards/a", Cancel).FirstAsync(state => state is { Access: Access.Read, Rejected: [] }, Cancel);
+        Assert.Empty(await server.TitlesAsync());
+    }
+
+    private HhsPeer Start(TeamServer server)
+    {
+        var (folder, sync) = (_folder, server.Address);
+        var hhs = new HhsPeer { Folder = folder, Server = sync, Token = CurrentTokenAsync };   // sync is https://app.example/sync
+        return hhs;
+    }
+
+    private Task<string?> CurrentTokenAsync(CancellationToken cancel) => Task.FromResult<string?>(_token);
+
+    [JsonSerializable(typeof(Card))]
+    private sealed partial class CardJson : JsonSerializerContext;
+}

@@ -1,0 +1,157 @@
+using System.Collections;
+using System.Collections.Specialized;
+using Hhs.Actors.Collections;
+using Hhs.Actors.Journal;
+using Hhs.Actors.Node;
+using Hhs.Actors.Tests;
+
+namespace Hhs.Peer.Tests.App;
+
+/// <summary>Lists for views, as a view sees them: by their events, on its own thread.</summary>
+public sealed class LiveListTests : Apps
+{
+    [Fact(Timeout = Hang.Test)]
+    public Task A_change_is_one_event_and_a_row_stays_the_same_object() => UiThread.RunAsync(async () =>
+    {
+        var todos = Start("ann").Map("todos", TodoJson.Default.Todo);
+        using var view = new View(todos.Live(todo => todo.Text));
+        await view.Live.Loaded;
+        foreach (string text in (string[])["b", "c", "a"]) await todos.PutAsync(text, new(text));
+        await view.ShowsAsync("a", "b", "c");
+        var (row, told) = (view.Live[0], new List<string?>());
+        row.PropertyChanged += (_, change) => told.Add(change.PropertyName);
+        view.Events.Clear();
+
+        await todos.UpdateAsync("a", todo => todo with { Done = true });
+        await Eventually.Holds(() => row.Item.Done, "the row has the change");
+        await todos.UpdateAsync("a", todo => todo with { Text = "z" });
+        await view.ShowsAsync("b", "c", "z");
+        await todos.RemoveAsync("b");
+        await view.ShowsAsync("c", "z");
+        Assert.Equal([NotifyCollectionChangedAction.Move, NotifyCollectionChangedAction.Remove], view.Events);
+        Assert.Equal(["Item", "Item"], told);
+        Assert.Same(row, view.Live[1]);
+        Assert.IsAssignableFrom<IList>(view.Live);
+    });
+
+    [Fact(Timeout = Hang.Test)]
+    public Task More_than_100_items_come_by_one_reset_also_from_a_node_and_in_a_query_without_take() => UiThread.RunAsync(async () =>
+    {
+        var todos = await Ended(await HhsNode.StartAsync(new())).MapAsync<Todo>("todos");
+        string[] texts = [.. Enumerable.Range(1000, 1200).Select(number => $"{number}")];
+        await todos.PutAsync(texts.Select(text => KeyValuePair.Create(text, new Todo(text))));
+        using View all = new(todos.Live()), open = new(todos.Where(todo => !todo.Done).OrderByDescending(todo => todo.Text).Live());
+        await Task.WhenAll(all.ShowsAsync(texts), open.ShowsAsync([.. texts.Reverse()]));
+        await todos.UpdateAsync("1000", todo => todo with { Done = true });
+        await open.ShowsAsync([.. texts.Skip(1).Reverse()]);
+        Assert.Equal([NotifyCollectionChangedAction.Reset], all.Events);
+        Assert.Equal([NotifyCollectionChangedAction.Reset, NotifyCollectionChangedAction.Remove], open.Events);
+    });
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public Task Views_of_a_list_and_a_log_end_as_these_are_whatever_two_devices_did_apart(int seed) => UiThread.RunAsync(async () =>
+    {
+        var (random, relay) = (new Random(seed), await RelayAsync());
+        HhsPeer[] apps = [Start("ann", relay), Start("bob", relay)];
+        var lists = Array.ConvertAll(apps, app => app.List("steps", TodoJson.Default.Todo));
+        var logs = Array.ConvertAll(apps, app => app.Log("chat", TodoJson.Default.Todo));
+        using View list = new(lists[1].Live()), log = new(logs[1].Live()), sorted = new(lists[1].Items.Live(todo => todo.Text));
+        await lists[0].AddRangeAsync([new("1"), new("2"), new("3")]);
+        await logs[0].AppendAsync(new("hers"));
+        await logs[1].AppendAsync(new("his"));
+        await lists[1].JoinWithItemsAsync(await lists[0].InviteAsync());
+        await logs[1].JoinWithItemsAsync(await logs[0].InviteAsync());
+        Assert.True(await apps[1].SyncAsync(Hang.Wait, Cancel));
+        for (int round = 0; round < 3; round++)
+        {
+            foreach (var app in apps) app.Opened.SetOnline(false);
+            for (int step = 0; step < 16; step++)
+            {
+                var (its, item) = (lists[step % 2], new Todo($"{random.Next(1000):000}"));
+                var now = await its.ToListAsync();
+                string? key = now.Count == 0 ? null : now[random.Next(Math.Min(now.Count, 3))].Key;
+                await ((key is null ? 0 : random.Next(5)) switch
+                {
+                    0 => its.InsertAsync(random.Next(now.Count + 1), item),
+                    1 => its.MoveAsync(key!, random.Next(now.Count)),
+                    2 => its.RemoveAsync(key!),
+                    3 => its.UpdateAsync(key!, _ => item),
+                    _ => logs[step % 2].AppendAsync(item),
+                });
+            }
+            foreach (var app in apps) Assert.True(await app.SyncAsync(Hang.Wait, Cancel));
+            await list.ShowsAsync([.. (await lists[1].ToListAsync()).Select(one => one.Item.Text)]);
+            await sorted.ShowsAsync([.. (await lists[1].ToListAsync()).Select(one => one.Item.Text).Order(StringComparer.Ordinal)]);
+            await log.ShowsAsync([.. (await logs[1].ReadAsync()).Select(one => one.Item!.Text)]);
+        }
+    });
+
+    [Fact(Timeout = Hang.Test)]
+    public Task An_item_that_comes_back_after_its_removal_moves_to_the_end_of_the_view() => UiThread.RunAsync(async () =>
+    {
+        var relay = await RelayAsync();
+        var (ann, bob) = (Start("ann", relay), Start("bob", relay));
+        var (hers, his) = (ann.List("steps", TodoJson.Default.Todo), bob.List("steps", TodoJson.Default.Todo));
+        string first = (await hers.AddRangeAsync([new("a"), new("b")]))[0];
+        await his.JoinWithItemsAsync(await hers.InviteAsync());
+        Assert.True(await bob.SyncAsync(Hang.Wait, Cancel));
+        using var view = new View(his.Live());
+        bob.Opened.SetOnline(false);
+        await his.UpdateAsync(first, todo => todo with { Text = "kept" });
+        await hers.Items.RemoveAsync(first);   // the first of a removal's two entries
+        foreach (var app in (HhsPeer[])[ann, bob]) Assert.True(await app.SyncAsync(Hang.Wait, Cancel));
+        await view.ShowsAsync("kept", "b");
+
+        await (await hers.Items.RecordAsync()).Object.ApplyAsync(new ListMessages.Forget(first));
+        await view.ShowsAsync("b", "kept");
+    });
+
+    [Fact(Timeout = Hang.Test)]
+    public Task An_unreadable_item_is_left_out_and_a_store_that_cannot_open_is_told() => UiThread.RunAsync(async () =>
+    {
+        var app = Start("ann");
+        var steps = app.List("steps", TodoJson.Default.Todo);
+        await steps.AddAsync(new("a"));
+        await app.List("steps", TodoJson.Default.Int32).InsertAsync(0, 7);
+        using var view = new View(steps.Live());
+        await steps.InsertAsync(1, new("b"));
+        await view.ShowsAsync("b", "a");
+
+        using var second = Start("ann").Map("todos", TodoJson.Default.Todo).Live();
+        Assert.Same(await Assert.ThrowsAsync<JournalException>(() => second.Loaded), second.Error);
+    });
+
+    /// <summary>Keeps rows of its own by the events alone, as a control does.</summary>
+    private sealed class View : IDisposable
+    {
+        private readonly List<LiveItem<Todo>> _rows = [];
+        private readonly int _thread = Environment.CurrentManagedThreadId;
+
+        public View(LiveList<Todo> live)
+        {
+            Live = live;
+            ((INotifyCollectionChanged)live).CollectionChanged += (_, change) =>
+            {
+                Assert.Equal(_thread, Environment.CurrentManagedThreadId);
+                Events.Add(change.Action);
+                if (change.OldItems is not null) _rows.RemoveAt(change.OldStartingIndex);
+                if (change.NewItems is not null) _rows.Insert(change.NewStartingIndex, Assert.Single(change.NewItems.Cast<LiveItem<Todo>>()));
+                if (change.Action == NotifyCollectionChangedAction.Reset) _rows.Clear();
+                if (change.Action == NotifyCollectionChangedAction.Reset) _rows.AddRange(live);
+                Assert.Equal(live, _rows);
+            };
+        }
+
+        public LiveList<Todo> Live { get; }
+
+        public List<NotifyCollectionChangedAction> Events { get; } = [];
+
+        public Task ShowsAsync(params string[] texts) => Eventually.Holds(
+            () => Live.Error is { } failure ? throw failure : _rows.Select(row => row.Item.Text).SequenceEqual(texts), $"the view shows {texts.Length} items");
+
+        public void Dispose() => Live.Dispose();
+    }
+}
