@@ -8,7 +8,9 @@ namespace Hhs.Packages.Tests;
 public sealed partial class PackageTests(Packed packed)
 {
     [Fact]
-    public void There_are_eight_libraries_and_the_tool_and_nothing_else() => Assert.Equal(["Hhs.Actors", "Hhs.Cluster", "Hhs.Files", "Hhs.Hosting", "Hhs.Model", "Hhs.Protocols", "Hhs.Replicas", "Hhs.Sql", "hhs"], packed.Packages.Keys.Order(StringComparer.Ordinal));
+    public void There_are_nine_libraries_and_the_tool_and_nothing_else() => Assert.Equal(
+        ["Hhs.Actors", "Hhs.Cluster", "Hhs.Files", "Hhs.Hosting", "Hhs.Model", "Hhs.Peer", "Hhs.Protocols", "Hhs.Replicas", "Hhs.Sql", "hhs"],
+        packed.Packages.Keys.Order(StringComparer.Ordinal));
 
     [Fact]
     public void All_have_the_number_of_commits_in_their_version_and_need_each_other_in_that_version()
@@ -24,6 +26,7 @@ public sealed partial class PackageTests(Packed packed)
     [InlineData("Hhs.Model")]
     [InlineData("Hhs.Protocols")]
     [InlineData("Hhs.Replicas")]
+    [InlineData("Hhs.Peer")]
     [InlineData("Hhs.Actors")]
     [InlineData("Hhs.Cluster")]
     [InlineData("Hhs.Hosting")]
@@ -50,6 +53,7 @@ public sealed partial class PackageTests(Packed packed)
     [InlineData("Hhs.Model", "Hhs.Model.Types.Set.SetOptions")]
     [InlineData("Hhs.Protocols", "Hhs.Protocols.Invitation.InvitationCodec")]
     [InlineData("Hhs.Actors", "Hhs.Actors.Node.HhsNode")]
+    [InlineData("Hhs.Peer", "Hhs.Peer.HhsPeer")]
     [InlineData("Hhs.Cluster", "Hhs.Cluster.ClusterNode")]
     [InlineData("Hhs.Hosting", "Microsoft.Extensions.DependencyInjection.HhsServiceCollectionExtensions")]
     [InlineData("Hhs.Files", "Hhs.Files.ObjectFiles")]
@@ -61,6 +65,7 @@ public sealed partial class PackageTests(Packed packed)
     [InlineData("Hhs.Model", "BouncyCastle.Cryptography", "libsodium")]
     [InlineData("Hhs.Protocols", "Hhs.Model")]
     [InlineData("Hhs.Replicas", "ADRaffy.ENSNormalize", "Hhs.Model", "Hhs.Protocols")]
+    [InlineData("Hhs.Peer", "Hhs.Model", "Hhs.Protocols", "Hhs.Replicas")]
     [InlineData("Hhs.Actors", "Akka", "Hhs.Model", "Hhs.Protocols", "Hhs.Replicas", "Microsoft.Data.Sqlite", "NSec.Cryptography", "Npgsql", "SQLitePCLRaw.bundle_e_sqlite3", "SQLitePCLRaw.core")]
     [InlineData("Hhs.Cluster", "Akka.Cluster.Sharding", "Akka.Persistence.Sql", "Hhs.Actors", "Hyperion", "LightningDB", "System.Linq.Async")]
     [InlineData("Hhs.Hosting", "Akka.Hosting", "Hhs.Actors")]
@@ -95,6 +100,7 @@ public sealed partial class PackageTests(Packed packed)
         await outside.DotnetAsync("", "msbuild", "app.proj", "-t:PrepareForPublish");
         var refused = await Assert.ThrowsAnyAsync<Exception>(() => outside.DotnetAsync("", "msbuild", "app.proj", "-t:PrepareForPublish", $"-p:{property}=true"));
         Assert.Contains("HHS0001", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("Hhs.Peer", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -50,8 +50,14 @@ public sealed class Packed : IAsyncLifetime
     /// <summary>Runs a program in a project of its own, with nothing but a package.</summary>
     internal Task<string> RunProgramAsync(string name, string package, string program)
     {
+        WriteProject(name, package, program);
+        return Outside.DotnetAsync(name, "run");
+    }
+
+    internal void WriteProject(string name, string package, string program, string sdk = "Microsoft.NET.Sdk")
+    {
         Outside.Write($"{name}/{name}.csproj", $"""
-            <Project Sdk="Microsoft.NET.Sdk">
+            <Project Sdk="{sdk}">
               <PropertyGroup>
                 <OutputType>Exe</OutputType>
                 <TargetFramework>net10.0</TargetFramework>
@@ -66,7 +72,6 @@ public sealed class Packed : IAsyncLifetime
             </Project>
             """);
         Outside.Write($"{name}/Program.cs", program);
-        return Outside.DotnetAsync(name, "run");
     }
 
     public ValueTask DisposeAsync()

@@ -7,8 +7,18 @@ namespace Hhs.Packages.Tests;
 [Trait("Category", "Long")]
 public sealed partial class SampleTests(Packed packed)
 {
+    /// <summary>Documents whose first sample is a part of an app: its package, its SDK, and the names that the app has declared before.</summary>
+    private static readonly Dictionary<string, (string Package, string Sdk, string Declarations)> Parts = new(StringComparer.Ordinal)
+    {
+        ["docs/login.md"] = ("Hhs.Hosting", "Microsoft.NET.Sdk.Web", "var builder = WebApplication.CreateBuilder();"),
+        ["docs/devices.md"] = ("Hhs.Peer", "Microsoft.NET.Sdk", "string folder = args[0], relay = args[1];"),
+    };
+
+    public static TheoryData<string> PartsOfApps => [.. Parts.Keys];
+
     /// <summary>Samples that are whole programs, by their document and place in it.</summary>
     public static TheoryData<string, int> Programs => [.. Repository.Tests.Repository.Files.Where(f => f.EndsWith(".md", StringComparison.Ordinal))
+        .Where(file => !Parts.ContainsKey(file))
         .SelectMany(file => Enumerable.Range(0, ProgramsOf(file).Length).Select(i => (file, i)))];
 
     [Theory]
@@ -17,6 +27,20 @@ public sealed partial class SampleTests(Packed packed)
     {
         string name = $"Sample{Programs.TakeWhile(row => row.Data != (document, index)).Count()}";
         Assert.NotEmpty(await packed.RunProgramAsync(name, "Hhs.Actors", ProgramsOf(document)[index]));
+    }
+
+    // The tests that these samples are copied from run them, against a server.
+    [Theory]
+    [MemberData(nameof(PartsOfApps))]
+    public async Task A_part_of_an_app_compiles_with_its_package_alone(string document)
+    {
+        var (package, sdk, declarations) = Parts[document];
+        string sample = Assert.Single(ProgramsOf(document));
+        int afterUsings = sample.IndexOf("\n\n", StringComparison.Ordinal);
+        string name = $"{Path.GetFileNameWithoutExtension(document)}App";
+        packed.WriteProject(name, package, sample.Insert(afterUsings, declarations), sdk);
+        await packed.Outside.DotnetAsync(name, "build");
+        Assert.True(File.Exists(packed.Outside.At($"{name}/bin/Debug/net10.0/{name}.dll")));
     }
 
     [Fact]
