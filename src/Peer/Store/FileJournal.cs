@@ -92,8 +92,7 @@ internal sealed partial class FileJournal : IKeepsPhrase, IBlockJournal
         bool isSet = _memory.TryGetSetting(name, out var before);
         if (value is { } bytes ? isSet && before.Span.SequenceEqual(bytes.Span) : !isSet) return;   // a full disk refuses even a write that changes nothing
         Write(new StoredChange.Setting(name, value));
-        _forgotten += name.Length + before.Length;
-        _memory.PutSetting(name, value);
+        Take(new StoredChange.Setting(name, value));
         ShrinkIfWorthIt();
     }
 
@@ -186,8 +185,12 @@ internal sealed partial class FileJournal : IKeepsPhrase, IBlockJournal
                 foreach (var batch in batches) if (!_chains.ContainsKey(batch.ObjectId)) Take(batch);
                 if (_slots is not null) foreach (var run in runs) Take(run);
                 break;
-            case StoredChange.Setting(var name, var value): _memory.PutSetting(name, value); break;
+            case StoredChange.Setting(var name, var value):
+                _forgotten += name.Length + (_memory.TryGetSetting(name, out var before) ? before.Length : 0);
+                _memory.PutSetting(name, value);
+                break;
             case StoredChange.Dropped(var id):
+                _forgotten += _memory.BytesOf(id);   // the room of a drop is still free after a restart
                 _memory.Drop(id);
                 _chains.Remove(id);
                 break;
