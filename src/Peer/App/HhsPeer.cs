@@ -76,6 +76,9 @@ public sealed partial class HhsPeer : IAsyncDisposable, IDisposable
     /// <summary>Connects to other peers than the server. Tests cut them off.</summary>
     internal Connect Connect { get; init; } = WebSocketFrames.ConnectAsync;
 
+    /// <summary>The store is read into one array, and is up to three times this size while it is written anew.</summary>
+    internal long StoreBytesMax { get; init; } = 512 << 20;
+
     internal LoopPeer Opened => OpenedAsync(default).GetAwaiter().GetResult();
 
     // On another thread: the caller may be a window, and the event loop must not take on its context.
@@ -100,7 +103,7 @@ public sealed partial class HhsPeer : IAsyncDisposable, IDisposable
         {
             Stamps = new(Name, tellsTimes: true), Attachments = new() { FetchMax = FetchMax }, FreeBytes = folder.FreeBytes, WakeUp = new(),
         };
-        var store = folder.Open(Warn);
+        var store = folder.Open(StoreBytesMax, Warn);
         try
         {
             var peer = new LoopPeer(store, ConnectAsync, environment: environment) { WhyNobody = WhyNobody };

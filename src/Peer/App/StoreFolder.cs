@@ -15,8 +15,9 @@ internal sealed class StoreFolder(string given)
 
     private string Pieces => Path.Join(_path, "attachments.hhs");
 
+    /// <param name="bytesMax">Size beyond which it takes no more changes.</param>
     /// <param name="warn">Told of damage, which does not keep the store from opening.</param>
-    public FileJournal Open(Action<string> warn)
+    public FileJournal Open(long bytesMax, Action<string> warn)
     {
         if (File.Exists(Path.Join(_path, KeyFile.NodeStore)))
             throw new JournalException(JournalFault.ForeignSchema, $"{_path} is the folder of a node: choose another one, and sync with the node.");
@@ -26,8 +27,10 @@ internal sealed class StoreFolder(string given)
             Directory.CreateDirectory(_path);
             foreach (string path in (string[])[Records, Pieces]) files.Add(new(path));
             long length = files[0].Length;
-            var store = new FileJournal(files[0], files[1], SpareBytes) { RecoveryKey = KeyFile.In(_path), BytesMax = BytesMax };
+            var store = new FileJournal(files[0], files[1], SpareBytes) { RecoveryKey = KeyFile.In(_path), BytesMax = bytesMax };
             if (store.Quarantine.Count > 0) warn($"{Records} is damaged. The rest is used, and lost changes come again from a peer that has them.");
+            if (store.Quarantine.Count > 0 && !store.TryGetSetting(StoreKeys.Identity, out _))
+                warn("The device's key is lost, and it gets a new one. Private data needs the recovery phrase, in a new folder.");
             if (files[0].Length < length) warn($"The end of {Records} is dropped: a crash has cut a write off before it returned, or the file is damaged.");
             new PersonSetting(store).Tidy(warn);
             return store;
@@ -68,8 +71,6 @@ internal sealed class StoreFolder(string given)
         _ => new(JournalFault.Unwritable, $"The folder {_path} cannot be written: {failure.Message}", failure),
     };
 
-    // The store is read into one array, and is up to three times this size while it is written anew.
-    private const long BytesMax = 512 << 20;
     private const long SpareBytes = 2 << 20;   // attachments leave so much to lists
     private const int LockedOnLinux = 11, LockedOnApple = 35, LockedOnWindows = unchecked((int)0x80070020);
 }

@@ -1,0 +1,79 @@
+using System.Globalization;
+using System.Text.Json.Serialization;
+using Hhs.Actors.Collections;
+using Hhs.Actors.Journal;
+using Hhs.Actors.Node;
+using Hhs.DeviceProgram;
+using Hhs.Model.Identity;
+using Hhs.Peer;
+
+// An app with one map. Arguments: its folder, then its relays. It reads a command from each line, and answers with one line.
+await using var hhs = new HhsPeer { Folder = args[0], Peers = args[1..] };
+var todos = hhs.Map("todos", AppJson.Default.Todo);
+while (Console.ReadLine() is { } line)
+{
+    try
+    {
+        Console.WriteLine(line.Split(' ') switch
+        {
+            ["count"] => $"{await todos.CountAsync()}",
+            ["curves"] => Ed25519.Library,
+            ["fill", var prefix, var count] => $"{await todos.PutAsync(Items(prefix, int.Parse(count, CultureInfo.InvariantCulture)))}",
+            ["invite"] => await todos.InviteAsync(),
+            ["query"] => await QueryAsync(),
+            ["show"] => await ShowAsync(),
+            ["sync", var seconds] => $"{await hhs.SyncAsync(TimeSpan.FromSeconds(int.Parse(seconds, CultureInfo.InvariantCulture)))}",
+            ["write", var prefix] => await WriteAsync(prefix),
+            _ => $"no such command: {line}",
+        });
+    }
+    catch (Exception refused) when (refused is HhsException or JournalException)
+    {
+        Console.WriteLine($"refused: {refused.Message}");
+    }
+}
+
+static IEnumerable<KeyValuePair<string, Todo>> Items(string prefix, int count) => Enumerable.Range(0, count).Select(number =>
+    KeyValuePair.Create($"{prefix}{number}", new Todo($"{prefix}{number}", number % 2 == 1, (Urgency)(number % 3), DateTime.UnixEpoch.AddDays(number))));
+
+async Task<string> ShowAsync()
+{
+    using var rows = todos.Live(todo => todo.Text);
+    await rows.Loaded;
+    return string.Join(' ', rows.Select(row => row.Item.Text));
+}
+
+// Four writers go on until they are killed or refused. Each write that has returned is a line.
+async Task<string> WriteAsync(string prefix)
+{
+    await Task.WhenAll("abcd".Select(async writer =>
+    {
+        foreach (var (key, todo) in Items(prefix + writer, int.MaxValue))
+        {
+            await todos.PutAsync(key, todo);
+            Console.WriteLine(key);
+        }
+    }));
+    return "done";
+}
+
+async Task<string> QueryAsync()
+{
+    var (wanted, after) = (new[] { Urgency.Low, Urgency.High }, DateTime.UnixEpoch);
+    using var open = todos.Where(todo => !todo.Done && wanted.Contains(todo.Urgency) && todo.Due > after.AddDays(1))
+        .OrderByDescending(todo => todo.Urgency).ThenBy(todo => todo.Due).Live();
+    await open.Loaded;
+    var urgent = await todos.WhereAsync(todo => todo.Urgency, Urgency.High);
+    string stored = string.Concat((await (await todos.RecordAsync()).FieldsAsync()).Select(field => field.Value?.ToString()));
+    return $"{string.Join(' ', open.Select(row => row.Key))}; {urgent.Count} urgent; by name: {stored.Contains("\"High\"", StringComparison.Ordinal)}";
+}
+
+namespace Hhs.DeviceProgram
+{
+    internal enum Urgency { Low, Normal, High }
+
+    internal sealed record Todo(string Text, bool Done, Urgency Urgency, DateTime Due);
+
+    [JsonSerializable(typeof(Todo))]
+    internal sealed partial class AppJson : JsonSerializerContext;
+}
