@@ -53,6 +53,9 @@ public sealed class LiveList<T> : ReadOnlyObservableCollection<LiveItem<T>>, IDi
     /// <summary>The reason why the list does not follow its collection now; else null. It tries again every five seconds.</summary>
     public Exception? Error { get; private set; }
 
+    /// <summary>Raised once after each batch of changes, also within rows, and after a failure. For views that render as a whole, as in Blazor.</summary>
+    public event EventHandler? Changed;
+
     /// <summary>Ends the changes. The rows stay.</summary>
     public void Dispose() => _end.Cancel();
 
@@ -70,6 +73,7 @@ public sealed class LiveList<T> : ReadOnlyObservableCollection<LiveItem<T>>, IDi
                     Show(state);
                     SetError(null);
                     _loaded.TrySetResult();
+                    Changed?.Invoke(this, EventArgs.Empty);
                 }
                 break;
             }
@@ -81,6 +85,7 @@ public sealed class LiveList<T> : ReadOnlyObservableCollection<LiveItem<T>>, IDi
             {
                 SetError(failure);
                 _loaded.TrySetException(failure);
+                Changed?.Invoke(this, EventArgs.Empty);
             }
             await Task.Delay(RetryAfter, _end.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         }

@@ -1,0 +1,36 @@
+using Hhs.Actors.Collections;
+using Hhs.Hosting.Tests.Samples;
+using Microsoft.AspNetCore.Components.Web;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+
+namespace Hhs.Hosting.Tests;
+
+/// <summary>The component of docs/blazor.md. Its renderer has Blazor Server's synchronization context, and refuses to render outside it.</summary>
+public sealed class BlazorTests
+{
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_component_is_prerendered_with_its_items_and_follows_what_other_threads_write()
+    {
+        using var host = await TestHost.StartAsync();
+        var todos = host.Services.GetRequiredService<IReplicatedMap<Todo>>();
+        string milk = await todos.AddAsync(new("milk", false));
+        await using (var renderer = new HtmlRenderer(host.Services, host.Services.GetRequiredService<ILoggerFactory>()))
+        {
+            var component = await renderer.Dispatcher.InvokeAsync(() => renderer.RenderComponentAsync<TodoList>());
+            Assert.Equal("<p>milk</p>", await HtmlAsync());
+
+            string bread = await todos.AddAsync(new("bread", false));
+            await ShowsAsync("<p>bread</p><p>milk</p>");
+            await todos.PutAsync(milk, new("oat milk", false));   // no row moves, so CollectionChanged says nothing
+            await ShowsAsync("<p>bread</p><p>oat milk</p>");
+            await todos.RemoveAsync(bread);
+            await ShowsAsync("<p>oat milk</p>");
+
+            Task<string> HtmlAsync() => renderer.Dispatcher.InvokeAsync(() => component.ToHtmlString());
+
+            Task ShowsAsync(string html) => Eventually.Holds(async () => await HtmlAsync() == html, html);
+        }
+        await host.StopAsync();
+    }
+}
