@@ -193,7 +193,7 @@ public sealed partial class DocumentTests
 
     private const string SampleMark = "<!-- sample:";
 
-    [GeneratedRegex(@"<!-- sample: (?<file>\S+) -->\n```csharp\n(?<code>.*?)```", RegexOptions.Singleline)]
+    [GeneratedRegex(@"<!-- sample: (?<file>\S+) -->\n```(csharp|razor)\n(?<code>.*?)```", RegexOptions.Singleline)]
     private static partial Regex Sample();
 
     [GeneratedRegex(@"(<!-- (sample|run by): (?<test>\S+) -->\n)?^```(?<language>\w*)\n.*?^```", RegexOptions.Singleline | RegexOptions.Multiline)]

@@ -46,13 +46,14 @@ internal sealed class Site : IAsyncDisposable
     /// <summary>Starts a server of the files.</summary>
     /// <param name="workerBegins">What the worker's script begins with, to run it in a browser that lacks something.</param>
     /// <param name="before">Sees each request first; true: it has answered that itself.</param>
-    public static async Task<Site> StartAsync(string workerBegins = "", Func<HttpContext, Task<bool>>? before = null)
+    /// <param name="folder">Other files to serve than the tab's.</param>
+    public static async Task<Site> StartAsync(string workerBegins = "", Func<HttpContext, Task<bool>>? before = null, string? folder = null)
     {
         var builder = WebApplication.CreateEmptyBuilder(new());
         builder.WebHost.UseKestrelCore().UseUrls("http://127.0.0.1:0");
         builder.Logging.ClearProviders();
         var app = builder.Build();
-        var files = new PhysicalFileProvider(Folder!);
+        var files = new PhysicalFileProvider(folder ?? Folder!);
         var types = new FileExtensionContentTypeProvider();
         if (before is not null) app.Use(async (context, next) =>
         {
