@@ -135,14 +135,8 @@ public sealed partial class SqliteJournal
         return true;
     }
 
-    private static bool Has(SqliteSession session, SqliteNames names, long objectNumber, ContentHash entry)
-    {
-        Span<byte> hash = stackalloc byte[ContentHash.SizeBytes];
-        entry.CopyTo(hash);
-        var row = session["SELECT 1 FROM entry_name n JOIN entry e ON e.place = n.place WHERE n.object = ? AND n.prefix = ? AND e.hash = ?"]
-            .Bind(objectNumber).Bind(RecordCode.Prefix(entry)).Bind(hash);
-        return row.Step() || names.Find(session, objectNumber, entry) is not null;
-    }
+    private static bool Has(SqliteSession session, SqliteNames names, long objectNumber, ContentHash entry) =>
+        (RowOf(session, objectNumber, entry) ?? names.Find(session, objectNumber, entry)) is not null;
 
     private const string TrialSetting = "journal/trial";
     private static readonly string[] Suffixes = ["", "-wal", "-shm", StoreLock.Suffix];

@@ -71,9 +71,7 @@ public sealed partial class SqliteJournal
         {
             var row = _writer[$"SELECT COALESCE(SUM({what}), 0) FROM {table} WHERE place >= ? AND place < ?"]
                 .Bind(RecordCode.Place(objectNumber, 0)).Bind(RecordCode.Place(objectNumber + 1, 0));
-            row.Step();
-            bytes += row.Integer(0);
-            row.Reset();
+            bytes += row.First() ?? 0;
         }
         return bytes;
     }

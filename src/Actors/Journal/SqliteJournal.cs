@@ -279,7 +279,7 @@ namespace Hhs.Actors.Journal;
     {
         if (!_recent.TryAdd((o.Id, entry), o.Next)) return true;
         if (lastPredecessor == o.Next - 1) return false;
-        long? found = RowOf(o.Id, entry);
+        long? found = RowOf(_writer, o.Id, entry);
         bool mayBeInBlock = lastPredecessor < o.Folded - 1;
         if (found is null && mayBeInBlock) found = NumberInBlocks(o, entry);
         if (found is not { } number) return false;
@@ -290,21 +290,18 @@ namespace Hhs.Actors.Journal;
     private long? NumberOf(StoredObject o, ContentHash entry)
     {
         if (_recent.TryGetValue((o.Id, entry), out long known)) return known;
-        if ((RowOf(o.Id, entry) ?? NumberInBlocks(o, entry)) is not { } number) return null;
+        if ((RowOf(_writer, o.Id, entry) ?? NumberInBlocks(o, entry)) is not { } number) return null;
         _recent[(o.Id, entry)] = number;
         return number;
     }
 
-    private long? RowOf(long objectNumber, ContentHash entry)
+    private static long? RowOf(SqliteSession session, long objectNumber, ContentHash entry)
     {
         Span<byte> hash = stackalloc byte[ContentHash.SizeBytes];
         entry.CopyTo(hash);
-        var row = _writer["SELECT e.place FROM entry_name n JOIN entry e ON e.place = n.place WHERE n.object = ? AND n.prefix = ? AND e.hash = ?"]
+        var row = session["SELECT e.place FROM entry_name n JOIN entry e ON e.place = n.place WHERE n.object = ? AND n.prefix = ? AND e.hash = ?"]
             .Bind(objectNumber).Bind(RecordCode.Prefix(entry)).Bind(hash);
-        if (!row.Step()) return null;
-        long number = RecordCode.Number(row.Integer(0));
-        row.Reset();
-        return number;
+        return row.First() is { } place ? RecordCode.Number(place) : null;
     }
 
     // What this transaction has added is among the recent ones, and must not get into the table of names before it is committed.

@@ -74,14 +74,7 @@ internal sealed class SqliteSession : IDisposable
     internal void Execute(string sql) => Check(raw.sqlite3_exec(Handle, sql));
 
     /// <summary>The first column of the first row, as a number.</summary>
-    internal long Number(string sql)
-    {
-        var statement = this[sql];
-        if (!statement.Step()) return 0;
-        long number = statement.Integer(0);
-        statement.Reset();
-        return number;
-    }
+    internal long Number(string sql) => this[sql].First() ?? 0;
 
     /// <summary>Runs the work as one transaction: all of it is durable when this returns, or none of it after an exception.</summary>
     internal void Transact(Action work)
@@ -168,6 +161,15 @@ internal sealed class SqliteStatement(sqlite3_stmt handle, SqliteSession session
     internal void Run()
     {
         while (Step()) { }
+    }
+
+    /// <summary>The number in the first column of the first row; null if there is no row.</summary>
+    internal long? First()
+    {
+        if (!Step()) return null;
+        long number = Integer(0);
+        Reset();
+        return number;
     }
 
     internal long Integer(int column) => raw.sqlite3_column_int64(handle, column);

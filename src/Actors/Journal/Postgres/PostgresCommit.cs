@@ -136,11 +136,7 @@ internal sealed class PostgresCommit
     internal bool IsStored(NpgsqlConnection connection)
     {
         const string Sql = "SELECT count(*) FROM unnest($1, $2) AS w (place, hash) JOIN entry e ON e.place = w.place AND e.hash = w.hash";
-        using var command = new NpgsqlCommand(Sql, connection)
-        {
-            Parameters = { new() { Value = _places.ToArray() }, new() { Value = _hashes.ToArray() } },
-        };
-        return (long)command.ExecuteScalar()! == _places.Count;
+        return (long)connection.Scalar(Sql, _places.ToArray(), _hashes.ToArray())! == _places.Count;
     }
 
     /// <summary>An object of this commit that somebody else has acquired or removed, or the first one if it cannot be told.</summary>
@@ -150,8 +146,7 @@ internal sealed class PostgresCommit
             "SELECT w.id FROM unnest($1, $2) AS w (id, epoch) LEFT JOIN object o ON o.id = w.id WHERE o.epoch IS DISTINCT FROM w.epoch LIMIT 1";
         long[] ids = [.. _before.Values.Select(o => o.Id)];
         long[] epochs = [.. _before.Values.Select(o => o.Epoch.Number)];
-        using var command = new NpgsqlCommand(Sql, connection) { Parameters = { new() { Value = ids }, new() { Value = epochs } } };
-        object? id = command.ExecuteScalar();
+        object? id = connection.Scalar(Sql, ids, epochs);
         return (_before.Values.FirstOrDefault(o => id is long number && o.Id == number) ?? _before.Values.First()).Hash;
     }
 

@@ -13,14 +13,7 @@ public sealed partial class PostgresJournal
         lock (_writing)
         {
             ObjectDisposedException.ThrowIf(_disposed, this);
-            try
-            {
-                return _link.Write(connection => Rescan(connection, objectId, objectNumber, damaged));
-            }
-            catch (PostgresException e)
-            {
-                throw PostgresFaults.From(e, _link.Store);
-            }
+            return Ask(() => _link.Write(connection => Rescan(connection, objectId, objectNumber, damaged)));
         }
     }
 

@@ -231,14 +231,7 @@ namespace Hhs.Actors.Journal.Postgres;
         {
             ObjectDisposedException.ThrowIf(_disposed, this);
             var held = HeldFor(new(objectId, []));
-            try
-            {
-                _link.Write(connection => DropRows(connection, held));
-            }
-            catch (PostgresException e)
-            {
-                throw PostgresFaults.From(e, _link.Store);
-            }
+            Ask(() => _link.Write(connection => DropRows(connection, held)));
             _held.TryRemove(new(objectId, held));
         }
     }

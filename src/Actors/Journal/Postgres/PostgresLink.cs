@@ -180,8 +180,7 @@ internal sealed class PostgresLink : IDisposable
             if (_connectedBefore)
             {
                 const string Sql = "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = $1 AND pid <> pg_backend_pid()";
-                using var end = new NpgsqlCommand(Sql, connection) { Parameters = { new() { Value = WriterName } } };
-                end.ExecuteNonQuery();
+                connection.Execute(Sql, WriterName);
             }
         }
         catch
@@ -197,8 +196,7 @@ internal sealed class PostgresLink : IDisposable
     {
         try
         {
-            using var command = new NpgsqlCommand("ROLLBACK", _writer);
-            command.ExecuteNonQuery();
+            _writer!.Execute("ROLLBACK");
         }
         catch (Exception e) when (e is NpgsqlException or IOException or InvalidOperationException)
         {

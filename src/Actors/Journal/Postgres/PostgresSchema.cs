@@ -47,30 +47,21 @@ internal static class PostgresSchema
     {
         using var transaction = connection.BeginTransaction();
         // Nodes that start at the same time wait for one another here.
-        Execute(connection, $"SELECT pg_advisory_xact_lock(hashtextextended('hhs-journal {schema}', 0))");
-        if (Number(connection, $"SELECT count(*) FROM pg_namespace WHERE nspname = '{schema}'") == 0) Execute(connection, $"CREATE SCHEMA {schema}");
+        connection.Execute($"SELECT pg_advisory_xact_lock(hashtextextended('hhs-journal {schema}', 0))");
+        if (Number(connection, $"SELECT count(*) FROM pg_namespace WHERE nspname = '{schema}'") == 0) connection.Execute($"CREATE SCHEMA {schema}");
         bool ours = Number(connection, $"SELECT count(*) FROM pg_tables WHERE schemaname = '{schema}' AND tablename = 'hhs_journal'") > 0;
         if (!ours && Number(connection, $"SELECT count(*) FROM pg_class WHERE relnamespace = '{schema}'::regnamespace") > 0)
             throw PostgresFaults.Of(JournalFault.ForeignSchema, store, "the schema holds tables that are no journal of ours");
-        if (!ours) Execute(connection, "CREATE TABLE hhs_journal (version int NOT NULL); INSERT INTO hhs_journal VALUES (0)");
+        if (!ours) connection.Execute("CREATE TABLE hhs_journal (version int NOT NULL); INSERT INTO hhs_journal VALUES (0)");
         long found = Number(connection, "SELECT max(version) FROM hhs_journal");
         if (found > Version) throw PostgresFaults.Of(JournalFault.NewerSchema, store, $"schema version {found}, this release knows up to {Version}");
         if (found == Version) return null;
-        for (long version = found; version < Version; version++) Execute(connection, Steps[version]);
-        Execute(connection, $"UPDATE hhs_journal SET version = {Version}");
+        for (long version = found; version < Version; version++) connection.Execute(Steps[version]);
+        connection.Execute($"UPDATE hhs_journal SET version = {Version}");
         transaction.Commit();
         return (int)found;
     }
 
-    private static void Execute(NpgsqlConnection connection, string sql)
-    {
-        using var command = new NpgsqlCommand(sql, connection);
-        command.ExecuteNonQuery();
-    }
-
-    private static long Number(NpgsqlConnection connection, string sql)
-    {
-        using var command = new NpgsqlCommand(sql, connection);
-        return command.ExecuteScalar() is { } value and not DBNull ? Convert.ToInt64(value, System.Globalization.CultureInfo.InvariantCulture) : 0;
-    }
+    private static long Number(NpgsqlConnection connection, string sql) =>
+        Convert.ToInt64(connection.Scalar(sql), System.Globalization.CultureInfo.InvariantCulture);
 }
