@@ -27,7 +27,7 @@ internal sealed class AudiencesActor : HandlerActor
         Receive<Follow>(follow =>
         {
             _objects = follow.Objects;
-            foreach (var (id, text) in Texts(journal)) Apply(id, text);
+            foreach (var (id, text) in journal.SettingsById(StoreKeys.Audience)) Apply(id, text);
         });
         Receive<Set>(set =>
         {
@@ -67,15 +67,7 @@ internal sealed class AudiencesActor : HandlerActor
         journal.TryGetSetting(StoreKeys.Audience + id, out var text) ? Parse(text) : new Audience.Everyone();
 
     private static IEnumerable<(ContentHash Id, Audience Audience)> Stored(IJournal journal) =>
-        Texts(journal).Select(stored => (stored.Id, Parse(stored.Text)));
-
-    private static IEnumerable<(ContentHash Id, ReadOnlyMemory<byte> Text)> Texts(IJournal journal)
-    {
-        foreach (var (name, text) in journal.Settings(StoreKeys.Audience))
-        {
-            if (ContentHash.TryParse(name.AsSpan(StoreKeys.Audience.Length), out var id)) yield return (id, text);
-        }
-    }
+        journal.SettingsById(StoreKeys.Audience).Select(stored => (stored.Id, Parse(stored.Text)));
 
     // What cannot be read is nobody: better an object that is not offered than one that is offered to all.
     private static Audience Parse(ReadOnlyMemory<byte> text) => Audience.Read(text.Span) ?? new Audience.Keys([]);
@@ -83,7 +75,7 @@ internal sealed class AudiencesActor : HandlerActor
     // Of a store that is shared, another node may have set some.
     private void Reload()
     {
-        var stored = Texts(_journal).ToDictionary(s => s.Id, s => s.Text);
+        var stored = _journal.SettingsById(StoreKeys.Audience).ToDictionary(s => s.Id, s => s.Text);
         foreach (var (id, text) in stored) if (!_applied.TryGetValue(id, out byte[]? before) || !text.Span.SequenceEqual(before)) Apply(id, text);
         foreach (var id in _applied.Keys.Where(id => !stored.ContainsKey(id)).ToArray()) Apply(id, null);
     }

@@ -100,8 +100,6 @@ internal sealed class LinksWriter(int tagBytes = 256)
         Put(_tags, tags.Length, tags);
     }
 
-    internal int Bytes => _prev.WrittenCount + _tags.WrittenCount;
-
     internal ReadOnlyMemory<byte> Prev => _prev.WrittenMemory;
 
     internal ReadOnlyMemory<byte> Tags => _tags.WrittenMemory;

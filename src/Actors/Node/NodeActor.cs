@@ -209,12 +209,7 @@ namespace Hhs.Actors.Node;
         Context.ActorOf(StandbyKeeperActor.Props(standby, mesh.Dialling), $"standby-{_doors.Count}");
     }
 
-    private static HashSet<KeyId> BlockedIn(IJournal journal)
-    {
-        var stored = new HashSet<KeyId>();
-        foreach (var (name, _) in journal.Settings(StoreKeys.Blocked)) if (KeyId.TryParse(name.AsSpan(StoreKeys.Blocked.Length), out var key)) stored.Add(key);
-        return stored;
-    }
+    private static HashSet<KeyId> BlockedIn(IJournal journal) => [.. journal.SettingsById(StoreKeys.Blocked).Select(key => new KeyId(key.Id))];
 
     private void TakeBlocked(HashSet<KeyId> stored)
     {

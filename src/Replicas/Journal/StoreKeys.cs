@@ -132,4 +132,13 @@ internal static class StoreKeys
 
     /// <summary>By address: the key that a tracker has proved.</summary>
     public const string TrackerKey = "tracker-key:";
+
+    /// <summary>The settings whose keys are a prefix and a hash, such as the id of an object. Other keys with that prefix are passed over.</summary>
+    public static IEnumerable<(ContentHash Id, ReadOnlyMemory<byte> Text)> SettingsById(this IJournal journal, string prefix)
+    {
+        foreach (var (name, text) in journal.Settings(prefix))
+        {
+            if (ContentHash.TryParse(name.AsSpan(prefix.Length), out var id)) yield return (id, text);
+        }
+    }
 }

@@ -73,10 +73,10 @@ internal sealed partial class Device
     private ContentHash? NeededBy(ContentHash id, CancellationToken cancel)
     {
         if (Dependents.FirstOf(id, Journal, cancel) is { } judged) return judged;
-        foreach (var (key, text) in Journal.Settings(StoreKeys.Audience))
+        foreach (var (other, text) in Journal.SettingsById(StoreKeys.Audience))
         {
             if (Audience.Read(text.Span) is not Audience.Holders(var caps, _) || caps != id) continue;
-            if (ContentHash.TryParse(key.AsSpan(StoreKeys.Audience.Length), out var other) && other != id && Journal.Contains(other, other)) return other;
+            if (other != id && Journal.Contains(other, other)) return other;
         }
         return null;
     }

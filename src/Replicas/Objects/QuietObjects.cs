@@ -19,9 +19,9 @@ internal static class QuietObjects
     public static IReadOnlyDictionary<ContentHash, int> In(IJournal journal)
     {
         var all = new Dictionary<ContentHash, int>();
-        foreach (var (name, text) in journal.Settings(StoreKeys.Quiet))
+        foreach (var (id, text) in journal.SettingsById(StoreKeys.Quiet))
         {
-            if (ContentHash.TryParse(name.AsSpan(StoreKeys.Quiet.Length), out var id) && Read(text) is { } pieces) all.Add(id, pieces);
+            if (Read(text) is { } pieces) all.Add(id, pieces);
         }
         return all;
     }

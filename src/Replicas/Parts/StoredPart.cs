@@ -53,15 +53,7 @@ internal sealed class StoredPart(IJournal journal, ContentHash id)
     public Action<ContentHash>? MayName { get; set; }
 
     /// <summary>The objects of which there are parts here.</summary>
-    public static IReadOnlyList<ContentHash> All(IJournal journal)
-    {
-        var all = new List<ContentHash>();
-        foreach (var (name, _) in journal.Settings(StoreKeys.Part))
-        {
-            if (ContentHash.TryParse(name.AsSpan(StoreKeys.Part.Length), out var part)) all.Add(part);
-        }
-        return all;
-    }
+    public static IReadOnlyList<ContentHash> All(IJournal journal) => [.. journal.SettingsById(StoreKeys.Part).Select(part => part.Id)];
 
     /// <summary>What was wanted; null if nothing is here.</summary>
     public PartTerms? Terms
