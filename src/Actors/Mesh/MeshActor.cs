@@ -277,17 +277,11 @@ namespace Hhs.Actors.Mesh;
         else _watcher.Tell(new MeshProtocol.ConnectFailed(topic, candidate));
     }
 
-    private static void Refuse(IFrameConnection connection, string why)
-    {
-        connection.Start(ActorRefs.Nobody);
-        connection.Close(why);
-    }
-
     private void OnDialled(Dialled dialled)
     {
         var (id, connection) = (NextSessionId(), dialled.Connection.Take());
         if (_dialler.Connected(dialled.Where, id, Now) is { } target) StartSession(id, connection, target, RelayedAddress.IsDoor(dialled.Where.Endpoint));
-        else Refuse(connection, "not needed any more");
+        else connection.Refuse("not needed any more");
     }
 
     private void OnDialFailed(DialFailed failed)
@@ -303,7 +297,7 @@ namespace Hhs.Actors.Mesh;
         {
             _log.Info("The connection from {0} is refused: there are {1} sessions already", connection.Remote, _inbound);
             SyncMetrics.ConnectionRefused("too many sessions");
-            Refuse(connection, "too many sessions");
+            connection.Refuse("too many sessions");
             return;
         }
         _inbound++;

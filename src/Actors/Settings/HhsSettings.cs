@@ -133,7 +133,7 @@ public sealed record HhsSettings
     public TrackerServerSettings Tracker { get; init; } = new();
 
     /// <summary>The configuration that every key has its default in.</summary>
-    public static Config Reference { get; } = ReadReference();
+    public static Config Reference { get; } = ConfigurationFactory.FromResource<HhsSettings>("Hhs.Actors.reference.conf");
 
     /// <summary>Reads the section <c>hhs</c>; keys that are not set have the defaults of reference.conf.</summary>
     /// <exception cref="ConfigurationException">A key is not known, or a value makes no sense; the message names the key.</exception>
@@ -225,12 +225,5 @@ public sealed record HhsSettings
     {
         if (addresses.FirstOrDefault(address => !address.IsAbsoluteUri) is { } part)
             throw new ArgumentException($"HhsSettings.{setting}: '{part}' is not an address, such as ws://127.0.0.1:4000");
-    }
-
-    private static Config ReadReference()
-    {
-        using var stream = typeof(HhsSettings).Assembly.GetManifestResourceStream("Hhs.Actors.reference.conf")!;
-        using var reader = new StreamReader(stream);
-        return ConfigurationFactory.ParseString(reader.ReadToEnd());
     }
 }

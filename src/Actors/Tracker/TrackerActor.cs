@@ -146,7 +146,7 @@ namespace Hhs.Actors.Tracker;
         Become(_note.Enter(() =>
         {
             Receive<Listening>(_ => { });
-            Receive<Accepted>(accepted => Refuse(accepted.Connection, "the tracker did not start"));
+            Receive<Accepted>(accepted => accepted.Connection.Refuse("the tracker did not start"));
             ReceiveAny(_ => Sender.Tell(new Status.Failure(cause)));
         }, "Failed"));
         Stash.UnstashAll();
@@ -186,7 +186,7 @@ namespace Hhs.Actors.Tracker;
         if (why is not null)
         {
             TrackerMetrics.ConnectionRefused(why);
-            Refuse(connection, why);
+            connection.Refuse(why);
             return;
         }
         var child = Context.Watch(Context.ActorOf(TrackerConnectionActor.Props(_setup, connection, Self), $"connection-{++_number}"));
@@ -270,12 +270,6 @@ namespace Hhs.Actors.Tracker;
         TrackerMetrics.WasCrowded("displaced", _registry.Displaced - _displaced);
         TrackerMetrics.WasCrowded("turned away", _registry.TurnedAway - _turnedAway);
         (_counted, _displaced, _turnedAway) = (_registry.Count, _registry.Displaced, _registry.TurnedAway);
-    }
-
-    private static void Refuse(IFrameConnection connection, string why)
-    {
-        connection.Start(ActorRefs.Nobody);
-        connection.Close(why);
     }
 
     private static readonly TimeSpan StopWithin = TimeSpan.FromSeconds(2);

@@ -12,11 +12,7 @@ internal sealed class DialledConnection
     private DialledConnection(IFrameConnection connection, CancellationToken stopped)
     {
         _connection = connection;
-        _unwanted = stopped.Register(() =>
-        {
-            connection.Start(ActorRefs.Nobody);
-            connection.Close("not wanted any more");
-        });
+        _unwanted = stopped.Register(() => connection.Refuse("not wanted any more"));
     }
 
     /// <summary>Dials.</summary>

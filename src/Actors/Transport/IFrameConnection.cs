@@ -34,6 +34,17 @@ public interface IFrameConnection
     void Close(string reason);
 }
 
+/// <summary>Operations on a connection of any transport.</summary>
+internal static class FrameConnections
+{
+    /// <summary>Closes a connection that nobody has started.</summary>
+    public static void Refuse(this IFrameConnection connection, string why)
+    {
+        connection.Start(ActorRefs.Nobody);
+        connection.Close(why);
+    }
+}
+
 /// <summary>A whole frame has arrived.</summary>
 [EditorBrowsable(Never)] public sealed record FrameReceived(byte[] Bytes);
 

@@ -88,13 +88,9 @@ internal static class ClusterConfiguration
         }
     }
 
-    private static Config ReadReference()
-    {
-        using var stream = typeof(ClusterConfiguration).Assembly.GetManifestResourceStream("Hhs.Cluster.cluster.conf")!;
-        using var reader = new StreamReader(stream);
-        return ConfigurationFactory.ParseString(reader.ReadToEnd())
+    private static Config ReadReference() =>
+        ConfigurationFactory.FromResource("Hhs.Cluster.cluster.conf", typeof(ClusterConfiguration).Assembly)
             .WithFallback(ClusterSharding.DefaultConfig()).WithFallback(ClusterSingleton.DefaultConfig()).WithFallback(DistributedPubSub.DefaultConfig());
-    }
 
     private const string Make = "make its configuration by ClusterNode.Configure";
     private const string Section = "akka.remote.dot-netty.tcp";
