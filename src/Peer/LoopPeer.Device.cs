@@ -30,12 +30,7 @@ internal sealed partial class LoopPeer : IDeviceHost
 
     async Task<bool> IPersonHost.HasPeersAsync() => Peers.Count > 0 || await ((IPersonHost)this).IsConnectedAsync().ConfigureAwait(false);
 
-    async Task<bool> IPersonHost.IsConnectedAsync()
-    {
-        bool isConnected = false;
-        await Loop.DoAsync(() => isConnected = Sessions.Count > 0).ConfigureAwait(false);
-        return isConnected;
-    }
+    Task<bool> IPersonHost.IsConnectedAsync() => Loop.GetAsync(() => Sessions.Count > 0);
 
     // What is looked for comes when it comes, as long as the page is open.
     void IPersonHost.Unfollow(ContentHash id)

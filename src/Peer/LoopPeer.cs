@@ -191,8 +191,7 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
     /// <summary>A handle of an object that may not be here yet: it is looked for from now on.</summary>
     public async Task<ObjectHandle> FollowAsync(ContentHash id)
     {
-        object status = null!;
-        await Loop.DoAsync(() => status = _objects.Follow(id).Machine.Status).ConfigureAwait(false);
+        object status = await Loop.GetAsync(() => _objects.Follow(id).Machine.Status).ConfigureAwait(false);
         return new(this, id) { Followed = "", TypeId = (status as ObjectProtocol.Status)?.TypeId ?? "" };
     }
 
@@ -200,8 +199,7 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
     /// <exception cref="HhsException">The whole object is here.</exception>
     public async Task<ObjectHandle> TakePartAsync(ContentHash id, PartTerms terms)
     {
-        Reject? why = null;
-        await Loop.DoAsync(() => why = _objects.Take(id, terms)).ConfigureAwait(false);
+        var why = await Loop.GetAsync(() => _objects.Take(id, terms)).ConfigureAwait(false);
         return why is { } refused ? throw new HhsException(refused) : await FollowAsync(id).ConfigureAwait(false);
     }
 
@@ -287,12 +285,8 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
     }
 
     /// <summary>Those of some entries that were written here since the peer started. Most are not signed, so nobody else can tell.</summary>
-    public async Task<IReadOnlySet<ContentHash>> WrittenHereAsync(IEnumerable<ContentHash> entries)
-    {
-        IReadOnlySet<ContentHash> written = null!;
-        await Loop.DoAsync(() => written = entries.Where(_objects.Written.Contains).ToHashSet()).ConfigureAwait(false);
-        return written;
-    }
+    public Task<IReadOnlySet<ContentHash>> WrittenHereAsync(IEnumerable<ContentHash> entries) =>
+        Loop.GetAsync<IReadOnlySet<ContentHash>>(() => entries.Where(_objects.Written.Contains).ToHashSet());
 
     /// <summary>Stops: what was acknowledged is stored, connections are closed.</summary>
     public async ValueTask DisposeAsync()

@@ -58,6 +58,8 @@ internal sealed class Call(LoopPeer peer, Literal.Map arguments)
 
     public Position? Version(string name) => Has(name) ? Position.Of([.. Texts(name).Select(Parse)]) : null;
 
+    public Position RequiredVersion(string name) => Version(name) ?? throw Wrong(name, "is missing");
+
     public bool Has(string name) => arguments.Has(name) && !arguments[name]!.Equals(ItemJson.Null);
 
     public Literal Value(string name) => arguments[name] ?? throw Wrong(name, "is missing");

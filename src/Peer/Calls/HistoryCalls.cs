@@ -29,7 +29,7 @@ internal static class HistoryCalls
     private static async Task<Literal> CompareAsync(Call call)
     {
         var handle = await call.ObjectAsync().ConfigureAwait(false);
-        var (from, to) = (VersionIn(call, "from"), VersionIn(call, "to"));
+        var (from, to) = (call.RequiredVersion("from"), call.RequiredVersion("to"));
         return Changes.Tell(call, (call.TextOrNothing("as") ?? call.NameOf(handle.TypeId)) switch
         {
             "map" => await InFormAsync(new PageItems(call).Versioned(new MapMessages.Changes())).ConfigureAwait(false) ?? Array.Empty<StoredItem>(),
@@ -68,6 +68,4 @@ internal static class HistoryCalls
     private static Literal.Map Writer(string? name, KeyId? key) => Literal.Map.Of(("name", Told.OrNothing(name)), ("keyId", Told.OrNothing(key?.ToString())));
 
     private static Literal Time(DateTimeOffset? time) => time is { } told ? (double)told.ToUnixTimeMilliseconds() : Told.Nothing;
-
-    private static Position VersionIn(Call call, string name) => call.Version(name) ?? throw Call.Wrong(name, "is missing");
 }

@@ -72,9 +72,7 @@ internal static class MemberCalls
     // It reads the store, which may not have all yet that the page has written.
     private static async Task<MemberChangeUndo> UndoingAsync(Call call)
     {
-        Reject? why = null;
-        await call.Peer.Loop.DoAsync(() => why = call.Peer.Replicas.Commit()).ConfigureAwait(false);
-        if (why is { } refused) throw new HhsException(refused);
+        await call.Peer.StoreAsync().ConfigureAwait(false);
         return new(call.Peer.Journal, call.Peer.Identity, await call.ObjectAsync().ConfigureAwait(false)) { StoreAsync = call.Peer.StoreAsync };
     }
 

@@ -13,14 +13,12 @@ internal static class PatchCalls
     private static async Task<Literal> RevertAsync(Call call)
     {
         var handle = await call.ObjectAsync().ConfigureAwait(false);
-        return Told.List((await handle.RevertAsync(VersionIn(call, "version"), VersionIn(call, "before")).ConfigureAwait(false)).Select(Told.Of));
+        return Told.List((await handle.RevertAsync(call.RequiredVersion("version"), call.RequiredVersion("before")).ConfigureAwait(false)).Select(Told.Of));
     }
 
     private static async Task<Literal> RestoreAsync(Call call)
     {
         var handle = await call.ObjectAsync().ConfigureAwait(false);
-        return Told.List((await handle.RestoreAsync(VersionIn(call, "version")).ConfigureAwait(false)).Select(Told.Of));
+        return Told.List((await handle.RestoreAsync(call.RequiredVersion("version")).ConfigureAwait(false)).Select(Told.Of));
     }
-
-    private static Position VersionIn(Call call, string name) => call.Version(name) ?? throw Call.Wrong(name, "is missing");
 }

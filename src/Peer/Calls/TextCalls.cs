@@ -19,7 +19,7 @@ internal static class TextCalls
 
     private static async Task<Literal> EditAsync(Call call)
     {
-        var shown = call.At ?? throw Call.Wrong("at", "is missing");
+        var shown = call.RequiredVersion("at");
         string mark = call.Text("stamp");
         if (!Stamp.IsMark(mark)) throw Call.Wrong("stamp", "is to be 6 random bytes in Base64");
         TextSplice[] typed = [.. call.List("splices").Select(splice => SpliceOf(call, splice))];

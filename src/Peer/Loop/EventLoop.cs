@@ -75,6 +75,14 @@ internal sealed class EventLoop
         return done.Task;
     }
 
+    /// <summary>The same for work that has a result.</summary>
+    public async Task<T> GetAsync<T>(Func<T> work)
+    {
+        T result = default!;
+        await DoAsync(() => result = work()).ConfigureAwait(false);
+        return result;
+    }
+
     /// <summary>Done when what waits now has been done.</summary>
     public Task NextAsync()
     {

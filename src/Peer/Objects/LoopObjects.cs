@@ -264,13 +264,8 @@ internal sealed partial class LoopObjects(
     private Reject? Store(LoopObject[] stored, CallWrites[] writers)
     {
         var batches = Array.ConvertAll(stored, grown => new ObjectBatch(grown.Id, grown.Local.TakeUnstored()));
-        try
+        if (TryStore(() => journal.Append(batches)) is { } why)
         {
-            journal.Append(batches);
-        }
-        catch (JournalException failure)
-        {
-            var why = new Reject(RejectCode.NotStored, $"the store refused: {failure.Message}");
             foreach (var call in writers) call.NotStored = why;
             foreach (var lost in stored) ReadAgain(lost, why);
             return why;

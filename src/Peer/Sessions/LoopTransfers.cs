@@ -17,10 +17,10 @@ internal sealed class LoopTransfers(IObjectHost objects, Connections connections
     }
 
     public override Task<IReadOnlyList<NearPeer>> PeersAsync(ContentHash? takingPartIn, CancellationToken cancel) =>
-        OnLoopAsync<IReadOnlyList<NearPeer>>(() => [.. connections.Sessions.Select(session => session.AsSource(takingPartIn?.ToString())).OfType<NearPeer>()]);
+        connections.Loop.GetAsync<IReadOnlyList<NearPeer>>(() => [.. connections.Sessions.Select(session => session.AsSource(takingPartIn?.ToString())).OfType<NearPeer>()]);
 
     protected override Task<Visit?> VisitAsync(ContentHash id, KeyId peer, VisitKind kind, CancellationToken cancel) =>
-        OnLoopAsync(() => SessionsWith(peer).FirstOrDefault()?.Visit(id.ToString(), kind));
+        connections.Loop.GetAsync(() => SessionsWith(peer).FirstOrDefault()?.Visit(id.ToString(), kind));
 
     protected override void EndVisit(ContentHash id, KeyId peer, VisitKind kind) => connections.Loop.Post(() =>
     {
@@ -37,11 +37,4 @@ internal sealed class LoopTransfers(IObjectHost objects, Connections connections
     }
 
     private Session[] SessionsWith(KeyId peer) => [.. connections.Sessions.Where(session => session.TakesVisits && session.Remote!.KeyId == peer)];
-
-    private async Task<T> OnLoopAsync<T>(Func<T> read)
-    {
-        T answer = default!;
-        await connections.Loop.DoAsync(() => answer = read()).ConfigureAwait(false);
-        return answer;
-    }
 }
