@@ -39,9 +39,9 @@ internal sealed class CommandContext
         if (!File.Exists(file)) return Settings;
         var own = Settings with { IdentityPath = file };
         if (!IdentityFile.HasPassphrase(file)) return own;
-        if (Passphrase.Given() is { } given) return own with { Identity = IdentityFile.TryLoad(file, () => given, Warn) };
+        if (Passphrase.Given() is { } given) return own with { Identity = IdentityFile.TryLoad(file, () => given, Report.Warn) };
         if (!Console.IsInputRedirected) return own;   // it is asked for
-        Warn($"private objects are not read: {file} has a passphrase, and none was given");
+        Report.Warn($"private objects are not read: {file} has a passphrase, and none was given");
         return Settings;
     }
 
@@ -74,7 +74,7 @@ internal sealed class CommandContext
 
     /// <summary>The node's key, made if there is none. That of a running node is known, and needs no passphrase.</summary>
     public SecretKey Identity => CommandIo.Current?.Node.Identity
-        ?? (_identity ??= Settings.Identity ?? IdentityFile.LoadOrCreate(IdentityFile.PathOf(Settings)!, () => Passphrase.Read(Settings), Warn));
+        ?? (_identity ??= Settings.Identity ?? IdentityFile.LoadOrCreate(IdentityFile.PathOf(Settings)!, () => Passphrase.Read(Settings), Report.Warn));
 
     /// <summary>A node on the store; it talks to nobody unless the settings say so. The one that is running, if another process asked it.</summary>
     public Task<HhsNode> StartAsync(HhsSettings settings) => CommandIo.Current is { } io
@@ -175,15 +175,13 @@ internal sealed class CommandContext
 
     private IJournal OpenStore()
     {
-        var journal = JournalStore.Open(Settings.Journal, DataDirectory, Warn);
-        if (journal.Opening.LogSetAside is { } log) Warn(string.Format(CultureInfo.InvariantCulture, SqliteLog.SetAsideMessage, log));
+        var journal = JournalStore.Open(Settings.Journal, DataDirectory, Report.Warn);
+        if (journal.Opening.LogSetAside is { } log) Report.Warn(string.Format(CultureInfo.InvariantCulture, SqliteLog.SetAsideMessage, log));
         return journal;
     }
 
-    private void Warn(string said) => Failure.Warn(Console.Error, Report.Json, said);
-
     /// <summary>Reads the store without waking its objects.</summary>
-    public int Read(Func<IJournal, int> reading)
+    public T Read<T>(Func<IJournal, T> reading)
     {
         if (CommandIo.Current is { } io) return reading(io.Node.Journal);
         using var journal = OpenJournal();

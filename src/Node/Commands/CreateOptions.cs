@@ -175,7 +175,7 @@ internal sealed class CreateOptions
             () => new JsonObject { ["id"] = made.Id.ToString(), ["name"] = name, ["seed"] = create.Text("seed"), ["type"] = made.TypeId,
                 ["private"] = isPrivate },
             () => $"{made.Id}  {name}{(isPrivate ? "  (private)" : "")}");
-        if (isPrivate && RecoveryWarning(new(store.Journal, store.Identity)) is { } warning) Failure.Warn(Console.Error, context.Report.Json, warning);
+        if (isPrivate && RecoveryWarning(new(store.Journal, store.Identity)) is { } warning) context.Report.Warn(warning);
         return ExitCode.Ok;
     }
 

@@ -45,13 +45,13 @@ internal sealed record EndedAccess(AccessEnd End, string? By = null)
     /// <summary>Warns that what a command puts out is the last version in which this device was a member, if it is.</summary>
     public static async Task WarnAsync(Report report, PersonHome home, ObjectProtocol.Status status, string name)
     {
-        if (await OfAsync(home, status) is { } ended) Failure.Warn(Console.Error, report.Json, $"{name}: {ended.Sentence}. {LastVersion}{ended.Late}");
+        if (await OfAsync(home, status) is { } ended) report.Warn($"{name}: {ended.Sentence}. {LastVersion}{ended.Late}");
     }
 
     /// <summary>Warns that this device was removed, if it was.</summary>
     public static async Task WarnAsync(Report report, PersonHome home, ObjectProtocol.Status status)
     {
-        if (await OfAsync(home, status) is { } ended) Failure.Warn(Console.Error, report.Json, $"{ended.Sentence}{ended.Late}");
+        if (await OfAsync(home, status) is { } ended) report.Warn($"{ended.Sentence}{ended.Late}");
     }
 
     /// <summary>Tells of the removal of this device when it is heard of, until cancelled.</summary>

@@ -17,8 +17,8 @@ internal static class MissingData
     {
         await EndedAccess.WarnAsync(report, home, status, name);
         if (PartOf(status) is { } part)
-            Failure.Warn(Console.Error, report.Json, $"{name}: this is a partial copy ({Report.Visible(part)}), so only a part of the object is {done}");
-        if (KeysOf(status) is { } keys) Failure.Warn(Console.Error, report.Json, $"{name}: {keys}");
+            report.Warn($"{name}: this is a partial copy ({Report.Visible(part)}), so only a part of the object is {done}");
+        if (KeysOf(status) is { } keys) report.Warn($"{name}: {keys}");
     }
 
     /// <summary>The part that is here, as it was asked for; null where the object's whole state is.</summary>

@@ -22,7 +22,7 @@ internal static class MovedObject
             string text = home.Fetch.Local(to).Name is { } copy ? $"{name} is read-only: it has moved to {copy}"
                 : $"{name} is read-only: a device of {owner} says that it has moved to {to}. "
                     + $"Ask {owner} first: somebody with the old recovery phrase could say so, too. Then run 'hhs join {name} --moved'";
-            Failure.Warn(Console.Error, report.Json, Report.Visible(text));
+            report.Warn(Report.Visible(text));
         }
     }
 

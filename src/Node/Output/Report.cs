@@ -19,6 +19,9 @@ internal sealed class Report(bool json)
     /// <summary>The same of a node that runs on, also where that cannot be written.</summary>
     public void Tell(Func<JsonObject> forScripts, Func<string> forPeople) => Try(() => Write(forScripts, forPeople));
 
+    /// <summary>Writes a warning to standard error.</summary>
+    public void Warn(string message) => Failure.Warn(Console.Error, json, message);
+
     /// <summary>Writes what is no reason to end if nobody can be told: the disk of a log can be full, and a terminal closed.</summary>
     public static void Try(Action write)
     {

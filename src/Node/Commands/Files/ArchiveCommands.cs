@@ -32,7 +32,7 @@ internal static class ArchiveCommands
         Tell(context.Report, report.Attachments, $" in {Path.GetFileName(path)}");
         if (report.IncompleteAttachments is > 0 and var lacking)
         {
-            Failure.Warn(Console.Error, context.Report.Json,
+            context.Report.Warn(
                 $"the archive lacks {NamedFiles.Count(lacking)}, wholly or in part: run 'hhs fetch OBJECT --all' first");
         }
         return ExitCode.Ok;

@@ -40,7 +40,7 @@ internal static class BackupCommands
         context.Report.Write(
             () => new JsonObject { ["file"] = file, ["objects"] = report.Objects, ["entries"] = report.Entries, ["identityNotIncluded"] = identity },
             () => $"{Told(report)} are in {file}. The identity is not: keep a copy of {identity} in a safe place.");
-        if (report.IsPhraseUnwritten) Warn(context, "the copy has no recovery phrase, and yours is not on paper yet. Write it down: 'hhs id --words'");
+        if (report.IsPhraseUnwritten) context.Report.Warn("the copy has no recovery phrase, and yours is not on paper yet. Write it down: 'hhs id --words'");
         if (report.HasReferences) await WarnOfAttachmentsAsync(context, file, cancel);
         return ExitCode.Ok;
     }
@@ -55,12 +55,12 @@ internal static class BackupCommands
             var identity = (passphrase is null ? null : IdentityFile.TryLoad(path, () => passphrase)) ?? SecretKey.Generate(SystemRandom.Instance);
             await using var copy = new StoredObjects(SqliteJournal.OpenCopy(file), identity, context.Settings, isSerial: false);
             var (lacking, unread) = await copy.Kept.LackingAsync(cancel);
-            if (lacking > 0) Warn(context, $"the backup lacks {NamedFiles.Count(lacking)}, wholly or in part: run 'hhs fetch OBJECT --all' first");
-            if (unread > 0) Warn(context, "the backup may lack attachments of private objects, which could not be read: see 'hhs attachments'");
+            if (lacking > 0) context.Report.Warn($"the backup lacks {NamedFiles.Count(lacking)}, wholly or in part: run 'hhs fetch OBJECT --all' first");
+            if (unread > 0) context.Report.Warn("the backup may lack attachments of private objects, which could not be read: see 'hhs attachments'");
         }
         catch (Exception failure) when (failure is not OperationCanceledException)
         {
-            Warn(context, $"the backup may lack attachments, which could not be checked: {failure.Message}");
+            context.Report.Warn($"the backup may lack attachments, which could not be checked: {failure.Message}");
         }
     }
 
@@ -72,7 +72,7 @@ internal static class BackupCommands
         using var turn = await StoreTurn.TakeAsync(context.DataDirectory);
         if (File.Exists(store) && !replace)
             throw CommandException.BadInput($"there is a store in {context.DataDirectory} already: add --replace to move it aside and restore {file}");
-        var (report, replaced) = SqliteBackup.Restore(file, store, said => Warn(context, said));
+        var (report, replaced) = SqliteBackup.Restore(file, store, context.Report.Warn);
         string identity = IdentityFile.PathOf(context.Settings)!;
         bool known = File.Exists(identity);
         string aside = replaced is null ? "" : $" The store that was there is now {replaced}.";
@@ -87,18 +87,16 @@ internal static class BackupCommands
                 ["identity"] = known ? identity : null,
             },
             () => $"{Told(report)} are in {store}.{aside}{noIdentity} Sync before you write or seal: peers have the changes since the backup.");
-        if (report.HasWholePhrase) Warn(context, $"{file} is of an older release, and has your recovery phrase. Make a new backup, and delete that file");
+        if (report.HasWholePhrase) context.Report.Warn($"{file} is of an older release, and has your recovery phrase. Make a new backup, and delete that file");
         if (report.IsPhraseUnwritten) WarnOfPhrase(context);
         return ExitCode.Ok;
     }
 
     private static void WarnOfPhrase(CommandContext context)
     {
-        using var journal = JournalStore.Open(context.Settings.Journal, context.DataDirectory, said => Warn(context, said));
-        if (PhraseNotes.Warning(journal) is { } warning) Warn(context, warning);
+        using var journal = JournalStore.Open(context.Settings.Journal, context.DataDirectory, context.Report.Warn);
+        if (PhraseNotes.Warning(journal) is { } warning) context.Report.Warn(warning);
     }
-
-    private static void Warn(CommandContext context, string said) => Failure.Warn(Console.Error, context.Report.Json, said);
 
     private static string StoreOf(CommandContext context) => context.Settings.Journal.Provider == JournalProvider.Sqlite
         ? Path.Combine(context.DataDirectory, JournalStore.FileName)

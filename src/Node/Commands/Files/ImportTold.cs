@@ -26,9 +26,9 @@ internal static class ImportTold
             }, () => "");
             return;
         }
-        foreach (string note in report.Notes) Warn(Report.Visible(note));
-        foreach (var (line, why) in report.Problems.Take(ProblemsMax)) Warn($"line {line} is not imported: {Report.Visible(why)}");
-        if (report.NotTaken > ProblemsMax) Warn($"{report.NotTaken - ProblemsMax} more lines are not imported; --json lists the first hundred");
+        foreach (string note in report.Notes) output.Warn(Report.Visible(note));
+        foreach (var (line, why) in report.Problems.Take(ProblemsMax)) output.Warn($"line {line} is not imported: {Report.Visible(why)}");
+        if (report.NotTaken > ProblemsMax) output.Warn($"{report.NotTaken - ProblemsMax} more lines are not imported; --json lists the first hundred");
         if (dryRun)
         {
             if (report.Columns.Count > 0) output.Table(["column", "imported as"], [.. report.Columns.Select(c => (string[])[Report.Visible(c.Name), c.Kind])]);
@@ -37,8 +37,6 @@ internal static class ImportTold
         string notTaken = report.NotTaken == 0 ? "" : string.Create(CultureInfo.InvariantCulture, $", {report.NotTaken} not imported");
         string added = $"{Count(report.Added, what)} {(dryRun ? "would be added" : "added")}";
         Console.Out.WriteLine($"{name}: {added}, {report.Changed} changed, {report.Unchanged} unchanged{notTaken}");
-
-        static void Warn(string said) => Failure.Warn(Console.Error, json: false, said);
     }
 
     /// <summary>A number of things, also of one.</summary>

@@ -39,7 +39,7 @@ internal sealed class TransferBar(ParseResult parsed) : IDisposable
     }
 
     // System.Progress would report on other threads, late and out of order.
-    private sealed class Reported(Action<long> show) : IProgress<long>
+    internal sealed class Reported(Action<long> show) : IProgress<long>
     {
         public void Report(long value) => show(value);
     }

@@ -35,7 +35,7 @@ internal static class VerifyCommand
             () => $"{saved.Entries} entries of {saved.Objects} objects are in {fresh}; {saved.Lost} could not be read. "
                 + $"Copy {IdentityFile.Name} there and use --data {folder}; peers supply the rest.");
         if (Path.Combine(context.DataDirectory, KeyFile.FileName) is var key && File.Exists(key))
-            Failure.Warn(Console.Error, context.Report.Json, $"move {key} there, too: it has half of your recovery phrase");
+            context.Report.Warn($"move {key} there, too: it has half of your recovery phrase");
         return saved.Lost == 0 ? ExitCode.Ok : ExitCode.Failed;
     }
 
@@ -76,13 +76,7 @@ internal static class VerifyCommand
         return await AnsiConsole.Progress().StartAsync(progress =>
         {
             var bar = progress.AddTask("checking entries", maxValue: Math.Max(1, total));
-            return Task.Run(() => journal.VerifyAll(new Shown(bar)));
+            return Task.Run(() => journal.VerifyAll(new TransferBar.Reported(done => bar.Value = done)));
         });
-    }
-
-    // System.Progress would report on other threads, late and out of order.
-    private sealed class Shown(ProgressTask bar) : IProgress<long>
-    {
-        public void Report(long value) => bar.Value = value;
     }
 }

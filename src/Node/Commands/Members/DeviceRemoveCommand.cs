@@ -41,8 +41,8 @@ internal static class DeviceRemoveCommand
         if (!report.Json) DeviceList.Show(report, await new OwnDevices(node, home).ListAsync());
 
         var untaken = await KnownPeers.HandOverAsync(node, [.. removed.Objects.Select(one => one.Object.Id)]);
-        if (!isConnected) Failure.Warn(Console.Error, report.Json, Unasked);
-        else if (untaken.Count > 0) Failure.Warn(Console.Error, report.Json,
+        if (!isConnected) report.Warn(Unasked);
+        else if (untaken.Count > 0) report.Warn(
             $"no peer has received the removal in {string.Join(", ", untaken.Select(id => NameOf(home.Fetch.Local(id))))} yet: leave 'hhs serve' running");
         return removed.Objects.Any(one => one.WhyNot is not null) ? ExitCode.Refused : ExitCode.Ok;
     }

@@ -46,11 +46,9 @@ internal sealed class Removal : IAsyncDisposable
     public async Task EndAsync(string unheard)
     {
         var untaken = await KnownPeers.HandOverAsync(_node, [Object.Id]);
-        if (!_isHeard) Warn($"no peer could be asked first, so {unheard}");
-        if (untaken.Count > 0) Warn("no peer has this change yet: it takes effect for the others once this device has synced with them");
+        if (!_isHeard) _report.Warn($"no peer could be asked first, so {unheard}");
+        if (untaken.Count > 0) _report.Warn("no peer has this change yet: it takes effect for the others once this device has synced with them");
     }
 
     public ValueTask DisposeAsync() => _node.DisposeAsync();
-
-    private void Warn(string said) => Failure.Warn(Console.Error, _report.Json, said);
 }

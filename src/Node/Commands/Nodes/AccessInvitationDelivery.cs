@@ -28,7 +28,7 @@ internal static class AccessInvitationDelivery
             await node.HandOverAsync([]);
             return true;
         }
-        Failure.Warn(Console.Error, context.Report.Json, "the peers that the invitation names have not received it yet, so nobody can join there: "
+        context.Report.Warn("the peers that the invitation names have not received it yet, so nobody can join there: "
             + $"send it with 'hhs join {target} --peer {peers[0]} --until-synced'");
         return false;
     }

@@ -61,7 +61,7 @@ internal sealed class FetchCommand(Report report, TransferBar bar, SavedFiles? f
         var kept = await store.Kept.ListAsync(id, cancel);
         Attachment[] files = [.. kept.Where(each => !each.IsPreview).Select(each => each.Attachment)];
         _left.AddRange(names.Length == 0 ? files : names.Select(Meant).Distinct());
-        if (_left.Count == 0) Failure.Warn(Console.Error, report.Json, $"{target} has no attachments");
+        if (_left.Count == 0) report.Warn($"{target} has no attachments");
         await TakeWholeAsync(store.Attachments, store.Journal.Objects);
         return id;
 
@@ -118,7 +118,7 @@ internal sealed class FetchCommand(Report report, TransferBar bar, SavedFiles? f
             catch (HhsException broken) when (broken.Why.Code == RejectCode.BadCiphertext)   // anybody can write a reference: the others are still saved
             {
                 bar.Clear();
-                Failure.Warn(Console.Error, report.Json, broken.Message);
+                report.Warn(broken.Message);
                 _broken++;
             }
             _left.Remove(file);

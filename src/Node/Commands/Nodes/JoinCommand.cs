@@ -71,12 +71,7 @@ internal static class JoinCommand
         return InvitationUri.LooksLike(asked) ? null : FromStore(context, journal => new ObjectNames(journal).Find(asked));
     }
 
-    private static T? FromStore<T>(CommandContext context, Func<IJournal, T?> read)
-    {
-        T? found = default;
-        if (context.HasStore) context.Read(journal => { found = read(journal); return ExitCode.Ok; });
-        return found;
-    }
+    private static T? FromStore<T>(CommandContext context, Func<IJournal, T?> read) => context.HasStore ? context.Read(read) : default;
 
     // What is joined is shown in full before anything is fetched: to be compared with what the inviter sees.
     private static void ShowInvitation(Output.Report report, ObjectInvitation invitation)

@@ -74,12 +74,7 @@ internal static class KnownPeers
 
     private static HhsSettings WithPeersOf(CommandContext context, Func<IJournal, IReadOnlyList<ContentHash>> objects, HhsSettings settings)
     {
-        List<ObjectInvitation> from = [];
-        context.Read(journal =>
-        {
-            from.AddRange(objects(journal).Select(id => new Inviters(journal).Of(id)).OfType<ObjectInvitation>());
-            return ExitCode.Ok;
-        });
+        var from = context.Read(journal => objects(journal).Select(id => new Inviters(journal).Of(id)).OfType<ObjectInvitation>().ToList());
         return settings with
         {
             Peers = [.. settings.Peers.Union(from.SelectMany(ObjectInvitations.PeersOf))],

@@ -159,7 +159,7 @@ internal sealed class NewWords
         var untaken = await KnownPeers.HandOverAsync(_node, [.. changed.Concat(homes).Where(home.Fetch.IsHere).Distinct()]);
         string[] names = [.. untaken.Except(homes).Select(id => home.Fetch.Local(id).Name ?? id.ToString())];
         if (untaken.Contains(home.Id!.Value)) names = [.. names, "the list of your objects"];
-        if (names.Length > 0) Failure.Warn(Console.Error, _report.Json, $"no peer has stored {string.Join(", ", names)} yet, so the new phrase "
+        if (names.Length > 0) _report.Warn($"no peer has stored {string.Join(", ", names)} yet, so the new phrase "
             + "alone cannot restore that. Leave 'hhs serve' running, with a relay that has room");
     }
 }

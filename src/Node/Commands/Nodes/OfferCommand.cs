@@ -59,7 +59,7 @@ internal static class OfferCommand
         var (caps, capability) = holders;
         var contents = await new CapabilitiesHandle(await node.OpenAsync(caps)).ContentsAsync();
         if (contents.Capabilities.All(one => one.CapName != capability))
-            Failure.Warn(Console.Error, report.Json, $"there is no permission '{capability}' yet, so only the creators get the object");
+            report.Warn($"there is no permission '{capability}' yet, so only the creators get the object");
     }
 
     private static JsonObject Json(ContentHash id, Audience audience)

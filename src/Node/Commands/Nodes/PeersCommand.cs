@@ -26,7 +26,7 @@ internal static class PeersCommand
             }
             var peers = await node.PeersAsync();
             foreach (var peer in peers) context.Report.Write(() => Json(peer), () => string.Join('\n', [Text(peer), .. NoRoomText.Lines(peer, node.Journal)]));
-            foreach (var trouble in await node.DoorTroublesAsync()) Failure.Warn(Console.Error, context.Report.Json, Report.Visible($"{trouble}"));
+            foreach (var trouble in await node.DoorTroublesAsync()) context.Report.Warn(Report.Visible($"{trouble}"));
             foreach (var key in await node.BlockedAsync())
                 context.Report.Write(() => new JsonObject { ["keyId"] = key.ToString(), ["blocked"] = true }, () => $"{key}  blocked");
             if (peers.Count > 0 || context.Report.Json) return ExitCode.Ok;

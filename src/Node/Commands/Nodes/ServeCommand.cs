@@ -70,12 +70,12 @@ internal static class ServeCommand
         await using var node = await StartAsync(context, settings);
         if (context.IsInCluster) node.AbandonCalls();   // commands have had their time when the control socket is closed
         node.Keeper.FetchAll();
-        await using var tables = context.IsInCluster ? null : KeptFiles.Start(node, trouble => Failure.Warn(Console.Error, context.Report.Json, trouble));
-        await using var control = ControlServer.Start(node, settings, commands, trouble => Failure.Warn(Console.Error, context.Report.Json, trouble));
+        await using var tables = context.IsInCluster ? null : KeptFiles.Start(node, context.Report.Warn);
+        await using var control = ControlServer.Start(node, settings, commands, context.Report.Warn);
         await using var health = healthAt is null ? null : await HealthEndpoint.StartAsync(healthAt, node, metrics!);
         if (context.IsInCluster && Bootstrap.IsNeeded(node.System.Settings.Config)) await Bootstrap.StartAsync(node.System, health?.Address);
         PeerTrouble.Watch(node, context.Report.Json);
-        if (PhraseNotes.Warning(node.Journal) is { } phrase) Failure.Warn(Console.Error, context.Report.Json, phrase);
+        if (PhraseNotes.Warning(node.Journal) is { } phrase) context.Report.Warn(phrase);
         int? lanPort = settings.Lan ? (await node.NearAsync(CancellationToken.None)).Port : null;
         context.Report.Tell(() => new JsonObject
         {

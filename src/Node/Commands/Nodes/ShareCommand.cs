@@ -50,7 +50,7 @@ internal static class ShareCommand
             PeerAddress[] others = isToSend ? [.. peers.Where(one => one.KeyId != node.KeyId.Hash)] : [];
             bool? isSent = others.Length == 0 ? null
                 : await AccessInvitationDelivery.SendAsync(context, node, handle, others, parsed.GetValue(target)!, cancel);
-            foreach (var trouble in await node.DoorTroublesAsync()) Failure.Warn(Console.Error, context.Report.Json, Report.Visible($"{trouble}"));
+            foreach (var trouble in await node.DoorTroublesAsync()) context.Report.Warn(Report.Visible($"{trouble}"));
             Show(context.Report, bytes, peers, peers.Count + trackers.Count == 0, parsed.GetValue(words), !parsed.GetValue(noQr),
                 opened?.Told ?? (status.IsPrivate ? AccessInvitationOptions.ToldOfNone : ToldOfOpen), isSent);
             return ExitCode.Ok;

@@ -21,21 +21,17 @@ internal static class SyncCommand
         command.SetAction(async (parsed, cancel) =>
         {
             var (context, asked) = (new CommandContext(parsed), parsed.GetValue(named)!);
-            List<Target> all = [];
-            context.Read(journal =>
-            {
-                all.AddRange(from one in ObjectsIn(journal, asked)
-                             let peers = options.Read(parsed, context.Settings, null, () => new Inviters(journal).Of(one.Id))
-                             select new Target(one.Id, one.Name, peers.Settings, peers.Inviters));
-                return ExitCode.Ok;
-            });
+            var all = context.Read<List<Target>>(journal => [..
+                from one in ObjectsIn(journal, asked)
+                let peers = options.Read(parsed, context.Settings, null, () => new Inviters(journal).Of(one.Id))
+                select new Target(one.Id, one.Name, peers.Settings, peers.Inviters)]);
             if (all.Count == 0) throw CommandException.NotFound("there is nothing to sync: make an object with 'hhs create', or get one with 'hhs join'");
             var byPeers = all.ToLookup(one => string.Join(' ', one.Settings.Peers.Concat<object>(one.Settings.Trackers).Concat(one.Inviters.Cast<object>())));
             if (byPeers.Contains(""))
             {
                 string alone = $"no peer is known for {NamesOf(byPeers[""])}: give a --peer KEYID@ws://HOST:PORT, or let others sync with your 'hhs serve'";
                 if (asked.Length > 0 || byPeers.Count == 1) throw CommandException.BadInput(alone);
-                Failure.Warn(Console.Error, context.Report.Json, alone);
+                context.Report.Warn(alone);
             }
             var failed = new ConcurrentQueue<(Target Target, (int Code, string Message) Why)>();
             var together = new ParallelOptions { MaxDegreeOfParallelism = TogetherMax, CancellationToken = cancel };
@@ -46,7 +42,7 @@ internal static class SyncCommand
                     run => Parallel.ForEachAsync(group, together, (one, _) => SyncAsync(run, one)));
             }
             foreach (var same in failed.GroupBy(one => one.Why.Message, one => one.Target))
-                Failure.Warn(Console.Error, context.Report.Json, $"{NamesOf(same)}: {same.Key}");
+                context.Report.Warn($"{NamesOf(same)}: {same.Key}");
             if (failed.IsEmpty) return ExitCode.Ok;
             throw new CommandException(failed.Max(one => one.Why.Code), $"not synced: {NamesOf(failed.Select(one => one.Target))}");
 

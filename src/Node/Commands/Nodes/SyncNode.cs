@@ -77,7 +77,7 @@ internal sealed class SyncNode(CommandContext context, HhsSettings settings, Hhs
             Warn("this device stores the object, but cannot read it: it is end-to-end encrypted, and you have no access");
         await MovedObject.TellAsync(context.Report, node.Keeper.Home, status);
 
-        void Warn(string said) => Failure.Warn(Console.Error, context.Report.Json, name is null ? said : $"{name}: {said}");
+        void Warn(string said) => context.Report.Warn(name is null ? said : $"{name}: {said}");
 
         string NameHere() => new ObjectNames(node.Journal).All.FirstOrDefault(one => one.Id == id).Name ?? $"{id}";
     }

@@ -62,7 +62,7 @@ internal static class DropCommand
         foreach (var (path, table) in files.TablesOf(id))
         {
             string from = PostgresAddress.Argument(path);
-            Failure.Warn(Console.Error, report.Json, $"its rows are still in {from}: 'hhs tables drop {table} --from {from}' deletes them");
+            report.Warn($"its rows are still in {from}: 'hhs tables drop {table} --from {from}' deletes them");
         }
     }
 }
