@@ -21,26 +21,14 @@ internal interface ILink
 internal sealed class LoopDialler(EventLoop loop, Dialler machine, Action<Destination> dial, Func<PeerId, ILink?> find)
 {
     private IDisposable? _timer;
-    private bool _isCarryingOut;
+    private EffectPump<DialEffect>? _pump;
 
     /// <summary>To be read. Inputs go through <see cref="Do"/>.</summary>
     public Dialler Machine => machine;
 
     /// <summary>Gives an input, with the time. An input that an effect causes has its effects after those that wait.</summary>
-    public void Do(Action<Dialler, TimeSpan> input)
-    {
-        input(machine, loop.Now);
-        if (_isCarryingOut) return;
-        _isCarryingOut = true;
-        try
-        {
-            while (machine.TryTake(out var effect)) CarryOut(effect);
-        }
-        finally
-        {
-            _isCarryingOut = false;
-        }
-    }
+    public void Do(Action<Dialler, TimeSpan> input) =>
+        (_pump ??= new(() => machine.TryTake(out var effect) ? effect : null, CarryOut)).Do(() => input(machine, loop.Now));
 
     private void CarryOut(DialEffect effect)
     {

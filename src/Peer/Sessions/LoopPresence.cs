@@ -11,7 +11,7 @@ internal sealed class LoopPresence(Connections connections)
     private readonly EventLoop _loop = connections.Loop;
     private readonly PresenceMachine _machine = new(connections.Objects.Random, connections.Loop.Date - connections.Loop.Now);
     private IDisposable? _timer;
-    private bool _isCarryingOut;
+    private EffectPump<PresenceEffect>? _pump;
 
     public void Asked(PresenceRequest request) => Do(() => _machine.Asked(request, _loop.Now));
 
@@ -24,21 +24,7 @@ internal sealed class LoopPresence(Connections connections)
 
     public void Left(Session session, ContentHash id) => Do(() => _machine.Left(session, id, _loop.Now));
 
-    // Effects that come up meanwhile have their turn after those that are there already.
-    private void Do(Action input)
-    {
-        input();
-        if (_isCarryingOut) return;
-        _isCarryingOut = true;
-        try
-        {
-            while (_machine.TryTake(out var effect)) CarryOut(effect);
-        }
-        finally
-        {
-            _isCarryingOut = false;
-        }
-    }
+    private void Do(Action input) => (_pump ??= new(() => _machine.TryTake(out var effect) ? effect : null, CarryOut)).Do(input);
 
     private void CarryOut(PresenceEffect effect)
     {

@@ -17,7 +17,8 @@ internal sealed class LoopTransfers(IObjectHost objects, Connections connections
     }
 
     public override Task<IReadOnlyList<NearPeer>> PeersAsync(ContentHash? takingPartIn, CancellationToken cancel) =>
-        connections.Loop.GetAsync<IReadOnlyList<NearPeer>>(() => [.. connections.Sessions.Select(session => session.AsSource(takingPartIn?.ToString())).OfType<NearPeer>()]);
+        connections.Loop.GetAsync<IReadOnlyList<NearPeer>>(() =>
+            [.. connections.Sessions.Select(session => session.AsSource(takingPartIn?.ToString())).OfType<NearPeer>()]);
 
     protected override Task<Visit?> VisitAsync(ContentHash id, KeyId peer, VisitKind kind, CancellationToken cancel) =>
         connections.Loop.GetAsync(() => SessionsWith(peer).FirstOrDefault()?.Visit(id.ToString(), kind));

@@ -25,12 +25,13 @@ internal sealed class Session : ISyncLink, IOpenTopics, ILink
     private readonly LoopObjects _objects;
     private readonly IReadOnlySet<string> _declined;
     private readonly PeerSession _session;
+    private readonly EffectPump<SessionEffect> _pump;
     private readonly Dictionary<string, LoopReplica> _joined = new(StringComparer.Ordinal);
     private readonly Dictionary<SessionTimer, IDisposable> _timers = [];
     private readonly Dictionary<string, RelayLimit> _noRoom = new(StringComparer.Ordinal);
     private string? _misfit, _firstTopic, _hiddenTopic;
     private TimeSpan? _openSince;
-    private bool _isCarryingOut, _wasOfUse;
+    private bool _wasOfUse;
 
     /// <param name="owner">The connections of this tab.</param>
     /// <param name="peer">Unique among them.</param>
@@ -48,6 +49,7 @@ internal sealed class Session : ISyncLink, IOpenTopics, ILink
             TakesEntries = true, TakesParts = true, TakesWide = true, TakesRfc8785 = true, TakesIntroductions = owner.Introductions is not null,
             TakesPresence = true, TakesAttachments = true, Rank = _objects.Rank,
         }, new MeshSettings());
+        _pump = new(() => _session.TryTake(out var effect) ? effect : null, CarryOut);
         if (way.Wanted is null) _session.Topics.WantAll();
         else _session.Topics.Want(way.Wanted);
     }
@@ -194,20 +196,7 @@ internal sealed class Session : ISyncLink, IOpenTopics, ILink
     private bool IsAskedFor(ContentHash id) => !_objects.IsQuiet(id) && IsOffered(id);
 
     // What objects say while something is carried out has its turn after what is there already.
-    private void Do(Action input)
-    {
-        input();
-        if (_isCarryingOut) return;
-        _isCarryingOut = true;
-        try
-        {
-            while (_session.TryTake(out var effect)) CarryOut(effect);
-        }
-        finally
-        {
-            _isCarryingOut = false;
-        }
-    }
+    private void Do(Action input) => _pump.Do(input);
 
     private void CarryOut(SessionEffect effect)
     {
