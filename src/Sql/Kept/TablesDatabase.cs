@@ -26,6 +26,21 @@ internal abstract class TablesDatabase : IDisposable
     /// <exception cref="DbException">It is still away.</exception>
     public abstract void Connect();
 
+    /// <summary>Connects a new one, and disposes of it if that fails.</summary>
+    protected static T Connected<T>(T database) where T : TablesDatabase
+    {
+        try
+        {
+            database.Connect();
+            return database;
+        }
+        catch
+        {
+            database.Dispose();
+            throw;
+        }
+    }
+
     /// <summary>Another connection to it, for somebody else.</summary>
     public abstract DbConnection Another();
 

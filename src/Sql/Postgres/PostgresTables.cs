@@ -24,20 +24,7 @@ internal sealed class PostgresTables : TablesDatabase
 
     /// <summary>Opens one, in the schema that comes first for whoever connects.</summary>
     /// <exception cref="NpgsqlException">It cannot be reached, or nothing can be made there.</exception>
-    public static PostgresTables Open(string settings)
-    {
-        var tables = new PostgresTables(settings);
-        try
-        {
-            tables.Connect();
-            return tables;
-        }
-        catch
-        {
-            tables.Dispose();
-            throw;
-        }
-    }
+    public static PostgresTables Open(string settings) => Connected(new PostgresTables(settings));
 
     /// <inheritdoc/>
     public override DbConnection Connection => _database;

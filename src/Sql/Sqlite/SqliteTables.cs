@@ -27,20 +27,7 @@ internal sealed class SqliteTables : TablesDatabase
 
     /// <summary>Opens a file, which is made if there is none.</summary>
     /// <exception cref="SqliteException">It is no database, or cannot be written.</exception>
-    public static SqliteTables Open(string path)
-    {
-        var file = new SqliteTables(path);
-        try
-        {
-            file.Connect();
-            return file;
-        }
-        catch
-        {
-            file.Dispose();
-            throw;
-        }
-    }
+    public static SqliteTables Open(string path) => Connected(new SqliteTables(path));
 
     /// <inheritdoc/>
     public override DbConnection Connection => _database;
