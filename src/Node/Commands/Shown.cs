@@ -172,7 +172,7 @@ internal sealed record Shown(JsonParts Json, IReadOnlyList<string> Columns, IEnu
             $"creators {string.Join(", ", contents.Creators)}; {contents.Identities.Count} users known");
     }
 
-    private static JsonNode? JsonOf(Literal? value) => value is null ? null : JsonLine.From(value);
+    public static JsonNode? JsonOf(Literal? value) => value is null ? null : JsonLine.From(value);
 
     private static string TextOf(Literal? value) => value is null ? "(nothing)" : Values.Text(value);
 

@@ -38,12 +38,6 @@ internal sealed class TransferBar(ParseResult parsed) : IDisposable
         return $"[{new string('#', filled).PadRight(Cells)}] {Sizes.Text(done)} of {Sizes.Text(all)}  {name}";
     }
 
-    // System.Progress would report on other threads, late and out of order.
-    internal sealed class Reported(Action<long> show) : IProgress<long>
-    {
-        public void Report(long value) => show(value);
-    }
-
     private const int Cells = 20;
     private const int NameColumnsMax = 28;
     private const int EveryMilliseconds = 200;

@@ -38,9 +38,7 @@ internal sealed record ShownDifference(string At, Literal? Removed, Literal? Add
 
     /// <summary>The same for scripts.</summary>
     public static JsonNode? Json(IEnumerable<ShownDifference>? all) => all is null ? null
-        : JsonLine.Array(all, each => new JsonObject { ["at"] = each.At, ["removed"] = JsonOf(each.Removed), ["added"] = JsonOf(each.Added) });
-
-    private static JsonNode? JsonOf(Literal? value) => value is null ? null : JsonLine.From(value);
+        : JsonLine.Array(all, each => new JsonObject { ["at"] = each.At, ["removed"] = Shown.JsonOf(each.Removed), ["added"] = Shown.JsonOf(each.Added) });
 
     private static string Text(Literal? value) => value is null ? "" : Values.Text(value);
 

@@ -1,0 +1,7 @@
+namespace Hhs.Node.Output;
+
+/// <summary>Progress that is shown at once. System.Progress would report on other threads, late and out of order.</summary>
+internal sealed class Reported(Action<long> show) : IProgress<long>
+{
+    public void Report(long value) => show(value);
+}
