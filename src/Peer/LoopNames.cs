@@ -82,14 +82,14 @@ internal sealed class LoopNames(LoopPeer peer)
 
     private static void Check(string name)
     {
-        if (LocalNames.WhyNot(name) is { } why) throw Refused(why);
+        if (LocalNames.WhyNot(name) is { } why) throw HhsException.Invalid(why);
     }
 
     private void RequireFree(string name, ContentHash id)
     {
         Check(name);
         if (IsTaken(name, id))
-            throw Refused($"'{name}' is the name of another object here, which has been written: take another name. "
+            throw HhsException.Invalid($"'{name}' is the name of another object here, which has been written: take another name. "
                 + $"With an invitation, a call such as hhs.map('{name}', {{ invitation }}) finds a free one");
     }
 
@@ -104,6 +104,4 @@ internal sealed class LoopNames(LoopPeer peer)
     // One in which nothing was ever written gives its name up: apps make their objects when they start, and may join somebody's later.
     private bool IsTaken(string name, ContentHash id) =>
         _names.TryFind(name, out var known) && known != id && peer.Objects.Any(stored => stored.ObjectId == known && stored.EntryCount > 1);
-
-    private static HhsException Refused(string why) => new(new(RejectCode.InvalidOperation, why));
 }

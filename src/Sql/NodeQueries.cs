@@ -65,7 +65,7 @@ public static class NodeQueries
         }
         catch (SqliteException wrong)   // about a later item
         {
-            throw Refused(MemoryTables.WordsOf(wrong));
+            throw HhsException.Invalid(MemoryTables.WordsOf(wrong));
         }
     }
 
@@ -76,8 +76,6 @@ public static class NodeQueries
             tables.Reads = reads;
             return Task.FromResult(sql);
         }, [], cancel);
-
-    private static HhsException Refused(string why) => new(new(RejectCode.InvalidOperation, why));
 
     private static string TextOf(FormattableString sql) => string.Format(null, sql.Format, [.. sql.GetArguments().Select((_, i) => $"@p{i}")]);
 
@@ -93,7 +91,7 @@ public static class NodeQueries
         {
             string? why = failure is SqliteException wrong ? tables.WhyNot(wrong) : null;
             await tables.DisposeAsync().ConfigureAwait(false);
-            if (why is not null) throw Refused(why);
+            if (why is not null) throw HhsException.Invalid(why);
             throw;
         }
     }

@@ -9,7 +9,6 @@ using Hhs.Actors.Parts;
 using Hhs.Actors.PeerExchange;
 using Hhs.Actors.Relay;
 using Hhs.Actors.Tracker;
-using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
@@ -59,7 +58,8 @@ public sealed partial class HhsNode : IDeviceHost
     {
         // Its id does not follow from the name, so two nodes that are asked at once would make two.
         if (isPrivate && IsShared)
-            throw Refusal($"'{name}' is new here, and a cluster makes a private object once, for all nodes: do that with 'hhs create ... {name} --private'");
+            throw HhsException.Invalid(
+                $"'{name}' is new here, and a cluster makes a private object once, for all nodes: do that with 'hhs create ... {name} --private'");
         // Any of several nodes can be the first that is asked for a name, and two at once.
         string seed = IsShared ? (await _link.AskAsync<NodeProtocol.Seed>(new NodeProtocol.GetSeed(name), null, cancel).ConfigureAwait(false)).Text : NewSeed();
         var made = new ObjectsProtocol.Create(create(seed)) { Rules = rules, IsPrivate = isPrivate };
@@ -75,7 +75,7 @@ public sealed partial class HhsNode : IDeviceHost
         var trackers = new List<InvitedTracker>();
         foreach (var address in Trackers)
         {
-            if (!ObjectInvitations.TryEndpoint($"{address.Endpoint}", out var endpoint, out string bad)) throw Refusal(bad);
+            if (!ObjectInvitations.TryEndpoint($"{address.Endpoint}", out var endpoint, out string bad)) throw HhsException.Invalid(bad);
             trackers.Add(new(address.KeyId?.Hash, endpoint));
         }
         var status = await (await OpenAsync(id, cancel).ConfigureAwait(false)).StatusAsync(cancel).ConfigureAwait(false);
@@ -83,7 +83,7 @@ public sealed partial class HhsNode : IDeviceHost
         if (!HasNamedAddress && status.Part is null)
             addresses = [.. addresses, .. await Holders.FindAsync(id, !isFoundOtherwise, cancel).ConfigureAwait(false)];
         if (addresses.Length > 0 || isFoundOtherwise) return new(status.TypeId, addresses, trackers, IsOnLan);
-        throw Refusal("an invitation would not work, since no peer of this node has the object: "
+        throw HhsException.Invalid("an invitation would not work, since no peer of this node has the object: "
             + "have the node listen (hhs.listen), or give it a relay (hhs.peers) or a tracker (hhs.trackers)");
     }
 
@@ -102,6 +102,4 @@ public sealed partial class HhsNode : IDeviceHost
         if (failure is HhsException or JournalException or ObjectDisposedException) System.Log.Info("{0}: {1}", what, failure.Message);
         else System.Log.Error(failure, "{0}", what);
     }
-
-    private static HhsException Refusal(string why) => new(new(RejectCode.InvalidOperation, why));
 }

@@ -1,5 +1,3 @@
-using Akka.Actor;
-
 namespace Hhs.Actors.Transport;
 
 /// <summary>Connection that was dialled for an actor, on its way there. It is closed if the actor ends without having taken it.</summary>

@@ -99,8 +99,8 @@ internal sealed partial class LoginSocket(WebSocket socket, string remote, Login
     {
         string name = open.Name;
         if (!_opened.ContainsKey(name) && _opened.Count >= users.Options.NamesMax)
-            throw Refusal($"{users.Options.NamesMax} collections are open, the most");
-        if (unless is null && !open.IsProvedFor(_key!.KeyId)) throw Refusal("the writer's key is not proved");
+            throw HhsException.Invalid($"{users.Options.NamesMax} collections are open, the most");
+        if (unless is null && !open.IsProvedFor(_key!.KeyId)) throw HhsException.Invalid("the writer's key is not proved");
         var access = served.Find(name) is null ? Access.None : await AskAsync(name).ConfigureAwait(false);
         if (access == unless) return;
         if (access == Access.None) Allow(_opened.Remove(name));
@@ -212,8 +212,6 @@ internal sealed partial class LoginSocket(WebSocket socket, string remote, Login
             _sending.Release();
         }
     }
-
-    private static HhsException Refusal(string why) => new(new(RejectCode.InvalidOperation, why));
 
     [LoggerMessage(4, LogLevel.Warning, "A device's request for '{Name}' is refused: {Why}")]
     private static partial void LogTrouble(ILogger log, Exception? failure, string name, string why);

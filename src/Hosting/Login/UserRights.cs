@@ -32,7 +32,8 @@ internal sealed class UserRights(HhsNode node, ServedObjects served, HhsLoginOpt
         if (others.Count >= options.DevicesMax)
         {
             var oldest = others.Where(other => !connected.Contains(other.Key)).MinBy(other => other.Used);
-            await RetireAsync(oldest ?? throw Refusal($"you have {options.DevicesMax} devices connected: close one of them")).ConfigureAwait(false);
+            await RetireAsync(oldest
+                ?? throw HhsException.Invalid($"you have {options.DevicesMax} devices connected: close one of them")).ConfigureAwait(false);
         }
         _records.Put(device);
         _records.SetOwner(device.Key, user);
@@ -65,13 +66,14 @@ internal sealed class UserRights(HhsNode node, ServedObjects served, HhsLoginOpt
         var none = new LoginMessage.Opened(name, Access.None, "", []);
         var known = await node.Objects.IdOfAsync(name).ConfigureAwait(false);
         if (served.Find(name) is not { } type || (known is null && access == Access.None)) return none;
-        if (known is null && !_records.TryCountCreated(user, options.NamesMax)) throw Refusal($"you have created {options.NamesMax} collections, the most");
+        if (known is null && !_records.TryCountCreated(user, options.NamesMax))
+            throw HhsException.Invalid($"you have created {options.NamesMax} collections, the most");
         var id = known ?? (await served.OpenAsync(name, type.Create, false, default).ConfigureAwait(false)).Now.Object.Id;
         var permissions = await PermissionsAsync(id, name).ConfigureAwait(false);
         if (permissions is not null && await IsRetiredAsync(permissions, writer.KeyId).ConfigureAwait(false))
             return new LoginMessage.Retired(name, writer.KeyId);
         if (access == Access.None) return none;
-        if (permissions is null && access == Access.Read) throw Refusal($"'{name}' was made without permissions, so it cannot have viewers");
+        if (permissions is null && access == Access.Read) throw HhsException.Invalid($"'{name}' was made without permissions, so it cannot have viewers");
         RequireOwn(writer.KeyId);
         _records.Put(user, new(device.Key, name, id, access == Access.Write ? writer.KeyId : null));
         if (permissions is null) return new LoginMessage.Opened(name, access, type.Kind, [id]);
@@ -150,10 +152,8 @@ internal sealed class UserRights(HhsNode node, ServedObjects served, HhsLoginOpt
 
     private void RequireOwn(KeyId key)
     {
-        if (key == node.KeyId || (_records.OwnerOf(key) is { } owner && owner != user)) throw Refusal("this device belongs to another user");
+        if (key == node.KeyId || (_records.OwnerOf(key) is { } owner && owner != user)) throw HhsException.Invalid("this device belongs to another user");
     }
-
-    private static HhsException Refusal(string why) => new(new(RejectCode.InvalidOperation, why));
 
     private const int TriesMax = 8;
 }

@@ -1,6 +1,5 @@
 using Hhs.Actors.Objects;
 using Hhs.Actors.Private;
-using Hhs.Model;
 using Hhs.Model.Identity;
 using Hhs.Model.Types.Sealed;
 
@@ -50,7 +49,7 @@ internal sealed class DeviceRemoval(IPersonHost host, PersonHome home, SecretKey
     {
         var objects = (await RunAsync(device, cancel).ConfigureAwait(false)).Objects;
         string[] left = [.. objects.Where(one => one.WhyNot is not null).Select(one => $"{one.Object.Name ?? one.Object.Id.ToString()}: {one.WhyNot}")];
-        if (left.Length > 0) throw Refusal($"the device is not removed from {string.Join("; ", left)}. It is removed from your other objects");
+        if (left.Length > 0) throw HhsException.Invalid($"the device is not removed from {string.Join("; ", left)}. It is removed from your other objects");
         return [.. objects.Select(one => one.Object.Id)];
     }
 
@@ -58,7 +57,7 @@ internal sealed class DeviceRemoval(IPersonHost host, PersonHome home, SecretKey
     private async Task<IReadOnlyList<KeyId>> OwnOfAsync(IReadOnlySet<KeyId> keys, KeyId given, HomeRecord record)
     {
         if (given == words.KeyId || given == OwnDevices.PaperOf(_person).Signing.KeyId)
-            throw Refusal($"{given} is your recovery phrase, not a device. If somebody has seen the phrase, run 'hhs id --new-words --move'");
+            throw HhsException.Invalid($"{given} is your recovery phrase, not a device. If somebody has seen the phrase, run 'hhs id --new-words --move'");
         var own = keys.Intersect(record.Devices.All).ToHashSet();
         string? others = null;
         bool isKnown = record != HomeRecord.Empty;
@@ -72,8 +71,8 @@ internal sealed class DeviceRemoval(IPersonHost host, PersonHome home, SecretKey
             }
         }
         if (own.Count > 0) return [.. own];
-        if (!isKnown) throw Refusal("nothing on this device belongs to this recovery phrase, so nothing was removed");
-        throw Refusal(others ?? $"{given} is none of your devices known here, so nothing was removed: 'hhs device' lists them");
+        if (!isKnown) throw HhsException.Invalid("nothing on this device belongs to this recovery phrase, so nothing was removed");
+        throw HhsException.Invalid(others ?? $"{given} is none of your devices known here, so nothing was removed: 'hhs device' lists them");
     }
 
     private string WhoseIs(KeyId key, ObjectMember member, ContentHash id, HomeRecord record)
@@ -120,8 +119,6 @@ internal sealed class DeviceRemoval(IPersonHost host, PersonHome home, SecretKey
         { Right: MemberRight.Own } => OfEarlierPhrase,
         _ => $"it is a device of the member {member.Person} there. A manager has to remove that member",
     };
-
-    private static HhsException Refusal(string why) => new(new(RejectCode.InvalidOperation, why));
 
     private const string OfEarlierPhrase = "it belongs to an earlier recovery phrase. Repeat this with that phrase, or run 'hhs id --new-words --move'";
 

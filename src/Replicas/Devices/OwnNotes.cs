@@ -38,9 +38,10 @@ internal sealed class OwnNotes(IPersonHost host, PersonHome home, TimeProvider c
     /// <exception cref="HhsException">It cannot be a name, somebody else has it, or the key is this device's.</exception>
     public async Task<string> NameAsync(KeyId person, string name)
     {
-        if (new MemberKeys(host.Journal, host.Identity).Has(person)) throw Refusal($"{person} is this device, and no person");
+        if (new MemberKeys(host.Journal, host.Identity).Has(person)) throw HhsException.Invalid($"{person} is this device, and no person");
         await HomeNames.GiveAsync(home, HomeNames.Person, person, name).ConfigureAwait(false);
-        return (await ReadAsync().ConfigureAwait(false)).Names.Of(person) ?? throw Refusal("the name is written, and this device cannot read it in home");
+        return (await ReadAsync().ConfigureAwait(false)).Names.Of(person)
+            ?? throw HhsException.Invalid("the name is written, and this device cannot read it in home");
     }
 
     /// <summary>Home as it is here, with the names of an object's newest guests as if they were written already.</summary>
@@ -132,8 +133,6 @@ internal sealed class OwnNotes(IPersonHost host, PersonHome home, TimeProvider c
         _last = new(version, record);
         return record;
     }
-
-    private static HhsException Refusal(string why) => new(new(RejectCode.InvalidOperation, why));
 
     private sealed record Read(Position Version, HomeRecord Record);
 }

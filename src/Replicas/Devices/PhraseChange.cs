@@ -1,6 +1,5 @@
 using Hhs.Actors.Objects;
 using Hhs.Actors.Private;
-using Hhs.Model;
 using Hhs.Model.Identity;
 using Hhs.Model.Json;
 using Hhs.Model.Types.Sealed;
@@ -97,12 +96,14 @@ internal sealed class PhraseChange(IPersonHost host, PersonHome home)
     {
         var now = _own.Ensure().Card.Person.KeyId;
         var record = await home.ReadAsync().ConfigureAwait(false);
-        if (record.ValueOf(Former, words.KeyId.ToString()) is not null) throw Refusal("this is an earlier recovery phrase of yours, and no new one");
+        if (record.ValueOf(Former, words.KeyId.ToString()) is not null)
+            throw HhsException.Invalid("this is an earlier recovery phrase of yours, and no new one");
         var pending = PendingPhrase.In(host.Journal);
         if (pending?.Person != words.KeyId)
         {
             // The present phrase goes on with a change that was made before, or on another device.
-            if (now == words.KeyId && !record.Of(Former).Any()) throw Refusal("this is the recovery phrase that you have had so far, and no new one");
+            if (now == words.KeyId && !record.Of(Former).Any())
+                throw HhsException.Invalid("this is the recovery phrase that you have had so far, and no new one");
             pending = new(words.KeyId, now, now == words.KeyId ? null : home.Id, move) { Copying = pending?.Copying };
         }
         pending = pending with { Moves = pending.Moves || move };
@@ -175,8 +176,6 @@ internal sealed class PhraseChange(IPersonHost host, PersonHome home)
 
     private async Task<HomeRecord> ReadAsync(ContentHash? id) => id is { } old && host.Journal.Contains(old, old)
         ? await HomeRecord.ReadAsync(await host.FollowAsync(old).ConfigureAwait(false)).ConfigureAwait(false) : HomeRecord.Empty;
-
-    private static HhsException Refusal(string why) => new(new(RejectCode.InvalidOperation, why));
 
     /// <summary>A new phrase that another device has made.</summary>
     /// <param name="Person">The new person.</param>

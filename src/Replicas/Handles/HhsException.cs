@@ -13,6 +13,9 @@ public class HhsException : Exception
     /// <summary>A refusal whose message tells people more than the reason that code compares.</summary>
     internal HhsException(Reject why, string message) : base(message) => Why = why;
 
+    /// <summary>The refusal of a call that cannot be done as it was asked.</summary>
+    internal static HhsException Invalid(string why) => new(new(RejectCode.InvalidOperation, why));
+
     /// <summary>Why.</summary>
     public Reject Why { get; }
 

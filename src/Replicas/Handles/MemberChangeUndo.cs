@@ -1,7 +1,6 @@
 using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Settings;
-using Hhs.Model;
 using Hhs.Model.Identity;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Sealed;
@@ -29,7 +28,7 @@ internal sealed class MemberChangeUndo(IJournal journal, SecretKey device, Objec
         var (obj, key) = (SealedIn(Copy()), who.ToString());
         var at = obj.Scope.Log.FrontierVersion;
         var roster = new Roster(obj, at);
-        if (roster.PersonOf(key) is null && obj.CardOf(key, at) is null) throw Refusal($"nothing is undone: {roster.Describe(key)}");
+        if (roster.PersonOf(key) is null && obj.CardOf(key, at) is null) throw HhsException.Invalid($"nothing is undone: {roster.Describe(key)}");
         return [.. AllIn(obj).Where(one => !one.TakesWords && (one.Person == key || one.Author == key)).Select(one => one.Entry)];
     }
 
@@ -105,7 +104,8 @@ internal sealed class MemberChangeUndo(IJournal journal, SecretKey device, Objec
         var judge = obj.JudgeFrom(log.FrontierVersion);
         foreach (var hash in undone)
         {
-            if (!log.TryIndex(hash, out int entry) || !judge.IsUndone(entry)) throw Refusal($"entry {hash} is not undone: this device was removed meanwhile");
+            if (!log.TryIndex(hash, out int entry) || !judge.IsUndone(entry))
+                throw HhsException.Invalid($"entry {hash} is not undone: this device was removed meanwhile");
         }
         int said = obj.Within(log.FrontierVersion, SealedTags.Undone, undone[^1].ToString())[^1];
         return Standing.Of(obj) with { Entry = log.HashOf(said) };
@@ -155,13 +155,11 @@ internal sealed class MemberChangeUndo(IJournal journal, SecretKey device, Objec
     }
 
     private static SealedObject SealedIn(LocalObject copy) =>
-        copy.Replica.Object as SealedObject ?? throw Refusal("the object is not here, or is not private: only private ones have members");
+        copy.Replica.Object as SealedObject ?? throw HhsException.Invalid("the object is not here, or is not private: only private ones have members");
 
     // Cards always count, and so does a strike, but for what was written beside one that the words have brought. Source: docs/protocol/private.md#rights.
     private static bool CanUndo(Change change, string author) => change is Change.Gives or Change.Takes or Change.Opens or Change.Closes
         || (change is Change.Strikes(var strike) && strike.Person.KeyId.ToString() == author);
-
-    private static HhsException Refusal(string why) => new(new(RejectCode.InvalidOperation, why));
 
     private const int CacheBytes = 16 << 20;
 

@@ -20,7 +20,7 @@ internal sealed partial class Device
         await _host.WithStoreAsync(() =>
         {
             if (NeededBy(id, cancel) is { } other)
-                throw Refusal($"object {id} holds the permissions of object {other}, which is here: delete that one first");
+                throw HhsException.Invalid($"object {id} holds the permissions of object {other}, which is here: delete that one first");
             isPrivate = PrivateObjects.Is(Journal, id);
         }, cancel).ConfigureAwait(false);
         await InTurnAsync(() => DeleteAsync(id), cancel).ConfigureAwait(false);
@@ -31,7 +31,7 @@ internal sealed partial class Device
     /// <exception cref="HhsException">This may be the last copy of something.</exception>
     public async Task DropIfSyncedAsync(ContentHash id, CancellationToken cancel = default)
     {
-        if (await LossByDropAsync(id, cancel).ConfigureAwait(false) is { } loss) throw Refusal(loss);
+        if (await LossByDropAsync(id, cancel).ConfigureAwait(false) is { } loss) throw HhsException.Invalid(loss);
         await DropAsync(id, cancel).ConfigureAwait(false);
     }
 

@@ -17,7 +17,7 @@ internal sealed partial class Device
     {
         var (type, peers, trackers, isNear) = await _host.SourcesAsync(id, cancel).ConfigureAwait(false);
         return ObjectInvitations.TryWrite(id, type, _host.Identity.KeyId.Hash, peers, trackers, out byte[] bytes, out string why, link, isNear)
-            ? InvitationUri.Write(bytes) : throw Refusal(why);
+            ? InvitationUri.Write(bytes) : throw HhsException.Invalid(why);
     }
 
     /// <inheritdoc/>
@@ -26,7 +26,7 @@ internal sealed partial class Device
         PartTerms? terms = null;
         if (part is not null)
         {
-            if (!PartSelection.TryParse(part, out var selection, out string why)) throw Refusal(why);
+            if (!PartSelection.TryParse(part, out var selection, out string why)) throw HhsException.Invalid(why);
             terms = new([selection], [.. invitation.Peers.Select(peer => new KeyId(peer.KeyId))]);
         }
         return name is null

@@ -3,7 +3,6 @@ using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Model;
 using Hhs.Model.Json;
 using Hhs.Model.Types;
 
@@ -87,7 +86,8 @@ internal sealed partial class Device : INamedObjects
         await NameAsync(name, async () =>
         {
             var status = await handle.StatusAsync(cancel).ConfigureAwait(false);
-            if (_names.TryFind(name, out var named) && named != handle.Id) throw Refusal($"'{name}' is the name of object {named} already: take another name");
+            if (_names.TryFind(name, out var named) && named != handle.Id)
+                throw HhsException.Invalid($"'{name}' is the name of object {named} already: take another name");
             (isPrivate, handle.TypeId) = (status.IsPrivate, status.TypeId);
             return handle;
         }, cancel).ConfigureAwait(false);
@@ -100,7 +100,7 @@ internal sealed partial class Device : INamedObjects
     // The name goes to the object that is found, and collections that are open by the name follow it.
     private async Task<NamedTarget> NameAsync(string name, Func<Task<ObjectHandle>> find, CancellationToken cancel, Func<Task>? then = null)
     {
-        if (LocalNames.WhyNot(Given.NotNull(name)) is { } why) throw Refusal(why);
+        if (LocalNames.WhyNot(Given.NotNull(name)) is { } why) throw HhsException.Invalid(why);
         var told = Task.CompletedTask;
         var target = await InTurnAsync(async () =>
         {
@@ -134,6 +134,4 @@ internal sealed partial class Device : INamedObjects
             turn.SetResult(before);   // after a cancelled wait, the next caller still waits for the one before
         }
     }
-
-    private static HhsException Refusal(string why) => new(new(RejectCode.InvalidOperation, why));
 }

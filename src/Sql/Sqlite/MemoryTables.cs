@@ -77,7 +77,7 @@ internal sealed class MemoryTables : IAsyncDisposable
             }
             catch (InvalidOperationException unbound) when (unbound.Message.Contains("parameter", StringComparison.OrdinalIgnoreCase))
             {
-                throw Refused(Unbound);
+                throw HhsException.Invalid(Unbound);
             }
         }
     }
@@ -149,22 +149,22 @@ internal sealed class MemoryTables : IAsyncDisposable
             await FillAsync(table, member.Columns, member.AllAsync(Position.Empty, cancel), cancel).ConfigureAwait(false);
             return;
         }
-        if (found.Count > 1) throw Refused($"several objects here are called '{table}' in SQL: give one of them another name");
+        if (found.Count > 1) throw HhsException.Invalid($"several objects here are called '{table}' in SQL: give one of them another name");
         if (found.Count == 0)
         {
             string[] there = [.. Tables.Take(TablesTold).Select(each => each.Table)];
             string others = there.Length == 0 ? "none is a table yet" : $"there are {string.Join(", ", [.. there, ObjectRows.Values])}";
-            throw Refused($"no object here has the name '{table}': {others}. {SqlNames.Advice}");
+            throw HhsException.Invalid($"no object here has the name '{table}': {others}. {SqlNames.Advice}");
         }
         var source = await _node.OpenAsync(found[0]).WaitAsync(cancel).ConfigureAwait(false);
         if (source.TypeId == SpaceType.Id)
         {
             var members = await new SpaceHandle(source, null).MembersAsync(cancel).ConfigureAwait(false);
             string tables = string.Join(", ", members.Select(member => MemberRows.TableOf(table, member.Name)));
-            throw Refused($"'{table}' is a space, and its members are tables: {(tables.Length > 0 ? tables : "it has none yet")}");
+            throw HhsException.Invalid($"'{table}' is a space, and its members are tables: {(tables.Length > 0 ? tables : "it has none yet")}");
         }
         if (await ObjectRows.OfAsync(source, cancel).ConfigureAwait(false) is not { } rows)
-            throw Refused(NoTable(table));
+            throw HhsException.Invalid(NoTable(table));
         var status = await source.StatusAsync(cancel).ConfigureAwait(false);
         Reads?.Invoke(table, status);
         await FillAsync(table, rows.Columns, rows.AllAsync(status.Frontier, cancel), cancel).ConfigureAwait(false);
@@ -197,7 +197,7 @@ internal sealed class MemoryTables : IAsyncDisposable
         if (await MemberRows.FindAsync(_node, table, cancel).ConfigureAwait(false) is not var (_, id, member)) return null;
         var space = await _node.OpenSpaceAsync(id, cancel).ConfigureAwait(false);
         return MemberRows.Of(member, await space.ReadAsync([member], cancel).ConfigureAwait(false))
-            ?? throw Refused(NoTable(table));
+            ?? throw HhsException.Invalid(NoTable(table));
     }
 
     // Objects that are one value: texts, counters, registers; and members of a space that are.
@@ -266,8 +266,6 @@ internal sealed class MemoryTables : IAsyncDisposable
         string name = failure.Message[(at + Missing.Length)..].TrimEnd('.').TrimEnd('\'');
         return name.StartsWith("main.", StringComparison.Ordinal) ? name["main.".Length..] : name;
     }
-
-    private static HhsException Refused(string why) => new(new(RejectCode.InvalidOperation, why));
 
     private const string Unbound = "a parameter such as ? or :name has no value: write the value in its place, as in name = 'Ann'";
     private const string Missing = "no such table: ";

@@ -46,10 +46,10 @@ internal sealed class QueryLimits(SqliteConnection database, long bytesMax, Canc
     /// <summary>The exception for a statement that these limits have stopped; null for other failures.</summary>
     public Exception? ReasonOf(SqliteException failure)
     {
-        if (failure.SqliteErrorCode == raw.SQLITE_TOOBIG) return Refused($"a value or row of the query is longer than {ValueBytesMax >> 20} MiB");
+        if (failure.SqliteErrorCode == raw.SQLITE_TOOBIG) return HhsException.Invalid($"a value or row of the query is longer than {ValueBytesMax >> 20} MiB");
         if (failure.SqliteErrorCode != raw.SQLITE_INTERRUPT) return null;
         if (!_isFull) return new OperationCanceledException(Reading.IsCancellationRequested ? Reading : cancel);
-        return Refused($"the query needs more than {_allowedBytes >> 20} MiB of memory: sort or group fewer rows, and give each recursion an end");
+        return HhsException.Invalid($"the query needs more than {_allowedBytes >> 20} MiB of memory: sort or group fewer rows, and give each recursion an end");
     }
 
     private bool MustStop()
@@ -57,8 +57,6 @@ internal sealed class QueryLimits(SqliteConnection database, long bytesMax, Canc
         _isFull |= raw.sqlite3_memory_used() > _ceilingBytes;
         return _isFull || _isOver || cancel.IsCancellationRequested || Reading.IsCancellationRequested;
     }
-
-    private static HhsException Refused(string why) => new(new(RejectCode.InvalidOperation, why));
 
     /// <summary>The default of the memory bound.</summary>
     public const long BytesMax = 256 << 20;
