@@ -11,13 +11,15 @@ internal sealed class SampleApp : IAsyncDisposable
     private readonly StringBuilder _output = new();
     private readonly Task _reading;
 
-    private SampleApp(Process process)
+    public SampleApp(Process process)
     {
         _process = process;
         _reading = Task.WhenAll(ReadAsync(process.StandardOutput), ReadAsync(process.StandardError));
     }
 
     public StreamWriter Input => _process.StandardInput;
+
+    public bool HasEnded => _process.HasExited;
 
     public string Output { get { lock (_output) return _output.ToString(); } }
 

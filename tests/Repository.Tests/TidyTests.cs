@@ -170,8 +170,8 @@ public sealed partial class TidyTests
     [Refuses("src/Bad/Bad.csproj", "")]
     public void Every_project_is_in_the_solution()
     {
-        // WebAssembly takes a minute and downloads of its own: .ci/run or a test publishes it, and nobody else waits for it.
-        string[] apart = ["samples/Blazor/Hhs.Samples.Blazor.csproj", "src/Tab/Hhs.Tab.csproj"];
+        // WebAssembly and Avalonia take a minute and downloads of their own: .ci/run or a test publishes them, and nobody else waits.
+        string[] apart = ["samples/Blazor/Hhs.Samples.Blazor.csproj", "samples/Desktop/Hhs.Samples.Desktop.csproj", "src/Tab/Hhs.Tab.csproj"];
         string solution = Repository.Read("Hhs.Actors.sln").Replace('\\', '/');
         var projects = Repository.Files.Except(apart).Where(f => f.EndsWith(".csproj", StringComparison.Ordinal)).Some();
         NoneOf(projects.Where(f => !solution.Contains(f, StringComparison.Ordinal)),

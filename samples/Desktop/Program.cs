@@ -1,0 +1,28 @@
+// A private to-do list in a window. Start it with: dotnet run --project samples/Desktop -- FOLDER RELAY
+using Avalonia;
+using Avalonia.Controls.ApplicationLifetimes;
+using Avalonia.Themes.Fluent;
+using Hhs.Peer;
+
+namespace Desktop;
+
+static class Program
+{
+    [STAThread]
+    static int Main(string[] args) => AppBuilder.Configure<App>().UsePlatformDetect().WithInterFont().StartWithClassicDesktopLifetime(args);
+}
+
+sealed class App : Application
+{
+    public override void Initialize() => Styles.Add(new FluentTheme());
+
+    public override void OnFrameworkInitializationCompleted()
+    {
+        var desktop = (IClassicDesktopStyleApplicationLifetime)ApplicationLifetime!;
+        string[] args = desktop.Args ?? [];
+        string folder = args.FirstOrDefault() ?? Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.LocalApplicationData), "hhs-todos");
+        var hhs = new HhsPeer { Folder = folder, Peers = [.. args.Skip(1)] };
+        desktop.MainWindow = new TodoWindow(hhs);
+        desktop.Exit += (_, _) => hhs.Dispose();
+    }
+}

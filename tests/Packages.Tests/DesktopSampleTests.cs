@@ -1,0 +1,169 @@
+using System.Globalization;
+using System.Reflection;
+using System.Text.RegularExpressions;
+using Hhs.Actors.Tests;
+using Hhs.Browser.Tests.Chromium;
+using static Hhs.Repository.Tests.Repository;
+
+namespace Hhs.Packages.Tests;
+
+/// <summary>The way of docs/devices.md: a copy of samples/Desktop gets the package, and is published by NativeAOT.</summary>
+[Collection(Packed.Collection)]
+[Trait("Category", "Long")]
+[Trait("Category", "Release")]
+public sealed class DesktopSampleTests(Packed packed, SharedChromium chromium)
+{
+    [Fact(Timeout = Hang.Test)]
+    public async Task Two_native_windows_and_a_page_share_a_private_list_through_a_relay()
+    {
+        Assert.SkipUnless(File.Exists("/usr/bin/clang") || File.Exists("/usr/bin/gcc"), "NativeAOT needs clang or gcc");
+        Assert.SkipWhen(SharedChromium.Executable is null, "no Chromium is installed");
+        Assert.SkipWhen(Site.Folder is null, "the tab's files are not built: dotnet publish src/Tab -c Release -o artifacts/tab");
+        await PublishAsync();
+        await using var site = await Site.StartAsync();
+        await using var server = StartRelay(site.Origin);
+        string relay = "";
+        await Eventually.Holds(() => (relay = Regex.Match(server.Output, @"\S+@ws://127\.0\.0\.1:\d+(?=\s)").Value).Length > 0, "the relay's address");
+
+        await using var ann = Open("ann", relay);
+        await ann.DoAsync("add bread", now => now.Rows == "bread" && now.Connection == "Online");
+        await using (var twice = Open("ann", relay)) await twice.ShowsAsync(now => now.Message.Contains("in use", StringComparison.Ordinal));
+
+        string invitation = (await ann.AskAsync("invite")).Invitation;
+        await using (var bob = Open("bob", relay))
+        {
+            await bob.DoAsync("add milk", now => now.Rows == "milk");
+            Assert.StartsWith("that is no invitation", (await bob.AskAsync($"join {invitation[..^4]}")).Message, StringComparison.Ordinal);
+            Assert.Equal("Joined.", (await bob.AskAsync($"join {invitation}")).Message);
+            await ann.ShowsAsync(now => now.Rows == "bread, milk");
+            await ann.DoAsync("select bread", now => now.Rows == ">bread, milk");
+            await bob.ShowsAsync(now => now.Rows == "bread, milk");
+            await bob.DoAsync("tick bread", now => now.Rows == "x bread, milk");
+            await ann.ShowsAsync(now => now.Rows == ">x bread, milk");
+        }   // killed
+
+        await using (var eve = Open("eve", relay))
+        {
+            var refused = await eve.AskAsync($"join {invitation}");
+            Assert.Contains("not open any more", refused.Message, StringComparison.Ordinal);
+            Assert.Empty(refused.Rows);
+        }
+
+        await using var browser = await chromium.NewContextAsync();
+        var page = await browser.NewPageAsync();
+        page.DefaultTimeout = (int)Hang.Wait.TotalMilliseconds;
+        await page.GoToAsync(new Uri(site.Address, "blank.html").ToString());
+        await page.EvaluateFunctionAsync("""
+            async (relay, invitation) => {
+              const hhs = await (await import('./hhs.js')).open({ peers: [relay] });
+              const todos = await hhs.list('todos', { private: true, invitation });
+              for await (const _ of todos.changes({ all: true })) {
+                const [bread, milk] = await todos.all();
+                if (bread?.done && milk?.text === 'milk') break;
+              }
+              await todos.insert(2, { text: 'tea', done: false });
+            }
+            """, relay, (await ann.AskAsync("invite")).Invitation);
+        await ann.ShowsAsync(now => now.Rows == ">x bread, milk, tea");
+        await ann.DoAsync("remove milk", now => now.Rows == ">x bread, tea");
+        Assert.StartsWith("Synced", (await ann.AskAsync("sync")).Message, StringComparison.Ordinal);
+        Assert.Equal(0, await ann.CloseAsync());
+        await page.CloseAsync();
+
+        // Only the relay is left to tell Bob.
+        await using var again = Open("bob", relay);
+        await again.ShowsAsync(now => now.Rows == "x bread, tea");
+        await server.StopAsync();
+        await again.DoAsync("add jam", now => now.Rows == "x bread, tea, jam" && now.Connection.StartsWith("Offline", StringComparison.Ordinal));
+    }
+
+    private async Task PublishAsync()
+    {
+        const string Sample = "samples/Desktop/";
+        var outside = packed.Outside;
+        foreach (string file in Files.Where(file => file.StartsWith(Sample, StringComparison.Ordinal)))
+            outside.Write($"todos/{file[Sample.Length..]}", Read(file).Replace("UsePlatformDetect()", DesktopRobot.Platform, StringComparison.Ordinal));
+        outside.Write("todos/Robot.cs", DesktopRobot.Source);
+        outside.Write("todos/Directory.Build.props", $"""
+            <Project>
+              <PropertyGroup>
+                <TreatWarningsAsErrors>true</TreatWarningsAsErrors>
+                <NuGetAudit>false</NuGetAudit>
+              </PropertyGroup>
+              <ItemGroup>
+                <PackageReference Include="Hhs.Peer" Version="{packed.Packages["Hhs.Peer"].Text("version")}" />
+                <PackageReference Include="Avalonia.Headless" Version="{Regex.Match(Read(Sample + "Hhs.Samples.Desktop.csproj"), @"Desktop"" Version=""(.+?)""").Groups[1]}" />
+              </ItemGroup>
+            </Project>
+            """);
+        // Optimizing takes time, and finds no other warnings.
+        string said = await outside.DotnetAsync("todos", "publish", "-o", outside.At("apps/Desktop"), "-p:Optimize=false", "-p:DebugType=none", "-p:UseSharedCompilation=false");
+        Assert.DoesNotContain(": warning", said, StringComparison.Ordinal);
+        Assert.Empty(Directory.GetFiles(outside.At("apps/Desktop"), "*.dll"));
+    }
+
+    private SampleApp StartRelay(string origin)
+    {
+        string configuration = typeof(Packed).Assembly.GetCustomAttribute<AssemblyConfigurationAttribute>()!.Configuration;
+        packed.Outside.Write("desktop/page.conf", $"hhs.transport.origins = [\"{origin}\"]");
+        return new(packed.Outside.Start(At($"src/Node/bin/{configuration}/net10.0/hhs"), packed.Outside.At("desktop"),
+            "relay", "--data", "relay", "--config", "page.conf", "--listen", "ws://127.0.0.1:0"));
+    }
+
+    private Window Open(string user, string relay) => new(SampleApp.Start(packed, "Desktop", packed.Outside.At($"desktop/{user}"), relay));
+
+    /// <summary>The texts of a window. A ticked row begins with "x", and a selected one with ">".</summary>
+    private sealed record Shown(string Rows, string Connection, string Invitation, string Message);
+
+    private sealed class Window(SampleApp app) : IAsyncDisposable
+    {
+        private int _asked;
+
+        public async Task<Shown> DoAsync(string line, Func<Shown, bool> until)
+        {
+            _asked++;
+            await app.Input.WriteLineAsync(line);
+            return await ShowsAsync(until);
+        }
+
+        /// <summary>Presses a button that needs the network. The sample's patience may end on a busy machine, and a person then presses again.</summary>
+        public async Task<Shown> AskAsync(string line)
+        {
+            Shown answer = null!;
+            await Eventually.Holds(async () =>
+            {
+                answer = await DoAsync(line, now => now.Message.Length > 0 && !now.Message.EndsWith("...", StringComparison.Ordinal));
+                return !Regex.IsMatch(answer.Message, "^(No answer|Not synced|an invitation would not work)");
+            }, $"an answer to '{line}'");
+            return answer;
+        }
+
+        public async Task<Shown> ShowsAsync(Func<Shown, bool> wanted)
+        {
+            Shown? now = null;
+            try
+            {
+                await Eventually.Holds(() => app.HasEnded || ((now = Read()) is not null && wanted(now)), "the window's texts");
+                Assert.False(app.HasEnded);
+            }
+            catch (Xunit.Sdk.XunitException failure)
+            {
+                Assert.Fail($"{failure.Message}\n{app.Output}");
+            }
+            return now!;
+        }
+
+        public async Task<int> CloseAsync()
+        {
+            await app.Input.WriteLineAsync("close");
+            return await app.EndAsync();
+        }
+
+        public ValueTask DisposeAsync() => app.DisposeAsync();
+
+        // The newest line, once the window has taken all that it was asked.
+        private Shown? Read() =>
+            app.Output.Split('\n').LastOrDefault(line => line.StartsWith("window|", StringComparison.Ordinal))?.Split('|', 6) is [_, var done, var rows, var connection, var invitation, var message]
+            && int.Parse(done, CultureInfo.InvariantCulture) == _asked ? new(rows, connection, invitation, message) : null;
+    }
+}
