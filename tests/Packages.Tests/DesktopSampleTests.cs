@@ -83,6 +83,7 @@ public sealed class DesktopSampleTests(Packed packed, SharedChromium chromium)
         var outside = packed.Outside;
         foreach (string file in Files.Where(file => file.StartsWith(Sample, StringComparison.Ordinal)))
             outside.Write($"todos/{file[Sample.Length..]}", Read(file).Replace("UsePlatformDetect()", DesktopRobot.Platform, StringComparison.Ordinal));
+        outside.Write("todos/Directory.Packages.props", Read("Directory.Packages.props"));
         outside.Write("todos/Robot.cs", DesktopRobot.Source);
         outside.Write("todos/Directory.Build.props", $"""
             <Project>
@@ -91,8 +92,8 @@ public sealed class DesktopSampleTests(Packed packed, SharedChromium chromium)
                 <NuGetAudit>false</NuGetAudit>
               </PropertyGroup>
               <ItemGroup>
-                <PackageReference Include="Hhs.Peer" Version="{packed.Packages["Hhs.Peer"].Text("version")}" />
-                <PackageReference Include="Avalonia.Headless" Version="{Regex.Match(Read(Sample + "Hhs.Samples.Desktop.csproj"), @"Desktop"" Version=""(.+?)""").Groups[1]}" />
+                <PackageReference Include="Hhs.Peer" VersionOverride="{packed.Packages["Hhs.Peer"].Text("version")}" />
+                <PackageReference Include="Avalonia.Headless" VersionOverride="{Regex.Match(Read("Directory.Packages.props"), @"Desktop"" Version=""(.+?)""").Groups[1]}" />
               </ItemGroup>
             </Project>
             """);
