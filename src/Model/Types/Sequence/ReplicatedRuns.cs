@@ -13,7 +13,7 @@ namespace Hhs.Model.Types.Sequence;
 /// </remarks>
 public abstract class ReplicatedRuns : GuardedObject
 {
-    private readonly List<(ulong Shape, DagVersion At, DagVersion From, RunSnapshot Snapshot)> _snapshots = [];
+    private readonly List<(ulong Shape, DagVersion At, DagVersion From, FlatSnapshot Snapshot)> _snapshots = [];
     private RunState? _state;
 
     internal ReplicatedRuns(ObjectScope scope, Literal.Map create)
@@ -147,7 +147,9 @@ public abstract class ReplicatedRuns : GuardedObject
         }
     }
 
-    internal RunSnapshot SnapshotOf(RunView view)
+    internal RunSnapshot SnapshotOf(RunView view) => NearSnapshot.TryOf(view) ?? (RunSnapshot)FlatSnapshotOf(view);
+
+    internal FlatSnapshot FlatSnapshotOf(RunView view)
     {
         ulong shape = (ulong)State.Tree.Count;
         for (int i = 0; i < _snapshots.Count; i++)
@@ -155,7 +157,7 @@ public abstract class ReplicatedRuns : GuardedObject
             var kept = _snapshots[i];
             if (kept.Shape == shape && Same(kept.At, view.At) && Same(kept.From, view.From)) return kept.Snapshot;
         }
-        var snapshot = new RunSnapshot(State.Tree, State.ShownAt(view.At, view.Counts));
+        var snapshot = new FlatSnapshot(State.Tree, State.ShownAt(view.At, view.Counts));
         if (_snapshots.Count == SnapshotsKept) _snapshots.RemoveAt(0);
         _snapshots.Add((shape, view.At, view.From, snapshot));
         return snapshot;

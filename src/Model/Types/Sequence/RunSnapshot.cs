@@ -1,43 +1,16 @@
-using System.Collections;
-
 namespace Hhs.Model.Types.Sequence;
 
-/// <summary>Elements shown at one version, as a flat list.</summary>
-internal sealed class RunSnapshot
+/// <summary>Elements shown at a version behind the frontier. Nobody asks about a place that came later.</summary>
+internal abstract class RunSnapshot
 {
-    private readonly BitArray _shown;
-    private readonly int[] _ranks;   // by place: how many are shown before it
+    public abstract int Count { get; }
 
-    public RunSnapshot(FugueTree tree, BitArray shown)
-    {
-        _shown = shown;
-        _ranks = new int[tree.Count];
-        var places = new List<int>();
-        foreach (var (first, length, _) in tree.Order.Spans())
-        {
-            for (int place = first; place < first + length; place++)
-            {
-                _ranks[place] = places.Count;
-                if (shown[place]) places.Add(place);
-            }
-        }
-        Places = [.. places];
-    }
+    /// <summary>Whether it has to be made anew, since the log has grown.</summary>
+    public virtual bool IsStale => false;
 
-    /// <summary>The places shown, in order.</summary>
-    public int[] Places { get; }
+    public abstract int PlaceAt(int index);
 
-    // A place that came later is not asked about: it is not known at this version.
-    public bool IsShown(int place) => _shown[place];
+    public abstract bool IsShown(int place);
 
-    public int ShownBefore(int place) => _ranks[place];
-
-    public IEnumerable<(int First, int Length)> Stretches()
-    {
-        for (int from = 0, to; from < Places.Length; from = to)
-        {
-            for (to = from + 1; to < Places.Length && Places[to] == Places[to - 1] + 1; to++) { }
-            yield return (Places[from], to - from);
-        }
-    }
+    public abstract int ShownBefore(int place);
 }

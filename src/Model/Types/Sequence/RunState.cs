@@ -47,11 +47,15 @@ internal sealed partial class RunState
         var counts = _runs.Counts(frontier);
         var touched = new HashSet<int>();
         foreach (int entry in _log.EntriesBetween(Applied, frontier, _runs.OperationFilter)) Apply(entry, counts, touched);
-        bool isRejudged = counts is not null && _runs.AuthorityFilters().Any(filter => _log.EntriesBetween(Applied, frontier, filter).Count > 0);
+        bool isRejudged = counts is not null && HasOtherAuthority(Applied, frontier);
         Applied = frontier;
         if (isRejudged) Reshow(counts);
         else foreach (int element in touched) ShowMoved(element, counts);
     }
+
+    /// <summary>Whether other operations may count at a later version than at an earlier one.</summary>
+    public bool HasOtherAuthority(DagVersion before, DagVersion after) =>
+        _runs.AuthorityFilters().Any(filter => _log.EntriesBetween(before, after, filter).Count > 0);
 
     // Authority has changed: what is shown at the frontier, from the facts.
     private void Reshow(Func<int, bool>? counts)

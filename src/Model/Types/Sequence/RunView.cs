@@ -2,8 +2,8 @@ namespace Hhs.Model.Types.Sequence;
 
 /// <summary>View of a list or text at a version, as judged from a later one.</summary>
 /// <remarks>
-/// At the frontier it reads the live order; elsewhere a flat copy, made by one walk over the spans. A view outlives its
-/// frontier: when the log has grown, it makes itself a copy. Source: docs/protocol/types.md.
+/// At the frontier it reads the live order; elsewhere a <see cref="RunSnapshot"/>. A view outlives its
+/// frontier: when the log has grown, it makes itself one. Source: docs/protocol/types.md.
 /// </remarks>
 public abstract class RunView
 {
@@ -29,7 +29,7 @@ public abstract class RunView
     public DagVersion From { get; }
 
     /// <summary>Number of elements: items, or UTF-16 units.</summary>
-    public int Count => Snapshot is { } s ? s.Places.Length : _state.Tree.Order.ShownCount;
+    public int Count => Snapshot is { } s ? s.Count : _state.Tree.Order.ShownCount;
 
     /// <summary>The lasting name of the element at an index.</summary>
     /// <exception cref="ArgumentOutOfRangeException">There is no such index.</exception>
@@ -88,18 +88,18 @@ public abstract class RunView
         for (int length; count > 0; index += length, count -= length)
         {
             int place = PlaceAt(index), element = _state.ElementAt(place);
-            length = element == place ? Math.Min(count, Together(index, place)) : 1;   // what was moved stands alone
+            length = element == place ? Together(index, place, count) : 1;   // what was moved stands alone
             var id = _state.IdOf(element);
             yield return new(id.Entry, id.Offset, length);
         }
     }
 
-    private int Together(int index, int place)
+    private int Together(int index, int place, int most)
     {
-        int end = _state.Tree.EndOfRun(_state.Tree.RunOf(place));
+        int end = place + Math.Min(most, _state.Tree.EndOfRun(_state.Tree.RunOf(place)) - place);
         if (Snapshot is not { } s) return Math.Min(end, _state.Tree.Order.EndOfSpan(place)) - place;
         int length = 1;
-        while (place + length < end && index + length < s.Places.Length && s.Places[index + length] == place + length) length++;
+        while (place + length < end && index + length < s.Count && s.PlaceAt(index + length) == place + length) length++;
         return length;
     }
 
@@ -113,7 +113,7 @@ public abstract class RunView
     {
         get
         {
-            if (_snapshot is null && !IsLive) _snapshot = _runs.SnapshotOf(this);
+            if (_snapshot?.IsStale ?? !IsLive) _snapshot = _runs.SnapshotOf(this);
             return _snapshot;
         }
     }
@@ -122,7 +122,7 @@ public abstract class RunView
     {
         ArgumentOutOfRangeException.ThrowIfNegative(index);
         ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual(index, Count);
-        return Snapshot is { } s ? s.Places[index] : _state.Tree.Order.ShownAt(index);
+        return Snapshot is { } s ? s.PlaceAt(index) : _state.Tree.Order.ShownAt(index);
     }
 
     internal bool IsShown(int place) => Snapshot is { } s ? s.IsShown(place) : _state.Tree.Order.IsShown(place);
@@ -134,7 +134,7 @@ public abstract class RunView
     // The stretches of places shown, in order.
     internal IEnumerable<(int First, int Length)> Stretches()
     {
-        if (Snapshot is { } s) return s.Stretches();
+        if (Snapshot is { } s) return (s as FlatSnapshot ?? _runs.FlatSnapshotOf(this)).Stretches();
         return _state.Tree.Order.Spans().Where(span => span.IsShown).Select(span => (span.First, span.Length));
     }
 

@@ -73,6 +73,33 @@ public sealed class SequenceTests : ReplicatedTypeContract
         }
     }
 
+    [Theory, MemberData(nameof(Seeds))]
+    public void A_near_snapshot_says_what_a_flat_one_says_also_while_the_log_grows(int seed, bool guarded)
+    {
+        var history = Generate(seed, guarded);
+        var random = new Random(seed * 59);
+        var replica = new MemoryReplica(history.Entries[0].Hash, Registry, history.Authority);
+        var views = new List<RunView>();
+        int compared = 0;
+        foreach (var entry in history.Entries)
+        {
+            replica.Admit(entry);
+            var sequence = (ReplicatedSequence)replica.Replica.Object!;
+            views.Add(sequence.View(random.Next(2) == 0 ? replica.Log.FrontierVersion : history.RandomVersion(replica, random)));
+            foreach (var view in views.TakeLast(6))
+            {
+                var flat = sequence.FlatSnapshotOf(view);
+                if (view.Snapshot is not NearSnapshot near) continue;
+                compared++;
+                int[] known = [.. Enumerable.Range(0, view.State.Tree.Count).Where(view.Knows)];
+                Assert.Equal(Enumerable.Range(0, flat.Count).Select(flat.PlaceAt), Enumerable.Range(0, near.Count).Select(near.PlaceAt));
+                Assert.Equal(known.Select(flat.IsShown), known.Select(near.IsShown));
+                Assert.Equal(known.Select(flat.ShownBefore), known.Select(near.ShownBefore));
+            }
+        }
+        Assert.NotEqual(0, compared);
+    }
+
     public static TheoryData<int> NaiveSeeds => [.. Enumerable.Range(1, 40)];
 
     [Fact]

@@ -51,6 +51,30 @@ public sealed class TextTests : ReplicatedTypeContract
         Assert.Null(text.KeepIndex(worthFrom: 1));   // it has been kept
     }
 
+    [Fact]
+    public void The_delta_of_a_keystroke_allocates_as_little_in_a_long_text_as_in_a_short_one()
+    {
+        Assert.InRange(BytesOfKeystrokes(parts: 100), 0, 2 * BytesOfKeystrokes(parts: 1));
+
+        static long BytesOfKeystrokes(int parts)
+        {
+            var replica = MemoryReplica.Of(TextPayloads.Create("t"));
+            var text = (ReplicatedText)replica.Replica.Object!;
+            for (int i = 0; i < parts; i++) replica.Append(TextPayloads.Insert(text.View(replica.Log.FrontierVersion), 0, new string('a', 1000)));
+            var bytes = new List<long>();
+            for (int i = 0; i < 10; i++)
+            {
+                var before = replica.Log.FrontierVersion;
+                replica.Append(i % 2 == 0 ? TextPayloads.Insert(text.View(before), 500, "x") : TextPayloads.Delete(text.View(before), 500, 1)[0]);
+                long start = GC.GetAllocatedBytesForCurrentThread();
+                var delta = text.Delta(before, replica.Log.FrontierVersion);
+                bytes.Add(GC.GetAllocatedBytesForCurrentThread() - start);
+                Assert.Equal([i % 2 == 0 ? new(500, 0, "x") : new(500, 1, "")], delta.Splices);
+            }
+            return bytes[^2..].Sum();   // the first ones let tables grow
+        }
+    }
+
     protected override string Observe(ReplicatedObject obj, DagVersion at, DagVersion from)
     {
         var view = ((ReplicatedText)obj).View(at, from);

@@ -1,0 +1,44 @@
+using System.Collections;
+
+namespace Hhs.Model.Types.Sequence;
+
+/// <summary>Elements shown at any version, as a flat list. Making it walks all places.</summary>
+internal sealed class FlatSnapshot : RunSnapshot
+{
+    private readonly BitArray _shown;
+    private readonly int[] _ranks;    // by place: how many are shown before it
+    private readonly int[] _places;   // those shown, in order
+
+    public FlatSnapshot(FugueTree tree, BitArray shown)
+    {
+        _shown = shown;
+        _ranks = new int[tree.Count];
+        var places = new List<int>();
+        foreach (var (first, length, _) in tree.Order.Spans())
+        {
+            for (int place = first; place < first + length; place++)
+            {
+                _ranks[place] = places.Count;
+                if (shown[place]) places.Add(place);
+            }
+        }
+        _places = [.. places];
+    }
+
+    public override int Count => _places.Length;
+
+    public override int PlaceAt(int index) => _places[index];
+
+    public override bool IsShown(int place) => _shown[place];
+
+    public override int ShownBefore(int place) => _ranks[place];
+
+    public IEnumerable<(int First, int Length)> Stretches()
+    {
+        for (int from = 0, to; from < _places.Length; from = to)
+        {
+            for (to = from + 1; to < _places.Length && _places[to] == _places[to - 1] + 1; to++) { }
+            yield return (_places[from], to - from);
+        }
+    }
+}
