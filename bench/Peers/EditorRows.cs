@@ -34,7 +34,7 @@ internal static class EditorRows
         static Comparison Line(string what, Figures[] of) => new(what, "1 x", of[0], ("yjs", of[1]), ("no binding", of[2]));
     });
 
-    /// <summary>A letter, until the other editor has it. Ours first waits for more letters.</summary>
+    /// <summary>A lone letter, until the other editor has it.</summary>
     public static Task<IEnumerable<Comparison>> TypeAsync(Bench bench) => EditorPairs.MeasureAsync(bench, async pairs =>
     {
         Figures[] whole = [new(), new()], onItsWay = [new(), new()];
@@ -58,6 +58,37 @@ internal static class EditorRows
         ];
     });
 
+    /// <summary>Letters of steady typing, each until the other editor has it: of one person, and of two at once.</summary>
+    public static Task<IEnumerable<Comparison>> SteadyAsync(Bench bench) => EditorPairs.MeasureAsync(bench, async pairs =>
+    {
+        var lines = new List<Comparison>();
+        foreach (var (what, typists) in ((string, int)[])[("steady typing", 1), ("two typists", 2)])
+        {
+            Figures[] delays = [new(), new()];
+            for (int round = 0; round <= KeyRounds; round++)
+            {
+                foreach (var (i, (writer, reader)) in ((EditorPairs.Pair[])[pairs.Ours, pairs.Theirs]).Index())
+                {
+                    (IPage From, IPage To)[] ways = [(writer, reader), (reader, writer)];
+                    double[][] taken = await Task.WhenAll(ways[..typists].Select((way, seed) => DelaysAsync(way.From, way.To, seed)));
+                    if (round == 0) continue;   // code is compiled
+                    foreach (double one in taken.SelectMany(all => all)) delays[i].Add(one);
+                }
+            }
+            lines.Add(new($"{what}, a letter to the other editor, p50, ms", "", delays[0], ("yjs", delays[1])));
+            lines.Add(new($"{what}, p95, ms", "120 ms", delays[0].Percentile(95), ("yjs", delays[1].Percentile(95))));
+        }
+        return lines;
+    });
+
+    private static async Task<double[]> DelaysAsync(IPage from, IPage to, int seed)
+    {
+        await to.EvaluateExpressionAsync("bench.forgetArrivals()");
+        double[] typed = await from.EvaluateFunctionAsync<double[]>("(count, seed) => bench.typeSteadily(count, seed)", SteadyLetters, seed);
+        double[] seen = await to.EvaluateFunctionAsync<double[]>("count => bench.arrivals(count)", SteadyLetters);
+        return [.. seen.Zip(typed, (there, here) => there - here)];
+    }
+
     /// <summary>A cursor that was at rest moves, until the other editor has it.</summary>
     public static Task<IEnumerable<Comparison>> CursorAsync(Bench bench) => EditorPairs.MeasureAsync(bench, async pairs =>
     {
@@ -78,6 +109,7 @@ internal static class EditorRows
     private const int KeyRounds = 3;
     private const int Strokes = 200;
     private const int StrokeRestMs = 8;
+    private const int SteadyLetters = 40;
     private const int WarmUps = 15;
     private const int Rounds = 21;
     private static readonly TimeSpan Rest = TimeSpan.FromMilliseconds(400);

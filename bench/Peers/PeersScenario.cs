@@ -50,6 +50,7 @@ internal static class PeersScenario
         ["history"] = HistoryRows.ReadAsync,
         ["key"] = EditorRows.KeyAsync,
         ["type"] = EditorRows.TypeAsync,
+        ["steady"] = EditorRows.SteadyAsync,
         ["cursor"] = EditorRows.CursorAsync,
         ["crowd"] = CrowdRow.RunAsync,
         ["million"] = MillionRows.RunAsync,

@@ -9,7 +9,7 @@ import * as Y from 'yjs'
 const now = () => performance.timeOrigin + performance.now()   // the same in all pages
 const pause = ms => new Promise(done => setTimeout(done, ms))
 
-let view, sent, changed, updated
+let view, sent, changed, updated, arrivals = []
 
 const bindings = {
   async ours ({ name, server, link }) {
@@ -47,6 +47,9 @@ window.bench = {
     const clock = EditorView.updateListener.of(({ docChanged, transactions }) => {
       if (docChanged) changed = now()
       if (transactions.length > 0) updated = now()
+      for (const { changes } of transactions.filter(one => !one.isUserEvent('input'))) {
+        for (let grown = changes.length; grown < changes.newLength; grown++) arrivals.push(changed)
+      }
     })
     view = new EditorView({ doc, parent: document.body, extensions: [basicSetup, binding, clock, EditorView.theme({ '&': { height: '500px' } })] })
     await until(() => !view.state.readOnly)
@@ -79,6 +82,25 @@ window.bench = {
   async showsCaretAt (index) {
     await until(() => caretOfOther() === index)
     return updated
+  },
+
+  // When each letter was typed. Keys are 60 to 180 ms apart: 100 words a minute.
+  async typeSteadily (count, seed) {
+    const typed = []
+    for (let i = 0; i < count; i++) {
+      typed.push(now())
+      type('abcdefg '[i % 8])
+      await pause(60 + (i + 7 * seed) * 47 % 121)
+    }
+    return typed
+  },
+
+  forgetArrivals () { arrivals = [] },
+
+  // When each letter of the other person came.
+  async arrivals (count) {
+    await until(() => arrivals.length >= count)
+    return arrivals
   },
 
   // Microseconds of each keystroke.

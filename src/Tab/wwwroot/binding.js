@@ -32,12 +32,14 @@ export class Binding {
   #version = null;       // of the base text; null before the first answer
   #length = 0;
   #heard = null;         // the version of the latest news, until it is asked for
+  #news = null;          // the latest news, with the version that its splices lead from
   #access;               // to a private text; 'none' for an open one
   #isReadOnly = true;
   #typing = null;        // when the first and the last key came that are not taken yet, and whether they continue an undo step
   #stepEndsAt = 0;       // a later key begins a new step; never while an input method composes
   #keys = 0;             // how often somebody has typed
   #isWriting = false;
+  #wroteAt = -Infinity;  // when the last write began
   #isMoved = true;
   #areCursorsStale = false;
   #cursors = new Map();  // by session: the last cursor whose characters were here
@@ -110,11 +112,14 @@ export class Binding {
     if (this.#hasPresence) this.#join(text.presence);
   }
 
-  // News only says when to ask again: its splices are not in the base text.
   async #listen() {
     const { signal } = this.#ending;
     await retried(async () => {
-      for await (const { version } of this.#text.changes({ since: this.#version, signal })) this.#hear(version);
+      let from = this.#version;
+      for await (const [{ version, splices, isAnew }] of this.#text.told({ since: from }, signal)) {
+        this.#news = isAnew ? null : { from, version, splices };
+        this.#hear(from = version);
+      }
     });
     throw new HhsError('Closed', 'the page has closed this store: open it again');
   }
@@ -156,7 +161,11 @@ export class Binding {
   #join(presence) {
     [this.#presence, this.#attending] = [presence, presence.attend()];
     this.#atEnd(this.#attending.leave);
-    this.#atEnd(presence.subscribe(() => {
+    let others = [];
+    this.#atEnd(presence.subscribe(people => {
+      const before = others;
+      others = people.filter(person => !person.isMe);
+      if (others.length === before.length && others.every((person, i) => person === before[i])) return;   // only the own cursor has moved
       this.#areCursorsStale = true;
       this.#plan();
     }));
@@ -168,7 +177,7 @@ export class Binding {
     this.#timer = null;
     if (this.#isOver || this.#isDue || !this.#version) return;
     const wait = this.#untilSync();
-    if (wait <= 0 || this.#areCursorsStale || this.#isCursorDue) {
+    if (wait <= 0 || this.#isNewsDue || this.#areCursorsStale || this.#isCursorDue) {
       this.#isDue = true;
       this.#inTurn(() => this.#round());
     } else if (wait < Infinity) {
@@ -183,6 +192,8 @@ export class Binding {
     if (!this.#typing) return isComposing ? RestMs : 0;
     const { first, last } = this.#typing, now = performance.now();
     if (isComposing) return first + UnwrittenMsMax - now;
+    // A private text gathers keys for longer, since the pauses between them tell words.
+    if (this.#presence?.hasOthers && this.#access === 'none') return this.#wroteAt + gapAmong(this.#presence.people) - now;
     const isWatched = isBehind || this.#presence?.hasOthers;
     return Math.min(last + RestMs, first + (isWatched ? WatchedMs : UnwrittenMsMax)) - now;
   }
@@ -190,8 +201,20 @@ export class Binding {
   // While something is typed, the selection is in no version: it is sent after that is written.
   get #isCursorDue() { return this.#presence !== null && this.#isMoved && !this.#typing; }
 
+  // Other news only says when to ask again: its splices are not in the base text, or rights may have changed with it.
+  get #isNewsDue() { return this.#news !== null && `${this.#news.from}` === `${this.#version}` && this.#access === 'none' && !this.#isReadOnly; }
+
+  #showNews() {
+    const { version, splices } = this.#news;
+    this.#news = null;
+    if (splices.length > 0 && !this.#editor.show(splices)) return;
+    [this.#version, this.#length] = [version, this.#length + growthOf(splices)];
+    this.#areCursorsStale = true;
+  }
+
   async #round() {
     this.#isDue = false;
+    if (this.#isNewsDue) this.#showNews();
     if (this.#untilSync() <= 0) return this.#sync();
     if (this.#isCursorDue) await this.#sendCursor(this.#takeSelection(), this.#version);
     if (this.#areCursorsStale) await this.#drawCursors();
@@ -214,6 +237,7 @@ export class Binding {
     const splices = typed.map(({ index, removed, inserted }) => ({ index, removed, inserted: inserted.replace(/\p{Surrogate}/gu, '\ufffd') }));
     const call = { at: this.#version ?? [], length: this.#length, splices, stamp: newStamp() };
     this.#isWriting = splices.length > 0;
+    if (this.#isWriting) this.#wroteAt = performance.now();
     if (this.#isWriting) continueStep(this.#text, typing?.isSameStep);
     try {
       return await retried(() => this.#text.edit(call));
@@ -285,6 +309,8 @@ export class Binding {
 
 const mayWrite = access => access !== 'read' && access !== 'ended';
 
+const gapAmong = people => Math.min(Math.max(GapMs, people.length * GapMsForEach), WatchedMs);
+
 const growthOf = splices => splices.reduce((sum, { removed, inserted }) => sum + inserted.length - removed, 0);
 
 // A full disk may have room a moment later. An edit is repeated with its stamp, so it is written once.
@@ -311,5 +337,6 @@ const Unknown = ['unknown'];   // news without a version
 
 const RestMs = 300, UnwrittenMsMax = 3000;
 const WatchedMs = 350;   // long enough for a word to be one entry, short enough to see each other write
+const GapMs = 100, GapMsForEach = 10;   // between two writes while others look on; a crowd has more to read
 const CursorsMax = 100;   // more are not drawn: each costs time at each key
 const AttemptsMax = 5, RetryMs = 500;

@@ -37,8 +37,11 @@ public sealed class CodeMirrorTests(ChromiumFixture chromium) : IClassFixture<Ch
     public async Task Letters_typed_during_a_call_stay_with_their_word_when_its_answer_changes_the_same_place()
     {
         var page = await EditorAsync("one two");
-        await page.EvaluateExpressionAsync("view.dispatch({ selection: { anchor: 7 } }), hold(({ splices }) => splices.length > 0)");
-        await page.EvaluateExpressionAsync("Promise.all([other.insert(7, '!'), other.delete(0, 4), until(() => isHeld)])");
+
+        // Two calls are in line. The other person writes during the first, so the answer to the second has those changes.
+        await page.EvaluateExpressionAsync("view.dispatch({ selection: { anchor: 7 } }), hold(), leave(), leave(), until(() => isHeld)");
+        await page.EvaluateExpressionAsync("Promise.all([other.insert(7, '!'), other.delete(0, 4)])");
+        await page.EvaluateExpressionAsync("release(), hold(({ splices }) => splices.length > 0), until(() => isHeld)");
         await page.Keyboard.TypeAsync("fo");
         await page.EvaluateExpressionAsync("release(), until(() => shown().includes('!'))");
         await page.Keyboard.TypeAsync("ld");

@@ -44,6 +44,18 @@ public sealed class TextareaTests(ChromiumFixture chromium) : IClassFixture<Chro
           window.both = text => until(() => ann.area.value === text && bob.area.value === text);
           window.now = text => text.twin().all();
           window.written = () => (writeNow(), until(async () => await now(ann.text) === ann.area.value));
+          window.noted = text => {
+            const edit = text.edit.bind(text), writes = [];
+            text.edit = call => (writes.push(call.splices.map(({ inserted }) => inserted).join('')), edit(call));
+            return writes;
+          };
+          window.typeSlowly = async ({ text, type }, letters, ms) => {
+            for (const letter of letters) {
+              type(letter);
+              await text.status();   // a write that is due has begun by then
+              rest(ms);
+            }
+          };
           window.inForm = () => {
             const form = document.body.appendChild(document.createElement('form'));
             form.append(ann.area, Object.assign(document.createElement('input'), { type: 'reset' }));
@@ -64,6 +76,46 @@ public sealed class TextareaTests(ChromiumFixture chromium) : IClassFixture<Chro
         await page.Keyboard.TypeAsync(Typed);
         await page.EvaluateExpressionAsync("ann.stop()");
         Assert.Equal([Typed, Typed], await page.EvaluateExpressionAsync<string[]>("Promise.all([ann.area.value, now(ann.text)])"));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task While_others_look_on_a_first_key_is_written_at_once_and_they_show_the_next_ones_without_asking()
+    {
+        Assert.Equal("a,bc | 0", await RunAsync("", """
+            const writes = noted(ann.text);
+            await until(() => ann.text.presence.hasOthers);
+            stopClock();
+            ann.type('a');
+            await both('a');
+            const asked = noted(bob.text);
+            await typeSlowly(ann, 'bc', 50);
+            await both('abc');
+            return `${writes.filter(Boolean)} | ${asked.length}`;
+            """));
+    }
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Keys_are_gathered_when_nobody_looks_on_and_in_a_private_text(bool isPrivate)
+    {
+        Assert.Equal("abc", await RunAsync("", $$"""
+            const isPrivate = {{(isPrivate ? "true" : "false")}}, text = await peers[0].create('text', { private: isPrivate });
+            await text.insert(0, '>');
+            if (isPrivate) {
+              await text.addMember(await peers[1].card(), 'write');
+              const there = await peers[1].open(text.id);
+              for await (const _ of there.changes({ all: true })) break;
+              bind(there);
+            }
+            const writer = bind(text), writes = noted(text);
+            await until(() => !writer.area.readOnly && text.presence.hasOthers === isPrivate);
+            stopClock();
+            await typeSlowly(writer, 'abc', 150);
+            rest(300);
+            await until(async () => (await now(text)).length === 4);
+            return writes.filter(Boolean).join();
+            """));
     }
 
     [Fact(Timeout = Hang.Test)]
