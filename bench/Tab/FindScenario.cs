@@ -8,6 +8,7 @@ using PuppeteerSharp;
 namespace Hhs.Bench.Tab;
 
 /// <summary>A query in a tab: the first 20 open items of one owner by their dates, beside Dexie with a compound index.</summary>
+/// <remarks>Also all items, beside Dexie's <c>toArray()</c>.</remarks>
 internal static class FindScenario
 {
     public static async Task<int> RunAsync(TextWriter output, int items)
@@ -21,11 +22,18 @@ internal static class FindScenario
         await using var site = await Site.StartAsync(before: ServeDexieAsync);
         await using var browser = await TabScenario.LaunchAsync();
         await FillAsync(browser, site, items);
-        Figures all = new(), first = new(), ours = new(), theirs = new();
+        Figures all = new(), again = new(), array = new(), arrayAgain = new(), first = new(), ours = new(), theirs = new();
         for (int round = 0; round < Rounds; round++)
         {
             // Each is the first read of a new peer, which has loaded the map and has read no item.
-            await InNewTabAsync(async page => all.Add(await page.EvaluateFunctionAsync<double>("() => timed(() => todos.all())")));
+            await InNewTabAsync(async page =>
+            {
+                double[] taken = await page.EvaluateFunctionAsync<double[]>(ReadAll, items);
+                all.Add(taken[0]);
+                array.Add(taken[1]);
+                again.Add(taken[2]);
+                arrayAgain.Add(taken[3]);
+            });
             await InNewTabAsync(async page =>
             {
                 first.Add(await page.EvaluateFunctionAsync<double>("() => timed(() => ours('owner 0'))"));
@@ -42,6 +50,8 @@ internal static class FindScenario
             new($"find: 20 of {items} items, p50, ms", "1.5 x", ours, ("Dexie", theirs)),
             new("find, p99, ms", "", ours.Percentile(99), ("Dexie", theirs.Percentile(99))),
             new("the first find, ms", "1.5 x", first, ("all()", all)),
+            new($"the first all() of {items} items, ms", "", all, ("Dexie", array)),
+            new("all() again, ms", "", again, ("Dexie", arrayAgain)),
         ]);
         return 0;
 
@@ -100,6 +110,17 @@ internal static class FindScenario
             window.answer = await ask();
             return performance.now() - from;
           };
+        }
+        """;
+
+    private const string ReadAll = """
+        async items => {
+          const taken = [], here = () => todos.all(), there = () => db.todos.toArray();
+          for (const read of [here, there, here, there]) {
+            taken.push(await timed(read));
+            if ((answer.size ?? answer.length) !== items) throw new Error('items are missing');
+          }
+          return taken;
         }
         """;
 

@@ -131,7 +131,7 @@ internal static partial class Page
             ? (Literal.Map)literal
             : throw new HhsException(new(RejectCode.Malformed, why.Detail));
 
-    private static string Write(Literal literal) => Encoding.UTF8.GetString(JsonText.Write(literal));
+    private static string Write(Literal literal) => Encoding.UTF8.GetString(CanonicalJson.InScratch(literal, CanonicalJson.Form.Stored));
 
     private const int PeersChanged = 0;
     private const long SpareBytes = 2 << 20;   // of the browser's quota: attachments leave so much to lists

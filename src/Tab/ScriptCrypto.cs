@@ -4,10 +4,13 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Tab;
 
-/// <summary>Hashing and encryption of long inputs in JavaScript (noble.js). WebCrypto has no ChaCha20, and hashes only asynchronously.</summary>
+/// <summary>Hashing, and encryption of long inputs, in JavaScript (noble.js). WebCrypto has no ChaCha20, and hashes only asynchronously.</summary>
 internal sealed partial class ScriptCrypto : HostCrypto
 {
-    public override void Hash(ReadOnlySpan<byte> bytes, Span<byte> digest) => Sha256(View(bytes), digest);
+    public override unsafe void Hash(ReadOnlySpan<byte> bytes, Span<byte> digest)
+    {
+        fixed (byte* from = bytes, to = digest) Sha256((nint)from, bytes.Length, (nint)to);   // addresses: an entry takes three hashes, and views allocate
+    }
 
     public override void Seal(ReadOnlySpan<byte> key, ReadOnlySpan<byte> nonce, ReadOnlySpan<byte> message, Span<byte> box) =>
         Encrypt(View(key), View(nonce), View(message), box);
@@ -18,8 +21,7 @@ internal sealed partial class ScriptCrypto : HostCrypto
     // Only a writable span can be passed. The script copies it, and writes nothing.
     private static Span<byte> View(ReadOnlySpan<byte> bytes) => MemoryMarshal.CreateSpan(ref MemoryMarshal.GetReference(bytes), bytes.Length);
 
-    [JSImport("hash", "crypto")]
-    private static partial void Sha256([JSMarshalAs<JSType.MemoryView>] Span<byte> bytes, [JSMarshalAs<JSType.MemoryView>] Span<byte> digest);
+    [JSImport("hashAt", "crypto")] private static partial void Sha256(nint bytes, int length, nint digest);
 
     [JSImport("seal", "crypto")]
     private static partial void Encrypt(

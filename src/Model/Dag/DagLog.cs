@@ -74,6 +74,11 @@ public sealed partial class DagLog
     /// <summary>All tags ever seen under a key, such as all elements of a set, in order of arrival.</summary>
     public IEnumerable<Tag> TagValues(string key) => Unread?.MayHave(key) == false ? [] : Index.TagsUnder(key);
 
+    /// <summary>Those that only one entry bears, with that entry, if it is in a history and passes: it is their cover.</summary>
+    internal IEnumerable<(string Value, int Entry)> LoneTags(string key, DagVersion from, Func<int, bool>? predicate) => Index.LoneTagsUnder(key)
+        .Where(tag => tag.Position < from.Clock.Get(tag.Chain) && predicate?.Invoke(ChainsOfGraph.EntryAt(tag.Chain, tag.Position)) != false)
+        .Select(tag => (tag.Value, ChainsOfGraph.EntryAt(tag.Chain, tag.Position)));
+
     /// <summary>Adds an entry; answers its number.</summary>
     /// <exception cref="ArgumentException">The entry is in the log already, or a predecessor is not.</exception>
     public int Append(Header header, IReadOnlyList<Tag> tags)

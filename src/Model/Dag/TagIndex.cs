@@ -80,6 +80,14 @@ internal sealed class TagIndex
         for (int i = 0; i < _tagsOfKey[number].Count; i++) yield return TagAt(_tagsOfKey[number][i]);
     }
 
+    /// <summary>Those of them that only one entry bears, with its place.</summary>
+    public IEnumerable<(string Value, int Chain, int Position)> LoneTagsUnder(string key)
+    {
+        if (!_keys.TryFind(key, out int number)) yield break;
+        for (int i = 0; i < _tagsOfKey[number].Count; i++)
+            if (_tagsOfKey[number][i] is var tag && _chainOfTag[tag] >= 0) yield return (TagAt(tag).Value, _chainOfTag[tag], _positionOfTag[tag]);
+    }
+
     /// <summary>The postings of every term of a filter, the shortest first; false when some term was never seen.</summary>
     public bool TryFind(TagFilter filter, out Postings[] terms)
     {

@@ -43,7 +43,7 @@ public readonly struct ContentHash : IEquatable<ContentHash>, IComparable<Conten
     public static ContentHash Of(ReadOnlySpan<byte> bytes)
     {
         Span<byte> digest = stackalloc byte[SizeBytes];
-        if (bytes.Length >= HostCrypto.BytesMin && HostCrypto.Installed is { } host) host.Hash(bytes, digest);
+        if (HostCrypto.Installed is { } host) host.Hash(bytes, digest);
         else SHA256.HashData(bytes, digest);
         return FromDigest(digest);
     }

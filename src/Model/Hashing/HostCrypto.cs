@@ -16,6 +16,6 @@ internal abstract class HostCrypto
     /// <summary>Writes the message; false if the box was not sealed so. The message may begin where the box does.</summary>
     public abstract bool TryOpen(ReadOnlySpan<byte> key, ReadOnlySpan<byte> nonce, ReadOnlySpan<byte> box, Span<byte> message);
 
-    /// <summary>Shorter inputs stay in the runtime: the call would cost more than it saves.</summary>
+    /// <summary>Shorter messages are encrypted in the runtime: the call would cost more than it saves.</summary>
     public const int BytesMin = 1024;
 }

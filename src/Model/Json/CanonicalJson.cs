@@ -50,6 +50,7 @@ public static class CanonicalJson
     {
         switch (literal)
         {
+            case Literal.Array { Text: { } json } when form == Form.Stored: to.Add(json.Written); break;
             case Literal.Array array: WriteArray(array.Items, to, form); break;
             case Literal.Boolean boolean: to.Add(boolean.Value ? "true"u8 : "false"u8); break;
             case Literal.Map map: WriteMap(map, to, form); break;

@@ -79,7 +79,7 @@ public abstract class Literal : IEquatable<Literal>
     [JsonConverter(typeof(LiteralConverter<Array>))]
     public sealed class Array : Literal
     {
-        private readonly Literal[] _items;
+        private Literal[]? _items;
 
         /// <summary>Wraps the items; the array becomes the literal's own.</summary>
         /// <exception cref="ArgumentNullException">An item is null.</exception>
@@ -92,17 +92,23 @@ public abstract class Literal : IEquatable<Literal>
             _items = items;
         }
 
+        /// <summary>Wraps the JSON of an array, which this process has written. It is parsed when somebody first asks for the items.</summary>
+        internal Array(JsonBuffer text) => Text = text;
+
+        /// <summary>That JSON, which <see cref="JsonText"/> copies as it is; null for an array that was made of items.</summary>
+        internal JsonBuffer? Text { get; }
+
         /// <summary>The items in natural order.</summary>
-        public ReadOnlySpan<Literal> Items => _items;
+        public ReadOnlySpan<Literal> Items => _items ??= ((Array)LiteralReader.ReadOwn(Text!.Written))._items;
 
         /// <inheritdoc/>
-        public override bool Equals(Literal? other) => other is Array a && a._items.AsSpan().SequenceEqual(_items);
+        public override bool Equals(Literal? other) => other is Array a && a.Items.SequenceEqual(Items);
 
         /// <inheritdoc/>
         public override int GetHashCode()
         {
             var hash = new HashCode();
-            foreach (var item in _items) hash.Add(item);
+            foreach (var item in Items) hash.Add(item);
             return hash.ToHashCode();
         }
     }

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Diagnostics;
 using System.Globalization;
 using System.Text;
 using System.Text.Unicode;
@@ -36,6 +37,10 @@ namespace Hhs.Model.Json;
     /// <summary>Reads one literal of at most <see cref="Limits.PayloadBytesMax"/> bytes.</summary>
     public static bool TryRead(ReadOnlySpan<byte> utf8, out Literal literal, out Reject why) =>
         TryRead(utf8, Limits.PayloadBytesMax, out literal, out why);
+
+    /// <summary>Reads what <see cref="JsonText"/> has written in this process.</summary>
+    internal static Literal ReadOwn(ReadOnlySpan<byte> utf8) =>
+        TryRead(utf8, int.MaxValue, out var literal, out var why) ? literal : throw new UnreachableException(why.Detail);
 
     /// <summary>Reads what a person or another program wrote: refuses also a number that a double would change, such as an id of 64 bits.</summary>
     /// <remarks>

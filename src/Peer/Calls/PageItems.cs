@@ -36,8 +36,24 @@ internal sealed class PageItems(Call call)
     /// <summary>The same for changes.</summary>
     public IObjectDelta Versioned(IObjectDelta delta) => VersionIn is null ? delta : new FormMessages.ChangesWithVersions(delta);
 
-    /// <summary>Items with their keys; without <c>item</c> where one is gone.</summary>
-    public Literal Tell(IReadOnlyList<StoredItem> items) => Told.List(items.Select(Entry));
+    /// <summary>Items with their keys; without <c>item</c> where one is gone. Their JSON is copied: to parse it would take most of the time.</summary>
+    public Literal Tell(IReadOnlyList<StoredItem> items)
+    {
+        var json = new JsonBuffer();
+        json.Add((byte)'[');
+        foreach (var item in items)
+        {
+            if (json.Length > 1) json.Add((byte)',');
+            bool isThere = item.Itself is not null, isAsStored = VersionIn is null && item.Itself is Literal.Boolean { Value: true };
+            if (isThere) json.Add("""{"item":"""u8);
+            if (isThere) json.Add(isAsStored ? item.Text : JsonText.Write(Tell(item)));
+            json.Add(isThere ? ""","key":"""u8 : """{"key":"""u8);
+            JsonText.WriteString(item.Key, json);
+            json.Add(isThere ? "}"u8 : ""","removed":true}"""u8);
+        }
+        json.Add((byte)']');
+        return new Literal.Array(json);
+    }
 
     /// <summary>One item, or null.</summary>
     public Literal Tell(StoredItem? item)
@@ -53,7 +69,4 @@ internal sealed class PageItems(Call call)
         if (name.Length == 0 || name.Contains('/', StringComparison.Ordinal))
             throw Call.Wrong(argument, $"has a property '{Reject.Excerpt(name)}': a name is not empty, and has no '/'");
     }
-
-    private Literal Entry(StoredItem item) =>
-        item.Itself is null ? Literal.Map.Of(("key", item.Key), ("removed", true)) : Literal.Map.Of(("key", item.Key), ("item", Tell(item)));
 }

@@ -44,7 +44,7 @@ internal sealed partial class MapItems
         get
         {
             ReadAll();
-            return _items.Keys.Select(Get).OfType<StoredItem>();
+            return _items.Where(item => item.Value!.Length > 0).Select(item => new StoredItem(item.Key, item.Value!));
         }
     }
 
@@ -105,14 +105,25 @@ internal sealed partial class MapItems
     {
         int of = -1;
         var payload = default(PayloadFields);
-        foreach (string key in _items.Keys) CollectionsMarshal.GetValueRefOrNullRef(_items, key) ??= ReadUnchanged(key, ref of, ref payload) ?? Read(key);
+        // Where most are unread, one walk through the index costs less than a look into the history for each.
+        foreach (var (field, entry) in _items.Values.Count(text => text is null) > _items.Count / 2 ? _view.WrittenOnce : [])
+        {
+            if (field is not [.. var key, '/'] || _changed.ContainsKey(key)) continue;
+            ref byte[]? text = ref CollectionsMarshal.GetValueRefOrNullRef(_items, key);
+            if (!Unsafe.IsNullRef(ref text)) text ??= TextIn(entry, field, ref of, ref payload);
+        }
+        of = -1;
+        foreach (var (key, text) in _items)
+            if (text is null) CollectionsMarshal.GetValueRefOrNullRef(_items, key) = ReadUnchanged(key, ref of, ref payload) ?? Read(key);
     }
 
     // One that is as it was added is a part of a payload; null for another.
-    private byte[]? ReadUnchanged(string key, ref int of, ref PayloadFields payload)
+    private byte[]? ReadUnchanged(string key, ref int of, ref PayloadFields payload) =>
+        !_changed.ContainsKey(key) && StoredItem.Field(key, "") is var field && _view.Entries(field) is [var entry]
+            ? TextIn(entry, field, ref of, ref payload) : null;
+
+    private byte[]? TextIn(int entry, string field, ref int of, ref PayloadFields payload)
     {
-        string field = StoredItem.Field(key, "");
-        if (_changed.ContainsKey(key) || _view.Entries(field) is not [var entry]) return null;
         if (entry != of) payload = new(_record.Scope.TextOf(entry).Span);
         of = entry;
         return payload.TryFind(field, out var map) ? map.ToArray() : null;

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Security.Cryptography;
 using Hhs.Actors.Objects;
 using Hhs.Model;
@@ -18,7 +17,7 @@ internal sealed class StoredItem(string key, Literal? itself, Literal.Map proper
 
     /// <param name="key">Its key.</param>
     /// <param name="text">What <see cref="ToText()"/> has made.</param>
-    public StoredItem(string key, byte[] text) : this(key, text[0] == '{' ? Literal.Boolean.True : Read(text), Literal.Map.Empty)
+    public StoredItem(string key, byte[] text) : this(key, text[0] == '{' ? Literal.Boolean.True : LiteralReader.ReadOwn(text), Literal.Map.Empty)
     {
         if (text[0] == '{') (_properties, _text) = (null, text);
     }
@@ -30,7 +29,7 @@ internal sealed class StoredItem(string key, Literal? itself, Literal.Map proper
     public Literal? Itself { get; } = itself;
 
     /// <summary>The properties. To be written, one can be <see cref="ItemJson.Absent"/>.</summary>
-    public Literal.Map Properties => _properties ?? (Literal.Map)Read(_text);
+    public Literal.Map Properties => _properties ?? (Literal.Map)LiteralReader.ReadOwn(_text);
 
     /// <summary>See <see cref="ItemVersions"/>; null unless it was asked for.</summary>
     public string? Version { get; private set; }
@@ -147,9 +146,6 @@ internal sealed class StoredItem(string key, Literal? itself, Literal.Map proper
         KeyValuePair<string, Literal>[] others = [.. lacking.Select(name => KeyValuePair.Create(name, ItemJson.Absent))];
         return others.Length == 0 ? this : With(Literal.Map.FromPairs([.. Properties.Entries, .. others]));
     }
-
-    private static Literal Read(byte[] text) =>
-        LiteralReader.TryRead(text, int.MaxValue, out var read, out var why) ? read : throw new UnreachableException(why.Detail);
 
     private const int KeyBytes = 8;
 }

@@ -338,7 +338,8 @@ function whyNot(part) {
   return part.null === true && Object.keys(part).length === 1 ? "is an object with nothing but 'null' in it, which stands for null" : null;
 }
 
-const read = json => JSON.parse(json, (_, part) => part !== null && typeof part === 'object' && part.null === true && Object.keys(part).length === 1 ? null : part);
+const withNull = (_, part) => part !== null && typeof part === 'object' && part.null === true && Object.keys(part).length === 1 ? null : part;
+const read = json => JSON.parse(json, json.includes('{"null":true}') ? withNull : undefined);   // a reviver makes parsing several times slower
 
 /** Arguments as they are now, for a call that is sent later. */
 export const copyOf = args => read(write(args));

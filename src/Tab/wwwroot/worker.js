@@ -115,7 +115,8 @@ async function start({ store, notKept, isWatched, ...how }) {
   const [runtime, why] = await Promise.race([Promise.all([made, notKept ?? open(store, how)]), broken]);
   runtime.setModuleImports('worker', { tell, note: what => console.info(`hhs: ${what}`) });
   runtime.setModuleImports('file', fileCalls);
-  runtime.setModuleImports('crypto', { verify, ...longInputs });
+  const hashAt = (at, length, to) => runtime.localHeapViewU8().set(sha256(runtime.localHeapViewU8().subarray(at, at + length)), to);
+  runtime.setModuleImports('crypto', { verify, hashAt, ...longInputs });
   runtime.setModuleImports('blobs', blobCalls);
   runtime.setModuleImports('ports', portCalls);
   page = (await runtime.getAssemblyExports('Hhs.Tab.dll')).Hhs.Tab.Page;
@@ -147,7 +148,6 @@ async function verify(keys, signatures, messages, lengths) {
 
 // Each takes views of the runtime's memory, and writes into the last one.
 const longInputs = {
-  hash: (bytes, digest) => digest.set(sha256(bytes.slice())),
   seal: (key, nonce, message, box) => box.set(chacha20poly1305(key.slice(), nonce.slice()).encrypt(message.slice())),
   open: (key, nonce, box, message) => {
     try { message.set(chacha20poly1305(key.slice(), nonce.slice()).decrypt(box.slice())); } catch { return false; }

@@ -46,5 +46,5 @@ public sealed class PayloadFieldsTests
 
     private static string Text(Random random) => string.Concat(Enumerable.Range(0, random.Next(4)).Select(_ => Parts[random.Next(Parts.Length)]));
 
-    private static readonly string[] Parts = ["a", "\"", "\\", "{", "}", "[", "]", ",", ":", "\n", "é", "🙂", "fields", "/"];
+    private static readonly string[] Parts = ["a", "\"", "\\", "{", "}", "[", "]", ",", ":", "\n", "é", "🙂", "fields", "/", new('x', 33), new('y', 70)];
 }

@@ -49,6 +49,30 @@ public class DagLogTests
     }
 
     [Fact]
+    public void Lone_tags_are_those_of_one_entry_and_have_it_as_their_cover()
+    {
+        var random = new Random(1);
+        var bearers = new Dictionary<string, int>();
+        for (int i = 0; i < 200; i++)
+        {
+            Tag[] tags = [.. Enumerable.Range(0, random.Next(4)).Select(_ => new Tag("k", $"{random.Next(400)}")).Distinct()];
+            Add(i == 0 ? [] : [random.Next(Math.Max(0, i - 4), i)], [.. tags, new Tag("other", $"{i}")]);
+            foreach (var tag in tags) bearers[tag.Value] = bearers.GetValueOrDefault(tag.Value) + 1;
+        }
+        foreach (var version in (DagVersion[])[_log.FrontierVersion, _log.VersionOf(199), _log.VersionOf(80)])
+        {
+            foreach (var passes in (Func<int, bool>?[])[null, entry => entry % 3 > 0])
+            {
+                var covers = _log.TagValues("k").Where(tag => bearers[tag.Value] == 1)
+                    .SelectMany(tag => _log.Cover(version, TagFilter.Of(tag), passes).Select(entry => (tag.Value, entry))).ToList();
+                Assert.NotEmpty(covers);
+                Assert.Equal(covers, _log.LoneTags("k", version, passes));
+            }
+        }
+        Assert.Empty(_log.LoneTags("unknown", _log.FrontierVersion, null));
+    }
+
+    [Fact]
     public void The_predicate_is_not_asked_about_entries_below_one_that_passed()
     {
         int last = Add([]);

@@ -57,6 +57,9 @@ public sealed class RecordView
 
     internal ItemNumbers Numbers => field ??= new(_record, _at, _counts);
 
+    /// <summary>Fields that were written once, with their <see cref="Entries"/>, in the order of their arrival. A part tells none.</summary>
+    internal IEnumerable<(string Field, int Entry)> WrittenOnce => IsPart ? [] : _record.Scope.Log.LoneTags(_record.FieldTag("").Key, _at, _counts);
+
     internal IReadOnlyList<int> Entries(string field)
     {
         var tag = _record.FieldTag(field);

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using Hhs.Model.Json;
 
@@ -26,8 +25,7 @@ internal ref struct JsonMembers(ReadOnlySpan<byte> json)
     public static bool IsNull(ReadOnlySpan<byte> value) => value[0] == '{' && value.SequenceEqual("""{"null":true}"""u8);
 
     /// <summary>The text that a JSON string means.</summary>
-    public static string TextOf(ReadOnlySpan<byte> value) =>
-        LiteralReader.TryRead(value, int.MaxValue, out var read, out var why) ? ((Literal.String)read).Value : throw new UnreachableException(why.Detail);
+    public static string TextOf(ReadOnlySpan<byte> value) => ((Literal.String)LiteralReader.ReadOwn(value)).Value;
 
     /// <summary>Where the value ends that the text begins with.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
@@ -41,17 +39,13 @@ internal ref struct JsonMembers(ReadOnlySpan<byte> json)
                 case (byte)'{' or (byte)'[': depth++; break;
                 case (byte)'}' or (byte)']': depth--; break;
                 case (byte)'"':
-                    for (; json[at] != '"'; at++)
-                    {
-                        at += json[at..].IndexOfAny((byte)'"', (byte)'\\');
-                        if (json[at] == '"') break;
-                        at++;   // what it escapes
-                    }
+                    // A search with vectors pays only in a long text, above all in a browser.
+                    for (int far = at + 32; json[at] != '"'; at += json[at] == '\\' ? 2 : 1)
+                        if (at > far && json[at] != '\\') at += json[at..].IndexOfAny((byte)'"', (byte)'\\') - 1;
                     at++;
                     break;
                 default:
-                    int next = json[at..].IndexOfAny("\",{}[]"u8);
-                    at = next < 0 ? json.Length : at + next;
+                    while (depth == 0 && at < json.Length && json[at] is not ((byte)',' or (byte)'}' or (byte)']')) at++;
                     break;
             }
         }
