@@ -104,7 +104,7 @@ internal sealed class SqliteBlock
             var record = records[i];
             record.Entry.CopyTo(names.AsSpan(i * ContentHash.SizeBytes));
             links.Add(record.Prev.Span, record.Tags.Span);
-            packer.Add(record.Payload.Span);
+            packer.Add(record.Payload);
             packer.Know(record.Entry);
         }
         byte[] linked = SqliteBlockCode.WriteLinks(links.Prev.Span, links.Tags.Span), texts = packer.ToArray();

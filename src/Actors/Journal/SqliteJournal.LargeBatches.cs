@@ -24,7 +24,9 @@ public sealed partial class SqliteJournal
         /// <summary>Takes an object's rows back to go into the first block; null if the batch is small, or these rows cannot.</summary>
         internal static LargeBatch? Of(SqliteJournal journal, ref StoredObject o, IReadOnlyList<JournalEntry> entries)
         {
-            bool isLarge = entries.Count * 2 >= journal._options.BlockEntries || AttachmentPayloads.IsText(entries[0].Payload.Span);
+            bool isFile = AttachmentPayloads.IsText(entries[0].Payload), isLarge = isFile || entries.Count * 2 >= journal._options.BlockEntries;
+            // The writer never reads a file's pages again, and they would fill all of its cache.
+            if (isFile && o.Bytes > CachedFileBytesMax) journal._writer.Execute("PRAGMA shrink_memory");
             if (!isLarge || o.Next - o.Folded >= journal._options.BlockEntries) return null;
             var tail = journal.ReadRun(o, toTheEnd: true, out long next);
             if (next != o.Next || tail.Count != o.Next - o.Folded) return null;
@@ -55,5 +57,7 @@ public sealed partial class SqliteJournal
         }
 
         private static int Size(LooseRecord record) => record.Prev.Length + record.Tags.Length + record.Payload.Length;
+
+        private const int CachedFileBytesMax = 4 << 20;
     }
 }

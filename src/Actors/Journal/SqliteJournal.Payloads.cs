@@ -116,7 +116,7 @@ public sealed partial class SqliteJournal
             return true;
         }
         if (!unpacked.TryRead(place, entry, out payload)) return false;
-        if (block.Count == 1 && AttachmentPayloads.IsText(payload.Span)) return true;   // a file would drive out all other blocks
+        if (block.Count == 1 && AttachmentPayloads.IsText(payload)) return true;   // a file would drive out all other blocks
         lock (_unpacked)
         {
             if (repairs != _repairs) return true;

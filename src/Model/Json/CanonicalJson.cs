@@ -55,6 +55,7 @@ public static class CanonicalJson
             case Literal.Boolean boolean: to.Add(boolean.Value ? "true"u8 : "false"u8); break;
             case Literal.Map map: WriteMap(map, to, form); break;
             case Literal.Number number: to.Advance(NumberText.Format(number.Value, to.Room(NumberText.BytesMax))); break;
+            case Literal.String { Bytes: { } bytes }: to.Add((byte)'"'); to.AddBase64(bytes); to.Add((byte)'"'); break;
             case Literal.String text: WriteString(text.Value, to, form); break;
             default: throw new UnreachableException(literal.GetType().Name);
         }

@@ -1,3 +1,4 @@
+using System.Buffers.Text;
 using System.Text;
 
 namespace Hhs.Model.Json;
@@ -55,6 +56,14 @@ public sealed class JsonBuffer
         Length += Encoding.UTF8.GetBytes(text, Room(bytes));
     }
 
+    /// <summary>Writes bytes as Base64.</summary>
+    internal void AddBase64(ReadOnlySpan<byte> bytes)
+    {
+        Base64.EncodeToUtf8(bytes, Room(Base64.GetMaxEncodedToUtf8Length(bytes.Length) + SpareAfterBase64), out _, out int written);
+        Length += written;
+    }
+
+    private const int SpareAfterBase64 = 64;   // for what follows long bytes, which would else double the buffer
     private const int SpareBytes = 1_024;   // for what follows a long text, which would else double the buffer
     private const int KeptBytesMax = 1 << 20;
 }

@@ -61,12 +61,20 @@ public abstract class Literal : IEquatable<Literal>
     [JsonConverter(typeof(LiteralConverter<String>))]
     public sealed class String : Literal
     {
+        private readonly object _value;   // the text, or the bytes that it is the Base64 of
+
         /// <summary>Wraps a text, replacing lone surrogates by U+FFFD.</summary>
         /// <exception cref="ArgumentNullException">The text is null.</exception>
-        public String(string value) => Value = Surrogates.Replace(value ?? throw Null(nameof(value)));
+        public String(string value) => _value = Surrogates.Replace(value ?? throw Null(nameof(value)));
+
+        /// <summary>Base64 of bytes, which become the literal's own. For an attachment's piece, whose text is seldom needed.</summary>
+        internal String(byte[] bytes) => _value = bytes;
 
         /// <summary>The value, well-formed UTF-16.</summary>
-        public string Value { get; }
+        public string Value => _value as string ?? Convert.ToBase64String((byte[])_value);
+
+        /// <summary>The bytes that it was made from; null if it was made from text.</summary>
+        internal byte[]? Bytes => _value is string ? null : (byte[])_value;
 
         /// <inheritdoc/>
         public override bool Equals(Literal? other) => other is String s && s.Value == Value;

@@ -43,6 +43,7 @@ internal static class PayloadBounds
                     if (!TryMeasure(value, depthLeft - 1, ref bytes)) return false;
                 }
                 return true;
+            case Literal.String { Bytes: { } raw }: bytes += 6 + (2L * raw.Length); return true;
             case Literal.String text: bytes += MostBytesOf(text.Value); return true;
             default: bytes += NumberText.BytesMax; return true;
         }

@@ -28,7 +28,7 @@ internal static class TwoTexts
             case Literal.Map map:
                 foreach (var (key, value) in map.Entries) found |= Of(value) | OfText(key);
                 break;
-            case Literal.String text: return OfText(text.Value);
+            case Literal.String { Bytes: null } text: return OfText(text.Value);
         }
         return found;
     }

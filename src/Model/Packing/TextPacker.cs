@@ -15,6 +15,7 @@ internal sealed class TextPacker(int names = 0)
 {
     private readonly JsonBuffer _text = new(), _raw = new();
     private readonly Dictionary<ContentHash, int> _mentioned = new(names);   // by what is mentioned: when it was last
+    private byte[] _lastPiece = [];   // follows the raw bytes; most pieces come alone, and are never copied there
     private int _mentions;
 
     /// <summary>Says how many names came between a hash and the first text, where both sides can tell from elsewhere; less than 0 for others.</summary>
@@ -33,10 +34,14 @@ internal sealed class TextPacker(int names = 0)
     public void Reserve(int textBytes) => _text.Room(textBytes);
 
     /// <summary>Adds a text, which will come back byte for byte.</summary>
-    public void Add(ReadOnlySpan<byte> json)
+    public void Add(ReadOnlyMemory<byte> text)
     {
         Count++;
-        TextBytes += json.Length;
+        TextBytes += text.Length;
+        _raw.Add(_lastPiece);
+        _lastPiece = [];
+        if (PieceJson.BoxOf(text) is { } box && TryAddPiece(box)) return;
+        var json = text.Span;
         while (json.IndexOf((byte)'"') is >= 0 and var quote)
         {
             AddPlain(json[..(quote + 1)]);
@@ -59,7 +64,20 @@ internal sealed class TextPacker(int names = 0)
         Varint.Write(_text.Length, packed);
         Varint.Write(isSmaller ? deflated.Length : 0, packed);
         packed.Add(isSmaller ? deflated : _text.Written);
-        return [.. packed.Written, .. _raw.Written];
+        return [.. packed.Written, .. _raw.Written, .. _lastPiece];
+    }
+
+    // Gives what its text would give, so it decides by the same first digits as TryMark.
+    private bool TryAddPiece(byte[] box)
+    {
+        Span<byte> first = stackalloc byte[LookedAtMax];
+        Base64.EncodeToUtf8(box.AsSpan(0, Math.Min(box.Length, LookedAtMax / 4 * 3)), first, out _, out int digits);
+        if (digits < LookedAtMax || !LooksRandom(first)) return false;
+        _text.Add(PieceOpening);
+        Varint.Write(box.Length, _text);
+        _text.Add(PieceClosing);
+        _lastPiece = box;
+        return true;
     }
 
     private void AddPlain(ReadOnlySpan<byte> json)
@@ -109,6 +127,9 @@ internal sealed class TextPacker(int names = 0)
     // A word is better left to compression. Any answer is right.
     private static bool LooksRandom(ReadOnlySpan<byte> digits) =>
         digits.ContainsAnyInRange((byte)'A', (byte)'Z') && digits.ContainsAnyInRange((byte)'a', (byte)'z') && digits.ContainsAny("+/0123456789"u8);
+
+    /// <summary>Marked text of an attachment's piece, before and after its length.</summary>
+    public static readonly byte[] PieceOpening = [.. PieceJson.Opening, (byte)TextMark.Bytes], PieceClosing = [.. PieceJson.Closing, (byte)TextMark.End];
 
     private const int LookedAtMax = 64;   // the decoder checks the rest
     private const int MarkedDigitsMin = 16;   // a nonce

@@ -1,4 +1,3 @@
-using System.Buffers.Text;
 using System.Diagnostics.CodeAnalysis;
 
 namespace Hhs.Model.Packing;
@@ -65,7 +64,8 @@ internal sealed class TextUnpacker
         if (_taken == Count) return false;
         _json.Clear();
         var text = _text.Span[_at..];
-        while (true)
+        var piece = TakePiece(ref text);
+        while (piece.IsEmpty)
         {
             int mark = text.IndexOfAnyInRange((byte)0, (byte)(TextMark.Count - 1));
             if (mark < 0) return false;
@@ -80,7 +80,7 @@ internal sealed class TextUnpacker
                 return false;
             }
         }
-        _textBytes += _json.Length;
+        _textBytes += _json.Length + piece.Length;
         if (_textBytes > _textBytesMax)
         {
             why = TooLong(_textBytesMax);
@@ -88,9 +88,23 @@ internal sealed class TextUnpacker
         }
         _at = _text.Length - text.Length;
         _taken++;
-        json = _taken == Count ? _json.WrittenMemory : _json.Written.ToArray();   // nothing overwrites the last
+        if (!piece.IsEmpty) json = piece;
+        else json = _taken == Count ? _json.WrittenMemory : _json.Written.ToArray();   // nothing overwrites the last
         why = default;
         return true;
+    }
+
+    // Empty unless the next text is an attachment's piece. Its bytes are copied, or a short piece could keep a long message alive.
+    private ReadOnlyMemory<byte> TakePiece(ref ReadOnlySpan<byte> text)
+    {
+        if (!text.StartsWith(TextPacker.PieceOpening)) return default;
+        var rest = text[TextPacker.PieceOpening.Length..];
+        if (!Varint.TryTake(ref rest, out int length) || length > Math.Min(_raw.Length, PieceBytesMax)) return default;
+        if (!rest.StartsWith(TextPacker.PieceClosing)) return default;
+        text = rest[TextPacker.PieceClosing.Length..];
+        var piece = PieceJson.Of(_raw[..length].ToArray());
+        _raw = _raw[length..];
+        return piece;
     }
 
     private bool TryTake(TextMark what, ref ReadOnlySpan<byte> text)
@@ -107,8 +121,7 @@ internal sealed class TextUnpacker
                 _raw = _raw[ContentHash.SizeBytes..];
                 return Mention(hash);
             case TextMark.Bytes when Varint.TryTake(ref text, out int length) && length <= _raw.Length:
-                Base64.EncodeToUtf8(_raw.Span[..length], _json.Room(Base64.GetMaxEncodedToUtf8Length(length) + SpareBytes), out _, out int written);
-                _json.Advance(written);
+                _json.AddBase64(_raw.Span[..length]);
                 _raw = _raw[length..];
                 return true;
             default: return false;
@@ -125,7 +138,7 @@ internal sealed class TextUnpacker
         return true;
     }
 
-    private const int SpareBytes = 64;   // for what follows long bytes, which would else double the buffer
+    private const int PieceBytesMax = Limits.PayloadBytesMax / 2;   // so its text is within the limit of a payload, without being measured
     private const int BelievedNames = 1_024;   // room for so many is made before they come
 
     private static Reject TooLong(int max) => new(RejectCode.OverLimit, $"packed texts of more than {max} bytes");

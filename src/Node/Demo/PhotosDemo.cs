@@ -60,7 +60,7 @@ internal sealed class PhotosDemo(DemoStage stage)
         {
             foreach (var entry in journal.ReadIndex(id).ToList())
             {
-                if (!journal.TryReadPayload(id, entry.Header.Hash, out var json) || !AttachmentPayloads.TryReadPiece(json.Span, out byte[]? box)) continue;
+                if (!journal.TryReadPayload(id, entry.Header.Hash, out var json) || !AttachmentPayloads.TryReadPiece(json, out byte[]? box)) continue;
                 search.LookThrough(box);
                 stored += box.Length;
             }

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using Hhs.Actors.Journal;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
+using Hhs.Model.Json;
 using Hhs.Model.Types.Attachments;
 
 namespace Hhs.Peer.Store;
@@ -40,7 +41,7 @@ internal sealed partial class FileJournal
                 if (taken.Contains(entry.Entry) || chain?.NumberOf(entry.Entry) >= 0) continue;
                 throw JournalException.MissingPredecessor(id, entry.Entry, entry.Header.PrevEntryHashes.FirstOrDefault());
             }
-            if (!entry.Tags.IsEmpty || !AttachmentPayloads.TryReadPiece(entry.Payload.Span, out byte[]? box))
+            if (!entry.Tags.IsEmpty || !AttachmentPayloads.TryReadPiece(entry.Payload, out byte[]? box))
                 throw new UnreachableException($"entry {entry.Entry.Short} of attachment {id.Short} is no piece");
             boxes.Add(box);
             taken.Add(last = entry.Entry);
@@ -81,17 +82,17 @@ internal sealed partial class FileJournal
     {
         payload = default;
         if (number < 0 || number >= chain.Slots.Count) return false;
-        byte[]? box;
+        byte[] box;
         try
         {
-            box = _slots!.Read(chain.Slots[number]);
+            box = _slots!.Read(chain.Slots[number]) ?? [];
         }
         catch (IOException failure)
         {
             throw new JournalException(JournalFault.InputOutput, failure.Message, failure);
         }
-        payload = AttachmentPayloads.PieceText(box);
-        if (ContentHash.Of(payload.Span) == chain.HashOf(number)) return true;
+        payload = PieceJson.Of(box);
+        if (CanonicalJson.Hash(AttachmentPayloads.Piece(box)) == chain.HashOf(number)) return true;
         throw new JournalException(JournalFault.DamagedRecord, Cut(chain, number).Reason);
     }
 

@@ -4,6 +4,7 @@ using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Json;
 using Hhs.Model.Packing;
+using Hhs.Model.Types.Attachments;
 
 namespace Hhs.Protocols.Wire;
 
@@ -169,8 +170,11 @@ internal sealed class EntriesMessage
         for (int number = 1; number <= names.Outside; number++) texts.Know(names[-number]);
         foreach (int[] link in links)
         {
-            if (!texts.TryNext(out var json, out why) || !LiteralReader.TryRead(json.Span, out var payload, out why)) return false;
-            var entry = Entry.Make(payload, names.PositionOf(link), json.Span[0] == RespelledMark ? Spelling.Rfc8785 : Spelling.Ours);
+            if (!texts.TryNext(out var json, out why)) return false;
+            Entry entry;
+            if (PieceJson.BoxOf(json) is { } box) entry = Entry.Make(AttachmentPayloads.Piece(box), names.PositionOf(link));
+            else if (!LiteralReader.TryRead(json.Span, out var payload, out why)) return false;
+            else entry = Entry.Make(payload, names.PositionOf(link), json.Span[0] == RespelledMark ? Spelling.Rfc8785 : Spelling.Ours);
             names.Add(entry.Hash);
             texts.Know(entry.Hash);
             entries.Add((entry, json.Length));

@@ -97,7 +97,7 @@ internal static class EntriesWriter
         foreach (var name in outside) texts.Know(name);
         foreach (var entry in entries)
         {
-            texts.Add(entry.IsRespelled ? [EntriesMessage.RespelledMark, .. entry.Json.Span] : entry.Json.Span);
+            texts.Add(entry.IsRespelled ? (byte[])[EntriesMessage.RespelledMark, .. entry.Json.Span] : entry.Json);
             texts.Know(entry.Name);
         }
         to.Add(texts.ToArray());

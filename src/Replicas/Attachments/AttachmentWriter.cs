@@ -3,6 +3,7 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Model;
 using Hhs.Model.Dag;
+using Hhs.Model.Json;
 using Hhs.Model.Types.Attachments;
 using Hhs.Model.Types.Sealed;
 
@@ -30,7 +31,7 @@ internal sealed class AttachmentWriter(IAttachmentHost host, IRandomSource rando
         var hashes = new byte[source.Count * ContentHash.SizeBytes];
         for (int piece = 0; piece < source.Count; piece++)
         {
-            ContentHash.Of(AttachmentPayloads.PieceText(await source.SealAsync(piece, cancel).ConfigureAwait(false)))
+            CanonicalJson.Hash(AttachmentPayloads.Piece(await source.SealAsync(piece, cancel).ConfigureAwait(false)))
                 .CopyTo(hashes.AsSpan(piece * ContentHash.SizeBytes));
             progress?.Report(source.BytesUpTo(piece) / 2);
         }

@@ -16,7 +16,7 @@ internal static class AttachmentMessages
             if (target is not AttachmentObject file) return new Reject(RejectCode.BadCiphertext, $"object {target.Id} is no attachment");
             int here = at.Tips[^1];
             if (Number < 0 || Number >= here) return new Held(file.Pieces, here, null);
-            return AttachmentPayloads.TryReadPiece(file.Scope.TextOf(Number + 1).Span, out byte[]? box)
+            return AttachmentPayloads.TryReadPiece(file.Scope.TextOf(Number + 1), out byte[]? box)
                 ? new Held(file.Pieces, here, box) : throw new InvalidDataException($"piece {Number} of attachment {file.Id} is damaged: run 'hhs verify'");
         }
     }

@@ -26,7 +26,7 @@ internal sealed class PayloadStore(ContentHash objectId, IJournal journal, int c
     /// <summary>The record of an admitted entry for the journal; its payload can be read from now on.</summary>
     public JournalEntry Record(Entry entry, IReadOnlyList<Tag> tags)
     {
-        byte[] json = JsonText.Write(entry.Payload);
+        var json = AttachmentPayloads.TextOf(entry.Payload);
         Hold(entry.Hash, json);
         return new(entry.Header, json, TagCode.Encode(tags));
     }
@@ -97,7 +97,7 @@ internal sealed class PayloadStore(ContentHash objectId, IJournal journal, int c
     private void Cache(ContentHash entry, ReadOnlyMemory<byte> json)
     {
         // A file is read once, in order. Else each open attachment would fill a cache of its own.
-        if (AttachmentPayloads.IsText(json.Span)) return;
+        if (AttachmentPayloads.IsText(json)) return;
         lock (_lock)
         {
             if (_cached.ContainsKey(entry)) return;

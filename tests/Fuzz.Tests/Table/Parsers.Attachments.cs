@@ -28,7 +28,7 @@ internal static partial class Parsers
             var replica = MemoryReplica.Of(AttachmentPayloads.Create(CanonicalJson.Hash(literal).ToBytes()));
             var judgement = replica.Admit(Entry.Make(literal, replica.Log.Frontier));
             byte[] text = JsonText.Write(literal);
-            bool isRead = AttachmentPayloads.TryReadPiece(text, out byte[]? box) && AttachmentPayloads.PieceText(box).AsSpan().SequenceEqual(text);
+            bool isRead = AttachmentPayloads.TryReadPiece(text, out byte[]? box) && PieceJson.Of(box).Span.SequenceEqual(text);
             if (isRead != judgement is Judgement.Admitted) throw new InvalidOperationException($"read: {isRead}, and {judgement}");
             return judgement is Judgement.Refused(var why) ? Reading.Refused(why) : Reading.Taken(() => text, $"{box!.Length % 3}");
         })) { BytesPerByte = 400, BytesFree = 1 << 20, Pace = 10_000 },

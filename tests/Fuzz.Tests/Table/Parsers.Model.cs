@@ -102,7 +102,7 @@ internal static partial class Parsers
         var packer = new TextPacker();
         foreach (var text in texts)
         {
-            packer.Add(text.Span);
+            packer.Add(text);
             packer.Know(ContentHash.Of(text.Span));
         }
         return packer.ToArray();

@@ -151,6 +151,6 @@ public sealed class PayloadLimitTests
         "ItemAddition.NameUnitsMax", "ItemAddition.PerOperationMax", "ItemNumbers.RememberedMax",
 
         // Where a reader and a packer stop looking; neither refuses anything.
-        "EqualNumbers.WritesMax", "TextPacker.LookedAtMax",
+        "EqualNumbers.WritesMax", "TextPacker.LookedAtMax", "TextUnpacker.PieceBytesMax",
     ];
 }

@@ -186,7 +186,7 @@ public sealed class PieceFileTests
     private static JournalEntry[] Photo(int seed, params int[] lengths)
     {
         var random = new Random(seed);
-        byte[][] texts = [.. lengths.Select(length => AttachmentPayloads.PieceText(random.GetItems<byte>([1, 2, 3, 250], length)))];
+        byte[][] texts = [.. lengths.Select(length => PieceJson.Of(random.GetItems<byte>([1, 2, 3, 250], length)).ToArray())];
         byte[] create = JsonText.Write(AttachmentPayloads.Create([.. texts.SelectMany(text => ContentHash.Of(text).ToBytes())]));
         List<JournalEntry> entries = [new(new(ContentHash.Of(create), Position.Empty), create, default)];
         foreach (byte[] text in texts) entries.Add(new(new(ContentHash.Of(text), Position.Of(entries[^1].Entry)), text, default));

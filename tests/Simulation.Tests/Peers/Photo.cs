@@ -1,6 +1,7 @@
 using Hhs.Actors.Attachments;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
+using Hhs.Model.Json;
 using Hhs.Model.Types.Attachments;
 
 namespace Hhs.Simulation.Tests.Peers;
@@ -24,7 +25,7 @@ internal sealed record Photo(Attachment Reference, byte[] Bytes)
         byte[] padded = new byte[Pieces.PaddedLength(Bytes.Length)];
         Bytes.CopyTo(padded, 0);
         byte[][] boxes = [.. padded.Chunk(Pieces.Bytes).Select((piece, number) => Pieces.Seal(Reference.Key, number, piece))];
-        byte[] hashes = [.. boxes.SelectMany(box => ContentHash.Of(AttachmentPayloads.PieceText(box)).ToBytes())];
+        byte[] hashes = [.. boxes.SelectMany(box => CanonicalJson.Hash(AttachmentPayloads.Piece(box)).ToBytes())];
         List<Entry> entries = [Entry.Make(AttachmentPayloads.Create(hashes), Position.Empty)];
         foreach (byte[] box in boxes) entries.Add(Entry.Make(AttachmentPayloads.Piece(box), [entries[^1].Hash]));
         return entries;

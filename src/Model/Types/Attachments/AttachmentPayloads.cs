@@ -13,8 +13,8 @@ internal static class AttachmentPayloads
     public static Literal.Map Create(ReadOnlySpan<byte> hashes) =>
         Literal.Map.Of(("action", "create"), ("pieces", Convert.ToBase64String(hashes)), ("type", AttachmentType.Id));
 
-    /// <summary>The payload of a sealed piece.</summary>
-    public static Literal.Map Piece(ReadOnlySpan<byte> box) => Literal.Map.Of(("action", "piece"), ("bytes", Convert.ToBase64String(box)));
+    /// <summary>The payload of a sealed piece, which nobody may change from now on.</summary>
+    public static Literal.Map Piece(byte[] box) => Literal.Map.Of(("action", "piece"), ("bytes", new Literal.String(box)));
 
     /// <summary>Number of pieces that a create payload lists; null if it is no valid one of an attachment.</summary>
     public static int? PiecesOf(Literal create)
@@ -25,18 +25,19 @@ internal static class AttachmentPayloads
     }
 
     /// <summary>Whether a payload has the form of a piece.</summary>
-    public static bool IsPiece(Literal payload) =>
-        payload is Literal.Map { Count: 2 } map && map.Text("action") == "piece" && BytesIn(map.Text("bytes")) is > 0 and <= Pieces.SealedBytes;
+    public static bool IsPiece(Literal payload) => BytesOf(payload) is { } text && (text.Bytes?.Length ?? BytesIn(text.Value)) is > 0 and <= Pieces.SealedBytes;
 
     /// <summary>Whether stored JSON text begins as the payloads of attachments do.</summary>
-    public static bool IsText(ReadOnlySpan<byte> json) => json.StartsWith(PieceOpening) || json.StartsWith(CreateOpening);
+    public static bool IsText(ReadOnlyMemory<byte> json) =>
+        PieceJson.BoxOf(json) is not null || json.Span.StartsWith(PieceJson.Opening) || json.Span.StartsWith(CreateOpening);
 
-    /// <summary>The sealed piece in stored JSON text; false unless <see cref="PieceText"/> gives the same text back.</summary>
-    public static bool TryReadPiece(ReadOnlySpan<byte> json, [NotNullWhen(true)] out byte[]? box)
+    /// <summary>The sealed piece in stored JSON text; false unless <see cref="PieceJson"/> gives the same text back.</summary>
+    public static bool TryReadPiece(ReadOnlyMemory<byte> json, [NotNullWhen(true)] out byte[]? box)
     {
-        box = null;
-        if (json.Length <= PieceOpening.Length + Closing.Length || !json.StartsWith(PieceOpening) || !json.EndsWith(Closing)) return false;
-        var text = json[PieceOpening.Length..^Closing.Length];
+        box = PieceJson.BoxOf(json) is { Length: > 0 and <= Pieces.SealedBytes } held ? held : null;
+        if (box is not null) return true;
+        if (!json.Span.StartsWith(PieceJson.Opening) || !json.Span[PieceJson.Opening.Length..].EndsWith(PieceJson.Closing)) return false;
+        var text = json.Span[PieceJson.Opening.Length..^PieceJson.Closing.Length];
         int length = (text.Length / 4 * 3) - (text.Length - text.TrimEnd((byte)'=').Length);
         if (text.Length % 4 != 0 || length is <= 0 or > Pieces.SealedBytes) return false;
         var bytes = new byte[length];
@@ -45,31 +46,15 @@ internal static class AttachmentPayloads
         return box is not null;
     }
 
-    /// <summary>The JSON text of <see cref="Piece"/>, which is its canonical text too.</summary>
-    public static byte[] PieceText(ReadOnlySpan<byte> box)
-    {
-        var json = new byte[PieceOpening.Length + Base64.GetMaxEncodedToUtf8Length(box.Length) + Closing.Length];
-        PieceOpening.CopyTo(json);
-        Base64.EncodeToUtf8(box, json.AsSpan(PieceOpening.Length), out _, out _);
-        Closing.CopyTo(json.AsSpan(^Closing.Length));
-        return json;
-    }
+    /// <summary>The JSON text of any payload; of one that <see cref="Piece"/> made, a <see cref="PieceJson"/>.</summary>
+    public static ReadOnlyMemory<byte> TextOf(Literal payload) => BytesOf(payload)?.Bytes is { } box ? PieceJson.Of(box) : JsonText.Write(payload);
 
     /// <summary>Number of bytes in Base64 text; null unless it is their one spelling. So a store may keep the bytes in its place.</summary>
-    public static int? BytesIn(string? text)
-    {
-        if (text is null || text.Length % 4 != 0) return null;
-        var digits = text.AsSpan().TrimEnd('=');
-        int padding = text.Length - digits.Length;
-        if (padding > 2 || digits.ContainsAnyExcept(Digits)) return null;
-        bool hasSpareBits = padding > 0 && Alphabet.IndexOf(digits[^1], StringComparison.Ordinal) % (1 << (2 * padding)) != 0;
-        return hasSpareBits ? null : (text.Length / 4 * 3) - padding;
-    }
+    public static int? BytesIn(string? text) =>
+        text is not null && Base64.IsValid(text, out int bytes) && Base64.GetMaxEncodedToUtf8Length(bytes) == text.Length ? bytes : null;
 
-    private const string Alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-    private static readonly SearchValues<char> Digits = SearchValues.Create(Alphabet);
+    private static Literal.String? BytesOf(Literal payload) =>
+        payload is Literal.Map { Count: 2 } map && map.Text("action") == "piece" ? map["bytes"] as Literal.String : null;
 
     private static ReadOnlySpan<byte> CreateOpening => "{\"action\":\"create\",\"pieces\":\""u8;
-    private static ReadOnlySpan<byte> PieceOpening => "{\"action\":\"piece\",\"bytes\":\""u8;
-    private static ReadOnlySpan<byte> Closing => "\"}"u8;
 }

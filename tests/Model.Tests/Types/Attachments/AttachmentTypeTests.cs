@@ -76,7 +76,7 @@ public sealed class AttachmentTypeTests
         var replica = MemoryReplica.Of(Listing(piece));
         Assert.Equal(isValid, replica.Admit(Entry.Make(piece, replica.Log.Frontier)) is Judgement.Admitted);
         Assert.Equal(isValid, AttachmentPayloads.TryReadPiece(JsonText.Write(piece), out byte[]? box));
-        if (isValid) Assert.Equal(JsonText.Write(piece), AttachmentPayloads.PieceText(box));
+        if (isValid) Assert.Equal(JsonText.Write(piece), PieceJson.Of(box!).ToArray());
     }
 
     [Fact]

@@ -1,0 +1,149 @@
+using Hhs.Actors.Objects;
+using Hhs.Actors.Tests.Journal;
+using Hhs.Model;
+using Hhs.Model.Dag;
+using Hhs.Model.Json;
+using Hhs.Model.Packing;
+using Hhs.Model.Types;
+using Hhs.Model.Types.Attachments;
+using Hhs.Protocols.Wire;
+
+namespace Hhs.Actors.Tests.Attachments;
+
+/// <summary>Pieces go as bytes from message to store and back, and all that others see is what their text would give.</summary>
+public sealed class PieceCostTests
+{
+    [Fact]
+    public void A_piece_held_as_bytes_is_the_same_literal_as_its_text()
+    {
+        foreach (byte[] box in Boxes())
+        {
+            Literal held = AttachmentPayloads.Piece(box), plain = Plain(box);
+            Assert.Equal(plain, held);
+            Assert.Equal(plain.GetHashCode(), held.GetHashCode());
+            Assert.Equal(CanonicalJson.Hash(plain), CanonicalJson.Hash(held));
+            Assert.Equal(AttachmentPayloads.IsPiece(plain), AttachmentPayloads.IsPiece(held));
+            Assert.Equal(JsonText.Write(plain), AttachmentPayloads.TextOf(held).ToArray());
+            Assert.Equal(AttachmentPayloads.IsPiece(plain), AttachmentPayloads.TryReadPiece(PieceJson.Of(box), out _));
+            Assert.Null(PieceJson.BoxOf(PieceJson.Of(box)[1..]));
+        }
+    }
+
+    [Fact]
+    public void Pieces_are_packed_to_the_same_bytes_as_their_texts_and_come_back()
+    {
+        byte[][] boxes = [.. Boxes()];
+        foreach (byte[][] together in boxes.Chunk(1).Concat(boxes.Chunk(3)))
+        {
+            byte[][] texts = [.. together.Select(box => JsonText.Write(Plain(box)))];
+            byte[] packed = Pack(together.Select(PieceJson.Of));
+            Assert.Equal(Pack(texts.Select(text => (ReadOnlyMemory<byte>)text)), packed);
+            int bytes = texts.Sum(text => text.Length);
+            Assert.Equal(texts, Unpack(packed, bytes));
+            Assert.True(Unpack(packed, bytes - 1).Count < texts.Length);
+            Assert.True(Unpack(packed[..^1], bytes).Count < texts.Length);
+        }
+    }
+
+    // Replicas have to agree on this, whatever a later runtime's decoder lets pass.
+    [Fact]
+    public void Only_the_one_spelling_of_bytes_counts_as_Base64()
+    {
+        string[] ends = [""];
+        for (int length = 1; length <= 5; length++) ends = [.. ends.SelectMany(end => "ABEQ/= \u0141".Select(digit => end + digit)).Append("")];
+        var anyLast = Enumerable.Range(0, 128).SelectMany(digit => new[] { $"A{(char)digit}==", $"AA{(char)digit}=", $"AAA{(char)digit}" });
+        byte[] bytes = new byte[64];
+        foreach (string text in ends.Concat(anyLast).SelectMany(end => new[] { end, new string('x', 40) + end, end + "AAAA" }))
+        {
+            bool isCanonical = Convert.TryFromBase64String(text, bytes, out int length) && Convert.ToBase64String(bytes, 0, length) == text;
+            Assert.True((isCanonical ? length : (int?)null) == AttachmentPayloads.BytesIn(text), text);
+        }
+    }
+
+    [Fact]
+    public void A_piece_with_more_text_than_a_payload_may_have_is_refused()
+    {
+        var message = Message(new(default, Position.Empty, PieceJson.Of(SampleFiles.Bytes(Limits.PayloadBytesMax / 4 * 3))), new());
+        Assert.False(message.TryRead(out _, out _, out var why));
+        Assert.Equal(RejectCode.OverLimit, why.Code);
+    }
+
+    [Fact]
+    public void A_piece_is_received_stored_and_sent_on_without_its_text()
+    {
+        byte[][] boxes = [.. SampleFiles.Bytes(8 * Pieces.SealedBytes).Chunk(Pieces.SealedBytes)];
+        byte[] hashes = [.. boxes.SelectMany(box => CanonicalJson.Hash(Plain(box)).ToBytes())];
+        var last = Entry.Make(AttachmentPayloads.Create(hashes), Position.Empty);
+        var id = last.Hash;
+        using var store = new ScratchStore();
+        using var journal = store.Open();
+        var payloads = new PayloadStore(id, journal, 1 << 20);
+        var local = new LocalObject(Replica.Empty(id, payloads, TypeRegistry.BuiltIn), payloads);
+        var buffer = new JsonBuffer();
+        Store(last);
+        long least = long.MaxValue;   // the first pieces make buffers grow
+        for (int number = 1; number <= boxes.Length; number++)
+        {
+            var message = Message(new(default, Position.Of(last.Hash), JsonText.Write(Plain(boxes[number - 1]))), buffer);
+            byte[] received = buffer.Written.ToArray();
+            buffer.Clear();
+            long before = GC.GetAllocatedBytesForCurrentThread();
+            Assert.True(message.TryRead(out var entries, out _, out _));
+            Store(last = entries[0].Entry);
+            Assert.True(payloads.TryReadNext(last.Hash, number, out var json));
+            EntriesWriter.Answer(Request, 0, [new(last.Header, json)], buffer);
+            least = Math.Min(least, GC.GetAllocatedBytesForCurrentThread() - before);
+            Assert.Equal(received, buffer.Written.ToArray());
+        }
+        // Five copies of the bytes. One text would add more than another.
+        Assert.InRange(least, Pieces.Bytes, 6 * Pieces.Bytes);
+
+        void Store(Entry entry)
+        {
+            Assert.Empty(local.Judge([entry]).Refused);
+            var unstored = local.TakeNextUnstored();
+            journal.Append([new(id, unstored)]);
+            local.Stored(unstored);
+        }
+    }
+
+    // Short ones, one that is as long as a hash, and some whose Base64 looks like a word are packed in other ways.
+    private static IEnumerable<byte[]> Boxes()
+    {
+        var random = new Random(1);
+        foreach (int length in Enumerable.Range(0, 70).Concat([Pieces.SealedBytes - 1, Pieces.SealedBytes, Pieces.SealedBytes + 1]))
+        {
+            byte[] box = new byte[length];
+            random.NextBytes(box);
+            yield return box;
+            yield return [.. new byte[random.Next(44, 50)], .. box];
+        }
+    }
+
+    private static Literal.Map Plain(byte[] box) => Literal.Map.Of(("action", "piece"), ("bytes", Convert.ToBase64String(box)));
+
+    private static byte[] Pack(IEnumerable<ReadOnlyMemory<byte>> texts)
+    {
+        var packer = new TextPacker();
+        foreach (var text in texts) packer.Add(text);
+        return packer.ToArray();
+    }
+
+    private static List<byte[]> Unpack(byte[] packed, int bytesMax)
+    {
+        List<byte[]> texts = [];
+        if (!TextUnpacker.TryOpen(packed, bytesMax, out var unpacker, out _)) return texts;
+        while (unpacker.TryNext(out var json, out _)) texts.Add(json.ToArray());
+        return texts;
+    }
+
+    private static EntriesMessage Message(EntryText entry, JsonBuffer buffer)
+    {
+        buffer.Clear();
+        EntriesWriter.Answer(Request, 0, [entry], buffer);
+        Assert.True(EntriesMessage.TryOpen(buffer.Written.ToArray(), out var message, out _));
+        return message;
+    }
+
+    private const string Request = "0123456789abcdef";
+}
