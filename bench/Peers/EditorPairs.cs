@@ -6,7 +6,7 @@ namespace Hhs.Bench.Peers;
 
 /// <summary>Two people with CodeMirror in Chromium and a server between them, once with our binding and once with that of Yjs.</summary>
 /// <remarks>All editors have the text of the trace, in lines. Their page is editor.mjs.</remarks>
-internal sealed class EditorPairs(Site site, IBrowser browser)
+internal sealed class EditorPairs(Site site, IBrowser browser, string relay)
 {
     private static readonly string Text = string.Join('\n', TextScenario.TextAfter(TextScenario.TraceEdits).Chunk(80).Select(line => new string(line)));
 
@@ -32,9 +32,9 @@ internal sealed class EditorPairs(Site site, IBrowser browser)
             // It visits this machine alone, and says nothing to anybody else.
             Args = ["--no-sandbox", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking", "--disable-component-update"],
         });
-        var pairs = new EditorPairs(site, browser);
-        pairs.Ours = await pairs.PairAsync("ours", relay.Address.ToString());
-        pairs.Theirs = await pairs.PairAsync("yjs", $"ws://127.0.0.1:{served["port"]}");
+        var pairs = new EditorPairs(site, browser, relay.Address.ToString());
+        pairs.Ours = await pairs.PairAsync("ours", relay.Address.ToString(), Text);
+        pairs.Theirs = await pairs.PairAsync("yjs", $"ws://127.0.0.1:{served["port"]}", Text);
         var lines = await measure(pairs);
         await pairs.Ours.CheckAsync();
         await pairs.Theirs.CheckAsync();
@@ -42,11 +42,17 @@ internal sealed class EditorPairs(Site site, IBrowser browser)
     }
 
     /// <summary>An editor with the text, and without a binding.</summary>
-    public async Task<IPage> BareAsync() => (await WriterAsync("bare", "")).Page;
+    public async Task<IPage> BareAsync() => (await WriterAsync("bare", "", Text)).Page;
 
-    private async Task<Pair> PairAsync(string kind, string server)
+    /// <summary>Our editors with a private text, whose entries are signed and encrypted.</summary>
+    public Task<Pair> PrivateAsync() => PairAsync("private", relay, Text);
+
+    /// <summary>Our editors with ten times the text.</summary>
+    public Task<Pair> LongAsync() => PairAsync("ours", relay, string.Join('\n', Enumerable.Repeat(Text, 10)));
+
+    private async Task<Pair> PairAsync(string kind, string server, string text)
     {
-        var (writer, link) = await WriterAsync(kind, server);
+        var (writer, link) = await WriterAsync(kind, server, text);
         var (reader, _) = await OpenAsync(kind, new { name = "Bob", server, link });
         var pair = new Pair(writer, reader);
         await pair.CheckAsync();
@@ -55,10 +61,10 @@ internal sealed class EditorPairs(Site site, IBrowser browser)
         return pair;
     }
 
-    private async Task<(IPage Page, string Link)> WriterAsync(string kind, string server)
+    private async Task<(IPage Page, string Link)> WriterAsync(string kind, string server, string text)
     {
         var writer = await OpenAsync(kind, new { name = "Ann", server, link = "" });
-        await writer.Page.EvaluateFunctionAsync("text => { bench.fill(text); bench.move(100); }", Text);
+        await writer.Page.EvaluateFunctionAsync("text => { bench.fill(text); bench.move(100); }", text);
         return writer;
     }
 

@@ -37,10 +37,11 @@ internal static class EditorRows
     /// <summary>A lone letter, until the other editor has it.</summary>
     public static Task<IEnumerable<Comparison>> TypeAsync(Bench bench) => EditorPairs.MeasureAsync(bench, async pairs =>
     {
-        Figures[] whole = [new(), new()], onItsWay = [new(), new()];
+        EditorPairs.Pair[] all = [pairs.Ours, pairs.Theirs, await pairs.PrivateAsync(), await pairs.LongAsync()];
+        Figures[] whole = [new(), new(), new(), new()], onItsWay = [new(), new(), new(), new()];
         for (int round = -WarmUps; round < Rounds; round++)
         {
-            foreach (var (i, (writer, reader)) in ((EditorPairs.Pair[])[pairs.Ours, pairs.Theirs]).Index())
+            foreach (var (i, (writer, reader)) in all.Index())
             {
                 int length = await reader.EvaluateExpressionAsync<int>("bench.text().length");
                 await Task.Delay(Rest / 2);
@@ -54,7 +55,10 @@ internal static class EditorRows
         return
         [
             new("a letter, from its write to the other editor, ms", "1.5 x", onItsWay[0], ("yjs", onItsWay[1])),
-            new("a letter, from its key to the other editor, ms", "", whole[0], ("yjs", whole[1])),
+            new("a letter, from its key to the other editor, ms", "4 x", whole[0], ("yjs", whole[1])),
+            new("in a private text, from its write, ms", "", onItsWay[2], ("yjs", onItsWay[1])),
+            new("in a private text, from its key, ms", "", whole[2], ("yjs", whole[1])),
+            new("in ten times the text, from its key, ms", "12 x", whole[3], ("our shorter text", whole[0])),
         ];
     });
 

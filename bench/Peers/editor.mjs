@@ -12,15 +12,17 @@ const pause = ms => new Promise(done => setTimeout(done, ms))
 let view, sent, changed, updated, arrivals = []
 
 const bindings = {
-  async ours ({ name, server, link }) {
-    const notes = await (await open({ name, peers: [server], runtime: '/' })).text('notes', { invitation: link })
+  async ours ({ name, server, link }, isPrivate = false) {
+    const notes = await (await open({ name, peers: [server], runtime: '/' })).text('notes', { invitation: link, private: isPrivate })
     const ask = notes.ask.bind(notes)
     notes.ask = (call, args) => {
       if (call === 'text.edit' && args.splices?.length > 0) sent = now()
       return ask(call, args)
     }
-    return { binding: hhsText(notes), link: link || await notes.invite() }
+    return { binding: hhsText(notes), link: link || await notes.invite(isPrivate ? { right: 'write' } : {}) }
   },
+
+  private: how => bindings.ours(how, true),
 
   async yjs ({ name, server }) {
     const doc = new Y.Doc(), provider = new WebsocketProvider(server, 'bench', doc, { disableBc: true })
