@@ -5,7 +5,7 @@ using Hhs.Sql.Kept;
 
 namespace Hhs.Sql;
 
-/// <summary>Typed tables follow the names of their objects, as collections do: a join, a move or <c>hhs name</c> gives a name to another object.</summary>
+/// <summary>Typed tables follow the names of their objects, as collections do: a join, a move or <c>hhs rename</c> gives a name to another object.</summary>
 public sealed partial class ObjectTables
 {
     private readonly ConcurrentDictionary<string, Followed> _followed = new(StringComparer.Ordinal);   // by table
