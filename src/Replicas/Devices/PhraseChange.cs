@@ -8,7 +8,7 @@ namespace Hhs.Actors.Node;
 
 /// <summary>Change to a new recovery phrase: it is let into all objects, and after a theft the objects move to copies that it owns.</summary>
 /// <remarks>
-/// An owner cannot be taken out of an object, so the old phrase opens the old objects for good.
+/// An owner cannot be taken out of an object, so the old phrase opens the old objects for good. Two devices that move one at once make two copies.
 /// Each step looks at what is there first: so the whole can be repeated, after a crash and on another device. Source: docs/recovery.md.
 /// </remarks>
 /// <param name="host">The node or tab.</param>
