@@ -18,6 +18,8 @@ using Hhs.Simulation.Tests.Fetching;
 using Hhs.Simulation.Tests.Gossip;
 using Hhs.Simulation.Tests.Peers;
 
+// Long runs of the simulator are faster with DOTNET_GCgen0size=4000000 DOTNET_GCgen0MaxBudget=4000000 DOTNET_GCLOHThreshold=200000
+// DOTNET_GCRetainVM=1 DOTNET_TC_CallCountingDelayMs=0 in the environment.
 string scenario = args.FirstOrDefault() ?? "";
 switch (scenario)
 {

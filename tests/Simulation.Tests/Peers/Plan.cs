@@ -36,9 +36,11 @@ internal sealed record Plan(int Seed, int Honest, string Guarded, string Open, I
     public const int FirstWithFamily = 300_000_000;
 
     /// <summary>The first seed whose runs are about attachments: see <see cref="Album"/>.</summary>
+    /// <remarks>A third of them last 40 virtual days. In the end each named photo is at all who want it, replaced ones are gone, and no reader got a wrong byte.</remarks>
     public const int FirstWithAlbum = 400_000_000;
 
     /// <summary>The first seed whose runs are about the last copy of a file. Its peers meet at a hub: see <see cref="CopyDeeds"/>.</summary>
+    /// <remarks>A peer may delete a named file only while another reader of each naming object has it. "Synced" and "at a peer" must be true when said.</remarks>
     public const int FirstWithHub = 500_000_000;
 
     /// <summary>Draws two to six honest peers, which faults happen at all, up to three hostile roles, and how much is written.</summary>
