@@ -173,7 +173,7 @@ namespace Hhs.Actors.Node;
     }
 
     // The nodes of a cluster are one peer, which is wherever its operator says.
-    private bool Introduces => _settings.Introduce && !_settings.IsOffline && !_settings.Singletons.IsShared;
+    private bool Introduces => _settings.Introduce && !_settings.IsOffline && !_settings.Singletons.IsShared;   // a cluster's node knows only its own peers
 
     private void StartIntroductions(IJournal journal)
     {

@@ -6,7 +6,7 @@ namespace Hhs.Model.Dag;
 /// side's own entries are a range above the common ones. Within the range an entry whose one predecessor is the chain's
 /// previous entry does not qualify, except the first of the range: so the first and the *junctions* (all other kinds of
 /// entry) are all that need a look. Cost: chains that differ, and junctions in the ranges.
-/// Source: docs/protocol/entries.md#where-two-versions-part.
+/// <see cref="ForkPosition"/> defines the result.
 /// </remarks>
 internal static class ForkQuery
 {

@@ -24,7 +24,7 @@ public abstract record SettledReason
 
     /// <summary>A condition fails.</summary>
     /// <param name="Index">Its number among the conditions, from 0.</param>
-    /// <param name="Seen">What was seen, as docs/protocol/types.md says.</param>
+    /// <param name="Seen">The value that the condition looked at: a total, a length, candidates, or whether an element is in a set.</param>
     public sealed record ConditionFails(int Index, Literal Seen) : SettledReason;
 
     /// <summary>It would be live, and was given up.</summary>

@@ -12,7 +12,7 @@ internal readonly record struct AcquaintanceAddress(string Address, KeyId Teller
 /// <summary>Addresses at which a member is dialled: those that were told, and the member's doors at this node's own relays.</summary>
 /// <remarks>
 /// A door keeps its name when its relay gets another address, and two homes may know one relay by different addresses.
-/// Source: docs/protocol/peer-exchange.md#who-is-dialled.
+/// A door that is at one of this node's relays already is tried only there.
 /// </remarks>
 internal static class AcquaintanceAddresses
 {

@@ -3,7 +3,7 @@ namespace Hhs.Protocols.PeerExchange;
 /// <summary>Back-off for members who are away while an object of theirs has too few peers.</summary>
 /// <remarks>
 /// Members are ranked. The first eight are dialled as often as a named peer, and the pauses of the others grow with the square of the rank.
-/// So this adds about 40 tries a minute at most, however many there are. Source: docs/protocol/peer-exchange.md#who-is-dialled.
+/// So this adds about 40 tries a minute at most, however many there are. First come those met before, then those of objects without a peer.
 /// </remarks>
 internal static class RedialPace
 {

@@ -1,7 +1,7 @@
 namespace Hhs.Actors.Objects;
 
 /// <summary>Groups writes into changes, as a person would: at pauses, and around each large removal and each undo.</summary>
-/// <remarks>Source: docs/protocol/stamps.md#history.</remarks>
+/// <remarks>After an hour a change ends at the next pause of a second, and after two hours in any case. Source: docs/history.md.</remarks>
 /// <param name="writes">In order of time.</param>
 internal sealed class ChangeBounds(EntryStamps.Write[] writes)
 {

@@ -7,7 +7,7 @@ namespace Hhs.Actors.Objects;
 /// <summary>The latest entries of an object at a version, in order of time, and the changes that they make.</summary>
 /// <remarks>
 /// No entry is earlier than what it stands on, and entries of equal time keep their order of arrival. So each beginning of the order is a version.
-/// Source: docs/protocol/stamps.md#history.
+/// Each replica works this out by itself, so two can differ where times are equal, or where a page of the history ends.
 /// </remarks>
 internal sealed class Timeline
 {

@@ -76,7 +76,7 @@ public static class SpaceText
         _ => value.ToString(),
     };
 
-    // Of each type something else (docs/protocol/types.md): candidates are maps with a value, or without one.
+    // Of each type something else: candidates are maps with a value, or without one.
     private static string Look(Literal seen) => seen switch
     {
         Literal.Map { Count: 0 } => "(nothing)",

@@ -192,7 +192,7 @@ public sealed class ReplicatedCapabilities(ObjectScope scope, CapabilityType typ
         {
             bool holds = View(at, from).HasCapability(keyId, capability);
             return (holds, holds);
-        }, operation => !IsCreator(keyId) && operation.Text("action") != "add-identity");
+        }, operation => !IsCreator(keyId) && operation.Text("action") != "add-identity");   // even a grant lengthens a question, which has limits
     }
 
     private Verdict? CheckPosition(DagVersion at)

@@ -9,7 +9,7 @@ namespace Hhs.Model.Types.Capabilities;
 /// What stays open then contests itself, as two revokes of one another. Each strongly connected group that rests on no other is void, and may decide others.
 ///
 /// Only what an asked operation depends on is looked at, and each verdict is found once.
-/// Source: docs/protocol/capabilities.md#live-and-void.
+/// Only managers can make that slow, at worst by the square of their concurrent operations. Source: docs/protocol/capabilities.md#live-and-void.
 /// </remarks>
 /// <param name="caps">The capability object.</param>
 /// <param name="from">The version that is judged from.</param>

@@ -1,7 +1,7 @@
 namespace Hhs.Model.Types.Conditions;
 
 /// <summary>Values as explanations show them: bounded, whatever the object holds.</summary>
-/// <remarks>Source: docs/protocol/types.md.</remarks>
+/// <remarks>A candidate's value over 256 bytes, and anything seen over 4,096, becomes <c>{"hash": h, "bytes": n}</c>.</remarks>
 internal static class SeenValue
 {
     /// <summary>A value, or where its canonical text is too long, its hash and length.</summary>

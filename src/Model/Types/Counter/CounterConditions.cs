@@ -5,7 +5,7 @@ using Hhs.Model.Types.Members;
 namespace Hhs.Model.Types.Counter;
 
 /// <summary>Conditions on a total.</summary>
-/// <remarks>Source: docs/protocol/types.md.</remarks>
+/// <remarks>Both see the total, as a string. A negative add falsifies <c>atLeast</c>, a positive one <c>atMost</c>. Source: docs/protocol/types.md.</remarks>
 internal static class CounterConditions
 {
     /// <summary>The condition of a kind; null if there is none, or the argument is not one for it.</summary>

@@ -38,7 +38,7 @@ internal sealed class CandidateList
 
     /// <summary>The first candidates of a register or a field as explanations show them, in order; a number at the end says how many more there are.</summary>
     /// <remarks>
-    /// A value is <c>{"value": v}</c>, a nested object <c>{"object": id}</c>, a removal <c>{}</c>. Source: docs/protocol/types.md, what was seen.
+    /// A value is <c>{"value": v}</c>, a nested object <c>{"object": id}</c>, a removal <c>{}</c>. At most eight are shown, ascending by hash.
     /// </remarks>
     public static Literal Seen(IReadOnlyList<ConflictCandidate> candidates)
     {

@@ -1,6 +1,6 @@
 namespace Hhs.Model.Types.Members;
 
-/// <summary>Conditions on sets: <c>has</c> and <c>lacks</c>.</summary>
+/// <summary>Conditions on sets: <c>has</c> and <c>lacks</c>. Both see whether the element is in the set.</summary>
 internal static class ElementConditions
 {
     /// <summary>The condition of a kind on a set of literals, which is looked at by asking for the hash of an element; null if there is none.</summary>

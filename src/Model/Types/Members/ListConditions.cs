@@ -5,7 +5,7 @@ namespace Hhs.Model.Types.Members;
 /// <summary>Conditions on lists: <c>length</c>, and the argument of <c>elementAt</c>.</summary>
 internal static class ListConditions
 {
-    /// <summary><c>{"length": {"min": n, "max": m}}</c>, one of the two or both; null if the argument is something else.</summary>
+    /// <summary><c>{"length": {"min": n, "max": m}}</c>, one of the two or both, which sees the length; null if the argument is something else.</summary>
     /// <param name="argument">The argument.</param>
     /// <param name="count">The length at a version, as judged from a later one.</param>
     /// <param name="canShrink">Whether an operation could make the list shorter.</param>

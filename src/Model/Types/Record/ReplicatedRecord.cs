@@ -7,7 +7,7 @@ using Hhs.Model.Types.Authority;
 namespace Hhs.Model.Types.Record;
 
 /// <summary>One replicated record: named fields, each a register of its own, which may hold nested objects.</summary>
-/// <remarks>Source: docs/protocol/types.md.</remarks>
+/// <remarks>Memory and listing grow with every field that was ever written. Source: docs/protocol/types.md.</remarks>
 public sealed partial class ReplicatedRecord : GuardedObject, IConflictView
 {
     private readonly Dictionary<ContentHash, ReplicatedObject> _children = [];

@@ -3,7 +3,7 @@ using Hhs.Model.Types.Members;
 namespace Hhs.Model.Types.Register;
 
 /// <summary>Conditions on a register. Each asks all candidates: whichever of them is settled on, the condition has held.</summary>
-/// <remarks>Source: docs/protocol/types.md.</remarks>
+/// <remarks>All three see the candidates, as <see cref="CandidateList"/> shows them. Source: docs/protocol/types.md.</remarks>
 internal static class RegisterConditions
 {
     /// <summary>The condition of a kind; null if there is none, or the argument is not one for it.</summary>

@@ -9,7 +9,7 @@ namespace Hhs.Model.Types.Sequence;
 /// <summary>Base of lists and texts: runs of elements in a Fugue tree, deletions, moves.</summary>
 /// <remarks>
 /// An operation is judged by its payload and by the payloads of the entries that it names, all of which must be in its
-/// history. Source: docs/protocol/types.md.
+/// history. Memory and listing grow with every element that was ever written. Source: docs/protocol/types.md.
 /// </remarks>
 public abstract class ReplicatedRuns : GuardedObject
 {

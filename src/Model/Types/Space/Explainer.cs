@@ -3,7 +3,7 @@ using Hhs.Model.Settling;
 namespace Hhs.Model.Types.Space;
 
 /// <summary>Explanations why entries are not live: who won, and what they had counted on.</summary>
-/// <remarks>Source: docs/protocol/spaces.md#winners.</remarks>
+/// <remarks><see cref="Explanation.Winners"/> and <see cref="Explanation.Lost"/> say which entries are named. No verdict depends on them.</remarks>
 internal sealed class Explainer(ReplicatedSpace space, Settlement settlement, SpaceEntryReader reader, SpaceAuthority? authority)
 {
     private readonly DagLog _log = space.Scope.Log;

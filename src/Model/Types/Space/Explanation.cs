@@ -22,10 +22,10 @@ public sealed record Explanation(ContentHash Entry, string Action, string Author
     /// <summary>The transaction that it resolves.</summary>
     public ContentHash? Transaction { get; init; }
 
-    /// <summary>The entries that made its condition false, or took a right away; the first of them, in the settled order.</summary>
+    /// <summary>Earlier live entries, concurrent or not live in its own history, that can falsify its condition; or concurrent losses of the right.</summary>
     public Named Winners { get; init; } = Named.None;
 
-    /// <summary>The entries that it had counted on and that are not live; the first of them, in the settled order.</summary>
+    /// <summary>The entries in its history that are not live, and that create or operate on a member at which it failed.</summary>
     public Named Lost { get; init; } = Named.None;
 }
 

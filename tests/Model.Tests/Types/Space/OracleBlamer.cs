@@ -3,7 +3,15 @@ using Hhs.Model.Json;
 
 namespace Hhs.Model.Tests.Types.Space;
 
-/// <summary>Winners and lost entries: docs/protocol/spaces.md#winners.</summary>
+/// <summary>Winners and lost entries, which explain why a transaction is not live. Each list has its count and its first 16, in the settled order.</summary>
+/// <remarks>
+/// For a failed condition, winners are earlier live entries concurrent with the transaction, or in its history and not live there.
+/// They have an operation on a member of that condition which, by its type, can falsify the condition.
+/// For a missing right and a <c>holds</c> condition, they are the concurrent revokes of that capability from that identity, and its deletions.
+/// Only the version that rights are judged from counts.
+/// Lost entries are in the transaction's history, are not live, and create or operate on a member concerned.
+/// That is a member of the failed condition, the member of the inapplicable operation, or the void members.
+/// </remarks>
 internal sealed class OracleBlamer(SpaceOracle oracle, OracleWalk walk)
 {
     private readonly OracleGraph _graph = oracle.Graph;

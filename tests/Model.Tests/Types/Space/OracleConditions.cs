@@ -4,7 +4,7 @@ using Hhs.Model.Json;
 
 namespace Hhs.Model.Tests.Types.Space;
 
-/// <summary>Conditions on members: whether they hold, and what can falsify them. docs/protocol/types.md and the types' pages.</summary>
+/// <summary>Conditions on members: whether they hold (docs/protocol/types.md#conditions), and what can turn them from true to false.</summary>
 internal static class OracleConditions
 {
     /// <summary>The parts of a condition that are no composition, each with its member, its kind and its argument.</summary>
