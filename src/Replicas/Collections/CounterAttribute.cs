@@ -4,7 +4,7 @@ namespace Hhs.Actors.Collections;
 /// <remarks>
 /// <see cref="IReplicatedMap{T}.UpdateAsync"/> writes the difference, and all such additions count. Every other write is a count: it sets the number.
 /// The property is an <see cref="int"/>, <see cref="long"/> or <see cref="decimal"/> of the item itself, and may be nullable.
-/// It has at most 15 digits before the point and 9 behind it. Source: docs/counters.md.
+/// It has at most 15 digits before the point and 9 behind it. A change from or to null is a count. In a log it has no effect. Source: docs/counters.md.
 /// </remarks>
 [AttributeUsage(AttributeTargets.Property | AttributeTargets.Field | AttributeTargets.Parameter)]
 public sealed class CounterAttribute : Attribute;

@@ -27,7 +27,7 @@ public interface IReplicatedMap<T> where T : notnull
     /// <summary>Saves a form: writes the properties in which it differs from the item at its <see cref="VersionAttribute"/>. Others' changes stay.</summary>
     /// <remarks>
     /// A property that somebody else has changed, too, is a conflict. An item that was removed comes back. An item without a version is put.
-    /// Source: docs/forms.md.
+    /// A form is refused if it conflicts with an edit from before this node was allowed to write. Source: docs/forms.md.
     /// </remarks>
     /// <returns>The item as it is then, with its new version. A form that stays open goes on with that.</returns>
     /// <exception cref="HhsException">The version is none of this item, or has not arrived yet; or only a part is here, and the item has changed.</exception>

@@ -7,7 +7,7 @@ namespace Hhs.Actors.Collections;
 /// <summary>A query over the items of a map, which an index answers: <c>todos.Where(todo => !todo.Done).OrderBy(todo => todo.Due).Take(20)</c>.</summary>
 /// <remarks>
 /// The answer is that of LINQ over all items that can be read, taken in the order of their keys. Texts are compared by their UTF-16 units.
-/// A query is immutable, and reads its variables each time it is run.
+/// A query is immutable, and reads its variables each time it is run. Your own fake of <see cref="IReplicatedMap{T}"/> is asked for all items.
 /// Errors: <see cref="HhsException"/> for more than 64 conditions and orders; others as for the map. Source: docs/queries.md.
 /// </remarks>
 /// <typeparam name="T">The type of the items.</typeparam>
@@ -82,7 +82,7 @@ public sealed class MapQuery<T> where T : notnull
         await Take(1).ToListAsync(cancel).ConfigureAwait(false) is [var first] ? first.Value : default;
 
     /// <summary>The answer now, and then whenever it is another, until cancelled or the node stops. A slow reader gets the latest one.</summary>
-    /// <remarks>For somebody else's map, the first answer comes when something of it is here.</remarks>
+    /// <remarks>For somebody else's map, the first result comes when something of it is here. After a join, it goes on with the joined map.</remarks>
     /// <exception cref="HhsException">The query has no <see cref="Take"/> of at most 1,000; or the map moves to another node of a cluster.</exception>
     public async IAsyncEnumerable<IReadOnlyList<KeyValuePair<string, T>>> WatchAsync([EnumeratorCancellation] CancellationToken cancel = default)
     {

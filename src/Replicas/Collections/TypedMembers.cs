@@ -6,7 +6,7 @@ using Hhs.Model.Json;
 namespace Hhs.Actors.Collections;
 
 /// <summary>A map of items of an app's own type in a space.</summary>
-/// <remarks>Source: docs/types/collections.md#in-a-space.</remarks>
+/// <remarks>Conditions name a property as your class spells it. Source: docs/transactions.md.</remarks>
 public sealed class MapMember<T> where T : notnull
 {
     internal MapMember(RecordMember record, ItemSerializer<T> format) => (Record, Format) = (record, Checked(format));
@@ -23,7 +23,7 @@ public sealed class MapMember<T> where T : notnull
     public Requirement Lacks(string key) => Record.IsAbsent(StoredItem.Field(Given.NotNull(key), ""));
 
     /// <summary>A property of an item has a value: <c>Is("12", seat => seat.Row, 3)</c>.</summary>
-    /// <remarks>Decimals and moments compare as in C#: 0 is 0.00, and the time zone does not count.</remarks>
+    /// <remarks>Decimals and moments compare as in C#: 0 is 0.00, and the time zone does not count. Writing 0.0 over 0.00 is still a change.</remarks>
     public Requirement Is<TValue>(string key, Expression<Func<T, TValue>> property, TValue value)
     {
         var (names, write) = Format.Property(property);

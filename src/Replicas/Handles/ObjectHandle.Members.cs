@@ -80,7 +80,7 @@ public sealed partial class ObjectHandle
     }
 
     /// <summary>An invitation for others, by which they find the object. Whoever joins a private one by it reads nothing until he is let in.</summary>
-    /// <remarks>A node that nobody can dial names its peers that have the object, such as a relay. The call waits until one has it.</remarks>
+    /// <remarks>A node that nobody can dial names its peers that have the object, such as a relay. The call waits until one has all of it.</remarks>
     /// <param name="cancel">Ends the wait.</param>
     /// <exception cref="HhsException">Nobody could find the object: the node neither listens nor has a tracker, and no peer has the object.</exception>
     public Task<string> InviteAsync(CancellationToken cancel = default) => _host.InviteAsync(Root, null, cancel);
