@@ -20,7 +20,7 @@ internal static class DemoCommand
         var seed = Options.Number("--seed", "N",
             "Decides what the box offices choose, and the ids of the cluster's objects. Default: random", "7", 0, int.MaxValue);
         var keep = new Option<bool>("--keep") { Description = "Leave the stores in place, and say where they are" };
-        var command = new Command("demo", "Watch nodes edit offline and sync, with the commands that they run")
+        var command = new Command("demo", "Watch nodes edit offline and sync; --verbose shows the commands that they run")
         {
             scenario, entries, nodes, objects, seats, seed, keep,
         };
@@ -28,8 +28,10 @@ internal static class DemoCommand
         {
             OpenFiles.Require(OpenFiles.ForNodes);
             string? config = parsed.GetValue(GlobalOptions.Config) is { } file ? Path.GetFullPath(file) : null;
-            await using var stage = new DemoStage(new CommandContext(parsed).Report, config, parsed.GetValue(keep), cancel);
-            stage.Say("Each name before a $ is a node with its own folder. Its commands run with --data FOLDER --json.");
+            bool isVerbose = parsed.GetValue(GlobalOptions.Verbose);
+            await using var stage = new DemoStage(new CommandContext(parsed).Report, config, parsed.GetValue(keep), isVerbose, cancel);
+            stage.Say(isVerbose ? "Each name before a $ is a node with its own folder. Its commands run with --data FOLDER --json."
+                : "Each node is a process on this machine, with its own store. --verbose shows their commands.");
             int chosenSeed = parsed.GetValue(seed) ?? Random.Shared.Next(1, 100_000);
             try
             {

@@ -19,9 +19,10 @@ internal sealed class SyncDemo(DemoStage stage, int count, int entries)
     public async Task<int> RunAsync()
     {
         await stage.Screen.ShowUntilAsync(PlayAsync(), ["node", "entries", "written", "peers"], () => _nodes.Select(Progress), lineEverySeconds: 2);
-        stage.Table(
-            ["node", "entries", "elements", "hash of the heads", "hash of the contents", "missing"],
-            _sums.Select(sum => (string[])[sum.Name, $"{sum.Entries}", $"{sum.Elements}", sum.FrontierHash, sum.ContentsHash, $"{sum.Missing}"]));
+        string[] columns = ["node", "entries", "elements", "missing", "hash of the heads", "hash of the contents"];
+        var rows = _sums.Select(sum => (string[])[sum.Name, $"{sum.Entries}", $"{sum.Elements}", $"{sum.Missing}", sum.FrontierHash, sum.ContentsHash]);
+        var shown = stage.Screen.IsVerbose ? .. : ..^2;
+        stage.Table(columns[shown], rows.Select(row => row[shown]));
         stage.ShowPhases();
 
         int acknowledged = Acknowledged().Count, missing = _sums.Sum(sum => sum.Missing);
@@ -38,11 +39,11 @@ internal sealed class SyncDemo(DemoStage stage, int count, int entries)
 
     private async Task PlayAsync()
     {
-        await stage.PhaseAsync("start", $"{count} nodes start. Each creates the same set: one seed gives one object.", () => _nodes.EachAsync(StartAsync));
+        await stage.PhaseAsync("start", $"{count} nodes start. Each has its own copy of one set.", () => _nodes.EachAsync(StartAsync));
         await stage.PhaseAsync("write", $"Each makes {entries} changes offline. They add and remove the same elements.", () => _nodes.EachAsync(EditAsync));
         await stage.PhaseAsync("sync until the kill", $"They connect. {Victim.Name} writes on while it syncs, and is killed in the middle.", MeetAndKillAsync);
         await stage.PhaseAsync("restart", $"{Victim.Name} starts again on its store.", () => Victim.StartAsync(_nodes.Except([Victim]).AsPeers()));
-        await stage.PhaseAsync("sync until all agree", "They sync until all have the same heads.", AgreeAsync);
+        await stage.PhaseAsync("sync until all agree", "They sync until each has the changes of all.", AgreeAsync);
         await stage.PhaseAsync("check", "The sets are compared, and the log is searched for every write that was acknowledged.", CheckAsync);
     }
 

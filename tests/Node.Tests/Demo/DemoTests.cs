@@ -34,6 +34,16 @@ public sealed class DemoTests
     }
 
     [Fact(Timeout = Hang.Test)]
+    public async Task The_story_takes_twenty_lines_without_commands_or_hashes()
+    {
+        var demo = await HhsProcess.RunAsync("demo", "--entries", "30");
+        Assert.True(demo.Code == 0, demo.Errors + demo.Output);
+        Assert.InRange(demo.Output.Split('\n').Length, 10, 20);
+        Assert.Contains("Verdict: all nodes agree", demo.Output, StringComparison.Ordinal);
+        Assert.DoesNotMatch(@"\$ |[A-Za-z0-9+/]{43}=", demo.Output);
+    }
+
+    [Fact(Timeout = Hang.Test)]
     [Trait("Category", "Release")]
     public async Task What_an_editor_wrote_while_it_was_being_revoked_is_void_on_every_node()
     {
@@ -82,7 +92,7 @@ public sealed class DemoTests
     {
         if (OperatingSystem.IsWindows()) return;
         using var temp = new DataFolder();
-        await using var demo = HhsProcess.StartWith(("TMPDIR", temp.Path), "demo", "--entries", "100000");
+        await using var demo = HhsProcess.StartWith(("TMPDIR", temp.Path), "demo", "--entries", "100000", "--verbose");
         await demo.LineWithAsync("node 1$ hhs create set items");
         await demo.LineWithAsync("node 1$ hhs add items --stdin");
         Assert.NotEmpty(Directory.GetDirectories(temp.Path, "hhs-demo-*"));

@@ -5,10 +5,12 @@ using Spectre.Console;
 
 namespace Hhs.Node.Demo.Nodes;
 
-/// <summary>Output of a demo while it runs: its steps, the commands of each, and progress. Silent with <c>--json</c>.</summary>
-internal sealed partial class DemoScreen(Report report)
+/// <summary>Output of a demo while it runs: its steps, progress, and with <c>--verbose</c> the commands. Silent with <c>--json</c>.</summary>
+internal sealed partial class DemoScreen(Report report, bool isVerbose)
 {
     private readonly Dictionary<string, int> _typedInStep = [];
+
+    public bool IsVerbose => isVerbose;
 
     public Stopwatch Clock { get; } = Stopwatch.StartNew();
 
@@ -22,7 +24,7 @@ internal sealed partial class DemoScreen(Report report)
     /// <summary>Shows a command as it is run, with long ids and keys cut short. A step can have thousands: it shows the first few of each kind.</summary>
     public void Typed(string node, string line)
     {
-        if (report.Json) return;
+        if (report.Json || !isVerbose) return;
         string kind = string.Join(' ', line.Split(' ').Take(2));
         lock (_typedInStep)
         {
@@ -32,12 +34,12 @@ internal sealed partial class DemoScreen(Report report)
         }
     }
 
-    /// <summary>Shows progress until a task ends: a live table in a terminal, a line now and then elsewhere.</summary>
+    /// <summary>Shows progress until a task ends: a live table in a terminal, elsewhere a line now and then with <c>--verbose</c>.</summary>
     public async Task ShowUntilAsync(Task done, string[] columns, Func<IEnumerable<string[]>> rows, int lineEverySeconds)
     {
         string last = "";
         if (report.Terminal) await AnsiConsole.Live(Table()).AutoClear(true).StartAsync(live => RepeatAsync(100, () => live.UpdateTarget(Table())));
-        else if (!report.Json) await RepeatAsync(1000 * lineEverySeconds, WriteIfNew);
+        else if (isVerbose && !report.Json) await RepeatAsync(1000 * lineEverySeconds, WriteIfNew);
         await done;
 
         Table Table() => Report.Framed(columns, [.. rows()]).Caption(Seconds(Clock.Elapsed));

@@ -8,15 +8,16 @@ namespace Hhs.Node.Demo.Nodes;
 /// <param name="report">The output.</param>
 /// <param name="configFile">The full path of the user's configuration; null if there is none.</param>
 /// <param name="keep">Whether the folder stays.</param>
+/// <param name="isVerbose">Whether commands and the times of the phases are shown.</param>
 /// <param name="cancel">Ctrl-C.</param>
-internal sealed class DemoStage(Report report, string? configFile, bool keep, CancellationToken cancel) : IAsyncDisposable
+internal sealed class DemoStage(Report report, string? configFile, bool keep, bool isVerbose, CancellationToken cancel) : IAsyncDisposable
 {
     private readonly List<DemoNode> _nodes = [];
     private readonly List<DemoPhase> _phases = [];
 
     public string Folder { get; } = Directory.CreateTempSubdirectory("hhs-demo-").FullName;
 
-    public DemoScreen Screen { get; } = new(report);
+    public DemoScreen Screen { get; } = new(report, isVerbose);
 
     public string? ConfigFile => configFile;
 
@@ -56,9 +57,10 @@ internal sealed class DemoStage(Report report, string? configFile, bool keep, Ca
         report.Table(columns, [.. rows]);
     }
 
-    /// <summary>Prints the table of the phases.</summary>
+    /// <summary>Prints the table of the phases, with <c>--verbose</c>.</summary>
     public void ShowPhases()
     {
+        if (!isVerbose) return;
         var all = _phases.Append(new("whole", Screen.Clock.Elapsed.TotalSeconds, _phases.Sum(phase => phase.Bytes)));
         if (Metered is null) Table(["phase", "time"], all.Select(phase => (string[])[phase.Name, DemoScreen.Seconds(phase.Seconds)]));
         else Table(["phase", "time", "sent by all nodes"], all.Select(p => (string[])[p.Name, DemoScreen.Seconds(p.Seconds), DemoScreen.Bytes(p.Bytes ?? 0)]));
