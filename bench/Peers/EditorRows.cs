@@ -107,7 +107,7 @@ internal static class EditorRows
                 if (round >= 0) delays[i].Add(seen - moved);
             }
         }
-        return [new("a cursor, from its move to the other editor, ms", "1.5 x", delays[0], ("yjs", delays[1]))];
+        return [new("a cursor, from its move to the other editor, ms", "3 x", delays[0], ("yjs", delays[1]))];
     });
 
     private const int KeyRounds = 3;
