@@ -47,7 +47,7 @@ public sealed partial class PackageTests(Packed packed)
 
     // That one is run outside the checkout: see SampleTests.
     [Fact]
-    public void The_sample_of_the_package_is_that_of_the_readme() => Assert.Contains(SampleTests.ProgramsOf("README.md")[0], packed.Packages["Hhs.Actors"].Read("README.md"), StringComparison.Ordinal);
+    public void The_package_has_the_sample_that_is_run() => Assert.Contains(SampleTests.ProgramsOf("src/Actors/README.md")[0], packed.Packages["Hhs.Actors"].Read("README.md"), StringComparison.Ordinal);
 
     [Theory]
     [InlineData("Hhs.Model", "Hhs.Model.Types.Set.SetOptions")]

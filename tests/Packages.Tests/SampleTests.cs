@@ -7,9 +7,10 @@ namespace Hhs.Packages.Tests;
 [Trait("Category", "Long")]
 public sealed partial class SampleTests(Packed packed)
 {
-    /// <summary>Documents whose first sample is a part of an app: its package, its SDK, and the names that the app has declared before.</summary>
+    /// <summary>Documents whose first sample is a part of an app, or never ends: its package, its SDK, and the names that the app has declared before.</summary>
     private static readonly Dictionary<string, (string Package, string Sdk, string Declarations)> Parts = new(StringComparer.Ordinal)
     {
+        ["README.md"] = ("Hhs.Actors", "Microsoft.NET.Sdk", ""),
         ["docs/login.md"] = ("Hhs.Hosting", "Microsoft.NET.Sdk.Web", "var builder = WebApplication.CreateBuilder();"),
         ["docs/devices.md"] = ("Hhs.Peer", "Microsoft.NET.Sdk", "string folder = args[0], relay = args[1];"),
     };
@@ -44,7 +45,7 @@ public sealed partial class SampleTests(Packed packed)
     }
 
     [Fact]
-    public void The_readme_has_a_program() => Assert.NotEmpty(ProgramsOf("README.md"));
+    public void The_readme_of_the_package_has_a_program() => Assert.NotEmpty(ProgramsOf("src/Actors/README.md"));
 
     [Fact]
     public async Task The_sample_of_the_cluster_starts_a_node()

@@ -37,6 +37,15 @@ internal sealed class PlaygroundPage : IAsyncDisposable
     /// <summary>Waits until an expression is true.</summary>
     public Task UntilAsync(string expression) => Page.WaitForExpressionAsync(expression, Polling);
 
+    /// <summary>Saves the whole page as a PNG file, once both peers have the same.</summary>
+    public async Task SavePictureAsync(string file)
+    {
+        await Page.SetViewportAsync(new() { Width = 980, Height = 600, DeviceScaleFactor = 1.5 });
+        await Page.EvaluateExpressionAsync("document.activeElement.blur()");
+        await UntilAsync("document.body.dataset.equal === 'true' && document.getAnimations().length === 0");
+        await Page.ScreenshotAsync(file, new() { FullPage = true });
+    }
+
     /// <summary>Shares something new.</summary>
     public async Task MakeAsync(string kind)
     {

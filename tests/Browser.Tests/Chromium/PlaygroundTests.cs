@@ -5,6 +5,7 @@ using PuppeteerSharp.Input;
 namespace Hhs.Browser.Tests.Chromium;
 
 /// <summary>The playground as somebody goes through it who has never seen it.</summary>
+/// <remarks>With <c>HHS_APPROVE=1</c>, the tour takes the README's picture.</remarks>
 [Trait("Category", "Long")]
 public sealed class PlaygroundTests(ChromiumFixture chromium) : IClassFixture<ChromiumFixture>
 {
@@ -18,13 +19,14 @@ public sealed class PlaygroundTests(ChromiumFixture chromium) : IClassFixture<Ch
         await page.Card("Bob").PressAsync(".switch input", " ");
         await page.Card("Alice").TypeAsync(".adder input", "bread");
         await page.Card("Bob").TypeAsync(".adder input", "milk");
-        await page.Card("Alice").TypeAsync("li:nth-child(3) .line", "of Alice");
-        await page.Card("Bob").TypeAsync("li:nth-child(3) .line", "of Bob");
+        await page.Card("Alice").TypeAsync("li:nth-child(3) .line", "Call the plumber on Monday");
+        await page.Card("Bob").TypeAsync("li:nth-child(3) .line", "Call the plumber today");
         await page.UntilAsync("document.querySelectorAll('.entry.alone').length === 4");
         await page.UntilAsync("document.getElementById('standing').textContent === 'Alice lacks 2, Bob lacks 2'");
 
         await page.Card("Bob").PressAsync(".switch input", " ");
         await page.UntilAsync("document.querySelectorAll('.trouble').length === 2");   // the text that both rewrote
+        if (Environment.GetEnvironmentVariable("HHS_APPROVE") == "1") await page.SavePictureAsync(Checkout.At("docs/images/playground.png"));
         await page.Card("Bob").PressAsync(".trouble button", "Enter");
         await page.UntilAsync("document.querySelectorAll('.trouble').length === 0 && document.body.dataset.equal === 'true'");
         string[] texts = await page.TextsOfAsync("alice");

@@ -43,7 +43,7 @@ public sealed class SampleTests(ChromiumFixture chromium) : IClassFixture<Chromi
     public async Task The_page_of_the_readme_shows_a_long_list_in_the_same_order_at_each_visit()
     {
         var page = await PersonAsync();
-        await FillAsync(page, "hhs", Items);
+        await FillAsync(page, "hhs", Items, property: "Text");
         string before = "";
         for (int visit = 1; visit <= 2; visit++)
         {
@@ -163,15 +163,15 @@ public sealed class SampleTests(ChromiumFixture chromium) : IClassFixture<Chromi
         return page;
     }
 
-    private async Task FillAsync(IPage page, string store, int count)
+    private async Task FillAsync(IPage page, string store, int count, string property = "text")
     {
         await page.GoToAsync($"{_site!.Address}blank.html");
         await page.EvaluateFunctionAsync("""
-            async (store, count) => {
+            async (store, count, property) => {
               const todos = await (window.filled = await hhs.open({ store })).map('todos');
-              await Promise.all(Array.from({ length: count }, (_, i) => todos.add({ text: `${i}` })));
+              await Promise.all(Array.from({ length: count }, (_, i) => todos.add({ [property]: `${i}` })));
             }
-            """, store, count);
+            """, store, count, property);
     }
 
     private async Task VisitAsync(IPage page, string html, string hash = "")
