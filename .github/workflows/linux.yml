@@ -1,0 +1,55 @@
+# .ci/run on Debian 12, whose packages it installs. nightly.yml and release.yml call this, too.
+name: Linux
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  workflow_call:
+    inputs:
+      all-shares:
+        description: Afterwards run all tests of Category=Release in full size, but not those of Category=Soak
+        type: boolean
+        default: false
+
+permissions:
+  contents: read
+
+jobs:
+  test:
+    runs-on: ubuntu-latest
+    timeout-minutes: ${{ inputs.all-shares && 360 || 120 }}
+    container:
+      image: buildpack-deps:bookworm-scm
+      # Some tests make networks and mount small disks. Without these rights they would skip themselves.
+      options: --privileged --init --shm-size 2g
+    steps:
+      - name: Prepare the container
+        run: |
+          apt-get update -qq
+          apt-get install -y -qq --no-install-recommends libicu72
+          # The checkout belongs to the runner's user. Without this, git would not count its commits.
+          git config --system --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0   # the number of commits is the version, and chooses the share of tests
+          persist-credentials: false
+      - uses: actions/setup-dotnet@v5
+        with:
+          global-json-file: global.json
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 22
+      - run: .ci/run
+      - name: All tests of Category=Release
+        if: inputs.all-shares
+        run: |
+          export HHS_SEEDS="$((100000 + GITHUB_RUN_NUMBER * 2000)),2000"   # new seeds for Sql.Tests
+          dotnet test --no-build --logger trx --filter 'Category=Release&Category!=Soak'
+      - uses: actions/upload-artifact@v6
+        if: failure()
+        with:
+          name: results-linux
+          path: |
+            tests/*/TestResults/*.trx
+            artifacts/*.log

@@ -1,0 +1,44 @@
+# Tests that take too long for each change: docs/testing.md.
+name: Nightly
+
+on:
+  schedule:
+    - cron: '17 1 * * *'
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  release-tests:
+    uses: ./.github/workflows/linux.yml
+    with:
+      all-shares: true
+
+  # Each run takes the next 10,000 seeds of each kind, and tries the first ones. A failure prints its seed.
+  seeds:
+    name: Seeds (${{ matrix.kind }})
+    strategy:
+      fail-fast: false
+      matrix:
+        include:   # a seed's range decides its kind: tests/Simulation.Tests/Peers/Plan.cs
+          - { kind: hostile peers, first: 10000000, count: 2000 }
+          - { kind: private objects, first: 60000000, count: 1500 }
+          - { kind: lost devices, first: 340000000, count: 1500 }
+          - { kind: attachments, first: 410000000, count: 2000 }
+          - { kind: the last copy, first: 510000000, count: 10000 }
+    runs-on: ubuntu-latest
+    timeout-minutes: 240
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-dotnet@v5
+        with:
+          global-json-file: global.json
+      - name: Simulate
+        env:
+          FIRST: ${{ matrix.first }}
+          COUNT: ${{ matrix.count }}
+        # After 4,000 runs the seeds begin again, so that they stay in their range.
+        run: dotnet run --project bench -c Release -- sim "$COUNT" "$((FIRST + GITHUB_RUN_NUMBER % 4000 * 10000))"

@@ -1,0 +1,33 @@
+# The short tests. Those that need Linux skip themselves, with the reason: tests/Platform.cs.
+name: Windows and macOS
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+
+permissions:
+  contents: read
+
+jobs:
+  test:
+    strategy:
+      fail-fast: false
+      matrix:
+        system: [windows-latest, macos-latest]
+    runs-on: ${{ matrix.system }}
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0   # the number of commits is the version
+          persist-credentials: false
+      - uses: actions/setup-dotnet@v5
+        with:
+          global-json-file: global.json
+      - run: dotnet test --logger trx
+      - uses: actions/upload-artifact@v6
+        if: failure()
+        with:
+          name: results-${{ matrix.system }}
+          path: tests/*/TestResults/*.trx
