@@ -1,7 +1,7 @@
 # A node in a container: docker build -t hhs-actors . && docker run -v hhs-data:/data -p 127.0.0.1:4000:4000 hhs-actors
 FROM mcr.microsoft.com/dotnet/sdk:10.0 AS build
 WORKDIR /source
-COPY global.json Directory.Build.props Directory.Packages.props ./
+COPY global.json Directory.Build.props Directory.Build.targets Directory.Packages.props ./
 COPY build build
 COPY hocon hocon
 COPY src src
@@ -15,6 +15,8 @@ FROM mcr.microsoft.com/dotnet/aspnet:10.0
 # Volumes take their owner from these folders when they are first used.
 RUN mkdir /data /identity && chown $APP_UID /data /identity
 COPY --from=build /app /app
+# Beside THIRD-PARTY-NOTICES.txt, which the build has published. The base image has the notices of .NET.
+COPY LICENSE /app/
 ENV PATH=/app:$PATH
 USER $APP_UID
 VOLUME /data

@@ -220,8 +220,9 @@ public sealed partial class TidyTests
     private static IEnumerable<string> BuildFiles() =>
         Repository.Files.Where(f => f.EndsWith(".csproj", StringComparison.Ordinal) || f.EndsWith(".props", StringComparison.Ordinal) || f.EndsWith(".targets", StringComparison.Ordinal)).Some();
 
-    // Vectors and crashers are data from elsewhere: what they say is not ours.
+    // Vectors, crashers, licences and notices are from elsewhere: what they say is not ours.
     private static IEnumerable<string> Texts() => Repository.Files.Where(f =>
+        Path.GetFileName(f) != NoticeTests.FileName && !f.StartsWith("tests/Repository.Tests/Licences/", StringComparison.Ordinal)).Where(f =>
         !(f.StartsWith("tests/Vectors/", StringComparison.Ordinal) || f.StartsWith("tests/Crashers/", StringComparison.Ordinal)) && TextEndings.Contains(Path.GetExtension(f))).Some();
 
     private static bool IsKnown(string file, string host) =>
