@@ -98,6 +98,7 @@ internal sealed class HhsProcess : IAsyncDisposable
     /// <summary>SIGINT or SIGTERM, as Ctrl-C or a supervisor would send it.</summary>
     public void Signal(string name)
     {
+        Platform.NeedsUnix("signals");
         using var kill = Process.Start("kill", [$"-{name}", $"{_process.Id}"]);
         kill.WaitForExit();
     }

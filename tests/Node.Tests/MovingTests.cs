@@ -10,7 +10,7 @@ public sealed class MovingTests
     [Fact(Timeout = Hang.Test)]
     public async Task A_tracker_a_relay_and_a_node_go_on_elsewhere_and_the_relay_takes_up_a_renewed_certificate()
     {
-        if (OperatingSystem.IsWindows()) return;   // the page is for a Unix shell
+        Platform.NeedsLinux("the page is for bash and the GNU tools");
         using DataFolder work = new(), bob = new();
         var (certificate, key) = work.WriteCertificate();
         string[] tls = ["--tls-cert", certificate, "--tls-key", key];

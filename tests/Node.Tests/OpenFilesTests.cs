@@ -15,7 +15,7 @@ public sealed class OpenFilesTests
     [InlineData(200, "tracker --listen ws://127.0.0.1:0")]
     public async Task What_needs_more_says_so_before_it_begins(int files, string command)
     {
-        if (!OperatingSystem.IsLinux()) return;   // elsewhere the limit is not known
+        Platform.NeedsLinux("elsewhere the limit of open files is not known");
         using var data = new DataFolder();
         using var hhs = Start(data, files, command);
         string errors = await hhs.StandardError.ReadToEndAsync(TestContext.Current.CancellationToken);
@@ -28,7 +28,7 @@ public sealed class OpenFilesTests
     [Fact(Timeout = Hang.Test)]
     public async Task Connections_leave_enough_for_a_node_to_read_and_write()
     {
-        if (!OperatingSystem.IsLinux()) return;
+        Platform.NeedsLinux("elsewhere the limit of open files is not known");
         using var data = new DataFolder();
         await data.CreateSetAsync("s");
         using var serving = Start(data, 400, "serve --listen tcp://127.0.0.1:0");

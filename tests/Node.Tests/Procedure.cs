@@ -29,6 +29,7 @@ internal static class Procedure
     /// <summary>Runs commands in a shell that finds hhs; answers what they printed.</summary>
     public static async Task<string> RunAsync(DataFolder work, string commands, params (string Name, string Value)[] variables)
     {
+        Platform.NeedsLinux("the pages are for bash and the GNU tools");
         var start = new ProcessStartInfo("bash", ["-e", "-c", commands]) { WorkingDirectory = work.Path, RedirectStandardOutput = true, RedirectStandardError = true };
         start.Environment["PATH"] = $"{AppContext.BaseDirectory}:{start.Environment["PATH"]}";
         start.Environment.Remove("HHS_DATA");

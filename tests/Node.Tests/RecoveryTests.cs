@@ -12,7 +12,7 @@ public sealed class RecoveryTests
     [Fact(Timeout = Hang.Test)]
     public async Task What_the_page_says_about_backup_restore_and_damage_works()
     {
-        if (OperatingSystem.IsWindows()) return;   // the page is for a Unix shell
+        Platform.NeedsLinux("the page is for bash and the GNU tools");
         using var work = new DataFolder();
         await KillAfterBackupAsync(work);
         await Procedure.RunAsync(work, Procedure.Of(Page, "Restore"));
@@ -27,7 +27,7 @@ public sealed class RecoveryTests
     [Fact(Timeout = Hang.Test)]
     public async Task After_the_loss_of_a_disk_the_backup_and_the_identity_make_the_same_node()
     {
-        if (OperatingSystem.IsWindows()) return;
+        Platform.NeedsLinux("the page is for bash and the GNU tools");
         using var work = new DataFolder();
         await KillAfterBackupAsync(work);
         string id = (await Procedure.RunAsync(work, "hhs id --data node --json")).Split("file")[0];
@@ -40,7 +40,7 @@ public sealed class RecoveryTests
     [Fact(Timeout = Hang.Test)]
     public async Task A_store_that_an_upgrade_has_migrated_has_a_backup_for_the_release_before()
     {
-        if (OperatingSystem.IsWindows()) return;
+        Platform.NeedsLinux("the page is for bash and the GNU tools");
         using var work = new DataFolder();
         await Procedure.RunAsync(work, "hhs create set s --element before --data node");
         string store = Path.Combine(work.Path, "node", "store.db");
@@ -54,7 +54,7 @@ public sealed class RecoveryTests
     [Fact(Timeout = Hang.Test)]
     public async Task A_backup_that_is_put_back_by_hand_is_whole()
     {
-        if (OperatingSystem.IsWindows()) return;
+        Platform.NeedsLinux("the page is for bash and the GNU tools");
         using var work = new DataFolder();
         await KillAfterBackupAsync(work);
         string shown = await Procedure.RunAsync(work, "cp copy.db node/store.db && hhs show s --data node 2>&1 && hhs verify --data node");
@@ -65,7 +65,7 @@ public sealed class RecoveryTests
     [Fact(Timeout = Hang.Test)]
     public async Task Two_copies_of_a_folder_that_both_seal_are_told_everywhere_and_the_page_has_the_way_out()
     {
-        if (OperatingSystem.IsWindows()) return;
+        Platform.NeedsLinux("the page is for bash and the GNU tools");
         using var work = new DataFolder();
         await HhsAsync("node", "create", "space", "theatre");
         await HhsAsync("node", "member", "theatre", "stock", "counter", "--initial", "10");

@@ -12,7 +12,7 @@ public sealed class StandardFilesTests
     [InlineData("device add <&-")]
     public async Task A_command_that_reads_a_closed_input_says_so(string command)
     {
-        if (OperatingSystem.IsWindows()) return;   // its shells close nothing
+        Platform.NeedsUnix("a shell that closes standard files");
         using var data = new DataFolder();
         await data.CreateSetAsync("s");
         using var hhs = Start(data, command);
@@ -28,7 +28,7 @@ public sealed class StandardFilesTests
     [InlineData("remove s butter 2>/dev/full", ExitCode.Refused)]
     public async Task What_nobody_hears_of_is_done_and_answered_by_the_same_code(string command, int code)
     {
-        if (!OperatingSystem.IsLinux()) return;   // others have no /dev/full
+        Platform.NeedsLinux("/dev/full");
         using var data = new DataFolder();
         await data.CreateSetAsync("s");
         using var hhs = Start(data, command);
@@ -43,7 +43,7 @@ public sealed class StandardFilesTests
     [InlineData("serve --listen ws://127.0.0.1:0 <&- >&- 2>&-")]
     public async Task A_node_runs_on_when_the_disk_of_its_log_is_full(string command)
     {
-        if (!OperatingSystem.IsLinux()) return;
+        Platform.NeedsLinux("/dev/full");
         using var data = new DataFolder();
         await data.CreateSetAsync("s");
         using var serving = Start(data, command);

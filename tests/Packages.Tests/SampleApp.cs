@@ -65,6 +65,7 @@ internal sealed class SampleApp : IAsyncDisposable
     /// <summary>Ends it as a supervisor does; answers its exit code.</summary>
     public async Task<int> StopAsync()
     {
+        Platform.NeedsUnix("signals");
         using (var kill = Process.Start("kill", ["-TERM", $"{_process.Id}"])) await kill.WaitForExitAsync(TestContext.Current.CancellationToken);
         return await EndAsync();
     }

@@ -1,3 +1,4 @@
+using System.Runtime.Versioning;
 using Akka.Actor;
 using Akka.Configuration;
 using Akka.Serialization;
@@ -107,9 +108,10 @@ public sealed class GuestTests : IDisposable
     }
 
     [Fact]
+    [UnsupportedOSPlatform("windows")]
     public void An_identity_whose_volume_was_given_to_a_group_is_its_owners_again()
     {
-        if (OperatingSystem.IsWindows()) return;   // it has no such modes
+        Platform.NeedsUnix("file modes");
         string file = Path.Combine(_folder.FullName, "identity.json");
         var made = IdentityFile.LoadOrCreate(file).PublicKey.KeyId;
         File.SetUnixFileMode(file, File.GetUnixFileMode(file) | UnixFileMode.GroupRead | UnixFileMode.GroupWrite);

@@ -19,7 +19,7 @@ public sealed class HostProgramTests
     [InlineData("INT", "read")]
     public async Task A_program_ends_on_the_first_signal(string signal, string waits)
     {
-        if (OperatingSystem.IsWindows()) return;
+        Platform.NeedsUnix("signals");
         using var program = await HostProgram.StartAsync(waits);
         program.Signal(signal);
         Assert.NotEqual(0, await program.EndAsync());

@@ -50,7 +50,8 @@ internal sealed class Certificates : IDisposable
     /// <summary>What a stranger shows, who minds no check.</summary>
     public static X509Certificate2 Load(ClusterTlsSettings tls) => X509Certificate2.CreateFromPemFile(tls.Certificate, tls.Key);
 
-    public static string Hocon(ClusterTlsSettings tls) => $$"""hhs.cluster.tls { certificate = "{{tls.Certificate}}", key = "{{tls.Key}}", ca = "{{tls.Ca}}" }""";
+    public static string Hocon(ClusterTlsSettings tls) =>
+        $$"""hhs.cluster.tls { certificate = "{{tls.Certificate}}", key = "{{tls.Key}}", ca = "{{tls.Ca}}" }""".Replace('\\', '/');   // HOCON takes a backslash for an escape
 
     public void Dispose()
     {

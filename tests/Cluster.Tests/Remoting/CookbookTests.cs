@@ -15,6 +15,7 @@ public sealed partial class CookbookTests
     [Fact(Timeout = Hang.Test)]
     public async Task Its_commands_make_certificates_that_a_node_takes_and_its_revocation_works()
     {
+        Platform.NeedsLinux("the page is for bash and OpenSSL");
         string folder = Directory.CreateTempSubdirectory("hhs-cookbook").FullName;
         try
         {

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Runtime.Versioning;
 
 namespace Hhs.Files.Tests.Exporting;
 
@@ -6,9 +7,10 @@ namespace Hhs.Files.Tests.Exporting;
 public sealed class FileTests : Scratch
 {
     [Fact(Timeout = Hang.Test)]
+    [UnsupportedOSPlatform("windows")]
     public async Task A_link_and_the_rights_of_the_file_behind_it_stay()
     {
-        if (OperatingSystem.IsWindows()) return;   // it has no such rights
+        Platform.NeedsUnix("file modes and links");
         var set = await Node.CreateGrowSetAsync();
         await set.AddAsync("milk");
         File.SetUnixFileMode(Write("there.csv", "old"), Owners);
@@ -21,7 +23,7 @@ public sealed class FileTests : Scratch
     [Fact(Timeout = Hang.Test)]
     public async Task A_pipe_or_a_device_is_refused_and_stays()
     {
-        if (OperatingSystem.IsWindows()) return;   // its pipes are no files
+        Platform.NeedsUnix("mkfifo");
         var set = await Node.CreateGrowSetAsync();
         using (var make = Process.Start("mkfifo", [At("pipe")])) await make.WaitForExitAsync(TestContext.Current.CancellationToken);
         Assert.Contains("is a pipe or a device", (await Assert.ThrowsAsync<IOException>(() => set.Object.ExportAsync(At("pipe")))).Message, StringComparison.Ordinal);

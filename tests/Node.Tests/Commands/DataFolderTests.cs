@@ -9,7 +9,7 @@ public sealed class DataFolderTests
     [Fact(Timeout = Hang.Test)]
     public async Task A_tilde_that_no_shell_has_replaced_is_the_home_folder()
     {
-        if (OperatingSystem.IsWindows()) return;   // the home folder is no variable there
+        Platform.NeedsUnix("the variable HOME");
         using var home = new DataFolder();
         string config = home.Write("hhs.conf", "hhs.data-directory = \"~/configured\"");
         Assert.Equal(Path.Combine(home.Path, ".hhs", "identity.json"), await FileAsync());
@@ -27,7 +27,7 @@ public sealed class DataFolderTests
     [Trait("Category", "Long")]
     public async Task Every_file_can_be_in_the_home_folder()
     {
-        if (OperatingSystem.IsWindows()) return;
+        Platform.NeedsUnix("the variable HOME");
         using var home = new DataFolder();
         home.Write("hhs.conf", "");
         home.Write("sale.json", """{"do":["stock add -1"]}""");
@@ -46,7 +46,7 @@ public sealed class DataFolderTests
     [Fact(Timeout = Hang.Test)]
     public async Task Without_a_home_folder_there_is_no_identity_in_whatever_folder_one_stands_in()
     {
-        if (OperatingSystem.IsWindows()) return;
+        Platform.NeedsUnix("the variable HOME");
         foreach (string[] command in (string[][])[["id"], ["list"], ["id", "--data=~/hhs"]])
         {
             await using var homeless = HhsProcess.StartWith(("HOME", "/nonexistent"), command);

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Runtime.Versioning;
 using Microsoft.Data.Sqlite;
 
 namespace Hhs.Node.Tests.Commands;
@@ -135,9 +136,10 @@ public sealed class ErrorTests
     }
 
     [Fact]
+    [UnsupportedOSPlatform("windows")]
     public async Task A_key_file_that_others_can_read_is_refused()
     {
-        if (OperatingSystem.IsWindows()) return;   // it has no such modes
+        Platform.NeedsUnix("file modes");
         using var data = new DataFolder();
         await data.HhsAsync("id");
         File.SetUnixFileMode(Path.Combine(data.Path, "identity.json"), UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.OtherRead);

@@ -81,6 +81,7 @@ public sealed class InputTextTests
     [InlineData(true)]
     public async Task Of_a_file_that_turns_bad_at_its_end_nothing_is_written_and_of_a_pipe_it_is_said_what(bool served)
     {
+        Platform.NeedsUnix("sh");
         using var data = new DataFolder();
         await data.CreateSetAsync("s");
         string file = Path.Combine(data.Path, "list");
@@ -158,7 +159,7 @@ public sealed class InputTextTests
     [Fact(Timeout = Hang.Test)]
     public async Task Arguments_that_are_not_UTF_8_are_refused()
     {
-        if (!OperatingSystem.IsLinux()) return;   // elsewhere they are text before the command starts
+        Platform.NeedsLinux("arguments that are not UTF-8");
         using var data = new DataFolder();
         await data.CreateSetAsync("s");
         using var shell = System.Diagnostics.Process.Start(new System.Diagnostics.ProcessStartInfo("sh", ["-c", "exec \"$0\" add s \"$(printf 'M\\374ller')\" --data \"$1\"", Path.Combine(AppContext.BaseDirectory, "hhs"), data.Path]) { RedirectStandardError = true })!;

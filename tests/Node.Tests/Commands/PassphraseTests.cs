@@ -23,7 +23,7 @@ public sealed class PassphraseTests
         Assert.Equal(0, shown.Code);
         Assert.False(shown.Json[0].GetProperty("created").GetBoolean());
 
-        if (OperatingSystem.IsWindows()) return;   // its files have no such numbers
+        Platform.NeedsUnix("file descriptors");
         Assert.Equal(2, (await RunAsync(data, Passphrase, "", "add", "s", "a", "--passphrase-fd", "0")).Code);
         Assert.Equal(2, (await RunAsync(data, Passphrase, "", "add", "s", "a", "--passphrase-fd", "3")).Code);   // the runtime has one of that number itself
         string file = data.Write("passphrase", Passphrase + "\n");

@@ -196,6 +196,7 @@ public sealed class ServeAndJoinTests
     [Fact(Timeout = Hang.Test)]
     public async Task Ctrl_C_ends_a_command_that_waits_for_a_file()
     {
+        Platform.NeedsUnix("mkfifo");
         using var data = new DataFolder();
         await data.CreateSetAsync("s");
         string pipe = Path.Combine(data.Path, "pipe");

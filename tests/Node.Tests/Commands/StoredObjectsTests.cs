@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Runtime.Versioning;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Settings;
@@ -9,9 +10,10 @@ namespace Hhs.Node.Tests.Commands;
 public sealed class StoredObjectsTests
 {
     [Fact]
+    [UnsupportedOSPlatform("windows")]
     public async Task An_identity_that_others_can_read_writes_nothing_and_leaves_the_store_free()
     {
-        if (OperatingSystem.IsWindows()) return;   // it has no such modes
+        Platform.NeedsUnix("file modes");
         using var data = new DataFolder();
         await data.CreateSetAsync("s");
         string file = Path.Combine(data.Path, IdentityFile.Name);

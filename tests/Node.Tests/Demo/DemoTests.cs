@@ -90,7 +90,7 @@ public sealed class DemoTests
     [Fact(Timeout = Hang.Test)]
     public async Task Ctrl_C_ends_the_demo_with_all_its_processes_and_leaves_nothing_behind()
     {
-        if (OperatingSystem.IsWindows()) return;
+        Platform.NeedsUnix("signals");
         using var temp = new DataFolder();
         await using var demo = HhsProcess.StartWith(("TMPDIR", temp.Path), "demo", "--entries", "100000", "--verbose");
         await demo.LineWithAsync("node 1$ hhs create set items");

@@ -41,7 +41,7 @@ public sealed class ShellBlockTests
 
     private static async Task TypeAsync(string page)
     {
-        Assert.SkipWhen(OperatingSystem.IsWindows(), "the pages are written for bash");
+        Platform.NeedsLinux("the pages are for bash and the GNU tools");
         await using var terminal = new Terminal();
         var lines = ShellLine.Of(page);
         Assert.NotEmpty(lines);

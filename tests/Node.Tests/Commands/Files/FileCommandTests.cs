@@ -90,6 +90,7 @@ public sealed class FileCommandTests
     [InlineData("/dev/stdin", true)]
     public async Task Standard_input_is_a_file_like_others(string name, bool served)
     {
+        if (name != "-") Platform.NeedsUnix(name);
         using var data = new DataFolder();
         await data.CreateSetAsync("list");
         await using var serving = served ? await ServeAsync(data) : null;
