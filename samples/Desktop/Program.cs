@@ -1,4 +1,4 @@
-// A private to-do list in a window. Start it with: dotnet run --project samples/Desktop -- FOLDER RELAY
+// A private to-do list in a window. Start it in this folder with: dotnet run -- FOLDER RELAY
 using Avalonia;
 using Avalonia.Controls.ApplicationLifetimes;
 using Avalonia.Themes.Fluent;

@@ -1,4 +1,4 @@
-// A board for each team, behind the app's own login. Start it with: dotnet run --project samples/Team
+// A board for each team, behind the app's own login. Start it in this folder with: dotnet run
 using System.Collections.Concurrent;
 using System.Security.Claims;
 using Hhs.Actors.Collections;

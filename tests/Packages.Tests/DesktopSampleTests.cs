@@ -7,7 +7,7 @@ using static Hhs.Repository.Tests.Repository;
 
 namespace Hhs.Packages.Tests;
 
-/// <summary>The way of docs/devices.md: a copy of samples/Desktop gets the package, and is published by NativeAOT.</summary>
+/// <summary>The way of docs/devices.md: the template of samples/Desktop is published by NativeAOT.</summary>
 [Collection(Packed.Collection)]
 [Trait("Category", "Long")]
 [Trait("Category", "Release")]
@@ -79,26 +79,20 @@ public sealed class DesktopSampleTests(Packed packed, SharedChromium chromium)
 
     private async Task PublishAsync()
     {
-        const string Sample = "samples/Desktop/";
+        const string Name = "Hhs.Samples.Desktop";
         var outside = packed.Outside;
-        foreach (string file in Files.Where(file => file.StartsWith(Sample, StringComparison.Ordinal)))
-            outside.Write($"todos/{file[Sample.Length..]}", Read(file).Replace("UsePlatformDetect()", DesktopRobot.Platform, StringComparison.Ordinal));
-        outside.Write("todos/Directory.Packages.props", Read("Directory.Packages.props"));
-        outside.Write("todos/Robot.cs", DesktopRobot.Source);
-        outside.Write("todos/Directory.Build.props", $"""
+        await packed.NewAsync("hhs-desktop", Name);
+        outside.Write($"{Name}/Program.cs", File.ReadAllText(outside.At($"{Name}/Program.cs")).Replace("UsePlatformDetect()", DesktopRobot.Platform, StringComparison.Ordinal));
+        outside.Write($"{Name}/Robot.cs", DesktopRobot.Source);
+        outside.Write($"{Name}/Directory.Build.targets", $"""
             <Project>
-              <PropertyGroup>
-                <TreatWarningsAsErrors>true</TreatWarningsAsErrors>
-                <NuGetAudit>false</NuGetAudit>
-              </PropertyGroup>
               <ItemGroup>
-                <PackageReference Include="Hhs.Peer" VersionOverride="{packed.Packages["Hhs.Peer"].Text("version")}" />
-                <PackageReference Include="Avalonia.Headless" VersionOverride="{Regex.Match(Read("Directory.Packages.props"), @"Desktop"" Version=""(.+?)""").Groups[1]}" />
+                <PackageReference Include="Avalonia.Headless" Version="{Regex.Match(Read("Directory.Packages.props"), @"Desktop"" Version=""(.+?)""").Groups[1]}" />
               </ItemGroup>
             </Project>
             """);
         // Optimizing takes time, and finds no other warnings.
-        string said = await outside.DotnetAsync("todos", "publish", "-o", outside.At("apps/Desktop"), "-p:Optimize=false", "-p:DebugType=none", "-p:UseSharedCompilation=false");
+        string said = await outside.DotnetAsync(Name, "publish", "-o", outside.At("apps/Desktop"), "-p:Optimize=false", "-p:DebugType=none", "-p:UseSharedCompilation=false");
         Assert.DoesNotContain(": warning", said, StringComparison.Ordinal);
         Assert.Empty(Directory.GetFiles(outside.At("apps/Desktop"), "*.dll"));
     }

@@ -9,6 +9,8 @@ internal sealed class Outside : IDisposable
     // A space and a letter beyond ASCII: that is what people's folders are called.
     public string Path { get; } = Directory.CreateTempSubdirectory("hhs gäste ").FullName;
 
+    public static string Dotnet => System.IO.Path.Combine(DotnetRoot, "dotnet");
+
     public string At(string path) => System.IO.Path.Combine(Path, path);
 
     /// <summary>Writes a file, and the folders above it.</summary>
@@ -31,7 +33,7 @@ internal sealed class Outside : IDisposable
     }
 
     /// <summary>Runs the SDK in a folder of this one to its end; answers what it printed.</summary>
-    public Task<string> DotnetAsync(string folder, params string[] arguments) => RunAsync(System.IO.Path.Combine(DotnetRoot, "dotnet"), At(folder), arguments);
+    public Task<string> DotnetAsync(string folder, params string[] arguments) => RunAsync(Dotnet, At(folder), arguments);
 
     /// <summary>Runs a program to its end; answers what it printed. The test fails if the program does.</summary>
     public async Task<string> RunAsync(string program, string folder, params string[] arguments)

@@ -1,5 +1,8 @@
+using System.Formats.Tar;
+using System.IO.Compression;
 using System.Text.RegularExpressions;
 using System.Xml.Linq;
+using Hhs.Browser.Tests.Chromium;
 
 namespace Hhs.Packages.Tests;
 
@@ -8,8 +11,8 @@ namespace Hhs.Packages.Tests;
 public sealed partial class PackageTests(Packed packed)
 {
     [Fact]
-    public void There_are_nine_libraries_and_the_tool_and_nothing_else() => Assert.Equal(
-        ["Hhs.Actors", "Hhs.Cluster", "Hhs.Files", "Hhs.Hosting", "Hhs.Model", "Hhs.Peer", "Hhs.Protocols", "Hhs.Replicas", "Hhs.Sql", "hhs"],
+    public void There_are_nine_libraries_the_templates_the_tool_and_nothing_else() => Assert.Equal(
+        ["Hhs.Actors", "Hhs.Cluster", "Hhs.Files", "Hhs.Hosting", "Hhs.Model", "Hhs.Peer", "Hhs.Protocols", "Hhs.Replicas", "Hhs.Sql", "Hhs.Templates", "hhs"],
         packed.Packages.Keys.Order(StringComparer.Ordinal));
 
     [Fact]
@@ -32,6 +35,7 @@ public sealed partial class PackageTests(Packed packed)
     [InlineData("Hhs.Hosting")]
     [InlineData("Hhs.Files")]
     [InlineData("Hhs.Sql")]
+    [InlineData("Hhs.Templates")]
     [InlineData("hhs")]
     public void A_package_says_what_it_is_and_under_which_licence(string id)
     {
@@ -111,6 +115,25 @@ public sealed partial class PackageTests(Packed packed)
         var runtime = Directory.GetFiles(Path.Combine(Packed.WebFolder, "_framework")).Select(file => $"_framework/{Path.GetFileName(file)}");
         Assert.All([.. runtime, "hhs.js", "hhs.d.ts", "react.js", "worker.js", "offline.js"], file => Assert.Contains($"hhs-web/{file}", files));
         Assert.DoesNotContain(files, file => file.Contains(".html", StringComparison.Ordinal) || file.Contains("playground", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void The_tool_has_the_playground()
+    {
+        Assert.SkipUnless(Directory.Exists(Packed.WebFolder), "the tab's files are not built: dotnet publish src/Tab -c Release -o artifacts/tab");
+        Assert.All(["index.html", "_framework/dotnet.js"], file => Assert.Contains($"tools/net10.0/any/playground/{file}", packed.Packages["hhs"].Files));
+    }
+
+    [Fact]
+    public void The_same_command_makes_the_npm_package_in_the_same_version()
+    {
+        Assert.SkipUnless(Directory.Exists(Packed.WebFolder), "the tab's files are not built: dotnet publish src/Tab -c Release -o artifacts/tab");
+        Assert.SkipWhen(Site.Libraries is null, Site.NoLibraries);   // then there may be no npm
+        using var file = File.OpenRead(packed.Outside.At($"feed/hhs-actors-{packed.Packages["hhs"].Text("version")}.tgz"));
+        using var archive = new TarReader(new GZipStream(file, CompressionMode.Decompress));
+        var names = new List<string>();
+        while (archive.GetNextEntry() is { } entry) names.Add(entry.Name);
+        Assert.All(["hhs.js", "hhs.d.ts", "react.js", "runtime/worker.js", "runtime/_framework/dotnet.js"], name => Assert.Contains($"package/{name}", names));
     }
 
     [Theory]

@@ -9,6 +9,9 @@ public sealed class Packed : IAsyncLifetime
     internal const string Collection = "Packed";
     internal const string Suffix = "build";
 
+    /// <summary>A Directory.Build.props for projects that the SDK has made.</summary>
+    internal const string Strict = "<Project><PropertyGroup><TreatWarningsAsErrors>true</TreatWarningsAsErrors><NuGetAudit>false</NuGetAudit></PropertyGroup></Project>";
+
     /// <summary>The runtime that the tests in a browser use, if it is published. Without this option, packing could publish one, for minutes.</summary>
     internal static string WithWebFolder => $"-p:HhsWebFolder={WebFolder}";
 
@@ -27,7 +30,7 @@ public sealed class Packed : IAsyncLifetime
         string configuration = typeof(Packed).Assembly.GetCustomAttribute<AssemblyConfigurationAttribute>()!.Configuration;
         Outside.MakeFeed();
         await Outside.DotnetAsync(Repository.Tests.Repository.Root, "pack", "--no-build", "-c", configuration, "--version-suffix", Suffix, "-o", Outside.At("feed"), WithWebFolder);
-        Packages = Directory.GetFiles(Outside.At("feed")).Select(file => new Package(file)).ToDictionary(p => p.Id, StringComparer.Ordinal);
+        Packages = Directory.GetFiles(Outside.At("feed"), "*.nupkg").Select(file => new Package(file)).ToDictionary(p => p.Id, StringComparer.Ordinal);
     }
 
     // Null where git is missing, or does not take the folder for a repository.
@@ -45,6 +48,15 @@ public sealed class Packed : IAsyncLifetime
         {
             return null;
         }
+    }
+
+    /// <summary>Makes a project of a template, which is installed beside it and not on the machine.</summary>
+    internal async Task NewAsync(string template, string name)
+    {
+        string[] hive = ["--debug:custom-hive", Outside.At($"{name}-hive")];
+        await Outside.DotnetAsync("", ["new", "install", Directory.GetFiles(Outside.At("feed"), "Hhs.Templates.*").Single(), .. hive]);
+        Outside.Write($"{name}/Directory.Build.props", Strict);
+        await Outside.DotnetAsync(name, ["new", template, .. hive]);
     }
 
     /// <summary>Runs a program in a project of its own, with nothing but a package.</summary>

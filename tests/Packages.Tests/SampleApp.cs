@@ -80,7 +80,7 @@ internal sealed class SampleApp : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        if (!_process.HasExited) _process.Kill();
+        if (!_process.HasExited) _process.Kill(entireProcessTree: true);
         await _reading;
         _process.Dispose();
     }

@@ -20,7 +20,7 @@ public sealed class ToolTests(Release release)
     public async Task The_tool_can_be_compiled_ahead_for_this_platform()
     {
         var outside = release.Outside;
-        await outside.DotnetAsync(Release.Checkout, "pack", "src/Node", "-p:CompileAhead=true", "--version-suffix", "ahead", "-o", outside.At("ahead"), "-p:RunAnalyzers=false");
+        await outside.DotnetAsync(Release.Checkout, "pack", "src/Node", "-p:CompileAhead=true", "--version-suffix", "ahead", "-o", outside.At("ahead"), "-p:RunAnalyzers=false", Packed.WithWebFolder);
         string version = release.Version.Replace("test", "ahead", StringComparison.Ordinal);
         await outside.DotnetAsync("", "tool", "install", "hhs", "--version", version, "--tool-path", outside.At("quick"), "--add-source", outside.At("ahead"));
         string hhs = outside.At(OperatingSystem.IsWindows() ? "quick/hhs.exe" : "quick/hhs");

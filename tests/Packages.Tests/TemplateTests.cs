@@ -1,0 +1,64 @@
+using System.Xml.Linq;
+using Hhs.Browser.Tests.Chromium;
+using static Hhs.Repository.Tests.Repository;
+
+namespace Hhs.Packages.Tests;
+
+/// <summary>The package Hhs.Templates. <see cref="DesktopSampleTests"/> runs what hhs-desktop makes.</summary>
+[Collection(Packed.Collection)]
+public sealed class TemplateTests(Packed packed, SharedChromium chromium)
+{
+    [Theory]
+    [InlineData("Team", "Hhs.Hosting")]
+    [InlineData("Desktop", "Hhs.Peer")]
+    public void A_template_is_its_sample_on_the_package_of_the_same_version(string sample, string library)
+    {
+        var templates = packed.Packages["Hhs.Templates"];
+        string from = $"samples/{sample}/", to = $"content/{sample}/", project = $"Hhs.Samples.{sample}.csproj";
+        string[] files = [.. Within(from, Files).Where(file => file != "wwwroot/app.js")];   // running the sample makes that one
+        Assert.Equal(files.Append(".template.config/template.json").Order(StringComparer.Ordinal), Within(to, templates.Files).Order(StringComparer.Ordinal));
+        Assert.All(files.Except([project]), file => Assert.Equal(Read(from + file), templates.Read(to + file)));
+
+        string text = templates.Read(to + project);
+        Assert.DoesNotContain("../", text, StringComparison.Ordinal);
+        var versions = VersionsIn(Read("Directory.Packages.props"), "PackageVersion");
+        versions[library] = templates.Text("version");
+        var used = VersionsIn(text, "PackageReference");
+        Assert.Contains(library, used);
+        Assert.All(used, package => Assert.Equal(versions[package.Key], package.Value));
+    }
+
+    // It installs React and esbuild with npm.
+    [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
+    [Trait("Category", "Release")]
+    public async Task A_new_team_app_runs_and_its_page_syncs()
+    {
+        Visitor.SkipWithoutBrowser();
+        Assert.SkipWhen(Site.Libraries is null, Site.NoLibraries);
+        await packed.NewAsync("hhs-team", "Crew");
+        await using var app = new SampleApp(packed.Outside.Start(Outside.Dotnet, packed.Outside.At("Crew"), "run", "--urls", "http://127.0.0.1:0"));
+        string site = await app.ReadBehindAsync("Now listening on: ");
+        await using var ann = await LogInAsync(site, "ann");
+        await using var vic = await LogInAsync(site, "vic");
+        await ann.ShowsAsync("access: write");
+        await ann.Page.TypeAsync("[name=title]", "bread\n");
+        await vic.ShowsAsync("bread");
+    }
+
+    private async Task<Visitor> LogInAsync(string site, string name)
+    {
+        var visitor = await Visitor.StartAsync(chromium);
+        await visitor.Page.GoToAsync(site);
+        await visitor.ShowsAsync($"{name}, ");
+        await visitor.Page.EvaluateExpressionAsync($"[...document.querySelectorAll('button')].find(button => button.textContent.startsWith('{name}')).click()");
+        await visitor.ShowsAsync($"{name}: online");
+        return visitor;
+    }
+
+    private static IEnumerable<string> Within(string folder, IEnumerable<string> files) =>
+        files.Where(file => file.StartsWith(folder, StringComparison.Ordinal)).Select(file => file[folder.Length..]);
+
+    private static Dictionary<string, string> VersionsIn(string xml, string element) =>
+        XElement.Parse(xml).Descendants(element).ToDictionary(e => (string)e.Attribute("Include")!, e => (string)e.Attribute("Version")!);
+}
