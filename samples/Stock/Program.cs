@@ -1,4 +1,4 @@
-// Stock keeping for two shops. Start both as in docs/first-app.md, open their pages, and join before the second shop adds products.
+// Stock keeping for two shops. Start both as in samples/Todo/README.md, open their pages, and join before the second shop adds products.
 using System.ComponentModel.DataAnnotations;
 using System.ComponentModel.DataAnnotations.Schema;
 using Hhs.Actors.Collections;

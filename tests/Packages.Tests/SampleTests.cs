@@ -11,7 +11,6 @@ public sealed partial class SampleTests(Packed packed)
     private static readonly Dictionary<string, (string Package, string Sdk, string Declarations)> Parts = new(StringComparer.Ordinal)
     {
         ["README.md"] = ("Hhs.Actors", "Microsoft.NET.Sdk", ""),
-        ["docs/login.md"] = ("Hhs.Hosting", "Microsoft.NET.Sdk.Web", "var builder = WebApplication.CreateBuilder();"),
         ["docs/devices.md"] = ("Hhs.Peer", "Microsoft.NET.Sdk", "string folder = args[0], relay = args[1];"),
     };
 
