@@ -2,7 +2,6 @@ using System.Runtime.CompilerServices;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Hhs.Actors.Collections;
-using Hhs.Actors.Objects;
 using Hhs.Actors.Tracker;
 
 namespace Hhs.Actors.Node;
@@ -26,7 +25,8 @@ public sealed partial class HhsNode
         where T : notnull
     {
         var map = new ReplicatedMap<T>(name, Device, new(type), isPrivate);
-        await ReadyAsync(map.GetAsync("", cancel)).ConfigureAwait(false);
+        // The first question has the object read from the disk: who opens a collection waits for that, and not who asks it later.
+        await NamedObject.OrDefaultAsync(map.GetAsync("", cancel)).ConfigureAwait(false);
         return map;
     }
 
@@ -41,7 +41,7 @@ public sealed partial class HhsNode
         where T : notnull
     {
         var list = new ReplicatedList<T>(name, Device, new(type), isPrivate);
-        await ReadyAsync(list.Items.GetAsync("", cancel)).ConfigureAwait(false);
+        await NamedObject.OrDefaultAsync(list.Items.GetAsync("", cancel)).ConfigureAwait(false);
         return list;
     }
 
@@ -56,7 +56,7 @@ public sealed partial class HhsNode
         where T : notnull
     {
         var log = new ReplicatedLog<T>(name, Device, new(type), isPrivate);
-        await ReadyAsync(log.CountAsync(cancel)).ConfigureAwait(false);
+        await NamedObject.OrDefaultAsync(log.CountAsync(cancel)).ConfigureAwait(false);
         return log;
     }
 
@@ -79,17 +79,4 @@ public sealed partial class HhsNode
 
     /// <summary>The trackers that the node was started with.</summary>
     internal IReadOnlyList<TrackerAddress> Trackers => _settings.Trackers;
-
-    // The first question has the object read from the disk: who opens a collection waits for that, and not who asks it later.
-    // Of somebody else's nothing may be here yet, or no key.
-    private static async Task ReadyAsync(Task first)
-    {
-        try
-        {
-            await first.ConfigureAwait(false);
-        }
-        catch (HhsException refused) when (refused is ObjectNotHereException || refused.Why == LocalObject.NotForUs)
-        {
-        }
-    }
 }

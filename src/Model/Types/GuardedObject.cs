@@ -112,7 +112,7 @@ public abstract class GuardedObject : ReplicatedObject
     protected abstract IEnumerable<Tag> DescribeOperation(Literal.Map operation, ContentHash entry);
 
     /// <summary>A refusal.</summary>
-    protected static Reject Invalid(string detail) => new(RejectCode.InvalidOperation, detail);
+    protected static new Reject Invalid(string detail) => ReplicatedObject.Invalid(detail);
 
     /// <summary>The operation itself: without nonce, author and signature.</summary>
     internal static Literal.Map Bare(Literal.Map payload) => payload.Without(Nonce).Without(SignedPayload.Author).Without(SignedPayload.Signature);

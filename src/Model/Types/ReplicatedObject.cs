@@ -169,6 +169,8 @@ public abstract class ReplicatedObject(ObjectScope scope)
         return child.ReadOneCondition(map.Without("object"), at)?.Within(id);
     }
 
+    private protected static Reject Invalid(string detail) => new(RejectCode.InvalidOperation, detail);
+
     /// <summary>The tag of a nested object as its parent, or the log, knows it.</summary>
     /// <remarks>References keep their key at every level, so that a log can be asked for all of them at once.</remarks>
     protected static Tag InnerTag(string childId, Tag tag) =>

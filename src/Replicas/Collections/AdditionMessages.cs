@@ -22,18 +22,12 @@ internal static class AdditionMessages
             if (target is ReplicatedRecord record)
             {
                 var fields = ItemFields.Of(record, record.View(at), Key);
-                if (fields.Itself is null) return Refuse(NoSuchItem, out why);
+                if (fields.Itself is null) return ObjectTypes.Refuse(NoSuchItem, out why);
                 // Other spellings of a property are known only once the items have been looked through. Null is stored as an object, and is none.
                 bool lacksOne = Amounts.Any(each => fields.ValueOf(each.Property).Equals(ItemJson.Absent));
-                if (lacksOne && ItemJson.Null.Equals(MapItems.At(record, at).Get(Key)?.Properties)) return Refuse(NoSuchItem, out why);
+                if (lacksOne && ItemJson.Null.Equals(MapItems.At(record, at).Get(Key)?.Properties)) return ObjectTypes.Refuse(NoSuchItem, out why);
             }
             return new MapMessages.Put([item]) { OnlyIfDifferent = true }.Build(target, at, author, out why);
-        }
-
-        private static Literal? Refuse(Reject reason, out Reject why)
-        {
-            why = reason;
-            return null;
         }
     }
 

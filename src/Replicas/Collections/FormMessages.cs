@@ -81,11 +81,8 @@ internal static class FormMessages
         }
 
         /// <inheritdoc/>
-        public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why)
-        {
-            why = new(RejectCode.InvalidOperation, "a form is saved by itself, at its own version");
-            return null;
-        }
+        public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why) =>
+            ObjectTypes.Refuse("a form is saved by itself, at its own version", out why);
 
         private IEnumerable<ContentHash> WritesSince(ReplicatedRecord record, DagVersion then, DagVersion now, IEnumerable<string> changed)
         {

@@ -41,6 +41,20 @@ internal static class ItemOptions
         return (JsonTypeInfo<T>)web.GetTypeInfo(typeof(T));
     }
 
+    /// <summary>Whether a property has an attribute. In the parentheses of a record an attribute is the parameter's.</summary>
+    public static bool Has<TAttribute>(this JsonPropertyInfo property) where TAttribute : Attribute =>
+        property.AttributeProvider?.IsDefined(typeof(TAttribute), true) == true
+        || property.AssociatedParameter?.AttributeProvider?.IsDefined(typeof(TAttribute), true) == true;
+
+    /// <summary>The options that write a property's value: with its own converter first, if it has one.</summary>
+    public static JsonSerializerOptions ForValueOf(JsonPropertyInfo property)
+    {
+        if (property.CustomConverter is not { } its) return property.Options;
+        var options = new JsonSerializerOptions(property.Options);
+        options.Converters.Insert(0, its);
+        return options;
+    }
+
     private static bool HasTwins(JsonTypeInfo type, HashSet<Type> seen) => seen.Add(type.Type)
         && (type.Properties.DistinctBy(property => property.Name, StringComparer.OrdinalIgnoreCase).Count() < type.Properties.Count
             || TypesIn(type).Any(inner => type.Options.TryGetTypeInfo(inner, out var its) && HasTwins(its, seen)));

@@ -48,16 +48,7 @@ internal static class ItemSamples
     }
 
     /// <summary>The stored form of a property's value; null if the app's converter does not take it.</summary>
-    public static Literal? Stored(JsonPropertyInfo property, object value)
-    {
-        var options = property.Options;
-        if (property.CustomConverter is { } its)
-        {
-            options = new(options);
-            options.Converters.Insert(0, its);
-        }
-        return Stored(property.PropertyType, options, value);
-    }
+    public static Literal? Stored(JsonPropertyInfo property, object value) => Stored(property.PropertyType, ItemOptions.ForValueOf(property), value);
 
     private static Literal? NestedOf(Type type, JsonSerializerOptions options, int sample, int depth)
     {

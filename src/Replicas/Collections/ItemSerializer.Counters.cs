@@ -1,4 +1,3 @@
-using System.Text.Json.Serialization.Metadata;
 using Hhs.Actors.Node;
 using Hhs.Model;
 using Hhs.Model.Json;
@@ -86,7 +85,7 @@ internal sealed partial class ItemSerializer<T>
 
     private HashSet<string> FindCounters()
     {
-        var names = _type.Properties.Where(IsCounter).Select(property => property.Name).ToHashSet(StringComparer.Ordinal);
+        var names = _type.Properties.Where(ItemOptions.Has<CounterAttribute>).Select(property => property.Name).ToHashSet(StringComparer.Ordinal);
         foreach (string name in names)
         {
             // A sum of doubles depends on their order. A sum below 0 would make an item with an unsigned number unreadable.
@@ -98,7 +97,7 @@ internal sealed partial class ItemSerializer<T>
         var kinds = _type.PolymorphismOptions?.DerivedTypes.Select(derived => _type.Options.GetTypeInfo(derived.DerivedType)).ToList() ?? [];
         foreach (var kind in kinds)
         {
-            if (kind.Properties.FirstOrDefault(property => IsCounter(property) && !names.Contains(property.Name)) is { } own)
+            if (kind.Properties.FirstOrDefault(property => property.Has<CounterAttribute>() && !names.Contains(property.Name)) is { } own)
                 throw NoCounter(kind.Type, own.Name, $"must be a property of {typeof(T).Name} itself");
         }
         var values = kinds.Append(_type).SelectMany(ItemOptions.ValuesIn);
@@ -111,16 +110,11 @@ internal sealed partial class ItemSerializer<T>
         foreach (var type in types.Select(type => Nullable.GetUnderlyingType(type) ?? type))
         {
             if (!seen.Add(type) || !_type.Options.TryGetTypeInfo(type, out var inner)) continue;
-            if (inner.Properties.FirstOrDefault(IsCounter) is { } nested)
+            if (inner.Properties.FirstOrDefault(ItemOptions.Has<CounterAttribute>) is { } nested)
                 throw NoCounter(type, nested.Name, $"does not add up inside a property of {typeof(T).Name}: make it a property of the item itself");
             RefuseNestedCounters(ItemOptions.TypesIn(inner), seen);
         }
     }
-
-    // In the parentheses of a record an attribute is the parameter's.
-    private static bool IsCounter(JsonPropertyInfo property) =>
-        property.AttributeProvider?.IsDefined(typeof(CounterAttribute), true) == true
-        || property.AssociatedParameter?.AttributeProvider?.IsDefined(typeof(CounterAttribute), true) == true;
 
     private static HhsException NoCounter(Type type, string name, string why) =>
         new(new(RejectCode.InvalidOperation, $"{type.Name}.{name} is a [Counter], which {why}"));

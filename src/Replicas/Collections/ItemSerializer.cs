@@ -105,11 +105,8 @@ internal sealed partial class ItemSerializer<T> where T : notnull
             if (!_derived.Contains(name)) properties.Add(new(name, literal));
         }
         // What the type's options leave out, such as a null, is not what was there before.
-        foreach (var property in _type.Properties)
-        {
-            bool isStored = property is { Get: not null, IsExtensionData: false } && !_derived.Contains(property.Name);
-            if (isStored && !map.Has(property.Name)) properties.Add(new(property.Name, ItemJson.Absent));
-        }
+        foreach (var property in StoredProperties)
+            if (!map.Has(property.Name)) properties.Add(new(property.Name, ItemJson.Absent));
         return new(key, true, Literal.Map.FromPairs([.. properties]));
     }
 
@@ -145,12 +142,7 @@ internal sealed partial class ItemSerializer<T> where T : notnull
             : null;
         if (found is null)
             throw new ArgumentException("name a property that is stored: todo => todo.Done. For other conditions look through all items", nameof(property));
-        var options = _type.Options;
-        if (found.CustomConverter is { } its)
-        {
-            options = new(options);
-            options.Converters.Insert(0, its);
-        }
+        var options = ItemOptions.ForValueOf(found);
         return ([found.Name, .. _formerNames.GetValueOrDefault(found.Name, [])], ToLiteral);
 
         Literal ToLiteral(TValue value) =>

@@ -24,10 +24,7 @@ internal static class ListMessages
         public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why)
         {
             if (target is ReplicatedRecord record && OrderOf(record, at) is not null)
-            {
-                why = MapMessages.NothingToDo;
-                return null;
-            }
+                return ObjectTypes.Refuse(MapMessages.NothingToDo, out why);
             return new ObjectMessages.Operation(Made).Build(target, at, author, out why);
         }
 

@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
 using Hhs.Model.Dag;
 
 namespace Hhs.Actors.Collections;
@@ -46,8 +45,9 @@ internal static class LiveQuery
         {
             try
             {
+                // The name may have gone to a map that has yet to come. Its arrival will be told.
                 await foreach (object _ in due.Reader.ReadAllAsync(cancel).ConfigureAwait(false))
-                    if (await TryAskAsync(ask, cancel).ConfigureAwait(false) is { } answer) return answer;
+                    if (await NamedObject.OrDefaultAsync(ask(cancel)).ConfigureAwait(false) is { } answer) return answer;
                 return null;
             }
             // A watch that has begun ends with its node, whether it waited for a change or a query was due.
@@ -64,19 +64,6 @@ internal static class LiveQuery
         for (int i = 0; i < a.Count; i++)
             if (a[i].Key != b[i].Key || a[i].Version != b[i].Version || !a[i].ToText().AsSpan().SequenceEqual(b[i].ToText())) return false;
         return true;
-    }
-
-    private static async Task<TAnswer?> TryAskAsync<TAnswer>(Func<CancellationToken, Task<TAnswer?>> ask, CancellationToken cancel) where TAnswer : class
-    {
-        try
-        {
-            return await ask(cancel).ConfigureAwait(false);
-        }
-        // The name has gone to a map that has yet to come. Its arrival will be told.
-        catch (HhsException early) when (early is ObjectNotHereException || early.Why == LocalObject.NotForUs)
-        {
-            return null;
-        }
     }
 
     private static async Task ListenAsync(IAsyncEnumerable<object> news, Channel<object> due)

@@ -32,10 +32,7 @@ internal static class MapMessages
                 var now = ItemFields.Of(record, view, item.Key);
                 differs |= now.Write(item, fields);
                 if (item.Additions.Count > 0 && AdditionMessages.Write(item, now, view.Numbers, fields) is { } refusal)
-                {
-                    why = refusal;
-                    return null;
-                }
+                    return ObjectTypes.Refuse(refusal, out why);
                 differs |= fields.Count > before + 1;
             }
             if (!differs) why = NothingToDo;

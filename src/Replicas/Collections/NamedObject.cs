@@ -28,6 +28,19 @@ internal sealed class NamedObject(string name, string typeId, Func<string, Liter
     public async Task<T> AskAsync<T>(IObjectQuery query, CancellationToken cancel) =>
         await (await OpenAsync(cancel).ConfigureAwait(false)).AskAsync<T>(query, null, cancel).ConfigureAwait(false);
 
+    /// <summary>The answer to a question; the default for somebody else's object of which nothing has come yet, or no key.</summary>
+    public static async Task<T?> OrDefaultAsync<T>(Task<T> question)
+    {
+        try
+        {
+            return await question.ConfigureAwait(false);
+        }
+        catch (HhsException early) when (early is ObjectNotHereException || early.Why == LocalObject.NotForUs)
+        {
+            return default;
+        }
+    }
+
     public async Task ApplyAsync(IObjectCommand command, CancellationToken cancel) =>
         await (await OpenAsync(cancel).ConfigureAwait(false)).ApplyAsync(command, cancel).ConfigureAwait(false);
 
@@ -74,7 +87,7 @@ internal sealed class NamedObject(string name, string typeId, Func<string, Liter
         if (read.TypeName is { Length: > 0 } type && type != typeId && type != SealedType.Id)
             throw new HhsException(new(RejectCode.InvalidOperation, $"the invitation is to a {Reject.Excerpt(type)}, and '{name}' is a {typeId}"));
         bool isOther = (await OpenAsync(cancel).ConfigureAwait(false)).Id != read.Object;
-        int own = isOther ? await CountAsync(count, cancel).ConfigureAwait(false) : 0;
+        int own = isOther ? await OrDefaultAsync(AskAsync<int>(count, cancel)).ConfigureAwait(false) : 0;
         if (own == 0) await objects.JoinAsync(read, name, part, cancel).ConfigureAwait(false);
         else if (withItems) await objects.JoinWithItemsAsync(read, name, cancel).ConfigureAwait(false);
         else throw new HhsException(new(RejectCode.InvalidOperation, Hidden?.Invoke(own) ?? WhyNotJoined(own)));
@@ -151,18 +164,6 @@ internal sealed class NamedObject(string name, string typeId, Func<string, Liter
         catch (OperationCanceledException) when (left.IsCancellationRequested && !cancel.IsCancellationRequested)
         {
             return false;
-        }
-    }
-
-    private async Task<int> CountAsync(IObjectQuery count, CancellationToken cancel)
-    {
-        try
-        {
-            return await AskAsync<int>(count, cancel).ConfigureAwait(false);
-        }
-        catch (HhsException refused) when (refused is ObjectNotHereException || refused.Why == LocalObject.NotForUs)
-        {
-            return 0;   // somebody else's, of which nothing has come yet, or no key
         }
     }
 }

@@ -54,9 +54,7 @@ internal static class TableMessages
             foreach (var command in Following)
             {
                 if (command.Build(target, at, author, out why) is not Literal.Map payload) return null;
-                if (WhyNot(target, payload, at) is not { } refusal) continue;
-                why = refusal;
-                return null;
+                if (WhyNot(target, payload, at) is { } refusal) return ObjectTypes.Refuse(refusal, out why);
             }
             return Command.Build(target, at, author, out why);
         }

@@ -19,11 +19,11 @@ internal sealed class VersionProperty(JsonPropertyInfo property)
     /// <exception cref="HhsException">It could not be filled, so forms would overwrite one another without a word.</exception>
     public static VersionProperty? Of(JsonTypeInfo type)
     {
-        JsonPropertyInfo[] marked = [.. type.Properties.Where(IsMarked)];
+        JsonPropertyInfo[] marked = [.. type.Properties.Where(ItemOptions.Has<VersionAttribute>)];
         if (marked is not [var only, ..])
         {
             var derived = type.PolymorphismOptions?.DerivedTypes.SelectMany(each => type.Options.GetTypeInfo(each.DerivedType).Properties);
-            return derived?.FirstOrDefault(IsMarked) is { } own ? throw Refused(own, $"belongs into {type.Type.Name}") : null;
+            return derived?.FirstOrDefault(ItemOptions.Has<VersionAttribute>) is { } own ? throw Refused(own, $"belongs into {type.Type.Name}") : null;
         }
         if (marked.Length > 1) throw Refused(marked[1], "an item has only once");
         if (only.PropertyType != typeof(string)) throw Refused(only, "must be a string");
@@ -34,7 +34,7 @@ internal sealed class VersionProperty(JsonPropertyInfo property)
     /// <summary>A modifier for System.Text.Json, by which no version is written, also of an item inside another.</summary>
     public static void LeaveOut(JsonTypeInfo type)
     {
-        foreach (var marked in type.Properties.Where(each => each.PropertyType == typeof(string) && IsMarked(each)))
+        foreach (var marked in type.Properties.Where(each => each.PropertyType == typeof(string) && each.Has<VersionAttribute>()))
         {
             marked.ShouldSerialize = static (_, _) => false;
             marked.CustomConverter = new TextOrNull();
@@ -53,11 +53,6 @@ internal sealed class VersionProperty(JsonPropertyInfo property)
 
     private static HhsException Refused(JsonPropertyInfo marked, string why) =>
         new(new(RejectCode.InvalidOperation, $"{marked.DeclaringType.Name}.{marked.Name} is a [Version], which {why}"));
-
-    // In the parentheses of a record an attribute is the parameter's.
-    private static bool IsMarked(JsonPropertyInfo property) =>
-        property.AttributeProvider?.IsDefined(typeof(VersionAttribute), true) == true
-        || property.AssociatedParameter?.AttributeProvider?.IsDefined(typeof(VersionAttribute), true) == true;
 
     /// <summary>Skips a value of another kind: an earlier version of the app may have stored a number under the name.</summary>
     private sealed class TextOrNull : JsonConverter<string>

@@ -1,6 +1,4 @@
 using System.Runtime.CompilerServices;
-using Hhs.Actors.Node;
-using Hhs.Actors.Objects;
 
 namespace Hhs.Actors.Collections;
 
@@ -105,15 +103,5 @@ public static class LiveLists
     }
 
     // An empty collection has no first change. Nor has somebody else's, of which nothing has come yet, or no key.
-    private static async Task<bool> IsEmptyAsync(Task<int> count)
-    {
-        try
-        {
-            return await count.ConfigureAwait(false) == 0;
-        }
-        catch (HhsException early) when (early is ObjectNotHereException || early.Why == LocalObject.NotForUs)
-        {
-            return true;
-        }
-    }
+    private static async Task<bool> IsEmptyAsync(Task<int> count) => await NamedObject.OrDefaultAsync(count).ConfigureAwait(false) == 0;
 }

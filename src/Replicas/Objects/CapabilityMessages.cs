@@ -66,15 +66,9 @@ public static class CapabilityMessages
         public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why)
         {
             if (target.References is not [var reference])
-            {
-                why = new(RejectCode.InvalidOperation, $"object {target.Id} has no capability object");
-                return null;
-            }
+                return ObjectTypes.Refuse($"object {target.Id} has no capability object", out why);
             if (!target.Scope.Foreign.TryGet(reference, out var caps))
-            {
-                why = new(RejectCode.InvalidOperation, $"capability object {reference} is not here yet");
-                return null;
-            }
+                return ObjectTypes.Refuse($"capability object {reference} is not here yet", out why);
             var version = caps.Scope.Log.Frontier;
             if (version.Count > Limits.PrevEntryHashesMax)
             {

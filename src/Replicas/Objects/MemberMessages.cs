@@ -17,11 +17,8 @@ internal interface IMemberCommand : IObjectCommand
     /// <param name="why">The reason.</param>
     IEnumerable<Literal.Map>? Entries(MemberSide members, Func<DagVersion> on, out Reject why);
 
-    Literal? IObjectCommand.Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why)
-    {
-        why = MemberMessages.Open;
-        return null;
-    }
+    Literal? IObjectCommand.Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why) =>
+        ObjectTypes.Refuse(MemberMessages.Open, out why);
 }
 
 /// <summary>Commands and questions about who may do what in a private object.</summary>

@@ -31,11 +31,8 @@ public static class ObjectMessages
     public sealed record At(Position Version, IObjectCommand Command) : IObjectCommand
     {
         /// <inheritdoc/>
-        public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why)
-        {
-            why = new(RejectCode.InvalidOperation, "a version applies to a whole operation, not to a part of one");
-            return null;
-        }
+        public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why) =>
+            ObjectTypes.Refuse("a version applies to a whole operation, not to a part of one", out why);
 
         /// <inheritdoc/>
         public object? Explain(ReplicatedObject target, DagVersion at, SecretKey author) => Command.Explain(target, at, author);
@@ -77,10 +74,7 @@ public static class ObjectMessages
             var now = target is IConflictView open ? open.Conflicts(at, at).FirstOrDefault(c => c.Path.Count == 0 && c.Subject == Conflict.Subject) : null;
             // Settling overrides every candidate: also one that whoever chose has not seen.
             if (now is null || !now.Candidates.Select(c => c.Entry).SequenceEqual(Conflict.Candidates.Select(c => c.Entry)))
-            {
-                why = new(RejectCode.InvalidOperation, "the conflict has changed since it was shown: look again");
-                return null;
-            }
+                return ObjectTypes.Refuse("the conflict has changed since it was shown: look again", out why);
             return new Operation(((IConflictView)target).Resolve(now, Choice)).Build(target, at, author, out why);
         }
     }
@@ -247,6 +241,15 @@ internal static class ObjectTypes
         ReplicatedSet { Authority: not null } => OriginalSignature.Sign(payload, author, target.Scope, target.Scope.Log.PositionOf(at)),
         _ => payload,
     };
+
+    /// <summary>The answer of a command that builds nothing, with its reason.</summary>
+    public static Literal? Refuse(Reject reason, out Reject why)
+    {
+        why = reason;
+        return null;
+    }
+
+    public static Literal? Refuse(string detail, out Reject why) => Refuse(new Reject(RejectCode.InvalidOperation, detail), out why);
 
     public static Reject Mismatch<T>(ReplicatedObject target)
     {

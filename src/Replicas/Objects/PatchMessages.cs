@@ -16,11 +16,8 @@ internal static class PatchMessages
     public abstract record Patching : IObjectCommand
     {
         /// <inheritdoc/>
-        public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why)
-        {
-            why = new(RejectCode.InvalidOperation, "an undo is written alone, not as a part of something else");
-            return null;
-        }
+        public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why) =>
+            ObjectTypes.Refuse("an undo is written alone, not as a part of something else", out why);
     }
 
     /// <summary>Takes back entries, in whatever order they are given. Those that have no undo are passed over.</summary>

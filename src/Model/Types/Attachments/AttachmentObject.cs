@@ -43,6 +43,4 @@ internal sealed class AttachmentObject(ObjectScope scope, Literal.Map create) : 
         if (AttachmentPayloads.IsPiece(payload)) return Verdict.Valid;
         return Invalid($"a piece of an attachment has at most {Attachments.Pieces.SealedBytes:N0} bytes in 'bytes', and nothing else");
     }
-
-    private static Reject Invalid(string why) => new(RejectCode.InvalidOperation, why);
 }

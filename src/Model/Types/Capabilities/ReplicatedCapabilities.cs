@@ -263,8 +263,6 @@ public sealed class ReplicatedCapabilities(ObjectScope scope, CapabilityType typ
         return _judges[0];
     }
 
-    private static Reject Invalid(string detail) => new(RejectCode.InvalidOperation, detail);
-
     private const int JudgesHeldMax = 4;
     private const int KeysHeldMax = 4096;
 }

@@ -196,8 +196,6 @@ internal sealed class SealedObject : ReplicatedObject
         return owners;
     }
 
-    private static Reject Invalid(string detail) => new(RejectCode.InvalidOperation, detail);
-
     private const int EntriesHeldMax = 1_024;
     private const int JudgesMax = 4;
 }

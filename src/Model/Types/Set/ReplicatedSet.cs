@@ -324,8 +324,6 @@ namespace Hhs.Model.Types.Set;
         return child.Describe((Literal.Map)payload["updatePayload"]!, entry).Select(tag => InnerTag(id, tag));
     }
 
-    private static Reject Invalid(string detail) => new(RejectCode.InvalidOperation, detail);
-
     /// <summary>Tag key of the element that an entry adds or deletes.</summary>
     public const string ElementsKey = "elmts";
 

@@ -173,8 +173,6 @@ public sealed class ReplicatedSpace : ReplicatedObject
         return payload.Text("member") is { } member ? [member] : [];
     }
 
-    private static Reject Invalid(string detail) => new(RejectCode.InvalidOperation, detail);
-
     internal static readonly Tag SealTag = new("seal", "t");
 
     private static readonly TagFilter Seals = TagFilter.Of(SealTag);
