@@ -17,7 +17,7 @@ public sealed partial class FolderTests
 
     [Fact]
     [Refuses("src/Model/Unlisted/Bad.cs", "")]
-    public void Every_folder_has_its_line_on_the_page()
+    public void Every_folder_has_its_place_on_the_page()
     {
         string[] folders = [.. Sources.Select(FolderOf).Distinct()];
         Assert.Equal(folders.Order(StringComparer.Ordinal), Order.Order(StringComparer.Ordinal));
@@ -75,21 +75,21 @@ public sealed partial class FolderTests
         public bool Sees(string space) => _usings.Contains(space) || Namespace == space || Namespace.StartsWith(space + ".", StringComparison.Ordinal);
     }
 
-    // From the lowest to the highest: the page has a heading for each project, and below it a row for each folder.
+    // From the lowest to the highest: the page has a heading for each project, and below it its folders, with commas between them.
     private static string[] Order => [.. FoldersOfThePage().Reverse()];
 
     private static IEnumerable<string> FoldersOfThePage()
     {
         string project = "";
-        foreach (Match line in HeadingOrRow().Matches(Repository.Read("docs/folders.md")))
+        foreach (Match line in HeadingOrFolder().Matches(Repository.Read("docs/folders.md")))
         {
             if (line.Groups["project"] is { Success: true, Value: var heading }) project = heading;
             else yield return line.Groups["folder"].Value is var folder && folder == "." ? project : $"{project}/{folder}";
         }
     }
 
-    [GeneratedRegex(@"^(?:## (?<project>\w+)|\| `(?<folder>[\w./]+)` \|)", RegexOptions.Multiline)]
-    private static partial Regex HeadingOrRow();
+    [GeneratedRegex(@"^## (?<project>\w+)|(?<=^## (?s:.*))`(?<folder>[\w./]+)`", RegexOptions.Multiline)]
+    private static partial Regex HeadingOrFolder();
 
     [GeneratedRegex(@"""(?:\\.|[^""\\\n])*""")]
     private static partial Regex Literal();
