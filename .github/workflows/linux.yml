@@ -44,6 +44,7 @@ jobs:
       - name: All tests of Category=Release
         if: inputs.all-shares
         run: |
+          apt-get install -y -qq --no-install-recommends firefox-esr webkit2gtk-driver xvfb   # .ci/run installs them only for their share
           export HHS_SEEDS="$((100000 + GITHUB_RUN_NUMBER * 2000)),2000"   # new seeds for Sql.Tests
           dotnet test --no-build --logger trx --filter 'Category=Release&Category!=Soak'
       - uses: actions/upload-artifact@v6

@@ -118,6 +118,20 @@ public sealed partial class PackageTests(Packed packed)
     }
 
     [Fact]
+    public void The_tool_has_the_notices_of_its_packages() =>
+        Assert.Contains("\nAkka.Remote ", packed.Packages["hhs"].Read($"tools/net10.0/any/{Notices}"), StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("hhs", "tools/net10.0/any/playground")]
+    [InlineData("Hhs.Hosting", "hhs-web")]
+    public void The_runtime_of_pages_comes_with_its_notices(string id, string folder)
+    {
+        Assert.SkipUnless(Directory.Exists(Packed.WebFolder), "the tab's files are not built: dotnet publish src/Tab -c Release -o artifacts/tab");
+        Assert.Contains("@noble/ciphers", packed.Packages[id].Read($"{folder}/{Notices}"), StringComparison.Ordinal);
+        Assert.Contains(".NET", packed.Packages[id].Read($"{folder}/_framework/{Notices}"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void The_tool_has_the_playground()
     {
         Assert.SkipUnless(Directory.Exists(Packed.WebFolder), "the tab's files are not built: dotnet publish src/Tab -c Release -o artifacts/tab");
@@ -134,6 +148,7 @@ public sealed partial class PackageTests(Packed packed)
         var names = new List<string>();
         while (archive.GetNextEntry() is { } entry) names.Add(entry.Name);
         Assert.All(["hhs.js", "hhs.d.ts", "react.js", "runtime/worker.js", "runtime/_framework/dotnet.js"], name => Assert.Contains($"package/{name}", names));
+        Assert.All(["runtime", "runtime/_framework"], folder => Assert.Contains($"package/{folder}/{Notices}", names));
     }
 
     [Theory]
@@ -153,6 +168,8 @@ public sealed partial class PackageTests(Packed packed)
         await outside.DotnetAsync("app", "msbuild", "-restore", "-t:AssignTargetPaths;_CopySourceItemsToOutputDirectory", "-p:OutDir=out/", "-p:UseAppHost=false", "-p:StaticWebAssetsEnabled=false");
         Assert.Equal(getsThem, File.Exists(outside.At("app/out/hhs-web/_framework/dotnet.js")));
     }
+
+    private const string Notices = "THIRD-PARTY-NOTICES.txt";
 
     [GeneratedRegex(@"\]\((?!https://)")]
     private static partial Regex RelativeLink();

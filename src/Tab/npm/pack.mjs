@@ -10,7 +10,8 @@ process.chdir(fileURLToPath(new URL('../../..', import.meta.url)));
 rmSync(staged, { recursive: true, force: true });
 
 const isCompressed = file => /\.(br|gz)$/.test(file);   // servers do that, and npm
-const runtime = ['worker.js', 'store.js', 'noble.js', 'offline.js', '.nojekyll', '_framework'];   // an app serves these; its bundler takes the other modules
+// An app serves these; its bundler takes the other modules.
+const runtime = ['worker.js', 'store.js', 'noble.js', 'offline.js', '.nojekyll', 'THIRD-PARTY-NOTICES.txt', '_framework'];
 const isModule = file => /\.(js|d\.ts)$/.test(file) && file !== 'blank.js' && !runtime.includes(file);
 for (const file of readdirSync(site).filter(isModule)) cpSync(`${site}/${file}`, `${staged}/${file}`);
 for (const part of runtime) cpSync(`${site}/${part}`, `${staged}/runtime/${part}`, { recursive: true, filter: from => !isCompressed(from) });
