@@ -72,6 +72,7 @@ jobs:
       - name: Pack
         run: |
           dotnet pack
+          rm "artifacts/hhs.${GITHUB_REF_NAME#v}.nupkg"   # the next command makes it again, with a package for each platform
           dotnet pack src/Node -p:CompileAhead=all
           ls "artifacts/hhs.${GITHUB_REF_NAME#v}.nupkg" "artifacts/hhs-actors-${GITHUB_REF_NAME#v}.tgz"
       - name: Build the image, and start it
