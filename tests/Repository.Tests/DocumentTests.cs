@@ -131,7 +131,7 @@ public sealed partial class DocumentTests
     public void The_metrics_that_are_documented_are_the_metrics_that_there_are()
     {
         var made = Repository.Sources("src").SelectMany(file => Instrument().Matches(Repository.Read(file))).Select(m => m.Groups[1].Value).Order(StringComparer.Ordinal);
-        var documented = Regex.Matches(Repository.Read("docs/operations/metrics.md"), @"(?m)^\| `(hhs\.[a-z._]+)` \|").Select(m => m.Groups[1].Value).Order(StringComparer.Ordinal);
+        var documented = Regex.Matches(Repository.Read("docs/operations/metrics.md").Split("## Instruments")[1], @"`(hhs\.[a-z._]+)`").Select(m => m.Groups[1].Value).Order(StringComparer.Ordinal);
         Assert.Equal(made.Some(), documented);
         Assert.Contains($"`{HhsMeter.Name}`", Repository.Read("docs/operations/metrics.md"), StringComparison.Ordinal);
     }

@@ -3,7 +3,7 @@ using PuppeteerSharp;
 
 namespace Hhs.Browser.Tests.Chromium;
 
-/// <summary>The page of docs/browser.md, letter for letter, at two people who have nothing else in common than a relay that hosts nothing.</summary>
+/// <summary>The page samples/todos.html, at two people who have nothing else in common than a relay that hosts nothing.</summary>
 [Trait("Category", "Long")]
 public sealed class BlindRelayTests(ChromiumFixture chromium) : IClassFixture<ChromiumFixture>
 {
@@ -12,8 +12,8 @@ public sealed class BlindRelayTests(ChromiumFixture chromium) : IClassFixture<Ch
     {
         var (annsBrowser, bobsBrowser) = (await chromium.StartAsync(), await chromium.StartAsync());
         await using var relay = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")], Relay = new() { Blind = true } });
-        string docs = await File.ReadAllTextAsync(Path.Combine(Site.Folder!, "../../../docs/browser.md"));
-        string sample = docs.Split("```html\n")[1].Split("```")[0].Replace("KEYID@wss://relay.example", relay.Address().ToString(), StringComparison.Ordinal);
+        string html = await File.ReadAllTextAsync(Checkout.At("samples/todos.html"));
+        string sample = html.Replace("KEYID@wss://relay.example", relay.Address().ToString(), StringComparison.Ordinal);
 
         var ann = await OpenAsync(annsBrowser, "todos.html");
         await WriteAsync(ann, "bread");

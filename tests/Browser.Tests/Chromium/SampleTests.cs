@@ -60,7 +60,7 @@ public sealed class SampleTests(ChromiumFixture chromium) : IClassFixture<Chromi
     [Trait("Category", "Release")]
     public async Task The_page_for_two_shows_a_long_list_to_who_has_the_link_and_keeps_the_list_that_was_there()
     {
-        string sample = Checkout.Samples("docs/browser.md", "html").Single();
+        string sample = await File.ReadAllTextAsync(Checkout.At("samples/todos.html"));
         var (ann, bob) = (await PersonAsync(), await PersonAsync());
         await FillAsync(ann, Store, Items);
         await FillAsync(bob, Store, 1);

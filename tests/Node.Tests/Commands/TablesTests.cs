@@ -1,4 +1,3 @@
-using System.Text.RegularExpressions;
 using Hhs.Actors.Tests;
 using Microsoft.Data.Sqlite;
 
@@ -180,7 +179,7 @@ public sealed class TablesTests
     [Fact(Timeout = Hang.Test)]
     public async Task Full_text_search_that_people_have_added_follows_the_objects()
     {
-        var sql = Regex.Matches(Procedure.Read("docs/tables.md"), "```sql\n(.*?)```", RegexOptions.Singleline).Select(block => block.Groups[1].Value).ToList();
+        string[] sql = Procedure.Read("samples/search.sql").Split("\n\n");
         using var folder = new DataFolder();
         string file = Path.Combine(folder.Path, "shop.db");
         await folder.HhsAsync("import", folder.Write("people.csv", "key,name,city\na,Ann,Genk\nb,Bob,Genk\nc,Cid,Gent\n"));

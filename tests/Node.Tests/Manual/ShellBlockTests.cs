@@ -10,6 +10,14 @@ public sealed class ShellBlockTests
     [MemberData(nameof(Pages))]
     public Task A_page_does_what_it_says(string page) => TypeAsync(Procedure.Read(page));
 
+    [Fact(Timeout = Hang.Test)]
+    [Trait("Category", "Long")]
+    public Task The_script_of_all_types_does_what_it_says()
+    {
+        string script = Procedure.Read("samples/types.sh");
+        return TypeAsync($"```sh\n{script[script.IndexOf("# A map", StringComparison.Ordinal)..]}```\n");
+    }
+
     [Theory(Timeout = Hang.Test)]
     [InlineData("false")]
     [InlineData("false | true")]
