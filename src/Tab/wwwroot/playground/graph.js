@@ -34,7 +34,7 @@ export class Graph {
     const height = laneCount * Lane, width = (log.depth - first + 1) * Column + 2 * Margin;
     const places = this.#placesOf(all, first);
     const isAtEnd = this.#scroller.scrollLeft + this.#scroller.clientWidth >= this.#scroller.scrollWidth - Column, lines = [];
-    this.#nodes = all.toSorted((a, b) => a.depth - b.depth || places.get(a.id).y - places.get(b.id).y);
+    this.#nodes = [...all].sort((a, b) => a.depth - b.depth || places.get(a.id).y - places.get(b.id).y);
     for (const entry of this.#nodes) {
       const to = places.get(entry.id), later = log.shown !== null && entry.depth > log.shown ? ' later' : '';
       for (const id of entry.after) {
