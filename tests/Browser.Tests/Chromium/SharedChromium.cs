@@ -25,7 +25,7 @@ public sealed class SharedChromium : IAsyncDisposable
         [
             // It visits this machine alone, and says nothing to anybody else.
             "--no-sandbox", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking", "--disable-component-update",
-            "--disable-sync", "--js-flags=--expose-gc",
+            "--disable-sync", "--host-resolver-rules=\"MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost\"", "--js-flags=--expose-gc",
             // A page lives for seconds here. A large window and a spare process would only cost processor time.
             "--window-size=400,300", "--disable-features=SpareRendererForSitePerProcess",
             .. more,
