@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
+using Hhs.Actors.Node;
 using Hhs.Actors.Tests;
 using PuppeteerSharp;
 
@@ -280,6 +281,35 @@ public sealed class LoginPageTests(ChromiumFixture chromium) : IClassFixture<Chr
         Assert.Equal(["of C#", "of the page"], (await log.ReadAsync(cancel: Cancel)).Select(record => record.Item?.Title));
         await steps.InsertAsync(1, new("x"), Cancel);
         await RunAsync(ann, "await until(() => box.textContent === 'cxab online 0');");
+    }
+
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long"), Trait("Category", "Release")]
+    public async Task A_private_map_syncs_through_a_relay_beside_the_login()
+    {
+        var (ann, bob) = (await VisitAsync(await StartAsync()), await VisitAsync(await StartAsync()));
+        await using var relay = await HhsNode.StartAsync(new()
+        {
+            Listen = [new("ws://127.0.0.1:0")], Transport = new() { Origins = [App.Address] }, Relay = new() { Enabled = true },
+        });
+        string peers = $"{{ peers: ['{relay.Address()}'] }}";
+        await RunAsync(ann, $$"""
+            await fetch('/login/ann');
+            await begin('a', {{peers}});
+            const diary = await h.map('diary', { private: true });
+            await Promise.all([board.add({ title: 'for the server' }), diary.put('monday', { title: 'for Bob' })]);
+            window.link = await diary.invite({ right: 'read' });
+            """);
+        await RunAsync(bob, $$"""
+            await fetch('/login/bob');
+            await begin('b', {{peers}});
+            const diary = await h.map('diary', { private: true, invitation: '{{await ann.EvaluateExpressionAsync<string>("link")}}' });
+            await until(async () => (await diary.get('monday'))?.title === 'for Bob');
+            """);
+        await SavedAsync("a", "for the server");
+        string board = await ann.EvaluateExpressionAsync<string>("board.id");
+        var stored = await relay.Objects.ListAsync(Cancel);
+        Assert.NotEmpty(stored);
+        Assert.DoesNotContain(stored, one => $"{one}".Contains(board, StringComparison.Ordinal));
     }
 
     private async Task<IBrowserContext> StartAsync()
