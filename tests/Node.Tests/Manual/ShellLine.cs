@@ -3,7 +3,10 @@ using System.Text.RegularExpressions;
 namespace Hhs.Node.Tests.Manual;
 
 /// <summary>One command of a page's <c>sh</c> blocks, and the comment beside it, which says what to expect.</summary>
-/// <remarks>Source: docs/testing.md#samples.</remarks>
+/// <remarks>
+/// <c># prints: bread, milk</c>: the output has each piece. <c># soon prints: bread</c>: the command is repeated until it does.
+/// <c># fails: no such object</c>: it prints that, and its exit code is not 0. <c># runs until Ctrl-C</c>: it goes on until a line <c># Ctrl-C</c>.
+/// </remarks>
 internal sealed partial record ShellLine(string Command, string Comment)
 {
     /// <summary>Whether the command goes on beside those after it, as in a terminal of its own.</summary>
