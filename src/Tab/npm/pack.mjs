@@ -1,12 +1,18 @@
 // Makes the npm package of the published site. "dotnet pack" in the top folder calls it: node pack.mjs SITE VERSION OUTPUT
+// Without arguments it publishes the site first, and packs into artifacts/.
 import { execSync } from 'node:child_process';
 import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-if (process.argv.length !== 5) throw new Error('run "dotnet pack" in the top folder: it makes this package with the others');
-const site = resolve(process.argv[2]), version = process.argv[3], output = resolve(process.argv[4]), staged = 'artifacts/npm';
-process.chdir(fileURLToPath(new URL('../../..', import.meta.url)));
+const [givenSite, givenVersion, givenOutput] = process.argv.slice(2), inClone = path => fileURLToPath(new URL(`../../../${path}`, import.meta.url));
+const site = resolve(givenSite ?? inClone('artifacts/tab/wwwroot')), output = resolve(givenOutput ?? inClone('artifacts')), staged = 'artifacts/npm';
+process.chdir(inClone(''));
+if (!givenSite) {
+  rmSync('artifacts/tab', { recursive: true, force: true });
+  execSync('dotnet publish src/Tab -c Release -o artifacts/tab', { stdio: 'inherit' });
+}
+const version = givenVersion ?? execSync('dotnet msbuild src/Model -t:CountCommits -getProperty:PackageVersion', { encoding: 'utf8' }).trim();
 rmSync(staged, { recursive: true, force: true });
 
 const isCompressed = file => /\.(br|gz)$/.test(file);   // servers do that, and npm
