@@ -67,7 +67,7 @@ internal sealed class ReferenceWatch(LocalObject local, ReplicaSetup setup)
         try
         {
             if (!_isMarked) NamingMarks.Set(local.Journal, local.Replica.Id);
-            _isMarked = true;
+            _isMarked = local.Durable.Count > 0;   // until the object is stored, the keeper takes its mark for that of a dropped one
         }
         catch (JournalException)
         {
