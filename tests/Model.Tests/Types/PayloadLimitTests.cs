@@ -138,6 +138,7 @@ public sealed class PayloadLimitTests
     [
         "Contents.JudgesHeldMax", "KeyKeeper.BoxesBytesMax", "KeyKeeper.LooseMax", "SealedObject.EntriesHeldMax", "SealedObject.JudgesMax", "Upkeep.AsksMax",
         "ExactNumberConverter.DigitsMax", "GivenEntry.InsertBytesMax", "GivenEntry.SumDigitsMax", "GivenEntry.SumOperationsMax", "JsonBuffer.KeptBytesMax",
+        "NearSnapshot.ElementsMax",
         "NumberText.BytesMax", "NumberText.DigitsMax", "Reject.ExcerptUnitsMax", "ReplicatedCapabilities.JudgesHeldMax", "ReplicatedCapabilities.KeysHeldMax",
         "ReplicatedRecord.ChildrenOpenMax", "ReplicatedSet.ChildrenOpenMax", "Settlement.ReviewedMax", "Settlement.StepsMax", "Settler`1.RecentMax",
         "Settler`1.StepsDownMax", "SpaceEntryReader.RecentMax", "StateChanges.EntriesMax", "StateHead.TypeIdUnitsMax", "StateLimits.KeyBytesMax",

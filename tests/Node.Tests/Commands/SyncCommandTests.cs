@@ -1,3 +1,5 @@
+using Hhs.Actors.Journal;
+using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
 using Hhs.Model.Hashing;
 using Hhs.Node.Output;
@@ -38,8 +40,11 @@ public sealed class SyncCommandTests
     {
         using DataFolder ann = new(), bob = new();
         await using var other = await HhsNode.StartAsync(new() { Listen = [new("ws://127.0.0.1:0")] });
-        string wrongKey = $"{await bob.CreateSetAsync("notes")}@{other.Address().Endpoint}";
-        Assert.Equal(ExitCode.Network, (await bob.HhsAsync("join", "notes", "--until-synced", "--peer", wrongKey)).Code);
+        var notes = ContentHash.Parse($"{await bob.CreateSetAsync("notes")}");
+        Assert.True(PeerAddress.TryParse($"{notes}@{other.Address().Endpoint}", out var wrongKey, out string why), why);
+
+        // A join would remember this peer only if it opened the set before the peer proved another key.
+        using (var store = SqliteJournal.Open(bob.Store)) new Inviters(store).Add(notes, "", [wrongKey], [], notes);
         await using var anns = await ServeAsync(ann, bob, "shopping");
 
         var outcome = await bob.HhsAsync("sync", "notes", "shopping");
