@@ -193,7 +193,7 @@ internal sealed class CreateOptions
         if (!store.Journal.Contains(id, id)) return false;
         var there = await store.OpenAsync(id);
         if ((await there.StatusAsync()).Entries == 1) return false;
-        var value = new ObjectMessages.GetValue();
+        var value = new ObjectCopy.GetValue();
         if (await there.AskAsync<PlainValue>(value) == await source.AskAsync<PlainValue>(value)) return true;
         throw new CommandException(ExitCode.Refused, $"this seed makes object {id}, which is here with other contents: give another --seed, or none");
     }

@@ -31,11 +31,18 @@ internal sealed record ObjectCopy(Literal.Map Create, IReadOnlyList<IObjectComma
             bool isSetOfObjects = ReplicatedSet.In(target) is { Create.ContentType: not null };
             if (isSetOfObjects || lists is null || (lists.Count > 0 && schema is not null))
                 return new Reject(RejectCode.Unsupported, $"{type.Title} in which there are other objects cannot be copied");
-            var value = type.Value(target, at);
+            var value = ValueOf(target, at);
             // What a schema requires is there from the first entry on.
             return schema is not null ? new ObjectCopy(empty.With("schema", schema).With("initial", value!), [])
                 : new ObjectCopy(empty, [.. OperationsFor(type.Name, value), .. lists.SelectMany(list => ListIn(list.Field, list.Items))]);
         }
+    }
+
+    /// <summary>The value that a copy would have, which is the same for an object and its copy; answers a <see cref="PlainValue"/>.</summary>
+    public sealed record GetValue : IObjectQuery
+    {
+        /// <inheritdoc/>
+        public object Answer(ReplicatedObject target, DagVersion at) => new PlainValue(ValueOf(target, at), null);
     }
 
     /// <summary>An operation on the object that a field of a record holds.</summary>
@@ -50,6 +57,10 @@ internal sealed record ObjectCopy(Literal.Map Create, IReadOnlyList<IObjectComma
         }
     }
 
+    // Only the value of a record can have parts of its history.
+    private static Literal? ValueOf(ReplicatedObject target, DagVersion at) =>
+        target is ReplicatedRecord record ? new CopiedRecord(record, at).Fields() : target.Description?.Value?.Invoke(target, at);
+
     // The lists that a record holds, as an app's list holds its order; null if it holds other objects.
     private static List<(string Field, Literal.Array Items)>? ListsIn(ReplicatedObject target, DagVersion at)
     {
@@ -60,7 +71,7 @@ internal sealed record ObjectCopy(Literal.Map Create, IReadOnlyList<IObjectComma
         {
             if (view.Child(field) is not { } child) continue;
             if (child is not ReplicatedSequence list) return null;
-            lists.Add((field, new([.. list.View(at).Items()])));
+            lists.Add((field, new([.. new CopiedRecord(record, at).Elements(field, list.View(at).Items())])));
         }
         return lists;
     }

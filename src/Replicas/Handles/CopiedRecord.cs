@@ -1,0 +1,60 @@
+using Hhs.Model.Dag;
+using Hhs.Model.Json;
+using Hhs.Model.Types.Record;
+
+namespace Hhs.Actors.Objects;
+
+/// <summary>What an <see cref="ObjectCopy"/> takes from a record: its fields, without the old values that a map keeps in them.</summary>
+/// <remarks>The field of an item holds it as it was added, and the fields of its properties stay after its removal. See <see cref="ItemLayout"/>.</remarks>
+internal sealed class CopiedRecord
+{
+    private readonly ReplicatedRecord _record;
+    private readonly DagVersion _at;
+    private readonly RecordView _view;
+    private readonly HashSet<string> _written;
+    private readonly bool _isMap;
+
+    public CopiedRecord(ReplicatedRecord record, DagVersion at)
+    {
+        (_record, _at, _view) = (record, at, record.View(at));
+        _written = record.FieldsEver.ToHashSet(StringComparer.Ordinal);
+        // Names in a plain record can have slashes too, and such fields must not be lost.
+        _isMap = _written.All(field => field == ItemLayout.Order || ItemLayout.Of(field).Key is not null)
+            && _written.Any(field => ItemLayout.Of(field) is (not null, "") && HasProperties(_view.LastValue(field)));
+    }
+
+    /// <summary>The fields of the copy that hold literals.</summary>
+    public Literal.Map Fields()
+    {
+        var fields = new List<KeyValuePair<string, Literal>>();
+        foreach (string field in _written)
+            if (ValueOf(field) is { } value) fields.Add(new(field, value));
+        return Literal.Map.FromPairs([.. fields]);
+    }
+
+    /// <summary>The elements of a nested list to copy. The order of a typed list can still have the keys of removed items.</summary>
+    public IEnumerable<Literal> Elements(string field, IEnumerable<Literal> all) =>
+        _isMap && field == ItemLayout.Order ? all.Where(element => element is not Literal.String key || Added(key.Value) is not null) : all;
+
+    private Literal? ValueOf(string field)
+    {
+        var value = _view.Value(field);
+        if (ItemLayout.Of(field) is not ({ } key, var property)) return value;
+        // A map is not asked whether the item was ever written: older and partial copies have the properties of removed items without it.
+        if (!_isMap && !ItemPatch.IsOfItem(_record, _at, field)) return value;
+        var added = Added(key);
+        if (property.Length > 0) return HasProperties(added) && !ItemLayout.Absent.Equals(value) ? value : null;
+        if (_view.Child(field) is not null) return null;
+        if (added is not Literal.Map { Count: > 0 } properties) return added;
+        KeyValuePair<string, Literal>[] unchanged = [.. properties.Entries.ToArray().Where(each => !IsChanged(key, each.Key))];
+        return unchanged.Length > 0 ? Literal.Map.FromPairs(unchanged) : Literal.Boolean.True;
+    }
+
+    private Literal? Added(string key) =>
+        ItemLayout.Field(key, "") is var field && _written.Contains(field) ? ItemLayout.AddedAs(_view.Candidates(field)) : null;
+
+    private bool IsChanged(string key, string property) =>
+        property.Length > 0 && ItemLayout.Field(key, property) is var field && _written.Contains(field) && _view.Summed(field).Count > 0;
+
+    private static bool HasProperties(Literal? added) => added is not null && ItemLayout.Itself(added).Equals(Literal.Boolean.True);
+}
