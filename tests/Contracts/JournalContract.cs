@@ -382,4 +382,48 @@ public abstract class JournalContract : IDisposable
         Reopen();
         Assert.Equal(bytes, Journal.BytesOf(ObjectId(1)));
     }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Concurrent_callers_lose_no_entry_and_no_setting()
+    {
+        const int writers = 3, writes = 20;
+        var journal = Journal;
+        var chains = Enumerable.Range(0, writers).Select(writer => Chain(writes, $"writer {writer}")).ToArray();
+        var callers = new List<Action>();
+        foreach (int writer in Enumerable.Range(0, writers))
+        {
+            callers.Add(() => AppendAndRead(writer));
+            callers.Add(() => PutSettings(writer));
+        }
+        using var start = new Barrier(callers.Count);
+        await Task.WhenAll(callers.Select(OnOwnThread));
+
+        Reopen();
+        Assert.Empty(Journal.Quarantine);
+        Assert.Equal(writers * writes, Journal.Settings("concurrent/").Count);
+        for (int writer = 0; writer < writers; writer++) Assert.Equal(chains[writer].Select(e => e.Entry), Journal.Names(ObjectId(writer)));
+
+        Task OnOwnThread(Action caller) => Task.Factory.StartNew(() =>
+        {
+            start.SignalAndWait();
+            caller();
+        }, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+
+        void AppendAndRead(int writer)
+        {
+            int neighbour = (writer + 1) % writers;
+            foreach (var entry in chains[writer])
+            {
+                journal.Append(ObjectId(writer), entry);
+                Assert.True(journal.TryReadPayload(ObjectId(writer), entry.Entry, out _));
+                var stored = journal.Names(ObjectId(neighbour));
+                Assert.Equal(chains[neighbour].Take(stored.Length).Select(e => e.Entry), stored);
+            }
+        }
+
+        void PutSettings(int writer)
+        {
+            for (int i = 0; i < writes; i++) journal.PutSetting($"concurrent/{writer}/{i}", new byte[] { 1 });
+        }
+    }
 }

@@ -15,14 +15,19 @@ internal sealed partial class FileJournal
     private readonly Dictionary<ContentHash, PieceChain> _chains = [];
 
     /// <summary>A damaged piece was found. The attachment now ends before it, and has to be read again.</summary>
+    /// <remarks>Raised under the store's lock, so a handler must only queue its work.</remarks>
     public event Action<ContentHash>? CutOff;
 
     /// <inheritdoc/>
     public StoredLog ReadLog(ContentHash objectId) => new(LogStart.Empty, ReadIndex(objectId));
 
     /// <inheritdoc/>
-    public bool TryReadPayload(ContentHash objectId, ContentHash entry, long number, out ReadOnlyMemory<byte> payload) =>
-        _memory.TryReadPayload(objectId, entry, out payload) || (_chains.TryGetValue(objectId, out var chain) && TryRead(chain, (int)number - 1, out payload));
+    public bool TryReadPayload(ContentHash objectId, ContentHash entry, long number, out ReadOnlyMemory<byte> payload)
+    {
+        using var locked = _lock.EnterScope();
+        if (_memory.TryReadPayload(objectId, entry, out payload)) return true;
+        return _chains.TryGetValue(objectId, out var chain) && TryRead(chain, (int)number - 1, out payload);
+    }
 
     private bool IsAttachment(ObjectBatch batch) =>
         _slots is not null && (_chains.ContainsKey(batch.ObjectId)

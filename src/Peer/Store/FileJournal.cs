@@ -10,9 +10,11 @@ namespace Hhs.Peer.Store;
 /// All of it is in memory, too, which answers questions. Each commit is one record, so a crash leaves all of it or nothing. What is damaged is passed over at
 /// opening, with what builds on it, and comes again from a peer. What was forgotten stays in the file until it is more than half, and the file is written anew.
 /// Pieces of attachments have a second file.
+/// Any thread may call it. One lock guards the files, the pieces and the quarantine. Settings are read without it, so they do not wait for a flush.
 /// </remarks>
 internal sealed partial class FileJournal : IKeepsPhrase, IBlockJournal
 {
+    private readonly Lock _lock = new();
     private readonly IStoreFile _file;
     private readonly MemoryJournal _memory = new();
     private readonly List<QuarantinedRecord> _quarantine = [];
@@ -40,15 +42,27 @@ internal sealed partial class FileJournal : IKeepsPhrase, IBlockJournal
     public JournalOpening Opening { get; }
 
     /// <inheritdoc/>
-    public IReadOnlyList<ObjectSummary> Objects => _chains.Count == 0 ? _memory.Objects :
-        [.. _memory.Objects.Select(one => _chains.TryGetValue(one.ObjectId, out var its) ? new(its.Id, 1 + its.Slots.Count, Position.Of([its.Last])) : one)];
+    public IReadOnlyList<ObjectSummary> Objects
+    {
+        get
+        {
+            lock (_lock) return _chains.Count == 0 ? _memory.Objects : [.. _memory.Objects.Select(WithPieces)];
+        }
+    }
 
     /// <inheritdoc/>
-    public IReadOnlyList<QuarantinedRecord> Quarantine => _quarantine;
+    public IReadOnlyList<QuarantinedRecord> Quarantine
+    {
+        get
+        {
+            lock (_lock) return [.. _quarantine];
+        }
+    }
 
     /// <inheritdoc/>
     public void Append(IReadOnlyList<ObjectBatch> batches)
     {
+        using var locked = _lock.EnterScope();
         if (_end - _forgotten > BytesMax) throw new JournalException(JournalFault.Full, $"it has {BytesMax >> 20} MiB, the most for an app: drop an object");
         long before = _end;
         var runs = new List<PieceRun>();
@@ -77,6 +91,7 @@ internal sealed partial class FileJournal : IKeepsPhrase, IBlockJournal
     /// <inheritdoc/>
     public void Drop(ContentHash objectId)
     {
+        using var locked = _lock.EnterScope();
         if (!_memory.Contains(objectId, objectId) && _memory.BytesOf(objectId) == 0) return;
         ForgetCopiedPlaces(objectId);
         Write(new StoredChange.Dropped(objectId));
@@ -89,6 +104,7 @@ internal sealed partial class FileJournal : IKeepsPhrase, IBlockJournal
     /// <inheritdoc/>
     public void PutSetting(string name, ReadOnlyMemory<byte>? value)
     {
+        using var locked = _lock.EnterScope();
         bool isSet = _memory.TryGetSetting(name, out var before);
         if (value is { } bytes ? isSet && before.Span.SequenceEqual(bytes.Span) : !isSet) return;   // a full disk refuses even a write that changes nothing
         Write(new StoredChange.Setting(name, value));
@@ -102,35 +118,56 @@ internal sealed partial class FileJournal : IKeepsPhrase, IBlockJournal
     /// <inheritdoc/>
     public void EraseOldValues() => Guard(() =>
     {
+        using var locked = _lock.EnterScope();
         if (_file.Length > _end) _file.Truncate(_end);
         OldValues.Erase(_file, _format, StoreKeys.Person);
     });
 
     /// <inheritdoc/>
-    public void ForgetQuarantine() => _quarantine.Clear();
+    public void ForgetQuarantine()
+    {
+        lock (_lock) _quarantine.Clear();
+    }
 
     /// <inheritdoc/>
-    public JournalVerification VerifyAll(IProgress<long>? progress = null) => VerifyPieces(_memory.VerifyAll(progress));
+    public JournalVerification VerifyAll(IProgress<long>? progress = null)
+    {
+        lock (_lock) return VerifyPieces(_memory.VerifyAll(progress));
+    }
 
     /// <inheritdoc/>
-    public IReadOnlyList<NumberedObject> ObjectsFrom(long number) => _memory.ObjectsFrom(number);
+    public IReadOnlyList<NumberedObject> ObjectsFrom(long number)
+    {
+        lock (_lock) return _memory.ObjectsFrom(number);
+    }
 
     /// <inheritdoc/>
-    public bool Contains(ContentHash objectId, ContentHash entry) =>
-        _memory.Contains(objectId, entry) || _chains.GetValueOrDefault(objectId)?.NumberOf(entry) >= 0;
+    public bool Contains(ContentHash objectId, ContentHash entry)
+    {
+        lock (_lock) return _memory.Contains(objectId, entry) || _chains.GetValueOrDefault(objectId)?.NumberOf(entry) >= 0;
+    }
 
     /// <inheritdoc/>
-    public IEnumerable<IndexedEntry> ReadIndex(ContentHash objectId) => _chains.TryGetValue(objectId, out var chain)
-        ? [.. _memory.ReadIndex(objectId), .. chain.Headers.Select(header => new IndexedEntry(header, default))]
-        : _memory.ReadIndex(objectId);
+    public IEnumerable<IndexedEntry> ReadIndex(ContentHash objectId)
+    {
+        using var locked = _lock.EnterScope();
+        if (!_chains.TryGetValue(objectId, out var chain)) return _memory.ReadIndex(objectId);
+        return [.. _memory.ReadIndex(objectId), .. chain.Headers.Select(header => new IndexedEntry(header, default))];
+    }
 
     /// <inheritdoc/>
-    public bool TryReadPayload(ContentHash objectId, ContentHash entry, out ReadOnlyMemory<byte> payload) =>
-        _memory.TryReadPayload(objectId, entry, out payload)
-        || (_chains.TryGetValue(objectId, out var chain) && TryRead(chain, chain.NumberOf(entry), out payload));
+    public bool TryReadPayload(ContentHash objectId, ContentHash entry, out ReadOnlyMemory<byte> payload)
+    {
+        using var locked = _lock.EnterScope();
+        if (_memory.TryReadPayload(objectId, entry, out payload)) return true;
+        return _chains.TryGetValue(objectId, out var chain) && TryRead(chain, chain.NumberOf(entry), out payload);
+    }
 
     /// <inheritdoc/>
-    public long BytesOf(ContentHash objectId) => _memory.BytesOf(objectId) + ((_chains.GetValueOrDefault(objectId)?.Slots.Count ?? 0L) * Pieces.SealedBytes);
+    public long BytesOf(ContentHash objectId)
+    {
+        lock (_lock) return _memory.BytesOf(objectId) + ((_chains.GetValueOrDefault(objectId)?.Slots.Count ?? 0L) * Pieces.SealedBytes);
+    }
 
     /// <inheritdoc/>
     public bool TryGetSetting(string name, out ReadOnlyMemory<byte> value) => _memory.TryGetSetting(name, out value);
@@ -141,9 +178,13 @@ internal sealed partial class FileJournal : IKeepsPhrase, IBlockJournal
     /// <inheritdoc/>
     public void Dispose()
     {
+        using var locked = _lock.EnterScope();
         _file.Dispose();
         _slots?.Dispose();
     }
+
+    private ObjectSummary WithPieces(ObjectSummary stored) =>
+        _chains.TryGetValue(stored.ObjectId, out var chain) ? new(chain.Id, 1 + chain.Slots.Count, Position.Of([chain.Last])) : stored;
 
     private void Write(StoredChange change) => Guard(() =>
     {

@@ -2,8 +2,9 @@ namespace Hhs.Actors.Journal;
 
 /// <summary>Durable store of the verified operations of many objects.</summary>
 /// <remarks>
-/// Synchronous: a caller that must not block puts it behind an actor or a thread of its own. Safe for use from several threads;
-/// appends wait for one another, reads run beside them.
+/// Synchronous: a caller that must not block puts it behind an actor or a thread of its own.
+/// Every member must be safe to call from several threads at once: entries come from an actor or the event loop, and settings from any thread.
+/// Writes run one at a time. A read may wait for a write, and returns a result that later writes do not change.
 /// A store that several processes share lets one writer at a time have an object: see <see cref="Acquire"/>.
 /// All that is stored was verified before. It is checked again when it is read, because disks forget.
 /// A damaged record is moved to quarantine with all that depends on it, and the rest stays usable.
