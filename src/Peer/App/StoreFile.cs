@@ -7,12 +7,15 @@ namespace Hhs.Peer.App;
 internal sealed class StoreFile : IStoreFile
 {
     private readonly FileStream _file;
+    private readonly FileNumber? _number;
 
     public StoreFile(string path)
     {
         var options = new FileStreamOptions { Mode = FileMode.OpenOrCreate, Access = FileAccess.ReadWrite, Share = FileShare.None, BufferSize = 0 };
         if (!OperatingSystem.IsWindows()) options.UnixCreateMode = DraftFile.OwnerOnly;
+        if (IsWriteThrough) options.Options = FileOptions.WriteThrough;
         _file = new(path, options);
+        _number = FileNumber.Of(_file.Name);
     }
 
     public long Length => _file.Length;
@@ -27,8 +30,10 @@ internal sealed class StoreFile : IStoreFile
     {
         try
         {
+            ThrowIfReplaced();
             RandomAccess.Write(_file.SafeFileHandle, bytes, at);
-            _file.Flush(flushToDisk: true);
+            if (!IsWriteThrough) _file.Flush(flushToDisk: true);
+            ThrowIfReplaced();   // it may have happened during the write
         }
         catch (Exception refused) when (refused is ArgumentOutOfRangeException or UnauthorizedAccessException)   // a limit of file sizes, or a locked phone
         {
@@ -43,4 +48,15 @@ internal sealed class StoreFile : IStoreFile
     }
 
     public void Dispose() => _file.Dispose();
+
+    // On Unix, a write to a deleted file succeeds, and is gone at the next start.
+    private void ThrowIfReplaced()
+    {
+        if (FileNumber.Of(_file.Name) == _number) return;
+        throw new IOException($"{_file.Name} was deleted, moved or replaced while it was open: put it back, or restart the app");
+    }
+
+    // .NET 10.0.12 to 10.0.14 ignore a failed fsync on Linux, but they report a failed write with O_SYNC.
+    // Other systems keep the flush: on macOS, only the flush empties the drive's cache.
+    private static bool IsWriteThrough => OperatingSystem.IsLinux();
 }

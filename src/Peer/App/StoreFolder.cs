@@ -27,6 +27,7 @@ internal sealed class StoreFolder(string given)
             Directory.CreateDirectory(_path);
             foreach (string path in (string[])[Records, Pieces]) files.Add(new(path));
             long length = files[0].Length;
+            if (length == 0) FlushNewFolder();
             var store = new FileJournal(files[0], files[1], SpareBytes) { RecoveryKey = KeyFile.In(_path), BytesMax = bytesMax };
             if (store.Quarantine.Count > 0) warn($"{Records} is damaged. The rest is used, and lost changes come again from a peer that has them.");
             if (store.Quarantine.Count > 0 && !store.TryGetSetting(StoreKeys.Identity, out _))
@@ -61,6 +62,12 @@ internal sealed class StoreFolder(string given)
         {
             return null;
         }
+    }
+
+    // The parent folders may be new, too.
+    private void FlushNewFolder()
+    {
+        for (string? folder = _path; folder is not null; folder = Path.GetDirectoryName(folder)) FolderFlush.Flush(folder);
     }
 
     private JournalException Explained(Exception failure) => failure switch

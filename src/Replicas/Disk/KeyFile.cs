@@ -41,9 +41,11 @@ internal sealed class KeyFile(string path) : IKeyFile
     {
         var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write, Share = FileShare.ReadWrite };
         if (!OperatingSystem.IsWindows()) options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        options.Options = FileOptions.WriteThrough;   // .NET 10.0.12 to 10.0.14 ignore a failed fsync on Linux
         using var file = new FileStream(path, options);
         file.Write(key);
         file.Flush(flushToDisk: true);
+        FolderFlush.Flush(Path.GetDirectoryName(file.Name)!);
     });
 
     public void Erase() => Change("erased", () =>

@@ -1,0 +1,37 @@
+using System.Runtime.InteropServices;
+
+namespace Hhs.Actors.Journal;
+
+/// <summary>Flush of a folder. On Unix, a power cut can lose a new file, even a flushed one, until its folder is flushed too.</summary>
+/// <remarks>.NET cannot open a folder, so this calls the C library. Windows needs no such flush.</remarks>
+internal static partial class FolderFlush
+{
+    /// <summary>Flushes the names in a folder. Errors are ignored, as in SQLite, because some file systems cannot flush folders.</summary>
+    public static void Flush(string folder)
+    {
+        if (OperatingSystem.IsWindows()) return;
+        try
+        {
+            nint stream = OpenDirectory(folder);
+            if (stream == 0) return;
+            _ = Sync(DescriptorOf(stream));
+            _ = CloseDirectory(stream);
+        }
+        catch (Exception failure) when (failure is DllNotFoundException or EntryPointNotFoundException)
+        {
+            // The system has no such C library.
+        }
+    }
+
+    [LibraryImport("libc", EntryPoint = "opendir", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial nint OpenDirectory(string path);
+
+    [LibraryImport("libc", EntryPoint = "dirfd")]
+    private static partial int DescriptorOf(nint stream);
+
+    [LibraryImport("libc", EntryPoint = "fsync")]
+    private static partial int Sync(int descriptor);
+
+    [LibraryImport("libc", EntryPoint = "closedir")]
+    private static partial int CloseDirectory(nint stream);
+}
