@@ -9,6 +9,13 @@ public sealed class HhsLoginOptions
     public Func<ClaimsPrincipal, string?> UserId { get; set; } =
         user => user.FindFirstValue(ClaimTypes.NameIdentifier) ?? user.FindFirstValue("sub") ?? user.Identity?.Name;
 
+    /// <summary>Finds when a login began, which <see cref="HhsUsers.RevokeAsync(string, CancellationToken)"/> needs to refuse only earlier logins.</summary>
+    /// <remarks>
+    /// If it is null or returns null, the time comes from the claim <c>auth_time</c>, then <c>iat</c>, then the authentication scheme.
+    /// A revoked user's login without any time is refused.
+    /// </remarks>
+    public Func<ClaimsPrincipal, DateTimeOffset?>? LoginTime { get; set; }
+
     /// <summary>Devices of one user. A further one retires the device that was unused longest, and is refused while all are connected.</summary>
     public int DevicesMax { get; set; } = 20;
 

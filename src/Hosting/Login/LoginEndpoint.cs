@@ -38,7 +38,11 @@ internal sealed class LoginEndpoint(HostedNode host, HhsUsers users, ServedObjec
             ["user"] = $"{user}", ["key"] = $"{node.KeyId}", ["pass"] = pass, ["since"] = $"{login?.IssuedUtc?.ToUnixTimeSeconds()}",
         }, JsonSerializerOptions.Default).ConfigureAwait(false);
         else if (users.SocketsOf(user).Count >= 2 * users.Options.DevicesMax) await RefuseAsync(http, 429, "too many connections").ConfigureAwait(false);
-        else await SyncAsync(http, node, new(user, default, http.User, login?.IssuedUtc, now), login?.ExpiresUtc - now).ConfigureAwait(false);
+        else
+        {
+            var began = await LoginTimes.FindAsync(http, users.Options).ConfigureAwait(false);
+            await SyncAsync(http, node, new(user, default, http.User, began, now), login?.ExpiresUtc - now).ConfigureAwait(false);
+        }
     }
 
     // The app authenticates a socket once, so even one of a long login ends after a while.

@@ -140,6 +140,7 @@ internal sealed partial class LoginSocket(WebSocket socket, string remote, Login
     {
         if (_isOver || _key is null || !rights.HasEnded(Device)) return _isOver;
         _session.Tell(new AllowList([]), ActorRefs.NoSender);
+        if (login.Issued is null) LogNoTime(log, login.User);
         await SayAsync(new LoginMessage.Ended()).ConfigureAwait(false);
         End("the login was revoked");
         return true;
@@ -212,6 +213,10 @@ internal sealed partial class LoginSocket(WebSocket socket, string remote, Login
             _sending.Release();
         }
     }
+
+    [LoggerMessage(5, LogLevel.Warning, "A login of the revoked user {User} is refused because its time is unknown. "
+        + "To accept new logins, add the claim auth_time or iat, or set HhsLoginOptions.LoginTime")]
+    private static partial void LogNoTime(ILogger log, ContentHash user);
 
     [LoggerMessage(4, LogLevel.Warning, "A device's request for '{Name}' is refused: {Why}")]
     private static partial void LogTrouble(ILogger log, Exception? failure, string name, string why);

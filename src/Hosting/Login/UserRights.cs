@@ -20,9 +20,8 @@ internal sealed class UserRights(HhsNode node, ServedObjects served, HhsLoginOpt
     /// <summary>Whether a key was revoked, so that the user's sockets have to look again.</summary>
     public bool HasRevoked { get; private set; }
 
-    /// <summary>Whether the app has revoked a login. One without a time has ended if its device was known by then.</summary>
-    public bool HasEnded(LoginDevice device) =>
-        _records.RevokedAt(user) is { } revoked && (device.Issued ?? _records.DevicesOf(user).FirstOrDefault(old => old.Key == device.Key)?.Used) < revoked;
+    /// <summary>Whether the app has revoked a login. One without a time could be older than the revocation, so it has ended too.</summary>
+    public bool HasEnded(LoginDevice device) => _records.RevokedAt(user) is { } revoked && (device.Issued is null || device.Issued < revoked);
 
     /// <exception cref="HhsException">The key is another user's, or all devices of this one are connected.</exception>
     public async Task BindAsync(LoginDevice device, IReadOnlyCollection<KeyId> connected)

@@ -16,7 +16,8 @@ internal static class WebFiles
     {
         string root = Path.GetFullPath(folder ?? Path.Combine(AppContext.BaseDirectory, "hhs-web"));
         if (!Directory.Exists(root)) endpoints.ServiceProvider.GetService<ILoggerFactory>()?.CreateLogger("Hhs").LogWarning(Missing + " ({Folder})", root);
-        endpoints.MapMethods($"{pattern.TrimEnd('/')}/{{**file:file}}", ["GET", "HEAD"], http => Answer(http, root).ExecuteAsync(http)).AllowAnonymous();
+        endpoints.MapMethods($"{pattern.TrimEnd('/')}/{{**file:file}}", ["GET", "HEAD"], http => Answer(http, root).ExecuteAsync(http)).AllowAnonymous()
+            .CacheOutput(policy => policy.NoCache());   // the output cache ignores Vary, and would serve Brotli to every client
     }
 
     private static IResult Answer(HttpContext http, string root)

@@ -21,6 +21,7 @@ internal sealed class UserDevice : IAsyncDisposable
 {
     private readonly Uri _address;
     private IFrames? _socket;
+    private string? _cookie;   // sent in addition to the token
 
     private UserDevice(TeamServer server, string token, IJournal journal, SecretKey? identity)
     {
@@ -36,12 +37,13 @@ internal sealed class UserDevice : IAsyncDisposable
 
     public LoopPeer Peer { get; }
 
-    /// <summary>The token of the next connection.</summary>
+    /// <summary>The token of the next connection, or a cookie of <c>AddCookie</c> with its name.</summary>
     public string Token { get; set; }
 
-    public static async Task<UserDevice> LogInAsync(TeamServer server, string user, IJournal? journal = null, string? token = null, SecretKey? identity = null)
+    public static async Task<UserDevice> LogInAsync(
+        TeamServer server, string user, IJournal? journal = null, string? token = null, SecretKey? identity = null, string? cookie = null)
     {
-        var device = new UserDevice(server, token ?? TeamServer.TokenOf(user), journal ?? new MemoryJournal(), identity);
+        var device = new UserDevice(server, token ?? TeamServer.TokenOf(user), journal ?? new MemoryJournal(), identity) { _cookie = cookie };
         await device.GreetAsync();
         return device;
     }
@@ -49,7 +51,8 @@ internal sealed class UserDevice : IAsyncDisposable
     /// <summary>Asks who is logged in, as a page does, and dials.</summary>
     public async Task GreetAsync()
     {
-        using var http = new HttpClient { DefaultRequestHeaders = { Authorization = new("Bearer", Token) } };
+        using var http = new HttpClient();
+        SetLogin(http.DefaultRequestHeaders.Add);
         var told = (await http.GetFromJsonAsync<Dictionary<string, string>>(Server!.Address))!;
         await Peer.Loop.DoAsync(() => Peer.Login.Begin(_address, new(told["user"], KeyId.Parse(told["key"]))));
     }
@@ -127,12 +130,19 @@ internal sealed class UserDevice : IAsyncDisposable
 
     public ValueTask DisposeAsync() => Peer.DisposeAsync();
 
+    private void SetLogin(Action<string, string> setHeader)
+    {
+        if (Token.StartsWith(".AspNetCore.", StringComparison.Ordinal)) setHeader("Cookie", Token);
+        else setHeader("Authorization", $"Bearer {Token}");
+        if (_cookie is not null) setHeader("Cookie", _cookie);
+    }
+
     private async Task<IFrames> ConnectAsync(Uri address)
     {
         if (address != _address) return await WebSocketFrames.ConnectAsync(address);
         var server = Server ?? throw new IOException("no network");
         var socket = new ClientWebSocket();
-        socket.Options.SetRequestHeader("Authorization", $"Bearer {Token}");
+        SetLogin(socket.Options.SetRequestHeader);
         await socket.ConnectAsync(new UriBuilder(server.Address) { Scheme = "ws" }.Uri, CancellationToken.None);
         return _socket = new Tapped(new WebSocketFrames(socket), this, server);
     }
