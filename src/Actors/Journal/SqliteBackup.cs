@@ -22,7 +22,10 @@ internal static class SqliteBackup
     /// <summary>Writes a copy of the store as it is at one moment. The file is not there before it is complete.</summary>
     /// <exception cref="JournalException">The store cannot be read, or the copy cannot be written; the message names the file.</exception>
     /// <exception cref="OperationCanceledException">It was cancelled; nothing is left of it.</exception>
-    internal static Report Write(string storePath, string file, CancellationToken cancel)
+    internal static Report Write(string storePath, string file, CancellationToken cancel) => Write(storePath, file, check: null, cancel);
+
+    /// <summary>The same with a check of the complete draft. If the check throws, nothing is left of the copy.</summary>
+    internal static Report Write(string storePath, string file, Action<string>? check, CancellationToken cancel)
     {
         LookAfterLog(storePath);
         using var store = Open(storePath, out int version);
@@ -36,6 +39,7 @@ internal static class SqliteBackup
             LeaveOutPhrase(draft);
             Flush(draft);
             var report = Count(draft);
+            check?.Invoke(draft);
             File.Move(draft, file);
             return report;
         }

@@ -103,6 +103,7 @@ public sealed partial class SqliteJournal
             _recent.Clear();
             ForgetUnpacked();
             Put(o);
+            if (QuarantineSummary.Of(quarantined) is { } missing) _options.Tell?.Invoke($"Damage was found in object {o.Hash}: {missing}");
             return quarantined;
         }
     }

@@ -117,6 +117,7 @@ namespace Hhs.Actors.Node;
         if (_journal is IServerStore server) Context.ActorOf(OutageEndActor.Props(server.Outage), "outage");
         WatchCommand(_journal);
         if (_journal.Opening.LogSetAside is { } log) _log.Warning(SqliteLog.SetAsideMessage, log);
+        if (!_settings.IsOffline && QuarantineSummary.Of(_journal.Opening.Quarantined) is { } missing) Warn($"{missing}. {QuarantineSummary.Advice}");
         _identity = _settings.Identity ?? LoadOrMakeIdentity();
         _journalActor = Context.ActorOf(JournalActor.Props(_journal, _settings.Journal), "journal");
         bool isCalled = _settings.Listen.Count > 0 || _settings.Lan;

@@ -133,7 +133,9 @@ internal sealed class CommandContext
     public async Task<StoredObjects> OpenStoredAsync(bool isLong = false, bool isSerial = false)
     {
         RequireStore();
-        return isLong ? new(await StartOfflineAsync(), Identity) : await StartStoredAsync(isSerial);
+        var store = isLong ? new(await StartOfflineAsync(), Identity) : await StartStoredAsync(isSerial);
+        store.Warnings = Report;
+        return store;
     }
 
     /// <summary>The same where there need be no store yet.</summary>

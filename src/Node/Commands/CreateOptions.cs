@@ -40,6 +40,8 @@ internal sealed class CreateOptions
         Description = "Start with the current contents of another object of this type, without its history and its users", HelpName = "OBJECT",
     };
 
+    private readonly Option<bool> _acceptLoss = Damage.AcceptOption();
+
     public Argument<string> Name { get; } = new("NAME") { Description = "Name of the object on this device. Peers know it by its id" };
 
     /// <summary>Adds name and options to a command.</summary>
@@ -50,7 +52,7 @@ internal sealed class CreateOptions
         command.Arguments.Add(Name);
         command.Options.Add(_seed);
         if (!governed) return;
-        foreach (var option in (Option[])[_caps, _require, _advance, _private, _from]) command.Options.Add(option);
+        foreach (var option in (Option[])[_caps, _require, _advance, _private, _from, _acceptLoss]) command.Options.Add(option);
     }
 
     public string Seed(ParseResult parsed) =>
@@ -142,6 +144,7 @@ internal sealed class CreateOptions
             original?.Invoke(parsed),
             isPrivate: governed && options.IsPrivate(parsed),
             from: governed ? parsed.GetValue(options._from) : null,
+            acceptsLoss: governed && parsed.GetValue(options._acceptLoss),
             (store, names) => new(
                 options.Seed(parsed),
                 Creator: store.PublicKey,
@@ -151,7 +154,7 @@ internal sealed class CreateOptions
 
     // Creates an object and names it.
     private static async Task<int> RunAsync(
-        ParseResult parsed, string name, Func<NewObject, Literal.Map> payload, RuleSet? original, bool isPrivate, string? from,
+        ParseResult parsed, string name, Func<NewObject, Literal.Map> payload, RuleSet? original, bool isPrivate, string? from, bool acceptsLoss,
         Func<StoredObjects, ObjectNames, NewObject> ask)
     {
         var context = new CommandContext(parsed);
@@ -161,6 +164,7 @@ internal sealed class CreateOptions
         var source = from is null ? null : await ObjectCommand.OpenAsync(store, from, null);
         var copy = source is null ? null : await source.AskAsync<ObjectCopy>(new ObjectCopy.Get(create));
         if (source is not null) await MissingData.WarnAsync(context.Report, store.Home, await source.StatusAsync(), from!, "copied");
+        if (source is not null) Damage.Check(context.Report, Damage.Of(store.Journal, [source.Id]), acceptsLoss);
         create = copy?.Create ?? create;
         var types = context.Settings.TypesWithRules;
         if (isPrivate && AuthorityRules.Read(create) is not null)

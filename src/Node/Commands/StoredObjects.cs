@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
@@ -14,6 +15,7 @@ internal sealed class StoredObjects : IAsyncDisposable
 {
     private readonly HhsNode? _node;
     private readonly LoopPeer? _peer;
+    private readonly ConcurrentDictionary<ContentHash, bool> _opened = new();
 
     /// <summary>Those of a node, which is disposed of with them.</summary>
     public StoredObjects(HhsNode node, SecretKey identity) => (_node, Journal, Identity) = (node, node.Journal, identity);
@@ -32,6 +34,9 @@ internal sealed class StoredObjects : IAsyncDisposable
     }
 
     public IJournal Journal { get; }
+
+    /// <summary>Gets a warning for each opened object that has quarantined entries; null if the command reports that itself.</summary>
+    public Report? Warnings { get; set; }
 
     /// <summary>Key of the store's node.</summary>
     public SecretKey Identity { get; }
@@ -57,7 +62,12 @@ internal sealed class StoredObjects : IAsyncDisposable
     public OwnDevices Devices => new(Host, Home);
 
     /// <summary>An object that is here.</summary>
-    public Task<ObjectHandle> OpenAsync(ContentHash id) => _node?.OpenAsync(id) ?? _peer!.FollowAsync(id);
+    public async Task<ObjectHandle> OpenAsync(ContentHash id)
+    {
+        var handle = await (_node?.OpenAsync(id) ?? _peer!.FollowAsync(id));
+        if (Warnings is { } report && _opened.TryAdd(id, true)) Damage.Warn(report, Journal, id);
+        return handle;
+    }
 
     /// <summary>Makes an object.</summary>
     public Task<ObjectHandle> CreateAsync(ObjectsProtocol.Create create) =>

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Actors.Transport;
 using Hhs.Node.Clustering;
@@ -71,6 +72,8 @@ internal sealed class HealthEndpoint : IAsyncDisposable
     {
         "/health/live" => (StatusCodes.Status200OK, Plain, "live\n"),
         "/health/ready" when await WhyNotReadyAsync() is { } why => (StatusCodes.Status503ServiceUnavailable, Plain, $"not ready: {why}\n"),
+        // Not 503: a load balancer would then keep away the peers that can supply the missing entries.
+        "/health/ready" when await WhyDegradedAsync() is { } why => (StatusCodes.Status200OK, Plain, $"degraded: {why}\n"),
         "/health/ready" => (StatusCodes.Status200OK, Plain, "ready\n"),
         "/metrics" => (StatusCodes.Status200OK, "text/plain; version=0.0.4", _metrics.Write()),
         "/cluster/members" when await MembersAsync() is { } members => (StatusCodes.Status200OK, Json, members),
@@ -81,6 +84,8 @@ internal sealed class HealthEndpoint : IAsyncDisposable
 
     // A tracker has no node.
     private async Task<string?> WhyNotReadyAsync() => _node is null ? null : await _node.WhyNotReadyAsync();
+
+    private async Task<string?> WhyDegradedAsync() => _node is null ? null : await QuarantineSummary.ForHealthAsync(_node.Journal, CancellationToken.None);
 
     private async Task<string?> MembersAsync() => _node is null ? null : await Membership.MembersAsync(_node);
 

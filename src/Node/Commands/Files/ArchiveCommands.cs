@@ -22,12 +22,16 @@ internal static class ArchiveCommands
     }
 
     public static async Task<int> ExportAsync(
-        ParseResult parsed, CommandContext context, string path, IReadOnlyList<string> objects, bool withAttachments, CancellationToken cancel)
+        ParseResult parsed, CommandContext context, string path, IReadOnlyList<string> objects, bool withAttachments, bool acceptsLoss,
+        CancellationToken cancel)
     {
         await using var node = await context.OpenOfflineAsync();
         var names = new ObjectNames(node.Journal);
         ContentHash[] ids = [.. objects.Select(names.Resolve)];
+        if (!acceptsLoss) Damage.Check(context.Report, Damage.Of(node.Journal, ids), isAccepted: false);
         var report = await node.ExportArchiveAsync(ids, path, withAttachments, Caller.Progress<long>(parsed, "entries"), cancel);
+        // The archive also has the objects that these refer to, and writing it can be the first read of a damaged entry.
+        Damage.Check(context.Report, Damage.Of(node.Journal, report.Objects.Concat(report.Attachments).Select(o => o.Id)), acceptsLoss);
         foreach (var o in report.Objects) Tell(context.Report, o, $"{o.Entries} entries in {Path.GetFileName(path)}");
         Tell(context.Report, report.Attachments, $" in {Path.GetFileName(path)}");
         if (report.IncompleteAttachments is > 0 and var lacking)

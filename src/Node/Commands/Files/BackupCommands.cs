@@ -14,8 +14,10 @@ internal static class BackupCommands
     public static Command Backup()
     {
         var file = new Argument<string>("FILE") { Description = "The backup: a file that does not exist yet", CustomParser = Paths.Parse! };
-        var command = new Command("backup", "Back up the store into one file, also while a node runs") { file };
-        command.SetAction((parsed, cancel) => Task.Run(() => BackupAsync(new(parsed), Path.GetFullPath(parsed.GetValue(file)!), cancel)));
+        var accept = Damage.AcceptOption();
+        var command = new Command("backup", "Back up the store into one file, also while a node runs") { file, accept };
+        command.SetAction((parsed, cancel) =>
+            Task.Run(() => BackupAsync(new(parsed), Path.GetFullPath(parsed.GetValue(file)!), parsed.GetValue(accept), cancel)));
         return command;
     }
 
@@ -28,14 +30,14 @@ internal static class BackupCommands
         return command;
     }
 
-    private static async Task<int> BackupAsync(CommandContext context, string file, CancellationToken cancel)
+    private static async Task<int> BackupAsync(CommandContext context, string file, bool acceptsLoss, CancellationToken cancel)
     {
         string store = StoreOf(context);
         if (!File.Exists(store)) throw CommandException.NotFound($"there is no store in {context.DataDirectory}: give its folder with --data");
         if (Path.Exists(file)) throw CommandException.BadInput($"{file} exists already: give another name");
         WholeFile.RequireFolder(file);
         GuardedFiles.RequireNoNodeFile(file);
-        var report = SqliteBackup.Write(store, file, cancel);
+        var report = SqliteBackup.Write(store, file, draft => Damage.Check(context.Report, Damage.OfBackup(draft, cancel), acceptsLoss), cancel);
         string? identity = IdentityFile.PathOf(context.Settings);
         context.Report.Write(
             () => new JsonObject { ["file"] = file, ["objects"] = report.Objects, ["entries"] = report.Entries, ["identityNotIncluded"] = identity },

@@ -22,17 +22,19 @@ internal static class ExportCommand
         format.HelpName = format.HelpName!.Replace("|xlsx", "", StringComparison.Ordinal);   // workbooks are only read
         var separator = ImportCommand.SeparatorOption("Separator between cells");
         var mark = ImportCommand.Choice<DecimalMark>("--decimal", "Decimal mark of numbers. Some spreadsheets need a comma");
+        var accept = Damage.AcceptOption();
         var command = new PreparedCommand("export", "Export an object as CSV, TSV, JSON or text, or objects as an archive", Caller.Prepare)
         {
-            objects, to, archive, without, format, separator, mark,
+            objects, to, archive, without, format, separator, mark, accept,
         };
         Caller.AddTo(command);
         command.SetAction((parsed, cancel) =>
         {
             string[] named = parsed.GetValue(objects)!;
+            bool acceptsLoss = parsed.GetValue(accept);
             if (parsed.GetValue(archive) == "-") throw CommandException.BadInput("an archive cannot be written to standard output: name a file");
             if (parsed.GetValue(archive) is { } whole)
-                return ArchiveCommands.ExportAsync(parsed, new(parsed), Caller.PathOf(parsed, whole), named, !parsed.GetValue(without), cancel);
+                return ArchiveCommands.ExportAsync(parsed, new(parsed), Caller.PathOf(parsed, whole), named, !parsed.GetValue(without), acceptsLoss, cancel);
             if (parsed.GetValue(without)) throw CommandException.BadInput("--without-attachments is for --archive FILE: a table has only the references");
             if (named.Length > 1) throw CommandException.BadInput("one object makes one table: name one, or use --archive FILE");
             var options = new ExportOptions
@@ -45,26 +47,37 @@ internal static class ExportCommand
             bool isNamedAsWorkbook = path?.EndsWith(".xlsx", StringComparison.OrdinalIgnoreCase) == true;
             if (options.Format == FileFormat.Xlsx || (options.Format is null && isNamedAsWorkbook))
                 throw CommandException.BadInput("workbooks can only be imported: write a .csv, which spreadsheets open");
-            return RunAsync(new(parsed), named[0], path, options, cancel);
+            return RunAsync(new(parsed), named[0], path, options, acceptsLoss, cancel);
         });
         return command;
     }
 
-    private static async Task<int> RunAsync(CommandContext context, string name, string? path, ExportOptions options, CancellationToken cancel)
+    private static async Task<int> RunAsync(
+        CommandContext context, string name, string? path, ExportOptions options, bool acceptsLoss, CancellationToken cancel)
     {
         await using var node = await context.OpenOfflineAsync();
         var source = await node.OpenAsync(new ObjectNames(node.Journal).Resolve(name));
         var status = await source.StatusAsync(cancel);
         await MissingData.WarnAsync(context.Report, node.Keeper.Home, status, name, "exported");
+        string? missing = Damage.Of(node.Journal, [source.Id]);
+        Damage.Check(context.Report, missing, acceptsLoss);
         if (path is null)
         {
             await using var output = new Blocks();
             await source.ExportAsync(output, options, cancel);
+            CheckAgain();
             return ExitCode.Ok;
         }
         int count = await source.ExportAsync(path, options, cancel);
+        CheckAgain();
         string what = source.TypeId == TextType.Id ? "lines" : "rows";
         context.Report.Write(() => new JsonObject { ["file"] = path, ["rows"] = count }, () => $"{path}: {ImportTold.Count(count, what)}");
         return ExitCode.Ok;
+
+        // The export itself can be the first read of a damaged entry.
+        void CheckAgain()
+        {
+            if (Damage.Of(node.Journal, [source.Id]) is var now && now != missing) Damage.Check(context.Report, now, acceptsLoss);
+        }
     }
 }

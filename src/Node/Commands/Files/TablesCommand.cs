@@ -199,6 +199,7 @@ internal static class TablesCommand
         {
             var status = await (await node.OpenAsync(table.Object, cancel)).StatusAsync(cancel);
             await MissingData.WarnAsync(context.Report, node.Keeper.Home, status, table.Name, "in the table");
+            Damage.Warn(context.Report, node.Journal, status.Id);
         }
     }
 

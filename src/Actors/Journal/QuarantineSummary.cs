@@ -1,0 +1,37 @@
+using System.Globalization;
+
+namespace Hhs.Actors.Journal;
+
+/// <summary>Says how much of a store is in quarantine, for warnings, logs and health checks.</summary>
+internal static class QuarantineSummary
+{
+    /// <summary>The number of missing entries, as a clause; null if there are none.</summary>
+    internal static string? Of(IReadOnlyList<QuarantinedRecord> records)
+    {
+        if (records.Count == 0) return null;
+        // A record without an entry can stand for many rows that are gone.
+        string bound = records.Any(record => record.Entry is null) ? "at least " : "";
+        string entries = records.Count == 1 ? "entry is" : "entries are";
+        return string.Create(CultureInfo.InvariantCulture, $"{bound}{records.Count} {entries} missing because the store is damaged");
+    }
+
+    /// <summary>The same for a whole store. Null also if the store does not answer, since readiness reports an outage.</summary>
+    internal static async Task<string?> ForHealthAsync(IJournal journal, CancellationToken cancel)
+    {
+        try
+        {
+            if (journal is SqliteJournal) return Of(journal.Quarantine);
+            // A read of a database server waits for the end of an outage, and a probe must not.
+            return await Task.Run(() => Of(journal.Quarantine), cancel).WaitAsync(ServerTimeout, cancel).ConfigureAwait(false);
+        }
+        catch (Exception failure) when (failure is JournalException or TimeoutException or ObjectDisposedException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>What to do about missing entries.</summary>
+    internal const string Advice = "Sync with a peer that has them, or restore a backup";
+
+    private static readonly TimeSpan ServerTimeout = TimeSpan.FromSeconds(1);
+}
