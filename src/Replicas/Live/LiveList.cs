@@ -50,7 +50,7 @@ public sealed class LiveList<T> : ReadOnlyObservableCollection<LiveItem<T>>, IDi
     /// <summary>Done when the list has the items that are on this device. It throws if the first attempt to read them fails.</summary>
     public Task Loaded => _loaded.Task;
 
-    /// <summary>The reason why the list does not follow its collection now; else null. It tries again every five seconds.</summary>
+    /// <summary>The reason why the list does not follow its collection now; else null. It tries again every five seconds, unless its peer was closed.</summary>
     public Exception? Error { get; private set; }
 
     /// <summary>Raised once after each batch of changes, also within rows, and after a failure. For views that render as a whole, as in Blazor.</summary>
@@ -75,21 +75,32 @@ public sealed class LiveList<T> : ReadOnlyObservableCollection<LiveItem<T>>, IDi
                     _loaded.TrySetResult();
                     Changed?.Invoke(this, EventArgs.Empty);
                 }
+                if (!_end.IsCancellationRequested) Report(new ObjectDisposedException(null, "The collection was closed, so the list no longer follows it."));
                 break;
             }
-            catch (Exception failure) when (failure is OperationCanceledException or ObjectDisposedException)
+            catch (Exception failure) when (_end.IsCancellationRequested && failure is OperationCanceledException or ObjectDisposedException)
             {
+                break;
+            }
+            catch (ObjectDisposedException closed)
+            {
+                Report(closed);   // a closed peer never opens again, so there is no retry
                 break;
             }
             catch (Exception failure)
             {
-                SetError(failure);
-                _loaded.TrySetException(failure);
-                Changed?.Invoke(this, EventArgs.Empty);
+                Report(failure);
             }
             await Task.Delay(RetryAfter, _end.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         }
         _loaded.TrySetCanceled();
+    }
+
+    private void Report(Exception failure)
+    {
+        SetError(failure);
+        _loaded.TrySetException(failure);
+        Changed?.Invoke(this, EventArgs.Empty);
     }
 
     private void SetError(Exception? failure)

@@ -124,6 +124,37 @@ public sealed class LiveListTests : Apps
         Assert.Same(await Assert.ThrowsAsync<JournalException>(() => second.Loaded), second.Error);
     });
 
+    [Fact(Timeout = Hang.Test)]
+    public Task A_list_reports_that_its_peer_was_closed() => UiThread.RunAsync(async () =>
+    {
+        var app = Start("ann");
+        var todos = app.Map("todos", TodoJson.Default.Todo);
+        await todos.PutAsync("a", new("a"));
+        using var live = todos.Live();
+        await live.Loaded;
+        await app.DisposeAsync();
+        await Eventually.Holds(() => live.Error is not null, "the list has an error");
+        Assert.Single(live);
+    });
+
+    [Fact(Timeout = Hang.Test)]
+    public Task A_cancellation_in_a_handler_is_reported_and_does_not_end_the_list() => UiThread.RunAsync(async () =>
+    {
+        var todos = Start("ann").Map("todos", TodoJson.Default.Todo);
+        using var live = todos.Live();
+        await live.Loaded;
+        var (thrown, errors) = (new OperationCanceledException(), new List<Exception?>());
+        live.Changed += (_, _) =>
+        {
+            errors.Add(live.Error);
+            if (errors.Count == 1) throw thrown;
+        };
+        await todos.PutAsync("a", new("a"));
+        await Eventually.Holds(() => errors.Contains(thrown), "the list has reported the error");
+        await todos.PutAsync("b", new("b"));
+        await Eventually.Holds(() => live.Count == 2 && live.Error is null, "the list follows its map again");
+    });
+
     /// <summary>Keeps rows of its own by the events alone, as a control does.</summary>
     private sealed class View : IDisposable
     {
