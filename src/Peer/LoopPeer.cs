@@ -83,7 +83,7 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
     public LoopNames Names { get; }
 
     /// <summary>Its side of an app's login. On the event loop.</summary>
-    public LoginClient Login => _login ??= new(_objects, _connections, Kept);
+    public LoginClient Login => _login ??= new(_objects, _connections, Device);
 
     /// <summary>The version that each page wrote last in a text or list, by the page's name, the latest at the end.</summary>
     public OrderedDictionary<string, Position> WrittenByPages { get; } = new(StringComparer.Ordinal);

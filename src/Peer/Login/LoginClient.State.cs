@@ -5,7 +5,6 @@ using Hhs.Actors.Node;
 using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Peer.Objects;
-using Hhs.Protocols.Login;
 
 namespace Hhs.Peer.Login;
 
@@ -32,32 +31,6 @@ internal sealed partial class LoginClient
         Look(Of(id));
     }
 
-    /// <summary>Refuses all further writes, and has the server forget this device. The caller then deletes the store.</summary>
-    /// <exception cref="HhsException">Writes are unsaved, also after a short wait, and <paramref name="lose"/> is false.</exception>
-    public async Task SignOutAsync(bool lose)
-    {
-        for (var until = Loop.Now + SavedWithin; ; await Task.Delay(LookAfter * 5, Loop.Time).ConfigureAwait(false))
-        {
-            int unsaved = 0;
-            List<ServerObject> withFiles = [];
-            await Loop.DoAsync(() => withFiles = lose ? [] : [.. _byId.Values.Where(HasFiles)]).ConfigureAwait(false);
-            foreach (var named in withFiles) unsaved += await UnsavedFilesAsync(named).ConfigureAwait(false);
-            await Loop.DoAsync(() =>
-            {
-                _objects.Commit();
-                unsaved += lose ? 0 : _byId.Values.Sum(named => Judge(named)?.Unsaved ?? 0);
-                _isSignedOut = unsaved == 0 && (lose || _trouble?.Status != SyncStatus.OtherServer);
-                if (_isSignedOut) _socket?.Say(new LoginMessage.Ended());
-            }).ConfigureAwait(false);
-            if (_isSignedOut) break;
-            if (_socket is not null && Loop.Now < until) continue;
-            string what = unsaved > 0 ? $"{unsaved} of your changes and files" : "your data";
-            throw new HhsException(new(RejectCode.Declined, $"the server has not saved {what} yet: connect first, or sign out with 'lose'"));
-        }
-        // The server closes the socket when it has forgotten the device.
-        await Task.WhenAny(UntilAsync(() => _socket is null ? "" : null, default), Task.Delay(SavedWithin, Loop.Time)).ConfigureAwait(false);
-    }
-
     private ServerObject Of(ContentHash id) =>
         _byId.GetValueOrDefault(id) ?? throw new HhsException(new(RejectCode.InvalidOperation, "only a collection of the server has a state of its sync"));
 
@@ -69,14 +42,21 @@ internal sealed partial class LoginClient
         if (named.State is not { } state) return null;
         if (_isRevoked) return state with { Status = SyncStatus.Expired, Trouble = Revoked };   // also while it dials again
         if (_socket is null) return state with { Status = _trouble?.Status ?? SyncStatus.Offline, Trouble = _trouble?.Why };
-        return named.IsAnswered && state.Access == named.Access ? state with { Status = SyncStatus.Online } : state with { Trouble = named.Trouble };
+        return IsOnline(named) ? state with { Status = SyncStatus.Online } : state with { Trouble = named.Trouble };
     }
+
+    // "Online" with nothing unsaved means "saved", so it waits for a count that rests on this connection: the server may have been restored.
+    private static bool IsOnline(ServerObject named) => named is { IsAnswered: true, IsStateCurrent: true } && named.State?.Access == named.Access;
+
+    // A server tells a user without access nothing about its copy.
+    private bool HasHeardServer(ServerObject named) =>
+        named.IsAnswered && (named.Access == Access.None || (_objects.Find(named.Id!.Value) as LoopObject)?.Sync?.AnnouncedBy(_own!.Server) is not null);
 
     private SyncState? Judge(ServerObject named)
     {
         if (_objects.Find(named.Id!.Value) is not LoopObject replica) return null;
         if (replica.Sync?.AnnouncedBy(_own!.Server) is { } announced) named.Heard(announced, replica.Local.Replica.Log);
-        return named.StateOf(replica);
+        return named.StateOf(replica, Journal);
     }
 
     private void Moved(ContentHash id)
@@ -103,25 +83,27 @@ internal sealed partial class LoginClient
     {
         if (named.Access == Access.Write && _toKeep.Add(named)) Loop.After(KeepAfter, () => { if (_toKeep.Remove(named)) Keep(named); });
         if (state.Unsaved > 0 && named.State is { Unsaved: 0 }) named.State = state;   // "saved" must not last while the files are counted
-        if (HasFiles(named)) _ = AddFilesAsync(named, state, ++named.Looks);
-        else (named.State, named.Looks) = (state, named.Looks + 1);
+        if (HasFiles(named)) _ = AddFilesAsync(named, state, HasHeardServer(named), ++named.Looks);
+        else (named.State, named.IsStateCurrent, named.Looks) = (state, HasHeardServer(named), named.Looks + 1);
     }
 
     // The state is shown with its files, or it would say "saved" between a reference and its file.
-    private async Task AddFilesAsync(ServerObject named, SyncState state, int look)
+    private async Task AddFilesAsync(ServerObject named, SyncState state, bool isCurrent, int look)
     {
         int files = await UnsavedFilesAsync(named).ConfigureAwait(false);
         await Loop.DoAsync(() =>
         {
-            if (look == named.Looks) named.State = state with { Unsaved = state.Unsaved + files };
+            if (look == named.Looks) (named.State, named.IsStateCurrent) = (state with { Unsaved = state.Unsaved + files }, isCurrent);
             if (look == named.Looks && files > 0 && _socket is not null) Loop.After(KeepAfter, () => Moved(named.Id!.Value));   // no event tells of files
             Signal();
         }).ConfigureAwait(false);
     }
 
-    private bool HasFiles(ServerObject named) => named.Access == Access.Write && NamingMarks.Has(Journal, named.Id!.Value);
+    // The file of a saved item may still be on its way when the right to write ends.
+    private bool HasFiles(ServerObject named) => named.MayHaveWritten && NamingMarks.Has(Journal, named.Id!.Value);
 
-    private Task<int> UnsavedFilesAsync(ServerObject named) => _kept.UnsavedAsync(named.Id!.Value, _own!.Server, named.SavedFiles);
+    private Task<int> UnsavedFilesAsync(ServerObject named) =>
+        _device.Kept.UnsavedAsync(named.Id!.Value, _own!.Server, named.SavedFiles, named.RejectedFiles, canAsk: named.Access != Access.None);
 
     /// <summary>Has all states worked out again.</summary>
     public void Changed()
@@ -148,5 +130,5 @@ internal sealed partial class LoginClient
         }
     }
 
-    private static readonly TimeSpan LookAfter = TimeSpan.FromMilliseconds(20), KeepAfter = TimeSpan.FromSeconds(1), SavedWithin = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan LookAfter = TimeSpan.FromMilliseconds(20), KeepAfter = TimeSpan.FromSeconds(1);
 }

@@ -1,6 +1,6 @@
-using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
+using Hhs.Actors.LocalDevice;
 using Hhs.Actors.Mesh;
 using Hhs.Actors.Node;
 using Hhs.Model;
@@ -18,7 +18,7 @@ internal sealed partial class LoginClient
 {
     private readonly LoopObjects _objects;
     private readonly Connections _connections;
-    private readonly AttachmentKeeper _kept;
+    private readonly Device _device;
     private readonly Dictionary<string, ServerObject> _named = new(StringComparer.Ordinal);
     private readonly Dictionary<ContentHash, ServerObject> _byId = [];
     private LoginMessage.Welcome? _own;
@@ -27,9 +27,9 @@ internal sealed partial class LoginClient
     private (SyncStatus Status, string Why)? _trouble;
     private bool _isSignedOut, _isRevoked;
 
-    public LoginClient(LoopObjects objects, Connections connections, AttachmentKeeper keeper)
+    public LoginClient(LoopObjects objects, Connections connections, Device device)
     {
-        (_objects, _connections, _kept) = (objects, connections, keeper);
+        (_objects, _connections, _device) = (objects, connections, device);
         (objects.WriterOf, objects.Moved) = (WriterOf, Moved);
         foreach (var (key, value) in Journal.Settings(Names))
         {
@@ -152,6 +152,7 @@ internal sealed partial class LoginClient
             return;
         }
         (_socket, _trouble) = (from, null);
+        foreach (var named in _named.Values) named.OutdateState();
         foreach (var named in _named.Values) Ask(named);
     }
 

@@ -1,9 +1,12 @@
 using System.Text;
+using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
+using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
 using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
+using Hhs.Model.Json;
 using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Sealed;
 using Hhs.Peer.Objects;
@@ -40,11 +43,24 @@ internal sealed class ServerObject(string name, SecretKey device)
     /// <summary>The state after the last look, without the connection.</summary>
     public SyncState? State { get; set; }
 
-    public HashSet<ContentHash> SavedFiles { get; } = [];
+    /// <summary>Whether <see cref="State"/> rests on what the server has said on this connection.</summary>
+    public bool IsStateCurrent { get; set; }
+
+    /// <summary>Files that the server has confirmed, each with the server's count of restarts at that time.</summary>
+    public Dictionary<ContentHash, int> SavedFiles { get; } = [];
+
+    /// <summary>Files that only rejected writes name. They are reported with those writes, and do not count as unsaved.</summary>
+    public IReadOnlySet<ContentHash> RejectedFiles { get; private set; } = new HashSet<ContentHash>();
+
+    /// <summary>Whether this device has the right to write, or has had it.</summary>
+    public bool MayHaveWritten => Access == Access.Write || _writers.Count > 1;
 
     public int Looks { get; set; }
 
     public SecretKey Writer => _writers[^1];
+
+    /// <summary>Marks the state as that of an earlier connection, and discards the counts of files that are under way.</summary>
+    public void OutdateState() => (IsStateCurrent, Looks) = (false, Looks + 1);
 
     public void RetireWriter() =>
         _writers.Add(SecretKey.FromSeed(new MemberSecret(device).Derive("writer", Encoding.UTF8.GetBytes($"{_writers.Count} {name}"))));
@@ -68,7 +84,7 @@ internal sealed class ServerObject(string name, SecretKey device)
     }
 
     /// <summary>The state, without the connection and the files. Null while the object cannot be read yet.</summary>
-    public SyncState? StateOf(LoopReplica replica)
+    public SyncState? StateOf(LoopReplica replica, IJournal journal)
     {
         if (replica is not { IsHere: true, Object: GuardedObject target }) return null;
         var (log, now) = (target.Scope.Log, target.Scope.Log.FrontierVersion);
@@ -76,17 +92,33 @@ internal sealed class ServerObject(string name, SecretKey device)
         var saved = log.TryVersion(Saved, out var version) && Saved.Count > 0 ? version : log.VersionOf(0);
         var (keys, counts) = (_writers.ConvertAll(key => $"{key.KeyId}"), target.Counts(now));
         var of = (keys.Count, Access, Dismissed, target.Authority?.NamedAt(now));
-        if (keys.Count > 1 && !of.Equals(_rejected.Of)) _rejected = (of, Runs(log, Enumerable.Range(0, log.Count).Skip(Dismissed).Where(IsRejected)));
+        if (keys.Count > 1 && !of.Equals(_rejected.Of))
+        {
+            var isRejected = Enumerable.Range(0, log.Count).ToLookup(IsRejected);
+            _rejected = (of, Runs(log, isRejected[true].Where(entry => entry >= Dismissed)));
+            var files = FilesIn(isRejected[true]).ToHashSet();
+            if (files.Count > 0) files.ExceptWith(FilesIn(isRejected[false]));
+            RejectedFiles = files;
+        }
         int unsaved = log.EntriesBetween(saved, now).Count(entry => (target.Authority is null || KeyOf(entry) >= 0) && !IsRejected(entry));
         // The answer of the server can come before the grant.
         bool isGranted = (bool)new WriterMessages.MayWrite(Writer.KeyId).Answer(target, now);
         return new(Access == Access.Write && !isGranted ? Access.Read : Access, SyncStatus.Offline, null, unsaved, _rejected.Runs);
+
+        IEnumerable<ContentHash> FilesIn(IEnumerable<int> entries) =>
+            entries.SelectMany(entry => log.PositionOf([entry])).SelectMany(hash => FilesOf(journal, replica.Id, hash));
 
         int KeyOf(int entry) => keys.IndexOf(target.Authority?.AuthorOf(entry) ?? "");
 
         // A removed user is not sent her revocation.
         bool IsRejected(int entry) => KeyOf(entry) is >= 0 and var key && key < keys.Count - 1
             && (counts?.Invoke(entry) == false || (Access == Access.None && !log.Includes(saved, entry)));
+    }
+
+    private static IEnumerable<ContentHash> FilesOf(IJournal journal, ContentHash id, ContentHash entry)
+    {
+        if (!journal.TryReadPayload(id, entry, out var bytes) || !LiteralReader.TryRead(bytes.Span, out var payload, out _)) return [];
+        return Attachment.FindIn(payload).SelectMany(file => new[] { file, file.Preview }).OfType<Attachment>().Select(file => file.Id);
     }
 
     private static List<(Position Before, Position Version)> Runs(DagLog log, IEnumerable<int> entries)

@@ -57,16 +57,28 @@ internal sealed partial class AttachmentKeeper
         }, cancel);
 
     /// <summary>Counts the attachments of an object that are whole here, and that a peer has not shown. The peer is asked again for the next count.</summary>
-    /// <remarks>The caller keeps <paramref name="saved"/>, so that a note is not read again once the peer has the file.</remarks>
-    public Task<int> UnsavedAsync(ContentHash of, KeyId peer, HashSet<ContentHash> saved) => _turns.RunAsync(async () =>
-    {
-        await _turns.Back(Task.WhenAny(_names.LookAtNewsAsync(of)));   // a full store refuses notes, and the names are read all the same
-        var here = (_names.Find(of)?.Named.Keys.Except(saved) ?? []).Select(_records.Find).OfType<KeptRecord>().Where(record => record.IsWhole);
-        var isSaved = here.ToLookup(record => record.Here == 0 || record.AnswerOf(peer) is { HasAll: true }, record => record.Id);
-        saved.UnionWith(isSaved[true]);
-        _turns.Start(ShowAsync(isSaved[false].Where(id => !_offering.IsPlanned(id, peer))));
-        return isSaved[false].Count();
-    }, CancellationToken.None);
+    /// <param name="of">The object.</param>
+    /// <param name="peer">The peer.</param>
+    /// <param name="saved">Confirmed files, with the peer's count of restarts. The caller keeps it, so that their notes are not read again.</param>
+    /// <param name="ignored">Files that do not count.</param>
+    /// <param name="canAsk">Whether the peer still answers about the object. If not, its answers from before a restart stand.</param>
+    public Task<int> UnsavedAsync(ContentHash of, KeyId peer, Dictionary<ContentHash, int> saved, IReadOnlySet<ContentHash> ignored, bool canAsk) =>
+        _turns.RunAsync(async () =>
+        {
+            await _turns.Back(Task.WhenAny(_names.LookAtNewsAsync(of)));   // a full store refuses notes, and the names are read all the same
+            // A peer that has restarted may have been restored from a backup, so its earlier answers are void.
+            await _turns.Back(_offering.KeptAsync());
+            int restarts = _records.RestartsOf(peer);
+            var open = (_names.Find(of)?.Named.Keys.Except(ignored) ?? []).Where(id => saved.GetValueOrDefault(id, -1) != restarts);
+            var unsaved = new List<ContentHash>();
+            foreach (var record in open.Select(_records.Find).OfType<KeptRecord>().Where(record => record is { IsWhole: true, Here: > 0 }))
+            {
+                if (record.AnswerOf(peer) is { HasAll: true } yes && (yes.Restarts == restarts || !canAsk)) saved[record.Id] = yes.Restarts;
+                else unsaved.Add(record.Id);
+            }
+            if (canAsk) _turns.Start(ShowAsync(unsaved.Where(id => !_offering.IsPlanned(id, peer))));
+            return unsaved.Count;
+        }, CancellationToken.None);
 
     /// <summary>Deletes the attachments that nothing names, without waiting for the daily looks.</summary>
     public Task<FreedAttachments> FreeAsync(CancellationToken cancel = default) => _turns.RunAsync(async () =>

@@ -81,7 +81,8 @@ internal sealed class Offering
         return new(ofRelay ?? (isFound ? TransferOutcome.Whole : TransferOutcome.No), isFound);
     }
 
-    private async Task<IReadOnlyList<NearPeer>> KeptAsync()
+    /// <summary>The peers that this device stays connected to. It notes which of them have restarted.</summary>
+    public async Task<IReadOnlyList<NearPeer>> KeptAsync()
     {
         var kept = await _turns.Back(_setup.Peers.PeersAsync(null, _turns.Ended));
         foreach (var sessions in kept.GroupBy(peer => peer.Key)) _records.CountRestart(sessions.MaxBy(peer => peer.Instance)!);

@@ -1,0 +1,106 @@
+using System.Text.Json.Serialization;
+using Hhs.Actors.Attachments;
+using Hhs.Actors.Collections;
+using Hhs.Actors.Journal;
+using Hhs.Actors.Node;
+using Hhs.Peer;
+
+namespace Hhs.Hosting.Tests.Login;
+
+/// <summary>"Saved" is true, and signing out never deletes the only copy.</summary>
+public sealed partial class SignOutTests : IDisposable
+{
+    private readonly DataFolder _folder = new();
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    public void Dispose() => _folder.Dispose();
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData(Access.Read), InlineData(Access.None)]
+    public async Task Rejected_work_with_a_file_prevents_signing_out_until_it_is_dismissed(Access left)
+    {
+        await using var server = await new TeamServer().StartAsync();
+        await using var app = Start(server);
+        var board = app.Map("boards/a", SignOutJson.Default.Card);
+        Assert.True(await app.SyncAsync(Hang.Wait, Cancel));
+        app.Opened.SetOnline(false);
+        var file = await app.Opened.AttachmentWriter.AddAsync(new MemoryStream(new byte[100]), "photo.jpg", null, null, null, Cancel);
+        await board.PutAsync("late", new("too late", File: file));
+        await server.GiveAsync("ann", left);
+        Assert.True(await app.SyncAsync(Hang.Wait, Cancel));
+        await app.SyncStatesAsync("boards/a", Cancel).FirstAsync(state => state is { Rejected.Count: 1, Unsaved: 0 }, Cancel);
+
+        app.Opened.SetOnline(false);
+        Assert.Contains("'boards/a' has rejected changes", await RefusalAsync(app), StringComparison.Ordinal);
+        await app.DismissRejectedAsync("boards/a", Cancel);
+        await app.SignOutAsync();
+        Assert.Empty(Directory.GetFileSystemEntries(_folder.Path));
+    }
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData(true), InlineData(false)]
+    public async Task An_object_that_the_server_does_not_keep_prevents_signing_out(bool isPrivate)
+    {
+        await using var server = await new TeamServer().StartAsync();
+        await using var app = Start(server);
+        app.Map("boards/a", SignOutJson.Default.Card);
+        Assert.True(await app.SyncAsync(Hang.Wait, Cancel));
+        await (await app.RecordAsync("drafts", isPrivate: isPrivate, cancel: Cancel)).SetAsync("title", "only here", Cancel);
+
+        Assert.Contains("may be on this device only", await RefusalAsync(app), StringComparison.Ordinal);
+        await app.SignOutAsync(lose: true);
+        Assert.Empty(Directory.GetFileSystemEntries(_folder.Path));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_file_that_the_server_lacks_stays_unsaved_after_a_demotion()
+    {
+        await using var server = await new TeamServer().StartAsync();
+        var journal = new MemoryJournal();
+        await using (var before = await UserDevice.LogInAsync(server, "eve", journal))
+        {
+            await before.SaveAsync("card", await before.AttachAsync());
+            await server.GiveAsync("eve", Access.Read);
+            await before.WhenAsync(state => state is { Access: Access.Read, Status: SyncStatus.Online });
+        }
+        // An upload that was cut short leaves no confirmation. Removing the confirmation gives that state without a race.
+        var records = new KeptRecords(journal);
+        records.Put(records.All().Single() with { Peers = [] });
+
+        await using var eve = new LoopPeer(journal, _ => throw new IOException("no network"));
+        var refusal = await Assert.ThrowsAsync<HhsException>(() => eve.Login.SignOutAsync(lose: false));
+        Assert.Contains("not saved 1 of your", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_restored_server_has_the_file_again_when_it_is_shown_as_saved()
+    {
+        using DataFolder folder = new(), backup = new();
+        var journal = new MemoryJournal();
+        Attachment file;
+        await using (var first = await StartAsync(folder))
+        {
+            await using var before = await UserDevice.LogInAsync(first, "ann", journal);
+            await before.SaveAsync("card", file = await before.AttachAsync(3_000_000));
+        }
+        File.Copy(Path.Combine(folder.Path, "identity.json"), Path.Combine(backup.Path, "identity.json"));
+
+        await using var server = await StartAsync(backup);
+        await using var ann = await UserDevice.LogInAsync(server, "ann", journal);
+        await ann.SavedAsync();
+        Assert.Equal(journal.ReadIndex(file.Id).Count(), server.Node.Journal.ReadIndex(file.Id).Count());
+        Assert.Equal(["card"], await server.TitlesAsync());
+    }
+
+    private static Task<TeamServer> StartAsync(DataFolder folder) =>
+        new TeamServer().StartAsync((builder, _) => builder.Configuration["Hhs:data-directory"] = folder.Path);
+
+    private static async Task<string> RefusalAsync(HhsPeer app) => (await Assert.ThrowsAsync<HhsException>(() => app.SignOutAsync())).Message;
+
+    private HhsPeer Start(TeamServer server) =>
+        new() { Folder = _folder.Path, Server = server.Address, Token = _ => Task.FromResult<string?>(TeamServer.TokenOf("ann")) };
+
+    [JsonSerializable(typeof(Card))]
+    private sealed partial class SignOutJson : JsonSerializerContext;
+}
