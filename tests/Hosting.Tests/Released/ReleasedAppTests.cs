@@ -1,0 +1,108 @@
+using System.IO.Compression;
+using System.Security.Claims;
+using System.Text.Json.Serialization;
+using Hhs.Actors.Attachments;
+using Hhs.Actors.Collections;
+using Hhs.Peer;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+
+namespace Hhs.Hosting.Tests.Released;
+
+internal sealed record ReleasedCard(string Title, bool Done, Attachment? Photo = null);
+
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
+[JsonSerializable(typeof(ReleasedCard))]
+internal sealed partial class ReleasedJson : JsonSerializerContext;
+
+/// <summary>The folders of a server and three devices, as release 0bc3fe50 wrote them, show what they showed then.</summary>
+/// <remarks>They hold an unsaved write, a rejected write, a file and a private map. Their keys protect nothing.</remarks>
+public sealed class ReleasedAppTests : IDisposable
+{
+    private readonly string _folder = Directory.CreateTempSubdirectory("hhs-released").FullName;
+    private readonly List<string> _shown = [];
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task The_server_and_devices_of_0bc3fe50_open_whole_and_sync()
+    {
+        await ZipFile.ExtractToDirectoryAsync(Path.Join(AppContext.BaseDirectory, "Released", "0bc3fe50.zip"), _folder, Cancel);
+        await using var app = await StartServerAsync();
+        var sync = new Uri($"{app.Urls.Single()}/sync");
+        var board = app.Services.GetRequiredService<IReplicatedMaps<ReleasedCard>>()["a"];
+
+        await ShowAsync("server", board);
+        await using (var offline = Device("ann", "ann", new(sync, "/nowhere"))) await ShowAsync("ann, offline", Board(offline));
+        await ShowSyncedAsync("ann", "ann", sync);
+        await ShowSyncedAsync("eve", "eve", sync);
+        await ShowSyncedAsync("ann", "new", sync);
+        await ShowAsync("server", board);
+        await using var alone = new HhsPeer { Folder = Path.Join(_folder, "alone") };
+        await ShowAsync("todos", alone.Map("todos", ReleasedJson.Default.ReleasedCard));
+        await ShowAsync("gifts", alone.Map("gifts", ReleasedJson.Default.ReleasedCard, isPrivate: true));
+        await app.StopAsync(Cancel);
+
+        Assert.Equal(await File.ReadAllLinesAsync(Path.Join(_folder, "expected.txt"), Cancel), _shown);
+    }
+
+    private async Task<WebApplication> StartServerAsync()
+    {
+        var builder = WebApplication.CreateSlimBuilder();
+        builder.Configuration.Sources.Clear();   // the samples' settings lie beside the tests
+        builder.Configuration.AddInMemoryCollection([new("Hhs:data-directory", Path.Join(_folder, "server"))]);
+        builder.WebHost.UseUrls("http://127.0.0.1:0");
+        builder.Logging.ClearProviders();
+        builder.Services.Configure<HhsLoginOptions>(options => options.CallbackTimeout = Hang.Wait);
+        builder.Services.AddHhs(builder.Configuration.GetSection("Hhs"))
+            .AddMaps<ReleasedCard>("boards").AddLists<string>("steps").AddLogs<string>("chats").AddTexts("notes");
+        var app = builder.Build();
+        app.Use((http, next) =>
+        {
+            if ($"{http.Request.Headers.Authorization}".Split(' ') is ["Bearer", var name])
+                http.User = new(new ClaimsIdentity([new(ClaimTypes.Name, name)], "test"));
+            return next(http);
+        });
+        app.MapHhs("/sync", (ClaimsPrincipal user, string name) => user.Identity!.Name == "ann" ? Access.Write : Access.Read);
+        await app.StartAsync(Cancel);
+        return app;
+    }
+
+    private async Task ShowSyncedAsync(string user, string name, Uri server)
+    {
+        await using var peer = Device(user, name, server);
+        await Board(peer).CountAsync();
+        _shown.Add($"{name} synced: {await peer.SyncAsync(Hang.Wait, Cancel)}");
+        var state = await peer.SyncStatesAsync("boards/a", Cancel)
+            .FirstAsync(now => now.Unsaved == 0 && (user == "ann" || now.Rejected.Count > 0), Cancel);
+        _shown.Add($"{name}: {state.Access}, {state.Rejected.Count} rejected");
+        await ShowAsync(name, Board(peer));
+
+        using var photo = new StreamReader(await peer.Attachments.OpenAsync((await Board(peer).GetAsync("fern"))!.Photo!));
+        _shown.Add($"{name}: a file of {(await photo.ReadToEndAsync(Cancel)).Length}");
+
+        var steps = peer.List("steps/a", ReleasedJson.Default.String);
+        var chat = peer.Log("chats/a", ReleasedJson.Default.String);
+        var notes = await peer.TextAsync("notes/a");
+        await steps.ToListAsync();
+        await chat.CountAsync();
+        await peer.SyncAsync(Hang.Wait, Cancel);
+        _shown.Add($"{name}: {(await steps.ToListAsync()).Count} steps, {await chat.CountAsync()} messages, {await notes.TextAsync()}");
+    }
+
+    private async Task ShowAsync(string label, IReplicatedMap<ReleasedCard> map)
+    {
+        var items = (await map.ToDictionaryAsync()).OrderBy(item => item.Key, StringComparer.Ordinal);
+        _shown.Add($"{label}: {string.Join("; ", items.Select(item => $"{item.Key} = {item.Value.Title}, {item.Value.Done}"))}");
+    }
+
+    private HhsPeer Device(string user, string name, Uri server) =>
+        new() { Folder = Path.Join(_folder, name), Server = server, Token = _ => Task.FromResult<string?>(user) };
+
+    private static IReplicatedMap<ReleasedCard> Board(HhsPeer peer) => peer.Map("boards/a", ReleasedJson.Default.ReleasedCard);
+}
