@@ -12,8 +12,8 @@ namespace Hhs.Peer.App;
 [UnsupportedOSPlatform("browser")]
 internal sealed class AppServer(Uri endpoint, Func<CancellationToken, Task<string?>>? token) : IDisposable
 {
-    // A redirect leads to the app's login page.
-    private readonly HttpClient _http = new(new HttpClientHandler { AllowAutoRedirect = false, UseCookies = false });
+    // A redirect leads to the app's login page. On Android, HttpClientHandler is the system's handler, which has no WebSockets.
+    private readonly HttpClient _http = new(new SocketsHttpHandler { AllowAutoRedirect = false, UseCookies = false });
     private int _greetings, _lastHeard;
 
     public Uri SocketAddress { get; } = endpoint is { IsAbsoluteUri: true, Scheme: "http" or "https" }
@@ -30,6 +30,7 @@ internal sealed class AppServer(Uri endpoint, Func<CancellationToken, Task<strin
         try
         {
             using var request = new HttpRequestMessage(HttpMethod.Get, endpoint);
+            request.Headers.Add("User-Agent", UserAgent);
             if (await BearerAsync(patience.Token).ConfigureAwait(false) is { } bearer) request.Headers.Add("Authorization", bearer);
             using var answer = await _http.SendAsync(request, patience.Token).ConfigureAwait(false);
             told.IsRefused = IsRefusal(answer.StatusCode);
@@ -54,6 +55,7 @@ internal sealed class AppServer(Uri endpoint, Func<CancellationToken, Task<strin
     {
         using var patience = new CancellationTokenSource(WebSocketFrames.ConnectWithin);
         var socket = new ClientWebSocket { Options = { CollectHttpResponseDetails = true, KeepAliveInterval = TimeSpan.Zero } };
+        socket.Options.SetRequestHeader("User-Agent", UserAgent);
         if (await BearerAsync(patience.Token).ConfigureAwait(false) is { } bearer) socket.Options.SetRequestHeader("Authorization", bearer);
         try
         {
@@ -80,5 +82,6 @@ internal sealed class AppServer(Uri endpoint, Func<CancellationToken, Task<strin
 
     private static bool IsRefusal(HttpStatusCode status) => (int)status is 302 or 401 or 403;
 
+    private const string UserAgent = "Hhs.Peer";   // firewalls such as AWS WAF answer 403 to a request without one
     private const string Refused = "the server does not accept your token: log in again";
 }

@@ -2,6 +2,9 @@ using System.Text.Json.Serialization;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Peer;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Hhs.Hosting.Tests.Login;
 
@@ -81,6 +84,30 @@ public sealed partial class AppLoginTests : IDisposable
         await app.DismissRejectedAsync("boards/a", Cancel);
         await app.SyncStatesAsync("boards/a", Cancel).FirstAsync(state => state is { Access: Access.Read, Rejected: [] }, Cancel);
         Assert.Empty(await server.TitlesAsync());
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task An_app_syncs_through_a_firewall_that_requires_a_user_agent()
+    {
+        var withoutAgent = new TaskCompletionSource();
+        await using var server = await new TeamServer().StartAsync((builder, _) => builder.Services.AddSingleton<IStartupFilter>(new Firewall(withoutAgent)));
+        await using var app = Start(server);
+        app.Map("boards/a", CardJson.Default.Card);
+        var synced = app.SyncAsync(Hang.Wait, Cancel);
+        await Task.WhenAny(synced, withoutAgent.Task);
+        Assert.False(withoutAgent.Task.IsCompleted);
+        Assert.True(await synced);
+    }
+
+    private sealed class Firewall(TaskCompletionSource withoutAgent) : IStartupFilter
+    {
+        public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) => app => next(app.Use(rest => http =>
+        {
+            if (http.Request.Headers.UserAgent.Count > 0) return rest(http);
+            withoutAgent.TrySetResult();
+            http.Response.StatusCode = 403;
+            return Task.CompletedTask;
+        }));
     }
 
     private HhsPeer Start(TeamServer server)
