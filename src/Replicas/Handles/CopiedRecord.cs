@@ -40,8 +40,8 @@ internal sealed class CopiedRecord
     {
         var value = _view.Value(field);
         if (ItemLayout.Of(field) is not ({ } key, var property)) return value;
-        // A map is not asked whether the item was ever written: older and partial copies have the properties of removed items without it.
-        if (!_isMap && !ItemPatch.IsOfItem(_record, _at, field)) return value;
+        // A field whose item was never written is kept, because it may be a plain record's field with a slash in its name.
+        if (!ItemPatch.IsOfItem(_record, _at, field)) return value;
         var added = Added(key);
         if (property.Length > 0) return HasProperties(added) && !ItemLayout.Absent.Equals(value) ? value : null;
         if (_view.Child(field) is not null) return null;

@@ -51,10 +51,11 @@ public sealed class CopiedSecretTests
     }
 
     [Fact]
-    public void A_copy_of_an_older_copy_lacks_properties_without_an_item()
+    public void A_plain_record_that_looks_like_a_map_keeps_all_its_fields()
     {
-        _map.Write(Put("bob", ("Name", "Bob")), new ObjectMessages.Do("set", "ann/Pin", Secret));
-        Assert.Equal(ItemsOf(_map), ItemsOf(CleanCopyOf(_map)));
+        _map.Write(new ObjectMessages.Do("set", "docs/", true), new ObjectMessages.Do("set", "src/main", Secret));
+        _map.Write(new ObjectMessages.Do("set", "src/main", "kept"));
+        Assert.Equal(ValueOf(_map), ValueOf(CleanCopyOf(_map)));
     }
 
     [Fact]
