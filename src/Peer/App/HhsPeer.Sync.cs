@@ -47,8 +47,10 @@ public sealed partial class HhsPeer
     }
 
     /// <summary>Deletes the store with its key, also offline, and disposes of this peer. Make a new one for the next user.</summary>
-    /// <param name="lose">Whether writes that the server has not stored are discarded.</param>
-    /// <exception cref="HhsException">Writes are unsaved, and <paramref name="lose"/> is false.</exception>
+    /// <param name="lose">Whether data that may exist only on this device is discarded.</param>
+    /// <exception cref="HhsException">
+    /// Unless <paramref name="lose"/> is true: writes or files are unsaved, rejected writes are not dismissed, or an object is on this device only.
+    /// </exception>
     public async Task SignOutAsync(bool lose = false)
     {
         if (Server is null) throw new InvalidOperationException("only a peer with a Server has a user who can sign out");

@@ -4,7 +4,7 @@ using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>What an <see cref="ObjectCopy"/> takes from a record: its fields, without the old values that a map keeps in them.</summary>
+/// <summary>The fields that an <see cref="ObjectCopy"/> takes from a record, without the old values that a map keeps in them.</summary>
 /// <remarks>The field of an item holds it as it was added, and the fields of its properties stay after its removal. See <see cref="ItemLayout"/>.</remarks>
 internal sealed class CopiedRecord
 {
