@@ -29,7 +29,7 @@ internal sealed class StoreFolder(string given)
             long length = files[0].Length;
             if (length == 0) FlushNewFolder();
             var store = new FileJournal(files[0], files[1], SpareBytes) { RecoveryKey = KeyFile.In(_path), BytesMax = bytesMax };
-            if (store.Quarantine.Count > 0) warn($"{Records} is damaged. The rest is used, and lost changes come again from a peer that has them.");
+            if (store.Quarantine.Count > 0) warn(DamageWarning(store.Quarantine));
             if (store.Quarantine.Count > 0 && !store.TryGetSetting(StoreKeys.Identity, out _))
                 warn("The device's key is lost, and it gets a new one. Private data needs the recovery phrase, in a new folder.");
             if (files[0].Length < length) warn($"The end of {Records} is dropped: a crash has cut a write off before it returned, or the file is damaged.");
@@ -62,6 +62,13 @@ internal sealed class StoreFolder(string given)
         {
             return null;
         }
+    }
+
+    private string DamageWarning(IReadOnlyList<QuarantinedRecord> quarantine)
+    {
+        int dependent = quarantine.Count(record => record.Entry is not null);
+        return $"{Records} is damaged. Unreadable parts: {quarantine.Count - dependent}. Later changes that are missing because of them: {dependent}. "
+            + "Missing changes come again from a peer that has them.";
     }
 
     // The parent folders may be new, too.

@@ -30,6 +30,7 @@ internal sealed partial class FileJournal : IKeepsPhrase, IBlockJournal
     {
         (_file, _slots) = (file, pieces is null ? null : new(pieces, file, spareBytes));
         Guard(() => Load(file));
+        ReleaseSuppliedEntries();
         TakeCopiedPlaces();
         Guard(HoldSlots);
         Opening = new(Version, null, [.. _quarantine]);
@@ -86,6 +87,7 @@ internal sealed partial class FileJournal : IKeepsPhrase, IBlockJournal
         }
         foreach (var run in runs) Take(run);
         foreach (var run in runs) CopyPlaces(_chains[run.Id]);
+        ReleaseSuppliedEntries();
     }
 
     /// <inheritdoc/>
@@ -257,6 +259,15 @@ internal sealed partial class FileJournal : IKeepsPhrase, IBlockJournal
                 else _quarantine.Add(new(batch.ObjectId, entry.Entry, "it builds on an entry that is damaged"));
             }
         }
+    }
+
+    // The damaged bytes stay in the file, so each start finds them again, and then reads the entries that peers have supplied since.
+    private void ReleaseSuppliedEntries()
+    {
+        if (_quarantine.Count == 0) return;
+        int released = _quarantine.RemoveAll(record => record.Entry is { } entry && _memory.Contains(record.ObjectId, entry));
+        // Those entries built on the damaged part, so its entries are back too. With several damaged parts, it is unknown which one was repaired.
+        if (released > 0 && _quarantine is [{ Entry: null } last] && last.ObjectId == default) _quarantine.Clear();
     }
 
     // The TypeScript version's types allow entries without predecessors. They still need the create entry, which is stored first.

@@ -26,10 +26,13 @@ public sealed class StoreTroubleTests : Apps
 
         Assert.Equal(1, await CountAsync("ann", isPrivate));
         Assert.Contains(Warnings, told => told.Contains("store.hhs is damaged", StringComparison.Ordinal));
+        Assert.Contains(Warnings, warning => warning.Contains("missing because of them: 1.", StringComparison.Ordinal));
         app = Start("ann", relay);
         Assert.True(await app.SyncAsync(Hang.Wait, Cancel));
         await app.DisposeAsync();
+        Warnings.Clear();
         Assert.Equal(3, await CountAsync("ann", isPrivate));
+        Assert.DoesNotContain(Warnings, warning => warning.Contains("damaged", StringComparison.Ordinal));
     }
 
     [Fact(Timeout = Hang.Test)]
