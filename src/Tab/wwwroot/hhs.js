@@ -47,7 +47,12 @@ export async function keepOffline({ runtime, server } = {}) {
   let above = new URL(served ? '..' : '.', from);
   while (served && !location.pathname.startsWith(above.pathname)) above = new URL('..', above);
   if (!('serviceWorker' in navigator)) throw new HhsError('Unsupported', 'this browser keeps no sites for offline use, or not this one: that takes https or localhost');
-  const register = async () => navigator.serviceWorker.register(new URL('offline.js', from), { scope: above.href, updateViaCache: 'none' });
+  const register = async () => {
+    // On a silent network, register() would queue behind the browser's own check for an update, which has no timeout.
+    const script = new URL('offline.js', from), known = await navigator.serviceWorker.getRegistration(above);
+    const isSame = known?.scope === above.href && known.active?.scriptURL === script.href && known.updateViaCache === 'none';
+    return isSame ? known : navigator.serviceWorker.register(script, { scope: above.href, updateViaCache: 'none' });
+  };
   const registration = await register().catch(failure => { throw new HhsError('NotStored', failure.message); }), { scope } = registration;
   if (!location.href.startsWith(scope)) throw new HhsError('InvalidOperation', `offline.js serves pages in its own folder alone, which is ${scope}`);
   if (document.readyState !== 'complete') await new Promise(loaded => addEventListener('load', loaded, { once: true }));
@@ -62,11 +67,13 @@ export async function keepOffline({ runtime, server } = {}) {
 
 // A new service worker sorts out what the one before has kept, so the page waits for it.
 async function updated(registration) {
-  await registration.update().catch(() => {});   // there may be no network
+  // There may be no network, or one that never answers.
+  await Promise.race([registration.update().catch(() => {}), new Promise(next => setTimeout(next, UpdateMs))]);
   const worker = registration.installing ?? registration.waiting ?? registration.active;
   while (worker && !['activated', 'redundant'].includes(worker.state)) await new Promise(next => worker.addEventListener('statechange', next, { once: true }));
 }
 
+const UpdateMs = 10_000;
 const here = import.meta.url;   // by itself: bundlers rewrite new URL('...', import.meta.url)
 
 function folder(runtime) {

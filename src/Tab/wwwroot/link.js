@@ -27,6 +27,9 @@ export class Link {
   /** Name and times of what this page writes. Each call has them, since tabs share a peer. */
   stamps;
 
+  /** Called before the peer of this tab dials the app's server with a token. */
+  onDial;
+
   /** A function for each editor, which writes its last letters before the store is closed. */
   editors = new Set();
 
@@ -75,9 +78,10 @@ export class Link {
     return () => this.#onCleared.delete(told);
   }
 
-  take({ n, answer, change, heard, blob }) {
+  take({ n, answer, change, heard, blob, dials }) {
     const call = this.#calls.get(n), listener = this.#listeners.get(n);
-    if (n === 0) this.#onPeers.forEach(told => told());
+    if (dials) this.onDial?.();
+    else if (n === 0) this.#onPeers.forEach(told => told());
     else if (heard && call) call.isHeard = true;
     else if (answer !== undefined && call) {
       this.#calls.delete(n);
@@ -253,7 +257,7 @@ export class PeerWorker {
           this.#worker.onerror = null;   // what fails from now on fails alone
           done(data);
         }
-        else if (data.failed) fail(data.failed);
+        else if ('failed' in data) fail(data.failed);
         else if (data.closed) this.end();
         else if ('loaded' in data) this.#loaded(!data.loaded);   // it has the reason of a failure
         else if ('come' in data) onLoading(data.come);

@@ -34,14 +34,26 @@ export class Login {
     const isStillOurs = () => remembered.isKept && remembered.get(this.#key) !== this.user && this.#end();
     for (const event of ['storage', 'pageshow']) addEventListener(event, isStillOurs, { signal });
     for (const event of ['online', 'focus']) addEventListener(event, () => this.check(), { signal });
-    const timer = setInterval(() => link.call('peer.peers').then(peers => this.#isConnected(peers) || this.check(), () => {}), CheckMs);
+    // An expired login is not polled: each OpenID Connect challenge sets cookies, until the server refuses the headers as too large.
+    const poll = peers => this.#asked.isExpired || this.#isConnected(peers) || this.check();
+    const timer = setInterval(() => link.call('peer.peers').then(poll, () => {}), CheckMs);
     signal.addEventListener('abort', () => clearInterval(timer));
+    if (this.#token) link.onDial = () => this.#renewToken().catch(() => {});
     await this.#tell();
   }
 
   /** Asks the server again. A browser does not tell why a WebSocket was refused. */
-  async check() {
-    const asked = this.#asked = await this.#ask();
+  async check() { await this.#accept(await this.#ask()); }
+
+  // The server confirms that the fresh token is still this user's. 'login.begin' would start another dial, and so defeat the back-off.
+  async #renewToken() {
+    if (this.#asked.isExpired) return this.#link.call('login.token');
+    const asked = await this.#ask();
+    await (asked.user === this.user ? this.#link.call('login.token', asked) : this.#accept(asked));
+  }
+
+  async #accept(asked) {
+    this.#asked = asked;
     if (!asked.user || asked.user === this.user) return this.#tell().catch(() => {});
     remembered.set(this.#key, asked.user);
     await this.#end();
@@ -76,7 +88,7 @@ export class Login {
 
   #isConnected(peers) { return peers.some(({ address, isConnected }) => isConnected && address.endsWith(`@${this.#address}`)); }
 
-  #tell() { return this.#link.wish('login', 'login.begin', { ...this.#asked, address: this.#address }); }
+  #tell() { return this.#link.wish('login', 'login.begin', { ...this.#asked, address: this.#address, hasToken: !!this.#token }); }
 
   async #ask() {
     try {

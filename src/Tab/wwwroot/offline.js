@@ -10,6 +10,8 @@ const isHtml = ({ headers }) => /^[^;]*html/i.test(headers.get('content-type'));
 const isPersonal = ({ headers }) => /no-store|private/i.test(headers.get('cache-control')) || /cookie|authorization|\*/i.test(headers.get('vary'));
 const Personal = "its server marks it as one user's, by Cache-Control: no-store or private, or by Vary: Cookie";
 const SortOutMs = 10_000;   // pages wait meanwhile
+const SlowMs = 1000, ProbeMs = 4000, SilentMs = 30_000;
+let probing, silentUntil = 0;
 
 oninstall = () => skipWaiting();
 onactivate = event => event.waitUntil(Promise.all([clients.claim(), sortOut().catch(() => {})]));
@@ -30,16 +32,34 @@ async function once(event) {
 
 async function newest(event) {
   const { request } = event, cache = await caches.open(store), isPage = request.mode === 'navigate';
-  let answer, trouble;
-  try {
-    answer = await take(event, cache);
-    if (answer.status < 500) return answer;
-  } catch (failure) {
-    trouble = failure;
-  }
   const kept = await (isPage ? pageFor(cache, request.url) : cache.match(request.url));
-  if (kept || answer) return kept || answer;
-  throw trouble;
+  if (!kept) return take(event, cache);
+  // Only the page waits for a silent network. Otherwise each level of imports would wait again.
+  if (isPage) silentUntil = 0;
+  else if (performance.now() < silentUntil) return kept;
+  const answer = await unlessSilent(take(event, cache).catch(() => null));
+  if (!answer || answer.status >= 500 || [408, 429].includes(answer.status)) return kept;
+  if (!isPage) return answer.status >= 400 || (isHtml(answer) && !isHtml(kept)) ? kept : answer;
+  // A page, a redirection or a 401 may be the way to log in, so the user sees it.
+  return answer.status > 401 && await probe() !== 'site' ? kept : answer;
+}
+
+// A slow answer is worth waiting for as long as the server answers other requests.
+async function unlessSilent(answering) {
+  const slow = Symbol(), early = await Promise.race([answering, new Promise(next => setTimeout(next, SlowMs, slow))]);
+  if (early !== slow) return early;
+  return Promise.race([answering, probe().then(server => server === 'none' ? null : answering)]);
+}
+
+// Requests this script to learn who answers: the 'site', an 'other' server such as a captive portal or a maintenance page, or 'none'.
+function probe() {
+  return probing ??= fetch(location.href, { cache: 'no-store', redirect: 'manual', signal: AbortSignal.timeout(ProbeMs) }).then(answer => {
+    answer.body?.cancel().catch(() => {});
+    return answer.ok && isCode(answer) ? 'site' : 'other';
+  }, failure => {
+    if (failure.name === 'TimeoutError') silentUntil = performance.now() + SilentMs;
+    return 'none';
+  }).finally(() => { probing = null; });
 }
 
 async function pageFor(cache, page) {
@@ -75,10 +95,13 @@ async function take(event, cache) {
 // Servers often leave a user's pages and pictures unmarked, so all else is kept as a visitor without a login gets it.
 async function keepFile(cache, url, answer, isAppPage = false) {
   if (answer.status !== 200) return;   // a page may name files that are not there
-  if (hasVersion(url)) return cache.put(url, answer);
+  if (hasVersion(url)) return isHtml(answer) ? undefined : cache.put(url, answer);
+  const kept = await cache.match(url);
+  // A portal answers every address with its own page, which must neither replace nor delete a file of the app.
+  if (kept && !isCode(answer) && ((isCode(kept) && isHtml(answer)) || ((isHtml(answer) || isCode(kept)) && await probe() !== 'site'))) return;
   if (isPersonal(answer)) return cache.delete(url);
   if (isAppPage || isCode(answer)) return cache.put(url, answer);
-  const kept = await cache.match(url), isKept = kept && await kept.text() === await answer.text();
+  const isKept = kept && await kept.text() === await answer.text();
   const forAll = isKept ? null : await publicAnswer(url);
   if (forAll) await cache.put(url, forAll);
 }
@@ -103,6 +126,8 @@ async function sortOut() {
 // A page, the files that it has loaded, and the runtime. That one comes last: where it is kept all was, and stays while there is no network.
 async function keep({ runtime, files }) {
   const cache = await caches.open(store), wanted = new Set(files.map(file => file.split('#')[0]).filter(file => new URL(file).origin === location.origin && !ofRuntime(file)));
+  const hasRuntime = await cache.match(new URL(unversioned.at(-1), runtime));
+  if (hasRuntime && await probe() !== 'site') return;   // as without a network: the kept app stays
   try {
     const [page, ...others] = wanted, answer = await fetch(page), html = answer.redirected ? null : await answer.clone().text();
     if (!answer.redirected) await keepFile(cache, page, answer, true);   // else the login has ended
@@ -130,5 +155,6 @@ async function keepRuntime(folder) {
 async function whole(file, how) {
   const answer = await fetch(file, how);
   if (!answer.ok) throw new Error(`${file} is not there: ${answer.status}`);
+  if (isHtml(answer)) throw new Error(`${file} is not there: the server answers with a page`);
   return answer;
 }

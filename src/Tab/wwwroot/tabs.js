@@ -252,6 +252,7 @@ export class SharedLink extends Link {
 
   #pass({ lost, tab, ...message }) {
     if (lost) this.#lose();
+    else if (message.dials) this.take(message);
     else if (message.n === 0) {
       this.take(message);
       this.#channel.postMessage({ peers: true });

@@ -4,7 +4,7 @@ import { chacha20poly1305, sha256 } from './noble.js';
 import { calls as fileCalls, erasure, isOurs, isThere, markAsMade, open, openKey } from './store.js';
 
 const ports = new Map(), listeners = new Map();
-let page, started, login, last = 0;
+let page, started, login, onLogin, last = 0;
 
 // Where a part of it does not come, the runtime may wait for ever. All that it gives up for has a status.
 const broken = new Promise((_, failed) => addEventListener('unhandledrejection', ({ reason }) => { if (reason?.status !== undefined) failed(reason); }));
@@ -14,10 +14,14 @@ onmessage = async ({ data }) => {
   const { tab, n } = data;
   try {
     if (data.load) return postMessage({ loaded: await load().catch(failure => `${failure}`) });   // whoever needs it hears why not
-    if (data.start) started = start(data.start);
+    if (data.start) started = Promise.race([crash(), start(data.start)]);
     await started;
     if (data.call === 'login.begin') data.args = takeLogin(JSON.parse(data.args));
-    if (data.call) {
+    if (data.call === 'login.token') {
+      takeLogin({ ...login, ...JSON.parse(data.args) });
+      postMessage({ tab, n, answer: '+{}' });
+    }
+    else if (data.call) {
       const before = erasure, answer = await page.Call(data.call, data.args);
       if (erasure !== before) await erasure;
       postMessage(await isOurs() ? { tab, n, answer } : { lost: true });
@@ -39,11 +43,29 @@ onmessage = async ({ data }) => {
   }
 };
 
+// The runtime reports some failures of its start only as unhandled rejections, and then never finishes starting.
+const crash = () => new Promise((_, failed) => addEventListener('unhandledrejection', ({ reason }) => {
+  // The runtime retries a failed download. If it gives up, `broken` has the name of the file.
+  const isDownload = reason?.status !== undefined || (reason instanceof TypeError && /fetch|network|load failed/i.test(reason.message));
+  if (!isDownload) failed(new Error(`the runtime does not start: ${reason?.message ?? reason}`));
+}));
+
 // The token stays here, for the next dial. A socket has the claims of the login that opened it, so a new login needs a new one.
-function takeLogin({ protocols, since, ...args }) {
+function takeLogin({ protocols, since, hasToken, ...args }) {
   const isNew = !!protocols && !!login && login.since !== since;
-  if (protocols) login = { address: args.address, protocols, since };
+  if (protocols) login = { address: args.address, protocols, since, hasToken };
+  onLogin?.();
   return JSON.stringify({ ...args, isNew });
+}
+
+// Asks the page for a fresh token. If the page does not answer in time, the dial uses the last token.
+let renewing;
+function renewToken() {
+  return renewing ??= new Promise(done => {
+    onLogin = done;
+    setTimeout(done, TokenMs);
+    postMessage({ dials: true });
+  }).then(() => { onLogin = renewing = null; });
 }
 
 function ignore(isMeant) {
@@ -160,7 +182,12 @@ let numbers = 0;
 
 const portCalls = {
   next: () => ++numbers,
-  dial: (n, address) => new Promise(done => {
+  dial: (n, address) => new Promise(async done => {
+    if (login?.hasToken && address === login.address) {
+      ports.set(n, { postMessage() {}, close() {} });   // so that a hang-up during the wait is noticed
+      await renewToken();
+      if (!ports.delete(n)) return done('the dial was cancelled');
+    }
     let socket;
     try { socket = new WebSocket(address, address === login?.address ? login.protocols : []); } catch (failure) { return done(failure.message); }
     socket.binaryType = 'arraybuffer';
@@ -183,5 +210,5 @@ function connect({ port, dialled }) {
 
 // A browser does not tell a page why a connection was refused.
 const NoAnswer = `nobody answers there, or not to pages of this site: a node or relay must list ${location.origin} in hhs.transport.origins`;
-const LookMs = 2000;
+const LookMs = 2000, TokenMs = 3000;
 const RuntimeBytes = 8_000_000;   // a little more than there are

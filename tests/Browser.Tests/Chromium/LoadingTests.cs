@@ -103,6 +103,57 @@ public sealed partial class LoadingTests(ChromiumFixture chromium) : IClassFixtu
             """));
     }
 
+    [Theory(Timeout = Hang.Test)]
+    [InlineData(0)]   // no answer at all
+    [InlineData(200)]
+    [InlineData(404)]
+    public async Task A_kept_app_survives_a_network_that_is_silent_or_answers_with_another_page(int status)
+    {
+        bool isBroken = false;
+        var page = await ChromiumFixture.NewPageAsync(await chromium.StartAsync());
+        var released = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using (var site = await Site.StartAsync(before: async context =>
+        {
+            if (!isBroken) return false;
+            if (status == 0) await released.Task;
+            context.Response.StatusCode = status == 0 ? StatusCodes.Status503ServiceUnavailable : status;
+            context.Response.Headers.CacheControl = "no-store";
+            return await AnswerAsync(context, "text/html", "<title>portal</title>");
+        }))
+        {
+            try
+            {
+                await page.GoToAsync($"{site.Address}blank.html");
+                await page.EvaluateFunctionAsync("() => hhs.keepOffline()");
+                await (await page.CreateCDPSessionAsync()).SendAsync("Network.clearBrowserCache");
+                isBroken = true;
+                await page.EvaluateFunctionAsync("() => hhs.keepOffline()");
+                await page.ReloadAsync();
+                // A page with status 200 may ask the user to log in, so it is shown.
+                if (status == 200) Assert.Equal("portal", await page.GetTitleAsync());
+                else Assert.Equal("first", await page.EvaluateFunctionAsync<string>(Add, "first"));
+            }
+            finally
+            {
+                released.SetResult();
+            }
+        }
+        await page.ReloadAsync();
+        Assert.Equal("function", await page.EvaluateExpressionAsync<string>("typeof hhs.open"));
+    }
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData("WebAssembly.instantiate = WebAssembly.instantiateStreaming = () => Promise.reject(new RangeError('no memory'));")]
+    [InlineData("WebAssembly.compile = WebAssembly.compileStreaming = () => { Promise.reject(new Error('no memory')); return new Promise(() => {}); };")]
+    public async Task Open_rejects_when_the_runtime_fails_to_start_in_the_worker(string fault)
+    {
+        var page = await ChromiumFixture.NewPageAsync(await chromium.StartAsync());
+        await using var site = await Site.StartAsync(fault);
+        await page.GoToAsync($"{site.Address}blank.html");
+        string outcome = await page.EvaluateFunctionAsync<string>("() => hhs.open().then(() => 'opened', ({ code, message }) => `${code} ${message}`)");
+        Assert.Matches("^Failed .*no memory", outcome);
+    }
+
     [Fact]
     public void GitHub_is_told_to_serve_folders_that_begin_with_an_underscore()
     {

@@ -312,6 +312,51 @@ public sealed class LoginPageTests(ChromiumFixture chromium) : IClassFixture<Chr
         Assert.DoesNotContain(stored, one => $"{one}".Contains(board, StringComparison.Ordinal));
     }
 
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
+    public async Task An_expired_login_is_not_polled_and_is_checked_on_focus()
+    {
+        var ann = await VisitAsync(await StartAsync());
+        await RunAsync(ann, """
+            window.ticks = [];
+            const { setInterval: start } = window;
+            window.setInterval = (tick, ms) => ms === 5000 ? ticks.push(tick) && 0 : start(tick, ms);
+            await fetch('/login/ann');
+            await begin('a');
+            """);
+        App.CutOff();
+        await RunAsync(ann, "await until(() => state.status === 'offline');");
+        App.ExpireCookies();
+        App.Reconnect();
+        await RunAsync(ann, """
+            await h.goOnline();
+            await until(() => state.status === 'expired');
+            const { fetch: send } = window;
+            let requests = 0;
+            window.fetch = (...args) => { requests++; return send(...args); };
+            await Promise.all(ticks.map(tick => tick()));
+            same([ticks.length, requests], [1, 0]);
+            await fetch('/login/ann');
+            dispatchEvent(new Event('focus'));
+            await until(() => state.status === 'online');
+            """);
+    }
+
+    [Fact(Timeout = Hang.Test), Trait("Category", "Long")]
+    public async Task A_dial_uses_a_fresh_token_when_the_first_has_expired_while_the_runtime_loaded()
+    {
+        var ann = await VisitAsync(await StartAsync());
+        await RunAsync(ann, """
+            // The stale token passes the first GET only. Polling is off, so only a dial can request the next token.
+            const { accessToken } = await (await fetch('/token/ann')).json(), { fetch: send, setInterval: start } = window;
+            let requests = 0;
+            window.setInterval = (tick, ms) => ms === 5000 ? 0 : start(tick, ms);
+            window.fetch = (url, how) => send(url, requests === 1 ? { ...how, headers: { authorization: `Bearer ${accessToken}` } } : how);
+            await begin('a', { token: () => requests++ ? accessToken : 'stale' });
+            await board.add({ title: 'by token' });
+            """);
+        await SavedAsync("a", "by token");
+    }
+
     private async Task<IBrowserContext> StartAsync()
     {
         var browser = await chromium.StartAsync();
