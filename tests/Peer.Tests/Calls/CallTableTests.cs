@@ -13,7 +13,8 @@ public sealed partial class CallTableTests
         string[] modules = ["attachments", "hhs", "login", "map", "objects", "presence", "undo"];
         string script = string.Concat(modules.Select(name => File.ReadAllText(Checkout.At($"src/Tab/wwwroot/{name}.js"))));
         string[] called = [.. CallName().Matches(script).Select(match => match.Groups[1].Value).Where(name => !name.EndsWith(".js", StringComparison.Ordinal)).Distinct().Order(StringComparer.Ordinal)];
-        Assert.Equal(CallTable.All.Select(call => call.Name).Order(StringComparer.Ordinal), called);
+        string[] answeredByWorkerScript = ["login.token"];
+        Assert.Equal(CallTable.All.Select(call => call.Name).Concat(answeredByWorkerScript).Order(StringComparer.Ordinal), called);
     }
 
     [Fact(Timeout = Hang.Test)]
