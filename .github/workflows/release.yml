@@ -1,5 +1,6 @@
 # Publishes the packages and the image of a tag. CONTRIBUTING.md lists the secrets and variables.
 # Each registry has a job of its own: it sees no other's secret, and can be run again alone.
+# NuGet and npm use trusted publishing. Their settings name this file, so renaming it stops releases.
 name: Release
 
 on:
@@ -25,8 +26,7 @@ jobs:
         env:
           IS_SET: |
             NUGET_SOURCE ${{ vars.NUGET_SOURCE != '' }}
-            NUGET_API_KEY ${{ secrets.NUGET_API_KEY != '' }}
-            NPM_TOKEN ${{ secrets.NPM_TOKEN != '' }}
+            NUGET_USER ${{ vars.NUGET_USER != '' }}
             IMAGE ${{ vars.IMAGE != '' }}
             REGISTRY_USER ${{ vars.REGISTRY_USER != '' }}
             REGISTRY_PASSWORD ${{ secrets.REGISTRY_PASSWORD != '' }}
@@ -75,6 +75,10 @@ jobs:
           rm "artifacts/hhs.${GITHUB_REF_NAME#v}.nupkg"   # the next command makes it again, with a package for each platform
           dotnet pack src/Node -p:CompileAhead=all
           ls "artifacts/hhs.${GITHUB_REF_NAME#v}.nupkg" "artifacts/hhs-actors-${GITHUB_REF_NAME#v}.tgz"
+      - name: The npm package names this repository, as trusted publishing requires
+        run: |
+          url=$(tar -xzOf artifacts/hhs-actors-*.tgz package/package.json | jq -r .repository.url)
+          [ "$url" = "git+$GITHUB_SERVER_URL/$GITHUB_REPOSITORY.git" ] || { echo "repository.url is $url." >&2; exit 1; }
       - name: Build the image, and start it
         run: |
           docker build --build-arg COMMIT="$(git rev-parse HEAD)" --build-arg COMMITS="$(git rev-list --count HEAD)" --tag hhs-actors .
@@ -93,7 +97,8 @@ jobs:
     needs: [test, pack]
     runs-on: ubuntu-latest
     timeout-minutes: 30
-    permissions: {}
+    permissions:
+      id-token: write
     steps:
       - uses: actions/download-artifact@v7
         with:
@@ -101,10 +106,15 @@ jobs:
       - uses: actions/setup-dotnet@v5
         with:
           dotnet-version: 10.0.x
+      - name: Exchange the job's identity token for a short-lived API key
+        id: login
+        uses: NuGet/login@v1
+        with:
+          user: ${{ vars.NUGET_USER }}
       - name: Push
         env:
           NUGET_SOURCE: ${{ vars.NUGET_SOURCE }}
-          NUGET_API_KEY: ${{ secrets.NUGET_API_KEY }}
+          NUGET_API_KEY: ${{ steps.login.outputs.NUGET_API_KEY }}
         run: |
           push() { dotnet nuget push "$1" --source "$NUGET_SOURCE" --api-key "$NUGET_API_KEY" --skip-duplicate; }
           # The tool's package only leads to those of the platforms, so it comes last.
@@ -118,21 +128,19 @@ jobs:
     needs: [test, pack]
     runs-on: ubuntu-latest
     timeout-minutes: 30
-    permissions: {}
+    permissions:
+      id-token: write
     steps:
       - uses: actions/download-artifact@v7
         with:
           name: packages
       - uses: actions/setup-node@v6
         with:
-          node-version: 22
+          node-version: 24   # Node.js 22 comes with npm 10
       - name: Publish to npm's default registry
-        env:
-          NPM_TOKEN: ${{ secrets.NPM_TOKEN }}
         run: |
-          registry=$(npm config get registry)
-          # npm reads the variable itself, so the token is in no file.
-          echo "${registry#https:}:_authToken=\${NPM_TOKEN}" >>~/.npmrc
+          # An older npm ignores the identity token, and reports only a missing login.
+          printf '%s\n' 11.5.1 "$(npm --version)" | sort --version-sort --check=quiet || { echo "Trusted publishing needs npm 11.5.1." >&2; exit 1; }
           npm publish "./hhs-actors-${GITHUB_REF_NAME#v}.tgz" --ignore-scripts
 
   image:

@@ -23,5 +23,8 @@ for (const file of readdirSync(site).filter(isModule)) cpSync(`${site}/${file}`,
 for (const part of runtime) cpSync(`${site}/${part}`, `${staged}/runtime/${part}`, { recursive: true, filter: from => !isCompressed(from) });
 for (const [from, to] of [['src/Tab/npm/README.md', 'README.md'], ['LICENSE', 'LICENSE']]) cpSync(from, `${staged}/${to}`);
 
-writeFileSync(`${staged}/package.json`, JSON.stringify({ version, ...JSON.parse(readFileSync('src/Tab/npm/package.json', 'utf8')) }, null, 2));
+// Trusted publishing refuses a package that does not name the repository of the workflow.
+const remote = process.env.HHS_REPOSITORY_URL?.replace(/\.git$/, '');
+const repository = remote ? { type: 'git', url: `git+${remote}.git` } : undefined;
+writeFileSync(`${staged}/package.json`, JSON.stringify({ version, repository, ...JSON.parse(readFileSync('src/Tab/npm/package.json', 'utf8')) }, null, 2));
 execSync(`npm pack ./${staged} --loglevel=error --no-update-notifier`, { stdio: 'inherit', env: { ...process.env, npm_config_pack_destination: output } });
