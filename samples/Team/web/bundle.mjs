@@ -1,4 +1,4 @@
-// Bundles the page into wwwroot/app.js. "dotnet run" calls it with the folder of hhs.js, which comes with Hhs.Hosting and not from npm.
+// Bundles the page into wwwroot/app.js. The build calls it with the folder of hhs.js, which comes with Hhs.Hosting and not from npm.
 import { resolve } from 'node:path';
 import { build } from 'esbuild';
 
