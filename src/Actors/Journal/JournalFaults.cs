@@ -62,7 +62,7 @@ internal static class JournalFaults
             // Closing the store's own file would release SQLite's locks on it, so this opens the file beside it.
             // A read could be answered from memory. A flush has to be answered by the disk.
             using var beside = File.OpenHandle(path + StoreLock.HolderSuffix, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
-            RandomAccess.FlushToDisk(beside);
+            FileFlush.Flush(beside, path);
             return false;
         }
         catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException or UnauthorizedAccessException)

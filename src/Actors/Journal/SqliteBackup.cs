@@ -41,6 +41,7 @@ internal static class SqliteBackup
             var report = Count(draft);
             check?.Invoke(draft);
             File.Move(draft, file);
+            FolderFlush.FlushFolderOf(file);
             return report;
         }
         catch (JournalException) when (cancel.IsCancellationRequested)
@@ -98,9 +99,9 @@ internal static class SqliteBackup
     }
 
     /// <summary>Puts a copy in the place of the store, whose log goes with it. Answers what it holds, and where the store is that was there.</summary>
-    /// <remarks>The copy is checked whole, and opened as any store is, before anything of the old one is touched.</remarks>
+    /// <remarks>The copy is checked whole, and opened as any store is, before anything of the old one is touched. <c>check</c> may then throw.</remarks>
     /// <exception cref="JournalException">Somebody uses the store, or the copy cannot be used: the store is as it was.</exception>
-    internal static (Report Report, string? Replaced) Restore(string file, string storePath, Action<string>? tell = null)
+    internal static (Report Report, string? Replaced) Restore(string file, string storePath, Action<string>? tell = null, Action<string>? check = null)
     {
         using var held = StoreLock.Take(storePath);
         string draft = storePath + RestoringSuffix;
@@ -114,8 +115,10 @@ internal static class SqliteBackup
                 throw new JournalException(fault, $"{file} {why}: it was not put back, and the store is as it was");
             Flush(draft);
             var report = Count(draft);
+            check?.Invoke(draft);
             string? replaced = MoveAway(storePath);
             File.Move(draft, storePath);
+            FolderFlush.FlushAllAbove(storePath);
             return (report, replaced);
         }
         finally
@@ -204,7 +207,7 @@ internal static class SqliteBackup
     private static void Flush(string path)
     {
         using var file = new FileStream(path, FileMode.Open, FileAccess.ReadWrite);
-        file.Flush(flushToDisk: true);
+        FileFlush.Flush(file);
     }
 
     // With its log, its lock and what else an opening makes.

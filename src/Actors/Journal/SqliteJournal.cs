@@ -13,7 +13,7 @@ namespace Hhs.Actors.Journal;
 /// connection writes; reads take another from a pool, and see the last commit. The lock file beside the store stays; it
 /// holds nothing.
 /// </remarks>
-[EditorBrowsable(Never)] public sealed partial class SqliteJournal : IBlockJournal, ILookedAfter, IAppendsAlone
+[EditorBrowsable(Never)] public sealed partial class SqliteJournal : IBlockJournal, ILookedAfter, IAppendsAlone, ICountsQuarantine
 {
     private readonly string _path;
     private FileStream _lock;
@@ -26,7 +26,7 @@ namespace Hhs.Actors.Journal;
 
     // Most predecessors are recent: remembering their numbers saves a search per link. Emptied between commits when it is full.
     private readonly Dictionary<(long Object, ContentHash Entry), long> _recent = [];
-    private bool _anyQuarantined;
+    private volatile bool _anyQuarantined;
     private volatile bool _isQuick;   // the last commit was, and did not fail
     private volatile bool _disposed;
     private readonly bool _frozen;   // in a folder that can only be read
@@ -96,6 +96,7 @@ namespace Hhs.Actors.Journal;
             writer = new(path, SqliteOpenMode.ReadWriteCreate, WriterCacheKibibytes);
             int? migratedFrom = Prepare(writer, path, options.BytesMax);
             if (options.RefusesEmpty) EmptyStore.AfterOpening(path);
+            if (migratedFrom == 0) FolderFlush.FlushAllAbove(path);
             writer.FoldLogAtClose();
             return new(path, held, writer, frozen: false, migratedFrom, logSetAside, options);
         }

@@ -173,14 +173,13 @@ namespace Hhs.Actors.Settings;
     {
         string draft = $"{path}.{Path.GetRandomFileName()}";
         var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
-        options.Options = FileOptions.WriteThrough;   // .NET 10.0.12 to 10.0.14 ignore a failed fsync on Linux
         if (!OperatingSystem.IsWindows()) options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
         try
         {
             using (var file = new FileStream(draft, options))
             {
                 file.Write(text);
-                file.Flush(flushToDisk: true);
+                FileFlush.Flush(file);
             }
             File.Move(draft, path, overwrite);
             FolderFlush.Flush(Path.GetDirectoryName(Path.GetFullPath(path))!);

@@ -63,9 +63,10 @@ internal sealed class TrackerStore : IDisposable
                 Write(registration, now, utc, buffer);
                 file.Write(buffer.Written);
             }
-            file.Flush(flushToDisk: true);
+            FileFlush.Flush(file);
         }
         File.Move(draft, _path, overwrite: true);
+        FolderFlush.FlushFolderOf(_path);
     }
 
     public void Dispose() => _lock.Dispose();

@@ -32,7 +32,7 @@ internal sealed class StoreFile : IStoreFile
         {
             ThrowIfReplaced();
             RandomAccess.Write(_file.SafeFileHandle, bytes, at);
-            if (!IsWriteThrough) _file.Flush(flushToDisk: true);
+            if (!IsWriteThrough) FileFlush.Flush(_file);
             ThrowIfReplaced();   // it may have happened during the write
         }
         catch (Exception refused) when (refused is ArgumentOutOfRangeException or UnauthorizedAccessException)   // a limit of file sizes, or a locked phone
@@ -44,7 +44,7 @@ internal sealed class StoreFile : IStoreFile
     public void Truncate(long length)
     {
         _file.SetLength(length);
-        _file.Flush(flushToDisk: true);
+        FileFlush.Flush(_file);
     }
 
     public void Dispose() => _file.Dispose();
@@ -56,7 +56,7 @@ internal sealed class StoreFile : IStoreFile
         throw new IOException($"{_file.Name} was deleted, moved or replaced while it was open: put it back, or restart the app");
     }
 
-    // .NET 10.0.12 to 10.0.14 ignore a failed fsync on Linux, but they report a failed write with O_SYNC.
+    // On Linux, a write with O_SYNC needs no flush.
     // Other systems keep the flush: on macOS, only the flush empties the drive's cache.
     private static bool IsWriteThrough => OperatingSystem.IsLinux();
 }

@@ -81,7 +81,7 @@ public sealed class AttachmentStore
             await using (file.ConfigureAwait(false))
             {
                 await CopyAsync(content, file, bytes => progress?.Report(bytes), cancel).ConfigureAwait(false);
-                file.Flush(flushToDisk: true);
+                FileFlush.Flush(file);
             }
             return MoveToFreeName(draft, folder, attachment.SafeName);
         }
@@ -149,6 +149,7 @@ public sealed class AttachmentStore
             if (TryReserve(path))
             {
                 File.Move(draft, path, overwrite: true);
+                FolderFlush.Flush(folder);
                 return path;
             }
         }

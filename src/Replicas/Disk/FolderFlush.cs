@@ -23,6 +23,15 @@ internal static partial class FolderFlush
         }
     }
 
+    /// <summary>Flushes the folder of a file that was created or renamed.</summary>
+    public static void FlushFolderOf(string file) => Flush(Path.GetDirectoryName(Path.GetFullPath(file))!);
+
+    /// <summary>Flushes the folder of a new file, and all folders above it, since they may be new too.</summary>
+    public static void FlushAllAbove(string file)
+    {
+        for (string? folder = Path.GetDirectoryName(Path.GetFullPath(file)); folder is not null; folder = Path.GetDirectoryName(folder)) Flush(folder);
+    }
+
     [LibraryImport("libc", EntryPoint = "opendir", StringMarshalling = StringMarshalling.Utf8)]
     private static partial nint OpenDirectory(string path);
 

@@ -41,10 +41,9 @@ internal sealed class KeyFile(string path) : IKeyFile
     {
         var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write, Share = FileShare.ReadWrite };
         if (!OperatingSystem.IsWindows()) options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-        options.Options = FileOptions.WriteThrough;   // .NET 10.0.12 to 10.0.14 ignore a failed fsync on Linux
         using var file = new FileStream(path, options);
         file.Write(key);
-        file.Flush(flushToDisk: true);
+        FileFlush.Flush(file);
         FolderFlush.Flush(Path.GetDirectoryName(file.Name)!);
     });
 
@@ -55,7 +54,7 @@ internal sealed class KeyFile(string path) : IKeyFile
         using (var file = new FileStream(path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite))
         {
             file.Write(new byte[Math.Min(file.Length, BytesMax)]);
-            file.Flush(flushToDisk: true);
+            FileFlush.Flush(file);
         }
         File.Delete(path);
     });

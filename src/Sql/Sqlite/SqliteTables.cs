@@ -1,5 +1,6 @@
 using System.Data;
 using System.Data.Common;
+using Hhs.Actors.Journal;
 using Hhs.Sql.Kept;
 using Microsoft.Data.Sqlite;
 using SQLitePCL;
@@ -134,7 +135,7 @@ internal sealed class SqliteTables : TablesDatabase
         string path = _database.DataSource + "-wal";
         if (!File.Exists(path)) return;   // the file system has no WAL mode, and each commit is flushed
         using (var wal = File.OpenHandle(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete))
-            RandomAccess.FlushToDisk(wal);
+            FileFlush.Flush(wal, path);
         Stepped?.Invoke(RoundStep.Flushed);
     }
 
