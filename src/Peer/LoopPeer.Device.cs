@@ -61,7 +61,7 @@ internal sealed partial class LoopPeer : IDeviceHost
         ((IPersonHost)this).Dial(invitation);
     }
 
-    // After the end, the loop cancels what it is given.
+    // After the end, the loop refuses what it is given.
     void IDeviceHost.ThrowIfStopped()
     {
     }
@@ -99,7 +99,10 @@ internal sealed partial class LoopPeer : IDeviceHost
         _connections.Offer(id);   // it is not here any more: sessions leave it
     });
 
-    void IDeviceHost.Note(string what, Exception failure) => Noted?.Invoke($"{what}: {failure.Message}");
+    void IDeviceHost.Note(string what, Exception failure)
+    {
+        if (failure is not ObjectDisposedException) Noted?.Invoke($"{what}: {failure.Message}");
+    }
 
     private static string WhyNoPeer(IReadOnlyList<BlindRelayState> doors) =>
         $"an invitation would not work: no connected peer has the object, and {(doors.Count == 0

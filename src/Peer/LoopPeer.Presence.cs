@@ -1,5 +1,4 @@
 using Hhs.Actors.Node;
-using Hhs.Model;
 using Hhs.Protocols.Presence;
 
 namespace Hhs.Peer;
@@ -7,6 +6,9 @@ namespace Hhs.Peer;
 internal sealed partial class LoopPeer
 {
     private readonly CancellationTokenSource _closed = new();
+
+    /// <summary>Cancelled when the disposal begins.</summary>
+    public CancellationToken Closing => _closed.Token;
 
     /// <summary>The presence of each page that listens to it, by the page's first session. On the event loop.</summary>
     public Dictionary<string, ObjectPresence> PresenceOfPages => field ??= new(StringComparer.Ordinal);
@@ -18,7 +20,7 @@ internal sealed partial class LoopPeer
 
     void IPresenceHost.RequirePresence()
     {
-        if (_closed.IsCancellationRequested) throw new HhsException(new(RejectCode.Declined, "the store was closed"));
+        if (_closed.IsCancellationRequested) throw ClosedError();
     }
 
     void IPresenceHost.Tell(PresenceRequest request) => Loop.Post(() => _connections.UsePresence().Asked(request));

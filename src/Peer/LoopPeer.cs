@@ -29,6 +29,7 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
     private readonly LoopBlindRelays _doors;
     private readonly TimeSpan? _answerAfter;
     private readonly AsyncLocal<CallWrites?> _call = new();   // of the call whose work is running
+    private readonly CancellationTokenSource _ended = new();   // cancelled in the last step of the loop, after the last commit
     private LoginClient? _login;
 
     /// <summary>Starts. Its identity is kept in the journal.</summary>
@@ -90,6 +91,9 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
 
     /// <summary>Who signs what is written here.</summary>
     public SecretKey Identity { get; }
+
+    /// <summary>Called before each read and write of an object, in the caller's context. It throws to refuse the call.</summary>
+    public Action? CheckCaller { get; init; }
 
     /// <summary>A connection has opened or ended. Called on the event loop.</summary>
     public event Action? PeersChanged;
@@ -226,8 +230,7 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
         if (Loop.IsHere) return work();   // a part of something that is done so
         var answer = new TaskCompletionSource<T>(Loop.IsSerial ? TaskCreationOptions.RunContinuationsAsynchronously : TaskCreationOptions.None);
         var writes = new CallWrites(_call.Value) { Stamps = stamps };
-        if (!Loop.Post(() => _ = DoInOneGoAsync(work, writes, answer))) answer.SetCanceled();
-        return answer.Task;
+        return Loop.Post(() => _ = DoInOneGoAsync(work, writes, answer)) ? answer.Task : Loop.TooLate<T>();
     }
 
     /// <summary>Stores what was written by now, for what builds on it and is kept elsewhere.</summary>
@@ -238,7 +241,7 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
     });
 
     /// <inheritdoc/>
-    public Task<T> AskAsync<T>(ContentHash id, object message, CancellationToken cancel = default) => InOneGoAsync(() => SayAsync<T>(id, answer =>
+    public Task<T> AskAsync<T>(ContentHash id, object message, CancellationToken cancel = default) => IfAllowedAsync(() => SayAsync<T>(id, answer =>
     {
         if (_objects.Find(id) is { } found) found.Say(message, answer);
         else answer.TrySetResult(ObjectProtocol.NotHere(id));
@@ -248,7 +251,7 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
     public Task<ObjectProtocol.Status> WhenHereAsync(ContentHash id, CancellationToken cancel)
     {
         void Say(TaskCompletionSource<object> answer) => _objects.Follow(id).Say(ObjectProtocol.Open.Instance, answer);
-        return InOneGoAsync(() => SayAsync<ObjectProtocol.Status>(id, Say, Timeout.InfiniteTimeSpan, cancel));
+        return IfAllowedAsync(() => SayAsync<ObjectProtocol.Status>(id, Say, Timeout.InfiniteTimeSpan, cancel));
     }
 
     /// <inheritdoc/>
@@ -267,7 +270,9 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
         IObjectQuery? first,
         [EnumeratorCancellation] CancellationToken cancel)
     {
+        CheckCaller?.Invoke();
         var reader = new ChangeReader(first);
+        using var ending = _ended.Token.Register(() => reader.Changes.Writer.TryComplete(ClosedError()));
         await Loop.DoAsync(() =>
         {
             _objects.Commit();   // what was written before is no change any more
@@ -294,14 +299,28 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
         _closed.Cancel();
         await Device.EndAsync().ConfigureAwait(false);
         if (!_objects.AreAlone) SetOnline(false);
-        Loop.Post(() =>
+        Loop.End(() =>
         {
+            if (!_objects.AreAlone) SetOnline(false);   // a sync on another thread may have gone online again
             _objects.Commit();
-            _objects.End(new(RejectCode.Declined, "the store was closed"));
+            _ended.Cancel();
+            _objects.End(StoreClosed);
         });
-        Loop.End();
         await Loop.Ended.ConfigureAwait(false);
         Journal.Dispose();
+    }
+
+    private Task<T> IfAllowedAsync<T>(Func<Task<T>> work)
+    {
+        try
+        {
+            CheckCaller?.Invoke();
+        }
+        catch (HhsException refused)
+        {
+            return Task.FromException<T>(refused);
+        }
+        return InOneGoAsync(work);
     }
 
     private async Task DoInOneGoAsync<T>(Func<Task<T>> work, CallWrites writes, TaskCompletionSource<T> answer)
@@ -326,6 +345,7 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
         }
         catch (Exception failure)
         {
+            if (Loop.IsHere && _answerAfter is null && !Loop.IsSerial) await Task.Yield();   // the caller must not go on in the loop
             answer.TrySetException(failure);
         }
     }
@@ -334,8 +354,10 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
     private async Task<T> SayAsync<T>(ContentHash id, Action<TaskCompletionSource<object>> say, TimeSpan within, CancellationToken cancel)
     {
         cancel.ThrowIfCancellationRequested();
+        if (_ended.IsCancellationRequested) throw ClosedError();
         var answer = new TaskCompletionSource<object>(_call.Value ?? new CallWrites(outer: null));
         say(answer);
+        using var ending = answer.Task.IsCompleted ? default : _ended.Token.Register(() => answer.TrySetException(ClosedError()));
         try
         {
             return Expect<T>(id, await answer.Task.WaitAsync(within, cancel).ConfigureAwait(false));
@@ -349,6 +371,8 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
             answer.TrySetCanceled(CancellationToken.None);   // whoever still keeps the question sees that nobody waits
         }
     }
+
+    private Exception ClosedError() => (Exception?)Loop.DisposedError() ?? new HhsException(StoreClosed);
 
     private void Now(Action work)
     {
@@ -373,6 +397,7 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
         return made;
     }
 
+    private static readonly Reject StoreClosed = new(RejectCode.Declined, "the store was closed");
     private static readonly TimeSpan RelayWithin = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(60);
 }

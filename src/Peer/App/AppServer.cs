@@ -2,7 +2,9 @@ using System.Net;
 using System.Net.WebSockets;
 using System.Runtime.Versioning;
 using System.Text.Json;
+using Hhs.Actors.Mesh;
 using Hhs.Model.Identity;
+using Hhs.Peer.Login;
 using Hhs.Peer.Sessions;
 using Hhs.Protocols.Login;
 
@@ -14,18 +16,119 @@ internal sealed class AppServer(Uri endpoint, Func<CancellationToken, Task<strin
 {
     // A redirect leads to the app's login page. On Android, HttpClientHandler is the system's handler, which has no WebSockets.
     private readonly HttpClient _http = new(new SocketsHttpHandler { AllowAutoRedirect = false, UseCookies = false });
-    private int _greetings, _lastHeard;
+    private readonly CancellationTokenSource _disposed = new();
+    private int _requests, _lastHeard;
+    private LoginGuard _guard = null!;
+    private volatile LoginClient? _login;
+    private Task _firstGreeting = Task.CompletedTask;
+    private Task? _firstAnswer;   // shared, so that a silent network delays the start only once
 
     public Uri SocketAddress { get; } = endpoint is { IsAbsoluteUri: true, Scheme: "http" or "https" }
         ? new UriBuilder(endpoint) { Scheme = endpoint.Scheme == "https" ? "wss" : "ws" }.Uri
         : throw new ArgumentException($"the Server '{endpoint}' has to begin with https:// or http://, and end with the path of MapHhs");
 
+    /// <summary>Connects this to a peer that has just opened, and sends the first request.</summary>
+    public void Start(LoopPeer peer, LoginGuard guard)
+    {
+        _guard = guard;
+        peer.Loop.Post(() => (_login = peer.Login).UserNamed = guard.OnUser);
+        _firstGreeting = GreetAsync(peer, CancellationToken.None);
+    }
+
+    /// <summary>Waits for the server's first answer, or for the timeout. During a refusal it asks again, since the user may have logged in.</summary>
+    public async Task WaitForLoginAsync(LoopPeer peer, TimeSpan timeout, CancellationToken cancel)
+    {
+        bool asksAgain = _firstGreeting.IsCompleted && _guard.Refusal is not null;
+        var answer = asksAgain ? GreetAsync(peer, CancellationToken.None) : _firstAnswer ??= _firstGreeting.WaitAsync(timeout, CancellationToken.None);
+        await answer.WaitAsync(timeout, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        cancel.ThrowIfCancellationRequested();
+    }
+
+    /// <summary>The peer's connections with the server among them, also before its key is known. The login's error explains more than the dial's.</summary>
+    public IReadOnlyList<PeerState> WithServer(IReadOnlyList<PeerState> peers)
+    {
+        string? trouble = _login?.Trouble;
+        bool IsServer(PeerState peer) => PeerAddress.TryParse(peer.Address, out var address, out _) && address.Endpoint == SocketAddress;
+        if (!peers.Any(IsServer)) return [.. peers, new($"{SocketAddress}", IsConnected: false, trouble ?? NoAnswerYet)];
+        return [.. peers.Select(peer => IsServer(peer) && !peer.IsConnected ? peer with { Trouble = trouble ?? peer.Trouble ?? NoAnswerYet } : peer)];
+    }
+
     /// <summary>Asks who is logged in, and has the peer stay connected from then on.</summary>
     public async Task GreetAsync(LoopPeer peer, CancellationToken cancel)
     {
-        int number = Interlocked.Increment(ref _greetings);
-        (LoginMessage.Welcome? Welcome, bool IsRefused, string Why) told = (null, false, "");
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        int number = Interlocked.Increment(ref _requests);
+        var told = await AskAsync(cancel).ConfigureAwait(false);
+        await peer.Loop.DoAsync(() =>
+        {
+            if (!TakeIfNewest(number)) return;
+            peer.Login.Begin(SocketAddress, told.Welcome);
+            if (told.IsRefused) Refuse(peer);
+            else if (told.Welcome is null) peer.Login.Fail(SyncStatus.Offline, $"the server {endpoint} cannot be reached: {told.Why}");
+        }).ConfigureAwait(false);
+    }
+
+    public async Task<IFrames> ConnectAsync(LoopPeer peer)
+    {
+        int number = Interlocked.Increment(ref _requests);
+        using var patience = CancellationTokenSource.CreateLinkedTokenSource(_disposed.Token);
+        patience.CancelAfter(WebSocketFrames.ConnectWithin);
+        var socket = new ClientWebSocket { Options = { CollectHttpResponseDetails = true, KeepAliveInterval = TimeSpan.Zero } };
+        socket.Options.SetRequestHeader("User-Agent", UserAgent);
+        if (await BearerAsync(patience.Token).ConfigureAwait(false) is { } bearer) socket.Options.SetRequestHeader("Authorization", bearer);
+        try
+        {
+            await socket.ConnectAsync(SocketAddress, _http, patience.Token).ConfigureAwait(false);
+            peer.Loop.Post(() => TakeIfNewest(number));
+            return new WebSocketFrames(socket);
+        }
+        catch (WebSocketException) when (IsRefusal(socket.HttpStatusCode))
+        {
+            peer.Loop.Post(() => { if (TakeIfNewest(number)) Refuse(peer); });
+            throw;
+        }
+        catch (Exception failure) when (failure is WebSocketException or OperationCanceledException)
+        {
+            throw new IOException(await ExplainAsync(peer, number, socket.HttpStatusCode).ConfigureAwait(false), failure);
+        }
+    }
+
+    public void Dispose()
+    {
+        _ = _disposed.CancelAsync();   // on another thread, since the app's token callback may have registered code
+        _http.Dispose();
+    }
+
+    // On the event loop. An answer is outdated if a later request, which may have a newer token, was quicker.
+    private bool TakeIfNewest(int request)
+    {
+        _lastHeard = Math.Max(_lastHeard, request);
+        return request == _lastHeard;
+    }
+
+    private void Refuse(LoopPeer peer)
+    {
+        _guard.OnNotLoggedIn();
+        peer.Login.Expire(Refused);
+    }
+
+    // A plain request tells a server that is down from a proxy that drops only the WebSocket.
+    private async Task<string> ExplainAsync(LoopPeer peer, int number, HttpStatusCode status)
+    {
+        if (status == HttpStatusCode.TooManyRequests) return "it answers 429: there are too many connections";
+        var told = await AskAsync(CancellationToken.None).ConfigureAwait(false);
+        if (told is { Welcome: null, IsRefused: false }) return told.Why;
+        peer.Loop.Post(() =>
+        {
+            if (!TakeIfNewest(number)) return;
+            if (told.Welcome is null) Refuse(peer);
+            else if (peer.Login.IsOwn(told.Welcome)) peer.Login.Fail(SyncStatus.Offline, NoWebSockets);
+        });
+        return told.IsRefused ? Refused : NoWebSockets;
+    }
+
+    private async Task<(LoginMessage.Welcome? Welcome, bool IsRefused, string Why)> AskAsync(CancellationToken cancel)
+    {
+        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancel, _disposed.Token);
         patience.CancelAfter(WebSocketFrames.ConnectWithin);
         try
         {
@@ -33,43 +136,20 @@ internal sealed class AppServer(Uri endpoint, Func<CancellationToken, Task<strin
             request.Headers.Add("User-Agent", UserAgent);
             if (await BearerAsync(patience.Token).ConfigureAwait(false) is { } bearer) request.Headers.Add("Authorization", bearer);
             using var answer = await _http.SendAsync(request, patience.Token).ConfigureAwait(false);
-            told.IsRefused = IsRefusal(answer.StatusCode);
+            if (IsRefusal(answer.StatusCode)) return (null, true, Refused);
             using var json = JsonDocument.Parse(await answer.EnsureSuccessStatusCode().Content.ReadAsByteArrayAsync(patience.Token).ConfigureAwait(false));
-            told.Welcome = new(json.RootElement.GetProperty("user").GetString()!, KeyId.Parse(json.RootElement.GetProperty("key").GetString()!));
+            return (new(json.RootElement.GetProperty("user").GetString()!, KeyId.Parse(json.RootElement.GetProperty("key").GetString()!)), false, "");
         }
         catch (Exception failure) when (!cancel.IsCancellationRequested)   // the app's own callback can throw anything
         {
-            told.Why = failure is JsonException or KeyNotFoundException ? "it does not answer as MapHhs does" : failure.Message;
-        }
-        await peer.Loop.DoAsync(() =>
-        {
-            if (number < _lastHeard) return;   // a later one, with a newer token, was quicker
-            _lastHeard = number;
-            peer.Login.Begin(SocketAddress, told.Welcome);
-            if (told.IsRefused) peer.Login.Expire(Refused);
-            else if (told.Welcome is null) peer.Login.Fail(SyncStatus.Offline, $"the server {endpoint} cannot be reached: {told.Why}");
-        }).ConfigureAwait(false);
-    }
-
-    public async Task<IFrames> ConnectAsync(LoopPeer peer)
-    {
-        using var patience = new CancellationTokenSource(WebSocketFrames.ConnectWithin);
-        var socket = new ClientWebSocket { Options = { CollectHttpResponseDetails = true, KeepAliveInterval = TimeSpan.Zero } };
-        socket.Options.SetRequestHeader("User-Agent", UserAgent);
-        if (await BearerAsync(patience.Token).ConfigureAwait(false) is { } bearer) socket.Options.SetRequestHeader("Authorization", bearer);
-        try
-        {
-            await socket.ConnectAsync(SocketAddress, _http, patience.Token).ConfigureAwait(false);
-            return new WebSocketFrames(socket);
-        }
-        catch (WebSocketException) when (IsRefusal(socket.HttpStatusCode))
-        {
-            peer.Loop.Post(() => peer.Login.Expire(Refused));
-            throw;
+            return (null, false, failure switch
+            {
+                JsonException or KeyNotFoundException => "it does not answer as MapHhs does",
+                OperationCanceledException when patience.IsCancellationRequested => "there was no answer in time",
+                _ => failure.Message,
+            });
         }
     }
-
-    public void Dispose() => _http.Dispose();
 
     // The app's callback must not run on the event loop. The message of a bad header would quote the token.
     private async Task<string?> BearerAsync(CancellationToken cancel)
@@ -83,5 +163,7 @@ internal sealed class AppServer(Uri endpoint, Func<CancellationToken, Task<strin
     private static bool IsRefusal(HttpStatusCode status) => (int)status is 302 or 401 or 403;
 
     private const string UserAgent = "Hhs.Peer";   // firewalls such as AWS WAF answer 403 to a request without one
+    private const string NoAnswerYet = "the server has not answered yet";
+    private const string NoWebSockets = "the server answers requests, but the WebSocket fails: a proxy probably does not forward WebSockets";
     private const string Refused = "the server does not accept your token: log in again";
 }

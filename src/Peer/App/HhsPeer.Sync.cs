@@ -12,18 +12,20 @@ namespace Hhs.Peer;
 public sealed partial class HhsPeer
 {
     /// <summary>Connects anew, and waits until all changes have come and gone. Call it when the app wakes, or in a background job.</summary>
-    /// <returns>False if the time has run out. <see cref="Connections"/> has the reason, and the sync goes on by itself.</returns>
+    /// <returns>False at the disposal, or on a timeout. After a timeout the sync goes on, and <see cref="Connections"/> has the reason.</returns>
     /// <remarks>It also waits until your attachments have left. It does not wait for those of others.</remarks>
     public async Task<bool> SyncAsync(TimeSpan within, CancellationToken cancel = default)
     {
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         patience.CancelAfter(within);
         var peer = await OpenedAsync(cancel).ConfigureAwait(false);
+        using var closing = peer.Closing.Register(() => _ = patience.CancelAsync());
+        _guard?.ExemptCurrentTask();
         try
         {
             return await SyncAllAsync(peer, patience.Token).WaitAsync(patience.Token).ConfigureAwait(false);
         }
-        catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
+        catch (Exception ended) when (ended is OperationCanceledException or ObjectDisposedException && !cancel.IsCancellationRequested)
         {
             return false;
         }
@@ -41,7 +43,7 @@ public sealed partial class HhsPeer
     /// <summary>Empties <see cref="SyncState.Rejected"/> of a collection.</summary>
     public async Task DismissRejectedAsync(string name, CancellationToken cancel = default)
     {
-        var peer = await OpenedAsync(cancel).ConfigureAwait(false);
+        var peer = await OpenedForUserAsync(cancel).ConfigureAwait(false);
         var id = await FetchAsync(peer, name, cancel).ConfigureAwait(false);
         await peer.Loop.DoAsync(() => peer.Login.Dismiss(id)).ConfigureAwait(false);
     }
@@ -54,9 +56,11 @@ public sealed partial class HhsPeer
     public async Task SignOutAsync(bool lose = false)
     {
         if (Server is null) throw new InvalidOperationException("only a peer with a Server has a user who can sign out");
-        await (await OpenedAsync(default).ConfigureAwait(false)).Login.SignOutAsync(lose).ConfigureAwait(false);
+        var peer = await OpenedAsync(default).ConfigureAwait(false);
+        _guard!.ExemptCurrentTask();
+        await peer.Login.SignOutAsync(lose).ConfigureAwait(false);
         await DisposeAsync().ConfigureAwait(false);
-        new StoreFolder(Folder).Erase();
+        await _erasing.ConfigureAwait(false);
     }
 
     // A collection that is here opens without the network.
@@ -81,6 +85,8 @@ public sealed partial class HhsPeer
             if (_server is not null) served = [.. peer.Login.Opened.Union(_ofServer.Keys.Select(Accents.Composed))];
         }).ConfigureAwait(false);
         if (!hasOtherPeers && _server is null) return false;
+        // The server is dialled only once its key is known, and an earlier request for it may have failed.
+        if (_server is not null && !peer.Login.IsDialling) _ = _server.GreetAsync(peer, CancellationToken.None);
         await peer.Keeper.CompleteAsync().ConfigureAwait(false);
         var others = new LocalNames(peer.Journal).All.Where(named => !served.Contains(named.Name)).Select(named => named.Id);
         if (peer.Keeper.Home.Id is { } home) others = others.Append(home);
@@ -113,10 +119,26 @@ public sealed partial class HhsPeer
 
     private static async Task SyncWithPeersAsync(LoopPeer peer, ContentHash id, CancellationToken cancel)
     {
-        var handle = await peer.FollowAsync(id).ConfigureAwait(false);
-        await handle.WhenHereAsync(cancel).ConfigureAwait(false);
-        await new SyncWait(SyncGoal.Both).ForAsync(handle, cancel).ConfigureAwait(false);
-        while ((await peer.Kept.OnlyHereAsync(id, cancel).ConfigureAwait(false)).Count > 0) await Task.Delay(AskAgainAfter, cancel).ConfigureAwait(false);
+        try
+        {
+            // The check and the request are one step of the loop, or the request could fetch an object again that another thread has just dropped.
+            if (!await peer.InOneGoAsync(FollowIfKeptAsync).ConfigureAwait(false)) return;
+            await new SyncWait(SyncGoal.Both).ForAsync(new(peer, id), cancel).ConfigureAwait(false);
+            while ((await peer.Kept.OnlyHereAsync(id, cancel).ConfigureAwait(false)).Count > 0) await Task.Delay(AskAgainAfter, cancel).ConfigureAwait(false);
+        }
+        catch (HhsException) when (!IsKept())
+        {
+            // It was dropped during the sync.
+        }
+
+        bool IsKept() => new LocalNames(peer.Journal).All.Any(named => named.Id == id) || id == peer.Keeper.Home.Id;
+
+        async Task<bool> FollowIfKeptAsync()
+        {
+            if (!peer.Replicas.Has(id) && !IsKept()) return false;
+            await peer.WhenHereAsync(id, cancel).ConfigureAwait(false);
+            return true;
+        }
     }
 
     private static readonly TimeSpan AskAgainAfter = TimeSpan.FromSeconds(1);

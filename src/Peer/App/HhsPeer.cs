@@ -12,14 +12,18 @@ namespace Hhs.Peer;
 /// <remarks>
 /// The first call that needs the store opens it, and throws a <see cref="Actors.Journal.JournalException"/> if it cannot. The next call tries again.
 /// A write returns when it is on the disk. Safe for use by many threads.
+/// Calls that are pending at the disposal, and later ones, throw <see cref="ObjectDisposedException"/>.
 /// </remarks>
 [UnsupportedOSPlatform("browser")]
 public sealed partial class HhsPeer : IAsyncDisposable, IDisposable
 {
     private readonly Lock _lock = new();
     private Task<LoopPeer>? _opening;
+    private LoopPeer? _opened;   // set before the opening sends its warnings, because Warn may call this peer
     private Task? _closing;
+    private Task _erasing = Task.CompletedTask;
     private AppServer? _server;
+    private LoginGuard? _guard;
 
     /// <summary>The app's own folder for the store; <c>~</c> is the home folder. It has the private key, so keep it out of cloud backups.</summary>
     public required string Folder { get; init; }
@@ -35,6 +39,10 @@ public sealed partial class HhsPeer : IAsyncDisposable, IDisposable
 
     /// <summary>Returns the user's bearer token for <see cref="Server"/>. It is asked before each connection, and never stored.</summary>
     public Func<CancellationToken, Task<string?>>? Token { get; init; }
+
+    /// <summary>Whether reads and writes are refused once the <see cref="Server"/> has answered "not logged in", until the store's user logs in again.</summary>
+    /// <remarks>By default they go on, and sync after that user's next login. They are always refused while the server names another user.</remarks>
+    public bool RequireLogin { get; init; }
 
     /// <summary>The name that others see in the history of your changes; null for none.</summary>
     public string? Name { get; init; }
@@ -52,16 +60,16 @@ public sealed partial class HhsPeer : IAsyncDisposable, IDisposable
     public PublicKey PublicKey => Opened.Identity.PublicKey;
 
     /// <summary>The state of each connection that it keeps, with the reason for one that fails.</summary>
-    public IReadOnlyList<PeerState> Connections => Opened.Peers;
+    public IReadOnlyList<PeerState> Connections => Opened.Peers is var peers && _server is not null ? _server.WithServer(peers) : peers;
 
     /// <summary>Adds and reads photos, PDFs and other files that items refer to.</summary>
-    public AttachmentStore Attachments => field ??= new(Opened);
+    public AttachmentStore Attachments => LazyInitializer.EnsureInitialized(ref field, () => new(Opened));
 
     /// <summary>Your devices, and the recovery phrase.</summary>
-    public UserDevices Devices => field ??= new(Opened, Opened.Keeper, ThrowIfClosed);
+    public UserDevices Devices => LazyInitializer.EnsureInitialized(ref field, () => new(Opened, Opened.Keeper, ThrowIfUnusable));
 
     /// <summary>Members of your private objects.</summary>
-    public PrivateMembers Members => field ??= new(Opened, Opened, ThrowIfClosed);
+    public PrivateMembers Members => LazyInitializer.EnsureInitialized(ref field, () => new(Opened, Opened, ThrowIfUnusable));
 
     /// <summary>Closes the connections and the store. An app that is killed instead loses no write that has returned.</summary>
     public async ValueTask DisposeAsync()
@@ -79,6 +87,9 @@ public sealed partial class HhsPeer : IAsyncDisposable, IDisposable
     /// <summary>The store is read into one array, and is up to three times this size while it is written anew.</summary>
     internal long StoreBytesMax { get; init; } = 512 << 20;
 
+    /// <summary>The longest time that opening a collection waits for the server to say who is logged in.</summary>
+    internal TimeSpan LoginTimeout { get; init; } = TimeSpan.FromSeconds(3);
+
     internal LoopPeer Opened => OpenedAsync(default).GetAwaiter().GetResult();
 
     // On another thread: the caller may be a window, and the event loop must not take on its context.
@@ -88,12 +99,31 @@ public sealed partial class HhsPeer : IAsyncDisposable, IDisposable
         {
             ThrowIfClosed();
             cancel.ThrowIfCancellationRequested();
-            if (_opening is null or { IsFaulted: true }) _opening = Task.Run(Open, CancellationToken.None);
+            if (_opened is not null) return Task.FromResult(_opened);
+            if (_opening is null or { IsFaulted: true }) _opening = Task.Run(OpenAndWarn, CancellationToken.None);
             return _opening.WaitAsync(cancel);
         }
     }
 
-    private LoopPeer Open()
+    private LoopPeer OpenAndWarn()
+    {
+        var (warnings, found) = (new AppWarnings(Warn), new List<string>());
+        LoopPeer peer;
+        try
+        {
+            peer = Open(found.Add, warnings.Post);
+        }
+        catch
+        {
+            found.ForEach(warnings.Post);
+            throw;
+        }
+        lock (_lock) _opened = peer;
+        found.ForEach(warnings.Send);
+        return peer;
+    }
+
+    private LoopPeer Open(Action<string> warnOfStore, Action<string> warnOfLoop)
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(Folder);
         ArgumentOutOfRangeException.ThrowIfNegative(FetchMax);
@@ -102,15 +132,19 @@ public sealed partial class HhsPeer : IAsyncDisposable, IDisposable
         var environment = PeerEnvironment.OfSystem with
         {
             Stamps = new(Name, tellsTimes: true), Attachments = new() { FetchMax = FetchMax }, FreeBytes = folder.FreeBytes, WakeUp = new(),
+            DisposedName = typeof(HhsPeer).FullName,
         };
-        var store = folder.Open(StoreBytesMax, Warn);
+        var store = folder.Open(StoreBytesMax, warnOfStore);
         try
         {
-            var peer = new LoopPeer(store, ConnectAsync, environment: environment) { WhyNobody = WhyNobody };
-            peer.Noted += Warn;
+            _guard = _server is null ? null : new(store, RequireLogin);
+            _guard?.ExemptCurrentTask();   // the event loop and the background work start here
+            var peer = new LoopPeer(store, ConnectAsync, environment: environment) { WhyNobody = WhyNobody, CheckCaller = () => _guard?.ThrowIfRefused() };
+            peer.Noted += warnOfLoop;
+            if (_server is not null) _ = peer.Login;   // made here, before two threads can ask for it
             peers.ForEach(peer.AddPeer);
             relays.ForEach(peer.StandBy);
-            _ = _server?.GreetAsync(peer, CancellationToken.None);
+            _server?.Start(peer, _guard!);
             return peer;
         }
         catch
@@ -120,18 +154,37 @@ public sealed partial class HhsPeer : IAsyncDisposable, IDisposable
         }
     }
 
+    // Without the wait, another user could write before the server's first answer.
+    private async Task<LoopPeer> OpenedForUserAsync(CancellationToken cancel)
+    {
+        var peer = await OpenedAsync(cancel).ConfigureAwait(false);
+        if (_server is not null) await _server.WaitForLoginAsync(peer, LoginTimeout, cancel).ConfigureAwait(false);
+        _guard?.ThrowIfRefused();
+        return peer;
+    }
+
     private async Task<IFrames> ConnectAsync(Uri address) => address == _server?.SocketAddress
         ? await _server.ConnectAsync(await _opening!.ConfigureAwait(false)).ConfigureAwait(false)
         : await Connect(address).ConfigureAwait(false);
 
     private async Task CloseAsync()
     {
-        if (_opening is not null) await ((Task)_opening).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (_opening is { IsCompletedSuccessfully: true }) await (await _opening.ConfigureAwait(false)).DisposeAsync().ConfigureAwait(false);
+        if (_opened is null && _opening is not null) await ((Task)_opening).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (_opened is not null) await _opened.DisposeAsync().ConfigureAwait(false);
         _server?.Dispose();
+        if (_server is null || _opened?.Login.IsSignedOut != true) return;
+        // Only here, and so only once: after the disposal, the folder may have the store of the next user.
+        _erasing = Task.Run(() => new StoreFolder(Folder).Erase());
+        await _erasing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);   // SignOutAsync reports a failure
     }
 
     private void ThrowIfClosed() => ObjectDisposedException.ThrowIf(_closing is not null, this);
+
+    private void ThrowIfUnusable()
+    {
+        ThrowIfClosed();
+        _guard?.ThrowIfRefused();
+    }
 
     private static List<PeerAddress> AddressesOf(IReadOnlyList<string> texts) => [.. texts.Select(text =>
         !PeerAddress.TryParse(text.Trim(), out var address, out string why) ? throw new ArgumentException(why)

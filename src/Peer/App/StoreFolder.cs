@@ -11,7 +11,7 @@ internal sealed class StoreFolder(string given)
     private readonly string _path = Path.GetFullPath(HomeFolder.Resolve(given)
         ?? throw new JournalException(JournalFault.Unwritable, $"There is no home folder for {given}: give the whole path."));
 
-    private string Records => Path.Join(_path, "store.hhs");
+    private string Records => Path.Join(_path, RecordsName);
 
     private string Pieces => Path.Join(_path, "attachments.hhs");
 
@@ -27,8 +27,9 @@ internal sealed class StoreFolder(string given)
             Directory.CreateDirectory(_path);
             foreach (string path in (string[])[Records, Pieces]) files.Add(new(path));
             long length = files[0].Length;
-            if (length == 0) FlushNewFolder();
-            var store = new FileJournal(files[0], files[1], SpareBytes) { RecoveryKey = KeyFile.In(_path), BytesMax = bytesMax };
+            if (length == 0) FolderFlush.FlushAllAbove(Records);
+            var store = new FileJournal(files[0], files[1], SpareBytes) { BytesMax = bytesMax };
+            store.RecoveryKey = new StoreKeyFile(KeyFile.In(_path)!, store);
             if (store.Quarantine.Count > 0) warn(DamageWarning(store.Quarantine));
             if (store.Quarantine.Count > 0 && !store.TryGetSetting(StoreKeys.Identity, out _))
                 warn("The device's key is lost, and it gets a new one. Private data needs the recovery phrase, in a new folder.");
@@ -49,6 +50,7 @@ internal sealed class StoreFolder(string given)
         KeyFile.In(_path)!.Erase();
         File.Delete(Pieces);
         File.Delete(Records);
+        FolderFlush.Flush(_path);
     }
 
     /// <summary>Free bytes of its disk; null where the system does not tell.</summary>
@@ -66,15 +68,9 @@ internal sealed class StoreFolder(string given)
 
     private string DamageWarning(IReadOnlyList<QuarantinedRecord> quarantine)
     {
-        int dependent = quarantine.Count(record => record.Entry is not null);
-        return $"{Records} is damaged. Unreadable parts: {quarantine.Count - dependent}. Later changes that are missing because of them: {dependent}. "
-            + "Missing changes come again from a peer that has them.";
-    }
-
-    // The parent folders may be new, too.
-    private void FlushNewFolder()
-    {
-        for (string? folder = _path; folder is not null; folder = Path.GetDirectoryName(folder)) FolderFlush.Flush(folder);
+        // A record without an entry can stand for many changes.
+        string bound = quarantine.Any(record => record.Entry is null) ? "at least " : "";
+        return $"{Records} is damaged. Missing changes: {bound}{quarantine.Count}. They come again from a peer that has them.";
     }
 
     private JournalException Explained(Exception failure) => failure switch
@@ -84,6 +80,9 @@ internal sealed class StoreFolder(string given)
             new(JournalFault.Locked, $"{_path} is in use by another process, or by another HhsPeer: close that one, or choose another folder.", failure),
         _ => new(JournalFault.Unwritable, $"The folder {_path} cannot be written: {failure.Message}", failure),
     };
+
+    /// <summary>Name of the file of records.</summary>
+    public const string RecordsName = "store.hhs";
 
     private const long SpareBytes = 2 << 20;   // attachments leave so much to lists
     private const int LockedOnLinux = 11, LockedOnApple = 35, LockedOnWindows = unchecked((int)0x80070020);

@@ -11,9 +11,26 @@ namespace Hhs.Peer.Login;
 // Signing out deletes the store, so it first checks that the store has the only copy of nothing.
 internal sealed partial class LoginClient
 {
+    /// <summary>Whether a sign-out has passed its check, so that the store is to be deleted.</summary>
+    public bool IsSignedOut => _isSignedOut;
+
     /// <summary>Refuses all further writes, and has the server forget this device. The caller then deletes the store.</summary>
     /// <exception cref="HhsException">Something would be lost, also after a short wait, and <paramref name="lose"/> is false.</exception>
     public async Task SignOutAsync(bool lose)
+    {
+        await WhenNothingIsLostAsync(lose, () =>
+        {
+            _isSignedOut = true;
+            _socket?.Say(new LoginMessage.Ended());
+        }).ConfigureAwait(false);
+        // The server closes the socket when it has forgotten the device.
+        await Task.WhenAny(UntilAsync(() => _socket is null ? "" : null, default), Task.Delay(SavedWithin, Loop.Time)).ConfigureAwait(false);
+    }
+
+    /// <summary>Throws if <see cref="SignOutAsync"/> would refuse now, and changes nothing.</summary>
+    public Task CheckSignOutAsync() => WhenNothingIsLostAsync(lose: false, () => { });
+
+    private async Task WhenNothingIsLostAsync(bool lose, Action then)
     {
         for (var until = Loop.Now + SavedWithin; ; await Task.Delay(LookAfter * 5, Loop.Time).ConfigureAwait(false))
         {
@@ -22,15 +39,11 @@ internal sealed partial class LoginClient
             await Loop.DoAsync(() =>
             {
                 _objects.Commit();
-                if ((loss = lossNow()) is not null) return;
-                _isSignedOut = true;
-                _socket?.Say(new LoginMessage.Ended());
+                if ((loss = lossNow()) is null) then();
             }).ConfigureAwait(false);
             if (loss is null) break;
             if (_socket is null || Loop.Now >= until) throw new HhsException(new(RejectCode.Declined, $"{loss}, or sign out with 'lose'"));
         }
-        // The server closes the socket when it has forgotten the device.
-        await Task.WhenAny(UntilAsync(() => _socket is null ? "" : null, default), Task.Delay(SavedWithin, Loop.Time)).ConfigureAwait(false);
     }
 
     // Files and other peers take time to ask. The function that is returned ends the check on the loop, so that no write comes between

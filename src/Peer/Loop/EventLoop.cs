@@ -13,6 +13,7 @@ internal sealed class EventLoop
     private readonly Action<Exception> _onFailure;
     private readonly Lock _turn = new();   // of who does his own work
     private int _thread;
+    private Action? _last;
 
     /// <param name="onIdle">Called each time when nothing is left to do.</param>
     /// <param name="onFailure">Called with what a piece of work has thrown; the next is done all the same.</param>
@@ -42,7 +43,7 @@ internal sealed class EventLoop
     /// <summary>Whether <see cref="Step"/> has anything to do.</summary>
     public bool HasWork => _work.Reader.TryPeek(out _);
 
-    /// <summary>Done after <see cref="End"/>, when all that came before it has been done.</summary>
+    /// <summary>Done after <see cref="End()"/>, when all that came before it has been done.</summary>
     public Task Ended { get; }
 
     /// <summary>Does something next. After the end nothing is done any more, and false is answered.</summary>
@@ -71,7 +72,7 @@ internal sealed class EventLoop
     {
         var done = NewDone();
         if (IsHere) Complete(work, done);
-        else if (!Post(() => Complete(work, done))) done.SetCanceled();
+        else if (!Post(() => Complete(work, done))) return TooLate<bool>();
         return done.Task;
     }
 
@@ -92,6 +93,20 @@ internal sealed class EventLoop
     }
 
     public void End() => _work.Writer.TryComplete();
+
+    /// <summary>Takes no more work, and runs <paramref name="last"/> after all that it has taken.</summary>
+    public void End(Action last)
+    {
+        if (_environment.IsStepped || IsSerial) Post(last);
+        else _last = last;   // a post could be followed by that of another thread
+        End();
+    }
+
+    /// <summary>The error of a call that the end interrupts; null unless <see cref="PeerEnvironment.DisposedName"/> is set.</summary>
+    public ObjectDisposedException? DisposedError() => _environment.DisposedName is { } name ? new(name) : null;
+
+    /// <summary>The result of a call that comes after the end.</summary>
+    public Task<T> TooLate<T>() => DisposedError() is { } error ? Task.FromException<T>(error) : Task.FromCanceled<T>(new(canceled: true));
 
     /// <summary>Does what waits, for who steps it; false if nothing did.</summary>
     public bool Step()
@@ -126,6 +141,7 @@ internal sealed class EventLoop
             while (_work.Reader.TryRead(out var next)) Do(next);
             Do(_onIdle);
         }
+        if (_last is not null) Do(_last);
         Do(_onIdle);
     }
 

@@ -56,6 +56,9 @@ internal sealed record PeerEnvironment(TimeProvider Time, IRandomSource Random, 
     /// <summary>For an app that rests while nothing happens; null where background work looks at intervals.</summary>
     public WakeUp? WakeUp { get; init; }
 
+    /// <summary>The name in the <see cref="ObjectDisposedException"/> of calls after the end. With null, those calls are cancelled or declined.</summary>
+    public string? DisposedName { get; init; }
+
     /// <summary>That of a page.</summary>
     public static readonly PeerEnvironment OfSystem = new(TimeProvider.System, SystemRandom.Instance) { Dialling = new MeshSettings().Dialling.ForPage() };
 }

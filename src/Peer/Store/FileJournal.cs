@@ -12,14 +12,16 @@ namespace Hhs.Peer.Store;
 /// Pieces of attachments have a second file.
 /// Any thread may call it. One lock guards the files, the pieces and the quarantine. Settings are read without it, so they do not wait for a flush.
 /// </remarks>
-internal sealed partial class FileJournal : IKeepsPhrase, IBlockJournal
+internal sealed partial class FileJournal : IKeepsPhrase, IBlockJournal, ICountsQuarantine
 {
     private readonly Lock _lock = new();
     private readonly IStoreFile _file;
     private readonly MemoryJournal _memory = new();
-    private readonly List<QuarantinedRecord> _quarantine = [];
+    private readonly MissingEntries _missing;
+    private readonly List<QuarantinedRecord> _cutAttachments = [];
     private FileRecord _format = null!;
     private long _end, _forgotten;
+    private bool _isDisposed;
 
     /// <summary>Opens a store, or makes one in an empty file.</summary>
     /// <param name="file">The file of records.</param>
@@ -29,11 +31,11 @@ internal sealed partial class FileJournal : IKeepsPhrase, IBlockJournal
     public FileJournal(IStoreFile file, IStoreFile? pieces = null, long spareBytes = 0)
     {
         (_file, _slots) = (file, pieces is null ? null : new(pieces, file, spareBytes));
+        _missing = new(_memory);
         Guard(() => Load(file));
-        ReleaseSuppliedEntries();
         TakeCopiedPlaces();
         Guard(HoldSlots);
-        Opening = new(Version, null, [.. _quarantine]);
+        Opening = new(Version, null, Quarantine);
     }
 
     /// <summary>Size of the records beyond which it takes no more entries. Objects can still be dropped then.</summary>
@@ -56,8 +58,14 @@ internal sealed partial class FileJournal : IKeepsPhrase, IBlockJournal
     {
         get
         {
-            lock (_lock) return [.. _quarantine];
+            lock (_lock) return [.. _missing.Records, .. _cutAttachments];
         }
+    }
+
+    /// <inheritdoc/>
+    public int CountQuarantined(ContentHash objectId)
+    {
+        lock (_lock) return _missing.CountOf(objectId) + _cutAttachments.Count(record => record.ObjectId == objectId);
     }
 
     /// <inheritdoc/>
@@ -87,18 +95,19 @@ internal sealed partial class FileJournal : IKeepsPhrase, IBlockJournal
         }
         foreach (var run in runs) Take(run);
         foreach (var run in runs) CopyPlaces(_chains[run.Id]);
-        ReleaseSuppliedEntries();
+        foreach (var batch in batches) ReleaseSupplied(batch);
     }
 
     /// <inheritdoc/>
     public void Drop(ContentHash objectId)
     {
         using var locked = _lock.EnterScope();
-        if (!_memory.Contains(objectId, objectId) && _memory.BytesOf(objectId) == 0) return;
+        if (!_memory.Contains(objectId, objectId) && _memory.BytesOf(objectId) == 0 && _missing.CountOf(objectId) == 0) return;
         ForgetCopiedPlaces(objectId);
         Write(new StoredChange.Dropped(objectId));
         _forgotten += _memory.BytesOf(objectId);
         _memory.Drop(objectId);
+        _missing.RemoveObject(objectId);
         if (_chains.Remove(objectId, out var chain)) _slots!.Free(chain.Slots);
         ShrinkIfWorthIt();
     }
@@ -128,7 +137,9 @@ internal sealed partial class FileJournal : IKeepsPhrase, IBlockJournal
     /// <inheritdoc/>
     public void ForgetQuarantine()
     {
-        lock (_lock) _quarantine.Clear();
+        using var locked = _lock.EnterScope();
+        _missing.Clear();
+        _cutAttachments.Clear();
     }
 
     /// <inheritdoc/>
@@ -177,10 +188,20 @@ internal sealed partial class FileJournal : IKeepsPhrase, IBlockJournal
     /// <inheritdoc/>
     public IReadOnlyList<KeyValuePair<string, ReadOnlyMemory<byte>>> Settings(string prefix) => _memory.Settings(prefix);
 
+    /// <summary>Runs work on a file beside the store. The store stays open until the work has ended.</summary>
+    /// <exception cref="ObjectDisposedException">The store is closed.</exception>
+    public void WhileOpen(Action work)
+    {
+        using var locked = _lock.EnterScope();
+        ObjectDisposedException.ThrowIf(_isDisposed, this);
+        work();
+    }
+
     /// <inheritdoc/>
     public void Dispose()
     {
         using var locked = _lock.EnterScope();
+        _isDisposed = true;
         _file.Dispose();
         _slots?.Dispose();
     }
@@ -211,9 +232,10 @@ internal sealed partial class FileJournal : IKeepsPhrase, IBlockJournal
         }
         _format = FileRecord.Of(all) ?? throw new JournalException(JournalFault.ForeignSchema, "the file is no store of this program");
         int at = FileRecord.FileHeadBytes;
-        while (_format.TryTake(all, ref at, out var body, out bool isDamaged))
+        for (int from = at; _format.TryTake(all, ref at, out var body, out bool isDamaged); from = at)
         {
-            if (isDamaged) _quarantine.Add(new(default, null, "a part of the store is damaged: what it held comes again when a peer is connected that has it"));
+            int start = at - body.Length - FileRecord.HeadBytes;
+            if (isDamaged) foreach (var damaged in _format.BodiesIn(all.AsMemory(from..start))) _missing.AddDamaged(damaged);
             Take(StoredChange.Read(body));
         }
         _end = at;
@@ -231,11 +253,16 @@ internal sealed partial class FileJournal : IKeepsPhrase, IBlockJournal
             case StoredChange.Setting(var name, var value):
                 _forgotten += name.Length + (_memory.TryGetSetting(name, out var before) ? before.Length : 0);
                 _memory.PutSetting(name, value);
+                _missing.RemoveSetting(name);
                 break;
             case StoredChange.Dropped(var id):
                 _forgotten += _memory.BytesOf(id);   // the room of a drop is still free after a restart
                 _memory.Drop(id);
                 _chains.Remove(id);
+                _missing.RemoveObject(id);
+                break;
+            case StoredChange.Missing(var ids):
+                foreach (var (objectId, entry) in ids) _missing.Add(objectId, entry);
                 break;
         }
     }
@@ -244,7 +271,7 @@ internal sealed partial class FileJournal : IKeepsPhrase, IBlockJournal
     {
         if (IsFirstLost(batch))
         {
-            foreach (var entry in batch.Entries) _quarantine.Add(new(batch.ObjectId, entry.Entry, "the first entry of its object is damaged"));
+            foreach (var entry in batch.Entries) _missing.Add(batch.ObjectId, entry.Header);
             return;
         }
         try
@@ -256,24 +283,22 @@ internal sealed partial class FileJournal : IKeepsPhrase, IBlockJournal
             foreach (var entry in batch.Entries)
             {
                 if (entry.Header.PrevEntryHashes.All(prev => _memory.Contains(batch.ObjectId, prev))) _memory.Append([new(batch.ObjectId, [entry])]);
-                else _quarantine.Add(new(batch.ObjectId, entry.Entry, "it builds on an entry that is damaged"));
+                else _missing.Add(batch.ObjectId, entry.Header);
             }
         }
+        ReleaseSupplied(batch);
     }
 
-    // The damaged bytes stay in the file, so each start finds them again, and then reads the entries that peers have supplied since.
-    private void ReleaseSuppliedEntries()
+    private void ReleaseSupplied(ObjectBatch batch)
     {
-        if (_quarantine.Count == 0) return;
-        int released = _quarantine.RemoveAll(record => record.Entry is { } entry && _memory.Contains(record.ObjectId, entry));
-        // Those entries built on the damaged part, so its entries are back too. With several damaged parts, it is unknown which one was repaired.
-        if (released > 0 && _quarantine is [{ Entry: null } last] && last.ObjectId == default) _quarantine.Clear();
+        if (_missing.IsEmpty) return;
+        foreach (var entry in batch.Entries) if (_memory.Contains(batch.ObjectId, entry.Entry)) _missing.Remove(entry.Entry);
     }
 
     // The TypeScript version's types allow entries without predecessors. They still need the create entry, which is stored first.
     private bool IsFirstLost(ObjectBatch batch)
     {
-        if (_quarantine.Count == 0 || _memory.BytesOf(batch.ObjectId) > 0) return false;
+        if (_missing.IsEmpty || _memory.BytesOf(batch.ObjectId) > 0) return false;
         return batch.Entries is [var first, ..] && first.Entry != batch.ObjectId;
     }
 
@@ -284,6 +309,7 @@ internal sealed partial class FileJournal : IKeepsPhrase, IBlockJournal
         var live = new List<byte[]>();
         foreach (var (name, value) in _memory.Settings("")) live.Add(new StoredChange.Setting(name, value).ToRecord(_format));
         foreach (var stored in _memory.Objects) live.Add(AllOf(stored.ObjectId).ToRecord(_format));
+        if (!_missing.IsEmpty) live.Add(_missing.Known.ToRecord(_format));
         byte[] all = [.. live.SelectMany(record => record)];
         if (FileRecord.FileHeadBytes + all.Length > _end) return;   // it would reach into the copy behind
         _forgotten = 0;   // where there is no room for it, more has to be forgotten before the next attempt

@@ -40,7 +40,7 @@ internal sealed class PersonHome(IPersonHost host)
     public IReadOnlyList<ContentHash> Objects => [.. PrivateObjects.In(host.Journal).Except(PrivateObjects.HomesIn(host.Journal))];
 
     /// <summary>Fetches what it names.</summary>
-    public HomeFetch Fetch => field ??= new(host, this);
+    public HomeFetch Fetch => LazyInitializer.EnsureInitialized(ref field, () => new(host, this));
 
     /// <summary>Has this device belong to the person with a recovery phrase, and so to that person's home.</summary>
     /// <param name="words">The phrase.</param>
@@ -213,6 +213,7 @@ internal sealed class PersonHome(IPersonHost host)
         foreach (var id in objects)
         {
             if (host.Journal.TryGetSetting(StoreKeys.Heard + id, out var kept) && kept.Span.SequenceEqual(heard)) continue;
+            if (!host.Journal.Contains(id, id)) continue;   // it was dropped meanwhile, and following would fetch it again
             bool? isSaid = await devices.BringIntoAsync(await host.FollowAsync(id).ConfigureAwait(false), own).ConfigureAwait(false);
             if (isSaid == true) host.Journal.PutSetting(StoreKeys.Heard + id, heard);
             _isBehind |= isSaid == false;
@@ -262,7 +263,7 @@ internal sealed class PersonHome(IPersonHost host)
     private static ContentHash? IdIn(string field) => field.Split(' ') is [var id, _] && ContentHash.TryParse(id, out var read) ? read : null;
 
     private static readonly Reject NoHome = new(RejectCode.InvalidOperation,
-        "your recovery phrase was written down with an early version: type it once on this device, with 'hhs device add'");
+        $"your recovery phrase was written down with an early version: {Advice.TypePhrase}");
 
     private static readonly TimeSpan PeersJoinWithin = TimeSpan.FromSeconds(3);
 }

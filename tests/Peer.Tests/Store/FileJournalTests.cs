@@ -88,6 +88,32 @@ public sealed class FileJournalTests : JournalContract
         Assert.Equal([create.Entry, loose.Entry], reopened.Names(create.Entry));
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void Dropping_a_damaged_object_empties_its_quarantine_for_good(int damagedEntry)
+    {
+        var (file, chain, ends) = (new MemoryFile(), Chain(3), new List<long>());
+        using (var whole = new FileJournal(file))
+        {
+            foreach (var entry in chain)
+            {
+                whole.Append(chain[0].Entry, entry);
+                ends.Add(file.Length);
+            }
+        }
+        file.Bytes[ends[damagedEntry] - 5] ^= 0x10;
+        using (var damaged = new FileJournal(file))
+        {
+            damaged.Drop(ObjectId(9));
+            Assert.Contains(damaged.Quarantine, record => record.Entry == chain[2].Entry);
+            damaged.Drop(chain[0].Entry);
+            Assert.Empty(damaged.Quarantine);
+        }
+        using var reopened = new FileJournal(file);
+        Assert.Empty(reopened.Quarantine);
+    }
+
     [Fact]
     public void A_file_of_something_else_is_refused_and_left_as_it_is()
     {

@@ -1,0 +1,20 @@
+using Hhs.Actors.Journal;
+
+namespace Hhs.Peer.Store;
+
+/// <summary>The key file of a store, usable only while the store is open. Afterwards the folder may be erased, or belong to another peer.</summary>
+internal sealed class StoreKeyFile(IKeyFile file, FileJournal store) : IKeyFile
+{
+    public string Name => file.Name;
+
+    public byte[] Read()
+    {
+        byte[] key = [];
+        store.WhileOpen(() => key = file.Read());
+        return key;
+    }
+
+    public void Write(byte[] key) => store.WhileOpen(() => file.Write(key));
+
+    public void Erase() => store.WhileOpen(file.Erase);
+}

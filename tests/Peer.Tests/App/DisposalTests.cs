@@ -1,0 +1,92 @@
+using Hhs.Actors.Node;
+using Hhs.Actors.Private;
+using Hhs.Model.Json;
+
+namespace Hhs.Peer.Tests.App;
+
+/// <summary>Calls that overlap the disposal of an app's peer, and callbacks that use the peer.</summary>
+public sealed class DisposalTests : Apps
+{
+    [Fact(Timeout = Hang.Test)]
+    public async Task Pending_and_later_calls_throw_ObjectDisposedException()
+    {
+        var app = Start("ann");
+        var todos = app.Map("todos", TodoJson.Default.Todo);
+        await todos.AddAsync(new("bread"));
+        var missing = await app.FollowAsync<CounterHandle>(CanonicalJson.Hash("nobody has this"), Cancel);
+        await using var changes = todos.ChangesAsync(withAll: true, Cancel).GetAsyncEnumerator(Cancel);
+        Assert.True(await changes.MoveNextAsync());
+        Task[] pending = [changes.MoveNextAsync().AsTask(), missing.WhenHereAsync(Cancel), missing.Object.WhenSyncedAsync(Cancel)];
+
+        await app.DisposeAsync();
+
+        Task[] later = [todos.AddAsync(new("milk")), todos.CountAsync(), missing.Object.Presence.SetAsync(Literal.Map.Empty, Cancel)];
+        foreach (var call in pending.Concat(later)) await Assert.ThrowsAsync<ObjectDisposedException>(() => call);
+        Assert.Empty(Warnings);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_sync_without_a_timeout_returns_false_at_the_disposal()
+    {
+        var app = Ended(new HhsPeer
+        {
+            Folder = FolderOf("ann"), Peers = [$"{Start("bob").KeyId}@ws://127.0.0.1:1"], Connect = _ => throw new IOException("no network"),
+        });
+        var peer = app.Opened;
+        var sync = app.SyncAsync(Timeout.InfiniteTimeSpan, Cancel);
+        await peer.Loop.NextAsync();   // the sync has begun to reconnect
+
+        await app.DisposeAsync();
+
+        Assert.False(await sync);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_late_request_for_the_phrase_writes_no_key_file_into_a_closed_folder()
+    {
+        var app = Start("ann");
+        var person = new OwnPerson(app.Opened.Journal, app.Opened.Identity);
+        await app.DisposeAsync();
+
+        Assert.Throws<ObjectDisposedException>(() => person.Ensure());
+        Assert.False(File.Exists(FolderOf("ann/recovery.key")));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_warning_callback_may_use_the_peer_while_the_store_opens_and_may_throw()
+    {
+        var first = Start("ann");
+        var key = first.KeyId;
+        await first.DisposeAsync();
+        await File.AppendAllTextAsync(FolderOf("ann/store.hhs"), "a write that was cut off", Cancel);
+        HhsPeer app = null!;
+        app = new() { Folder = FolderOf("ann"), Warn = Warn };
+
+        Assert.Equal(0, await Ended(app).Map("todos", TodoJson.Default.Todo).CountAsync());
+        Assert.StartsWith($"{key}: The end of", Assert.Single(Warnings), StringComparison.Ordinal);
+
+        void Warn(string warning)
+        {
+            Warnings.Enqueue($"{app.KeyId}: {warning}");
+            throw new InvalidOperationException("the log is closed");
+        }
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_warning_callback_may_dispose_of_the_peer()
+    {
+        var disposed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        HhsPeer app = null!;
+        app = new() { Folder = FolderOf("ann"), Warn = Warn };
+
+        app.Opened.Loop.Post(() => throw new InvalidOperationException("a step fails"));
+
+        await disposed.Task.WaitAsync(Hang.Wait, Cancel);
+
+        void Warn(string warning)
+        {
+            app.Dispose();
+            disposed.TrySetResult();
+        }
+    }
+}
