@@ -41,7 +41,7 @@ public sealed partial class DagLog
                     entry += run;
                     continue;
                 }
-                if (!TryTakePrev(ref numbers, entry, prev)) throw new InvalidDataException("the stored index of the object is damaged: run 'hhs verify'");
+                if (!TryTakePrev(ref numbers, entry, prev)) throw new InvalidDataException("the object's index is unreadable, so the store is damaged");
                 var before = System.Runtime.InteropServices.CollectionsMarshal.AsSpan(prev);
                 Place(entry++, before);
                 foreach (int p in before) isBuiltOn[p] = true;

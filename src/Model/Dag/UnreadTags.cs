@@ -169,5 +169,5 @@ internal sealed class UnreadTags
     private const int StepCost = 10;
     private const int SinceBytes = 64;   // what an entry costs that was appended since
 
-    private static InvalidDataException Damaged() => new("the stored index keys of the object are damaged: run 'hhs verify'");
+    private static InvalidDataException Damaged() => new("the index keys of the object are unreadable, so the store is damaged");
 }

@@ -48,6 +48,7 @@ internal static class Failure
     // A message can repeat any argument, such as the address of a database in the place of an object.
     private static void Say(TextWriter error, bool json, string message, Func<string, JsonObject> forScripts)
     {
+        message = CommandAdvice.AddTo(message);
         if (message.Contains("postgres", StringComparison.OrdinalIgnoreCase)) message = WithoutPasswords(message);
         Report.Try(() => error.WriteLine(json ? JsonLine.Of(forScripts(message)) : $"hhs: {message}"));
     }

@@ -36,7 +36,7 @@ internal abstract record BlindRelayMessage
         if (bytes[0] == RefusedKind && !Utf8.IsValid(rest))
             return Reject.Refuse(RejectCode.Malformed, "the relay's reason for its refusal is not UTF-8", out why);
         if (bytes[0] == StandingKind && rest.Length > 0)   // frames between peers begin so
-            return Reject.Refuse(RejectCode.Declined, "this node relays no connections: only 'hhs relay' and 'hhs relay --blind' do", out why);
+            return Reject.Refuse(RejectCode.Declined, "this node relays no connections, since it is no relay", out why);
         message = bytes[0] switch
         {
             CallKind => new Call(Encoding.ASCII.GetString(rest)),

@@ -57,7 +57,7 @@ internal sealed class DeviceRemoval(IPersonHost host, PersonHome home, SecretKey
     private async Task<IReadOnlyList<KeyId>> OwnOfAsync(IReadOnlySet<KeyId> keys, KeyId given, HomeRecord record)
     {
         if (given == words.KeyId || given == OwnDevices.PaperOf(_person).Signing.KeyId)
-            throw HhsException.Invalid($"{given} is your recovery phrase, not a device. If somebody has seen the phrase, run 'hhs id --new-words --move'");
+            throw HhsException.Invalid($"{given} is your recovery phrase, not a device. If somebody has seen the phrase, {Advice.MoveToNewPhrase}");
         var own = keys.Intersect(record.Devices.All).ToHashSet();
         string? others = null;
         bool isKnown = record != HomeRecord.Empty;
@@ -72,7 +72,7 @@ internal sealed class DeviceRemoval(IPersonHost host, PersonHome home, SecretKey
         }
         if (own.Count > 0) return [.. own];
         if (!isKnown) throw HhsException.Invalid("nothing on this device belongs to this recovery phrase, so nothing was removed");
-        throw HhsException.Invalid(others ?? $"{given} is none of your devices known here, so nothing was removed: 'hhs device' lists them");
+        throw HhsException.Invalid(others ?? $"{given} is none of your devices known here, so nothing was removed: {Advice.ListDevices}");
     }
 
     private string WhoseIs(KeyId key, ObjectMember member, ContentHash id, HomeRecord record)
@@ -81,7 +81,7 @@ internal sealed class DeviceRemoval(IPersonHost host, PersonHome home, SecretKey
         if (record.ValueOf(PhraseChange.Former, member.Person.ToString()) is not null) return $"{key} is not removed: {OfEarlierPhrase}";
         if (member.Right == MemberRight.Own) return $"{key} belongs to the owner of {name}, whose recovery phrase is another one, so nothing was removed";
         string what = member.Person == key ? "a person" : $"a device of {record.Names.Shown(member.Person)}";
-        return $"{key} is {what} in {name}, and no device of this recovery phrase. 'hhs members {name} remove {member.Person}' removes that person there";
+        return $"{key} is {what} in {name}, and no device of this recovery phrase. {Advice.RemoveUser} {member.Person}";
     }
 
     // Null for an object that has nothing to do with the person or the device.
@@ -120,7 +120,7 @@ internal sealed class DeviceRemoval(IPersonHost host, PersonHome home, SecretKey
         _ => $"it is a device of the member {member.Person} there. A manager has to remove that member",
     };
 
-    private const string OfEarlierPhrase = "it belongs to an earlier recovery phrase. Repeat this with that phrase, or run 'hhs id --new-words --move'";
+    private const string OfEarlierPhrase = $"it belongs to an earlier recovery phrase. Repeat this with that phrase, or {Advice.MoveToNewPhrase}";
 
     /// <summary>Outcome of a removal.</summary>
     /// <param name="Objects">The objects here.</param>

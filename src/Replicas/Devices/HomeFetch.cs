@@ -142,8 +142,8 @@ internal sealed class HomeFetch(IPersonHost host, PersonHome home)
     /// <summary>An object with the name that it has here.</summary>
     public HomeObject Local(ContentHash id) => new(id, new LocalNames(host.Journal).All.FirstOrDefault(name => name.Id == id).Name, null);
 
-    // Two devices can have given one name to two objects: the second gets a number.
-    private async Task NameAsync(string wanted, ContentHash id)
+    /// <summary>Gives an object a name, with a number behind it if another object has that name.</summary>
+    public async Task NameAsync(string wanted, ContentHash id)
     {
         var names = new LocalNames(host.Journal);
         for (int number = 1; number < NumbersMax; number++)

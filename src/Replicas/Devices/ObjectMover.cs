@@ -63,7 +63,7 @@ internal sealed class ObjectMover(
         OpenStep.StayOut();
         // The version first: a change that comes in between is counted as late, and none is missed.
         var at = (await old.StatusAsync().ConfigureAwait(false)).Frontier;
-        var contents = await old.AskAsync<ObjectCopy>(new ObjectCopy.Get(null)).ConfigureAwait(false);
+        var contents = await old.AskAsync<ObjectCopy>(new ObjectCopy.GetWithOldSpellings()).ConfigureAwait(false);
         var create = Entry.Make(new OwnPerson(host.Journal, host.Identity).Seal(contents.Create), Position.Empty);
         (pending with { Copying = create.Hash }).Keep(host.Journal);
         new Inviters(host.Journal).Copy(old.Id, create.Hash);

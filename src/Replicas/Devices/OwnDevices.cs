@@ -36,7 +36,7 @@ internal sealed class OwnDevices(IPersonHost host, PersonHome home)
         _own.Ensure();
         var keys = SameDevice.KeysOf(await home.ReadAsync().ConfigureAwait(false), device);
         var found = (await ListAsync().ConfigureAwait(false)).FirstOrDefault(one => keys.Contains(one.Key))
-            ?? throw new HhsException(new(RejectCode.InvalidOperation, $"{device} is none of your devices: 'hhs device' lists them"));
+            ?? throw new HhsException(new(RejectCode.InvalidOperation, $"{device} is none of your devices: {Advice.ListDevices}"));
         await HomeNames.GiveAsync(home, HomeNames.Device, found.Key, name).ConfigureAwait(false);
         return found.Key;
     }
@@ -46,18 +46,32 @@ internal sealed class OwnDevices(IPersonHost host, PersonHome home)
     /// <exception cref="HhsException">The device is somebody else's, whose recovery phrase would be lost.</exception>
     public async IAsyncEnumerable<(HomeObject Object, Reject? WhyNot)> AddAsync(SecretKey words)
     {
-        if (_own.Secret is { PublicKey: var before } && !before.Equals(words.PublicKey) && PrivateObjects.AreOwnedBy(before, host.Journal))
-            throw new HhsException(new(RejectCode.InvalidOperation, "this device has private objects whose recovery phrase has not been written down, "
-                + "and they would be lost: do that first, as with 'hhs id --words'"));
+        var earlier = await home.ReadAsync().ConfigureAwait(false);
+        var unusedObjects = new UnusedObjects(host, home);
+        var unused = await unusedObjects.FindAsync(earlier).ConfigureAwait(false);
+        RequireNoLoss(words, earlier, unused);
         var record = await BelongToAsync(words, host.Patience).ConfigureAwait(false);
         var fetch = new HomeFetch(host, home) { Fetching = Fetching };
         foreach (var missing in await fetch.FetchAsync(record.Objects.Where(one => one.IsTrusted)).ConfigureAwait(false))
             yield return (missing, HomeFetch.Nobody);
         foreach (var doubtful in record.Objects.Where(one => !one.IsTrusted && !fetch.IsHere(one.Id))) yield return (doubtful, Doubtful(doubtful.Id));
-        await fetch.NameAllAsync(record).ConfigureAwait(false);
         var person = new MemberSecret(words);
+        foreach (var one in unused) await unusedObjects.ReplaceAsync(one, record, words.KeyId, id => ComeInAsync(id, person)).ConfigureAwait(false);
+        await fetch.NameAllAsync(record).ConfigureAwait(false);
         foreach (var id in home.Objects) yield return (fetch.Local(id), await ComeInAsync(id, person).ConfigureAwait(false));
         await home.CompleteAsync().ConfigureAwait(false);
+    }
+
+    // Taking another phrase destroys the one that is stored here.
+    private void RequireNoLoss(SecretKey words, HomeRecord record, IReadOnlyList<UnusedObjects.Unused> unused)
+    {
+        if (_own.Secret is not { PublicKey: var before }) return;
+        if (before.Equals(words.PublicKey)) return;
+        if (!PrivateObjects.AreOwnedBy(before, host.Journal)) return;
+        var all = home.Objects.Concat(record.Objects.Select(one => one.Id));
+        if (!all.Except(unused.Select(one => one.Handle.Id)).Any()) return;
+        throw HhsException.Invalid(
+            $"this device has private objects whose recovery phrase has not been written down, and they would be lost: {Advice.WriteDownPhrase}");
     }
 
     /// <summary>Has this device be the person's, and lets it into home. Answers home; an empty one where nobody shows it.</summary>
@@ -141,8 +155,8 @@ internal sealed class OwnDevices(IPersonHost host, PersonHome home)
 
     /// <summary>Why an object is not fetched by itself.</summary>
     public static Reject Doubtful(ContentHash id) =>
-        new(RejectCode.Declined, $"only a removed device has named it. If it is yours, 'hhs join {id}' fetches it");
+        new(RejectCode.Declined, $"only a removed device has named it. {Advice.JoinById} {id}");
 
     private static readonly Reject NoMember = new(RejectCode.InvalidOperation,
-        "this recovery phrase is no member of it. A manager can add the card that 'hhs id --card' shows");
+        $"this recovery phrase is no member of it. {Advice.AddCard}");
 }

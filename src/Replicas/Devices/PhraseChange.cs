@@ -166,8 +166,8 @@ internal sealed class PhraseChange(IPersonHost host, PersonHome home)
         var old = members.FirstOrDefault(one => former.Contains(one.Person.ToString()));
         string? problem = (opens, isSeen && old is not null) switch
         {
-            (false, false) => $"{AddCard}.",
-            (false, true) => $"{AddCard}, and then to remove your old person {old!.Person}.",
+            (false, false) => $"{Advice.AskToAddNewCard}.",
+            (false, true) => $"{Advice.AskToAddNewCard}, and then to remove your old person {old!.Person}.",
             (true, true) => $"Ask an owner to remove your old person {old!.Person}.",
             (true, false) => null,
         };
@@ -189,6 +189,5 @@ internal sealed class PhraseChange(IPersonHost host, PersonHome home)
     private static readonly TimeSpan UnannouncedWithin = TimeSpan.FromSeconds(3);   // mostly the phrase is new, and no peer has its home
 
     private const string Link = "link", Phrase = "phrase";
-    private const string AddCard = "Ask a manager to add your new card, which 'hhs id --card' shows";
     private const string NotHere = "No connected peer has it. Repeat this when a device or relay that has it is connected.";
 }

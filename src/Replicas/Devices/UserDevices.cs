@@ -31,6 +31,7 @@ public sealed class UserDevices
     /// <remarks>
     /// The objects get the names that they have on your other devices. Call it again for one that no peer has shown within the fetch timeout.
     /// Your other devices let this one into objects that come later.
+    /// A named private object that was never written or shared gives its name to the one of your other devices. Open maps, lists and logs follow.
     /// </remarks>
     /// <param name="words">The words.</param>
     /// <param name="cancel">Ends the wait between two objects.</param>

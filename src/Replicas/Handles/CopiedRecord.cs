@@ -23,6 +23,9 @@ internal sealed class CopiedRecord
             && _written.Any(field => ItemLayout.Of(field) is (not null, "") && HasProperties(_view.LastValue(field)));
     }
 
+    /// <summary>The fields of properties that were overwritten in another spelling, with their old values. <see cref="Fields"/> leaves them out.</summary>
+    public Literal.Map OldSpellings => field ??= _isMap ? FindOldSpellings() : Literal.Map.Empty;
+
     /// <summary>The fields of the copy that hold literals.</summary>
     public Literal.Map Fields()
     {
@@ -43,6 +46,7 @@ internal sealed class CopiedRecord
         // A field whose item was never written is kept, because it may be a plain record's field with a slash in its name.
         if (!ItemPatch.IsOfItem(_record, _at, field)) return value;
         var added = Added(key);
+        if (OldSpellings.Has(field)) return null;
         if (property.Length > 0) return HasProperties(added) && !ItemLayout.Absent.Equals(value) ? value : null;
         if (_view.Child(field) is not null) return null;
         if (added is not Literal.Map { Count: > 0 } properties) return added;
@@ -53,8 +57,25 @@ internal sealed class CopiedRecord
     private Literal? Added(string key) =>
         ItemLayout.Field(key, "") is var field && _written.Contains(field) ? ItemLayout.AddedAs(_view.Candidates(field)) : null;
 
-    private bool IsChanged(string key, string property) =>
-        property.Length > 0 && ItemLayout.Field(key, property) is var field && _written.Contains(field) && _view.Summed(field).Count > 0;
+    private bool IsChanged(string key, string property)
+    {
+        if (property.Length == 0) return false;
+        string field = ItemLayout.Field(key, property);
+        return OldSpellings.Has(field) || (_written.Contains(field) && _view.Summed(field).Count > 0);
+    }
+
+    private Literal.Map FindOldSpellings()
+    {
+        var fields = new List<KeyValuePair<string, Literal>>();
+        var changed = _written.Where(field => !_record.IsAmount(field)).Select(ItemLayout.Of).Where(field => field is (not null, not ""));
+        foreach (var item in changed.GroupBy(field => field.Key!, field => field.Property, StringComparer.Ordinal))
+        {
+            if (Added(item.Key) is not { } added || !HasProperties(added)) continue;
+            foreach (var (name, value) in new ItemSpellings(_record, _view, item.Key).Overwritten(added, item))
+                fields.Add(new(ItemLayout.Field(item.Key, name), value));
+        }
+        return Literal.Map.FromPairs([.. fields]);
+    }
 
     private static bool HasProperties(Literal? added) => added is not null && ItemLayout.Itself(added).Equals(Literal.Boolean.True);
 }

@@ -45,6 +45,26 @@ internal sealed record ObjectCopy(Literal.Map Create, IReadOnlyList<IObjectComma
         public object Answer(ReplicatedObject target, DagVersion at) => new PlainValue(ValueOf(target, at), null);
     }
 
+    /// <summary>The fields of a map that a copy leaves out because they were overwritten in another spelling; answers a <see cref="PlainValue"/>.</summary>
+    public sealed record GetOldSpellings : IObjectQuery
+    {
+        /// <inheritdoc/>
+        public object Answer(ReplicatedObject target, DagVersion at) => new PlainValue(OldSpellingsOf(target, at), null);
+    }
+
+    /// <summary>A copy that keeps every spelling of a property, since pages and dictionaries can read each; answers an <see cref="ObjectCopy"/>.</summary>
+    public sealed record GetWithOldSpellings : IObjectQuery
+    {
+        /// <inheritdoc/>
+        public object Answer(ReplicatedObject target, DagVersion at)
+        {
+            object answer = new Get(null).Answer(target, at);
+            if (answer is not ObjectCopy copy) return answer;
+            // The old spellings are written first, so the same one counts in the copy.
+            return copy with { Operations = [.. OperationsFor("record", OldSpellingsOf(target, at)), .. copy.Operations] };
+        }
+    }
+
     /// <summary>An operation on the object that a field of a record holds.</summary>
     public sealed record InField(string Field, IObjectCommand Command) : IObjectCommand
     {
@@ -60,6 +80,9 @@ internal sealed record ObjectCopy(Literal.Map Create, IReadOnlyList<IObjectComma
     // Only the value of a record can have parts of its history.
     private static Literal? ValueOf(ReplicatedObject target, DagVersion at) =>
         target is ReplicatedRecord record ? new CopiedRecord(record, at).Fields() : target.Description?.Value?.Invoke(target, at);
+
+    private static Literal.Map OldSpellingsOf(ReplicatedObject target, DagVersion at) =>
+        target is ReplicatedRecord record ? new CopiedRecord(record, at).OldSpellings : Literal.Map.Empty;
 
     // The lists that a record holds, as an app's list holds its order; null if it holds other objects.
     private static List<(string Field, Literal.Array Items)>? ListsIn(ReplicatedObject target, DagVersion at)

@@ -65,7 +65,7 @@ internal static class ObjectInvitations
     public static bool TryEndpoint(string text, out InvitedEndpoint endpoint, out string why)
     {
         endpoint = null!;
-        why = "a link-local address is dialled with the name of a network card, which each machine has its own of; give --peer with an address of the network";
+        why = $"a link-local address is dialled with the name of a network card, which each machine has its own of; {Advice.NetworkAddress}";
         bool isOne = !IsLinkLocal(text) && InvitedEndpoint.TryParse(text, out endpoint!, out why);
         why = isOne ? "" : $"'{text}' cannot stand in an invitation: {why}";
         return isOne;

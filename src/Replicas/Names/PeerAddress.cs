@@ -18,7 +18,7 @@ public sealed record PeerAddress(ContentHash KeyId, Uri Endpoint)
         int at = text.IndexOf('@', StringComparison.Ordinal);
         if (at < 0) why = $"'{Reject.Excerpt(text)}' is not a peer address: expected KEYID@ws://HOST:PORT";
         else if (!ContentHash.TryParse(text.AsSpan(0, at), out var keyId))
-            why = $"'{Reject.Excerpt(text[..at])}' is not a key id: expected 44 characters of Base64, as 'hhs id' shows them";
+            why = $"'{Reject.Excerpt(text[..at])}' is not a key id: {Advice.ExpectedKeyId}";
         else if (!Uri.TryCreate(text[(at + 1)..], UriKind.Absolute, out var endpoint))
             why = $"'{Reject.Excerpt(text[(at + 1)..])}' is not an address: expected ws://HOST:PORT";
         else address = new(keyId, endpoint);

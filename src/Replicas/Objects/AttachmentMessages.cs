@@ -17,7 +17,8 @@ internal static class AttachmentMessages
             int here = at.Tips[^1];
             if (Number < 0 || Number >= here) return new Held(file.Pieces, here, null);
             return AttachmentPayloads.TryReadPiece(file.Scope.TextOf(Number + 1), out byte[]? box)
-                ? new Held(file.Pieces, here, box) : throw new InvalidDataException($"piece {Number} of attachment {file.Id} is damaged: run 'hhs verify'");
+                ? new Held(file.Pieces, here, box)
+                : throw new InvalidDataException($"piece {Number} of attachment {file.Id} is unreadable, so the store is damaged");
         }
     }
 

@@ -49,7 +49,7 @@ internal static class LinkMessages
         }
 
         private string OfOwner(string owner) => owner == Key ? $"nobody is removed: {Key} is an owner, and an owner stays for good"
-            : $"nobody is removed: {Key} is a device of the owner {owner}. Its owner removes it with the recovery phrase, by 'hhs device remove'";
+            : $"nobody is removed: {Key} is a device of the owner {owner}. {Advice.OwnerRemovesDevice}";
     }
 
     /// <summary>A link lets nobody in any more.</summary>

@@ -140,7 +140,7 @@ internal static class MemberMessages
 
     /// <summary>Refusal of who asks an open object for its members.</summary>
     public static readonly Reject Open = new(RejectCode.InvalidOperation,
-        "the object is open, so it has no members: anybody with its id can read it. 'hhs create ... --private' makes an encrypted one");
+        $"the object is open, so it has no members: anybody with its id can read it. {Advice.CreatePrivate}");
 
     /// <summary>The answer of a command that writes nothing, with its reason.</summary>
     public static IEnumerable<Literal.Map>? Refuse(string detail, out Reject why)

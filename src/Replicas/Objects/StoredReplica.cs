@@ -90,5 +90,5 @@ internal static class StoredReplica
     public static IReadOnlyList<Tag> DecodeTags(ContentHash id, Header header, ReadOnlyMemory<byte> bytes, TagCode.KeyPool keys) =>
         TagCode.TryDecode(bytes.Span, keys, out var tags)
             ? tags
-            : throw new InvalidDataException($"the index keys of entry {header.Hash} of object {id} are damaged: run 'hhs verify'");
+            : throw new InvalidDataException($"the index keys of entry {header.Hash} of object {id} are unreadable, so the store is damaged");
 }

@@ -20,7 +20,7 @@ internal static class CardText
         if (!plain.StartsWith(Prefix, StringComparison.OrdinalIgnoreCase))
         {
             string begins = string.Concat(plain.Take(20).Select(c => char.IsControl(c) ? '?' : c));
-            return Reject.Refuse(RejectCode.Malformed, $"'{begins}' is no card: expected what 'hhs id --card' shows on that device ({Prefix}...)", out why);
+            return Reject.Refuse(RejectCode.Malformed, $"'{begins}' is no card: {Advice.ExpectedCard} ({Prefix}...)", out why);
         }
         var bytes = new byte[plain.Length];
         if (Base64Url.DecodeFromChars(plain.AsSpan(Prefix.Length), bytes, out _, out int length) == OperationStatus.Done   // the one that tries throws

@@ -89,7 +89,7 @@ internal static class DeviceCommand
             {
                 null => reads ? $"this device reads {name}" : $"this device reads {name} once a user with its key is connected",
                 _ when why == HomeFetch.Nobody => $"not {name}: {why.Value.Detail}. Repeat this when a device that has it is connected",
-                { } refused => $"not {name}: {refused.Detail}",
+                { } refused => $"not {name}: {CommandAdvice.AddTo(refused.Detail)}",
             };
             report.Write(() => new JsonObject { ["object"] = one.Id.ToString(), ["name"] = name, ["reads"] = reads, ["done"] = text },
                 () => Report.Visible(text));

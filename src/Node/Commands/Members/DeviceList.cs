@@ -75,7 +75,7 @@ internal static class DeviceList
         foreach (var one in await new PhraseChange(store.Host, store.Home).AnnouncedAsync())
             notes.Add($"your device {one.Device} says that you have a new recovery phrase. If so, type it here: 'hhs id --new-words'");
         foreach (var one in home.Objects.Where(one => !one.IsTrusted && !store.Home.Fetch.IsHere(one.Id)))
-            notes.Add($"{one.Name ?? "an object"} is not here: {OwnDevices.Doubtful(one.Id).Detail}");
+            notes.Add($"{one.Name ?? "an object"} is not here: {CommandAdvice.AddTo(OwnDevices.Doubtful(one.Id).Detail)}");
         return notes;
     }
 

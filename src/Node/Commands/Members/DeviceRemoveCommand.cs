@@ -50,7 +50,7 @@ internal static class DeviceRemoveCommand
     private static void Tell(Report report, DeviceRemoval.InObject one)
     {
         string name = NameOf(one.Object);
-        string text = one.WhyNot is { } why ? $"the device still reads {name}: {why}" : $"the device is removed from {name}";
+        string text = one.WhyNot is { } why ? $"the device still reads {name}: {CommandAdvice.AddTo(why)}" : $"the device is removed from {name}";
         if (one.Closed.Count > 0) text += $". Invitations that were revoked: {one.Closed.Count}";
         if (one.Open.Count > 0) text += $". Invitations that are still open: {one.Open.Count}, which 'hhs members {name}' lists";
         report.Write(() => new JsonObject

@@ -1,0 +1,137 @@
+using Hhs.Actors.Collections;
+using Hhs.Actors.Objects;
+using Hhs.Actors.Private;
+using Hhs.Model;
+using Hhs.Model.Dag;
+using Hhs.Model.Identity;
+using Hhs.Model.Json;
+using Hhs.Model.Types;
+using Hhs.Model.Types.Sealed;
+
+namespace Hhs.Actors.Node;
+
+/// <summary>Finds and replaces the empty private objects that an app has created before its user types a recovery phrase.</summary>
+/// <remarks>
+/// An object is unused if this device has created it, and it has a name, no write, no initial value, no invitation, no other user and no other holder.
+/// Objects without a name never count, because the app could not find their replacement.
+/// </remarks>
+/// <param name="host">The node or page.</param>
+/// <param name="home">The user's list of private objects.</param>
+internal sealed class UnusedObjects(IPersonHost host, PersonHome home)
+{
+    private readonly MemberKeys _keys = new(host.Journal, host.Identity);
+
+    /// <summary>The unused objects on this device.</summary>
+    /// <param name="record">The home of the present phrase, which tells what other devices hold.</param>
+    public async Task<IReadOnlyList<Unused>> FindAsync(HomeRecord record)
+    {
+        var elsewhere = record.Fields.Where(field => !_keys.Has(field.Device)).Select(field => field.Object).OfType<ContentHash>();
+        var candidates = home.Objects.Except(elsewhere).ToHashSet();
+        var names = new LocalNames(host.Journal).All.Where(name => candidates.Contains(name.Id));
+        var found = new List<Unused>();
+        foreach (var group in names.GroupBy(name => name.Id, name => name.Name))
+        {
+            if (group.Count() > 1) continue;
+            var handle = await host.FollowAsync(group.Key).ConfigureAwait(false);
+            if (await ReadAsync(group.Single(), handle).ConfigureAwait(false) is { } unused) found.Add(unused);
+        }
+        return found;
+    }
+
+    /// <summary>Gives the name of an unused object to the one that has it on another device, or else to a new one that the phrase owns.</summary>
+    /// <param name="unused">The object.</param>
+    /// <param name="record">The home of the phrase that was typed.</param>
+    /// <param name="person">The user of that phrase.</param>
+    /// <param name="enterAsync">Makes this device a member of an object. Returns null if it has succeeded.</param>
+    public async Task ReplaceAsync(Unused unused, HomeRecord record, KeyId person, Func<ContentHash, Task<Reject?>> enterAsync)
+    {
+        bool isOwned = unused.Owner == person;
+        var sameName = record.Objects.Where(one => one.Name is not null && Accents.AreSame(one.Name, unused.Name));
+        var candidates = sameName.Where(one => one.IsTrusted && one.Id != unused.Handle.Id && home.Fetch.IsHere(one.Id));
+        foreach (var candidate in candidates.OrderBy(one => record.MoveOf(one.Id) is not null))
+        {
+            if (await enterAsync(candidate.Id).ConfigureAwait(false) is not null) continue;
+            var other = await host.FollowAsync(candidate.Id).ConfigureAwait(false);
+            if (!await CanReplaceAsync(other, unused, isOwned).ConfigureAwait(false)) continue;
+            await MoveAsync(unused, other).ConfigureAwait(false);
+            return;
+        }
+        if (isOwned) return;
+        var create = Entry.Make(new OwnPerson(host.Journal, host.Identity).Seal(unused.Create), Position.Empty);
+        await host.TakeAsync(create.Hash, [create]).ConfigureAwait(false);
+        await MoveAsync(unused, await host.FollowAsync(create.Hash).ConfigureAwait(false)).ConfigureAwait(false);
+    }
+
+    private async Task<Unused?> ReadAsync(string name, ObjectHandle handle)
+    {
+        if (await CountContentsAsync(handle, 1).ConfigureAwait(false) > 0) return null;
+        // A damaged store can hide writes. A record without an object's id can belong to any object.
+        if (host.Journal.Quarantine.Any(record => record.ObjectId == handle.Id || record.ObjectId == default)) return null;
+        var log = await PrivateLog.ReadAsync(handle).ConfigureAwait(false);
+        if (!_keys.Has(log.AuthorOf(handle.Id))) return null;
+        if (await handle.MembersAsync().ConfigureAwait(false) is not [var owner]) return null;
+        if (!owner.Devices.Any(_keys.Has)) return null;
+        if ((await handle.LinksAsync().ConfigureAwait(false)).Count > 0) return null;
+        var create = await handle.AskAsync<Literal.Map>(new GetCreate()).ConfigureAwait(false);
+        return IsEmpty(create) ? new(name, handle, owner.Person, create) : null;
+    }
+
+    private static bool IsEmpty(Literal.Map create)
+    {
+        // An app's own type can keep its initial value in any field.
+        if (TypeRegistry.BuiltIn.Describe(create.Text("type") ?? "") is null) return false;
+        return !create.Has("initial") && !create.Has("initialElements");
+    }
+
+    private static async Task<bool> CanReplaceAsync(ObjectHandle other, Unused unused, bool isOwned)
+    {
+        // Two devices of one user would otherwise exchange their empty objects.
+        if (isOwned && await CountContentsAsync(other, 1).ConfigureAwait(false) == 0) return false;
+        string type = (await other.StatusAsync().ConfigureAwait(false)).TypeId;
+        return type == unused.Create.Text("type") || type == SealedType.Id;   // the type shows only with the key
+    }
+
+    private async Task MoveAsync(Unused unused, ObjectHandle next)
+    {
+        var old = unused.Handle;
+        await host.NameAsync(unused.Name, next.Id).ConfigureAwait(false);
+        // The note makes the object read-only, so no write can come between the count and the deletion. It is one content itself.
+        bool isReadOnly = await OwnDevices.TryAsync(old, new MoveMessages.Move(next.Id)).ConfigureAwait(false) is null;
+        if (isReadOnly && await CountContentsAsync(old, 2).ConfigureAwait(false) == 1)
+        {
+            await host.DropAsync(old.Id).ConfigureAwait(false);
+            return;
+        }
+        await home.Fetch.NameAsync($"{unused.Name}-old", old.Id).ConfigureAwait(false);
+        await CopyItemsAsync(unused, next).ConfigureAwait(false);
+    }
+
+    private static async Task CopyItemsAsync(Unused written, ObjectHandle next)
+    {
+        try
+        {
+            var copier = await ItemCopier.BeginAsync(written.Name, written.Handle, next, CancellationToken.None).ConfigureAwait(false);
+            await copier.CopyAsync(CancellationToken.None).ConfigureAwait(false);
+        }
+        catch (HhsException refused) when (OwnDevices.IsFinal(refused.Why))
+        {
+            // It is no collection, or the user may only read the other one. The writes stay in NAME-old.
+        }
+    }
+
+    // Counts the encrypted operations after the first entry. That needs no key.
+    private static ValueTask<int> CountContentsAsync(ObjectHandle handle, int limit) =>
+        handle.LogAsync().Where(entry => entry.Hash != handle.Id && ((Literal.Map)entry.Payload).Has("content")).Take(limit).CountAsync();
+
+    /// <summary>An object that was unused when it was found.</summary>
+    /// <param name="Name">Its name on this device.</param>
+    /// <param name="Handle">The object.</param>
+    /// <param name="Owner">Its only user.</param>
+    /// <param name="Create">Its decrypted create payload.</param>
+    public sealed record Unused(string Name, ObjectHandle Handle, KeyId Owner, Literal.Map Create);
+
+    private sealed record GetCreate : IObjectQuery
+    {
+        public object Answer(ReplicatedObject target, DagVersion at) => target.Scope.PayloadOf(0);
+    }
+}

@@ -1,0 +1,44 @@
+using Hhs.Model.Json;
+using Hhs.Model.Types;
+using Hhs.Model.Types.Record;
+
+namespace Hhs.Actors.Objects;
+
+/// <summary>Properties of an item whose names differ only in case. A C# class reads them as one property, and the later write counts.</summary>
+internal sealed class ItemSpellings(ReplicatedRecord record, RecordView view, string key)
+{
+    /// <summary>Whether the field of a property was written after that of another one. Both fields must have a write.</summary>
+    public bool IsLater(string property, string other)
+    {
+        var log = record.Scope.Log;
+        var (at, otherAt) = (EntryOf(property)!.Value, EntryOf(other)!.Value);
+        if (log.Includes(log.VersionOf(at), otherAt)) return true;
+        if (log.Includes(log.VersionOf(otherAt), at)) return false;
+        return log.HashOf(at).CompareTo(log.HashOf(otherAt)) > 0;   // concurrent
+    }
+
+    /// <summary>The properties with a value that a later write in another spelling has replaced.</summary>
+    /// <param name="added">The item as it was added.</param>
+    /// <param name="changed">The properties that have fields.</param>
+    public IEnumerable<KeyValuePair<string, Literal>> Overwritten(Literal added, IEnumerable<string> changed)
+    {
+        var first = added as Literal.Map ?? Literal.Map.Empty;
+        var names = first.Entries.ToArray().Select(property => property.Key).Union(changed).Order(StringComparer.Ordinal);
+        foreach (var spellings in names.GroupBy(name => name, StringComparer.OrdinalIgnoreCase).Where(group => group.Count() > 1))
+        {
+            string[] present = [.. spellings.Where(name => !ValueOf(name).Equals(ItemLayout.Absent))];
+            string[] written = [.. present.Where(name => EntryOf(name) is not null)];
+            if (written.Length == 0) continue;
+            string latest = written.Aggregate((a, b) => IsLater(a, b) ? a : b);
+            foreach (string name in present)
+                if (!ValueOf(name).Equals(ValueOf(latest)) && !AreDistinct(name, latest)) yield return new(name, ValueOf(name));
+        }
+
+        Literal ValueOf(string name) => ItemLayout.ValueOf(added, name, view.Summed(ItemLayout.Field(key, name)));
+
+        // A writer that gives two spellings different values at once, such as a dictionary, means two properties.
+        bool AreDistinct(string a, string b) => EntryOf(a) == EntryOf(b) || (first[a] is { } one && first[b] is { } other && !one.Equals(other));
+    }
+
+    private int? EntryOf(string property) => view.Entries(ItemLayout.Field(key, property)) is [_, ..] entries ? entries[Conflict.Shown] : null;
+}

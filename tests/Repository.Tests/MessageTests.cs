@@ -1,0 +1,24 @@
+using System.Text.RegularExpressions;
+using static Hhs.Repository.Tests.Rule;
+
+namespace Hhs.Repository.Tests;
+
+/// <summary>Rules for the messages that apps show to their users.</summary>
+public sealed partial class MessageTests
+{
+    [Fact]
+    [Refuses("src/Replicas/Bad.cs", "throw HhsException.Invalid(\"run 'hhs verify'\");")]
+    [Refuses("src/Peer/Bad.cs", "why = \"give --peer with an address\";")]
+    public void A_message_of_an_app_advises_no_shell_command()
+    {
+        string[] layers = ["src/Model", "src/Protocols", "src/Replicas", "src/Peer", "src/Hosting"];
+        string[] onlyForOperators = ["src/Replicas/Handles/ObjectCopy.cs", "src/Replicas/Spaces/SpaceText.cs"];
+        var found = layers.SelectMany(Repository.Sources).Except(onlyForOperators).Some().SelectMany(file => Repository.Code(file)
+            .Where(line => CommandOrOption().IsMatch(line.Text))
+            .Select(line => $"{file}:{line.Number}: {line.Text.Trim()}"));
+        NoneOf(found, "an app's user has no shell: put the sentence into Advice, and the command into CommandAdvice");
+    }
+
+    [GeneratedRegex("'hhs [a-z]|\"[^\"]* --[a-z]{3}")]
+    private static partial Regex CommandOrOption();
+}
