@@ -39,11 +39,23 @@ public static class ArchiveFiles
         string path,
         bool withAttachments,
         IProgress<long>? progress = null,
-        CancellationToken cancel = default) => Task.Run(() => WholeFile.WriteAsync(path, isSecret: true, file =>
+        CancellationToken cancel = default) => ExportCheckedAsync(node, objects, path, withAttachments, progress, check: null, cancel);
+
+    /// <summary>The same with a check of the complete draft. If the check throws, no file is written or replaced.</summary>
+    internal static Task<ArchiveReport> ExportCheckedAsync(
+        HhsNode node,
+        IReadOnlyList<ContentHash> objects,
+        string path,
+        bool withAttachments,
+        IProgress<long>? progress,
+        Action<ArchiveReport>? check,
+        CancellationToken cancel) => Task.Run(() => WholeFile.WriteAsync(path, isSecret: true, async file =>
     {
         var ids = Given.Items(objects);
-        return new ArchiveExport(node.Journal, file, progress, cancel)
-            .WriteAsync(ids, withAttachments ? () => ArchivedAttachments.OfAsync(node, ids, cancel) : null);
+        var report = await new ArchiveExport(node.Journal, file, progress, cancel)
+            .WriteAsync(ids, withAttachments ? () => ArchivedAttachments.OfAsync(node, ids, cancel) : null).ConfigureAwait(false);
+        check?.Invoke(report);
+        return report;
     }), cancel);
 
     /// <summary>Takes the objects of an archive.</summary>

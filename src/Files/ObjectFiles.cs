@@ -79,7 +79,11 @@ public static class ObjectFiles
     /// <returns>How many rows it has, or lines.</returns>
     /// <exception cref="HhsException">The object has neither.</exception>
     /// <exception cref="IOException">The file cannot be written. A node's own files and SQLite databases are never replaced.</exception>
-    public static async Task<int> ExportAsync(this ObjectHandle source, string path, ExportOptions? options = null, CancellationToken cancel = default)
+    public static Task<int> ExportAsync(this ObjectHandle source, string path, ExportOptions? options = null, CancellationToken cancel = default) =>
+        ExportCheckedAsync(source, path, options, check: null, cancel);
+
+    /// <summary>The same with a check when the draft is complete. If the check throws, no file is written or replaced.</summary>
+    internal static async Task<int> ExportCheckedAsync(ObjectHandle source, string path, ExportOptions? options, Action? check, CancellationToken cancel)
     {
         var format = FormatOf(Given.NotNull(path), options);
         // Spreadsheets take a text without a mark for one of another century.
@@ -89,7 +93,11 @@ public static class ObjectFiles
         {
             var text = new StreamWriter(file, encoding);
             await using (text.ConfigureAwait(false))
-                return await ExportAsync(source, text, (options ?? new()) with { Format = format }, cancel).ConfigureAwait(false);
+            {
+                int rows = await ExportAsync(source, text, (options ?? new()) with { Format = format }, cancel).ConfigureAwait(false);
+                check?.Invoke();
+                return rows;
+            }
         }).ConfigureAwait(false);
     }
 

@@ -56,7 +56,7 @@ internal static class Program
     {
         bool canCopy = CommandIo.Current is null && call.OnStore?.Store == StoreUse.ServedOrCopy;
         if (canCopy && patience > StoreCopy.Patience) patience = StoreCopy.Patience;
-        var turn = new StoreTurn(nodesCanDoIt: call.OnStore is not null, patience, cancel);
+        var turn = new StoreTurn(nodesCanDoIt: call.OnStore is not null, patience, cancel) { WaitsForApp = !canCopy };
         while (true)
         {
             try

@@ -2,6 +2,7 @@ using System.Reflection;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
+using Hhs.Model.Hashing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
@@ -32,6 +33,18 @@ public sealed class HealthTests
         Assert.Equal((HealthStatus.Unhealthy, "the disk is full"), await CheckAsync(host));
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_host_is_degraded_while_its_store_has_quarantined_entries()
+    {
+        var journal = DispatchProxy.Create<IJournal, DamagedStore>();
+        using var host = Build(journal);
+        await host.StartAsync();
+        Assert.Equal((HealthStatus.Degraded, "1 entry is missing because the store is damaged"), await CheckAsync(host));
+        ((DamagedStore)journal).IsRepaired = true;
+        Assert.Equal((HealthStatus.Healthy, null), await CheckAsync(host));
+        await host.StopAsync();
+    }
+
     private static IHost Build(IJournal journal)
     {
         var builder = Host.CreateEmptyApplicationBuilder(new());
@@ -44,6 +57,18 @@ public sealed class HealthTests
     {
         var entry = (await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Entries["hhs"];
         return (entry.Status, entry.Description);
+    }
+
+    /// <summary>A journal in memory that reports one quarantined entry.</summary>
+    public class DamagedStore : DispatchProxy
+    {
+        private readonly MemoryJournal _inner = new();
+
+        public bool IsRepaired { get; set; }
+
+        protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) => !IsRepaired && targetMethod!.Name == "get_Quarantine"
+            ? new QuarantinedRecord[] { new(ContentHash.Of("object"u8), ContentHash.Of("entry"u8), "it is damaged") }
+            : targetMethod!.Invoke(_inner, BindingFlags.DoNotWrapExceptions, null, args, null);
     }
 
     /// <summary>A journal in memory that can become full.</summary>

@@ -30,6 +30,12 @@ internal static class QuarantineSummary
         }
     }
 
+    /// <summary>Logs the records of one object that a read has just moved to quarantine.</summary>
+    internal static void Log(IReadOnlyList<QuarantinedRecord> records, Action<string>? log)
+    {
+        if (Of(records) is { } missing) log?.Invoke($"Damage was found in object {records[0].ObjectId}: {missing}");
+    }
+
     /// <summary>What to do about missing entries.</summary>
     internal const string Advice = "Sync with a peer that has them, or restore a backup";
 

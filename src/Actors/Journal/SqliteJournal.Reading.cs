@@ -103,7 +103,7 @@ public sealed partial class SqliteJournal
             _recent.Clear();
             ForgetUnpacked();
             Put(o);
-            if (QuarantineSummary.Of(quarantined) is { } missing) _options.Tell?.Invoke($"Damage was found in object {o.Hash}: {missing}");
+            QuarantineSummary.Log(quarantined, _options.Tell);
             return quarantined;
         }
     }
@@ -193,6 +193,18 @@ public sealed partial class SqliteJournal
             using var reader = Rent();
             return ReadQuarantine(reader.Session);
         }
+    }
+
+    /// <inheritdoc/>
+    int ICountsQuarantine.CountQuarantined(ContentHash objectId)
+    {
+        if (!_anyQuarantined) return 0;
+        using var reader = Rent();
+        var count = reader.Session["SELECT COUNT(*) FROM quarantine WHERE object = ?"].Bind(objectId.ToBytes());
+        count.Step();
+        int records = (int)count.Integer(0);
+        count.Reset();
+        return records;
     }
 
     /// <inheritdoc/>

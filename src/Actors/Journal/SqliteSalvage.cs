@@ -13,7 +13,7 @@ namespace Hhs.Actors.Journal;
     /// <summary>Result of a salvage.</summary>
     /// <param name="Objects">Objects of which something was saved.</param>
     /// <param name="Entries">Entries saved.</param>
-    /// <param name="Lost">Entries that the old store had counted and that could not be saved.</param>
+    /// <param name="Lost">Entries that the old store had counted or quarantined, and that could not be saved.</param>
     public sealed record Report(int Objects, long Entries, long Lost);
 
     /// <summary>Copies the intact entries and the settings of one store into a store that does not exist yet.</summary>
@@ -35,7 +35,7 @@ namespace Hhs.Actors.Journal;
         Directory.CreateDirectory(Path.GetDirectoryName(Path.GetFullPath(freshPath))!);
         DraftFile.CreateForOwner(freshPath);
         using var fresh = SqliteJournal.Open(freshPath);
-        long lost = 0;
+        long lost = CountQuarantined(old);
         foreach (var (id, hash, counted) in objects) lost += Math.Max(0, counted - CopyObject(old, id, hash, hasBlocks, fresh));
         CopySettings(old, fresh);
         return new(fresh.Objects.Count, fresh.Objects.Sum(o => o.EntryCount), lost);
@@ -50,6 +50,19 @@ namespace Hhs.Actors.Journal;
             if (rows.Blob(1) is { Length: ContentHash.SizeBytes } hash) objects.Add((rows.Integer(0), ContentHash.FromDigest(hash), rows.Integer(2)));
         }
         return objects;
+    }
+
+    // Entries in quarantine are no longer in their object's count.
+    private static long CountQuarantined(SqliteSession old)
+    {
+        try
+        {
+            return old.Number("SELECT COUNT(*) FROM quarantine");
+        }
+        catch (JournalException e) when (e.Fault == JournalFault.Corrupt)
+        {
+            return 0;
+        }
     }
 
     private static long CopyObject(SqliteSession old, long id, ContentHash hash, bool hasBlocks, SqliteJournal fresh)

@@ -31,7 +31,7 @@ internal static class StoreLock
         {
             if (Path.GetDirectoryName(storePath) is { Length: > 0 } directory) Directory.CreateDirectory(directory);
             var held = Lock(storePath + Suffix);
-            SignAsHolder(storePath);
+            SignAsHolder(storePath, isApp: false);
             return held;
         }
         catch (IOException e) when (e.HResult is LinuxWouldBlock or MacWouldBlock or WindowsSharingViolation)
@@ -67,11 +67,12 @@ internal static class StoreLock
         return $"{own.Id} {own.ProcessName}";
     });
 
-    private static void SignAsHolder(string storePath)
+    /// <summary>Names this process as the holder of a store, and notes whether an app's node has the store: such a node takes no commands.</summary>
+    internal static void SignAsHolder(string storePath, bool isApp)
     {
         try
         {
-            File.WriteAllText(storePath + HolderSuffix, Own.Value);
+            File.WriteAllText(storePath + HolderSuffix, isApp ? Own.Value + AppLine : Own.Value);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -79,19 +80,26 @@ internal static class StoreLock
         }
     }
 
-    // Told only of a process that is there: the file can be of an earlier holder, and somebody may end whom it names.
-    internal static string HolderOf(string storePath)
+    /// <summary>The process that has a store, as the end of a sentence; empty if it is unknown.</summary>
+    internal static string HolderOf(string storePath) => ReadHolder(storePath) is { } holder ? $": process {holder.Id} ({holder.Name})" : "";
+
+    /// <summary>Whether a node inside a running app has the store.</summary>
+    internal static bool IsHeldByApp(string storePath) => ReadHolder(storePath) is { IsApp: true };
+
+    // Null if that process has ended: the file can be left from an earlier holder, and a user may end the process that a message names.
+    private static (int Id, string Name, bool IsApp)? ReadHolder(string storePath)
     {
         try
         {
             string signed = File.ReadAllText(storePath + HolderSuffix);
-            if (!int.TryParse(signed.Split(' ')[0], out int id)) return "";
+            if (!int.TryParse(signed.Split(' ')[0], out int id)) return null;
             using var holder = Process.GetProcessById(id);
-            return signed == $"{id} {holder.ProcessName}" ? $": process {id} ({holder.ProcessName})" : "";
+            bool isApp = signed == $"{id} {holder.ProcessName}{AppLine}";
+            return isApp || signed == $"{id} {holder.ProcessName}" ? (id, holder.ProcessName, isApp) : null;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException or InvalidOperationException)
         {
-            return "";
+            return null;
         }
     }
 
@@ -109,6 +117,7 @@ internal static class StoreLock
     /// <summary>What the name of the file with its holder's name has beyond the store's.</summary>
     internal const string HolderSuffix = ".holder";
 
+    private const string AppLine = "\napp";
     private const int WholeNameMax = 15;
     private const int ReadOnlyFileSystem = 30;
     private const int LinuxWouldBlock = 11;

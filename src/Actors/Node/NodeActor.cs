@@ -45,6 +45,7 @@ namespace Hhs.Actors.Node;
     private bool _isReadingBlocked, _isToReadAgain;
     private IJournal? _journal;
     private IDisposable? _folder;
+    private string? _appStore;   // the path of the store while an app's node is named as its holder
     private SecretKey _identity = null!;
     private IActorRef _mesh = ActorRefs.Nobody;
     private IActorRef _objects = ActorRefs.Nobody;
@@ -114,6 +115,8 @@ namespace Hhs.Actors.Node;
         if (directory is not null) DataFolder.Prepare(directory);
         _folder = _settings.Store is null ? JournalStore.Lock(_settings.Journal, directory, isCommand: _settings.IsOffline) : null;
         _journal = JournalStore.OpenForNode(_settings.Store, _settings.Journal, directory, Warn, _settings.GivenUp);
+        if (directory is not null && _settings is { Store: null, IsCommandLine: false, IsOffline: false }) _appStore = Path.Combine(directory, StoreName);
+        if (_appStore is not null) StoreLock.SignAsHolder(_appStore, isApp: true);
         if (_journal is IServerStore server) Context.ActorOf(OutageEndActor.Props(server.Outage), "outage");
         WatchCommand(_journal);
         if (_journal.Opening.LogSetAside is { } log) _log.Warning(SqliteLog.SetAsideMessage, log);
@@ -444,6 +447,7 @@ namespace Hhs.Actors.Node;
     /// <inheritdoc/>
     protected override void PostStop()
     {
+        if (_appStore is not null && File.Exists(_appStore + StoreLock.HolderSuffix)) StoreLock.SignAsHolder(_appStore, isApp: false);
         _journal?.Dispose();
         _folder?.Dispose();
     }

@@ -35,6 +35,9 @@ public sealed record HhsSettings
     /// <summary>Whether the node is for what is here, and will never be told of a peer.</summary>
     internal bool IsOffline { get; init; }
 
+    /// <summary>Whether the command line runs the node. Only such a node carries out the commands of other processes.</summary>
+    internal bool IsCommandLine { get; init; }
+
     /// <summary>Cancelled when whoever starts the node waits no longer: neither is it to wait for its store then.</summary>
     internal CancellationToken GivenUp { get; init; }
 

@@ -21,6 +21,7 @@ internal sealed partial class AkkaPersistenceJournal
                 return Condemn(objectId, damaged, quarantined);
             });
             JournalMetrics.Quarantined(quarantined.Count);
+            QuarantineSummary.Log(quarantined, _streams.Outage.Tell);
             return quarantined;
         }
     }
@@ -96,6 +97,9 @@ internal sealed partial class AkkaPersistenceJournal
             ];
         }
     }
+
+    /// <inheritdoc/>
+    public int CountQuarantined(ContentHash objectId) => _table.Rows(QuarantineKey(objectId)).Length;
 
     /// <inheritdoc/>
     public void ForgetQuarantine()

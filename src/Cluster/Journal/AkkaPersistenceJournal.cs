@@ -22,7 +22,7 @@ namespace Hhs.Cluster.Journal;
 /// section of its own.
 /// Source: docs/decisions.md.
 /// </remarks>
-internal sealed partial class AkkaPersistenceJournal : IServerStore
+internal sealed partial class AkkaPersistenceJournal : IServerStore, ICountsQuarantine
 {
     private readonly AkkaPersistenceSettings _settings;
     private readonly JournalSystem _system;

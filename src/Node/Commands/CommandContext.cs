@@ -10,6 +10,7 @@ using Hhs.Actors.Transport;
 using Hhs.Model.Identity;
 using Hhs.Node.Clustering;
 using Hhs.Node.Control;
+using Hhs.Peer.App;
 
 namespace Hhs.Node.Commands;
 
@@ -29,7 +30,7 @@ internal sealed class CommandContext
         _config = CommandIo.Current is null && parsed.GetValue(GlobalOptions.Config) is { } file ? new(ReadHocon(file, 0)) : null;
         Settings = CommandIo.Current?.Settings ?? (_config is null ? new() : ReadSettings(_config));
         DataDirectory = CommandIo.Current?.Settings.DataDirectory ?? DataDirectoryOf(parsed, Settings);
-        Settings = Settings with { DataDirectory = DataDirectory, Types = Kinds.Types };
+        Settings = Settings with { DataDirectory = DataDirectory, Types = Kinds.Types, IsCommandLine = true };
         if (StoreCopy.Original is { } original && Settings.IdentityPath is null) Settings = WithIdentityOf(Path.Combine(original, IdentityFile.Name));
     }
 
@@ -109,8 +110,13 @@ internal sealed class CommandContext
     /// <exception cref="ServedException">It was, and can be asked now.</exception>
     public async Task<CommandException> NoNodeAsync()
     {
+        if (!HasStore && File.Exists(Path.Combine(DataDirectory, StoreFolder.RecordsName)))
+        {
+            return CommandException.NotFound(
+                $"{DataDirectory} is the folder of an app's HhsPeer, which takes no commands: in the app, HhsPeer.Connections lists its peers");
+        }
         // Taking the store would leave a lock behind in a folder that never had one.
-        using var turn = File.Exists(StorePath + StoreLock.Suffix) ? await StoreTurn.TakeAsync(DataDirectory) : null;
+        using var turn = File.Exists(StorePath + StoreLock.Suffix) ? await StoreTurn.TakeWithoutAppAsync(DataDirectory) : null;
         return CommandException.NotFound($"no node runs on the store in {DataDirectory}: start one with 'hhs serve'");
     }
 

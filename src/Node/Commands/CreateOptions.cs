@@ -158,13 +158,16 @@ internal sealed class CreateOptions
         Func<StoredObjects, ObjectNames, NewObject> ask)
     {
         var context = new CommandContext(parsed);
-        await using var store = await context.StartStoredAsync(isSerial: from is null);
+        // A copy needs a node, because only a node reloads an object in which a read has found damage.
+        await using var store = from is null ? await context.StartStoredAsync(isSerial: true) : new(await context.StartOfflineAsync(), context.Identity);
         var names = new ObjectNames(store.Journal);
         var create = payload(ask(store, names));
         var source = from is null ? null : await ObjectCommand.OpenAsync(store, from, null);
-        var copy = source is null ? null : await source.AskAsync<ObjectCopy>(new ObjectCopy.Get(create));
+        var copy = source is null ? null
+            : await Damage.RepeatOnNewDamageAsync(store.Journal, () => source.AskAsync<ObjectCopy>(new ObjectCopy.Get(create)));
         if (source is not null) await MissingData.WarnAsync(context.Report, store.Home, await source.StatusAsync(), from!, "copied");
-        if (source is not null) Damage.Check(context.Report, Damage.Of(store.Journal, [source.Id]), acceptsLoss);
+        if (source is not null) Damage.Check(context.Report, store.Journal, [source.Id], acceptsLoss);
+        if (source is not null) await WarnOfOldSpellingsAsync(context.Report, source);
         create = copy?.Create ?? create;
         var types = context.Settings.TypesWithRules;
         if (isPrivate && AuthorityRules.Read(create) is not null)
@@ -181,6 +184,15 @@ internal sealed class CreateOptions
             () => $"{made.Id}  {name}{(isPrivate ? "  (private)" : "")}");
         if (isPrivate && RecoveryWarning(new(store.Journal, store.Identity)) is { } warning) context.Report.Warn(warning);
         return ExitCode.Ok;
+    }
+
+    // A page or a dictionary may have meant the two spellings as two properties.
+    private static async Task WarnOfOldSpellingsAsync(Report report, ObjectHandle source)
+    {
+        if ((await source.AskAsync<PlainValue>(new ObjectCopy.GetOldSpellings())).Value is not Literal.Map { Count: > 0 } fields) return;
+        string example = Hhs.Model.Reject.Excerpt(fields.Entries[0].Key);
+        report.Warn($"the copy leaves out properties that were overwritten under a name that differs only in case: '{example}', {fields.Count} in all. "
+            + "If your app treats both names as different properties, write them into the copy again");
     }
 
     private static string? RecoveryWarning(OwnPerson own)

@@ -1,4 +1,5 @@
 using Hhs.Actors.Journal;
+using Hhs.Actors.Node;
 using Hhs.Model.Hashing;
 
 namespace Hhs.Node.Commands;
@@ -8,19 +9,47 @@ internal static class Damage
 {
     public static Option<bool> AcceptOption() => new("--accept-loss") { Description = "Make the copy even if damaged entries are missing from it" };
 
-    /// <summary>Warns if entries of an object are in quarantine.</summary>
-    public static void Warn(Report report, IJournal journal, ContentHash id) => Check(report, Of(journal, [id]), isAccepted: true);
+    /// <summary>Warns if entries of these objects are in quarantine.</summary>
+    public static void Warn(Report report, IJournal journal, params IEnumerable<ContentHash> ids) => Check(report, journal, ids, isAccepted: true);
 
-    /// <summary>How much is missing of each of the objects; null if nothing is.</summary>
-    public static string? Of(IJournal journal, IEnumerable<ContentHash> ids)
+    /// <summary>Warns if entries of any object are in quarantine.</summary>
+    public static void WarnOfAll(Report report, IJournal journal) => Check(report, OfAll(journal), isAccepted: true);
+
+    /// <summary>Fails with exit code 6 if entries of these objects are in quarantine, or only warns if the user accepts the loss.</summary>
+    public static void Check(Report report, IJournal journal, IEnumerable<ContentHash> ids, bool isAccepted) => Check(report, Of(journal, ids), isAccepted);
+
+    /// <summary>Checks the draft of a backup or of a restored store, also for damage that no read has found yet.</summary>
+    public static void CheckStoreCopy(Report report, string draft, bool isAccepted, CancellationToken cancel) =>
+        Check(report, OfStoreCopy(draft, cancel), isAccepted);
+
+    /// <summary>Repeats a copy that fails because it is the first read of a damaged entry. The copy's own check then reports the loss.</summary>
+    public static async Task<T> RepeatOnNewDamageAsync<T>(IJournal journal, Func<Task<T>> copy)
+    {
+        while (true)
+        {
+            int known = journal.Quarantine.Count;
+            try
+            {
+                return await copy();
+            }
+            catch (Exception failure) when (failure is HhsException or JournalException { Fault: JournalFault.DamagedRecord })
+            {
+                if (journal.Quarantine.Count <= known) throw;
+            }
+        }
+    }
+
+    private static string? OfAll(IJournal journal) => Of(journal, journal.Quarantine.Select(record => record.ObjectId));
+
+    // How much is missing of each of the objects; null if nothing is.
+    private static string? Of(IJournal journal, IEnumerable<ContentHash> ids)
     {
         var records = journal.Quarantine.ToLookup(record => record.ObjectId);
         string[] damaged = [.. ids.Distinct().Where(records.Contains).Select(id => $"{NameOf(journal, id)}: {QuarantineSummary.Of([.. records[id]])}")];
         return damaged.Length == 0 ? null : string.Join("; ", damaged);
     }
 
-    /// <summary>Fails with exit code 6 if something is missing, or only warns if the user accepts the loss.</summary>
-    public static void Check(Report report, string? missing, bool isAccepted)
+    private static void Check(Report report, string? missing, bool isAccepted)
     {
         if (missing is null) return;
         string message = $"{missing}. {QuarantineSummary.Advice}; 'hhs verify' lists them";
@@ -28,12 +57,11 @@ internal static class Damage
         report.Warn(message);
     }
 
-    /// <summary>Checks the draft of a backup, also for damage that no read has found yet.</summary>
-    public static string? OfBackup(string draft, CancellationToken cancel)
+    private static string? OfStoreCopy(string draft, CancellationToken cancel)
     {
         using var copy = TryOpen(draft);
         if (copy is null) return null;
-        if (Of(copy, copy.Quarantine.Select(record => record.ObjectId)) is { } known) return known;
+        if (OfAll(copy) is { } known) return known;
         try
         {
             copy.VerifyAll(new Cancellation(cancel));

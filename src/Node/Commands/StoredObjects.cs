@@ -15,7 +15,7 @@ internal sealed class StoredObjects : IAsyncDisposable
 {
     private readonly HhsNode? _node;
     private readonly LoopPeer? _peer;
-    private readonly ConcurrentDictionary<ContentHash, bool> _opened = new();
+    private readonly ConcurrentDictionary<ContentHash, int> _reported = new();   // of each opened object, the quarantined entries in its last warning
 
     /// <summary>Those of a node, which is disposed of with them.</summary>
     public StoredObjects(HhsNode node, SecretKey identity) => (_node, Journal, Identity) = (node, node.Journal, identity);
@@ -64,9 +64,14 @@ internal sealed class StoredObjects : IAsyncDisposable
     /// <summary>An object that is here.</summary>
     public async Task<ObjectHandle> OpenAsync(ContentHash id)
     {
-        var handle = await (_node?.OpenAsync(id) ?? _peer!.FollowAsync(id));
-        if (Warnings is { } report && _opened.TryAdd(id, true)) Damage.Warn(report, Journal, id);
-        return handle;
+        try
+        {
+            return await (_node?.OpenAsync(id) ?? _peer!.FollowAsync(id));
+        }
+        finally
+        {
+            WarnOfNewDamage(id);
+        }
     }
 
     /// <summary>Makes an object.</summary>
@@ -75,6 +80,8 @@ internal sealed class StoredObjects : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        // The command can have been the first to read a damaged entry.
+        foreach (var (id, _) in _reported) WarnOfNewDamage(id);
         if (_node is not null)
         {
             await _node.DisposeAsync();
@@ -82,6 +89,21 @@ internal sealed class StoredObjects : IAsyncDisposable
         }
         await _peer!.Loop.DoAsync(KeepIndexes);
         await _peer.DisposeAsync();
+    }
+
+    private void WarnOfNewDamage(ContentHash id)
+    {
+        if (Warnings is not { } report) return;
+        try
+        {
+            int missing = Journal.QuarantinedOf(id);
+            if (missing > _reported.GetValueOrDefault(id)) Damage.Warn(report, Journal, id);
+            _reported[id] = missing;
+        }
+        catch (Exception failure) when (failure is JournalException or ObjectDisposedException)
+        {
+            // The command's own result says that the store is unavailable.
+        }
     }
 
     // The next command opens a long object by it.

@@ -13,6 +13,9 @@ internal sealed class StoreTurn(bool nodesCanDoIt, TimeSpan patience, Cancellati
     private readonly Stopwatch _waited = new();
     private string? _waitedFor;
 
+    /// <summary>Whether the command waits for an app to end. A command that reads a copy, or that needs a running node, gains nothing by it.</summary>
+    public bool WaitsForApp { get; set; } = true;
+
     /// <summary>Runs a command that takes its turn by <see cref="TakeAsync"/> when it opens the store.</summary>
     public async Task<int> RunAsync(Func<Task<int>> command)
     {
@@ -24,6 +27,14 @@ internal sealed class StoreTurn(bool nodesCanDoIt, TimeSpan patience, Cancellati
     /// <exception cref="JournalException">Somebody has had it for too long, or a node that serves has it and cannot help.</exception>
     /// <exception cref="ServedException">A node that was starting is there now.</exception>
     public static Task<IDisposable> TakeAsync(string dataDirectory) => Current.TakeStoreAsync(dataDirectory, JournalStore.FileName);
+
+    /// <summary>The same for a command that needs a running node. It fails at once if an app has the store.</summary>
+    public static Task<IDisposable> TakeWithoutAppAsync(string dataDirectory)
+    {
+        var turn = Current;
+        turn.WaitsForApp = false;
+        return turn.TakeStoreAsync(dataDirectory, JournalStore.FileName);
+    }
 
     /// <summary>The same for a command on a shared store. It takes its turn among commands, and a node can start while it runs.</summary>
     public static async Task<IDisposable> TakeSharedAsync(string dataDirectory)
@@ -46,14 +57,18 @@ internal sealed class StoreTurn(bool nodesCanDoIt, TimeSpan patience, Cancellati
 
     private async Task<IDisposable> TakeStoreAsync(string dataDirectory, string name)
     {
+        string path = Path.Combine(dataDirectory, name);
         while (true)
         {
             try
             {
-                return StoreLock.Reserve(Path.Combine(dataDirectory, name));
+                return StoreLock.Reserve(path);
             }
-            catch (JournalException held) when (held.Fault == JournalFault.Locked && HasPatienceWith(held.Message))
+            catch (JournalException held) when (held.Fault == JournalFault.Locked)
             {
+                bool isPatient = HasPatienceWith(held.Message);
+                if (!(isPatient && WaitsForApp) && StoreLock.IsHeldByApp(path)) throw HeldByApp(path, held);
+                if (!isPatient) throw;
                 // A node serves until it is told to stop: whoever needs the store for itself would wait in vain.
                 bool served = ControlClient.IsServed(dataDirectory);
                 if (served && !nodesCanDoIt) throw;
@@ -62,6 +77,13 @@ internal sealed class StoreTurn(bool nodesCanDoIt, TimeSpan patience, Cancellati
             }
         }
     }
+
+    private static JournalException HeldByApp(string path, JournalException held) => new(
+        JournalFault.Locked,
+        $"The journal {path}: another process has it open{StoreLock.HolderOf(path)}. It is a .NET app, whose node takes no commands. "
+            + "While it runs, 'hhs backup' works, and so do reads such as 'hhs list', 'show', 'history', 'log', 'query' and 'export'. "
+            + "For its peers, call Peers.ListAsync of its HhsNode. For its actors, call Actors.",
+        held);
 
     // The message names the process. Where many wait, each has its turn, and the patience is for one.
     private bool HasPatienceWith(string holder)

@@ -62,7 +62,7 @@ internal static class ObjectCalls
     private static Literal Status(Call call, ObjectProtocol.Status status) => Literal.Map.Of(
         ("id", Told.Of(status.Id)), ("type", call.NameOf(status.TypeId)), ("entries", status.Entries), ("frontier", Told.Version(status.Frontier)),
         ("isPrivate", status.IsPrivate), ("access", AccessOf(status)), ("endedBy", Told.OrNothing(status.EndedBy?.ToString())), ("onlyHere", status.OnlyHere),
-        ("movedTo", Told.List(status.Moves.Select(move => Told.Of(move.To)))));
+        ("missingEntries", status.MissingEntries), ("movedTo", Told.List(status.Moves.Select(move => Told.Of(move.To)))));
 
     /// <summary>What this device may do in a private object, as pages spell it.</summary>
     public static string AccessOf(ObjectProtocol.Status status) => status.Access.ToString().ToLowerInvariant();

@@ -69,6 +69,7 @@ internal sealed partial class FileJournal
         chain.Slots.RemoveRange(run.First, chain.Slots.Count - run.First);
         chain.Slots.AddRange(run.Slots);
         chain.Last = run.Last;
+        if (!_missing.IsEmpty && chain.IsWhole) _missing.Remove(run.Id);
     }
 
     // After the records are read. The file of pieces can be shorter than they say, if somebody has deleted it.
@@ -109,8 +110,8 @@ internal sealed partial class FileJournal
         _slots!.Free(lost);
         CopyPlaces(chain);
         var damage = new QuarantinedRecord(chain.Id, null, $"piece {count} of attachment {chain.Id.Short} is damaged: it comes again from a peer that has it");
-        _quarantine.RemoveAll(earlier => earlier.ObjectId == chain.Id);
-        _quarantine.Add(damage);
+        _cutAttachments.RemoveAll(earlier => earlier.ObjectId == chain.Id);
+        _cutAttachments.Add(damage);
         CutOff?.Invoke(chain.Id);
         return damage;
     }
@@ -140,7 +141,7 @@ internal sealed partial class FileJournal
             }
             catch (JournalException failure) when (failure.Fault == JournalFault.DamagedRecord)
             {
-                damaged.Add(_quarantine[^1]);
+                damaged.Add(_cutAttachments[^1]);
             }
         }
         return new(entries, bytes, damaged);

@@ -64,6 +64,18 @@ internal sealed class FileRecord
         return false;
     }
 
+    /// <summary>The unchecked bodies of the records in a damaged part of the file. Records whose marks are destroyed count as one.</summary>
+    public IEnumerable<ReadOnlyMemory<byte>> BodiesIn(ReadOnlyMemory<byte> damaged)
+    {
+        while (!damaged.IsEmpty)
+        {
+            int next = damaged.Span[1..].IndexOf(_mark);
+            int length = next < 0 ? damaged.Length : next + 1;
+            yield return damaged[Math.Min(HeadBytes, length)..length];
+            damaged = damaged[length..];
+        }
+    }
+
     private static bool TryReadAt(ReadOnlyMemory<byte> record, out ReadOnlyMemory<byte> body)
     {
         body = default;

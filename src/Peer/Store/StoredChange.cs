@@ -26,6 +26,9 @@ internal abstract record StoredChange
     /// <summary>An object was forgotten.</summary>
     public sealed record Dropped(ContentHash ObjectId) : StoredChange;
 
+    /// <summary>Damage has cost these entries. A rewritten file has this record, because the damaged records are gone from it.</summary>
+    public sealed record Missing(IReadOnlyList<(ContentHash ObjectId, ContentHash Entry)> Ids) : StoredChange;
+
     /// <summary>The change as a record, ready for the file.</summary>
     public byte[] ToRecord(FileRecord format)
     {
@@ -52,6 +55,15 @@ internal abstract record StoredChange
             case Dropped(var id):
                 to.Add(DroppedKind);
                 to.AddHash(id);
+                break;
+            case Missing(var ids):
+                to.Add(MissingKind);
+                Varint.Write(ids.Count, to);
+                foreach (var (objectId, entry) in ids)
+                {
+                    to.AddHash(objectId);
+                    to.AddHash(entry);
+                }
                 break;
         }
         byte[] record = to.Written.ToArray();
@@ -81,6 +93,10 @@ internal abstract record StoredChange
             case SettingKind: return new Setting(Encoding.UTF8.GetString(reader.Bytes().Span), reader.Bytes());
             case RemovedKind: return new Setting(Encoding.UTF8.GetString(reader.Bytes().Span), null);
             case DroppedKind: return new Dropped(reader.Hash());
+            case MissingKind:
+                var missing = new (ContentHash, ContentHash)[reader.Count()];
+                for (int i = 0; i < missing.Length; i++) missing[i] = (reader.Hash(), reader.Hash());
+                return new Missing(missing);
             default: return null;
         }
     }
@@ -111,7 +127,7 @@ internal abstract record StoredChange
         to.AddHash(run.Last);
     }
 
-    private const byte EntriesKind = 1, SettingKind = 2, RemovedKind = 3, DroppedKind = 4;
+    private const byte EntriesKind = 1, SettingKind = 2, RemovedKind = 3, DroppedKind = 4, MissingKind = 5;
 
     private struct Reader(ReadOnlyMemory<byte> body)
     {

@@ -332,6 +332,7 @@ internal sealed partial class LocalObject(Replica replica, PayloadStore payloads
                 EndCause = standing.End?.Cause ?? default,
                 OnlyHere = standing.End?.OnlyHere ?? 0,
                 WaitingForKey = Members?.WaitingForKeyAt(standing) ?? 0,
+                MissingEntries = payloads.Journal.QuarantinedOf(replica.Id),
                 Moves = Members?.Moves is [_, ..] moves ? moves.Select(move => new ObjectMove(move.To, KeyId.Parse(move.Author))).ToArray() : [],
             };
         }

@@ -111,6 +111,10 @@ public static class ObjectProtocol
         /// <summary>How many changes of a private object are here and not shown, since this device has not got their key yet.</summary>
         public int WaitingForKey { get; init; }
 
+        /// <summary>The number of entries that are missing because the store is damaged. Reads lack their changes until a peer supplies them again.</summary>
+        /// <remarks>It is a lower bound if the damage has also destroyed the ids of entries.</remarks>
+        public int MissingEntries { get; init; }
+
         /// <summary>The objects that a private one goes on as, since its owner has a new recovery phrase; mostly none. With one it is read-only.</summary>
         public IReadOnlyList<ObjectMove> Moves { get; init; } = [];
 

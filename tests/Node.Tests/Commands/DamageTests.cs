@@ -1,3 +1,6 @@
+using Hhs.Actors.Node;
+using Hhs.Actors.Settings;
+using Hhs.Model.Hashing;
 using Microsoft.Data.Sqlite;
 
 namespace Hhs.Node.Tests.Commands;
@@ -19,9 +22,14 @@ public sealed class DamageTests : IDisposable
     public async Task Every_read_says_how_much_is_missing_until_the_quarantine_is_empty()
     {
         await QuarantineAsync();
-        foreach (string[] read in (string[][])[["show", "s"], ["show", "s", "--json"], ["log", "s"], ["history", "s"], ["query", "select * from s"]])
+        string[][] reads =
+        [
+            ["show", "s"], ["show", "s", "--json"], ["log", "s"], ["history", "s"], ["query", "select * from s"], ["conflicts", "s"], ["attachments", "s"],
+            ["list"], ["relay", "list"],
+        ];
+        foreach (string[] read in reads)
         {
-            var outcome = await _data.HhsAsync(read);
+            var outcome = await InProcess.RunAsync([.. read, "--data", _data.Path]);
             Assert.Equal(0, outcome.Code);
             Assert.Contains(Missing, outcome.Errors);
         }
@@ -36,10 +44,13 @@ public sealed class DamageTests : IDisposable
     [InlineData("export s --to FILE")]
     [InlineData("export s --archive FILE")]
     [InlineData("create set other --from s")]
+    [InlineData("tables add s --to FILE")]
+    [InlineData("claim s")]
+    [InlineData("fetch s --all --to FOLDER")]
     public async Task A_copy_fails_unless_the_loss_is_accepted(string command)
     {
         await QuarantineAsync();
-        string[] words = [.. command.Split(' ').Select(word => word == "FILE" ? Copy : word)];
+        string[] words = WordsOf(command);
         var refused = await _data.HhsAsync(words);
         Assert.Equal((6, "", false), (refused.Code, refused.Output, File.Exists(Copy)));
         Assert.Contains(Missing, refused.Errors);
@@ -50,6 +61,88 @@ public sealed class DamageTests : IDisposable
         Assert.Contains(Missing, accepted.Errors);
     }
 
+    [Theory]
+    [InlineData("export s --to FILE", DamagedPayload)]
+    [InlineData("export s --archive FILE", DamagedPayload)]
+    [InlineData("export s --archive FILE", DamagedHeader)]
+    [InlineData("create set other --from s", DamagedPayload)]
+    public async Task A_copy_that_is_the_first_to_find_damage_fails_and_keeps_the_earlier_file(string command, string damage)
+    {
+        await DamageAsync(damage);
+        _copies.Write("copy", "the complete copy");
+        var refused = await _data.HhsAsync(WordsOf(command));
+        Assert.True(refused.Code == 6, refused.Errors);
+        Assert.Equal("the complete copy", await File.ReadAllTextAsync(Assert.Single(Directory.GetFiles(_copies.Path)), TestContext.Current.CancellationToken));
+    }
+
+    [Theory]
+    [InlineData("export s --to FILE")]
+    [InlineData("export s --archive FILE")]
+    [InlineData("create set other --from s")]
+    public async Task A_copy_that_is_the_first_to_find_damage_is_made_if_the_loss_is_accepted(string command)
+    {
+        await DamageAsync();
+        var accepted = await _data.HhsAsync([.. WordsOf(command), "--accept-loss"]);
+        Assert.True(accepted.Code == 0, accepted.Errors);
+        Assert.Contains(Missing, accepted.Errors);
+    }
+
+    [Fact]
+    public async Task A_read_that_is_the_first_to_find_damage_says_how_much_is_missing()
+    {
+        await DamageAsync();
+        Assert.Contains(Missing, (await _data.HhsAsync("log", "s")).Errors);
+    }
+
+    [Fact]
+    public async Task An_incomplete_backup_is_restored_only_if_the_loss_is_accepted()
+    {
+        await QuarantineAsync();
+        await _data.HhsAsync("backup", Copy, "--accept-loss");
+        using var other = new DataFolder();
+        await other.CreateSetAsync("kept");
+        var refused = await other.HhsAsync("restore", Copy, "--replace");
+        Assert.Equal((6, 0), (refused.Code, (await other.HhsAsync("show", "kept")).Code));
+
+        var accepted = await other.HhsAsync("restore", Copy, "--replace", "--accept-loss");
+        Assert.Equal(0, accepted.Code);
+        Assert.Contains(Missing, accepted.Errors);
+    }
+
+    [Fact]
+    public async Task A_salvage_counts_the_entries_that_were_in_quarantine_before()
+    {
+        await QuarantineAsync();
+        var salvaged = await _data.HhsAsync("verify", "--salvage", Copy, "--json");
+        Assert.Equal((6, 2), (salvaged.Code, salvaged.Json[0].GetProperty("lost").GetInt32()));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task The_status_of_an_object_counts_its_missing_entries_until_they_are_supplied()
+    {
+        await DamageAsync(before: () => _data.HhsAsync("export", "s", "--archive", Copy));
+        await _data.HhsAsync("verify");
+        var shown = (await _data.HhsAsync("show", "s", "--json")).Json[0];
+        Assert.Equal(2, shown.GetProperty("missingEntries").GetInt32());
+
+        await using var node = await HhsNode.StartAsync(new HhsSettings { DataDirectory = _data.Path });
+        var set = await node.OpenAsync(ContentHash.Parse(shown.GetProperty("id").GetString()!));
+        Assert.Equal(2, (await set.StatusAsync()).MissingEntries);
+        await Hhs.Files.ArchiveFiles.ImportArchiveAsync(node, Copy);
+        Assert.Equal(0, (await set.StatusAsync()).MissingEntries);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_node_logs_damage_when_it_finds_it()
+    {
+        await DamageAsync();
+        await using var node = _data.Start("serve", "--listen", "ws://127.0.0.1:0");
+        await node.LineWithAsync("listening");
+        await _data.HhsAsync("log", "s");
+        await node.ErrorWithAsync("Damage was found in object");
+        Assert.Contains("2 entries are missing", node.Errors);
+    }
+
     [Fact]
     public async Task A_backup_finds_damage_that_no_read_has_found()
     {
@@ -57,8 +150,8 @@ public sealed class DamageTests : IDisposable
         Assert.Equal((6, false), ((await _data.HhsAsync("backup", Copy)).Code, File.Exists(Copy)));
     }
 
-    [Fact]
-    public async Task A_node_with_quarantined_entries_is_degraded()
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_node_with_quarantined_entries_logs_them_and_is_degraded()
     {
         await QuarantineAsync();
         await using var node = _data.Start("serve", "--listen", "ws://127.0.0.1:0", "--health", "0");
@@ -67,8 +160,12 @@ public sealed class DamageTests : IDisposable
         using var http = new HttpClient();
         string health = await http.GetStringAsync(new Uri($"http://127.0.0.1:{port}/health/ready"), TestContext.Current.CancellationToken);
         Assert.StartsWith("degraded: 2 entries are missing", health);
+        await node.ErrorWithAsync("2 entries are missing because the store is damaged. Sync with a peer");
         Assert.Contains(Missing, (await _data.HhsAsync("show", "s")).Errors);
+        Assert.Contains(Missing, (await _data.HhsAsync("share", "s")).Errors);
     }
+
+    private string[] WordsOf(string command) => [.. command.Split(' ').Select(word => word switch { "FILE" => Copy, "FOLDER" => _copies.Path, _ => word })];
 
     private async Task QuarantineAsync()
     {
@@ -77,17 +174,20 @@ public sealed class DamageTests : IDisposable
     }
 
     // The second of three writes is damaged, and the third is based on it.
-    private async Task DamageAsync()
+    private async Task DamageAsync(string damage = DamagedPayload, Func<Task>? before = null)
     {
         await _data.CreateSetAsync("whole");
         await _data.CreateSetAsync("s");
         foreach (string element in (string[])["a", "b", "c"]) await _data.HhsAsync("add", "s", element);
+        if (before is not null) await before();
         using var connection = new SqliteConnection($"Data Source={_data.Store};Pooling=False");
         connection.Open();
         using var command = connection.CreateCommand();
-        command.CommandText = "UPDATE payload SET body = x'00' WHERE place = (SELECT MAX(place) - 1 FROM payload)";
+        command.CommandText = damage;
         Assert.Equal(1, command.ExecuteNonQuery());
     }
 
+    private const string DamagedPayload = "UPDATE payload SET body = x'00' WHERE place = (SELECT MAX(place) - 1 FROM payload)";
+    private const string DamagedHeader = "UPDATE entry SET checksum = 0 WHERE place = (SELECT MAX(place) - 1 FROM entry)";
     private const string Missing = "s: 2 entries are missing";
 }

@@ -24,6 +24,34 @@ public sealed class HeldStoreTests
         Assert.Contains("another process has it open", refused.Errors);
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task Commands_that_need_a_running_node_do_not_wait_for_an_app_and_say_what_works()
+    {
+        using var data = new DataFolder();
+        await using (await HhsNode.StartAsync(new HhsSettings { DataDirectory = data.Path }))
+        {
+            foreach (string[] command in (string[][])[["peers"], ["actors"], ["top", "--once"], ["cluster", "status"]])
+            {
+                var refused = await WithEndlessPatienceAsync(command);
+                Assert.Equal(4, refused.Code);
+                Assert.Contains("'hhs backup' works", refused.Errors);
+                Assert.Contains($"process {Environment.ProcessId} (", refused.Errors);
+            }
+        }
+        Assert.Contains("no node runs", (await WithEndlessPatienceAsync(["peers"])).Errors);
+
+        Task<HhsProcess.Outcome> WithEndlessPatienceAsync(string[] command) =>
+            InProcess.RunAsync([.. command, "--data", data.Path], TimeSpan.MaxValue, TestContext.Current.CancellationToken);
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Peers_in_the_folder_of_an_HhsPeer_does_not_advise_a_node_there()
+    {
+        using var data = new DataFolder();
+        data.Write("store.hhs", "");
+        Assert.Contains("HhsPeer.Connections", (await data.HhsAsync("peers")).Errors);
+    }
+
     [Theory(Timeout = Hang.Test)]
     [InlineData("show", "notes")]
     [InlineData("export", "notes")]

@@ -29,6 +29,15 @@ public sealed class RefusalTests
     }
 
     [Fact]
+    public async Task A_refusal_of_the_library_names_a_command_on_the_command_line()
+    {
+        using var data = new DataFolder();
+        await data.CreateSetAsync("s");
+        await Fails(data, ExitCode.BadInput, "as 'hhs id' shows them", "join", "s", "--peer=key@ws://127.0.0.1:1");
+        Assert.Contains("'hhs create ... --private'", (await data.HhsAsync("members", "s")).Errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task No_object_is_made_with_a_seed_or_capabilities_that_cannot_count()
     {
         using var data = new DataFolder();

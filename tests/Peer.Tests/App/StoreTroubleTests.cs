@@ -26,13 +26,18 @@ public sealed class StoreTroubleTests : Apps
 
         Assert.Equal(1, await CountAsync("ann", isPrivate));
         Assert.Contains(Warnings, told => told.Contains("store.hhs is damaged", StringComparison.Ordinal));
-        Assert.Contains(Warnings, warning => warning.Contains("missing because of them: 1.", StringComparison.Ordinal));
+        Assert.Contains(Warnings, warning => warning.Contains("Missing changes: 2.", StringComparison.Ordinal));
+        await using (var offline = Start("ann")) Assert.Equal(2, await MissingAsync(offline));
         app = Start("ann", relay);
         Assert.True(await app.SyncAsync(Hang.Wait, Cancel));
+        Assert.Equal(0, await MissingAsync(app));
         await app.DisposeAsync();
         Warnings.Clear();
         Assert.Equal(3, await CountAsync("ann", isPrivate));
         Assert.DoesNotContain(Warnings, warning => warning.Contains("damaged", StringComparison.Ordinal));
+
+        async Task<int> MissingAsync(HhsPeer peer) =>
+            (await (await peer.Map("todos", TodoJson.Default.Todo, isPrivate).RecordAsync()).Object.StatusAsync(Cancel)).MissingEntries;
     }
 
     [Fact(Timeout = Hang.Test)]

@@ -13,7 +13,9 @@ public sealed partial class PostgresJournal
         lock (_writing)
         {
             ObjectDisposedException.ThrowIf(_disposed, this);
-            return Ask(() => _link.Write(connection => Rescan(connection, objectId, objectNumber, damaged)));
+            var quarantined = Ask(() => _link.Write(connection => Rescan(connection, objectId, objectNumber, damaged)));
+            QuarantineSummary.Log(quarantined, _link.Outage.Tell);
+            return quarantined;
         }
     }
 
@@ -97,6 +99,11 @@ public sealed partial class PostgresJournal
         }
         return records;
     });
+
+    /// <inheritdoc/>
+    int ICountsQuarantine.CountQuarantined(ContentHash objectId) => _held.TryGetValue(objectId, out var held) && !held.AnyQuarantined
+        ? 0
+        : Read(connection => (int)(long)connection.Scalar("SELECT count(*) FROM quarantine WHERE object = $1", objectId.ToBytes())!);
 
     /// <inheritdoc/>
     public void ForgetQuarantine() => Read(connection => connection.Execute("DELETE FROM quarantine"));

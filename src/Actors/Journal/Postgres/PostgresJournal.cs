@@ -13,7 +13,7 @@ namespace Hhs.Actors.Journal.Postgres;
 /// refuses it, and it is found there. Settings are of the database: all its nodes have the same.
 /// Errors: beside those of <see cref="IJournal"/>, after <see cref="JournalFault.InputOutput"/> it is not known whether the last commit is stored.
 /// </remarks>
-[EditorBrowsable(Never)] public sealed partial class PostgresJournal : IJournal, IServerStore
+[EditorBrowsable(Never)] public sealed partial class PostgresJournal : IJournal, IServerStore, ICountsQuarantine
 {
     private readonly PostgresLink _link;
     private readonly Lock _writing = new();

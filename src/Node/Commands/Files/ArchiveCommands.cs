@@ -16,6 +16,7 @@ internal static class ArchiveCommands
         var report = await node.ImportArchiveAsync(path, Caller.Progress<long>(parsed, "entries"), cancel);
         foreach (var o in report.Objects) Tell(context.Report, o, $"{o.New} new entries of {o.Entries}");
         Tell(context.Report, report.Attachments, $", {report.Attachments.Count(file => file.New > 0)} with new pieces");
+        Damage.Warn(context.Report, node.Journal, report.Objects.Select(o => o.Id));
         if (report.Stopped is not { } cause) return ExitCode.Ok;
         var (code, message) = cause is InvalidDataException ? (ExitCode.Failed, cause.Message) : Failure.Of(cause);
         throw new CommandException(code, $"{message}. The listed entries are stored. Import the archive again, or an intact copy, to add the rest");
@@ -28,10 +29,11 @@ internal static class ArchiveCommands
         await using var node = await context.OpenOfflineAsync();
         var names = new ObjectNames(node.Journal);
         ContentHash[] ids = [.. objects.Select(names.Resolve)];
-        if (!acceptsLoss) Damage.Check(context.Report, Damage.Of(node.Journal, ids), isAccepted: false);
-        var report = await node.ExportArchiveAsync(ids, path, withAttachments, Caller.Progress<long>(parsed, "entries"), cancel);
-        // The archive also has the objects that these refer to, and writing it can be the first read of a damaged entry.
-        Damage.Check(context.Report, Damage.Of(node.Journal, report.Objects.Concat(report.Attachments).Select(o => o.Id)), acceptsLoss);
+        var report = await Damage.RepeatOnNewDamageAsync(node.Journal, () =>
+        {
+            if (!acceptsLoss) Damage.Check(context.Report, node.Journal, ids, isAccepted: false);
+            return ArchiveFiles.ExportCheckedAsync(node, ids, path, withAttachments, Caller.Progress<long>(parsed, "entries"), CheckDraft, cancel);
+        });
         foreach (var o in report.Objects) Tell(context.Report, o, $"{o.Entries} entries in {Path.GetFileName(path)}");
         Tell(context.Report, report.Attachments, $" in {Path.GetFileName(path)}");
         if (report.IncompleteAttachments is > 0 and var lacking)
@@ -40,6 +42,10 @@ internal static class ArchiveCommands
                 $"the archive lacks {NamedFiles.Count(lacking)}, wholly or in part: run 'hhs fetch OBJECT --all' first");
         }
         return ExitCode.Ok;
+
+        // The archive also has the objects that these refer to, and writing it can be the first read of a damaged entry.
+        void CheckDraft(ArchiveReport draft) =>
+            Damage.Check(context.Report, node.Journal, draft.Objects.Concat(draft.Attachments).Select(o => o.Id), acceptsLoss);
     }
 
     // One line for all: there can be thousands, and they have no names of their own.

@@ -25,8 +25,10 @@ internal static class BackupCommands
     {
         var file = new Argument<string>("FILE") { Description = "A file of 'hhs backup', or another copy of a store", CustomParser = Paths.Parse! };
         var replace = new Option<bool>("--replace") { Description = "Replace the existing store. The old one is kept beside it" };
-        var command = new Command("restore", "Restore the store from a backup") { file, replace };
-        command.SetAction((parsed, _) => RestoreAsync(new(parsed), Path.GetFullPath(parsed.GetValue(file)!), parsed.GetValue(replace)));
+        var accept = Damage.AcceptOption();
+        var command = new Command("restore", "Restore the store from a backup") { file, replace, accept };
+        command.SetAction((parsed, cancel) =>
+            RestoreAsync(new(parsed), Path.GetFullPath(parsed.GetValue(file)!), parsed.GetValue(replace), parsed.GetValue(accept), cancel));
         return command;
     }
 
@@ -37,7 +39,7 @@ internal static class BackupCommands
         if (Path.Exists(file)) throw CommandException.BadInput($"{file} exists already: give another name");
         WholeFile.RequireFolder(file);
         GuardedFiles.RequireNoNodeFile(file);
-        var report = SqliteBackup.Write(store, file, draft => Damage.Check(context.Report, Damage.OfBackup(draft, cancel), acceptsLoss), cancel);
+        var report = SqliteBackup.Write(store, file, draft => Damage.CheckStoreCopy(context.Report, draft, acceptsLoss, cancel), cancel);
         string? identity = IdentityFile.PathOf(context.Settings);
         context.Report.Write(
             () => new JsonObject { ["file"] = file, ["objects"] = report.Objects, ["entries"] = report.Entries, ["identityNotIncluded"] = identity },
@@ -66,7 +68,7 @@ internal static class BackupCommands
         }
     }
 
-    private static async Task<int> RestoreAsync(CommandContext context, string file, bool replace)
+    private static async Task<int> RestoreAsync(CommandContext context, string file, bool replace, bool acceptsLoss, CancellationToken cancel)
     {
         string store = StoreOf(context);
         if (!File.Exists(file)) throw CommandException.NotFound($"there is no file {file}");
@@ -74,7 +76,8 @@ internal static class BackupCommands
         using var turn = await StoreTurn.TakeAsync(context.DataDirectory);
         if (File.Exists(store) && !replace)
             throw CommandException.BadInput($"there is a store in {context.DataDirectory} already: add --replace to move it aside and restore {file}");
-        var (report, replaced) = SqliteBackup.Restore(file, store, context.Report.Warn);
+        var (report, replaced) = SqliteBackup.Restore(
+            file, store, context.Report.Warn, draft => Damage.CheckStoreCopy(context.Report, draft, acceptsLoss, cancel));
         string identity = IdentityFile.PathOf(context.Settings)!;
         bool known = File.Exists(identity);
         string aside = replaced is null ? "" : $" The store that was there is now {replaced}.";

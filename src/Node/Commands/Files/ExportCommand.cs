@@ -56,28 +56,42 @@ internal static class ExportCommand
         CommandContext context, string name, string? path, ExportOptions options, bool acceptsLoss, CancellationToken cancel)
     {
         await using var node = await context.OpenOfflineAsync();
-        var source = await node.OpenAsync(new ObjectNames(node.Journal).Resolve(name));
-        var status = await source.StatusAsync(cancel);
-        await MissingData.WarnAsync(context.Report, node.Keeper.Home, status, name, "exported");
-        string? missing = Damage.Of(node.Journal, [source.Id]);
-        Damage.Check(context.Report, missing, acceptsLoss);
+        var id = new ObjectNames(node.Journal).Resolve(name);
+        var source = await Damage.RepeatOnNewDamageAsync(node.Journal, () =>
+        {
+            RefuseKnownLoss();
+            return node.OpenAsync(id);
+        });
+        await MissingData.WarnAsync(context.Report, node.Keeper.Home, await source.StatusAsync(cancel), name, "exported");
         if (path is null)
         {
-            await using var output = new Blocks();
-            await source.ExportAsync(output, options, cancel);
-            CheckAgain();
+            // Printed rows cannot be taken back, so only a refusal may follow a failed attempt.
+            await (acceptsLoss ? PrintAsync() : Damage.RepeatOnNewDamageAsync(node.Journal, PrintAsync));
+            CheckLoss();
             return ExitCode.Ok;
         }
-        int count = await source.ExportAsync(path, options, cancel);
-        CheckAgain();
+        int count = await Damage.RepeatOnNewDamageAsync(node.Journal, () =>
+        {
+            RefuseKnownLoss();
+            return ObjectFiles.ExportCheckedAsync(source, path, options, CheckLoss, cancel);
+        });
         string what = source.TypeId == TextType.Id ? "lines" : "rows";
         context.Report.Write(() => new JsonObject { ["file"] = path, ["rows"] = count }, () => $"{path}: {ImportTold.Count(count, what)}");
         return ExitCode.Ok;
 
-        // The export itself can be the first read of a damaged entry.
-        void CheckAgain()
+        async Task<int> PrintAsync()
         {
-            if (Damage.Of(node.Journal, [source.Id]) is var now && now != missing) Damage.Check(context.Report, now, acceptsLoss);
+            RefuseKnownLoss();
+            await using var output = new Blocks();
+            return await source.ExportAsync(output, options, cancel);
         }
+
+        void RefuseKnownLoss()
+        {
+            if (!acceptsLoss) CheckLoss();
+        }
+
+        // Also called after the export, which can be the first read of a damaged entry.
+        void CheckLoss() => Damage.Check(context.Report, node.Journal, [id], acceptsLoss);
     }
 }

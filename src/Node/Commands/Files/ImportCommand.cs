@@ -107,6 +107,7 @@ internal static class ImportCommand
         string name = into ?? Path.GetFileNameWithoutExtension(path);
         await using var node = await context.StartOfflineAsync();
         var target = await FindAsync(node, name);
+        if (target is not null) Damage.Warn(context.Report, node.Journal, target.Id);
         var file = SourceFile.At(path) with { Name = input is null ? Path.GetFileName(path) : "standard input" };
         try
         {

@@ -43,9 +43,10 @@ internal static class TablesCommand
         };
         var refers = Options.Repeated("--refers", "TABLE.COLUMN=TABLE",
             "A column with keys of another table's rows; hhs_dangling lists the keys without a row. Repeat for more");
+        var accept = Damage.AcceptOption();
         var command = new PreparedCommand("add", "Mirror objects as live tables in SQLite or PostgreSQL, which 'hhs serve' keeps up to date", Caller.Prepare)
         {
-            objects, to, writes, refers, isSure,
+            objects, to, writes, refers, isSure, accept,
         };
         return Doing(command, (parsed, cancel) =>
         {
@@ -53,7 +54,8 @@ internal static class TablesCommand
             if (Others.Contains(Path.GetExtension(path), StringComparer.OrdinalIgnoreCase))
                 throw CommandException.BadInput($"tables are kept in a SQLite file, such as shop.db: 'hhs export' writes a {Path.GetExtension(path)} file");
             var references = parsed.GetValue(refers)!.Select(Read).ToArray();
-            return AddAsync(parsed, path, parsed.GetValue(objects)!, parsed.GetValue(writes), references, parsed.GetValue(isSure), cancel);
+            return AddAsync(parsed, path, parsed.GetValue(objects)!, parsed.GetValue(writes), references, parsed.GetValue(isSure),
+                parsed.GetValue(accept), cancel);
         });
     }
 
@@ -156,7 +158,7 @@ internal static class TablesCommand
     }
 
     private static async Task<int> AddAsync(ParseResult parsed, string path, string[] objects, bool isWritten,
-        (string Table, string Column, string Target)[] refers, bool isSure, CancellationToken cancel)
+        (string Table, string Column, string Target)[] refers, bool isSure, bool acceptsLoss, CancellationToken cancel)
     {
         var context = new CommandContext(parsed);
         await using var node = await context.OpenOfflineAsync();
@@ -172,6 +174,7 @@ internal static class TablesCommand
                     + "add --yes if you want that, or use 'hhs query', which writes nothing to the disk");
             }
         }
+        if (!acceptsLoss) Damage.Check(context.Report, node.Journal, chosen.Select(each => each.Id).OfType<ContentHash>(), isAccepted: false);
         await using var files = KeptFiles.Of(node);
         try
         {
@@ -233,6 +236,8 @@ internal static class TablesCommand
             string done = await files.WithAsync(path, known => work(files, known), cancel)
                 ?? throw CommandException.NotFound($"{PostgresAddress.Shown(path)} has no tables of hhs: 'hhs tables' lists the databases that have some");
             context.Report.Write(() => new JsonObject { ["done"] = done }, () => done);
+            var damaged = node.Journal.Quarantine.Select(record => record.ObjectId).Distinct();
+            Damage.Warn(context.Report, node.Journal, damaged.Where(id => files.TablesOf(id).Count > 0));
             return ExitCode.Ok;
         }
         catch (Exception failure) when (failure is HhsException or DbException)

@@ -25,9 +25,10 @@ internal sealed class FetchCommand(Report report, TransferBar bar, SavedFiles? f
         var peer = KnownPeers.Option();
         var timeout = Options.Number("--timeout", "S",
             "Give up after so many seconds in which nothing arrives. Default: hhs.objects.fetch-timeout", "30", 1, JoinCommand.TimeoutSecondsMax);
+        var accept = Damage.AcceptOption();
         var command = new PreparedCommand("fetch", "Download attachments of an object, and save them as files", Caller.Prepare)
         {
-            target, names, all, to, peer, timeout,
+            target, names, all, to, peer, timeout, accept,
         };
         Caller.AddTo(command);
         command.SetAction(async (parsed, cancel) =>
@@ -40,7 +41,8 @@ internal sealed class FetchCommand(Report report, TransferBar bar, SavedFiles? f
             var context = new CommandContext(parsed);
             using var bar = new TransferBar(parsed);
             var fetch = new FetchCommand(context.Report, bar, path is null ? null : new(path), cancel);
-            var id = await fetch.TakeStoredAsync(context, parsed.GetValue(target)!, named);
+            bool needsAll = parsed.GetValue(all) && path is not null && !parsed.GetValue(accept);
+            var id = await fetch.TakeStoredAsync(context, parsed.GetValue(target)!, named, needsAll);
             if (fetch._left.Count == 0) return fetch.Code;
             await using var node = await KnownPeers.StartAsync(context, _ => [id], parsed.GetValue(peer)!, cancel);
             await using var control = CommandIo.Current is null ? ControlServer.Start(node, context.Settings, commands) : null;
@@ -54,11 +56,12 @@ internal sealed class FetchCommand(Report report, TransferBar bar, SavedFiles? f
     private int Code => _broken == 0 ? ExitCode.Ok : ExitCode.Failed;
 
     // Files that are here need no node, and no network.
-    private async Task<ContentHash> TakeStoredAsync(CommandContext context, string target, string[] names)
+    private async Task<ContentHash> TakeStoredAsync(CommandContext context, string target, string[] names, bool needsAll)
     {
         await using var store = await context.OpenStoredAsync();
         var id = await AttachmentsCommand.ResolveAsync(report, store, target, "fetched");
         var kept = await store.Kept.ListAsync(id, cancel);
+        if (needsAll) Damage.Check(report, store.Journal, [id], isAccepted: false);
         Attachment[] files = [.. kept.Where(each => !each.IsPreview).Select(each => each.Attachment)];
         _left.AddRange(names.Length == 0 ? files : names.Select(Meant).Distinct());
         if (_left.Count == 0) report.Warn($"{target} has no attachments");

@@ -26,6 +26,7 @@ internal sealed class NewWords
     };
 
     private static readonly Option<bool> Yes = new("--yes") { Description = "With --move: add all users to the copies without asking" };
+    private static readonly Option<bool> AcceptLoss = Damage.AcceptOption();
     private static readonly Option<string[]> Peer = KnownPeers.Option();
 
     private readonly Dictionary<KeyId, bool> _answers = [];
@@ -38,12 +39,12 @@ internal sealed class NewWords
 
     public static void AddTo(Command command, params Option<bool>[] others)
     {
-        foreach (var option in (Option[])[Asked, Move, Typed, Yes, Peer]) command.Options.Add(option);
+        foreach (var option in (Option[])[Asked, Move, Typed, Yes, AcceptLoss, Peer]) command.Options.Add(option);
         command.Validators.Add(result =>
         {
             bool isAsked = result.GetValue(Asked);
             if (isAsked && others.FirstOrDefault(result.GetValue) is { } other) result.AddError($"--new-words and {other.Name} exclude each other.");
-            if (!isAsked && ((Option[])[Move, Typed, Yes, Peer]).FirstOrDefault(one => result.GetResult(one) is { Implicit: false }) is { } alone)
+            if (!isAsked && ((Option[])[Move, Typed, Yes, AcceptLoss, Peer]).FirstOrDefault(one => result.GetResult(one) is { Implicit: false }) is { } alone)
                 result.AddError($"{alone.Name} needs --new-words.");
         });
     }
@@ -80,6 +81,8 @@ internal sealed class NewWords
                 Tell(outcome);
             },
         };
+        // A move makes copies, and leaves the old objects read-only.
+        Damage.Check(_report, _node.Journal, PrivateObjects.In(_node.Journal), isAccepted: !_parsed.GetValue(Move) || _parsed.GetValue(AcceptLoss));
         var (words, move) = Choose(await change.AnnouncedAsync());
         var outcomes = await change.RunAsync(words, move, cancel);
         await HandOverAsync(outcomes);
@@ -142,12 +145,13 @@ internal sealed class NewWords
             said.Add($"Not added: {string.Join(", ", one.LeftOut.Select(_names.Shown))}. 'hhs id --new-words --typed --move' asks again.");
         string old = _node.Keeper.Home.Fetch.Local(one.Id).Name ?? one.Id.ToString();
         if (one.LateChanges > 0) said.Add($"Changes that came too late for the copy: {one.LateChanges}. 'hhs log {old}' shows them.");
-        if (one.Problem is { } problem) said.Add(problem);
+        string? problem = one.Problem is null ? null : CommandAdvice.AddTo(one.Problem);
+        if (problem is not null) said.Add(problem);
         _report.Write(() => new JsonObject
         {
             ["object"] = one.Id.ToString(), ["name"] = name, ["newWordsOpen"] = one.NewWordsOpen, ["oldWordsOpen"] = one.OldWordsOpen,
             ["movedTo"] = one.MovedTo?.ToString(), ["leftOut"] = JsonLine.Array(one.LeftOut, person => person.ToString()),
-            ["lateChanges"] = one.LateChanges, ["problem"] = one.Problem,
+            ["lateChanges"] = one.LateChanges, ["problem"] = problem,
         }, () => Report.Visible(string.Join(' ', said)));
     }
 

@@ -17,8 +17,12 @@ internal static class RelayListCommand
         command.SetAction(async (parsed, cancel) =>
         {
             var context = new CommandContext(parsed);
-            if (CommandIo.Current is { Settings.Relay.Enabled: true } running) return Show(context.Report, await running.Node.HostingAsync(cancel));
-            return context.Read(journal => Show(context.Report, new(RelayRecord.Load(journal))));
+            var hosted = CommandIo.Current is { Settings.Relay.Enabled: true } running ? await running.Node.HostingAsync(cancel) : null;
+            return context.Read(journal =>
+            {
+                Damage.WarnOfAll(context.Report, journal);
+                return Show(context.Report, hosted ?? new(RelayRecord.Load(journal)));
+            });
         });
         return command;
     }

@@ -28,6 +28,7 @@ internal static class ShareCommand
             bool isToSend = link.IsAsked(parsed) && parsed.GetValue(peer) is { Length: > 0 } && context.HasStore;
             await using var node = await (isToSend ? context.StartAsync(Unconnected(context.Settings)) : context.OpenOfflineAsync());
             var handle = await node.OpenAsync(new ObjectNames(node.Journal).Resolve(parsed.GetValue(target)!));
+            Damage.Warn(context.Report, node.Journal, handle.Id);
             var asked = parsed.GetValue(tracker)!;
             var status = await handle.StatusAsync();
             var opened = link.Of(parsed, status.IsPrivate);

@@ -75,6 +75,7 @@ internal sealed class SyncNode(CommandContext context, HhsSettings settings, Hhs
         if (!isTaken) Warn("no connected peer has confirmed your changes: repeat the command, or leave 'hhs serve' running");
         if (status is { IsPrivate: true, Access: MemberAccess.None })
             Warn("this device stores the object, but cannot read it: it is end-to-end encrypted, and you have no access");
+        if (status.MissingEntries > 0) Damage.Warn(context.Report, node.Journal, id);
         await MovedObject.TellAsync(context.Report, node.Keeper.Home, status);
 
         void Warn(string said) => context.Report.Warn(name is null ? said : $"{name}: {said}");

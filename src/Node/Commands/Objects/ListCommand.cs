@@ -35,6 +35,7 @@ internal static class ListCommand
 
     private static int Run(CommandContext context, IJournal journal, Dictionary<ContentHash, EndedAccess> ended)
     {
+        Damage.WarnOfAll(context.Report, journal);
         var names = new ObjectNames(journal).All.ToLookup(n => n.Id, n => n.Name);
         // An object that was joined by its state has a log beside that, which is being fetched.
         var closed = PrivateObjects.In(journal).ToHashSet();

@@ -54,7 +54,7 @@ internal static partial class QueryCommand
         else if (context.Report.Json) await WriteJsonAsync(rows, Apart(columns), cancel);
         else await WriteTableAsync(context.Report, rows, columns, cancel);
         foreach (var (name, status) in read) await MissingData.WarnAsync(context.Report, node.Keeper.Home, status, name, "queried");
-        Damage.Check(context.Report, Damage.Of(node.Journal, read.Values.Select(status => status.Id)), isAccepted: true);
+        Damage.Warn(context.Report, node.Journal, read.Values.Select(status => status.Id));
         foreach (string date in DatesIn(sql)) context.Report.Warn(date);
         if (await HasMoreAsync(rows, cancel)) throw CommandException.BadInput("a second query follows the ';': run it by itself");
         return ExitCode.Ok;

@@ -40,6 +40,7 @@ internal static class ShowCommand
             if (status.IsPrivate) json["private"] = true;
             if (ended is not null) json["ended"] = ended.Json();
             if (status.WaitingForKey > 0) json["waitingForKey"] = status.WaitingForKey;
+            if (status.MissingEntries > 0) json["missingEntries"] = status.MissingEntries;
             if (status.Moves.Count > 0) json["movedTo"] = JsonLine.Array(status.Moves, move => move.To.ToString());
             if (original is { Version: not null }) json["original"] = OriginalCommand.Json(original);
             if (status.Part is { } part) json["part"] = PartText.Json(part);

@@ -26,7 +26,11 @@ internal static class ClaimCommand
             Description = "For a partial copy: show the signed snapshot that it relies on, so that a full copy can check it",
         };
         var prepare = PreparedCommand.ReadFile(Check, Content, TextOf);
-        var command = new PreparedCommand("claim", "Sign a snapshot of an object for partial copies, or check one", prepare) { target, held, Check, Content };
+        var accept = Damage.AcceptOption();
+        var command = new PreparedCommand("claim", "Sign a snapshot of an object for partial copies, or check one", prepare)
+        {
+            target, held, Check, Content, accept,
+        };
         command.SetAction(async (parsed, cancel) =>
         {
             var context = new CommandContext(parsed);
@@ -48,6 +52,7 @@ internal static class ClaimCommand
                 string orHeld = claim is null ? ". --held shows the snapshot that this copy relies on" : "";
                 throw new CommandException(ExitCode.Refused, $"object {id} is a partial copy here: sign or check snapshots on a full copy{orHeld}");
             }
+            Damage.Check(context.Report, node.Journal, [id], isAccepted: claim is not null || parsed.GetValue(accept));
             if (claim is not null) return await CheckAsync(context.Report, node, handle, claim, cancel);
             Show(context.Report, await node.ClaimAsync(handle, cancel));
             return ExitCode.Ok;

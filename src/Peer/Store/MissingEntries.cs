@@ -1,0 +1,141 @@
+using Hhs.Actors.Journal;
+using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
+
+namespace Hhs.Peer.Store;
+
+/// <summary>The entries that damage in a store's file has cost, until peers supply them again.</summary>
+/// <remarks>
+/// Damaged bytes stay in the file, so each start finds them again, followed by the entries that peers have supplied since.
+/// The id of a lost entry comes from the remains of its record, or from a later entry that names it as a predecessor.
+/// A loss without an id is a gap, which counts as one entry. The remains of a record are used only for this count, and never as data.
+/// The journal's lock guards all calls.
+/// </remarks>
+/// <param name="stored">The usable entries.</param>
+internal sealed class MissingEntries(MemoryJournal stored)
+{
+    // Keyed by the entry alone, because the object's id can be the damaged part of a record.
+    private readonly Dictionary<ContentHash, ContentHash> _objectByEntry = [];
+    private readonly List<Gap> _gaps = [];
+
+    public bool IsEmpty => _objectByEntry.Count + _gaps.Count == 0;
+
+    /// <summary>One record for each missing entry and each gap.</summary>
+    public IEnumerable<QuarantinedRecord> Records =>
+        _gaps.Select(gap => new QuarantinedRecord(gap.ObjectId, null, "a part of the store is damaged"))
+            .Concat(_objectByEntry.Select(pair => new QuarantinedRecord(pair.Value, pair.Key, "it is damaged, or builds on an entry that is")));
+
+    /// <summary>The missing entries whose ids are known, for a file that is rewritten without its damaged records.</summary>
+    public StoredChange.Missing Known => new([.. _objectByEntry.Select(pair => (pair.Value, pair.Key))]);
+
+    public int CountOf(ContentHash objectId) => _objectByEntry.Values.Count(id => id == objectId) + _gaps.Count(gap => gap.ObjectId == objectId);
+
+    /// <summary>Adds the contents of a record that does not match its checksum.</summary>
+    public void AddDamaged(ReadOnlyMemory<byte> body)
+    {
+        switch (TryRead(body))
+        {
+            case StoredChange.Entries(var batches) { Runs: var runs } when batches.Count + runs.Count > 0:
+                foreach (var batch in batches) AddDamaged(batch);
+                foreach (var run in runs) _gaps.Add(new(run.Id, [run.Id]));
+                break;
+            case StoredChange.Setting(var name, _):
+                _gaps.Add(new(default, []) { Setting = name });
+                break;
+            default:
+                _gaps.Add(new(default, []));
+                break;
+        }
+    }
+
+    /// <summary>Adds an entry that cannot be used, and its lost predecessors.</summary>
+    public void Add(ContentHash objectId, Header header)
+    {
+        var lost = header.PrevEntryHashes.Where(prev => !stored.Contains(objectId, prev)).ToList();
+        if (lost.Exists(prev => !_objectByEntry.ContainsKey(prev))) RemoveGapOf(objectId, lost);
+        foreach (var prev in lost) Add(objectId, prev);
+        Add(objectId, header.Hash);
+    }
+
+    /// <summary>Adds an entry by its id, if the store lacks it.</summary>
+    public void Add(ContentHash objectId, ContentHash entry)
+    {
+        if (!stored.Contains(objectId, entry)) _objectByEntry[entry] = objectId;
+    }
+
+    /// <summary>Removes an entry that is stored now, or an attachment that is complete now.</summary>
+    public void Remove(ContentHash entry)
+    {
+        _objectByEntry.Remove(entry);
+        if (_gaps.Count > 0) RemoveGapsWith(entry);
+    }
+
+    /// <summary>Removes the gap of a setting that has a new value.</summary>
+    public void RemoveSetting(string name) => _gaps.RemoveAll(gap => gap.Setting == name);
+
+    /// <summary>Removes the entries of an object that is dropped.</summary>
+    public void RemoveObject(ContentHash objectId)
+    {
+        foreach (var (entry, id) in _objectByEntry) if (id == objectId) _objectByEntry.Remove(entry);
+        _gaps.RemoveAll(gap => gap.ObjectId == objectId);
+    }
+
+    public void Clear()
+    {
+        _objectByEntry.Clear();
+        _gaps.Clear();
+    }
+
+    private void AddDamaged(ObjectBatch batch)
+    {
+        var objectId = ObjectOf(batch);
+        foreach (var header in batch.Entries.Select(entry => entry.Header))
+        {
+            // If the two differ, the damage is in the id or in the header, and the other one is probably right.
+            var computed = new Header(header.PayloadHash, header.PrevEntryHashes).Hash;
+            if (computed == header.Hash) Add(objectId, header);
+            else _gaps.Add(new(objectId, [header.Hash, computed]));
+        }
+    }
+
+    // If the store lacks the batch's object, the damage may be in that id. The predecessor of its first entry then identifies the object.
+    private ContentHash ObjectOf(ObjectBatch batch)
+    {
+        if (stored.BytesOf(batch.ObjectId) > 0 || batch.Entries is not [{ Header.PrevEntryHashes: [var prev, ..] }, ..]) return batch.ObjectId;
+        if (_objectByEntry.TryGetValue(prev, out var known)) return known;
+        return stored.Objects.Select(one => one.ObjectId).FirstOrDefault(id => stored.Contains(id, prev), batch.ObjectId);
+    }
+
+    private void RemoveGapsWith(ContentHash entry) => _gaps.RemoveAll(gap => gap.PossibleIds.Contains(entry));
+
+    // A predecessor that was unknown so far was in an earlier gap. From now on, its id stands for that gap.
+    private void RemoveGapOf(ContentHash objectId, List<ContentHash> lost)
+    {
+        int at = _gaps.FindLastIndex(gap => gap.PossibleIds.Any(lost.Contains));
+        if (at < 0) at = _gaps.FindLastIndex(gap => gap.ObjectId == objectId);
+        if (at < 0) at = _gaps.FindLastIndex(gap => gap.ObjectId == default && gap.Setting is null);
+        if (at < 0) at = _gaps.FindLastIndex(gap => gap.ObjectId == default);
+        if (at >= 0) _gaps.RemoveAt(at);
+    }
+
+    private static StoredChange? TryRead(ReadOnlyMemory<byte> body)
+    {
+        try
+        {
+            return StoredChange.Read(body);
+        }
+        catch (InvalidDataException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>A loss without a certain id.</summary>
+    /// <param name="ObjectId">Its object; the default value if that is unknown.</param>
+    /// <param name="PossibleIds">The gap ends when an entry with one of these ids is stored.</param>
+    private sealed record Gap(ContentHash ObjectId, ContentHash[] PossibleIds)
+    {
+        /// <summary>The name of the lost setting, if the record was one.</summary>
+        public string? Setting { get; init; }
+    }
+}
