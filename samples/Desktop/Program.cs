@@ -20,9 +20,14 @@ sealed class App : Application
     {
         var desktop = (IClassicDesktopStyleApplicationLifetime)ApplicationLifetime!;
         string[] args = desktop.Args ?? [];
-        string folder = args.FirstOrDefault() ?? Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.LocalApplicationData), "hhs-todos");
+        string folder = args.FirstOrDefault() ?? DefaultFolder();
+        string user = args.Length == 0 ? Environment.UserName : new DirectoryInfo(folder).Name;
         var hhs = new HhsPeer { Folder = folder, Peers = [.. args.Skip(1)] };
-        desktop.MainWindow = new TodoWindow(hhs);
+        desktop.MainWindow = new TodoWindow(hhs) { Title = $"To-dos of {user}" };
         desktop.Exit += (_, _) => hhs.Dispose();
     }
+
+    // Without Create, the path is empty if the folder does not exist yet, and the key would be stored in the working directory.
+    private static string DefaultFolder() =>
+        Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.LocalApplicationData, Environment.SpecialFolderOption.Create), "hhs-todos");
 }

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Avalonia.Controls;
+using Avalonia.Input;
 using Avalonia.Input.Platform;
 using Avalonia.Interactivity;
 using Avalonia.Threading;
@@ -50,8 +51,16 @@ sealed partial class TodoWindow : Window
     private void Add(object? sender, RoutedEventArgs e) => Run(async () =>
     {
         if (NewText.Text?.Trim() is not { Length: > 0 } text) return;
-        NewText.Clear();
-        await _todos.AddAsync(new(text, Done: false));
+        NewText.Clear();   // at once, so that a second Enter adds nothing
+        try
+        {
+            await _todos.AddAsync(new(text, Done: false));
+        }
+        catch
+        {
+            NewText.Text = $"{text} {NewText.Text}".TrimEnd();   // the user may have typed on
+            throw;
+        }
     });
 
     private void Tick(object? sender, RoutedEventArgs e)
@@ -82,6 +91,34 @@ sealed partial class TodoWindow : Window
         Message.Text = "Joined.";
     });
 
+    private void JoinOnEnter(object? sender, KeyEventArgs e) => OnEnter(e, Join);
+
+    private void ShowPhrase(object? sender, RoutedEventArgs e) => Run(async () =>
+    {
+        string? words = await _hhs.Devices.WordsAsync();
+        Message.Text = words is null ? "This device no longer has your recovery phrase." : $"Write down your recovery phrase: {words}";
+        ForgetButton.IsVisible = words is not null;
+    });
+
+    // Until then, a thief of this device has the phrase, too.
+    private void ForgetPhrase(object? sender, RoutedEventArgs e) => Run(async () =>
+    {
+        await _hhs.Devices.ForgetWordsAsync();
+        Message.Text = "The phrase is deleted from this device.";
+    });
+
+    // If "todos" is still empty, it becomes the list of your other devices.
+    private void Restore(object? sender, RoutedEventArgs e) => Run(async () =>
+    {
+        Message.Text = "Restoring...";
+        await _hhs.Devices.AddAsync(Phrase.Text ?? "");
+        Phrase.Clear();
+        int count = (await _todos.ToListAsync()).Count;
+        Message.Text = count > 0 ? "The phrase is accepted." : "No to-dos were found. If you had some, try again when you are online.";
+    });
+
+    private void RestoreOnEnter(object? sender, KeyEventArgs e) => OnEnter(e, Restore);
+
     // Sync runs by itself. This tells you whether it has finished, before you close the lid.
     private void Sync(object? sender, RoutedEventArgs e) => Run(async () =>
     {
@@ -100,6 +137,7 @@ sealed partial class TodoWindow : Window
     private async void Run(Func<Task> action)
     {
         Message.Text = "";
+        ForgetButton.IsVisible = false;   // it belongs to the message with the phrase
         try
         {
             await action();
@@ -112,6 +150,13 @@ sealed partial class TodoWindow : Window
         {
             Message.Text = "No answer. Try again when you are online.";
         }
+    }
+
+    private static void OnEnter(KeyEventArgs e, Action<object?, RoutedEventArgs> press)
+    {
+        if (e.Key != Key.Enter) return;
+        e.Handled = true;   // or the default button would add a to-do
+        press(e.Source, e);
     }
 
     private static string KeyOf(object? control) => ((LiveItem<Todo>)((Control)control!).DataContext!).Key;

@@ -39,7 +39,10 @@ internal static class DesktopRobot
                 switch (words)
                 {
                     case ["add", var text]: Window.NewText.Text = text; Press(Window.AddButton); break;
-                    case ["join", var text]: Window.Invitation.Text = text; Press(Window.JoinButton); break;
+                    case ["join", var text]: Window.Invitation.Text = text; Press(Window.Invitation); break;
+                    case ["restore", var text]: Window.Phrase.Text = text; Press(Window.Phrase); break;
+                    case ["phrase"]: Press(Window.ShowButton); break;
+                    case ["forget"]: Press(Window.ForgetButton); break;
                     case ["invite"]: Press(Window.InviteButton); break;
                     case ["sync"]: Press(Window.SyncButton); break;
                     case ["tick", var text]: Press(Row(text).FindDescendantOfType<CheckBox>()!); break;
@@ -51,9 +54,9 @@ internal static class DesktopRobot
                 _done++;
             }
 
-            static void Press(Button button)
+            static void Press(Control control)
             {
-                button.Focus();
+                control.Focus();
                 Window.KeyPressQwerty(PhysicalKey.Enter, RawInputModifiers.None);
                 Window.KeyReleaseQwerty(PhysicalKey.Enter, RawInputModifiers.None);
             }

@@ -67,8 +67,16 @@ public sealed class DesktopSampleTests(Packed packed, SharedChromium chromium)
         await ann.ShowsAsync(now => now.Rows == ">x bread, milk, tea");
         await ann.DoAsync("remove milk", now => now.Rows == ">x bread, tea");
         Assert.StartsWith("Synced", (await ann.AskAsync("sync")).Message, StringComparison.Ordinal);
+        string phrase = (await ann.AskAsync("phrase")).Message.Split(": ")[1];
+        Assert.Contains("deleted", (await ann.AskAsync("forget")).Message, StringComparison.Ordinal);
         Assert.Equal(0, await ann.CloseAsync());
         await page.CloseAsync();
+
+        await using (var newPhone = Open("ann2", relay))
+        {
+            await newPhone.AskAsync($"restore {phrase}");
+            await newPhone.ShowsAsync(now => now.Rows == "x bread, tea");
+        }
 
         // Only the relay is left to tell Bob.
         await using var again = Open("bob", relay);
@@ -128,7 +136,7 @@ public sealed class DesktopSampleTests(Packed packed, SharedChromium chromium)
             await Eventually.Holds(async () =>
             {
                 answer = await DoAsync(line, now => now.Message.Length > 0 && !now.Message.EndsWith("...", StringComparison.Ordinal));
-                return !Regex.IsMatch(answer.Message, "^(No answer|Not synced|an invitation would not work)");
+                return !Regex.IsMatch(answer.Message, "^(No answer|No to-dos|Not synced|an invitation would not work)");
             }, $"an answer to '{line}'");
             return answer;
         }

@@ -14,6 +14,9 @@ internal sealed class ReplicatedLog<T>(string name, INamedObjects objects, ItemS
     /// <summary>How its items are written and read.</summary>
     internal ItemSerializer<T> Format => format;
 
+    /// <summary>The object under the log.</summary>
+    internal NamedObject Stored => _log;
+
     public async Task<ContentHash> AppendAsync(T item, CancellationToken cancel = default)
     {
         var append = new LogMessages.Append(format.Write(item));

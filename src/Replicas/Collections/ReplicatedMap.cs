@@ -24,6 +24,9 @@ internal sealed partial class ReplicatedMap<T>(NamedObject record, ItemSerialize
     /// <summary>How its items are written and read.</summary>
     internal ItemSerializer<T> Format { get; } = format.WithUsableCounters();
 
+    /// <summary>The object under the map.</summary>
+    internal NamedObject Stored => record;
+
     public async Task<string> AddAsync(T item, CancellationToken cancel = default)
     {
         string key = StoredItem.NewKey();

@@ -1,10 +1,9 @@
 using System.Collections.ObjectModel;
-using System.Collections.Specialized;
 using System.ComponentModel;
 
 namespace Hhs.Actors.Collections;
 
-/// <summary>A row of a <see cref="LiveList{T}"/>. It stays the same object while its item changes, so a view keeps its selection.</summary>
+/// <summary>A row of a <see cref="LiveList{T}"/>. It stays the same object while its item changes.</summary>
 public sealed class LiveItem<T> : INotifyPropertyChanged
 {
     private LiveEntry<T> _entry;
@@ -30,7 +29,7 @@ public sealed class LiveItem<T> : INotifyPropertyChanged
 }
 
 /// <summary>One state of an item. An item that has not changed keeps its entry.</summary>
-internal sealed class LiveEntry<T>(string key, T item)
+internal class LiveEntry<T>(string key, T item)
 {
     public string Key => key;
 
@@ -38,14 +37,17 @@ internal sealed class LiveEntry<T>(string key, T item)
 }
 
 /// <summary>A list that views bind to, and that follows its collection. Dispose of it with its view. Source: docs/devices.md.</summary>
-/// <remarks>It changes in the synchronization context that made it: one row at a time, and by one Reset for more than 100.</remarks>
+/// <remarks>
+/// It changes in the synchronization context that made it: one row at a time, and by one Reset if more than 100 rows come, go or move.
+/// Reading, sorting and comparing run on the thread pool. Changes that arrive while the context is busy are merged into one batch.
+/// </remarks>
 public sealed class LiveList<T> : ReadOnlyObservableCollection<LiveItem<T>>, IDisposable
 {
     private readonly CancellationTokenSource _end = new();
     private readonly TaskCompletionSource _loaded = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly Dictionary<string, LiveItem<T>> _byKey = new(StringComparer.Ordinal);
+    private volatile LiveFeed<T> _feed = new();   // of the present or the next attempt
 
-    internal LiveList(Func<CancellationToken, IAsyncEnumerable<IReadOnlyList<LiveEntry<T>>>> states) : base(new Rows()) => _ = FollowAsync(states);
+    internal LiveList(Func<LiveSource<T>> newSource) : base(new LiveRows<T>()) => _ = FollowAsync(newSource);
 
     /// <summary>Done when the list has the items that are on this device. It throws if the first attempt to read them fails.</summary>
     public Task Loaded => _loaded.Task;
@@ -53,30 +55,51 @@ public sealed class LiveList<T> : ReadOnlyObservableCollection<LiveItem<T>>, IDi
     /// <summary>The reason why the list does not follow its collection now; else null. It tries again every five seconds, unless its peer was closed.</summary>
     public Exception? Error { get; private set; }
 
+    /// <summary>The selected row, or null. Bind your view's selected item to it, and the row stays selected when it moves.</summary>
+    /// <remarks>It becomes null when its row leaves the list.</remarks>
+    public LiveItem<T>? Selected
+    {
+        get;
+        set
+        {
+            if (field == value) return;
+            field = value;
+            OnPropertyChanged(new(nameof(Selected)));
+        }
+    }
+
     /// <summary>Raised once after each batch of changes, also within rows, and after a failure. For views that render as a whole, as in Blazor.</summary>
     public event EventHandler? Changed;
 
+    /// <summary>The row with a key; null if the list has none. After a write, await <see cref="WhenCurrentAsync"/> first.</summary>
+    public LiveItem<T>? Find(string key) => Rows.Find(key);
+
+    /// <summary>Waits until the list shows every write that returned before this call. It does not wait for other devices.</summary>
+    /// <remarks>Await it: blocking the UI thread on it deadlocks. If the list fails meanwhile or has stopped, this throws its <see cref="Error"/>.</remarks>
+    /// <exception cref="ObjectDisposedException">The list was disposed of, or its peer was closed.</exception>
+    public Task WhenCurrentAsync(CancellationToken cancel = default) => _feed.WhenCurrentAsync(cancel);
+
     /// <summary>Ends the changes. The rows stay.</summary>
-    public void Dispose() => _end.Cancel();
+    public void Dispose()
+    {
+        _end.Cancel();
+        _feed.End(Disposed());
+    }
+
+    private LiveRows<T> Rows => (LiveRows<T>)Items;
 
     // The awaits here go on in the caller's context, so each event reaches a view on its own thread.
-    private async Task FollowAsync(Func<CancellationToken, IAsyncEnumerable<IReadOnlyList<LiveEntry<T>>>> states)
+    private async Task FollowAsync(Func<LiveSource<T>> newSource)
     {
         await Task.Yield();   // the view subscribes first
         while (!_end.IsCancellationRequested)
         {
+            var feed = _feed;
             try
             {
-                await foreach (var state in states(_end.Token).ConfigureAwait(true))
-                {
-                    _end.Token.ThrowIfCancellationRequested();
-                    Show(state);
-                    SetError(null);
-                    _loaded.TrySetResult();
-                    Changed?.Invoke(this, EventArgs.Empty);
-                }
-                if (!_end.IsCancellationRequested) Report(new ObjectDisposedException(null, "The collection was closed, so the list no longer follows it."));
-                break;
+                await ShowUpdatesAsync(feed, newSource()).ConfigureAwait(true);
+                _end.Token.ThrowIfCancellationRequested();
+                throw new ObjectDisposedException(null, "The collection was closed, so the list no longer follows it.");
             }
             catch (Exception failure) when (_end.IsCancellationRequested && failure is OperationCanceledException or ObjectDisposedException)
             {
@@ -84,21 +107,60 @@ public sealed class LiveList<T> : ReadOnlyObservableCollection<LiveItem<T>>, IDi
             }
             catch (ObjectDisposedException closed)
             {
-                Report(closed);   // a closed peer never opens again, so there is no retry
+                Report(feed, closed);   // a closed peer never opens again, so there is no retry
                 break;
             }
             catch (Exception failure)
             {
-                Report(failure);
+                _feed = new();
+                Report(feed, failure);
             }
             await Task.Delay(RetryAfter, _end.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         }
+        _feed.End(Disposed());
         _loaded.TrySetCanceled();
     }
 
-    private void Report(Exception failure)
+    private async Task ShowUpdatesAsync(LiveFeed<T> feed, LiveSource<T> source)
+    {
+        using var attempt = CancellationTokenSource.CreateLinkedTokenSource(_end.Token);
+        var (order, cancel) = (new LiveOrder<T>(this.Select(row => row.Entry)), attempt.Token);
+        var reading = Task.Run(() => feed.RunAsync(source, order, cancel), CancellationToken.None);
+        try
+        {
+            // Yielding before each update lets the view paint and take input, however fast the writes come.
+            while (await feed.WaitAsync().ConfigureAwait(ConfigureAwaitOptions.ForceYielding | ConfigureAwaitOptions.ContinueOnCapturedContext))
+            {
+                _end.Token.ThrowIfCancellationRequested();
+                if (feed.Take() is { } update) Show(update);
+            }
+        }
+        catch
+        {
+            await attempt.CancelAsync().ConfigureAwait(true);
+            await reading.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+            throw;
+        }
+        await reading.ConfigureAwait(true);
+    }
+
+    private void Show(LiveUpdate<T> update)
+    {
+        bool isNews = !update.IsEmpty || Error is not null || !Loaded.IsCompleted;
+        var selected = Selected;
+        Rows.Apply(update, selected);
+        // A view may clear its selection at a Move or a Reset.
+        if ((Selected ?? selected) is { } row) Selected = Find(row.Key);
+        SetError(null);
+        _loaded.TrySetResult();
+        if (isNews) Changed?.Invoke(this, EventArgs.Empty);
+        foreach (var waiter in update.Waiters) waiter.SetResult();
+    }
+
+    private void Report(LiveFeed<T> feed, Exception failure)
     {
         SetError(failure);
+        feed.End(failure);
         _loaded.TrySetException(failure);
         Changed?.Invoke(this, EventArgs.Empty);
     }
@@ -110,46 +172,7 @@ public sealed class LiveList<T> : ReadOnlyObservableCollection<LiveItem<T>>, IDi
         OnPropertyChanged(new(nameof(Error)));
     }
 
-    private void Show(IReadOnlyList<LiveEntry<T>> state)
-    {
-        var (rows, wanted, changed) = ((Rows)Items, new List<LiveItem<T>>(state.Count), new List<int>());
-        foreach (var entry in state)
-        {
-            bool isKnown = _byKey.TryGetValue(entry.Key, out var row);
-            if (row?.Entry != entry) changed.Add(wanted.Count);
-            wanted.Add(isKnown ? row! : _byKey[entry.Key] = new(entry));
-        }
-        LiveItem<T>[] gone = _byKey.Count == wanted.Count ? [] : [.. _byKey.Values.Except(wanted)];
-        foreach (var row in gone) _byKey.Remove(row.Key);
-        if (gone.Length + changed.Count <= SingleChangesMax)
-        {
-            foreach (var row in gone) rows.Remove(row);
-            // Unchanged rows keep their order, so each other row only has to follow its predecessor.
-            foreach (int at in changed) rows.PlaceAfter(at == 0 ? null : wanted[at - 1], wanted[at]);
-        }
-        if (!rows.SequenceEqual(wanted)) rows.Reset(wanted);
-        foreach (int at in changed.Where(at => wanted[at].Entry != state[at])) wanted[at].Take(state[at]);
-    }
+    private static ObjectDisposedException Disposed() => new(null, "The live list was disposed of.");
 
-    private sealed class Rows : ObservableCollection<LiveItem<T>>
-    {
-        public void PlaceAfter(LiveItem<T>? predecessor, LiveItem<T> row)
-        {
-            var (from, to) = (IndexOf(row), predecessor is null ? 0 : IndexOf(predecessor) + 1);
-            if (from < 0) Insert(to, row);
-            else if (from != to) Move(from, from < to ? to - 1 : to);
-        }
-
-        // Views crash when a list is cleared and then filled, so they hear of both at once.
-        public void Reset(List<LiveItem<T>> all)
-        {
-            Items.Clear();
-            all.ForEach(Items.Add);
-            OnPropertyChanged(new(nameof(Count)));
-            OnCollectionChanged(new(NotifyCollectionChangedAction.Reset));
-        }
-    }
-
-    private const int SingleChangesMax = 100;
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(5);
 }

@@ -155,6 +155,115 @@ public sealed class LiveListTests : Apps
         await Eventually.Holds(() => live.Count == 2 && live.Error is null, "the list follows its map again");
     });
 
+    [Theory(Timeout = Hang.Test)]
+    [InlineData(false)]
+    [InlineData(true)]
+    public Task After_WhenCurrentAsync_each_kind_of_list_shows_the_last_write(bool isNode) => UiThread.RunAsync(async () =>
+    {
+        var node = isNode ? Ended(await HhsNode.StartAsync(new())) : null;
+        var app = isNode ? null : Start("ann");
+        var list = app?.List("steps", TodoJson.Default.Todo) ?? await node!.ListAsync<Todo>("steps");
+        var log = app?.Log("chat", TodoJson.Default.Todo) ?? await node!.LogAsync<Todo>("chat");
+        using View steps = new(list.Live()), map = new(list.Items.Live()), open = new(list.Items.Where(todo => !todo.Done).Live()), chat = new(log.Live());
+        for (int round = 0; round < 5; round++)
+        {
+            foreach (var live in (LiveList<Todo>[])[steps.Live, map.Live, open.Live])
+            {
+                string key = await list.AddAsync(new("new"));
+                await live.WhenCurrentAsync(Cancel);
+                var row = live.Find(key);
+                Assert.Contains(row, live);
+                await list.UpdateAsync(key, todo => todo with { Text = "edited" });
+                await live.WhenCurrentAsync(Cancel);
+                Assert.Equal("edited", row!.Item.Text);
+                if (round % 2 == 0) continue;
+                await list.RemoveAsync(key);
+                await live.WhenCurrentAsync(Cancel);
+                Assert.Null(live.Find(key));
+            }
+            var id = await log.AppendAsync(new("new"));
+            await chat.Live.WhenCurrentAsync(Cancel);
+            Assert.Equal((round + 1, $"{id}"), (chat.Live.Count, chat.Live[^1].Key));
+        }
+    });
+
+    [Fact(Timeout = Hang.Test)]
+    public Task WhenCurrentAsync_raises_no_event_without_a_write_and_throws_after_the_end() => UiThread.RunAsync(async () =>
+    {
+        var app = Start("ann");
+        var todos = app.Map("todos", TodoJson.Default.Todo);
+        await todos.PutAsync("a", new("a"));
+        using LiveList<Todo> live = todos.Live(), disposed = todos.Live();
+        await live.WhenCurrentAsync(Cancel);
+        int batches = 0;
+        live.Changed += (_, _) => batches++;
+        await Task.WhenAll(live.WhenCurrentAsync(Cancel), live.WhenCurrentAsync(Cancel));
+        Assert.Equal((1, 0), (live.Count, batches));
+
+        var waiting = disposed.WhenCurrentAsync(Cancel);
+        disposed.Dispose();
+        await Assert.ThrowsAsync<ObjectDisposedException>(() => waiting);
+        await app.DisposeAsync();
+        await Eventually.Holds(() => live.Error is not null, "the list has an error");
+        Assert.Same(await Assert.ThrowsAnyAsync<Exception>(() => live.WhenCurrentAsync(Cancel)), live.Error);
+    });
+
+    [Fact(Timeout = Hang.Test)]
+    public Task WhenCurrentAsync_follows_a_join() => UiThread.RunAsync(async () =>
+    {
+        var relay = await RelayAsync();
+        var (hers, bob) = (Start("ann", relay).Map("todos", TodoJson.Default.Todo), Start("bob", relay));
+        var joining = bob.Map("todos", TodoJson.Default.Todo);
+        await hers.PutAsync("a", new("a"));
+        await joining.PutAsync("b", new("b"));
+        using var view = new View(joining.Live());
+        await view.Live.Loaded;
+        await joining.JoinWithItemsAsync(await hers.InviteAsync());
+        await view.Live.WhenCurrentAsync(Cancel);
+        Assert.Equal(["a", "b"], view.Live.Select(row => row.Key));
+    });
+
+    [Fact(Timeout = Hang.Test)]
+    public Task The_selected_row_stays_selected_in_a_view_that_deselects_at_a_move_or_reset() => UiThread.RunAsync(async () =>
+    {
+        var todos = Start("ann").Map("todos", TodoJson.Default.Todo);
+        foreach (string text in (string[])["b", "d", "f", "h"]) await todos.PutAsync(text, new(text));
+        using var view = new View(todos.Live(todo => todo.Text));
+        var live = view.Live;
+        await live.Loaded;
+        var (row, deselections) = (live.Find("d")!, 0);
+        ((INotifyCollectionChanged)live).CollectionChanged += (_, change) =>
+        {
+            if (change.Action != NotifyCollectionChangedAction.Reset && change.OldItems?.Contains(row) != true) return;
+            live.Selected = null;
+            deselections++;
+        };
+
+        await RenameAsync("d", "a", "dbfh");   // a swap with a neighbour needs no binding
+        live.Selected = row;
+        await RenameAsync("d", "i", "bfhd");
+        await RenameAsync("h", "j", "bfdh");
+        await RenameAsync("b", "k", "fdhb");
+        Assert.Equal((row, 0), (live.Selected, deselections));
+
+        await todos.PutAsync(Enumerable.Range(100, 150).Select(number => KeyValuePair.Create($"{number}", new Todo($"{number}"))));
+        await live.WhenCurrentAsync(Cancel);
+        Assert.Same(row, live.Selected);
+        await todos.PutAsync("d", new("0"));
+        await live.WhenCurrentAsync(Cancel);
+        Assert.Equal((row, row), (live.Selected, live[0]));
+        await todos.RemoveAsync("d");
+        await live.WhenCurrentAsync(Cancel);
+        Assert.Null(live.Selected);
+
+        async Task RenameAsync(string key, string text, string keys)
+        {
+            await todos.PutAsync(key, new(text));
+            await live.WhenCurrentAsync(Cancel);
+            Assert.Equal(keys, string.Concat(live.Select(one => one.Key)));
+        }
+    });
+
     /// <summary>Keeps rows of its own by the events alone, as a control does.</summary>
     private sealed class View : IDisposable
     {

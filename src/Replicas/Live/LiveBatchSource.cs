@@ -1,0 +1,60 @@
+using System.Runtime.CompilerServices;
+using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
+using Hhs.Model;
+
+namespace Hhs.Actors.Collections;
+
+/// <summary>A source that follows the batches of a map, list or log, and resumes from the version of the last batch.</summary>
+/// <param name="stored">The object under the collection; null for an app's own implementation, which is read from the start each time.</param>
+/// <param name="delta">The delta from which the collection makes its batches.</param>
+internal abstract class LiveBatchSource<T, TChange>(NamedObject? stored, IObjectDelta delta) : LiveSource<T>
+{
+    private string? _version;
+
+    public sealed override async IAsyncEnumerable<bool> FollowAsync(LiveOrder<T> order, [EnumeratorCancellation] CancellationToken cancel)
+    {
+        bool? hasChanges = await HasChangesAsync(cancel).ConfigureAwait(false);
+        if (hasChanges is null)
+        {
+            _version = null;
+            Clear();
+            // An empty collection has no first batch. The same holds for a joined one that has not arrived, or whose key is missing.
+            hasChanges = await NamedObject.OrDefaultAsync(CountAsync(cancel)).ConfigureAwait(false) > 0;
+            if (hasChanges == false) order.ReplaceAll([]);
+        }
+        if (hasChanges == false) yield return true;
+        await foreach (var batch in ChangesSinceAsync(_version, cancel).ConfigureAwait(false))
+        {
+            await ApplyAsync(batch.Changes, order, isFirst: _version is null, cancel).ConfigureAwait(false);
+            _version = batch.Version;
+            yield return true;
+        }
+    }
+
+    protected abstract Task<int> CountAsync(CancellationToken cancel);
+
+    protected abstract IAsyncEnumerable<ChangeBatch<TChange>> ChangesSinceAsync(string? version, CancellationToken cancel);
+
+    /// <summary>Forgets all items, because the next batch has them all.</summary>
+    protected abstract void Clear();
+
+    /// <summary>Applies a batch. At the first batch, the order may still have entries that this source does not know.</summary>
+    protected abstract ValueTask ApplyAsync(IReadOnlyList<TChange> changes, LiveOrder<T> order, bool isFirst, CancellationToken cancel);
+
+    // Returns null if there is no version to resume from.
+    private async Task<bool?> HasChangesAsync(CancellationToken cancel)
+    {
+        if (stored is null || string.IsNullOrEmpty(_version)) return null;
+        if (ItemVersions.Parse(_version, Limits.PrevEntryHashesMax) is not { } since) return null;
+        try
+        {
+            var answer = await stored.AskAsync<ObjectMessages.Changed>(new ObjectMessages.Since(delta, since), cancel).ConfigureAwait(false);
+            return answer.Change is not null;
+        }
+        catch (HhsException)
+        {
+            return null;   // after a join, the version belongs to another object; a lasting failure recurs in the count
+        }
+    }
+}

@@ -1,0 +1,48 @@
+using Hhs.Actors.Objects;
+
+namespace Hhs.Actors.Collections;
+
+/// <summary>Keeps the items of a log in the log's order.</summary>
+internal sealed class LiveLogSource<T>(IReplicatedLog<T> log)
+    : LiveBatchSource<T, LogItem<T>>((log as ReplicatedLog<T>)?.Stored, new ObjectMessages.Changes()) where T : notnull
+{
+    private readonly List<(ContentHash Id, LiveEntry<T>? Entry)> _items = [];   // an unreadable item has no entry
+
+    protected override Task<int> CountAsync(CancellationToken cancel) => log.CountAsync(cancel);
+
+    protected override IAsyncEnumerable<ChangeBatch<LogItem<T>>> ChangesSinceAsync(string? version, CancellationToken cancel) =>
+        log.ChangesSinceAsync(version, cancel);
+
+    protected override void Clear() => _items.Clear();
+
+    protected override async ValueTask ApplyAsync(IReadOnlyList<LogItem<T>> changes, LiveOrder<T> order, bool isFirst, CancellationToken cancel)
+    {
+        var (kept, tail) = await ReadTailAsync(changes, cancel).ConfigureAwait(false);
+        // An earlier read may have run ahead of this batch.
+        int known = tail.TakeWhile((item, offset) => IsAt(kept + offset, item)).Count();
+        kept += known;
+        bool isAppend = !isFirst && kept == _items.Count;
+        _items.RemoveRange(kept, _items.Count - kept);
+        foreach (var item in tail.Skip(known))
+        {
+            var entry = item.Problem is null ? new LiveEntry<T>($"{item.Id}", item.Item!) : null;
+            _items.Add((item.Id, entry));
+            if (isAppend && entry is not null) order.Place(-1, order.Count, entry);
+        }
+        if (!isAppend) order.ReplaceAll([.. _items.Select(item => item.Entry).OfType<LiveEntry<T>>()]);
+    }
+
+    // A batch does not name removed items. So the end of the log is read again, from an item that is still in its place.
+    private async Task<(int Start, IReadOnlyList<LogItem<T>> Items)> ReadTailAsync(IReadOnlyList<LogItem<T>> changes, CancellationToken cancel)
+    {
+        int start = Math.Min(_items.Count, changes.Select(item => item.Index).DefaultIfEmpty().Min()) - 1;
+        if (start > 0)
+        {
+            var tail = await log.ReadAsync(start, cancel: cancel).ConfigureAwait(false);
+            if (tail is [var first, ..] && IsAt(start, first)) return (start, tail);
+        }
+        return (0, await log.ReadAsync(cancel: cancel).ConfigureAwait(false));
+    }
+
+    private bool IsAt(int index, LogItem<T> item) => index < _items.Count && _items[index].Id == item.Id;
+}

@@ -1,0 +1,27 @@
+using System.Runtime.CompilerServices;
+
+namespace Hhs.Actors.Collections;
+
+/// <summary>Keeps the latest result of a query. An item that is stored unchanged keeps its entry.</summary>
+internal sealed class LiveQuerySource<T>(MapQuery<T> query) : LiveSource<T> where T : notnull
+{
+    private Dictionary<string, (StoredItem Stored, LiveEntry<T> Entry)> _last = new(StringComparer.Ordinal);
+    private IAsyncEnumerable<List<QueryMatch<T>>>? _answers;   // made once, so that resuming does not read the query's variables again
+
+    public override async IAsyncEnumerable<bool> FollowAsync(LiveOrder<T> order, [EnumeratorCancellation] CancellationToken cancel)
+    {
+        _answers ??= query.AnswersAsync(CancellationToken.None);
+        await foreach (var answer in _answers.WithCancellation(cancel).ConfigureAwait(false))
+        {
+            _last = answer.ToDictionary(match => match.Key, StateOf, StringComparer.Ordinal);
+            order.ReplaceAll(answer.ConvertAll(match => _last[match.Key].Entry));
+            yield return true;
+        }
+    }
+
+    private (StoredItem Stored, LiveEntry<T> Entry) StateOf(QueryMatch<T> match)
+    {
+        bool isUnchanged = _last.TryGetValue(match.Key, out var old) && LiveQuery.AreSame([old.Stored], [match.Stored!]);
+        return isUnchanged ? old : (match.Stored!, new(match.Key, match.Item));
+    }
+}

@@ -1,0 +1,94 @@
+using System.Collections.ObjectModel;
+using System.Collections.Specialized;
+
+namespace Hhs.Actors.Collections;
+
+/// <summary>The rows of a live list. They apply updates on the UI thread, and choose the events that a view receives.</summary>
+internal sealed class LiveRows<T> : ObservableCollection<LiveItem<T>>
+{
+    /// <summary>Insertions, removals and moves in one update. More of them raise one Reset instead.</summary>
+    public const int SingleEventsMax = 100;
+
+    private Dictionary<string, LiveItem<T>> _byKey = new(StringComparer.Ordinal);
+    private bool _isQuiet;
+
+    public LiveItem<T>? Find(string key) => _byKey.GetValueOrDefault(key);
+
+    /// <summary>Applies an update. If an event handler throws, the rows are still a valid start for the next attempt.</summary>
+    public void Apply(LiveUpdate<T> update, LiveItem<T>? selected)
+    {
+        var latest = new Dictionary<LiveItem<T>, LiveEntry<T>>();
+        int events = update.Edits.Count(edit => edit.From != edit.To);
+        bool isReplaced = update.Snapshot is { } snapshot && Replace(snapshot, latest);
+        bool isReset = isReplaced || events > SingleEventsMax;
+        _isQuiet = isReset;
+        foreach (var edit in update.Edits) Apply(edit, selected, latest);
+        _isQuiet = false;
+        if (isReset)
+        {
+            // Views crash when a list is cleared and then filled, so one event reports both.
+            OnPropertyChanged(new(nameof(Count)));
+            OnCollectionChanged(new(NotifyCollectionChangedAction.Reset));
+        }
+        foreach (var (row, entry) in latest) row.Take(entry);
+    }
+
+    protected override void OnCollectionChanged(NotifyCollectionChangedEventArgs e)
+    {
+        if (!_isQuiet) base.OnCollectionChanged(e);
+    }
+
+    protected override void OnPropertyChanged(System.ComponentModel.PropertyChangedEventArgs e)
+    {
+        if (!_isQuiet) base.OnPropertyChanged(e);
+    }
+
+    // Raises no event. Returns whether the rows or their order have changed.
+    private bool Replace(LiveEntry<T>[] snapshot, Dictionary<LiveItem<T>, LiveEntry<T>> latest)
+    {
+        var rows = new List<LiveItem<T>>(snapshot.Length);
+        foreach (var entry in snapshot)
+        {
+            var row = Find(entry.Key) ?? new(entry);
+            if (row.Entry != entry) latest[row] = entry;
+            rows.Add(row);
+        }
+        if (rows.SequenceEqual(Items)) return false;
+        _byKey = rows.ToDictionary(row => row.Key, StringComparer.Ordinal);
+        Items.Clear();
+        rows.ForEach(Items.Add);
+        return true;
+    }
+
+    private void Apply(LiveEdit<T> edit, LiveItem<T>? selected, Dictionary<LiveItem<T>, LiveEntry<T>> latest)
+    {
+        var (from, to, entry) = edit;
+        if (from < 0) Insert(to, _byKey[entry.Key] = new(entry));
+        else if (to < 0)
+        {
+            _byKey.Remove(entry.Key);
+            RemoveAt(from);
+        }
+        else
+        {
+            latest[this[from]] = entry;
+            if (from != to) MoveRow(from, to, selected);
+        }
+    }
+
+    // Avalonia deselects a row that a Move event names. So the other rows move around a row that is selected, or probably selected.
+    private void MoveRow(int from, int to, LiveItem<T>? selected)
+    {
+        int distance = Math.Abs(to - from);
+        bool isSelected = this[from] == selected;
+        bool swapsWithUnselected = distance == 1 && this[to] != selected;   // either row can move, and the edited one is more often selected
+        bool movesOthers = (isSelected || swapsWithUnselected) && distance <= SingleEventsMax;
+        if (!movesOthers)
+        {
+            Move(from, to);
+            return;
+        }
+        int step = Math.Sign(to - from);
+        for (int at = from; at != to; at += step) Move(at + step, at);
+    }
+}
