@@ -166,8 +166,8 @@ public sealed partial class HhsNode
         string name, JsonTypeInfo<T>? type = null, CancellationToken cancel = default) where T : notnull => LogAsync(name, isPrivate: true, type, cancel);
 
     // Now under Objects.
-    [EditorBrowsable(Never)] public Task<IReadOnlyList<(ContentHash Id, long Entries)>> ObjectsAsync(CancellationToken cancel = default) =>
-        Objects.ListAsync(cancel);
+    [EditorBrowsable(Never)] public async Task<IReadOnlyList<(ContentHash Id, long Entries)>> ObjectsAsync(CancellationToken cancel = default) =>
+        await Objects.ListAsync(cancel).ConfigureAwait(false);
     [EditorBrowsable(Never)] public Task<ObjectHandle> CreateAsync(Literal.Map createPayload, CancellationToken cancel = default) =>
         Objects.CreateAsync(createPayload, isPrivate: false, null, cancel);
     [EditorBrowsable(Never)] public Task<ObjectHandle> CreateAsync(Literal.Map createPayload, string original, CancellationToken cancel) =>

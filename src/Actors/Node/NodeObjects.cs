@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Hhs.Actors.Objects;
 using Hhs.Model.Hashing;
@@ -16,8 +17,20 @@ public sealed class NodeObjects
     internal NodeObjects(HhsNode node, NodeLink link) => (_node, _link) = (node, link);
 
     /// <summary>Ids and entry counts of what is stored here.</summary>
+    /// <param name="cancel">Ends the wait. It is nullable only to differ from the released signature.</param>
+    public async Task<StoredObjectList> ListAsync(CancellationToken? cancel)
+    {
+        var objects = await _link.AskAsync<ObjectsProtocol.Objects>(ObjectsProtocol.GetObjects.Instance, cancel: cancel ?? default).ConfigureAwait(false);
+        return new(objects.Stored);
+    }
+
+    /// <summary>Ids and entry counts of what is stored here.</summary>
+    public Task<StoredObjectList> ListAsync() => ListAsync(CancellationToken.None);
+
+    /// <summary>The released signature, for compiled programs. A serializer that goes by its declared type writes empty objects.</summary>
+    [EditorBrowsable(Never), OverloadResolutionPriority(-1)]
     public async Task<IReadOnlyList<(ContentHash Id, long Entries)>> ListAsync(CancellationToken cancel = default) =>
-        (await _link.AskAsync<ObjectsProtocol.Objects>(ObjectsProtocol.GetObjects.Instance, cancel: cancel).ConfigureAwait(false)).Stored;
+        await ListAsync((CancellationToken?)cancel).ConfigureAwait(false);
 
     /// <summary>Creates an empty object without a name.</summary>
     /// <typeparam name="THandle">The handle of its type, such as <see cref="TextHandle"/>.</typeparam>

@@ -51,5 +51,8 @@ namespace Hhs.Model.Json.Converters;
             ? hash
             : throw new JsonException("an id was expected: 44 characters of padded Base64");
 
+    internal static IEnumerable<Literal.Map> ObjectsIn(Literal list) =>
+        As<Literal.Array>(list, "a list").Items.ToArray().Select(item => As<Literal.Map>(item, "an object"));
+
     internal static T As<T>(Literal literal, string what) where T : Literal => literal as T ?? throw new JsonException($"{what} was expected");
 }

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Hhs.Actors.Collections;
 using Hhs.Model.Dag;
 
@@ -25,4 +26,6 @@ public enum SyncStatus
 /// <param name="Trouble">Why it is not online; else null.</param>
 /// <param name="Unsaved">Your writes and files that the server has not stored yet.</param>
 /// <param name="Rejected">Your writes that count nowhere, since you had lost the right. Each is the difference of two versions.</param>
-public sealed record SyncState(Access Access, SyncStatus Status, string? Trouble, int Unsaved, IReadOnlyList<(Position Before, Position Version)> Rejected);
+public sealed record SyncState(
+    Access Access, SyncStatus Status, string? Trouble, int Unsaved,
+    [property: JsonConverter(typeof(RejectedWritesConverter))] IReadOnlyList<(Position Before, Position Version)> Rejected);

@@ -152,6 +152,8 @@ internal sealed partial class ItemSerializer<T> where T : notnull
     /// <summary>The pattern of a property's value, see <see cref="ValuePatterns"/>; null where the property has a converter of its own.</summary>
     public Literal? PatternOf<TValue>(string property, TValue value, Literal written) => TypeOf(property) is null ? null : Patterns.Of(value, written);
 
+    private JsonTypeInfo<T> TypeForReading => field ??= InitializerDefaults.ForReading(_type);
+
     private static void Check(string key, string name, Literal value, Literal.Map again)
     {
         string path = $"{typeof(T).Name}.{name}";
@@ -169,7 +171,7 @@ internal sealed partial class ItemSerializer<T> where T : notnull
     {
         try
         {
-            return JsonSerializer.Deserialize(ItemJson.Write(stored), _type) ?? throw new JsonException("it is null");
+            return JsonSerializer.Deserialize(ItemJson.Write(stored), TypeForReading) ?? throw new JsonException("it is null");
         }
         // Whatever the type's own code makes of what somebody else wrote.
         catch (Exception failure) when (failure is not OutOfMemoryException)

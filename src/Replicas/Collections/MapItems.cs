@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using Hhs.Actors.Objects;
 using Hhs.Model.Dag;
-using Hhs.Model.Types;
 using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Collections;
@@ -140,17 +140,8 @@ internal sealed partial class MapItems
             .ToLookup(name => name, StringComparer.OrdinalIgnoreCase);
         if (item.Properties.Entries.ToArray().Count(property => spellings.Contains(property.Key)) == spellings.Count) return item.ToText();
         _spelledTwice.Add(key);
-        return item.ToText([.. spellings.Select(same => same.Order(StringComparer.Ordinal).Aggregate((a, b) => IsLater(key, a, b) ? a : b))]);
-    }
-
-    private bool IsLater(string key, string property, string other)
-    {
-        var log = _record.Scope.Log;
-        int at = _view.Entries(StoredItem.Field(key, property))[Conflict.Shown];
-        int otherAt = _view.Entries(StoredItem.Field(key, other))[Conflict.Shown];
-        if (log.Includes(log.VersionOf(at), otherAt)) return true;
-        if (log.Includes(log.VersionOf(otherAt), at)) return false;
-        return log.HashOf(at).CompareTo(log.HashOf(otherAt)) > 0;   // concurrent
+        var writes = new ItemSpellings(_record, _view, key);
+        return item.ToText([.. spellings.Select(same => same.Order(StringComparer.Ordinal).Aggregate((a, b) => writes.IsLater(a, b) ? a : b))]);
     }
 
     private const int ListedMax = 512;

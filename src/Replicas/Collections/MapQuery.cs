@@ -8,7 +8,8 @@ namespace Hhs.Actors.Collections;
 /// <remarks>
 /// The answer is that of LINQ over all items that can be read, taken in the order of their keys. Texts are compared by their UTF-16 units.
 /// A query is immutable, and reads its variables each time it is run. Your own fake of <see cref="IReplicatedMap{T}"/> is asked for all items.
-/// Errors: <see cref="HhsException"/> for more than 64 conditions and orders; others as for the map. Source: docs/queries.md.
+/// Errors: <see cref="HhsException"/> for more than 64 conditions and orders; <see cref="ArgumentException"/> for a condition that compares
+/// a sorted string by culture or without case; others as for the map. Source: docs/queries.md.
 /// </remarks>
 /// <typeparam name="T">The type of the items.</typeparam>
 public sealed class MapQuery<T> where T : notnull
@@ -18,8 +19,11 @@ public sealed class MapQuery<T> where T : notnull
     private readonly int _most;   // items in the answer
     private readonly int _thenAt;   // the place among the orders for ThenBy; 0 where it cannot follow
 
-    private MapQuery(Func<QueryTerms<T>, QueryRun<T>> start, QueryTerms<T> terms, int most = int.MaxValue, int thenAt = 0) =>
+    private MapQuery(Func<QueryTerms<T>, QueryRun<T>> start, QueryTerms<T> terms, int most = int.MaxValue, int thenAt = 0)
+    {
+        StringComparisons.RequireSameAsOrder(terms);
         (_start, _terms, _most, _thenAt) = (start, terms, most, thenAt);
+    }
 
     /// <summary>The items for which a condition holds.</summary>
     public MapQuery<T> Where(Expression<Func<T, bool>> condition)

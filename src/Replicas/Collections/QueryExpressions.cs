@@ -35,7 +35,7 @@ internal static class QueryExpressions
         }
     }
 
-    /// <summary>The code of an expression. Its <c>StartsWith</c> compares UTF-16 units, as an index does.</summary>
+    /// <summary>The code of an expression. Its <c>StartsWith</c>, <c>CompareTo</c> and <c>string.Compare</c> compare UTF-16 units, as an index does.</summary>
     public static TDelegate Compile<TDelegate>(Expression body, params ParameterExpression[] parameters)
     {
         var inspection = new Inspection(null);
@@ -99,6 +99,7 @@ internal static class QueryExpressions
             HasSpans |= node?.Type.IsByRefLike == true;
             if (node is MethodCallExpression { Object: { } text, Arguments: [var start] } call && call.Method == StartsWithByCulture)
                 node = Expression.Call(text, StartsWithBy, start, Expression.Constant(StringComparison.Ordinal));
+            if (node is MethodCallExpression comparison) node = StringComparisons.MakeOrdinal(comparison);
             return base.Visit(node);
         }
     }

@@ -9,7 +9,7 @@ namespace Hhs.Actors.Node;
 // Who wrote what, and when. Source: docs/history.md.
 public sealed partial class ObjectHandle
 {
-    /// <summary>The latest changes, the latest first: when, by whom, and the versions before and after each.</summary>
+    /// <summary>The latest changes, the latest first: when, by whom, and the versions before and after each. Rejected writes are left out.</summary>
     /// <remarks>One answer has the whole changes among 10,000 entries, or more. For earlier ones ask at the last <see cref="HistoryChange.Before"/>.</remarks>
     /// <param name="at">A version of the past; null for all that is known.</param>
     /// <param name="cancel">Ends the wait.</param>

@@ -14,6 +14,7 @@ internal sealed class Timeline
     private readonly ObjectScope _scope;
     private readonly DagLog _log;
     private readonly EntryStamps _stamps;
+    private readonly Func<int, bool>? _counts;
     private readonly int _made;   // the entry that has made the object
     private readonly List<(long Time, int Entry)> _order = [];
     private readonly List<Range> _spans = [];   // the changes of which no entry is older
@@ -26,6 +27,7 @@ internal sealed class Timeline
     public Timeline(ReplicatedObject obj, DagVersion at, long now, int entries = PageEntries)
     {
         (_scope, _log, _stamps) = (obj.Scope, obj.Scope.Log, EntryStamps.Of(obj, now));
+        _counts = CountedEntries.Of(obj);
         _log.TryIndex(obj.Id, out _made);
         while (!TryTake(at, entries)) entries *= 2;
     }
@@ -75,8 +77,11 @@ internal sealed class Timeline
         return _spans.Count > 0 || cut <= _made;
     }
 
+    // A rejected write has changed nothing, so the history leaves it out.
+    private bool IsOwn(int entry) => IsWrite(entry) && _counts?.Invoke(entry) != false;
+
     // A removal from a private object stands among the contents, and is no write to them.
-    private bool IsOwn(int entry)
+    private bool IsWrite(int entry)
     {
         if (entry <= _made) return false;
         if (_scope.Parent is not null) return _scope.HasTagsOf(entry);

@@ -95,5 +95,9 @@ public sealed partial class SpaceHandle
     public Task<IReadOnlyList<ContentHash>> ContradictingSealsAsync(Position? at = null) => ContradictingSealsAsync(at, CancellationToken.None);
 
     [EditorBrowsable(Never), OverloadResolutionPriority(-1)]
-    public Task<IReadOnlyList<(ContentHash One, ContentHash Other)>> EquivocationsAsync() => EquivocationsAsync(CancellationToken.None);
+    public async Task<IReadOnlyList<(ContentHash One, ContentHash Other)>> EquivocationsAsync() => await EquivocationsAsync(null).ConfigureAwait(false);
+
+    [EditorBrowsable(Never), OverloadResolutionPriority(-1)]
+    public async Task<IReadOnlyList<(ContentHash One, ContentHash Other)>> EquivocationsAsync(CancellationToken cancel = default) =>
+        await EquivocationsAsync((CancellationToken?)cancel).ConfigureAwait(false);
 }

@@ -135,8 +135,9 @@ public sealed partial class SpaceHandle : TypedHandle<SpaceDelta>
 
     /// <summary>Pairs of seals that contradict each other, the first 16 there ever were.</summary>
     /// <remarks>Both seals are signed, so each pair is proof against the seal authority.</remarks>
-    public Task<IReadOnlyList<(ContentHash One, ContentHash Other)>> EquivocationsAsync(CancellationToken cancel = default) =>
-        Object.AskAsync<IReadOnlyList<(ContentHash One, ContentHash Other)>>(new SpaceMessages.Equivocations(), null, cancel);
+    /// <param name="cancel">Ends the wait. It is nullable only to differ from the released signature.</param>
+    public async Task<EquivocationList> EquivocationsAsync(CancellationToken? cancel = null) =>
+        new(await Object.AskAsync<IReadOnlyList<(ContentHash, ContentHash)>>(new SpaceMessages.Equivocations(), null, cancel ?? default).ConfigureAwait(false));
 
     /// <summary>What happens to a transaction from now on, until cancelled.</summary>
     /// <param name="since">How it stood: what has happened since then comes first.</param>

@@ -96,10 +96,12 @@ public sealed class ResultsAsJsonTests
         Attachment.Of(Id, new byte[32], "fern.jpg", 5, "image/jpeg", null), new AttachmentStatus(5, true),
         new PresentPerson("000102030405060708090a0b0c0d0e0f", true, Literal.Map.Of(("name", "Ann"))),
         new ObjectLink(Key.KeyId, MemberRight.Write, 3, 1, Key.KeyId), new OwnDevice(Key.KeyId, "phone", true, true), new ObjectMove(Id, Key.KeyId),
+        new StoredObjectList([(Id, 3)]), new EquivocationList([(Id, Id)]),
         new NewWordsOutcome(Id, "diary") { NewWordsOpen = true, OldWordsOpen = false, MovedTo = Id, LeftOut = [Key.KeyId], LateChanges = 1, Problem = "none" },
     ];
 
-    // Numbers without a bound, and tuples, are .NET's own types: no attribute of ours can be on them. The first take ExactNumberConverter, the others a Select.
+    // Numbers without a bound, and tuples, are .NET's own types: no attribute of ours can be on them. The first take ExactNumberConverter.
+    // Only the overloads for compiled programs return plain lists of tuples.
     private static readonly Type[] OfTheSystem = [typeof(BigInteger), typeof((ContentHash, long)), typeof((ContentHash, ContentHash))];
 
     // What is used, and not looked at.
@@ -158,6 +160,21 @@ public sealed class ResultsAsJsonTests
         Assert.Contains("'hash' is missing", Assert.Throws<JsonException>(() => JsonSerializer.Deserialize<SetContents>("""{"elements":[{"element":1}]}""", web)).Message, StringComparison.Ordinal);
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task The_list_of_objects_is_written_with_ids_and_entry_counts()
+    {
+        await using var node = await HhsNode.StartAsync(new());
+        var counter = await node.CreateCounterAsync();
+        var web = new JsonSerializerOptions(OptionsOf("web")) { Encoder = System.Text.Encodings.Web.JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+        string expected = $$"""[{"entries":1,"id":"{{counter.Id}}"}]""";
+        Assert.Equal(expected, JsonSerializer.Serialize(await node.Objects.ListAsync(), web));
+        Assert.Equal(expected, JsonSerializer.Serialize(await node.Objects.ListAsync(TestContext.Current.CancellationToken), web));
+
+        // A compiled program calls the released signature, and ASP.NET Core serializes its result by the runtime type.
+        Func<CancellationToken, Task<IReadOnlyList<(ContentHash, long)>>> released = node.Objects.ListAsync;
+        Assert.Equal(expected, JsonSerializer.Serialize<object>(await released(default), web));
+    }
+
     [Fact]
     public void An_exact_sum_alone_takes_a_converter_of_ours()
     {
@@ -212,7 +229,7 @@ public sealed class ResultsAsJsonTests
     // Records compare lists by reference.
     private static bool HasList(object sample) => sample is not (Position or string or Literal or Entry) && sample.GetType().GetProperties()
         .Any(p => p.GetIndexParameters().Length == 0 && !p.PropertyType.IsByRefLike && (typeof(IEnumerable).IsAssignableFrom(p.PropertyType) || p.PropertyType == typeof(Explanation) || p.PropertyType == typeof(Conflict)) && p.PropertyType != typeof(string))
-        || sample is Entry;
+        || sample is Entry or StoredObjectList or EquivocationList;
 }
 
 /// <summary>What an app that serializes without reflection declares.</summary>
@@ -227,6 +244,7 @@ public sealed class ResultsAsJsonTests
 [JsonSerializable(typeof(LogMember)), JsonSerializable(typeof(RecordMember)), JsonSerializable(typeof(RegisterMember)), JsonSerializable(typeof(SetMember)), JsonSerializable(typeof(TextMember))]
 [JsonSerializable(typeof(SharedOriginal)), JsonSerializable(typeof(ObjectMember)), JsonSerializable(typeof(MemberUndo)), JsonSerializable(typeof(ObjectLink))]
 [JsonSerializable(typeof(OwnDevice)), JsonSerializable(typeof(NewWordsOutcome))]
+[JsonSerializable(typeof(StoredObjectList)), JsonSerializable(typeof(EquivocationList))]
 [JsonSerializable(typeof(TextEdit)), JsonSerializable(typeof(HistoryChange)), JsonSerializable(typeof(Authorship)), JsonSerializable(typeof(TextAuthorship))]
 [JsonSerializable(typeof(PresentPerson)), JsonSerializable(typeof(Attachment)), JsonSerializable(typeof(AttachmentStatus))]
 [JsonSerializable(typeof(SpaceCreate)), JsonSerializable(typeof(SpaceSnapshot)), JsonSerializable(typeof(TransactionOutcome))]

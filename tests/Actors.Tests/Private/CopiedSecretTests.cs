@@ -50,6 +50,32 @@ public sealed class CopiedSecretTests
         Assert.Equal(ItemsOf(_map), ItemsOf(CleanCopyOf(_map)));
     }
 
+    [Theory]
+    [InlineData("Pin", "pin")]
+    [InlineData("pin", "Pin")]
+    public void A_copy_of_a_map_lacks_a_value_that_was_overwritten_in_another_spelling(string old, string current)
+    {
+        _map.Write(Put("ann", (old, Secret)), Put("bob", ("Name", "Bob")), Put("bob", (old, Secret)));
+        _map.Write(new ObjectMessages.Do("set", $"ann/{current}", "none"), new ObjectMessages.Do("set", $"bob/{current}", "none"));
+        Assert.Equal([$$"""ann true {"{{current}}":"none"}""", $$"""bob true {"Name":"Bob","{{current}}":"none"}"""], ItemsOf(CleanCopyOf(_map)));
+        Assert.Equal(Literal.Map.Of(($"ann/{old}", Secret), ($"bob/{old}", Secret)), _map.Ask<PlainValue>(new ObjectCopy.GetOldSpellings()).Value);
+
+        // A move to a new recovery phrase keeps both spellings. The one that counts is last in the text.
+        var contents = _map.Ask<ObjectCopy>(new ObjectCopy.GetWithOldSpellings());
+        var moved = Device.Of(contents.Create);
+        moved.Write(contents.Operations);
+        Assert.Equal(ItemsOf(_map), ItemsOf(moved));
+        Assert.All(moved.Ask<IReadOnlyList<StoredItem>>(new MapMessages.Get()), item => Assert.True(item.Text.EndsWith("\"none\"}"u8)));
+    }
+
+    [Fact]
+    public void A_copy_of_a_map_keeps_two_spellings_that_one_write_has_given_different_values()
+    {
+        _map.Write(Put("added", ("a", 1), ("A", 2), ("Pin", Secret)), Put("added", ("a", 3), ("A", 2), ("Pin", "none")));
+        _map.Write(Put("changed", ("Name", "Bob")), Put("changed", ("a", 1), ("A", 2)));
+        Assert.Equal(ItemsOf(_map), ItemsOf(CleanCopyOf(_map)));
+    }
+
     [Fact]
     public void A_plain_record_that_looks_like_a_map_keeps_all_its_fields()
     {

@@ -1,0 +1,28 @@
+using System.Collections.ObjectModel;
+using System.Text.Json.Serialization;
+using Hhs.Model.Hashing;
+using Hhs.Model.Json;
+using Hhs.Model.Json.Converters;
+
+namespace Hhs.Actors.Node;
+
+/// <summary>Ids and entry counts of stored objects. In JSON, each is an object with <c>Id</c> and <c>Entries</c>.</summary>
+[JsonConverter(typeof(Converter))]
+public sealed class StoredObjectList : ReadOnlyCollection<(ContentHash Id, long Entries)>
+{
+    internal StoredObjectList(IEnumerable<(ContentHash Id, long Entries)> objects) : base([.. objects])
+    {
+    }
+
+    /// <summary>The JSON form of the list. It is public for generated JSON code.</summary>
+    [EditorBrowsable(Never)] public sealed class Converter : FormConverter<StoredObjectList>
+    {
+        /// <inheritdoc/>
+        protected override Literal ToLiteral(StoredObjectList value, FieldNames names) =>
+            new Literal.Array([.. value.Select(each => Literal.Map.Of((names["Id"], each.Id.ToString()), (names["Entries"], (double)each.Entries)))]);
+
+        /// <inheritdoc/>
+        protected override StoredObjectList FromLiteral(Literal literal, FieldNames names) =>
+            new(FieldNames.ObjectsIn(literal).Select(map => (names.Hash(map, "Id"), (long)names.Whole(map, "Entries"))));
+    }
+}

@@ -1,0 +1,18 @@
+using Hhs.Model.Dag;
+using Hhs.Model.Json;
+using Hhs.Model.Json.Converters;
+
+namespace Hhs.Peer;
+
+/// <summary>The JSON form of <see cref="SyncState.Rejected"/>: objects with <c>Before</c> and <c>Version</c>. It is public for generated JSON code.</summary>
+[EditorBrowsable(Never)]
+public sealed class RejectedWritesConverter : TuplesConverter<(Position Before, Position Version)>
+{
+    /// <inheritdoc/>
+    protected override Literal.Map ToMap((Position Before, Position Version) tuple, FieldNames names) =>
+        Literal.Map.Of((names["Before"], PositionConverter.Write(tuple.Before)), (names["Version"], PositionConverter.Write(tuple.Version)));
+
+    /// <inheritdoc/>
+    protected override (Position Before, Position Version) FromMap(Literal.Map map, FieldNames names) =>
+        (PositionConverter.Read(names.Get<Literal.Array>(map, "Before")), PositionConverter.Read(names.Get<Literal.Array>(map, "Version")));
+}

@@ -1,0 +1,27 @@
+using System.Collections.ObjectModel;
+using System.Text.Json.Serialization;
+using Hhs.Model.Json;
+using Hhs.Model.Json.Converters;
+
+namespace Hhs.Actors.Spaces;
+
+/// <summary>Pairs of seals that contradict each other. In JSON, each is an object with <c>One</c> and <c>Other</c>.</summary>
+[JsonConverter(typeof(Converter))]
+public sealed class EquivocationList : ReadOnlyCollection<(ContentHash One, ContentHash Other)>
+{
+    internal EquivocationList(IEnumerable<(ContentHash One, ContentHash Other)> pairs) : base([.. pairs])
+    {
+    }
+
+    /// <summary>The JSON form of the list. It is public for generated JSON code.</summary>
+    [EditorBrowsable(Never)] public sealed class Converter : FormConverter<EquivocationList>
+    {
+        /// <inheritdoc/>
+        protected override Literal ToLiteral(EquivocationList value, FieldNames names) =>
+            new Literal.Array([.. value.Select(pair => Literal.Map.Of((names["One"], pair.One.ToString()), (names["Other"], pair.Other.ToString())))]);
+
+        /// <inheritdoc/>
+        protected override EquivocationList FromLiteral(Literal literal, FieldNames names) =>
+            new(FieldNames.ObjectsIn(literal).Select(map => (names.Hash(map, "One"), names.Hash(map, "Other"))));
+    }
+}
