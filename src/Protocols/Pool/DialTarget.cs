@@ -27,6 +27,9 @@ internal sealed class DialTarget(Destination where)
 
     public bool IsUnderWay => IsDialling || Session is not null;
 
+    /// <summary>Whether a wake-up came during its present attempt. A failure then says nothing about the new network, so no pause follows.</summary>
+    public bool IsAttemptStale { get; set; }
+
     /// <summary>End of its pause; null if it does not pause.</summary>
     public TimeSpan? DueAt { get; set; }
 

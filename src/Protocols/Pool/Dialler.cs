@@ -125,6 +125,7 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
         if (!_links.TryGetValue(session, out var link) || link.IsClosedHere) return;
         if (link.Dialled is { } dialled)
         {
+            dialled.IsAttemptStale = false;
             // Later the address may lead to another device with the same key.
             dialled.IsOwn = _pool.IsSelf(key, node);
             if (dialled.IsOwn) dialled.RestsUntil = now + OwnAddressRest;
@@ -174,7 +175,11 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
         foreach (var session in _links.Keys) Add(new DialEffect.Probe(session));
         // Between two networks a machine is often in none, for seconds or for days.
         foreach (var key in _lostByMove) Add(new DialEffect.Reachable(key));
-        foreach (var target in _kept.Where(target => !target.IsOwn)) (target.Failures, target.RestsUntil) = (0, now);
+        foreach (var target in _kept.Where(target => !target.IsOwn))
+        {
+            (target.Failures, target.RestsUntil) = (0, now);
+            target.IsAttemptStale = target.IsUnderWay && !HasAdmittedSession(target);
+        }
         Serve(_kept, now);
     }
 
@@ -228,6 +233,8 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
 
     private bool IsConnected(DialTarget target) => _pool.Of(target.Where.KeyId).Count > 0;
 
+    private bool HasAdmittedSession(DialTarget target) => target.Session is { } session && _links[session] is { Admitted: not null, IsClosedHere: false };
+
     // Has these dialled now, or says when to look at them again.
     private void Serve(IEnumerable<DialTarget> targets, TimeSpan now)
     {
@@ -259,7 +266,11 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
     private void Proceed(TimeSpan now)
     {
         if (!IsOnline) return;
-        while (_queue.TryTake(now, out var target)) Add(new DialEffect.Dial(target.Where));
+        while (_queue.TryTake(now, out var target))
+        {
+            target.IsAttemptStale = false;
+            Add(new DialEffect.Dial(target.Where));
+        }
         var next = _queue.NextAt(now) ?? TimeSpan.MaxValue;
         foreach (var target in _kept) if (target.DueAt < next) next = target.DueAt.Value;
         if (next >= (_timerAt ?? TimeSpan.MaxValue)) return;
@@ -342,6 +353,11 @@ internal sealed class Dialler(KeyId self, NodeInstance instance, DialSettings se
         if (!target.IsKept)
         {
             _targets.Remove(target.Where);
+            return;
+        }
+        if (target.IsAttemptStale)
+        {
+            (target.IsAttemptStale, target.DueAt) = (false, now);
             return;
         }
         target.Failures = Math.Min(failures, FailuresMax);

@@ -51,6 +51,35 @@ public class DiallerTests
         Assert.InRange(bench.UntilDial(), 0.75, 1);
     }
 
+    [Theory]
+    [InlineData("dial")]
+    [InlineData("handshake")]
+    [InlineData("closing")]
+    public void An_attempt_from_before_a_wake_up_is_repeated_at_once_and_only_once(string phase)
+    {
+        var bench = new DiallerBench().Keeping(Ann);
+        var session = phase == "closing" ? bench.Connect(Ann, 1) : bench.NextSession();
+        if (phase == "handshake") bench.Dialler.Connected(Ann, session, bench.Now);
+        if (phase == "closing") bench.Dialler.GoOffline("offline");
+        bench.Dialler.GoOnline(bench.Now);
+        Assert.Empty(bench.Take().OfType<DialEffect.Dial>());
+
+        if (phase == "dial") bench.Dialler.Failed(Ann, "the old network is gone", bench.Now);
+        else bench.Dialler.Ended(session, new(null, null), bench.Now);
+        Assert.Equal(0, bench.UntilDial());
+        bench.Dialler.Failed(Ann, "nobody is there", bench.Now);
+        Assert.InRange(bench.UntilDial(), 0.75, 1);
+    }
+
+    [Fact]
+    public void A_dial_that_succeeds_after_a_wake_up_does_not_shorten_a_later_pause()
+    {
+        var bench = new DiallerBench().Keeping(Ann);
+        bench.Dialler.Woken(bench.Now);
+        bench.Dialler.Ended(bench.Connect(Ann, 1), Lasted, bench.Now);
+        Assert.InRange(bench.UntilDial(), 0.75, 1);
+    }
+
     [Fact]
     public void A_peer_that_was_lost_by_a_move_is_tried_after_each_move_until_it_is_back()
     {
