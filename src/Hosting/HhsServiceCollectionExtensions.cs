@@ -2,6 +2,7 @@ using Akka.Configuration;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
 using Hhs.Hosting;
+using Microsoft.AspNetCore.Authentication.Cookies;
 using Microsoft.AspNetCore.Diagnostics;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.Configuration;
@@ -58,6 +59,7 @@ public static class HhsServiceCollectionExtensions
         services.TryAddSingleton(provider => new HhsUsers(provider.GetRequiredService<HostedNode>(), provider.GetRequiredService<ServedObjects>(),
             provider.GetRequiredService<IOptions<HhsLoginOptions>>().Value, provider.GetService<TimeProvider>() ?? TimeProvider.System));
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupFilter, TokenFilter>());
+        services.TryAddEnumerable(ServiceDescriptor.Singleton<IValidateOptions<CookieAuthenticationOptions>, CookieStamps>());
         // A constructor cannot wait otherwise. The container disposes of what it gives out, and the node is to end last.
         services.TryAddSingleton(provider => provider.GetRequiredService<HostedNode>().NodeAsync(CancellationToken.None).GetAwaiter().GetResult().Borrow());
         services.TryAddSingleton(provider => provider.GetRequiredService<HhsNode>().Attachments);

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Runtime.InteropServices.JavaScript;
 using System.Threading.Channels;
+using Hhs.Model;
 using Hhs.Peer.Sessions;
 
 namespace Hhs.Tab;
@@ -27,7 +28,8 @@ internal sealed partial class PortFrames : IFrames
         var made = new PortFrames(port);
         string trouble;
         // Browsers wait for minutes, and make no second connection to a place meanwhile.
-        using (new Timer(_ => Hang(port), null, DialFor, Timeout.InfiniteTimeSpan)) trouble = await Dial(port, address.OriginalString).ConfigureAwait(false);
+        using (new Timer(_ => Hang(port, isTimedOut: true), null, DialFor, Timeout.InfiniteTimeSpan))
+            trouble = await Dial(port, address.OriginalString).ConfigureAwait(false);
         if (trouble.Length == 0) return made;
         All.TryRemove(port, out _);
         throw new IOException(trouble);
@@ -70,7 +72,7 @@ internal sealed partial class PortFrames : IFrames
     {
         if (!All.TryRemove(_port, out _)) return;
         _arrived.Writer.TryComplete();
-        Hang(_port);
+        Hang(_port, isTimedOut: why.StartsWith($"{RejectCode.TimedOut}:", StringComparison.Ordinal));
     }
 
     [JSImport("next", "ports")] private static partial int NewNumber();
@@ -83,7 +85,7 @@ internal sealed partial class PortFrames : IFrames
     /// <summary>Bytes that wait to leave; none of a connection that has ended.</summary>
     [JSImport("unsent", "ports")] private static partial double Unsent(int port);
 
-    [JSImport("hang", "ports")] private static partial void Hang(int port);
+    [JSImport("hang", "ports")] private static partial void Hang(int port, bool isTimedOut);
 
     private static readonly TimeSpan DialFor = TimeSpan.FromSeconds(15);
     private const int UnreadBytesMax = 64 << 20;

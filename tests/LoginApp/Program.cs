@@ -45,7 +45,7 @@ app.MapHhs("/sync", AccessOf).RequireAuthorization()
 app.MapHealthChecks("/ready");
 app.MapGet("/", () => Results.Content("<!DOCTYPE html>", "text/html"));
 app.MapGet("/login/{scheme}/{user}", (string scheme, string user) =>
-    Results.SignIn(new(new ClaimsIdentity([new(ClaimTypes.Name, user)], scheme)), new() { IssuedUtc = DateTimeOffset.UtcNow }, scheme));
+    Results.SignIn(new(new ClaimsIdentity([new(ClaimTypes.Name, user)], scheme)), authenticationScheme: scheme));
 app.MapGet("/refresh/{user}", (string user, HhsUsers users) => users.RefreshAsync(user));
 app.MapGet("/revoke/{user}", (string user, HhsUsers users) => users.RevokeAsync(user));
 app.MapGet("/titles/{team}", async (string team, IReplicatedMaps<Card> boards) =>

@@ -45,7 +45,7 @@ function Board({ me, hhs, board }) {
 }
 
 async function showBoard(me) {
-  const hhs = await open({ server: '/sync' });
+  const hhs = await open({ server: '/sync', requireLogin: true });   // a visitor must not get the last user's cards
   hhs.onSignedOut(() => showLogin());   // in each tab
   root.render(<Board me={me} hhs={hhs} board={await hhs.map(`boards/${me.team}`)} />);
 }

@@ -12,7 +12,7 @@ public sealed class HhsLoginOptions
     /// <summary>Finds when a login began, which <see cref="HhsUsers.RevokeAsync(string, CancellationToken)"/> needs to refuse only earlier logins.</summary>
     /// <remarks>
     /// If it is null or returns null, the time comes from the claim <c>auth_time</c>, then <c>iat</c>, then the authentication scheme.
-    /// A revoked user's login without any time is refused.
+    /// A cookie is never newer than its sign-in. A revoked user's login without any time is refused.
     /// </remarks>
     public Func<ClaimsPrincipal, DateTimeOffset?>? LoginTime { get; set; }
 

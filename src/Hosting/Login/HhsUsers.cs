@@ -25,7 +25,10 @@ public sealed class HhsUsers
     internal TimeProvider Time { get; }
 
     /// <summary>Asks the callback again for all collections of a user, also for devices that are offline. Call it after you change a user's rights.</summary>
-    /// <remarks>It throws what the callback throws. Call it again then.</remarks>
+    /// <remarks>
+    /// It throws what the callback throws. Call it again then.
+    /// After a restore, let the devices sync first: a user who loses a right also loses the writes that the server lacks. See docs/login-hosting.md.
+    /// </remarks>
     /// <param name="userId">The id, see <see cref="HhsLoginOptions.UserId"/>.</param>
     /// <param name="cancel">Ends the wait, and not the work.</param>
     public Task RefreshAsync(string userId, CancellationToken cancel = default) =>

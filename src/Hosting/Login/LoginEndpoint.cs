@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Node;
+using Hhs.Model.Hashing;
 using Hhs.Model.Types.Attachments;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Builder;
@@ -33,16 +34,24 @@ internal sealed class LoginEndpoint(HostedNode host, HhsUsers users, ServedObjec
         bool isLoggedIn = !string.IsNullOrEmpty(id) && !(login?.ExpiresUtc <= now);
         if (!isLoggedIn) await RefuseAsync(http, 401, "nobody is logged in, or the login has no user id").ConfigureAwait(false);
         else if (!mayAsk) await RefuseAsync(http, 403, "a page of another origin needs a token").ConfigureAwait(false);
-        else if (!isSocket) await http.Response.WriteAsJsonAsync(new Dictionary<string, string>
-        {
-            ["user"] = $"{user}", ["key"] = $"{node.KeyId}", ["pass"] = pass, ["since"] = $"{login?.IssuedUtc?.ToUnixTimeSeconds()}",
-        }, JsonSerializerOptions.Default).ConfigureAwait(false);
+        else if (!isSocket) await GreetAsync(http, user, node, pass, login?.ExpiresUtc - now).ConfigureAwait(false);
         else if (users.SocketsOf(user).Count >= 2 * users.Options.DevicesMax) await RefuseAsync(http, 429, "too many connections").ConfigureAwait(false);
         else
         {
             var began = await LoginTimes.FindAsync(http, users.Options).ConfigureAwait(false);
             await SyncAsync(http, node, new(user, default, http.User, began, now), login?.ExpiresUtc - now).ConfigureAwait(false);
         }
+    }
+
+    private static async Task GreetAsync(HttpContext http, ContentHash user, HhsNode node, string pass, TimeSpan? left)
+    {
+        var since = await LoginTimes.FindIssuedAsync(http).ConfigureAwait(false);
+        var answer = new Dictionary<string, string>
+        {
+            ["user"] = $"{user}", ["key"] = $"{node.KeyId}", ["pass"] = pass, ["since"] = $"{since?.ToUnixTimeSeconds()}",
+            ["expiresIn"] = $"{(long?)left?.TotalSeconds}",
+        };
+        await http.Response.WriteAsJsonAsync(answer, JsonSerializerOptions.Default).ConfigureAwait(false);
     }
 
     // The app authenticates a socket once, so even one of a long login ends after a while.

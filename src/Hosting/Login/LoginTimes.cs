@@ -8,31 +8,57 @@ using Microsoft.Extensions.Options;
 
 namespace Hhs.Hosting;
 
-/// <summary>Finds when the login of a request began, to compare it with the time of a revocation. Source: SECURITY.md.</summary>
+/// <summary>Finds the times of a request's login. Source: SECURITY.md.</summary>
 internal static class LoginTimes
 {
-    /// <summary>The time of the login; null if nothing provides it.</summary>
+    /// <summary>When the user authenticated, to compare it with the time of a revocation; null if nothing provides it.</summary>
     public static async Task<DateTimeOffset?> FindAsync(HttpContext http, HhsLoginOptions options)
     {
         if (options.LoginTime?.Invoke(http.User) is { } supplied) return supplied;
-        if (http.Features.Get<IAuthenticateResultFeature>()?.AuthenticateResult?.Ticket is not { } ticket) return FromClaims(http.User);
-        string[] names = ticket.AuthenticationScheme.Split(';');
-        if (names.Length == 1 && await FromTicketAsync(http, ticket).ConfigureAwait(false) is { } time) return time;
-
-        // A policy that names schemes merges their results into one ticket, which has their names but no IssuedUtc.
+        var tickets = await TicketsAsync(http).ConfigureAwait(false);
+        if (tickets.Count == 0) return FromClaims(http.User);
         var times = new List<DateTimeOffset?>();
-        foreach (string name in names)
-        {
-            if (await SchemeAsync(http, name).ConfigureAwait(false) is null) continue;
-            if ((await http.AuthenticateAsync(name).ConfigureAwait(false)).Ticket is { } own) times.Add(await FromTicketAsync(http, own).ConfigureAwait(false));
-        }
+        foreach (var ticket in tickets) times.Add(await BeganAsync(http, ticket).ConfigureAwait(false));
+
         // The oldest counts, so that a new cookie cannot make a revoked token in the same request valid.
         return times.Contains(null) ? null : times.Min();
     }
 
-    private static async Task<DateTimeOffset?> FromTicketAsync(HttpContext http, AuthenticationTicket ticket)
+    /// <summary>When the cookie was signed in, or the token was issued; null if nothing provides it.</summary>
+    /// <remarks>It ignores <c>auth_time</c>, because a page must accept a silent login after <c>signOut</c> as a new one.</remarks>
+    public static async Task<DateTimeOffset?> FindIssuedAsync(HttpContext http)
     {
-        if ((FromClaims(ticket.Principal) ?? ticket.Properties.IssuedUtc) is { } time) return time;
+        var times = new List<DateTimeOffset?>();
+        foreach (var ticket in await TicketsAsync(http).ConfigureAwait(false))
+            times.Add(CookieStamps.TimeOf(ticket) ?? await FromSchemeAsync(http, ticket).ConfigureAwait(false) ?? FromClaim(ticket.Principal, "iat"));
+        return times.Min();
+    }
+
+    // A policy that names schemes merges their results into one ticket, which has their names but not their properties.
+    private static async Task<List<AuthenticationTicket>> TicketsAsync(HttpContext http)
+    {
+        if (http.Features.Get<IAuthenticateResultFeature>()?.AuthenticateResult?.Ticket is not { } merged) return [];
+        var tickets = new List<AuthenticationTicket>();
+        foreach (string name in merged.AuthenticationScheme.Split(';'))
+        {
+            if (await SchemeAsync(http, name).ConfigureAwait(false) is null) continue;
+            if ((await http.AuthenticateAsync(name).ConfigureAwait(false)).Ticket is { } own) tickets.Add(own);
+        }
+        return tickets.Count > 0 ? tickets : [merged];
+    }
+
+    private static async Task<DateTimeOffset?> BeganAsync(HttpContext http, AuthenticationTicket ticket)
+    {
+        var claimed = FromClaims(ticket.Principal);
+
+        // A renewal can replace a cookie's claims with those of a refreshed token.
+        if (CookieStamps.TimeOf(ticket) is { } stamped) return claimed < stamped ? claimed : stamped;
+        return claimed ?? await FromSchemeAsync(http, ticket).ConfigureAwait(false);
+    }
+
+    private static async Task<DateTimeOffset?> FromSchemeAsync(HttpContext http, AuthenticationTicket ticket)
+    {
+        if (ticket.Properties.IssuedUtc is { } time) return time;
 
         // AddBearerToken sets only ExpiresUtc, and adds a suffix to the scheme's name. Its handler is internal, so it is recognized by its assembly.
         if (!ticket.AuthenticationScheme.EndsWith(BearerSuffix, StringComparison.Ordinal)) return null;

@@ -43,7 +43,7 @@ public sealed partial class HhsPeer : INamedObjects
 
     async Task<NamedTarget> INamedObjects.OpenAsync(string name, Func<string, Literal.Map> create, bool isPrivate, CancellationToken cancel)
     {
-        var peer = await OpenedAsync(cancel).ConfigureAwait(false);
+        var peer = await OpenedForUserAsync(cancel).ConfigureAwait(false);
         if (!isPrivate && _ofServer.ContainsKey(name)) await FetchAsync(peer, name, cancel).ConfigureAwait(false);
         return await peer.Device.OpenAsync(name, create, isPrivate, cancel).ConfigureAwait(false);
     }

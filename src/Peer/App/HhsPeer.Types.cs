@@ -62,7 +62,7 @@ public sealed partial class HhsPeer
     /// <summary>A handle, such as <see cref="TextHandle"/>, of an object that may not be here yet. It is looked for from now on.</summary>
     public async Task<THandle> FollowAsync<THandle>(ContentHash id, CancellationToken cancel = default) where THandle : class
     {
-        var handle = await (await OpenedAsync(cancel).ConfigureAwait(false)).FollowAsync(id).ConfigureAwait(false);
+        var handle = await (await OpenedForUserAsync(cancel).ConfigureAwait(false)).FollowAsync(id).ConfigureAwait(false);
         if (handle.TypeId.Length > 0) ObjectHandle.RequireType(id, handle.TypeId, TypedHandles.TypeIdOf<THandle>());
         return await TypedHandles.OfAsync<THandle>(handle, cancel).ConfigureAwait(false);
     }
@@ -72,7 +72,7 @@ public sealed partial class HhsPeer
     public async Task DropIfSyncedAsync(ContentHash id, CancellationToken cancel = default) =>
         await (await DeviceAsync(cancel).ConfigureAwait(false)).DropIfSyncedAsync(id, cancel).ConfigureAwait(false);
 
-    private async Task<Device> DeviceAsync(CancellationToken cancel) => (await OpenedAsync(cancel).ConfigureAwait(false)).Device;
+    private async Task<Device> DeviceAsync(CancellationToken cancel) => (await OpenedForUserAsync(cancel).ConfigureAwait(false)).Device;
 
     private async Task<THandle> NamedAsync<THandle>(string name, Func<string, Literal.Map> create, bool isPrivate, CancellationToken cancel) =>
         await TypedHandles.NamedAsync<THandle>(await DeviceAsync(cancel).ConfigureAwait(false), name, create, isPrivate, null, cancel).ConfigureAwait(false);

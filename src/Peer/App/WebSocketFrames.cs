@@ -11,6 +11,7 @@ internal sealed class WebSocketFrames(WebSocket socket) : IFrames
 {
     private readonly CancellationTokenSource _closed = new();
     private Task _sending = Task.CompletedTask;
+    private volatile string? _closeReason;
 
     /// <exception cref="WebSocketException">Nobody answers there.</exception>
     public static Task<IFrames> ConnectAsync(Uri address) => ConnectAsync(address, null);
@@ -34,10 +35,33 @@ internal sealed class WebSocketFrames(WebSocket socket) : IFrames
     private async Task SendAfterAsync(Task before, ReadOnlyMemory<byte> frame)
     {
         await before.ConfigureAwait(false);
-        await socket.SendAsync(frame, WebSocketMessageType.Binary, true, _closed.Token).ConfigureAwait(false);
+        try
+        {
+            await socket.SendAsync(frame, WebSocketMessageType.Binary, true, _closed.Token).ConfigureAwait(false);
+        }
+        catch (Exception failure) when (IsAfterEnd(failure))
+        {
+            throw new IOException(_closeReason ?? Ended, failure);
+        }
     }
 
     public async Task<byte[]?> ReceiveAsync()
+    {
+        try
+        {
+            return await ReceiveMessageAsync().ConfigureAwait(false);
+        }
+        catch (Exception failure) when (IsAfterEnd(failure))
+        {
+            throw new IOException(_closeReason ?? Ended, failure);
+        }
+    }
+
+    // Users read these errors, and "Cannot access a disposed object" names no cause.
+    private bool IsAfterEnd(Exception failure) => _closeReason is not null || failure is ObjectDisposedException or OperationCanceledException
+        or WebSocketException { WebSocketErrorCode: WebSocketError.InvalidState };
+
+    private async Task<byte[]?> ReceiveMessageAsync()
     {
         byte[] buffer = new byte[FirstBytes];
         for (int length = 0; ;)
@@ -58,6 +82,7 @@ internal sealed class WebSocketFrames(WebSocket socket) : IFrames
 
     private async Task CloseAsync(string why)
     {
+        _closeReason ??= why;
         _closed.CancelAfter(CloseWithin);   // a dead connection takes nothing
         string reason = Encoding.ASCII.GetString(Encoding.ASCII.GetBytes(why[..Math.Min(why.Length, ReasonBytesMax)]));
         await SayAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);   // the other end may have been faster
@@ -73,6 +98,7 @@ internal sealed class WebSocketFrames(WebSocket socket) : IFrames
 
     public static readonly TimeSpan ConnectWithin = TimeSpan.FromSeconds(15);
 
+    private const string Ended = "the connection has ended";
     private const int ReasonBytesMax = 120;
     private const int FirstBytes = 16 << 10;
     private const int FrameBytesMax = 8 << 20;

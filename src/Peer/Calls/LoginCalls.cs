@@ -15,6 +15,7 @@ internal static class LoginCalls
             var (id, kind) = await call.Peer.Login.OpenAsync(call.Text("name"), default).ConfigureAwait(false);
             return Literal.Map.Of(("id", Told.Of(id)), ("kind", kind), ("name", call.Text("name")));
         }),
+        Idempotent("login.checkSignOut", call => Told.DoneAsync(call.Peer.Login.CheckSignOutAsync())),
         Once("login.dismiss", call => Told.DoneAsync(call.Peer.Loop.DoAsync(() => call.Peer.Login.Dismiss(call.Id("id"))))),
         Idempotent("login.signOut", call => Told.DoneAsync(call.Peer.Login.SignOutAsync(call.Flag("lose")))),
     ];

@@ -4,6 +4,7 @@ using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
 using Hhs.Model;
 using Hhs.Model.Hashing;
+using Hhs.Model.Types.Authority;
 using Hhs.Peer.Objects;
 
 namespace Hhs.Peer.Login;
@@ -26,9 +27,18 @@ internal sealed partial class LoginClient
     /// <summary>Shows the writes that were rejected by now no more.</summary>
     public void Dismiss(ContentHash id)
     {
-        Of(id).Dismissed = _objects.Get(id).Local!.Replica.Log.Count;
-        Keep(Of(id));
-        Look(Of(id));
+        var (named, log) = (Of(id), _objects.Get(id).Local!.Replica.Log);
+        named.Dismissed = log.Count;
+        named.Voided(Journal).Dismiss(log.Frontier);
+        Keep(named);
+        Look(named);
+    }
+
+    // The server of a new connection may have been restored, and may then void writes that this device has shown.
+    private void AddCheckpoint(ServerObject named)
+    {
+        if (!IsHere(named) || _objects.Find(named.Id!.Value) is not LoopObject { IsHere: true, Object: GuardedObject { Authority: { } authority } }) return;
+        if (authority.CheckReadable(authority.Scope.Log.FrontierVersion) is null) named.Voided(Journal).AddCheckpoint(authority);
     }
 
     private ServerObject Of(ContentHash id) =>
@@ -108,6 +118,7 @@ internal sealed partial class LoginClient
     /// <summary>Has all states worked out again.</summary>
     public void Changed()
     {
+        Trouble = _trouble?.Why;
         foreach (var id in _byId.Keys) Moved(id);
         Loop.Post(Signal);
     }

@@ -45,6 +45,12 @@ internal sealed partial class LoginClient
     /// <summary>Whether the server is among the peers that are kept.</summary>
     public bool IsDialling => _address is not null;
 
+    /// <summary>Why nothing syncs now; null if no reason is known. Any thread may read it.</summary>
+    public string? Trouble { get; private set; }
+
+    /// <summary>Called each time the server names the user who is logged in, with whether the store belongs to that user.</summary>
+    public Action<bool>? UserNamed { get; set; }
+
     /// <summary>Stays connected to the server from now on. Without a <paramref name="greeting"/> it cannot be asked now.</summary>
     public void Begin(Uri address, LoginMessage.Welcome? greeting)
     {
@@ -73,7 +79,11 @@ internal sealed partial class LoginClient
         }
         catch (Exception failure)
         {
-            Loop.Post(() => Fail(_trouble?.Status ?? SyncStatus.Offline, _trouble?.Why ?? $"the server cannot be reached: {failure.Message}"));
+            // A refused login stays the reason. Of network errors, the newest counts.
+            Loop.Post(() =>
+            {
+                if (_trouble is null or { Status: SyncStatus.Offline }) Fail(SyncStatus.Offline, $"the server cannot be reached: {failure.Message}");
+            });
             throw;
         }
     }
@@ -153,11 +163,14 @@ internal sealed partial class LoginClient
         }
         (_socket, _trouble) = (from, null);
         foreach (var named in _named.Values) named.OutdateState();
+        foreach (var named in _named.Values) AddCheckpoint(named);
         foreach (var named in _named.Values) Ask(named);
     }
 
-    private bool IsOwn(LoginMessage.Welcome welcome)
+    /// <summary>Whether the server and the user are those of this store. If not, it notes that as the reason why nothing syncs.</summary>
+    public bool IsOwn(LoginMessage.Welcome welcome)
     {
+        UserNamed?.Invoke(welcome.User == _own!.User);
         if (welcome.Server != _own!.Server) Fail(SyncStatus.OtherServer, "the server has another identity than before: its operator has to restore it");
         else if (welcome.User != _own.User) Expire("another user is logged in");
         return welcome == _own;

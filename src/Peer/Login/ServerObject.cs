@@ -18,6 +18,7 @@ internal sealed class ServerObject(string name, SecretKey device)
 {
     private readonly List<SecretKey> _writers = [device];   // the last one signs; the server has retired the others
     private (object Of, IReadOnlyList<(Position, Position)> Runs) _rejected = (0, []);
+    private (ContentHash Id, VoidedWrites Writes)? _voided;
 
     public string Name => name;
 
@@ -83,6 +84,14 @@ internal sealed class ServerObject(string name, SecretKey device)
         if (log.TryVersion(Position.Of(tips), out var version)) Saved = log.PositionOf(log.MinimalCover(version));
     }
 
+    /// <summary>The writes of other devices that a restored server has voided.</summary>
+    public VoidedWrites Voided(IJournal journal)
+    {
+        var id = Id!.Value;
+        if (_voided?.Id != id) _voided = (id, new(id, journal, author => _writers.Exists(key => $"{key.KeyId}" == author)));
+        return _voided!.Value.Writes;
+    }
+
     /// <summary>The state, without the connection and the files. Null while the object cannot be read yet.</summary>
     public SyncState? StateOf(LoopReplica replica, IJournal journal)
     {
@@ -91,11 +100,12 @@ internal sealed class ServerObject(string name, SecretKey device)
         if (target.CheckReadable(now) is not null) return null;
         var saved = log.TryVersion(Saved, out var version) && Saved.Count > 0 ? version : log.VersionOf(0);
         var (keys, counts) = (_writers.ConvertAll(key => $"{key.KeyId}"), target.Counts(now));
-        var of = (keys.Count, Access, Dismissed, target.Authority?.NamedAt(now));
-        if (keys.Count > 1 && !of.Equals(_rejected.Of))
+        int[] voided = target.Authority is null ? [] : Voided(journal).In(target.Authority);
+        var of = (keys.Count, Access, Dismissed, target.Authority?.NamedAt(now), voided);
+        if ((keys.Count > 1 || voided.Length > 0 || _rejected.Runs.Count > 0) && !of.Equals(_rejected.Of))
         {
             var isRejected = Enumerable.Range(0, log.Count).ToLookup(IsRejected);
-            _rejected = (of, Runs(log, isRejected[true].Where(entry => entry >= Dismissed)));
+            _rejected = (of, Runs(log, isRejected[true].Where(entry => entry >= Dismissed).Concat(voided).Order()));
             var files = FilesIn(isRejected[true]).ToHashSet();
             if (files.Count > 0) files.ExceptWith(FilesIn(isRejected[false]));
             RejectedFiles = files;

@@ -25,7 +25,10 @@ public enum SyncStatus
 /// <param name="Status">The connection.</param>
 /// <param name="Trouble">Why it is not online; else null.</param>
 /// <param name="Unsaved">Your writes and files that the server has not stored yet.</param>
-/// <param name="Rejected">Your writes that count nowhere, since you had lost the right. Each is the difference of two versions.</param>
+/// <param name="Rejected">
+/// Your writes that count nowhere, since you had lost the right. After a restore of the server, also the saved writes of others that no longer count.
+/// Each is the difference of two versions.
+/// </param>
 public sealed record SyncState(
     Access Access, SyncStatus Status, string? Trouble, int Unsaved,
     [property: JsonConverter(typeof(RejectedWritesConverter))] IReadOnlyList<(Position Before, Position Version)> Rejected);

@@ -12,10 +12,10 @@ export { live } from './live.js';
 export { HhsError, ReplicatedObject };
 
 /** Opens the store of this site, and starts a peer, or joins the one that another tab has started. */
-export async function open({ store, peers = [], via = [], keep = true, runtime, onLoading, name, times = true, fetchMax, server, token } = {}) {
+export async function open({ store, peers = [], via = [], keep = true, runtime, onLoading, name, times = true, fetchMax, server, token, requireLogin } = {}) {
   if (typeof (name ?? '') !== 'string' || typeof times !== 'boolean') throw new HhsError('InvalidOperation', "'name' is to be a text, and 'times' true or false");
   if (server && store) throw new HhsError('InvalidOperation', "with a 'server', each user has a store: leave 'store' out");
-  const login = server ? new Login(server, token) : null, from = folder(runtime ?? login?.runtime);
+  const login = server ? new Login(server, token, requireLogin) : null, from = folder(runtime ?? login?.runtime);
   const [why, ofUser] = await Promise.all([whyNothingIsKept(keep), login?.findStore(), refresh(from)]);
   const link = why ? new OwnLink(from, why, onLoading) : new SharedLink(from, store ?? ofUser ?? await defaultStore(from), onLoading);
   if (name || !times) link.stamps = { name, times };
@@ -27,7 +27,8 @@ export async function open({ store, peers = [], via = [], keep = true, runtime, 
   try {
     if (fetchMax !== undefined) await setFetchMax(link, fetchMax);
     await login?.begin(link);
-    const hhs = new Hhs(link, await link.call('peer.id'), notKept, login);
+    const openStored = keep ? null : () => open({ server, token, runtime, peers });
+    const hhs = new Hhs(link, await link.call('peer.id'), notKept, login, openStored);
     for (const address of peers) await hhs.connect(address);
     for (const address of via) await link.wish(`door ${address}`, 'peer.standBy', { address });
     return hhs;
@@ -93,10 +94,11 @@ async function whyNothingIsKept(keep) {
 class Hhs {
   #link;
   #login;
+  #openStored;   // with keep: false, opens the store that the browser keeps for this user
   #attachments;
 
-  constructor(link, { keyId, publicKey }, notKept, login) {
-    [this.#link, this.#login] = [link, login];
+  constructor(link, { keyId, publicKey }, notKept, login, openStored) {
+    [this.#link, this.#login, this.#openStored] = [link, login, openStored];
     this.#attachments = new Attachments(link);
     this.keyId = keyId;
     this.publicKey = publicKey;
@@ -159,14 +161,34 @@ class Hhs {
   async signOut({ lose = false } = {}) {
     if (!this.#login) throw new HhsError('InvalidOperation', 'only a store that was opened with a server has a user');
     await Promise.all([...this.#link.editors].map(finish => finish()));
-    await stepsOf(this.#link).inTurn(() => this.#login.signOut(lose));
+    await stepsOf(this.#link).inTurn(async () => {
+      if (!lose && this.#openStored && await this.#login.hasStoredData()) await this.#signOutStored();
+      await this.#login.signOut(lose);
+    });
+  }
+
+  /**
+   * A peer in memory knows nothing of the stored data that its sign-out erases, so the stored peer makes its own check.
+   * @returns {Promise<void>}
+   */
+  async #signOutStored() {
+    await this.#link.call('login.checkSignOut');   // first, so that a refusal erases nothing
+    const stored = await this.#openStored();
+    try {
+      if (stored.#login.user !== this.#login.user) throw new HhsError('Declined', 'another user is logged in, so your stored data cannot be checked');
+      if (stored.notKept) throw new HhsError('Declined', `your stored data cannot be checked (${stored.notKept}): try again, or sign out with 'lose'`);
+      await stored.#login.waitForDials();
+      await stored.signOut();
+    } finally {
+      await stored.close();
+    }
   }
 
   /** Connects two peers that one page has, such as those of the playground. */
   meet(other) {
-    const { port1, port2 } = new MessageChannel();
-    this.#link.connect(port1, other.keyId);
-    other.#link.connect(port2, null);
+    const areInMemory = this.#link instanceof OwnLink && other.#link instanceof OwnLink;
+    if (!areInMemory) throw new HhsError('Unsupported', 'two peers of one page meet only where each is opened with keep: false');
+    this.#link.meet(other.#link, other.keyId);
   }
 
   async close() {

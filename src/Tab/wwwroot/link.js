@@ -27,8 +27,11 @@ export class Link {
   /** Name and times of what this page writes. Each call has them, since tabs share a peer. */
   stamps;
 
-  /** Called before the peer of this tab dials the app's server with a token. */
+  /** Called when a dial of the app's server needs the current login. The argument is `'opened'` if a WebSocket was accepted unexpectedly. */
   onDial;
+
+  /** Called for each write of this page to an object. */
+  onWrite;
 
   /** A function for each editor, which writes its last letters before the store is closed. */
   editors = new Set();
@@ -46,6 +49,7 @@ export class Link {
     its.answered = new Promise((done, failed) => { Object.assign(its, { done, failed }); });
     this.#calls.set(its.message.n, its);
     this.send(its.message);
+    if (its.isOfObject && this.#isWrite(call)) this.onWrite?.();
     return its.answered;
   }
 
@@ -80,7 +84,7 @@ export class Link {
 
   take({ n, answer, change, heard, blob, dials }) {
     const call = this.#calls.get(n), listener = this.#listeners.get(n);
-    if (dials) this.onDial?.();
+    if (dials) this.onDial?.(dials);
     else if (n === 0) this.#onPeers.forEach(told => told());
     else if (heard && call) call.isHeard = true;
     else if (answer !== undefined && call) {
@@ -144,12 +148,15 @@ export class Link {
   close() { return this.#left ??= this.#close(); }
 
   async #close() {
-    const isWrite = ({ message: { call } }) => !this.#idempotent.has(call) || call === 'text.edit';   // that one can be repeated, by its stamp
+    const isWrite = ({ message: { call } }) => this.#isWrite(call);
     await Promise.allSettled([...this.#calls.values()].filter(isWrite).map(its => its.answered));
     this.#ending.abort(closed());
     await this.leave();
     this.end();
   }
+
+  /** @param {string} call */
+  #isWrite(call) { return !this.#idempotent.has(call) || call === 'text.edit'; }   // that one can be repeated, by its stamp
 
   #checkOpen() {
     if (this.#left || this.ending.aborted) throw this.ending.reason ?? closed();
@@ -311,7 +318,37 @@ export class OwnLink extends Link {
 
   send(message) { this.#worker.send(message); }
 
-  connect(port, dialled) { this.#worker.send({ connect: { port, dialled } }, [port]); }
+  /**
+   * Connects this peer to another one of the page. It connects again after a timeout, which a busy or frozen worker causes.
+   * @param {OwnLink} other
+   * @param {string} keyId The key id of the other peer.
+   */
+  meet(other, keyId) {
+    const { port1, port2 } = new MessageChannel();
+    let isRepeated = false;
+    const repeat = () => {
+      if (isRepeated || !this.#worker.isAlive || !other.#worker.isAlive) return;
+      isRepeated = true;   // both ends may time out
+      this.meet(other, keyId);
+    };
+    this.#connect(port1, keyId, repeat);
+    other.#connect(port2, null, repeat);
+  }
+
+  /**
+   * Gives the worker one end of a connection.
+   * @param {MessagePort} port
+   * @param {string | null} dialled The key id that must answer; null for the end that answers.
+   * @param {() => void} onTimedOut
+   */
+  #connect(port, dialled, onTimedOut) {
+    const { port1: endings, port2: ending } = new MessageChannel();
+    endings.onmessage = ({ data: isTimedOut }) => {
+      endings.close();
+      if (isTimedOut) onTimedOut();
+    };
+    this.#worker.send({ connect: { port, dialled, ending } }, [port, ending]);
+  }
 
   leave() { return this.#worker.close(); }
 }

@@ -4,13 +4,17 @@ import { HhsError } from './link.js';
 export class Login {
   #url;
   #token;
+  #isRequired;
   #key;        // in localStorage: the user whose store opens offline
   #link;
   #asked;      // the server's last answer
   #heardAt = 0;   // when it first named this login
+  #askedAt = 0;   // by the wall clock, which goes on while the device sleeps
   #onSignedOut = new Set();
 
-  constructor(server, token) {
+  constructor(server, token, isRequired = false) {
+    if (typeof isRequired !== 'boolean') throw new HhsError('InvalidOperation', "'requireLogin' must be true or false");
+    this.#isRequired = isRequired;
     if (token !== undefined && typeof token !== 'function') throw new HhsError('InvalidOperation', "'token' is to be a function that returns the token");
     [this.#url, this.#token] = [new URL(server, document.baseURI).href.replace(/\/$/, ''), token];
     this.#key = `hhs login ${this.#url}`;
@@ -24,6 +28,7 @@ export class Login {
     for (const key of remembered.keys().filter(key => key.startsWith(ToErase))) await erase(key.slice(ToErase.length)).catch(reportError);
     this.#asked = await this.#ask();
     if (this.#asked.user) remembered.set(this.#key, this.#asked.user);
+    else if (this.#isRefused) remembered.set(this.#key, null);   // so that going offline does not open the store either
     this.user = this.#asked.user ?? remembered.get(this.#key);
     if (!this.user) throw new HhsError('SignedOut', this.#asked.why);
     return `${this.#key} ${this.user}`;
@@ -38,7 +43,8 @@ export class Login {
     const poll = peers => this.#asked.isExpired || this.#isConnected(peers) || this.check();
     const timer = setInterval(() => link.call('peer.peers').then(poll, () => {}), CheckMs);
     signal.addEventListener('abort', () => clearInterval(timer));
-    if (this.#token) link.onDial = () => this.#renewToken().catch(() => {});
+    link.onDial = event => (event === 'opened' ? this.check() : this.#renewToken()).catch(() => {});
+    if (!this.#token) link.onWrite = () => this.#renewCookie();
     await this.#tell();
   }
 
@@ -47,16 +53,52 @@ export class Login {
 
   // The server confirms that the fresh token is still this user's. 'login.begin' would start another dial, and so defeat the back-off.
   async #renewToken() {
-    if (this.#asked.isExpired) return this.#link.call('login.token');
+    if (this.#asked.isExpired) return this.#link.call('login.token', this.#asked);
     const asked = await this.#ask();
     await (asked.user === this.user ? this.#link.call('login.token', asked) : this.#accept(asked));
   }
 
+  /** Traffic on a WebSocket does not renew a sliding cookie, so writes cause an occasional request. */
+  #renewCookie() {
+    const elapsed = Math.abs(Date.now() - this.#askedAt);
+    if (!this.#asked.isExpired && elapsed >= renewalMs(this.#asked.expiresIn)) this.check();
+  }
+
+  get #isRefused() { return this.#isRequired && this.#asked.isExpired; }
+
   async #accept(asked) {
+    if (this.#link.ending.aborted) return;   // a late answer must not close the store of a later open()
     this.#asked = asked;
-    if (!asked.user || asked.user === this.user) return this.#tell().catch(() => {});
-    remembered.set(this.#key, asked.user);
+    const isUsable = asked.user ? asked.user === this.user : !this.#isRefused;
+    if (isUsable) return this.#tell().catch(() => {});
+    remembered.set(this.#key, asked.user ?? null);
     await this.#end();
+  }
+
+  /**
+   * Whether the browser has files of this user's store.
+   * @returns {Promise<boolean>}
+   */
+  async hasStoredData() {
+    const folder = await navigator.storage?.getDirectory?.().catch(() => null), start = encodeURIComponent(`${this.#key} ${this.user}`);
+    for await (const file of folder?.keys() ?? []) if (file.startsWith(`${start}.`)) return true;
+    return false;
+  }
+
+  /**
+   * Waits a few seconds at most, until each peer is connected or has failed.
+   * @returns {Promise<void>}
+   */
+  async waitForDials() {
+    const isDone = peers => peers.every(({ isConnected, trouble }) => isConnected || trouble);
+    let stop;
+    await new Promise(done => {
+      const look = () => this.#link.call('peer.peers').then(peers => isDone(peers) && done(), done);
+      stop = this.#link.onPeers(look);
+      setTimeout(done, CheckMs);
+      look();
+    });
+    stop();
   }
 
   onSignedOut(told) {
@@ -91,22 +133,33 @@ export class Login {
   #tell() { return this.#link.wish('login', 'login.begin', { ...this.#asked, address: this.#address, hasToken: !!this.#token }); }
 
   async #ask() {
+    this.#askedAt = Date.now();
     try {
       const token = await this.#token?.(), headers = token ? { authorization: `Bearer ${token}` } : {};
       const signal = AbortSignal.timeout(remembered.get(this.#key) ? CheckMs : FirstMs);   // without a store to fall back on, a slow answer is worth more
       const answer = await fetch(this.#url, { headers, cache: 'no-store', redirect: 'manual', signal });
-      if (answer.type === 'opaqueredirect' || [401, 403].includes(answer.status)) return { isExpired: true, why: 'nobody is logged in: log in first' };
-      const { user, key, pass, since } = await answer.json().catch(() => ({}));
+      const isRedirected = answer.type === 'opaqueredirect';
+      if (isRedirected || [401, 403].includes(answer.status)) return { isExpired: true, isRedirected, why: 'nobody is logged in: log in first' };
+      const { user, key, pass, since, expiresIn } = await answer.json().catch(() => ({}));
       if (!pass) throw new Error(`${this.#url} answers ${answer.status}, and not as MapHhs does`);   // an error page can be JSON, too
       if (since && `${user} ${since}` === remembered.get(Ended + this.#url)) return { isExpired: true, why: 'you have signed out: log in again' };
       if (`${user} ${since}` !== remembered.get(Last + this.#url)) this.#heardAt = performance.now();
       remembered.set(Last + this.#url, `${user} ${since}`);
       const sent = token ? [`hhs.token.${btoa(token).replace(/\+/g, '-').replace(/\//g, '_').replace(/=/g, '')}`] : [];
-      return { user, key, since, protocols: ['hhs', `hhs.pass.${pass}`, ...sent] };
+      return { user, key, since, expiresIn, protocols: ['hhs', `hhs.pass.${pass}`, ...sent] };
     } catch (failure) {
-      return { why: `nobody has logged in here yet, and the server cannot be asked: ${failure.message}` };
+      return { why: `nobody is logged in here, and the server cannot be asked: ${failure.message}` };
     }
   }
+}
+
+/**
+ * The pause between two requests that renew a cookie. ASP.NET Core renews it only in the second half of its life, so several requests must fall there.
+ * @param {string} [expiresIn] The seconds that the login had left at the last request.
+ * @returns {number}
+ */
+function renewalMs(expiresIn) {
+  return expiresIn ? Math.min(Math.max(Number(expiresIn) * 1000 / 8, RenewMinMs), RenewMaxMs) : RenewDefaultMs;
 }
 
 // Under the store's lock, so that no tab has its files open. A suspended tab keeps them, and the next open() tries again.
@@ -136,3 +189,4 @@ const remembered = {
 };
 
 const ToErase = 'hhs erase ', Last = 'hhs last ', Ended = 'hhs ended ', CheckMs = 5000, FirstMs = 60_000, EraseMs = 10_000;
+const RenewMinMs = 1000, RenewDefaultMs = 10_000, RenewMaxMs = 300_000;

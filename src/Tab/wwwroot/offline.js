@@ -10,7 +10,7 @@ const isHtml = ({ headers }) => /^[^;]*html/i.test(headers.get('content-type'));
 const isPersonal = ({ headers }) => /no-store|private/i.test(headers.get('cache-control')) || /cookie|authorization|\*/i.test(headers.get('vary'));
 const Personal = "its server marks it as one user's, by Cache-Control: no-store or private, or by Vary: Cookie";
 const SortOutMs = 10_000;   // pages wait meanwhile
-const SlowMs = 1000, ProbeMs = 4000, SilentMs = 30_000;
+const SlowMs = 1000, ProbeMs = 4000, StallMs = 3000, SilentMs = 30_000;
 let probing, silentUntil = 0;
 
 oninstall = () => skipWaiting();
@@ -37,7 +37,7 @@ async function newest(event) {
   // Only the page waits for a silent network. Otherwise each level of imports would wait again.
   if (isPage) silentUntil = 0;
   else if (performance.now() < silentUntil) return kept;
-  const answer = await unlessSilent(take(event, cache).catch(() => null));
+  const answer = await unlessSilent(take(event, cache, answer => requireBody(answer, request, cache)).catch(() => null));
   if (!answer || answer.status >= 500 || [408, 429].includes(answer.status)) return kept;
   if (!isPage) return answer.status >= 400 || (isHtml(answer) && !isHtml(kept)) ? kept : answer;
   // A page, a redirection or a 401 may be the way to log in, so the user sees it.
@@ -51,13 +51,71 @@ async function unlessSilent(answering) {
   return Promise.race([answering, probe().then(server => server === 'none' ? null : answering)]);
 }
 
+/**
+ * Throws if the body of an answer stalls or breaks off. Once the browser has the answer, the kept copy cannot replace it any more.
+ * @param {Response} answer
+ * @param {Request} request
+ * @param {Cache} cache
+ * @returns {Promise<void>}
+ */
+async function requireBody(answer, request, cache) {
+  const isAppFile = request.mode !== 'navigate' || await cache.match(request.url);
+  if (isAppFile) {
+    await complete(answer).catch(failure => {
+      silentUntil = performance.now() + SilentMs;
+      throw failure;
+    });
+  } else if (isHtml(answer)) {
+    // A page that is not kept may be streamed with pauses, so it is passed on unfinished if the site answers other requests.
+    const isSlow = await Promise.race([readToEnd(answer.clone(), Infinity), new Promise(next => setTimeout(next, SlowMs, true))]);
+    if (isSlow && await probe() !== 'site') throw new TypeError('the page does not arrive');
+  }
+}
+
+/**
+ * The answer, once its whole body has arrived. Audio and video are passed on at once, since they may be large.
+ * @param {Response} answer
+ * @returns {Promise<Response>}
+ */
+async function complete(answer) {
+  if (/^(audio|video)\//i.test(answer.headers.get('content-type'))) return answer;
+  try {
+    await readToEnd(answer.clone(), StallMs);
+    return answer;
+  } catch (failure) {
+    answer.body.cancel().catch(() => {});   // frees the connection
+    throw failure;
+  }
+}
+
+/**
+ * Reads a body and discards it. A pause of `stallMs` throws a TypeError, as other network errors do.
+ * @param {Response} answer
+ * @param {number} stallMs
+ * @returns {Promise<void>}
+ */
+async function readToEnd({ body }, stallMs) {
+  const reader = body?.getReader();
+  for (let isDone = !reader; !isDone;) {
+    let timer;
+    const stall = new Promise(next => { if (stallMs < Infinity) timer = setTimeout(next, stallMs); });
+    const part = await Promise.race([reader.read(), stall]).finally(() => clearTimeout(timer));
+    if (!part) {
+      reader.cancel().catch(() => {});
+      throw new TypeError('the answer has stalled');
+    }
+    isDone = part.done;
+  }
+}
+
 // Requests this script to learn who answers: the 'site', an 'other' server such as a captive portal or a maintenance page, or 'none'.
 function probe() {
-  return probing ??= fetch(location.href, { cache: 'no-store', redirect: 'manual', signal: AbortSignal.timeout(ProbeMs) }).then(answer => {
-    answer.body?.cancel().catch(() => {});
+  const signal = AbortSignal.timeout(ProbeMs);
+  return probing ??= fetch(location.href, { cache: 'no-store', redirect: 'manual', signal }).then(async answer => {
+    await answer.blob();   // headers alone do not show that the network works
     return answer.ok && isCode(answer) ? 'site' : 'other';
-  }, failure => {
-    if (failure.name === 'TimeoutError') silentUntil = performance.now() + SilentMs;
+  }).catch(() => {
+    if (signal.aborted) silentUntil = performance.now() + SilentMs;
     return 'none';
   }).finally(() => { probing = null; });
 }
@@ -76,16 +134,17 @@ function startPages(page) {
 }
 
 // A server may have no page there, or send people elsewhere. A browser takes no answer for a page that hides a redirection.
-async function keepStartPage(cache, start, html) {
-  const answer = await fetch(start).catch(() => null);
+async function keepStartPage(cache, start, html, get) {
+  const answer = await get(start).catch(() => null);
   if (!answer?.ok || new URL(answer.url).origin !== location.origin || !isHtml(answer)) return;
   await keepFile(cache, answer.url, new Response(answer.clone().body, answer), await answer.text() === html);
   if (answer.url !== start && html !== null && await cache.match(answer.url)) await cache.put(start, Response.redirect(answer.url));
 }
 
 // A page gets what was fetched, whether there is room to keep it or not.
-async function take(event, cache) {
+async function take(event, cache, check) {
   const { url, mode } = event.request, answer = await fetch(event.request), file = ofRuntime(url);
+  await check?.(answer);
   if (file) event.waitUntil(cache.match(url).then(kept => kept && keepRuntime(url.slice(0, -file.length))).catch(() => {}));
   else if (mode !== 'navigate' || isHtml(answer)) event.waitUntil(keepFile(cache, url, answer.clone()).catch(() => {}));
   return answer;
@@ -128,11 +187,12 @@ async function keep({ runtime, files }) {
   const cache = await caches.open(store), wanted = new Set(files.map(file => file.split('#')[0]).filter(file => new URL(file).origin === location.origin && !ofRuntime(file)));
   const hasRuntime = await cache.match(new URL(unversioned.at(-1), runtime));
   if (hasRuntime && await probe() !== 'site') return;   // as without a network: the kept app stays
+  const get = file => hasRuntime ? fetch(file).then(complete) : fetch(file);   // with a kept app, a stall counts as no network
   try {
-    const [page, ...others] = wanted, answer = await fetch(page), html = answer.redirected ? null : await answer.clone().text();
+    const [page, ...others] = wanted, answer = await get(page), html = answer.redirected ? null : await answer.clone().text();
     if (!answer.redirected) await keepFile(cache, page, answer, true);   // else the login has ended
-    await Promise.all(others.map(async file => keepFile(cache, file, await fetch(file))));
-    await Promise.all(startPages(page).filter(start => !wanted.has(start)).map(start => keepStartPage(cache, start, html)));
+    await Promise.all(others.map(async file => keepFile(cache, file, await get(file))));
+    await Promise.all(startPages(page).filter(start => !wanted.has(start)).map(start => keepStartPage(cache, start, html, get)));
     await keepRuntime(runtime);
     if (isPersonal(answer) && !await pageFor(cache, page)) throw new Error(`${page} is not kept: ${Personal}`);
     // Apps have names with versions, too: what the site has no more would pile up.

@@ -70,8 +70,6 @@ export class SharedLink extends Link {
     return super.wish(about, call, args);
   }
 
-  connect() { throw new HhsError('Unsupported', 'two peers of one page meet only where each is opened with keep: false'); }
-
   async leave() {
     await this.#turn?.close();
     this.#stay.abort();
@@ -323,7 +321,7 @@ class Turn {
 
 const pause = ms => new Promise(next => setTimeout(next, ms));
 const tabLock = id => `hhs tab ${id}`;
-const Release = 2;   // raise it with each release whose pages send a new call or argument
+const Release = 3;   // raise it with each release whose pages send a new call or argument
 const Suspended = 'the tab that has the store does not answer';
 const Shared = 'hhs', FirstApp = '.first-app';   // an empty file, whose name has the folder of that app's runtime
 const LookMs = 1000, LoadMs = 5000, StuckMs = 30_000;

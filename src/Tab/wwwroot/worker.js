@@ -4,7 +4,9 @@ import { chacha20poly1305, sha256 } from './noble.js';
 import { calls as fileCalls, erasure, isOurs, isThere, markAsMade, open, openKey } from './store.js';
 
 const ports = new Map(), listeners = new Map();
-let page, started, login, onLogin, last = 0;
+let page, started, login, serverAddress, onLogin, last = 0;
+let lastCheck = 'unanswered';   // the result of the page's last request to the app's server: a key of LoginTroubles
+let nextDialAt = 0;   // set while that server redirects to a login page
 
 // Where a part of it does not come, the runtime may wait for ever. All that it gives up for has a status.
 const broken = new Promise((_, failed) => addEventListener('unhandledrejection', ({ reason }) => { if (reason?.status !== undefined) failed(reason); }));
@@ -51,21 +53,34 @@ const crash = () => new Promise((_, failed) => addEventListener('unhandledreject
 }));
 
 // The token stays here, for the next dial. A socket has the claims of the login that opened it, so a new login needs a new one.
-function takeLogin({ protocols, since, hasToken, ...args }) {
+function takeLogin({ protocols, since, hasToken, isRedirected, ...args }) {
   const isNew = !!protocols && !!login && login.since !== since;
+  serverAddress = args.address ?? serverAddress;
   if (protocols) login = { address: args.address, protocols, since, hasToken };
-  onLogin?.();
+  lastCheck = args.user ? 'accepted' : args.isExpired ? 'refused' : 'unanswered';
+  nextDialAt = isRedirected ? nextDialAt || performance.now() + RedirectedDialMs : 0;
+  onLogin?.(true);
   return JSON.stringify({ ...args, isNew });
 }
 
-// Asks the page for a fresh token. If the page does not answer in time, the dial uses the last token.
+// Asks the page to check the login, with a fresh token. The result is whether the page has answered in time. If not, the dial uses the last token.
 let renewing;
 function renewToken() {
   return renewing ??= new Promise(done => {
     onLogin = done;
     setTimeout(done, TokenMs);
     postMessage({ dials: true });
-  }).then(() => { onLogin = renewing = null; });
+  }).finally(() => { onLogin = renewing = null; });
+}
+
+/**
+ * A browser does not tell why a WebSocket has failed, but a plain request to the app's server does.
+ * @param {string} address
+ * @returns {Promise<string>}
+ */
+async function whyDialFailed(address) {
+  if (address !== serverAddress) return navigator.onLine === false ? 'you are offline' : NoAnswer;
+  return LoginTroubles[await renewToken() ? lastCheck : 'unanswered'];
 }
 
 function ignore(isMeant) {
@@ -183,6 +198,11 @@ let numbers = 0;
 const portCalls = {
   next: () => ++numbers,
   dial: (n, address) => new Promise(async done => {
+    // Each OpenID Connect challenge sets cookies, also for a WebSocket. Frequent dials would make the headers too large to log in.
+    if (nextDialAt && address === serverAddress) {
+      if (performance.now() < nextDialAt) return done(LoginTroubles.refused);
+      nextDialAt = performance.now() + RedirectedDialMs;
+    }
     if (login?.hasToken && address === login.address) {
       ports.set(n, { postMessage() {}, close() {} });   // so that a hang-up during the wait is noticed
       await renewToken();
@@ -192,23 +212,40 @@ const portCalls = {
     try { socket = new WebSocket(address, address === login?.address ? login.protocols : []); } catch (failure) { return done(failure.message); }
     socket.binaryType = 'arraybuffer';
     ports.set(n, { postMessage: frame => frame && socket.send(frame), close: () => socket.close(), unsent: () => socket.bufferedAmount });
-    socket.onopen = () => done('');
+    let isOpen = false;
+    socket.onopen = () => {
+      isOpen = true;
+      // A login that the page has not seen may be another user's.
+      if (address === serverAddress && lastCheck !== 'accepted') postMessage({ dials: 'opened' });
+      done('');
+    };
     socket.onmessage = ({ data }) => page.Arrived(n, new Uint8Array(data));
-    socket.onclose = ({ reason }) => { ports.delete(n); done(reason || NoAnswer); page.Arrived(n, null); };
+    socket.onclose = () => { ports.delete(n); if (!isOpen) done(whyDialFailed(address)); page.Arrived(n, null); };
   }),
   send: (n, frame) => ports.get(n)?.postMessage(frame),
   unsent: n => ports.get(n)?.unsent?.() ?? 0,
-  hang: n => { ports.get(n)?.postMessage(null); ports.get(n)?.close(); ports.delete(n); },
+  hang: (n, isTimedOut) => { ports.get(n)?.postMessage(null); ports.get(n)?.close(isTimedOut); ports.delete(n); },
 };
 
-function connect({ port, dialled }) {
+function connect({ port, dialled, ending }) {
   const n = ++numbers;
-  ports.set(n, port);
+  ports.set(n, {
+    postMessage: frame => port.postMessage(frame),
+    close: isTimedOut => {
+      port.close();
+      ending.postMessage(isTimedOut);
+    },
+  });
   port.onmessage = ({ data }) => page.Arrived(n, data);
   page.Connect(n, dialled ?? '');
 }
 
 // A browser does not tell a page why a connection was refused.
 const NoAnswer = `nobody answers there, or not to pages of this site: a node or relay must list ${location.origin} in hhs.transport.origins`;
-const LookMs = 2000, TokenMs = 3000;
+const LoginTroubles = {
+  accepted: 'the server answers requests, but the WebSocket fails: a proxy probably does not forward WebSockets',
+  refused: 'the server does not accept your login: log in again',
+  unanswered: 'you are offline, or the server does not answer',
+};
+const LookMs = 2000, TokenMs = 3000, RedirectedDialMs = 300_000;
 const RuntimeBytes = 8_000_000;   // a little more than there are

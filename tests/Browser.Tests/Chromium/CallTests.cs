@@ -273,6 +273,8 @@ public sealed partial class CallTests(ChromiumFixture chromium) : IClassFixture<
     [InlineData("(await h.map('of values')).watch({ limit: 20 }).next()", "InvalidOperation 'limit' is no part of a query*")]
     [InlineData("(await h.map('of values')).increment('a', { stock: undefined })", "InvalidOperation 'amounts.stock' is undefined: *")]
     [InlineData("h.map('of values', { version: true })", "InvalidOperation 'version' is to be the name of a property, such as '_rev'")]
+    [InlineData("h.meet(a)", "Unsupported two peers of one page meet only where each is opened with keep: false")]
+    [InlineData("a.meet(h)", "Unsupported two peers of one page meet only where each is opened with keep: false")]
     [InlineData("h.set()", "InvalidOperation 'name' is to be a text")]
     [InlineData("h.connect('nonsense')", "InvalidOperation 'nonsense' is not a peer address: expected KEYID@ws://HOST:PORT")]
     [InlineData("hhs.open({ keep: false, runtime: 'nowhere' })", "Failed the runtime does not load from *")]

@@ -142,6 +142,35 @@ public sealed partial class LoadingTests(ChromiumFixture chromium) : IClassFixtu
         Assert.Equal("function", await page.EvaluateExpressionAsync<string>("typeof hhs.open"));
     }
 
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_kept_app_survives_a_page_that_stalls_after_its_headers()
+    {
+        bool isStalling = false;
+        var page = await ChromiumFixture.NewPageAsync(await chromium.StartAsync());
+        var released = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using var site = await Site.StartAsync(before: async context =>
+        {
+            if (!isStalling || context.Request.Path != "/blank.html") return false;
+            await AnswerAsync(context, "text/html", "<!DOCTYPE html>");
+            await context.Response.Body.FlushAsync();
+            await released.Task;
+            return true;
+        });
+        try
+        {
+            await page.GoToAsync($"{site.Address}blank.html");
+            await page.EvaluateFunctionAsync("() => hhs.keepOffline()");
+            await (await page.CreateCDPSessionAsync()).SendAsync("Network.clearBrowserCache");
+            isStalling = true;
+            await page.ReloadAsync();
+            Assert.Equal("kept", await page.EvaluateFunctionAsync<string>("() => hhs.keepOffline().then(() => 'kept')"));
+        }
+        finally
+        {
+            released.SetResult();
+        }
+    }
+
     [Theory(Timeout = Hang.Test)]
     [InlineData("WebAssembly.instantiate = WebAssembly.instantiateStreaming = () => Promise.reject(new RangeError('no memory'));")]
     [InlineData("WebAssembly.compile = WebAssembly.compileStreaming = () => { Promise.reject(new Error('no memory')); return new Promise(() => {}); };")]

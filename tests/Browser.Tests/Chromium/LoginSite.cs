@@ -34,6 +34,11 @@ internal sealed class LoginSite : IAsyncDisposable
 
     public bool IsCallbackBroken { get; set; }
 
+    public bool IsCookieSliding { get; set; }
+
+    /// <summary>Whether WebSockets arrive as plain requests, as behind a proxy that does not forward them.</summary>
+    public bool DropsUpgrade { get; set; }
+
     public string Address => _app.Urls.Single();
 
     public HhsUsers Users => Get<HhsUsers>();
@@ -69,7 +74,9 @@ internal sealed class LoginSite : IAsyncDisposable
 
     public void Reconnect() => _isDown = false;
 
-    public void ExpireCookies() => _clock.Ahead += CookieLife;
+    public void ExpireCookies() => AgeCookies(1);
+
+    public void AgeCookies(double partOfLife) => _clock.Ahead += CookieLife * partOfLife;
 
     public async ValueTask DisposeAsync()
     {
@@ -91,7 +98,8 @@ internal sealed class LoginSite : IAsyncDisposable
         builder.Services.AddCors().AddAuthorization().AddDataProtection().PersistKeysToFileSystem(_keys);
         builder.Services.AddAuthentication("Cookies").AddBearerToken().AddCookie(cookie =>
         {
-            (cookie.TimeProvider, cookie.ExpireTimeSpan, cookie.SlidingExpiration) = (_clock, CookieLife, false);
+            (cookie.TimeProvider, cookie.ExpireTimeSpan, cookie.SlidingExpiration) = (_clock, CookieLife, true);
+            cookie.Events.OnCheckSlidingExpiration = check => Task.FromResult(check.ShouldRenew &= IsCookieSliding);
             cookie.ForwardDefaultSelector = http => http.Request.Headers.Authorization.Count > 0 ? BearerTokenDefaults.AuthenticationScheme : null;
         });
         return builder.Build();
@@ -121,6 +129,7 @@ internal sealed class LoginSite : IAsyncDisposable
         lock (_requests) _requests[http] = true;
         try
         {
+            if (DropsUpgrade) http.Request.Headers.Remove("Upgrade");
             if (_isDown) http.Abort();
             else await next(http);
         }

@@ -3,7 +3,7 @@ import { keepOffline, open } from '../../../src/Tab/wwwroot/hhs.js';
 import { useAll, useSync } from '../../../src/Tab/wwwroot/react.js';
 
 interface Card { title: string }
-const hhs = await open({ server: '/sync', token: async () => 'token' });
+const hhs = await open({ server: '/sync', token: async () => 'token', requireLogin: true });
 const [board, steps, notes] = await Promise.all([hhs.map<Card>('boards/a'), hhs.list<Card>('steps/a'), hhs.text('notes/a')]);
 declare const opening: typeof board | null;
 await hhs.map<Card>('drafts', { local: true });

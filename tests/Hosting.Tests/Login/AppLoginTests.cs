@@ -60,7 +60,7 @@ public sealed partial class AppLoginTests : IDisposable
         _token = TeamServer.TokenOf("eve");
         await app.SyncAsync(TimeSpan.Zero, Cancel);
         await app.SyncStatesAsync("boards/a", Cancel).FirstAsync(state => state.Trouble == "another user is logged in", Cancel);
-        await board.AddAsync(new("of ann"));
+        await RefusedAsync("another user", board.AddAsync(new("of eve")));
         Assert.Empty(await server.TitlesAsync());
 
         static async Task RefusedAsync(string words, Task call) =>

@@ -2,7 +2,6 @@ using System.Buffers.Text;
 using System.Net;
 using System.Net.Http.Json;
 using System.Net.WebSockets;
-using System.Security.Claims;
 using System.Text;
 using Hhs.Actors.Collections;
 using Hhs.Protocols.Login;
@@ -19,27 +18,27 @@ public sealed class EndpointTests
     public async Task A_socket_needs_a_login_and_from_another_origin_a_token_with_its_own_pass()
     {
         await using var server = await new TeamServer().StartAsync();
-        string token = TeamServer.TokenOf("ann"), own = server.Address.GetLeftPart(UriPartial.Authority);
-        string cookiePass = await PassAsync(server, ("Cookie", $"login={token}"));
+        string token = TeamServer.TokenOf("ann"), cookie = await server.LogInAsync("ann"), own = server.Address.GetLeftPart(UriPartial.Authority);
+        string cookiePass = await PassAsync(server, ("Cookie", cookie));
         string tokenPass = await PassAsync(server, ("Authorization", $"Bearer {token}"), ("Origin", OtherSite));
         string bobsPass = await PassAsync(server, ("Authorization", $"Bearer {TeamServer.TokenOf("bob")}"));
 
-        Assert.Equal(101, await StatusAsync(own, cookie: token));
+        Assert.Equal(101, await StatusAsync(own, cookie: cookie));
         Assert.Equal(101, await StatusAsync(own, token));
         Assert.Equal(101, await StatusAsync(OtherSite, token, pass: tokenPass));
         Assert.Equal(401, await StatusAsync(own));
         Assert.Equal(401, await StatusAsync(own, "wrong"));
-        Assert.Equal(401, await StatusAsync(own, "ann.1"));   // has expired
+        Assert.Equal(401, await StatusAsync(own, TeamAuthentication.TokenOf("ann", DateTimeOffset.UtcNow.AddDays(-1))));   // has expired
         Assert.Equal(401, await StatusAsync(own, TeamServer.TokenOf("")));
-        Assert.Equal(403, await StatusAsync(OtherSite, cookie: token));
-        Assert.Equal(403, await StatusAsync("null", cookie: token));
-        Assert.Equal(403, await StatusAsync(OtherSite, cookie: token, pass: tokenPass));
-        Assert.Equal(401, await StatusAsync(OtherSite, "wrong", cookie: token, pass: tokenPass));
+        Assert.Equal(403, await StatusAsync(OtherSite, cookie: cookie));
+        Assert.Equal(403, await StatusAsync("null", cookie: cookie));
+        Assert.Equal(403, await StatusAsync(OtherSite, cookie: cookie, pass: tokenPass));
+        Assert.Equal(401, await StatusAsync(OtherSite, "wrong", cookie: cookie, pass: tokenPass));
         Assert.Equal(403, await StatusAsync(OtherSite, token));
         Assert.Equal(403, await StatusAsync(OtherSite, token, pass: cookiePass));
         Assert.Equal(403, await StatusAsync(OtherSite, token, pass: bobsPass));
 
-        var refused = await Assert.ThrowsAsync<HttpRequestException>(() => PassAsync(server, ("Cookie", $"login={token}"), ("Origin", OtherSite)));
+        var refused = await Assert.ThrowsAsync<HttpRequestException>(() => PassAsync(server, ("Cookie", cookie), ("Origin", OtherSite)));
         Assert.Equal(HttpStatusCode.Forbidden, refused.StatusCode);
         Assert.Equal(HttpStatusCode.Unauthorized, (await Assert.ThrowsAsync<HttpRequestException>(() => PassAsync(server))).StatusCode);
 
@@ -60,7 +59,7 @@ public sealed class EndpointTests
         Assert.Equal("hhs", ofPage.SubProtocol);
 
         var claims = Assert.Single(new LoginRecords(server.Node.Journal).DevicesOf(HhsUsers.HashOf("ann"))).Claims.Claims;
-        Assert.Equal([(ClaimTypes.Name, "ann")], claims.Select(claim => (claim.Type, claim.Value)));
+        Assert.Equal(["exp", "iat", "sub"], claims.Select(claim => claim.Type).Order());
         var settings = server.Node.Journal.Settings("").Concat(ann.Peer.Journal.Settings("")).Select(one => one.Key + Encoding.UTF8.GetString(one.Value.Span));
         string all = string.Join('\n', server.Log.Lines.Select(line => line.Text).Concat(settings));
         Assert.Contains("/sync", all);
@@ -116,7 +115,7 @@ public sealed class EndpointTests
         var socket = new ClientWebSocket { Options = { CollectHttpResponseDetails = true } };
         socket.Options.AddSubProtocol("hhs");
         if (origin is not null) socket.Options.SetRequestHeader("Origin", origin);
-        if (cookie is not null) socket.Options.SetRequestHeader("Cookie", $"login={cookie}");
+        if (cookie is not null) socket.Options.SetRequestHeader("Cookie", cookie);
         if (token is not null) socket.Options.AddSubProtocol($"hhs.token.{Encoded(token)}");
         if (pass is not null) socket.Options.AddSubProtocol($"hhs.pass.{pass}");
         await Record.ExceptionAsync(() => socket.ConnectAsync(new UriBuilder(server.Address) { Scheme = "ws" }.Uri, default));

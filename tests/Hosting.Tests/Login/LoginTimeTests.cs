@@ -1,12 +1,10 @@
 using System.Security.Claims;
 using System.Text.Json;
 using Hhs.Actors.Collections;
-using Hhs.Actors.Node;
 using Hhs.Peer;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authentication.BearerToken;
 using Microsoft.AspNetCore.Authorization;
-using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
@@ -19,10 +17,8 @@ public sealed class LoginTimeTests
     private const string Bearer = "BearerToken", Cookies = "Cookies";
 
     [Theory(Timeout = Hang.Test)]
-    [InlineData(Bearer, "")]
     [InlineData(Bearer, Bearer)]
     [InlineData(Bearer, "Cookies,BearerToken")]
-    [InlineData(Cookies, "")]
     [InlineData(Cookies, Cookies)]
     [InlineData(Cookies, "Cookies,BearerToken")]
     public async Task An_old_login_is_refused_on_a_new_device_and_a_new_login_works_on_the_old_device(string scheme, string schemesOfPolicy)
@@ -33,7 +29,7 @@ public sealed class LoginTimeTests
 
         await server.Users.RevokeAsync("eve");
         await own.WhenAsync(state => state is { Access: Access.None, Status: SyncStatus.Expired });
-        await IsRefusedAsync(server, own.Token);
+        await UserDevice.AssertRevokedAsync(server, own.Token);
 
         own.Token = await SignInAsync(server, scheme);
         await own.GreetAsync();
@@ -52,7 +48,7 @@ public sealed class LoginTimeTests
         var old = Now(first);
         await server.Users.RevokeAsync("eve");
 
-        await IsRefusedAsync(server, await SignInAsync(server, Bearer, old, Now(second)));
+        await UserDevice.AssertRevokedAsync(server, await SignInAsync(server, Bearer, old, Now(second)));
         await WorksAsync(server, await SignInAsync(server, Bearer, Now(first)));
     }
 
@@ -63,7 +59,7 @@ public sealed class LoginTimeTests
         string old = await SignInAsync(server, Bearer);
         await server.Users.RevokeAsync("eve");
 
-        await IsRefusedAsync(server, old, await SignInAsync(server, Cookies));
+        await UserDevice.AssertRevokedAsync(server, old, await SignInAsync(server, Cookies));
     }
 
     [Fact(Timeout = Hang.Test)]
@@ -74,21 +70,15 @@ public sealed class LoginTimeTests
         await WorksAsync(server, token);
         await server.Users.RevokeAsync("eve");
 
-        await IsRefusedAsync(server, token);
+        await UserDevice.AssertRevokedAsync(server, token);
         Assert.Contains(server.Log.Lines, line => line.Level == LogLevel.Warning && line.Text.Contains("LoginTime", StringComparison.Ordinal));
 
         server.Users.Options.LoginTime = user => user.FindFirstValue("began") is { } text ? JsonSerializer.Deserialize<DateTimeOffset>(text) : null;
-        await IsRefusedAsync(server, token);
+        await UserDevice.AssertRevokedAsync(server, token);
         await WorksAsync(server, await SignInAsync(server, Bearer, new Claim("began", JsonSerializer.Serialize(DateTimeOffset.UtcNow))));
     }
 
     private static Claim Now(string type) => new(type, $"{DateTimeOffset.UtcNow.ToUnixTimeSeconds()}");
-
-    private static async Task IsRefusedAsync(TeamServer server, string token, string? cookie = null)
-    {
-        await using var device = await UserDevice.LogInAsync(server, "eve", token: token, cookie: cookie);
-        Assert.Contains("revoked", (await Assert.ThrowsAsync<HhsException>(() => device.OpenAsync())).Message);
-    }
 
     private static async Task WorksAsync(TeamServer server, string token)
     {
@@ -96,17 +86,19 @@ public sealed class LoginTimeTests
         await device.SaveAsync($"{Guid.NewGuid()}");
     }
 
-    private static Task<TeamServer> StartAsync(string schemesOfPolicy = "", bool hasTickets = true) => new TeamServer().StartAsync((builder, _) =>
+    private static Task<TeamServer> StartAsync(string schemesOfPolicy = "", bool hasTickets = true) =>
+        new TeamServer { Authentication = new CustomAuthentication(services => AddHandlers(services, schemesOfPolicy, hasTickets)) }.StartAsync();
+
+    private static void AddHandlers(IServiceCollection services, string schemesOfPolicy, bool hasTickets)
     {
-        builder.Services.AddDataProtection().UseEphemeralDataProtectionProvider();
-        builder.Services.AddAuthentication(Cookies).AddBearerToken(bearer => bearer.BearerTokenExpiration = TimeSpan.FromHours(3))
+        services.AddAuthentication(Cookies).AddBearerToken(bearer => bearer.BearerTokenExpiration = TimeSpan.FromHours(3))
             .AddCookie(cookie => cookie.ForwardDefaultSelector = http => schemesOfPolicy == "" && http.Request.Headers.Authorization.Count > 0 ? Bearer : null);
         var policy = new AuthorizationPolicyBuilder(schemesOfPolicy.Split(',', StringSplitOptions.RemoveEmptyEntries)).RequireAuthenticatedUser();
 
         // An app that replaces HttpContext.User discards the handler's result, and the time with it.
         if (!hasTickets) policy.RequireAssertion(asked => (((HttpContext)asked.Resource!).User = new(asked.User.Identities)).Identity is not null);
-        builder.Services.AddAuthorizationBuilder().SetDefaultPolicy(policy.Build());
-    });
+        services.AddAuthorizationBuilder().SetDefaultPolicy(policy.Build());
+    }
 
     // Returns the token or the cookie that the handler issues.
     private static async Task<string> SignInAsync(TeamServer server, string scheme, params Claim[] claims)

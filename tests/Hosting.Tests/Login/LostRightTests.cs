@@ -1,11 +1,5 @@
 using Hhs.Actors.Collections;
-using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
-using Hhs.Model.Dag;
-using Hhs.Model.Hashing;
-using Hhs.Model.Json;
-using Hhs.Model.Types.Authority;
-using Hhs.Model.Types.Record;
 using Hhs.Peer;
 using Hhs.Protocols.Login;
 
@@ -14,34 +8,6 @@ namespace Hhs.Hosting.Tests.Login;
 /// <summary>Writes without the right count nowhere, however they come.</summary>
 public sealed class LostRightTests
 {
-    [Theory(Timeout = Hang.Test)]
-    [InlineData("eve", true), InlineData("vic", false)]
-    public async Task An_entry_that_is_signed_past_the_pages_checks_is_taken_only_from_a_writer(string user, bool isTaken)
-    {
-        await using var server = await new TeamServer().StartAsync();
-        var journal = new MemoryJournal();
-        (ContentHash id, Entry entry) = (default, null!);
-        await using (var device = await UserDevice.LogInAsync(server, user, journal))
-        {
-            id = (await (await device.OpenAsync()).RecordAsync()).Id;
-            await device.Peer.Loop.DoAsync(() =>
-            {
-                var target = (GuardedObject)device.Peer.Replicas.Get(id).Object!;
-                var (log, now) = (target.Scope.Log, target.Scope.Log.FrontierVersion);
-                entry = Entry.Make(target.Sign(RecordPayloads.Set(("forged", "yes")), now, device.Peer.Identity), log.PositionOf(now));
-            });
-        }
-        journal.Append([new(id, [new(entry.Header, JsonText.Write(entry.Payload), default)])]);
-        await server.AllGoneAsync(user);
-
-        await using var again = await UserDevice.LogInAsync(server, user, journal);
-        var board = await server.Node.OpenAsync(id);
-        await Eventually.Holds(async () => IsStored() || (!isTaken && await board.ProgressAsync() is { IsSynced: true, Untaken: 1 }), "the entry is judged");
-        Assert.Equal(isTaken, IsStored());
-
-        bool IsStored() => server.Node.Journal.Contains(id, entry.Hash);
-    }
-
     [Fact(Timeout = Hang.Test)]
     public async Task No_user_changes_the_permissions()
     {

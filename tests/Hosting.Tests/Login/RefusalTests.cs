@@ -97,10 +97,10 @@ public sealed class RefusalTests
         await ann.WhenAsync(state => state is { Access: Access.Write, Unsaved: 1 });
         Assert.Equal(["before"], await server.TitlesAsync());
 
-        ann.Token = $"vic.{clock.GetUtcNow().ToUnixTimeSeconds()}";
+        ann.Token = TeamAuthentication.TokenOf("vic", clock.GetUtcNow());
         await ann.GreetAsync();
         await ann.WhenAsync(state => state is { Status: SyncStatus.Expired, Trouble: "another user is logged in" });
-        ann.Token = $"ann.{clock.GetUtcNow().ToUnixTimeSeconds()}";
+        ann.Token = TeamAuthentication.TokenOf("ann", clock.GetUtcNow());
         await ann.GreetAsync();
         Assert.Empty((await ann.SavedAsync()).Rejected);
         Assert.Equal(["at night", "before"], await server.TitlesAsync());

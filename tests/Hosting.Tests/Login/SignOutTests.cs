@@ -3,6 +3,7 @@ using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
+using Hhs.Model.Types.Record;
 using Hhs.Peer;
 
 namespace Hhs.Hosting.Tests.Login;
@@ -51,6 +52,68 @@ public sealed partial class SignOutTests : IDisposable
         Assert.Contains("may be on this device only", await RefusalAsync(app), StringComparison.Ordinal);
         await app.SignOutAsync(lose: true);
         Assert.Empty(Directory.GetFileSystemEntries(_folder.Path));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Rejected_work_prevents_dropping_a_collection_until_it_is_dismissed()
+    {
+        await using var server = await new TeamServer().StartAsync();
+        await using var app = Start(server);
+        var board = app.Map("boards/a", SignOutJson.Default.Card);
+        Assert.True(await app.SyncAsync(Hang.Wait, Cancel));
+        app.Opened.SetOnline(false);
+        await board.PutAsync("late", new("too late"));
+        await server.GiveAsync("ann", Access.Read);
+        Assert.True(await app.SyncAsync(Hang.Wait, Cancel));
+        await app.SyncStatesAsync("boards/a", Cancel).FirstAsync(state => state is { Rejected.Count: 1, Unsaved: 0 }, Cancel);
+        var handle = (await board.RecordAsync()).Object;
+        await Eventually.Holds(async () => await handle.ProgressAsync() is { IsSynced: true, Untaken: 0 }, "the server has the rejected entry");
+
+        var refusal = await Assert.ThrowsAsync<HhsException>(() => app.DropIfSyncedAsync(handle.Id, Cancel));
+        Assert.Contains("'boards/a' has rejected changes", refusal.Message, StringComparison.Ordinal);
+        await app.DismissRejectedAsync("boards/a", Cancel);
+        await app.DropIfSyncedAsync(handle.Id, Cancel);
+        Assert.False(app.Opened.Journal.Contains(handle.Id, handle.Id));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task An_attachment_that_no_item_names_yet_prevents_signing_out()
+    {
+        await using var server = await new TeamServer().StartAsync();
+        await using var app = Start(server);
+        var board = app.Map("boards/a", SignOutJson.Default.Card);
+        Assert.True(await app.SyncAsync(Hang.Wait, Cancel));
+        app.Opened.SetOnline(false);
+        var file = await app.Opened.AttachmentWriter.AddAsync(new MemoryStream(new byte[100]), "photo.jpg", null, null, null, Cancel);
+        await Eventually.Holds(() => app.Opened.Peers is [{ IsConnected: false }], "disconnected");
+
+        Assert.Contains("not in any item yet", await RefusalAsync(app), StringComparison.Ordinal);
+        await board.PutAsync("card", new("card", File: file));
+        Assert.True(await app.SyncAsync(Hang.Wait, Cancel));
+        await app.SignOutAsync();
+        Assert.Empty(Directory.GetFileSystemEntries(_folder.Path));
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task A_file_that_two_local_objects_name_prevents_signing_out_while_their_peer_lacks_it()
+    {
+        await using var server = await new TeamServer().StartAsync();
+        await using var ann = await UserDevice.LogInAsync(server, "ann");
+        await using var other = await UserDevice.LogInAsync(server, "ann");
+        other.Peer.Kept.SetFetchMax(0);
+        await ann.LeaveAsync();
+        other.Meet(ann);
+        var file = await ann.AttachAsync();
+        foreach (string seed in (string[])["one", "two"])
+        {
+            var local = await ann.Peer.CreateAsync(RecordPayloads.Create(seed));
+            await new RecordHandle(local).SetAsync("photo", file.ToLiteral(), Cancel);
+            await other.Peer.FollowAsync(local.Id);
+            await Eventually.Holds(async () => await local.ProgressAsync() is { Peers: 1, Untaken: 0 }, "the peer has the object");
+        }
+
+        var refusal = await Assert.ThrowsAsync<HhsException>(() => ann.Peer.Login.SignOutAsync(lose: false));
+        Assert.Contains("may be on this device only", refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact(Timeout = Hang.Test)]

@@ -1,22 +1,21 @@
 using System.Collections.Concurrent;
+using System.Net.Http.Json;
 using System.Security.Claims;
-using System.Text.Encodings.Web;
 using Hhs.Actors.Attachments;
 using Hhs.Actors.Collections;
 using Hhs.Actors.Node;
-using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Options;
 
 namespace Hhs.Hosting.Tests.Login;
 
 internal sealed record Card(string Title, bool Done = false, Attachment? File = null);
 
-/// <summary>An app with a board for each team, on a real port. A token is the user's name and the second of the login, also in a cookie.</summary>
+/// <summary>An app with a board for each team, on a real port.</summary>
 internal sealed class TeamServer : IAsyncDisposable
 {
     private WebApplication _app = null!;
@@ -37,6 +36,8 @@ internal sealed class TeamServer : IAsyncDisposable
     /// <summary>A callback in the place of the one that reads <see cref="Rights"/>.</summary>
     public Delegate? Callback { get; init; }
 
+    public AppAuthentication Authentication { get; init; } = new TeamAuthentication();
+
     public HhsNode Node => Services.GetRequiredService<HhsNode>();
 
     public IServiceProvider Services => _app.Services;
@@ -45,7 +46,8 @@ internal sealed class TeamServer : IAsyncDisposable
 
     public IReplicatedMaps<Card> Boards => Services.GetRequiredService<IReplicatedMaps<Card>>();
 
-    public static string TokenOf(string user) => $"{user}.{DateTimeOffset.UtcNow.ToUnixTimeSeconds()}";
+    /// <summary>A token that the default <see cref="Authentication"/> accepts.</summary>
+    public static string TokenOf(string user) => TeamAuthentication.TokenOf(user, DateTimeOffset.UtcNow);
 
     /// <summary>Starts, at the port that it had before.</summary>
     public async Task<TeamServer> StartAsync(Action<WebApplicationBuilder, HhsBuilder>? configure = null)
@@ -55,11 +57,14 @@ internal sealed class TeamServer : IAsyncDisposable
         builder.Configuration.AddInMemoryCollection();
         builder.WebHost.UseUrls(Address.GetLeftPart(UriPartial.Authority));
         builder.Logging.ClearProviders().AddProvider(Log);
-        builder.Services.AddAuthorization().AddAuthentication("Token").AddScheme<AuthenticationSchemeOptions, TokenHandler>("Token", null);
+        builder.Services.AddAuthorization().AddDataProtection().UseEphemeralDataProtectionProvider();
         builder.Services.Configure<HhsLoginOptions>(options => options.CallbackTimeout = Hang.Wait);
         configure ??= (_, _) => { };
-        configure(builder, builder.Services.AddHhs(builder.Configuration.GetSection("Hhs")).AddMaps<Card>("boards"));
+        var hhs = builder.Services.AddHhs(builder.Configuration.GetSection("Hhs")).AddMaps<Card>("boards");
+        Authentication.AddTo(builder.Services);
+        configure(builder, hhs);
         _app = builder.Build();
+        Authentication.Map(_app);
         _app.MapHhs("/sync", Callback ?? AnswerAsync).RequireAuthorization();
         await _app.StartAsync();
         Address = new($"{_app.Urls.Single()}/sync");
@@ -67,6 +72,17 @@ internal sealed class TeamServer : IAsyncDisposable
     }
 
     public Task<TeamServer> StartAsync(Action<HhsLoginOptions> options) => StartAsync((builder, _) => builder.Services.Configure(options));
+
+    /// <inheritdoc cref="AppAuthentication.LogInAsync"/>
+    public Task<string> LogInAsync(string user) => Authentication.LogInAsync(Address, user);
+
+    /// <summary>The value by which a page distinguishes one login from the next.</summary>
+    public async Task<string> SinceAsync(string credential)
+    {
+        using var http = new HttpClient();
+        UserDevice.SetCredential(credential, http.DefaultRequestHeaders.Add);
+        return (await http.GetFromJsonAsync<Dictionary<string, string>>(Address))!["since"];
+    }
 
     /// <summary>Changes a right in the board of team A, and tells the library.</summary>
     public Task GiveAsync(string user, Access access)
@@ -89,19 +105,5 @@ internal sealed class TeamServer : IAsyncDisposable
     {
         await BeforeAnswer(user.Identity!.Name!, name);
         return Rights.GetValueOrDefault((user.Identity.Name!, name));
-    }
-
-    private sealed class TokenHandler(IOptionsMonitor<AuthenticationSchemeOptions> options, ILoggerFactory logger, UrlEncoder encoder)
-        : AuthenticationHandler<AuthenticationSchemeOptions>(options, logger, encoder)
-    {
-        protected override Task<AuthenticateResult> HandleAuthenticateAsync()
-        {
-            string token = Request.Cookies["login"] ?? $"{Request.Headers.Authorization}".Replace("Bearer ", "", StringComparison.Ordinal);
-            if (token.Split('.') is not [var name, var time] || !long.TryParse(time, out long second))
-                return Task.FromResult(AuthenticateResult.NoResult());
-            var issued = DateTimeOffset.FromUnixTimeSeconds(second);
-            var user = new ClaimsPrincipal(new ClaimsIdentity([new(ClaimTypes.Name, name), new("access_token", token)], "Token"));
-            return Task.FromResult(AuthenticateResult.Success(new(user, new() { IssuedUtc = issued, ExpiresUtc = issued.AddHours(8) }, "Token")));
-        }
     }
 }

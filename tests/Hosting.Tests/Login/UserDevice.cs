@@ -48,6 +48,19 @@ internal sealed class UserDevice : IAsyncDisposable
         return device;
     }
 
+    /// <summary>Asserts that a new device with this login gets nothing, because the login is revoked.</summary>
+    public static async Task AssertRevokedAsync(TeamServer server, string token, string? cookie = null)
+    {
+        await using var device = await LogInAsync(server, "", token: token, cookie: cookie);
+        Assert.Contains("revoked", (await Assert.ThrowsAsync<HhsException>(() => device.OpenAsync())).Message);
+    }
+
+    public static void SetCredential(string tokenOrCookie, Action<string, string> setHeader)
+    {
+        if (tokenOrCookie.StartsWith(".AspNetCore.", StringComparison.Ordinal)) setHeader("Cookie", tokenOrCookie);
+        else setHeader("Authorization", $"Bearer {tokenOrCookie}");
+    }
+
     /// <summary>Asks who is logged in, as a page does, and dials.</summary>
     public async Task GreetAsync()
     {
@@ -132,8 +145,7 @@ internal sealed class UserDevice : IAsyncDisposable
 
     private void SetLogin(Action<string, string> setHeader)
     {
-        if (Token.StartsWith(".AspNetCore.", StringComparison.Ordinal)) setHeader("Cookie", Token);
-        else setHeader("Authorization", $"Bearer {Token}");
+        SetCredential(Token, setHeader);
         if (_cookie is not null) setHeader("Cookie", _cookie);
     }
 

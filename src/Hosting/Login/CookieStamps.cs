@@ -1,0 +1,83 @@
+using System.Globalization;
+using Microsoft.AspNetCore.Authentication;
+using Microsoft.AspNetCore.Authentication.Cookies;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Options;
+
+namespace Hhs.Hosting;
+
+/// <summary>Makes each authentication cookie of the app keep the time of its sign-in. Source: SECURITY.md.</summary>
+/// <remarks>
+/// A renewal overwrites <c>IssuedUtc</c> and can replace the claims, but it copies the ticket's other items. So the stamp is such an item.
+/// Tickets are stamped where they are written and read, because an app can replace the cookie's events.
+/// A ticket from an earlier version is stamped when it is read, before a renewal copies it.
+/// </remarks>
+internal sealed class CookieStamps : IValidateOptions<CookieAuthenticationOptions>
+{
+    /// <summary>The time of the sign-in; null if the ticket is not from a cookie.</summary>
+    public static DateTimeOffset? TimeOf(AuthenticationTicket ticket) =>
+        DateTimeOffset.TryParseExact(ticket.Properties.GetString(Key), "r", CultureInfo.InvariantCulture, DateTimeStyles.None, out var time) ? time : null;
+
+    // Validation is the only step that follows every PostConfigure, where the framework sets the format and apps set the store.
+    public ValidateOptionsResult Validate(string? name, CookieAuthenticationOptions options)
+    {
+        if (options.TicketDataFormat is { } format and not StampingFormat) options.TicketDataFormat = new StampingFormat(format);
+        if (options.SessionStore is { } store and not StampingTicketStore) options.SessionStore = new StampingTicketStore(store);
+        return ValidateOptionsResult.Skip;
+    }
+
+    // Returns a copy, because a session store can share one ticket between requests.
+    private static AuthenticationTicket Stamp(AuthenticationTicket ticket)
+    {
+        if (ticket.Properties.Items.ContainsKey(Key) || ticket.Properties.IssuedUtc is not { } issued) return ticket;
+        var properties = ticket.Properties.Clone();
+        properties.SetString(Key, issued.ToString("r", CultureInfo.InvariantCulture));
+        return new(ticket.Principal, properties, ticket.AuthenticationScheme);
+    }
+
+    private sealed class StampingFormat(ISecureDataFormat<AuthenticationTicket> inner) : ISecureDataFormat<AuthenticationTicket>
+    {
+        public string Protect(AuthenticationTicket data) => inner.Protect(Stamp(data));
+
+        public string Protect(AuthenticationTicket data, string? purpose) => inner.Protect(Stamp(data), purpose);
+
+        public AuthenticationTicket? Unprotect(string? text) => inner.Unprotect(text) is { } ticket ? Stamp(ticket) : null;
+
+        public AuthenticationTicket? Unprotect(string? text, string? purpose) => inner.Unprotect(text, purpose) is { } ticket ? Stamp(ticket) : null;
+    }
+
+    private sealed class StampingTicketStore(ITicketStore inner) : ITicketStore
+    {
+        public Task<string> StoreAsync(AuthenticationTicket ticket) => inner.StoreAsync(Stamp(ticket));
+
+        public Task<string> StoreAsync(AuthenticationTicket ticket, CancellationToken cancel) => inner.StoreAsync(Stamp(ticket), cancel);
+
+        public Task<string> StoreAsync(AuthenticationTicket ticket, HttpContext http, CancellationToken cancel) =>
+            inner.StoreAsync(Stamp(ticket), http, cancel);
+
+        public Task RenewAsync(string key, AuthenticationTicket ticket) => inner.RenewAsync(key, Stamp(ticket));
+
+        public Task RenewAsync(string key, AuthenticationTicket ticket, CancellationToken cancel) => inner.RenewAsync(key, Stamp(ticket), cancel);
+
+        public Task RenewAsync(string key, AuthenticationTicket ticket, HttpContext http, CancellationToken cancel) =>
+            inner.RenewAsync(key, Stamp(ticket), http, cancel);
+
+        public Task<AuthenticationTicket?> RetrieveAsync(string key) => StampAsync(inner.RetrieveAsync(key));
+
+        public Task<AuthenticationTicket?> RetrieveAsync(string key, CancellationToken cancel) => StampAsync(inner.RetrieveAsync(key, cancel));
+
+        public Task<AuthenticationTicket?> RetrieveAsync(string key, HttpContext http, CancellationToken cancel) =>
+            StampAsync(inner.RetrieveAsync(key, http, cancel));
+
+        public Task RemoveAsync(string key) => inner.RemoveAsync(key);
+
+        public Task RemoveAsync(string key, CancellationToken cancel) => inner.RemoveAsync(key, cancel);
+
+        public Task RemoveAsync(string key, HttpContext http, CancellationToken cancel) => inner.RemoveAsync(key, http, cancel);
+
+        private static async Task<AuthenticationTicket?> StampAsync(Task<AuthenticationTicket?> retrieved) =>
+            await retrieved.ConfigureAwait(false) is { } ticket ? Stamp(ticket) : null;
+    }
+
+    private const string Key = "hhs.signed-in";
+}

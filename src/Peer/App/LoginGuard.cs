@@ -1,0 +1,55 @@
+using System.Text;
+using Hhs.Actors.Journal;
+using Hhs.Actors.Node;
+using Hhs.Model;
+using Hhs.Peer.Objects;
+
+namespace Hhs.Peer.App;
+
+/// <summary>Refuses an app's reads and writes while the server's last answer says that the store's user is not the one who is logged in.</summary>
+/// <remarks>
+/// The event loop reports the server's answers, and any thread may check. The last answer is stored, so an offline restart does not lift a refusal.
+/// The peer's own work is exempt, since syncing and signing out must still read the store.
+/// </remarks>
+internal sealed class LoginGuard(IJournal journal, bool requireLogin)
+{
+    private readonly AsyncLocal<bool> _isExempt = new();
+    private volatile string _user = journal.TryGetSetting(Key, out var stored) ? Encoding.UTF8.GetString(stored.Span) : Own;
+
+    /// <summary>Why the app's calls are refused; null if they are allowed.</summary>
+    public string? Refusal => _user switch
+    {
+        Other => "another user is logged in, and this store belongs to the first one",
+        Nobody when requireLogin => "nobody is logged in: log in first",
+        _ => null,
+    };
+
+    /// <summary>Exempts the rest of the calling async method, and all tasks that it starts.</summary>
+    public void ExemptCurrentTask() => _isExempt.Value = true;
+
+    /// <exception cref="HhsException">The app's calls are refused.</exception>
+    public void ThrowIfRefused()
+    {
+        if (Refusal is { } why && !_isExempt.Value) throw new HhsException(new(RejectCode.Declined, why));
+    }
+
+    /// <summary>The server has named the user who is logged in.</summary>
+    public void OnUser(bool isOwn) => Set(isOwn ? Own : Other);
+
+    /// <summary>The server has answered "not logged in".</summary>
+    public void OnNotLoggedIn()
+    {
+        if (requireLogin && _user == Own) Set(Nobody);
+    }
+
+    // If the store is full, the answer still counts until the app ends.
+    private void Set(string user)
+    {
+        if (user == _user) return;
+        _user = user;
+        LoopObjects.TryStore(() => journal.PutSetting(Key, Encoding.UTF8.GetBytes(user)));
+    }
+
+    private const string Key = StoreKeys.Login + "last-user";
+    private const string Own = "own", Other = "other", Nobody = "nobody";
+}

@@ -1,0 +1,118 @@
+using System.Text.Json.Serialization;
+using Hhs.Actors.Node;
+using Hhs.Peer;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Hhs.Hosting.Tests.Login;
+
+/// <summary>An app whose server names another user, refuses the token, or cannot be reached.</summary>
+public sealed partial class AppRefusalTests : IDisposable
+{
+    private readonly string _folder = Directory.CreateTempSubdirectory("hhs-app").FullName;
+    private volatile string _token = TeamServer.TokenOf("ann");
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task Another_user_neither_reads_nor_writes_until_the_first_user_is_back()
+    {
+        var network = new Proxy();
+        await using var server = await StartWithCardAsync(network);
+        _token = TeamServer.TokenOf("eve");
+        await using (var eve = Start(server))
+        {
+            await RefusedAsync("another user", eve.Map("boards/a", RefusalJson.Default.Card).AddAsync(new("of eve")));
+            await RefusedAsync("another user", eve.Map("boards/a", RefusalJson.Default.Card).CountAsync());
+            await RefusedAsync("another user", eve.CounterAsync("local", cancel: Cancel));
+            Assert.Equal("another user is logged in", eve.Connections.Single().Trouble);
+        }
+
+        (network.IsDown, _token) = (true, TeamServer.TokenOf("ann"));
+        await using var app = Start(server);
+        var board = app.Map("boards/a", RefusalJson.Default.Card);
+        await RefusedAsync("another user", board.CountAsync());
+        network.IsDown = false;
+        await board.AddAsync(new("second"));
+        Assert.True(await app.SyncAsync(Hang.Wait, Cancel));
+        Assert.Equal(["first", "second"], await server.TitlesAsync());
+    }
+
+    [Fact(Timeout = Hang.Test)]
+    public async Task RequireLogin_allows_an_offline_start_and_refuses_once_the_server_says_not_logged_in()
+    {
+        var network = new Proxy();
+        await using var server = await StartWithCardAsync(network);
+        (network.IsDown, _token) = (true, "expired");
+        await using var app = Start(server, requireLogin: true);
+        var board = app.Map("boards/a", RefusalJson.Default.Card);
+        await board.AddAsync(new("offline"));
+
+        network.IsDown = false;
+        await app.SyncAsync(TimeSpan.Zero, Cancel);
+        await app.SyncStatesAsync("boards/a", Cancel).FirstAsync(state => state.Status == SyncStatus.Expired, Cancel);
+        await RefusedAsync("nobody is logged in", board.AddAsync(new("of a visitor")));
+        await RefusedAsync("nobody is logged in", board.CountAsync());
+
+        _token = TeamServer.TokenOf("ann");
+        Assert.True(await app.SyncAsync(Hang.Wait, Cancel));
+        Assert.Equal(2, await board.CountAsync());
+        Assert.Equal(["first", "offline"], await server.TitlesAsync());
+    }
+
+    [Theory(Timeout = Hang.Test)]
+    [InlineData("token", "does not accept your token")]
+    [InlineData("server", "cannot be reached")]
+    [InlineData("proxy", "a proxy probably does not forward WebSockets")]
+    public async Task Connections_has_the_reason_at_a_first_start(string fault, string reason)
+    {
+        await using var server = await StartAsync(new() { IsDown = fault == "server", DropsUpgrade = fault == "proxy" });
+        if (fault == "token") _token = "expired";
+        await using var app = Start(server);
+        await RefusedAsync(reason, app.Map("boards/a", RefusalJson.Default.Card).CountAsync());
+        var connection = Assert.Single(app.Connections);
+        Assert.False(connection.IsConnected);
+        Assert.Contains(reason, connection.Trouble, StringComparison.Ordinal);
+    }
+
+    private static async Task RefusedAsync(string words, Task call) =>
+        Assert.Contains(words, (await Assert.ThrowsAsync<HhsException>(() => call)).Message, StringComparison.Ordinal);
+
+    private static Task<TeamServer> StartAsync(Proxy proxy) =>
+        new TeamServer().StartAsync((builder, _) => builder.Services.AddTransient<IStartupFilter>(_ => proxy));
+
+    private async Task<TeamServer> StartWithCardAsync(Proxy proxy)
+    {
+        var server = await StartAsync(proxy);
+        await using var ann = Start(server);
+        await ann.Map("boards/a", RefusalJson.Default.Card).AddAsync(new("first"));
+        Assert.True(await ann.SyncAsync(Hang.Wait, Cancel));
+        return server;
+    }
+
+    private HhsPeer Start(TeamServer server, bool requireLogin = false) => new()
+    {
+        Folder = _folder, Server = server.Address, Token = _ => Task.FromResult<string?>(_token), RequireLogin = requireLogin, LoginTimeout = Hang.Wait,
+    };
+
+    private sealed class Proxy : IStartupFilter
+    {
+        public bool IsDown { get; set; }
+
+        public bool DropsUpgrade { get; init; }
+
+        public Action<IApplicationBuilder> Configure(Action<IApplicationBuilder> next) => app => next(app.Use(rest => http =>
+        {
+            if (DropsUpgrade) http.Request.Headers.Remove("Upgrade");
+            if (!IsDown) return rest(http);
+            http.Abort();
+            return Task.CompletedTask;
+        }));
+    }
+
+    [JsonSerializable(typeof(Card))]
+    private sealed partial class RefusalJson : JsonSerializerContext;
+}
