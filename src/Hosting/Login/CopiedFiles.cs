@@ -8,41 +8,82 @@ using Hhs.Model.Json;
 namespace Hhs.Hosting;
 
 /// <summary>Audience of attachments for one logged-in device: the readers of the object that has named a file first.</summary>
-/// <remarks>Any writer can copy a reference into another object. That object's readers get the file only if that writer may have it.</remarks>
+/// <remarks>
+/// Any writer can copy a reference into another object. That object's readers get the file only if the writer could read it when the copy arrived.
+/// The logs are read only when a device asks, so <see cref="RightsHistory"/> supplies the rights of that earlier time.
+/// </remarks>
 internal sealed class CopiedFiles(HhsNode node)
 {
     private readonly LoginRecords _records = new(node.Journal);
+    private readonly RightsHistory _history = new(node.Journal);
     private readonly KeptRecords _kept = new(node.Journal);
-    private readonly ConcurrentDictionary<ContentHash, long> _lookedAt = new();   // by object: its size then
+    private readonly ConcurrentDictionary<ContentHash, long> _checked = new();   // by file: the size of its undecided objects then
+    private readonly ConcurrentQueue<ContentHash> _pending = new();
+    private int _isScheduled;
 
     /// <summary>Whether the device gets a file now. An open question is started as a job, and the device asks again.</summary>
     public bool MayHave(ContentHash file, bool isVisited, IReadOnlySet<string> open, Action<Func<Task>> start)
     {
         if (_kept.Find(file) is not { By.Count: > 0 } record) return isVisited;
         if (SourcesOf(record).Any(id => open.Contains($"{id}"))) return true;
-        foreach (var id in record.By.Where(id => open.Contains($"{id}")))
-        {
-            long size = node.Journal.BytesOf(id);
-            if (_lookedAt.GetValueOrDefault(id) != size) start(() => LookIntoAsync(id));
-            _lookedAt[id] = size;
-        }
+        if (!record.By.Any(id => open.Contains($"{id}"))) return false;
+        long size = UndecidedOf(record).Sum(node.Journal.BytesOf);
+        if (_checked.GetValueOrDefault(file) == size) return false;
+        _checked[file] = size;
+        _pending.Enqueue(file);
+        if (Interlocked.Exchange(ref _isScheduled, 1) == 0) start(DecidePendingAsync);
         return false;
     }
 
     private IEnumerable<ContentHash> SourcesOf(KeptRecord record) => record.By.Where((id, place) => place == 0 || _records.IsCopied(record.Id, id));
 
-    private async Task LookIntoAsync(ContentHash id)
+    private IEnumerable<ContentHash> UndecidedOf(KeptRecord record) => record.By.Except(SourcesOf(record));
+
+    // A copy may be made from another copy, in an object that this device has not opened. So all objects that name the file are read.
+    private async Task DecidePendingAsync()
     {
-        await foreach (var entry in (await node.OpenAsync(id).ConfigureAwait(false)).LogAsync().ConfigureAwait(false))
+        Volatile.Write(ref _isScheduled, 0);
+        var objects = new HashSet<ContentHash>();
+        while (_pending.TryDequeue(out var file)) objects.UnionWith(_kept.Find(file) is { } record ? UndecidedOf(record) : []);
+        var copies = new List<Copy>();
+        foreach (var id in objects.Where(id => node.Journal.Contains(id, id))) copies.AddRange(await CopiesInAsync(id).ConfigureAwait(false));
+        while (copies.RemoveAll(TryAllow) > 0)
         {
-            if (entry.Payload is not Literal.Map payload || !KeyId.TryParse(payload.Text(SignedPayload.Author), out var author)) continue;
-            foreach (var file in Attachment.FindIn(payload).SelectMany(found => new[] { found, found.Preview }).OfType<Attachment>())
-            {
-                if (_kept.Find(file.Id) is { By: [var first, ..] } record && first != id && MayCopy(author, record)) _records.SetCopied(file.Id, id);
-            }
+            // Each allowed copy is a new source for the others.
         }
     }
 
-    private bool MayCopy(KeyId author, KeptRecord record) =>
-        author == node.KeyId || (_records.OwnerOf(author) is { } user && _records.RightsOf(user).IntersectBy(SourcesOf(record), right => right.Object).Any());
+    private async Task<List<Copy>> CopiesInAsync(ContentHash id)
+    {
+        var found = new List<(KeptRecord File, KeyId Author, long Index)>();
+        long index = -1;
+        await foreach (var entry in (await node.OpenAsync(id).ConfigureAwait(false)).LogAsync().ConfigureAwait(false))
+        {
+            index++;
+            if (entry.Payload is not Literal.Map payload || !KeyId.TryParse(payload.Text(SignedPayload.Author), out var author)) continue;
+            foreach (var file in Attachment.FindIn(payload).SelectMany(one => new[] { one, one.Preview }).OfType<Attachment>())
+            {
+                if (_kept.Find(file.Id) is { By: [var first, ..] } record && first != id) found.Add((record, author, index));
+            }
+        }
+        var copies = new List<Copy>();
+        foreach (var written in found.GroupBy(one => one.Author))
+        {
+            // The present rights are read first, because a change of them adds to the history before it takes effect.
+            ContentHash[] present = _records.OwnerOf(written.Key) is { } user ? [.. _records.RightsOf(user).Select(right => right.Object)] : [];
+            var history = _history.Of(id, written.Key);
+            copies.AddRange(written.Select(one => new Copy(one.File, id, one.Author, history.Find(past => one.Index < past.Entries)?.Readable ?? present)));
+        }
+        return copies;
+    }
+
+    private bool TryAllow(Copy copy)
+    {
+        bool isAllowed = copy.Author == node.KeyId || SourcesOf(copy.File).Intersect(copy.Readable).Any();
+        if (isAllowed) _records.SetCopied(copy.File.Id, copy.To);
+        return isAllowed;
+    }
+
+    /// <summary>A reference to another object's file. <c>Readable</c> lists the objects that its author could read when it arrived.</summary>
+    private sealed record Copy(KeptRecord File, ContentHash To, KeyId Author, IReadOnlyList<ContentHash> Readable);
 }

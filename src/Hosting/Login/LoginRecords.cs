@@ -37,16 +37,30 @@ internal sealed class LoginRecords(IJournal journal)
 
     public ContentHash? OwnerOf(KeyId key) => Get($"owner/{key}") is { } user ? ContentHash.Parse(user) : null;
 
-    public void SetOwner(KeyId key, ContentHash? user) => Put($"owner/{key}", user?.ToString());
+    public void SetOwner(KeyId key, ContentHash? user)
+    {
+        if (user is null && OwnerOf(key) is { } owner && RightsOf(owner).FirstOrDefault(right => right.Writer == key) is { } held) BeforeChange(owner, held);
+        Put($"owner/{key}", user?.ToString());
+    }
 
     /// <summary>The rights of all devices of a user, in one collection or in all.</summary>
     public IReadOnlyList<DeviceRight> RightsOf(ContentHash user, string? name = null) =>
         [.. All($"right/{user}/{(name is null ? "" : $"{name}\t")}")
             .Select(found => ReadRight(name is null ? found.Name : $"{name}\t{found.Name}", found.Text))];
 
-    public void Put(ContentHash user, DeviceRight right) => Put($"right/{user}/{right.Name}\t{right.Device}", $"{right.Object} {right.Writer}");
+    public void Put(ContentHash user, DeviceRight right)
+    {
+        var (key, text) = ($"right/{user}/{right.Name}\t{right.Device}", $"{right.Object} {right.Writer}");
+        bool isChange = Get(key) is { } old ? old != text : RightsOf(user, right.Name).All(other => other.Object != right.Object);
+        if (isChange) BeforeChange(user, right);
+        Put(key, text);
+    }
 
-    public void Forget(ContentHash user, DeviceRight right) => Put($"right/{user}/{right.Name}\t{right.Device}", null);
+    public void Forget(ContentHash user, DeviceRight right)
+    {
+        BeforeChange(user, right);
+        Put($"right/{user}/{right.Name}\t{right.Device}", null);
+    }
 
     /// <summary>Counts a collection that a user makes the server create; false if that is one too many.</summary>
     public bool TryCountCreated(ContentHash user, int most)
@@ -65,6 +79,12 @@ internal sealed class LoginRecords(IJournal journal)
     public bool IsCopied(ContentHash file, ContentHash to) => Get($"copied/{to}/{file}") is not null;
 
     public void SetCopied(ContentHash file, ContentHash to) => Put($"copied/{to}/{file}", "");
+
+    // A collection without attachments is neither the source nor the target of a copied reference.
+    private void BeforeChange(ContentHash user, DeviceRight right)
+    {
+        if (NamingMarks.Has(journal, right.Object)) new RightsHistory(journal).Snapshot(RightsOf(user));
+    }
 
     private static LoginDevice ReadDevice(ContentHash user, string key, string text)
     {

@@ -1,0 +1,42 @@
+using System.Text;
+using Hhs.Actors.Journal;
+using Hhs.Model.Hashing;
+using Hhs.Model.Identity;
+
+namespace Hhs.Hosting;
+
+/// <summary>The collections that a writer could read until the written collection had a number of entries.</summary>
+internal sealed record PastRights(long Entries, IReadOnlyList<ContentHash> Readable);
+
+/// <summary>Earlier rights of writers, by which <see cref="CopiedFiles"/> judges a copied reference after its writer's rights have changed.</summary>
+/// <remarks>
+/// Before a user's rights change, each collection that the user writes gets a snapshot, if it has grown since the last one.
+/// A snapshot is stored by the writer's key, so it outlasts the device. Collections without attachments are left out.
+/// </remarks>
+internal sealed class RightsHistory(IJournal journal)
+{
+    /// <summary>The snapshots of a writer in a collection, oldest first. The present rights hold for the entries after the last one.</summary>
+    public List<PastRights> Of(ContentHash collection, KeyId writer) =>
+    [
+        .. journal.Settings(PrefixOf(collection, writer)).Select(setting => Encoding.UTF8.GetString(setting.Value.Span).Split(' '))
+            .Select(parts => new PastRights(long.Parse(parts[0], null), [.. parts[1..].Select(id => ContentHash.Parse(id))])).OrderBy(past => past.Entries),
+    ];
+
+    /// <summary>Stores the rights of a user that have held until now.</summary>
+    public void Snapshot(IReadOnlyList<DeviceRight> rights)
+    {
+        var withFiles = rights.Where(right => NamingMarks.Has(journal, right.Object)).ToList();
+        string readable = string.Join(' ', withFiles.Select(right => right.Object).Distinct());
+        foreach (var right in withFiles)
+        {
+            if (right.Writer is not { } writer) continue;
+            // The size is in the key, because it shows without a read of the log whether the collection has grown.
+            string key = $"{PrefixOf(right.Object, writer)}{journal.BytesOf(right.Object):D19}";
+            if (journal.TryGetSetting(key, out _)) continue;
+            var log = journal.ReadLog(right.Object);
+            journal.PutSetting(key, Encoding.UTF8.GetBytes($"{log.Start.Count + log.Rest.Count()} {readable}"));
+        }
+    }
+
+    private static string PrefixOf(ContentHash collection, KeyId writer) => $"{StoreKeys.Login}readable/{collection}/{writer}/";
+}
