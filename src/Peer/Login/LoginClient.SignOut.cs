@@ -8,7 +8,7 @@ using Hhs.Protocols.Login;
 
 namespace Hhs.Peer.Login;
 
-// Signing out deletes the store, so it first checks that the store has the only copy of nothing.
+// Signing out deletes the store, so it first checks what would be lost. Dropping a collection makes the same check of that collection.
 internal sealed partial class LoginClient
 {
     /// <summary>Whether a sign-out has passed its check, so that the store is to be deleted.</summary>
@@ -32,47 +32,75 @@ internal sealed partial class LoginClient
 
     private async Task WhenNothingIsLostAsync(bool lose, Action then)
     {
+        var loss = await WaitForNoLossAsync(lose ? () => Task.FromResult<Func<string?>>(() => null) : CheckStoreAsync, then).ConfigureAwait(false);
+        if (loss is not null) throw new HhsException(new(RejectCode.Declined, $"{loss}, or sign out with 'lose'"));
+    }
+
+    // The caller checks the copies of peers, which is all that signing out checks of an object that is not the server's.
+    private Task<string?> LossByDropAsync(ContentHash id) => WaitForNoLossAsync(() => CheckCollectionsAsync(only: id), () => { });
+
+    // Files and other peers take time to ask. So a check returns a function that ends it on the loop, where no write comes between the check
+    // and the sign-out. That function says what would be lost, and what the user can do; null for nothing.
+    private async Task<string?> WaitForNoLossAsync(Func<Task<Func<string?>>> check, Action then)
+    {
         for (var until = Loop.Now + SavedWithin; ; await Task.Delay(LookAfter * 5, Loop.Time).ConfigureAwait(false))
         {
-            var lossNow = lose ? () => null : await CheckLossAsync().ConfigureAwait(false);
+            var lossNow = await check().ConfigureAwait(false);
             string? loss = null;
             await Loop.DoAsync(() =>
             {
                 _objects.Commit();
                 if ((loss = lossNow()) is null) then();
             }).ConfigureAwait(false);
-            if (loss is null) break;
-            if (_socket is null || Loop.Now >= until) throw new HhsException(new(RejectCode.Declined, $"{loss}, or sign out with 'lose'"));
+            if (loss is null || _socket is null || Loop.Now >= until) return loss;
         }
     }
 
-    // Files and other peers take time to ask. The function that is returned ends the check on the loop, so that no write comes between
-    // the check and the sign-out. It says what would be lost with the store, and what the user can do; null for nothing.
-    private async Task<Func<string?>> CheckLossAsync()
+    private async Task<Func<string?>> CheckStoreAsync()
     {
-        var (others, files, wasHeard) = await Loop.GetAsync(() =>
-        {
-            _objects.Commit();
-            foreach (var named in _byId.Values) Judge(named);   // finds the files of rejected writes
-            return (OtherObjects(), _byId.Values.Where(HasFiles).Select(UnsavedFilesAsync).ToList(), !IsAwaitingServer());
-        }).ConfigureAwait(false);
-        int unsavedFiles = (await Task.WhenAll(files).ConfigureAwait(false)).Sum();
+        // This count comes first: a file that gets its item meanwhile is then counted as unsaved.
+        int unnamedFiles = await _device.Kept.CountUnnamedAsync().ConfigureAwait(false);
+        var ofServer = await CheckCollectionsAsync(only: null).ConfigureAwait(false);
+        var (others, rejectedFiles) = await Loop.GetAsync(() => (OtherObjects(), _byId.ToDictionary(one => one.Key, one => one.Value.RejectedFiles)))
+            .ConfigureAwait(false);
         var losses = await Task.WhenAll(others.Select(other => _device.LossByDropAsync(other.Id, default))).ConfigureAwait(false);
+        int sharedFiles = await _device.Kept.CountSharedOnlyHereAsync((id, file) => rejectedFiles.GetValueOrDefault(id)?.Contains(file) == false)
+            .ConfigureAwait(false);
         return () =>
         {
-            var states = _byId.Values.Select(named => (named.Name, State: Judge(named))).ToList();
+            if (ofServer() is { } loss) return loss;
+            if (others.Where((_, place) => losses[place] is not null).Concat(OtherObjects().Except(others)).ToList() is [var other, ..])
+                return $"{NameOf(other.Id)} may be on this device only: sync it with a peer or delete it first";
+            if (sharedFiles > 0) return $"{sharedFiles} of your files may be on this device only: sync them with a peer first";
+            return unnamedFiles > 0 ? $"{unnamedFiles} of your files are not in any item yet: save them in items first" : null;
+        };
+    }
+
+    // The check of the server's collections: of all for signing out, and of one for dropping it.
+    private async Task<Func<string?>> CheckCollectionsAsync(ContentHash? only)
+    {
+        var collections = _byId.Values.Where(named => only is null || (named.Id == only && Journal.Contains(only.Value, only.Value)));
+        var (files, wasHeard) = await Loop.GetAsync(() =>
+        {
+            _objects.Commit();
+            foreach (var named in collections) Judge(named);   // finds the files of rejected writes
+            return (collections.Where(HasFiles).Select(UnsavedFilesAsync).ToList(), !collections.Any(IsAwaitingServer));
+        }).ConfigureAwait(false);
+        int unsavedFiles = (await Task.WhenAll(files).ConfigureAwait(false)).Sum();
+        return () =>
+        {
+            var states = collections.Select(named => (named.Name, State: Judge(named))).ToList();
             int unsaved = unsavedFiles + states.Sum(one => one.State?.Unsaved ?? 0);
             if (unsaved > 0) return $"the server has not saved {unsaved} of your changes and files yet: connect first";
             if (states.Find(one => one.State?.Rejected.Count > 0).Name is { } name) return $"'{name}' has rejected changes: dismiss them first";
-            if (!wasHeard || IsAwaitingServer() || _trouble?.Status == SyncStatus.OtherServer) return "the server has not saved your data yet: connect first";
-            var onlyHere = others.Where((_, place) => losses[place] is not null).Concat(OtherObjects().Except(others));
-            return onlyHere.Select(other => $"{NameOf(other.Id)} may be on this device only: sync it with a peer or delete it first").FirstOrDefault();
+            bool isOtherServer = _trouble?.Status == SyncStatus.OtherServer && (only is null || states.Count > 0);
+            return !wasHeard || collections.Any(IsAwaitingServer) || isOtherServer ? "the server has not saved your data yet: connect first" : null;
         };
     }
 
     // A server that is connected may have been restored, so what it confirmed on an earlier connection is not enough.
-    private bool IsAwaitingServer() => _socket is not null
-        && _byId.Values.Any(named => named is { MayHaveWritten: true, Trouble: null } && IsHere(named) && !HasHeardServer(named));
+    private bool IsAwaitingServer(ServerObject named) =>
+        _socket is not null && named is { MayHaveWritten: true, Trouble: null } && IsHere(named) && !HasHeardServer(named);
 
     // The objects that the server does not keep: local, private and joined ones. Attachments are checked with the objects that name them.
     // An object with one entry has never been written to, and the index of private objects has no data of its own.

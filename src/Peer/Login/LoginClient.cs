@@ -31,6 +31,7 @@ internal sealed partial class LoginClient
     {
         (_objects, _connections, _device) = (objects, connections, device);
         (objects.WriterOf, objects.Moved) = (WriterOf, Moved);
+        device.LoginLossAsync = LossByDropAsync;
         foreach (var (key, value) in Journal.Settings(Names))
         {
             var kept = ServerObject.Read(key[Names.Length..], objects.Identity, value.Span);

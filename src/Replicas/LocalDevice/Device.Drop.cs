@@ -11,6 +11,9 @@ namespace Hhs.Actors.LocalDevice;
 // Deleting objects. Source: docs/deleting.md.
 internal sealed partial class Device
 {
+    /// <summary>The login's check of what would be lost with an object, such as rejected writes. Null on a device without a login.</summary>
+    public Func<ContentHash, Task<string?>>? LoginLossAsync { get; set; }
+
     /// <summary>Deletes an object from this device, with its names and its <see cref="DroppedKeys"/>. An object that is not here is no error.</summary>
     /// <exception cref="HhsException">Another object here is judged by it, or the store cannot be written.</exception>
     public async Task DropAsync(ContentHash id, CancellationToken cancel = default)
@@ -32,6 +35,7 @@ internal sealed partial class Device
     public async Task DropIfSyncedAsync(ContentHash id, CancellationToken cancel = default)
     {
         if (await LossByDropAsync(id, cancel).ConfigureAwait(false) is { } loss) throw HhsException.Invalid(loss);
+        if (LoginLossAsync is { } check && await check(id).WaitAsync(cancel).ConfigureAwait(false) is { } unsaved) throw HhsException.Invalid(unsaved);
         await DropAsync(id, cancel).ConfigureAwait(false);
     }
 
