@@ -10,7 +10,7 @@ internal sealed class NodeHealthCheck(HostedNode host) : IHealthCheck
     {
         if (await host.WhyNotReadyAsync(cancellationToken).ConfigureAwait(false) is { } why) return new(context.Registration.FailureStatus, why);
         var node = await host.NodeAsync(cancellationToken).ConfigureAwait(false);
-        return await QuarantineSummary.ForHealthAsync(node.Journal, cancellationToken).ConfigureAwait(false) is { } missing
+        return await QuarantineHealth.DescribeAsync(node.Journal, cancellationToken).ConfigureAwait(false) is { } missing
             ? HealthCheckResult.Degraded(missing)
             : HealthCheckResult.Healthy();
     }

@@ -15,21 +15,6 @@ internal static class QuarantineSummary
         return string.Create(CultureInfo.InvariantCulture, $"{bound}{records.Count} {entries} missing because the store is damaged");
     }
 
-    /// <summary>The same for a whole store. Null also if the store does not answer, since readiness reports an outage.</summary>
-    internal static async Task<string?> ForHealthAsync(IJournal journal, CancellationToken cancel)
-    {
-        try
-        {
-            if (journal is SqliteJournal) return Of(journal.Quarantine);
-            // A read of a database server waits for the end of an outage, and a probe must not.
-            return await Task.Run(() => Of(journal.Quarantine), cancel).WaitAsync(ServerTimeout, cancel).ConfigureAwait(false);
-        }
-        catch (Exception failure) when (failure is JournalException or TimeoutException or ObjectDisposedException)
-        {
-            return null;
-        }
-    }
-
     /// <summary>Logs the records of one object that a read has just moved to quarantine.</summary>
     internal static void Log(IReadOnlyList<QuarantinedRecord> records, Action<string>? log)
     {
@@ -38,6 +23,4 @@ internal static class QuarantineSummary
 
     /// <summary>What to do about missing entries.</summary>
     internal const string Advice = "Sync with a peer that has them, or restore a backup";
-
-    private static readonly TimeSpan ServerTimeout = TimeSpan.FromSeconds(1);
 }

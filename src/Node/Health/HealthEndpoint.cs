@@ -85,7 +85,7 @@ internal sealed class HealthEndpoint : IAsyncDisposable
     // A tracker has no node.
     private async Task<string?> WhyNotReadyAsync() => _node is null ? null : await _node.WhyNotReadyAsync();
 
-    private async Task<string?> WhyDegradedAsync() => _node is null ? null : await QuarantineSummary.ForHealthAsync(_node.Journal, CancellationToken.None);
+    private async Task<string?> WhyDegradedAsync() => _node is null ? null : await QuarantineHealth.DescribeAsync(_node.Journal, CancellationToken.None);
 
     private async Task<string?> MembersAsync() => _node is null ? null : await Membership.MembersAsync(_node);
 

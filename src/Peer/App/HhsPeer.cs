@@ -40,7 +40,7 @@ public sealed partial class HhsPeer : IAsyncDisposable, IDisposable
     /// <summary>Returns the user's bearer token for <see cref="Server"/>. It is asked before each connection, and never stored.</summary>
     public Func<CancellationToken, Task<string?>>? Token { get; init; }
 
-    /// <summary>Whether reads and writes are refused once the <see cref="Server"/> has answered "not logged in", until the store's user logs in again.</summary>
+    /// <summary>Whether reads and writes fail after the <see cref="Server"/> answers "not logged in", until the store's user logs in again.</summary>
     /// <remarks>By default they go on, and sync after that user's next login. They are always refused while the server names another user.</remarks>
     public bool RequireLogin { get; init; }
 

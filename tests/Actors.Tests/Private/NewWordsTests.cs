@@ -220,7 +220,7 @@ public sealed class NewWordsTests : IAsyncDisposable
         string second = await laptop.NewWordsAsync(Cancel), third = await laptop.NewWordsAsync(Cancel);
         await laptop.UseNewWordsAsync(second, cancel: Cancel);
         var refused = await Assert.ThrowsAsync<HhsException>(() => laptop.RemoveDeviceAsync(second, phone.KeyId, Cancel));
-        Assert.Contains("--move", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("move your objects to a new recovery phrase", refused.Message, StringComparison.Ordinal);
         var copy = Assert.Single(await laptop.UseNewWordsAsync(third, move: true, cancel: Cancel)).MovedTo;
 
         await CarryAsync(laptop, phone, oldHome);
