@@ -159,11 +159,9 @@ namespace Hhs.Actors.Journal;
         Receive<Look>(_ => { });
     }
 
-    internal static long BytesOf(ObjectBatch batch) => batch.Entries.Sum(e => (long)e.Payload.Length + e.Tags.Length + EntryOverheadBytes);
-
     private void Take(JournalProtocol.Append append)
     {
-        long bytes = BytesOf(append.Batch);
+        long bytes = BatchSize.Of(append.Batch);
         if (_waitingBytes + bytes > _settings.PendingBytesMax && _waiting.Count > 0)
         {
             Sender.Tell(new JournalProtocol.AppendFailed(append.Tag, JournalFault.Overloaded, $"{_waitingBytes} bytes are waiting to be written already"));
@@ -287,5 +285,4 @@ namespace Hhs.Actors.Journal;
     private const string Dispatcher = "hhs.journal.dispatcher";
     private static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan LookWhileAway = TimeSpan.FromMilliseconds(250);
-    private const int EntryOverheadBytes = 256;   // header, keys and checksums of a record, roughly
 }

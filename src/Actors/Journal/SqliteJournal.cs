@@ -197,7 +197,7 @@ namespace Hhs.Actors.Journal;
             if (_foldable.Count > 0) return false;
             long began = Stopwatch.GetTimestamp();
             Append([batch]);
-            JournalMetrics.Committed(batch.Entries.Count, JournalActor.BytesOf(batch), Stopwatch.GetElapsedTime(began));
+            JournalMetrics.Committed(batch.Entries.Count, BatchSize.Of(batch), Stopwatch.GetElapsedTime(began));
             return true;
         }
         catch (JournalException)

@@ -1,0 +1,10 @@
+namespace Hhs.Actors.Journal;
+
+/// <summary>Estimates the stored size of a batch, for queue limits and metrics.</summary>
+internal static class BatchSize
+{
+    /// <summary>Returns the estimate in bytes.</summary>
+    public static long Of(ObjectBatch batch) => batch.Entries.Sum(entry => (long)entry.Payload.Length + entry.Tags.Length + EntryOverheadBytes);
+
+    private const int EntryOverheadBytes = 256;   // the approximate size of a record's header, keys and checksums
+}
