@@ -24,20 +24,14 @@ public sealed class MeetTests(ChromiumFixture chromium) : IClassFixture<Chromium
             """));
     }
 
-    // The runtime reads performance.now(), and runs its due timers from a setTimeout callback.
+    // The runtime reads performance.now() in a setTimeout callback, and sets a new timeout if no timer is due. Short timeouts make it notice a jump.
     private const string InstallClock = """
         () => {
-          const realNow = performance.now.bind(performance), realSetTimeout = setTimeout, timers = [];
+          const realNow = performance.now.bind(performance), realSetTimeout = setTimeout;
           let offset = 0;
           performance.now = () => realNow() + offset;
-          globalThis.setTimeout = (callback, delay) => {
-            timers.push(callback);
-            return realSetTimeout(callback, delay);
-          };
-          globalThis.advanceClock = milliseconds => {
-            offset += milliseconds;
-            for (const callback of timers.splice(0)) callback();
-          };
+          globalThis.setTimeout = (callback, delay) => realSetTimeout(callback, Math.min(delay, 200));
+          globalThis.advanceClock = milliseconds => { offset += milliseconds; };
         }
         """;
 
