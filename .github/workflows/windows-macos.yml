@@ -1,4 +1,4 @@
-# The short tests. Those that need Linux skip themselves, with the reason: tests/Platform.cs.
+# The short tests. Those that need Linux skip themselves, with the reason: tests/Support/Platform.cs.
 name: Windows and macOS
 
 on:

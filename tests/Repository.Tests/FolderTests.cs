@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace Hhs.Repository.Tests;
 
-/// <summary>The folders of each project stand in the order of docs/folders.md and use only those below them: whoever changes one need not know those above.</summary>
+/// <summary>Each folder uses only the folders after it in docs/folders.md. That page also lists each core file that uses a feature.</summary>
 /// <remarks>By folder and not by namespace: a public type keeps its full name wherever its file goes.</remarks>
 public sealed partial class FolderTests
 {
@@ -11,8 +11,21 @@ public sealed partial class FolderTests
     [Refuses("src/Model/Hashing/Bad.cs", "namespace Hhs.Model.Hashing;\nclass Bad(DagLog log);")]   // the project imports its namespace
     public void Folders_use_only_what_lies_below_them()
     {
-        string[] up = [.. UsesThatPointUp()];
-        Assert.True(up.Length == 0, $"a lower folder uses a higher one; move the type, or pass in what is needed:\n{string.Join('\n', up)}");
+        var order = Order;
+        var up = Uses().Where(use => use.Feature is null && Array.IndexOf(order, use.Folder) > Array.IndexOf(order, use.File.Folder));
+        Rule.NoneOf(up.Select(use => $"{use.File.Path} uses {use.Name} of {use.Folder}"), "a lower folder uses a higher one; move the type, or pass in what is needed");
+    }
+
+    [Fact]
+    [Refuses("src/Model/Hashing/Bad.cs", "using Hhs.Model.Types.Sealed;\nnamespace Hhs.Model.Hashing;\nclass Bad(SealedType type);")]
+    [Refuses("docs/folders.md", "| Model | Encryption | `ContentHash` |\n")]
+    public void The_page_lists_the_core_files_that_use_a_feature()
+    {
+        var found = Uses().Where(use => use.Feature is not null).Select(use => $"{use.Feature}: {Path.GetFileNameWithoutExtension(use.File.Path)}").Some();
+        string[] listed = [.. FeatureRow().Matches(Repository.Read("docs/folders.md")).SelectMany(row =>
+            row.Groups["file"].Captures.Select(file => $"{row.Groups["project"]}/Features/{row.Groups["feature"]}: {file}"))];
+        Rule.NoneOf(found.Except(listed), "move the code into the feature's folder, or add the file to the table in docs/folders.md");
+        Rule.NoneOf(listed.Except(found), "the file no longer uses the feature: remove it from the table in docs/folders.md");
     }
 
     [Fact]
@@ -23,7 +36,7 @@ public sealed partial class FolderTests
         Assert.Equal(folders.Order(StringComparer.Ordinal), Order.Order(StringComparer.Ordinal));
     }
 
-    private static IEnumerable<string> UsesThatPointUp()
+    private static IEnumerable<Use> Uses()
     {
         var (files, order) = (Sources.Select(path => new SourceFile(path)).ToList(), Order);
         // A partial type lies where its lowest part does: a part above may add what the lower folders do not know.
@@ -31,11 +44,10 @@ public sealed partial class FolderTests
             .Select(parts => parts.MinBy(part => Array.IndexOf(order, part.File.Folder))).ToLookup(d => d.Type, d => d.File);
         foreach (var file in files)
         {
-            int here = Array.IndexOf(order, file.Folder);
             foreach (string name in file.Named)
             {
                 foreach (string folder in declared[name].Where(d => file.Sees(d.Namespace)).Select(d => d.Folder).Distinct())
-                    if (Array.IndexOf(order, folder) > here) yield return $"{file.Path} uses {name} of {folder}";
+                    yield return new(file, name, folder);
             }
         }
     }
@@ -43,6 +55,18 @@ public sealed partial class FolderTests
     private static IEnumerable<string> Sources => Order.Select(folder => folder.Split('/')[0]).Distinct().SelectMany(project => Repository.Sources($"src/{project}")).Some();
 
     private static string FolderOf(string path) => Path.GetDirectoryName(path)!.Replace('\\', '/')["src/".Length..];
+
+    /// <summary>A file names a type that is declared in <paramref name="Folder"/>.</summary>
+    private sealed record Use(SourceFile File, string Name, string Folder)
+    {
+        /// <summary>The feature's folder if a core file uses a feature of its own project; otherwise null.</summary>
+        public string? Feature => (File.Folder.Split('/'), Folder.Split('/')) switch
+        {
+            ([_, "Features" or "Compatibility", ..], _) => null,
+            ([var own, ..], [var project, "Features", var feature, ..]) when own == project => $"{project}/Features/{feature}",
+            _ => null,
+        };
+    }
 
     /// <summary>What a file declares and names, by its text: top-level types alone, as nested ones are named through them.</summary>
     private sealed class SourceFile
@@ -81,7 +105,7 @@ public sealed partial class FolderTests
     private static IEnumerable<string> FoldersOfThePage()
     {
         string project = "";
-        foreach (Match line in HeadingOrFolder().Matches(Repository.Read("docs/folders.md")))
+        foreach (Match line in HeadingOrFolder().Matches(Repository.Read("docs/folders.md").Split("\n## Core files")[0]))
         {
             if (line.Groups["project"] is { Success: true, Value: var heading }) project = heading;
             else yield return line.Groups["folder"].Value is var folder && folder == "." ? project : $"{project}/{folder}";
@@ -93,6 +117,9 @@ public sealed partial class FolderTests
 
     [GeneratedRegex(@"""(?:\\.|[^""\\\n])*""")]
     private static partial Regex Literal();
+
+    [GeneratedRegex(@"^\| (?<project>\w+) \| (?<feature>\w+) \| (?:`(?<file>[\w.]+)`,? )+\|$", RegexOptions.Multiline)]
+    private static partial Regex FeatureRow();
 
     [GeneratedRegex(@"^namespace ([\w.]+)", RegexOptions.Multiline)]
     private static partial Regex NamespaceLine();

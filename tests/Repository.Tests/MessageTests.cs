@@ -12,7 +12,7 @@ public sealed partial class MessageTests
     public void A_message_of_an_app_advises_no_shell_command()
     {
         string[] layers = ["src/Model", "src/Protocols", "src/Replicas", "src/Peer", "src/Hosting"];
-        string[] onlyForOperators = ["src/Replicas/Handles/ObjectCopy.cs", "src/Replicas/Spaces/SpaceText.cs"];
+        string[] onlyForOperators = ["src/Replicas/Handles/ObjectCopy.cs", "src/Replicas/Features/Transactions/SpaceText.cs"];
         var found = layers.SelectMany(Repository.Sources).Except(onlyForOperators).Some().SelectMany(file => Repository.Code(file)
             .Where(line => CommandOrOption().IsMatch(line.Text))
             .Select(line => $"{file}:{line.Number}: {line.Text.Trim()}"));

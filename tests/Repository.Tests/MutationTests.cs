@@ -6,20 +6,20 @@ namespace Hhs.Repository.Tests;
 public sealed class MutationTests
 {
     [Fact]
-    [Refuses("bench/Mutations/Mutations.txt", "\nlost: agreement\nsrc/Actors/HandlerActor.cs\n- Nowhere();\n+ Anywhere();\n")]
+    [Refuses("bench/Tools/Mutations/Mutations.txt", "\nlost: agreement\nsrc/Actors/HandlerActor.cs\n- Nowhere();\n+ Anywhere();\n")]
     public void Every_deliberate_fault_has_its_place()
     {
-        var all = Mutation.Read(Repository.Read("bench/Mutations/Mutations.txt"));
+        var all = Mutation.Read(Repository.Read("bench/Tools/Mutations/Mutations.txt"));
         Assert.True(all.Count >= 30, "there were thirty");
         Assert.Distinct(all.Select(one => one.Name));
         Assert.All(all, one => Assert.NotEqual(Repository.Read(one.File), one.Apply(Repository.Read(one.File))));
     }
 
     [Fact]
-    [Refuses("bench/Mutations/Situations.txt", "\nlost: src/Actors/HandlerActor.cs: Nowhere();\n")]
+    [Refuses("bench/Tools/Mutations/Situations.txt", "\nlost: src/Actors/HandlerActor.cs: Nowhere();\n")]
     public void Every_situation_that_is_counted_has_its_place()
     {
-        foreach (var (name, file, statement) in Mutation.Situations(Repository.Read("bench/Mutations/Situations.txt")).Some())
+        foreach (var (name, file, statement) in Mutation.Situations(Repository.Read("bench/Tools/Mutations/Situations.txt")).Some())
             Assert.True(Repository.Read(file).Split(statement) is [[.., ' '], _], name);   // once, and whole
     }
 }

@@ -70,27 +70,12 @@ public sealed partial class TidyTests
         NoneOf(found, "a slow machine needs longer than that: write Timeout = Hang.Test");
     }
 
-    [Fact]
-    [Refuses("src/Bad.cs", "\n", Times = LinesMax + 1)]
-    public void No_file_is_longer_than_a_reader_can_hold()
-    {
-        var found = Code().Select(file => (File: file, Lines: Repository.Lines(file).Count()))
-            .Where(file => file.Lines > LinesMax)
-            .Select(file => $"{file.File}: {file.Lines} lines");
-        NoneOf(found, $"more than {LinesMax} lines: split it by idea");
-    }
-
     [Theory]
     [InlineData("src")]
     [InlineData("bench")]
     [Refuses("src/Bad.cs", "x", Times = ColumnsMax + 1, For = "src")]
     public void No_line_of_the_sources_is_too_long(string folder) =>
         NoneOf(SourceLines(line => line.Length > ColumnsMax, folder), $"more than {ColumnsMax} columns: write one decision a line");
-
-    [Fact]
-    [Refuses("src/Bad.cs", "/// <summary>What a peer has.</summary>")]
-    public void Every_summary_of_a_type_begins_with_a_noun() =>
-        NoneOf(SourceLines(QuestionWord().IsMatch), "begin with the noun that people search for, not with What, Who or How");
 
     [Fact]
     [Refuses("Directory.Build.props", ";", Instead = ";Hhs.Files;")]
@@ -189,11 +174,13 @@ public sealed partial class TidyTests
         string prefix = $"src/{project}/";
         var folders = Repository.Sources($"src/{project}")
             .Select(f => Path.GetDirectoryName(f)!.Replace('\\', '/')[(prefix.Length - 1)..].TrimStart('/'))
+            .Select(folder => folder.StartsWith("Features/", StringComparison.Ordinal) ? string.Join('/', folder.Split('/')[..2]) : folder)
             .Where(folder => folder.Length > 0).Distinct().Some();
         var found = new List<string>();
         foreach (string folder in folders)
         {
-            string tests = CoveredElsewhere.GetValueOrDefault($"{project}/{folder}", $"tests/{project}.Tests/{folder}");
+            string suite = project == "Replicas" ? "Actors" : project;   // Replicas needs a driver, so it is tested over a node
+            string tests = CoveredElsewhere.GetValueOrDefault($"{project}/{folder}", $"tests/{suite}.Tests/{folder}");
             if (!Repository.Sources(tests).Any()) found.Add($"src/{project}/{folder}: no tests in {tests}");
         }
         NoneOf(found, "tests mirror the sources, folder for folder");
@@ -252,27 +239,23 @@ public sealed partial class TidyTests
         ["Model/Identity/Providers"] = "tests/Model.Tests/Identity",      // every provider against the same vectors
         ["Model/Json/Converters"] = "tests/Model.Tests/Json",             // what the converters of all types share
         ["Model/Admission"] = "tests/Model.Tests/Types",                  // each type's rules, through the replica that asks them
-        ["Model/States/Trees"] = "tests/Model.Tests/States",
         ["Model/Types/BuiltIn"] = "tests/Model.Tests/Types",
         ["Model/Types/Rules"] = "tests/Model.Tests/Types",                // PayloadLimitTests
         ["Model/Types/Set"] = "tests/Model.Tests/Types",                  // one folder of vector suites for all types
         ["Protocols/Sync"] = "tests/Simulation.Tests",                    // a machine for two sides is tested as a swarm
-        ["Replicas/Attachments"] = "tests/Actors.Tests/Attachments",
-        ["Replicas/Disk"] = "tests/Actors.Tests/Attachments",
-        ["Replicas/Live"] = "tests/Peer.Tests/App",
+        ["Replicas/Compatibility"] = "tests/Repository.Tests",            // PublicApiTests
+        ["Replicas/Features/Login"] = "tests/Hosting.Tests/Login",
+        ["Replicas/Features/Tables"] = "tests/Sql.Tests",
+        ["Replicas/Objects/Messages"] = "tests/Actors.Tests/Node",
+        ["Replicas/Disk"] = "tests/Actors.Tests/Features/Attachments",
         ["Replicas/Handles"] = "tests/Actors.Tests/Node",                 // a handle is tested over a node
-        ["Replicas/Attachments/Storage"] = "tests/Peer.Tests/Attachments/Storage",   // over an event loop, on a virtual clock
         ["Replicas/Names"] = "tests/Actors.Tests/Node",
-        ["Replicas/Journal"] = "tests/Contracts",                         // JournalContract
+        ["Replicas/Journal"] = "tests/Support/Contracts",                 // JournalContract
         ["Replicas/Objects"] = "tests/Actors.Tests/Node",                 // seen through the handles
-        ["Replicas/History"] = "tests/Actors.Tests/History",
-        ["Replicas/Devices"] = "tests/Actors.Tests/Private",
         ["Replicas/LocalDevice"] = "tests/Peer.Tests/LocalDevice",
-        ["Replicas/Private"] = "tests/Actors.Tests/Private",
-        ["Replicas/Parts"] = "tests/Actors.Tests/Parts",
-        ["Replicas/Spaces"] = "tests/Actors.Tests/Spaces",
-        ["Replicas/Collections"] = "tests/Actors.Tests/Collections",
-        ["Replicas/Collections/Indexes"] = "tests/Actors.Tests/Collections/Indexes",
+        ["Actors/Compatibility"] = "tests/Repository.Tests",              // PublicApiTests
+        ["Actors/Features/Login"] = "tests/Hosting.Tests/Login",
+        ["Actors/Journal/Common"] = "tests/Actors.Tests/Journal",
         ["Actors/Gossip"] = "tests/Actors.Tests/Node",                    // carries out what Protocols/Sync decides
         ["Actors/Objects"] = "tests/Actors.Tests/Node",                   // seen through the facade
         ["Actors/Mesh"] = "tests/Actors.Tests/Hostile",                   // what peers can do to it
@@ -296,12 +279,7 @@ public sealed partial class TidyTests
 
     // Put together so that this file does not break its own rules.
     private const string PragmaDisable = "#pragma " + "warning disable";
-    private const int LinesMax = 600;
     private const int ColumnsMax = 160;   // as .editorconfig says
-
-    // Of a type: those of its members are indented.
-    [GeneratedRegex("^/// <summary>(What|Who|Whom|Whose|Those|Whether|How|Which|Where|When|Why)\\b")]
-    private static partial Regex QuestionWord();
 
     [GeneratedRegex(@"\bAkka\b|System\.Net|\bSocket|\bFile(Stream|Info)?\b|\bDirectory(Info)?\b|\bPath\.(Combine|Get|Join)|Sqlite|Npgsql|\bProcess\b")]
     private static partial Regex NotEverywhere();

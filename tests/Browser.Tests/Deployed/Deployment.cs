@@ -12,7 +12,7 @@ using Hhs.Node.Demo.Clusters;
 
 namespace Hhs.Browser.Tests.Deployed;
 
-/// <summary>Two processes of tests/LoginApp as a cluster on PostgreSQL, and nginx as docs/login-hosting.md configures it.</summary>
+/// <summary>Two processes of tests/Support/LoginApp as a cluster on PostgreSQL, and nginx as docs/login-hosting.md configures it.</summary>
 internal sealed class Deployment : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("hhs-deployed-").FullName;
@@ -118,7 +118,7 @@ internal sealed class Deployment : IDisposable
     private async Task<Uri> StartInstanceAsync(int port, int seed, string otherOrigin)
     {
         var built = new DirectoryInfo(AppContext.BaseDirectory);
-        string program = Checkout.At($"tests/LoginApp/bin/{built.Parent!.Name}/{built.Name}/Hhs.LoginApp");
+        string program = Checkout.At($"tests/Support/LoginApp/bin/{built.Parent!.Name}/{built.Name}/Hhs.LoginApp");
         string[] settings =
         [
             "urls=http://127.0.0.1:0", "Logging:LogLevel:Default=Warning", "Logging:Console:FormatterName=systemd", "Proxy=127.0.0.1",

@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace Hhs.Peer.Tests.App;
 
-/// <summary>The console app of tests/DeviceProgram, as a process.</summary>
+/// <summary>The console app of tests/Support/DeviceProgram, as a process.</summary>
 internal sealed class AppProcess(string program, string folder, params string[] relays) : IAsyncDisposable
 {
     private readonly Process _process =

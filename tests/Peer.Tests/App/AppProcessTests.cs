@@ -58,7 +58,7 @@ public sealed class AppProcessTests : Apps
     {
         // Its own artifacts path leaves the files alone with which other tests run.
         var (code, output) = await AppProcess.RunAsync(
-            "dotnet", "publish", Checkout.At("tests/DeviceProgram"), "--use-current-runtime", "--disable-build-servers", "--artifacts-path", FolderOf("built"),
+            "dotnet", "publish", Checkout.At("tests/Support/DeviceProgram"), "--use-current-runtime", "--disable-build-servers", "--artifacts-path", FolderOf("built"),
             "-o", FolderOf("program"), "-p:Native=true", "-p:RunAnalyzers=false", "-warnaserror", "-v:q");
         Assert.SkipWhen(output.Contains("Platform linker", StringComparison.Ordinal), "neither gcc nor clang is installed");
         Assert.True(code == 0, output);
