@@ -8,7 +8,6 @@ using Hhs.Model.Json;
 using Hhs.Model.Parts;
 using Hhs.Model.Types;
 using Hhs.Model.Types.Attachments;
-using Hhs.Model.Types.Authority;
 using Hhs.Model.Types.Opaque;
 using Hhs.Model.Types.Sealed;
 
@@ -22,10 +21,9 @@ namespace Hhs.Actors.Objects;
 /// <param name="replica">Its log and type.</param>
 /// <param name="payloads">Its payloads.</param>
 /// <param name="tipsMax">How many predecessors an entry that is written here has at most.</param>
-internal sealed partial class LocalObject(Replica replica, PayloadStore payloads, int tipsMax = Limits.PrevEntryHashesMax)
+internal sealed class LocalObject(Replica replica, PayloadStore payloads, int tipsMax = Limits.PrevEntryHashesMax)
 {
     private readonly TipChooser _tips = new(replica, tipsMax);
-    private int _own = -1;   // the last entry that was written here
     private List<JournalEntry> _unstored = [];
     private bool _isAdmitting;   // an exception then may leave half an entry in the log
 
@@ -44,29 +42,33 @@ internal sealed partial class LocalObject(Replica replica, PayloadStore payloads
     /// <summary>Told of an exception in a command, question or delta, whose caller alone is then refused. Null lets the exception pass.</summary>
     public Action<Exception>? CallFailed { get; init; }
 
-    /// <summary>Member's side of a private object; null for an open one, and where nobody reads.</summary>
-    public MemberSide? Members => replica.Object is SealedObject obj && Reader is not null
-        ? field ??= new(obj, new MemberKeys(payloads.Journal, Reader)) : null;
+    /// <summary>The store that holds the object.</summary>
+    public IJournal Journal => payloads.Journal;
 
-    /// <summary>Whether this device has come into a private object, so that there may be something to see to: <see cref="LinkMessages.Tend"/>.</summary>
-    public bool IsTended => Reader is { } own && replica.Object is SealedObject obj
-        && (obj.Knows(own.KeyId.ToString()) || new MemberKeys(payloads.Journal, own).Ids.Any(key => obj.Knows(key.ToString())));
+    /// <summary>The maximum number of predecessors of a locally written entry.</summary>
+    public int TipsMax => tipsMax;
 
-    /// <summary>What there is to see at a version; null if it is for others alone.</summary>
-    /// <remarks>A device that was removed goes on showing the last version in which it was a member, in the place of all later ones.</remarks>
+    /// <summary>The log index of the last entry that this instance wrote, or -1 before its first write.</summary>
+    public int LastOwnEntry { get; private set; } = -1;
+
+    /// <summary>The number of entries that queries can see. It depends on <see cref="AnswersAhead"/>.</summary>
+    public int Count => AnswersAhead ? replica.Log.Count : Durable.Count;
+
+    /// <summary>The latest version that queries can see. It depends on <see cref="AnswersAhead"/>.</summary>
+    public DagVersion VisibleVersion => AnswersAhead ? replica.Log.FrontierVersion : Durable.Version;
+
+    /// <inheritdoc cref="EncryptedObject.Members"/>
+    public MemberSide? Members => Encrypted?.Members;
+
+    /// <inheritdoc cref="EncryptedObject.HasJoined"/>
+    public bool IsTended => Encrypted is { HasJoined: true };
+
+    /// <summary>Returns the data that this device can read at a version, or null if the object is private and the device cannot decrypt it.</summary>
     public (ReplicatedObject Object, DagVersion At)? ShownAt(DagVersion version)
     {
-        if (replica.Object is not SealedObject) return (replica.Object!, version);
-        if (Members is not { } members) return null;
-        if (Standing.Last is { } last && replica.Log.Includes(version, last)) return members.At(last);
-        return members.At(version);
+        if (Encrypted is { } encrypted) return encrypted.ContentsAt(version);
+        return (replica.Object!, version);
     }
-
-    private Func<Entry, Judgement> Admit => field ??= replica.Admit;
-
-    private AccessWatch.Standing Standing => Members?.StandingAt(Answered) ?? AccessWatch.Standing.Stranger;
-
-    private DagVersion Answered => AnswersAhead ? replica.Log.FrontierVersion : Durable.Version;
 
     /// <summary>Writes operations, each on top of the one before, until one is refused.</summary>
     /// <remarks>They stand on all that is known, or on the version that <see cref="ObjectMessages.At"/> names.</remarks>
@@ -74,121 +76,74 @@ internal sealed partial class LocalObject(Replica replica, PayloadStore payloads
     /// <param name="author">Who signs them.</param>
     /// <param name="admit">What is called in the place of <see cref="Replica.Admit"/>, by who watches it.</param>
     /// <param name="stamp">Their time and name.</param>
-    public Written Write(IReadOnlyList<IObjectCommand> commands, SecretKey author, Func<Entry, Judgement>? admit = null, Stamp stamp = default)
+    public Written Write(
+        IReadOnlyList<IObjectCommand> commands,
+        SecretKey author,
+        Func<Entry, Judgement>? admit = null,
+        Stamp stamp = default)
     {
-        var admitted = new List<ContentHash>(commands.Count);
+        var batch = new Batch(this, admit ?? Admit, commands.Count);
         try
         {
-            return WriteEach(commands, author, admit ?? Admit, stamp, admitted);
+            return WriteEach(commands, author, stamp, batch);
         }
         catch (Exception failure) when (IsOfCall(failure))
         {
-            return new(admitted, admitted.LastOrDefault(), RefuseCall(failure));
+            return new(batch.Admitted, batch.Admitted.LastOrDefault(), RefuseCall(failure));
         }
     }
 
+    private Written WriteEach(IReadOnlyList<IObjectCommand> commands, SecretKey author, Stamp stamp, Batch batch)
+    {
+        if (WhyNotUsable() is { } unusable) return new([], default, unusable);
+        replica.AssumeObserved();
+        if (CommandPlanner.Plan(this, ref commands, author) is { } why) return new([], default, new(why));
+        foreach (var command in commands)
+        {
+            if (WriteOne(command, author, stamp, batch) is { } refused) return new(batch.Admitted, batch.Last, refused);
+        }
+        return new(batch.Admitted, batch.Last, null);
+    }
+
+    // Returns null if the command was written.
+    private ObjectProtocol.Refused? WriteOne(IObjectCommand command, SecretKey author, Stamp stamp, Batch batch)
+    {
+        if (WhyNoBaseVersion(command, batch.Last, out var on) is { } unknown) return new(unknown);
+        var target = replica.Object!;
+        target.Scope.Nonces?.Prepare(stamp, followsOwn: FollowsOwnEntry(on));
+        if (Encrypted is { } encrypted)
+            return encrypted.Write(command, on, author, batch) is { } refusal ? new(refusal) : null;
+
+        // Build the entry's payload.
+        if (TryBuild(command, on, author, out var why) is not { } payload) return new(why);
+        if (target.Scope.Held?.WhyNotWritten(target, (Literal.Map)payload) is { } missing) return new(missing);
+
+        // Choose its predecessors: all heads of the base version, unless an entry cannot name so many.
+        if (on.Tips.Length > tipsMax)
+        {
+            int own = command is ObjectMessages.At ? on.Tips[^1] : LastOwnEntry;
+            var chosen = _tips.Choose((Literal.Map)payload, on, own, author, batch.Append, out why);
+            if (chosen is null) return new(why);
+            (payload, on) = (target.SignedAt((Literal.Map)payload, chosen, author), chosen);
+        }
+
+        // Append it.
+        if (batch.Append(payload, on, out why) >= 0) return null;
+        return new(why) { More = command.Explain(replica.Object!, on, author) };
+    }
+
     /// <summary>Whether the object can go on after an exception. Trouble of the store and broken invariants are mended by reading it again.</summary>
-    public bool IsOfCall(Exception failure) =>
-        CallFailed is not null && !_isAdmitting && failure is not (JournalException or InvalidDataException or UnreachableException or OutOfMemoryException);
+    public bool IsOfCall(Exception failure)
+    {
+        bool needsReload = failure is JournalException or InvalidDataException or UnreachableException or OutOfMemoryException;
+        return CallFailed is not null && !_isAdmitting && !needsReload;
+    }
 
     /// <summary>Reports such an exception, and answers the refusal for its caller.</summary>
     public ObjectProtocol.Refused RefuseCall(Exception failure)
     {
         CallFailed!(failure);
         return Refusal(RejectCode.InvalidOperation, $"the call failed with {failure.GetType().Name}: {failure.Message}");
-    }
-
-    private Written WriteEach(IReadOnlyList<IObjectCommand> commands, SecretKey author, Func<Entry, Judgement> admit, Stamp stamp, List<ContentHash> admitted)
-    {
-        ContentHash last = default;
-        if (WhyNotUsable() is { } unusable) return new([], last, unusable);
-        replica.AssumeObserved();
-        if (WhyNotPlanned(ref commands) is { } unplanned) return new([], last, new(unplanned));
-        if (WhyNotConcurrent(ref commands) is { } stale) return new([], last, new(stale));
-        if (WhyNotAll(commands, author) is { } forbidden) return new([], last, new(forbidden));
-        foreach (var command in commands)
-        {
-            var on = replica.Log.FrontierVersion;
-            if (command is ObjectMessages.At(var seen, _) && WhyNotOn(seen, last, out on) is { } unknown) return new(admitted, last, new(unknown));
-            replica.Object!.Scope.Nonces?.Prepare(stamp, followsOwn: _own >= 0 && on.Tips.Length <= tipsMax && replica.Log.Includes(on, _own));
-            if (replica.Object is SealedObject)
-            {
-                if (WhyNotSealed(command, on, author) is { } sealing) return new(admitted, last, new(sealing));
-                continue;
-            }
-            if (TryBuild(command, on, author, out var why) is not { } payload) return new(admitted, last, new(why));
-            if (replica.Object!.Scope.Held?.WhyNotWritten(replica.Object, (Literal.Map)payload) is { } missing) return new(admitted, last, new(missing));
-            if (on.Tips.Length > tipsMax)
-            {
-                int own = command is ObjectMessages.At ? on.Tips[^1] : _own;
-                if (_tips.Choose((Literal.Map)payload, on, own, author, Append, out why) is not { } chosen) return new(admitted, last, new(why));
-                (payload, on) = (replica.Object.SignedAt((Literal.Map)payload, chosen, author), chosen);
-            }
-            if (Append(payload, on, out why) < 0) return new(admitted, last, new(why) { More = command.Explain(replica.Object, on, author) });
-        }
-        return new(admitted, last, null);
-
-        Reject? WhyNotSealed(IObjectCommand command, DagVersion on, SecretKey signer)
-        {
-            if (command is ObjectMessages.At seen) command = seen.Command;
-            if (Members is not { } members) return NotForUs;
-            on = Fewer(on);
-            Reject why = default;
-            var removed = members.StandingAt(replica.Log.FrontierVersion).End;
-            if (command is IMemberCommand about)
-            {
-                if (last == default) last = replica.Id;   // where there is nothing to write
-                // A removed device can still come in again, or write by the recovery phrase.
-                if (WhyNotWritten(now => about.Entries(members, now, out why) ?? [], on) is not { } refusal) return why == default ? null : why;
-                return removed?.Explained(refusal) ?? refusal;
-            }
-            if (removed is not null) return removed.Refusal;
-            if (ShownAt(on) is not var (said, at)) return NotForUs;
-            if (members.Moves is [var move, ..]) return MoveMessages.Refusal(move.To);
-            if (!members.MayWrite) return NoWriter;   // on an earlier version it would be void at once
-            if (Build(command, said, at, signer, out why) is not Literal.Map operation) return why;
-            if (JsonText.Write(operation.Without(GuardedObject.Nonce)).Length > MemberSide.OperationBytesMax)
-                return new(RejectCode.OverLimit, $"an operation in a private object has at most {MemberSide.OperationBytesMax:N0} bytes");
-            if (said.Check(operation, at) is Verdict.Refused(var refused)) return refused;
-            // New keys stand on all that is known: so whoever has them has heard of all removals before, and gives them to nobody who is gone.
-            if (Fewer(replica.Log.FrontierVersion) is var known && !replica.Log.Includes(on, known)
-                && WhyNotWritten(now => members.Entries(null, [], now), known) is { } unsaid) return unsaid;
-            return WhyNotWritten(now => members.Entries(operation, [], now), on);
-
-            DagVersion Fewer(DagVersion version) => version.Tips.Length > tipsMax ? members.Sealed.Fewer(version, tipsMax, _own) : version;
-        }
-
-        Reject? WhyNotWritten(Func<Func<DagVersion>, IEnumerable<Literal.Map>> entries, DagVersion on)
-        {
-            foreach (var payload in entries(() => on))
-            {
-                if (Append(payload, on, out var why) is var entry && entry < 0) return why;
-                on = replica.Log.MinimalCover(replica.Log.VersionOf([.. on.Tips, entry]));
-            }
-            return null;
-        }
-
-        int Append(Literal payload, DagVersion on, out Reject why)
-        {
-            why = default;
-            var entry = Entry.Make(payload, replica.Log.PositionOf(on), replica.Rules.Spelling);
-            _isAdmitting = true;
-            var verdict = admit(entry);
-            if (verdict is Judgement.Admitted(_, var tags))
-            {
-                admitted.Add(entry.Hash);
-                _unstored.Add(payloads.Record(entry, tags));
-            }
-            _isAdmitting = false;
-            switch (verdict)
-            {
-                case Judgement.Refused(var refusal): why = refusal; return -1;
-                case Judgement.Waiting: why = new(RejectCode.InvalidOperation, "something that the operation depends on is not here yet"); return -1;
-            }
-            last = entry.Hash;
-            replica.Log.TryIndex(last, out _own);
-            return _own;
-        }
     }
 
     /// <summary>Judges entries that a peer offers, or the create entry. What is admitted is in no list: it is told when it is durable.</summary>
@@ -221,14 +176,18 @@ internal sealed partial class LocalObject(Replica replica, PayloadStore payloads
     {
         ContentHash? last = null;
         Judgement? end = null;
-        for (int round = 0, before = int.MaxValue; round < RoundsAtOnce && brought.Count > 0 && brought.Count < before; round++)
+        int before = int.MaxValue;
+        for (int round = 0; round < RoundsAtOnce && brought.Count > 0; round++)
         {
+            bool madeProgress = brought.Count < before;
+            if (!madeProgress) break;
             before = brought.Count;
             var early = new List<Entry>();
             foreach (var entry in brought)
             {
                 end = replica.Admit(entry);
-                if (end is Judgement.Waiting(var on) && on.All(one => one.Object is null))
+                bool waitsWithinObject = end is Judgement.Waiting(var on) && on.All(one => one.Object is null);
+                if (waitsWithinObject)
                 {
                     early.Add(entry);
                     continue;
@@ -244,6 +203,9 @@ internal sealed partial class LocalObject(Replica replica, PayloadStore payloads
 
     /// <summary>Whether something is admitted that was not taken for the journal yet.</summary>
     public bool HasUnstored => _unstored.Count > 0;
+
+    /// <summary>The admitted entries that have not been taken for the journal yet.</summary>
+    public IReadOnlyList<JournalEntry> Unstored => _unstored;
 
     /// <summary>Takes what was admitted since the last time.</summary>
     public IReadOnlyList<JournalEntry> TakeUnstored()
@@ -281,26 +243,12 @@ internal sealed partial class LocalObject(Replica replica, PayloadStore payloads
     {
         if (Durable.Count == 0) return ObjectProtocol.NotHere(replica.Id);
         if (WhyNotUsable() is { } unusable) return unusable;
-        var version = Answered;
-        if (ask.At is { } past && WhyNoVersion(past, out version) is { } unknown) return new ObjectProtocol.Refused(unknown);
+        var version = VisibleVersion;
+        if (ask.At is { } past && WhyNoVersion(past, out version) is { } unknown)
+            return new ObjectProtocol.Refused(unknown);
         try
         {
-            // What everybody sees of a private object, too.
-            if (ask.Query is MemberMessages.GetMembers or LinkMessages.GetLinks or ObjectMessages.Counting)
-                return new ObjectProtocol.Answered(ask.Query.Answer(replica.Object!, version));
-            if (ask.Query is PresenceMessages.GetKeys) return new ObjectProtocol.Answered(PresenceMessages.GetKeys.Of(Members));
-            if ((ask.Query is AccessMessages.AsMembersSee ? Members?.At(version) : ShownAt(version)) is var (shown, at))
-            {
-                if (ask.Query is not ObjectMessages.Since since || shown == replica.Object) return new ObjectProtocol.Answered(ask.Query.Answer(shown, at));
-                // Versions of a private object name what everybody sees of it.
-                if (WhyNoVersion(since.Version, out var before) is { } lost) return new ObjectProtocol.Refused(lost);
-                if (before.Tips.Length > 0) before = ShownAt(since.WasFrontier ? Members!.ShownThen(before) : before)!.Value.At;
-                var change = since.Delta.Between(shown, before, at);
-                return new ObjectProtocol.Answered(new ObjectMessages.Changed(change, replica.Log.PositionOf(version)));
-            }
-            // A subscriber hears of all of it once this device is let in.
-            return ask.Query is ObjectMessages.Since { Version: var told }
-                ? new ObjectProtocol.Answered(new ObjectMessages.Changed(null, told)) : new ObjectProtocol.Refused(NotForUs);
+            return AnswerAt(ask.Query, version);
         }
         catch (ArgumentException mistake)   // the caller's
         {
@@ -323,18 +271,12 @@ internal sealed partial class LocalObject(Replica replica, PayloadStore payloads
         {
             if (Durable.Count == 0) return ObjectProtocol.NotHere(replica.Id);
             var shown = ShownAt(Durable.Version)?.Object ?? replica.Object!;
-            var standing = Standing;
-            return new ObjectProtocol.Status(replica.Id, shown.TypeId, Count, AnswersAhead ? replica.Log.Frontier : Durable.Frontier)
+            var heads = AnswersAhead ? replica.Log.Frontier : Durable.Frontier;
+            var status = new ObjectProtocol.Status(replica.Id, shown.TypeId, Count, heads)
             {
-                IsPrivate = replica.Object is SealedObject,
-                Access = standing.Access,
-                EndedBy = standing.End?.By,
-                EndCause = standing.End?.Cause ?? default,
-                OnlyHere = standing.End?.OnlyHere ?? 0,
-                WaitingForKey = Members?.WaitingForKeyAt(standing) ?? 0,
                 MissingEntries = payloads.Journal.QuarantinedOf(replica.Id),
-                Moves = Members?.Moves is [_, ..] moves ? moves.Select(move => new ObjectMove(move.To, KeyId.Parse(move.Author))).ToArray() : [],
             };
+            return Encrypted?.WithAccess(status) ?? status;
         }
     }
 
@@ -344,7 +286,8 @@ internal sealed partial class LocalObject(Replica replica, PayloadStore payloads
         var entries = new List<Entry>();
         for (int i = Math.Max(0, get.From); i < Count && entries.Count < get.CountMax; i++)
         {
-            if (!Entry.TryMake(replica.Log.HeaderOf(i), payloads.PayloadOf(replica.Log.HashOf(i)), out var entry, out var why))
+            var (header, payload) = (replica.Log.HeaderOf(i), payloads.PayloadOf(replica.Log.HashOf(i)));
+            if (!Entry.TryMake(header, payload, out var entry, out var why))
                 throw new InvalidDataException(why.ToString());
             entries.Add(entry);
         }
@@ -361,67 +304,131 @@ internal sealed partial class LocalObject(Replica replica, PayloadStore payloads
         return Refusal(RejectCode.Unsupported, $"the type '{type}' of object {replica.Id} is not known here: it is kept and relayed unread");
     }
 
-    private int Count => AnswersAhead ? replica.Log.Count : Durable.Count;
+    /// <inheritdoc cref="OriginalCompatibility.WhyNotShared"/>
+    public Reject? WhyNotShared(string original) => OriginalCompatibility.WhyNotShared(replica, payloads, original);
 
-    // What somebody can have seen: what is answered from.
-    private Reject? WhyNoVersion(Position past, out DagVersion version)
+    // Steps of a write or read that CommandPlanner and EncryptedObject use too
+
+    /// <summary>Finds the version with the given heads. Returns a refusal if queries cannot see that version, and otherwise null.</summary>
+    public Reject? WhyNoVersion(Position past, out DagVersion version)
     {
-        if (replica.Log.TryVersion(past, out version!) && (version.Tips.Length == 0 || version.Tips[^1] < Count)) return null;
+        bool isInLog = replica.Log.TryVersion(past, out version!);
+        if (isInLog && (version.Tips.Length == 0 || version.Tips[^1] < Count)) return null;
         var lacked = past.FirstOrDefault(entry => !Durable.Contains(entry), past[0]);
         return new(RejectCode.InvalidOperation, $"object {replica.Id} has no such version here: it lacks entry {lacked}");
     }
 
-    // Whoever writes several operations has seen those before.
-    private Reject? WhyNotOn(Position seen, ContentHash last, out DagVersion on)
+    /// <summary>Finds the version that a command is based on. Returns a refusal if that version is unusable, and otherwise null.</summary>
+    /// <param name="command">The command. Only <see cref="ObjectMessages.At"/> selects a version other than the latest.</param>
+    /// <param name="last">The previous entry of the same call, or default. It is added to the version, because its author has seen it.</param>
+    /// <param name="on">The base version.</param>
+    public Reject? WhyNoBaseVersion(IObjectCommand command, ContentHash last, out DagVersion on)
     {
+        var log = replica.Log;
+        on = log.FrontierVersion;
+        if (command is not ObjectMessages.At(var seen, _)) return null;
         if (WhyNoVersion(seen, out on) is { } unknown) return unknown;
-        if (on.Tips.Length == 0) return new(RejectCode.InvalidOperation, "nothing can be written at the version before the first entry");
-        if (replica.Log.TryIndex(last, out int own)) on = replica.Log.VersionOf([.. on.Tips, own]);
-        on = replica.Log.MinimalCover(on);
-        if (on.Tips.SequenceEqual(replica.Log.FrontierVersion.Tips)) on = replica.Log.FrontierVersion;   // which is quicker to ask about
+        if (on.Tips.Length == 0)
+            return new(RejectCode.InvalidOperation, "nothing can be written at the version before the first entry");
+        if (log.TryIndex(last, out int own)) on = log.VersionOf([.. on.Tips, own]);
+        on = log.MinimalCover(on);
+        // Queries are faster on the log's own instance of the latest version.
+        if (on.Tips.SequenceEqual(log.FrontierVersion.Tips)) on = log.FrontierVersion;
         return null;
     }
 
-    // A caller's mistake is no reason for the object to die.
-    private static Literal? Build(IObjectCommand command, ReplicatedObject target, DagVersion on, SecretKey author, out Reject why)
+    /// <summary>Builds a command's payload. A caller's mistake gives null and a reason, because it must not crash the object.</summary>
+    public static Literal? Build(
+        IObjectCommand command, ReplicatedObject target, DagVersion on, SecretKey author, out Reject why)
     {
         try
         {
             return command.Build(target, on, author, out why);
         }
-        catch (Exception mistake) when (mistake is ArgumentException or MissingDependencyException or NotHeldException)
+        catch (Exception mistake) when (IsCallerError(mistake))
         {
             why = Reject.Of(mistake);
             return null;
         }
     }
 
-    private Literal? TryBuild(IObjectCommand command, DagVersion on, SecretKey author, out Reject why)
+    /// <summary>Builds a command's payload for an unencrypted object. Returns null and a reason if it may not be written at the version.</summary>
+    public Literal? TryBuild(IObjectCommand command, DagVersion on, SecretKey author, out Reject why)
     {
         try
         {
-            if (Build(command is ObjectMessages.At at ? at.Command : command, replica.Object!, on, author, out why) is not { } payload) return null;
+            if (command is ObjectMessages.At at) command = at.Command;
+            if (Build(command, replica.Object!, on, author, out why) is not { } payload) return null;
             var all = replica.Log.FrontierVersion;
-            if (payload is not Literal.Map operation || ReferenceEquals(on, all) || replica.Log.Includes(on, all)) return payload;
-            // Otherwise it would be void at once, or make void what its author has not seen.
+            if (payload is not Literal.Map operation) return payload;
+            bool isOnLatest = ReferenceEquals(on, all) || replica.Log.Includes(on, all);
+            if (isOnLatest) return payload;
+            // On an earlier version, an operation could cancel writes that its author has not seen,
+            // or be ignored at once because the author has lost a permission since.
             if (replica.Object!.DecidesAboutOthers(operation)) why = NotOnAll;
             else if (replica.Object.WhyNotAllowed(operation, all) is { } lost) why = lost;
             else return payload;
             return null;
         }
-        catch (Exception mistake) when (mistake is ArgumentException or MissingDependencyException or NotHeldException)   // no reason for the object to die
+        catch (Exception mistake) when (IsCallerError(mistake))
         {
             why = Reject.Of(mistake);
             return null;
         }
     }
 
+    /// <summary>Returns true if an exception means a bad argument, or a command that needs data which this device lacks.</summary>
+    public static bool IsCallerError(Exception failure) =>
+        failure is ArgumentException or MissingDependencyException or NotHeldException;
+
+    // Null unless the object is private.
+    private EncryptedObject? Encrypted => replica.Object is SealedObject ? field ??= new(this) : null;
+
+    private Func<Entry, Judgement> Admit => field ??= replica.Admit;
+
+    private bool FollowsOwnEntry(DagVersion on) =>
+        LastOwnEntry >= 0 && on.Tips.Length <= tipsMax && replica.Log.Includes(on, LastOwnEntry);
+
+    // Returns the new entry's log index, or -1 and the reason.
+    private int Append(Batch batch, Literal payload, DagVersion on, out Reject why)
+    {
+        why = default;
+        var entry = Entry.Make(payload, replica.Log.PositionOf(on), replica.Rules.Spelling);
+        _isAdmitting = true;
+        var verdict = batch.Admit(entry);
+        if (verdict is Judgement.Admitted(_, var tags))
+        {
+            batch.Admitted.Add(entry.Hash);
+            _unstored.Add(payloads.Record(entry, tags));
+        }
+        _isAdmitting = false;
+        switch (verdict)
+        {
+            case Judgement.Refused(var refusal):
+                why = refusal;
+                return -1;
+            case Judgement.Waiting:
+                why = new(RejectCode.InvalidOperation, "something that the operation depends on is not here yet");
+                return -1;
+        }
+        batch.Last = entry.Hash;
+        replica.Log.TryIndex(entry.Hash, out int index);
+        return LastOwnEntry = index;
+    }
+
+    private object AnswerAt(IObjectQuery query, DagVersion version)
+    {
+        if (query is PresenceMessages.GetKeys) return new ObjectProtocol.Answered(PresenceMessages.GetKeys.Of(Members));
+        if (Encrypted is { } encrypted) return encrypted.Answer(query, version);
+        if (query is AccessMessages.AsMembersSee) return new ObjectProtocol.Refused(NotForUs);
+        return new ObjectProtocol.Answered(query.Answer(replica.Object!, version));
+    }
+
     private static ObjectProtocol.Refused Refusal(RejectCode code, string detail) => new(new(code, detail));
 
     /// <summary>Refusal of who asks what a private object says, and is no member.</summary>
-    public static readonly Reject NotForUs = new(RejectCode.Declined, "the object is private, and this device is no member of it, or has not got its key yet");
-
-    private static readonly Reject NoWriter = new(RejectCode.InvalidOperation, "the author may not write");
+    public static readonly Reject NotForUs =
+        new(RejectCode.Declined, "the object is private, and this device is no member of it, or has not got its key yet");
 
     private static readonly Reject NotOnAll =
         new(RejectCode.InvalidOperation, "a change that affects the writes of others must be based on all that is known, not on an earlier version");
@@ -430,6 +437,22 @@ internal sealed partial class LocalObject(Replica replica, PayloadStore payloads
     private const int PiecesTogetherMax = 16;
     private const int RoundsAtOnce = 8;   // others have their turn between them
 
+    /// <summary>The state of one call of <see cref="Write"/>: the entries that it has appended so far.</summary>
+    public sealed class Batch(LocalObject owner, Func<Entry, Judgement> admit, int capacity)
+    {
+        /// <summary>Validates an entry and adds it to the log in memory.</summary>
+        public Func<Entry, Judgement> Admit => admit;
+
+        /// <summary>The hashes of the new entries, in the order of writing.</summary>
+        public List<ContentHash> Admitted { get; } = new(capacity);
+
+        /// <summary>The entry that the writer's acknowledgement waits for; default if there is none yet.</summary>
+        public ContentHash Last { get; set; }
+
+        /// <summary>Appends an entry whose predecessors are the heads of a version. Returns its log index, or -1 and the reason.</summary>
+        public int Append(Literal payload, DagVersion on, out Reject why) => owner.Append(this, payload, on, out why);
+    }
+
     /// <summary>Outcome of commands: the entries that they made, the last of them or the one that was here already, and why the next was refused.</summary>
     public sealed record Written(IReadOnlyList<ContentHash> Admitted, ContentHash Last, ObjectProtocol.Refused? Refused)
     {
@@ -437,7 +460,8 @@ internal sealed partial class LocalObject(Replica replica, PayloadStore payloads
         public object AnswerTo(Byline? by)
         {
             var entries = by is null ? null : Admitted;
-            return Refused is null ? new ObjectProtocol.Applied(Last) { Entries = entries } : Refused with { Entries = entries };
+            if (Refused is not null) return Refused with { Entries = entries };
+            return new ObjectProtocol.Applied(Last) { Entries = entries };
         }
     }
 }

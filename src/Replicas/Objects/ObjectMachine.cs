@@ -2,7 +2,6 @@ using Hhs.Actors.Journal;
 using Hhs.Model;
 using Hhs.Model.Dag;
 using Hhs.Model.Types;
-using Hhs.Model.Types.Sealed;
 using Hhs.Protocols;
 using Hhs.Protocols.Parts;
 
@@ -16,13 +15,14 @@ namespace Hhs.Actors.Objects;
 /// <param name="local">The object, with all that the journal has counted as durable.</param>
 /// <param name="setup">Its surroundings.</param>
 /// <param name="carryOut">Carries out each effect.</param>
-internal sealed class ObjectMachine(LocalObject local, ReplicaSetup setup, Action<ObjectEffect> carryOut) : ReplicaMachine(setup, carryOut)
+internal sealed class ObjectMachine(LocalObject local, ReplicaSetup setup, Action<ObjectEffect> carryOut)
+    : ReplicaMachine(setup, carryOut)
 {
     private readonly List<(object To, ObjectProtocol.Applied Applied)> _acks = [];
     private readonly ReferenceWatch _references = new(local, setup);
+    private readonly MemberUpkeep _upkeep = new(local, setup, carryOut);
     private PartHolders? _partHolders;
-    private GuestWarnings? _guests;
-    private bool _isToTend, _isClosed;
+    private bool _isClosed;
 
     public override LocalObject Local => local;
 
@@ -47,12 +47,12 @@ internal sealed class ObjectMachine(LocalObject local, ReplicaSetup setup, Actio
         {
             bool isListenedTo = HasSubscribers || HasWaiting || PartFollowers > 0;
             bool isAllStored = Durable.Count > 0 && Durable.Count == Replica.Log.Count;
-            return isListenedTo || !isAllStored || _isToTend || ReadOnly is not null;
+            return isListenedTo || !isAllStored || _upkeep.IsScheduled || ReadOnly is not null;
         }
     }
 
     /// <summary>Whether the driver is to call <see cref="LookForOwed"/> once, after the questions that have woken the object.</summary>
-    public bool MayOweUpkeep => !Setup.IsAlone && Replica.Object is SealedObject;
+    public bool MayOweUpkeep => _upkeep.MayBeNeeded;
 
     /// <summary>Makes the object of its create entry, unless something of it is here.</summary>
     /// <param name="create">The entry.</param>
@@ -70,7 +70,7 @@ internal sealed class ObjectMachine(LocalObject local, ReplicaSetup setup, Actio
     /// <param name="admit">As <see cref="Admit"/>.</param>
     public void Judge(IReadOnlyList<Entry> offered, object from, Func<Entry, Judgement>? admit = null)
     {
-        if (ReadOnly is not null || _isClosed) return;   // no verdict: the sync machine holds what it has, and asks for no more than its bound
+        if (!TakesEntries) return;   // no verdict: the sync machine holds what it has, and asks for no more than its bound
         var judged = local.Judge(offered, admit);
         if (!judged.IsEmpty) Do(new ObjectEffect.Gossip(judged, from));
         StoreNext(ObjectEffect.Store.AtOnce);
@@ -89,8 +89,8 @@ internal sealed class ObjectMachine(LocalObject local, ReplicaSetup setup, Actio
         AcknowledgeDurable();
         if (Durable.Count == entries.Count) AskAgain();   // it is here
         TellSubscribers();
-        TendLater();
-        _references.Stored(isMember: _isToTend);
+        _upkeep.Schedule();   // new entries may leave a member without a key, or use up an invitation
+        _references.Stored(isMember: _upkeep.IsScheduled);
     }
 
     /// <summary>The search for the object is over without it.</summary>
@@ -108,7 +108,8 @@ internal sealed class ObjectMachine(LocalObject local, ReplicaSetup setup, Actio
     }
 
     /// <summary>A peer that holds a part asks something. No state is made as long as none does.</summary>
-    public void PartAsked(PeerId peer, PartMessage message) => (_partHolders ??= new(local, Setup, Do)).Asked(peer, message);
+    public void PartAsked(PeerId peer, PartMessage message) =>
+        (_partHolders ??= new(local, Setup, Do)).Asked(peer, message);
 
     public void PeerLeft(PeerId peer) => _partHolders?.Left(peer);
 
@@ -121,18 +122,15 @@ internal sealed class ObjectMachine(LocalObject local, ReplicaSetup setup, Actio
     /// <summary>Catches up on upkeep: the machine before this one may have ended before its timer fired.</summary>
     public void LookForOwed()
     {
-        if (!_isClosed && LinkMessages.Tend.IsOwed(local)) TendLater();
+        if (!_isClosed) _upkeep.ScheduleIfNeeded();
     }
 
     /// <summary>Does the upkeep now that a timer is armed for.</summary>
     public void TendIfDue()
     {
-        if (!_isToTend) return;
-        _isToTend = false;
-        if (ReadOnly is not null || _isClosed) return;
-        var admitted = local.Write([new LinkMessages.Tend()], Setup.Identity, Admit).Admitted;
-        if (admitted.Count > 0) Do(new ObjectEffect.Wrote(admitted, By: null));
-        (_guests ??= new(local, Do)).Look();
+        if (!_upkeep.TakeScheduled()) return;
+        if (!TakesEntries) return;
+        _upkeep.Run(Admit);
         StoreNext(ObjectEffect.Store.Later);
     }
 
@@ -142,7 +140,8 @@ internal sealed class ObjectMachine(LocalObject local, ReplicaSetup setup, Actio
     public override void End(Reject why, Reject forSubscribers)
     {
         Close();
-        var unstored = why with { Detail = $"{(IsBatchRefused ? "not stored" : "not known to be stored")}: {why.Detail}" };
+        string outcome = IsBatchRefused ? "not stored" : "not known to be stored";
+        var unstored = why with { Detail = $"{outcome}: {why.Detail}" };
         foreach (var (to, _) in _acks) Refuse(to, unstored);
         _acks.Clear();
         base.End(why, forSubscribers);
@@ -164,7 +163,8 @@ internal sealed class ObjectMachine(LocalObject local, ReplicaSetup setup, Actio
     protected override void Write(IReadOnlyList<IObjectCommand> commands, Byline? by, Request request)
     {
         if (Replica.Object is not null && TryRefuseAsReadOnly(request.Asker)) return;
-        var written = (Setup.WriterOf is null ? Setup.Identity : Setup.WriterOf(Replica.Id)) is { } writer
+        var writer = Setup.WriterOf is null ? Setup.Identity : Setup.WriterOf(Replica.Id);
+        var written = writer is not null
             ? local.Write(commands, writer, Admit, StampOf(by, request.Asker))
             : new([], default, new(new(RejectCode.InvalidOperation, "the server gives you no right to write here")));
         if (written.Admitted.Count > 0) Do(new ObjectEffect.Wrote(written.Admitted, request.Asker));
@@ -177,6 +177,8 @@ internal sealed class ObjectMachine(LocalObject local, ReplicaSetup setup, Actio
     private Replica Replica => local.Replica;
 
     private DurableReplica Durable => local.Durable;
+
+    private bool TakesEntries => ReadOnly is null && !_isClosed;
 
     private bool TryBegin(ObjectProtocol.CreateWith create, object? asker)
     {
@@ -213,7 +215,8 @@ internal sealed class ObjectMachine(LocalObject local, ReplicaSetup setup, Actio
         else RefuseTake(request.Asker, end);
         StoreNext(ObjectEffect.Store.Later);
 
-        static bool WaitsForOthers(Judgement? verdict) => verdict is Judgement.Waiting(var on) && on.All(one => one.Object is not null);
+        static bool WaitsForOthers(Judgement? verdict) =>
+            verdict is Judgement.Waiting(var on) && on.All(one => one.Object is not null);
     }
 
     // Others who wait for the object go on waiting: a peer can still bring it.
@@ -255,13 +258,5 @@ internal sealed class ObjectMachine(LocalObject local, ReplicaSetup setup, Actio
         if (!local.HasUnstored) return;
         _references.Admitted();
         Do(when);
-    }
-
-    // New entries may leave a member without a key, or a link without use.
-    private void TendLater()
-    {
-        if (Setup.IsAlone || _isToTend || !local.IsTended) return;
-        _isToTend = true;
-        Do(new ObjectEffect.ArmTimer(ObjectTimer.Upkeep, LinkMessages.Tend.After(Setup.Random)));
     }
 }

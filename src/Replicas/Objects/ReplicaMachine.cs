@@ -101,7 +101,9 @@ internal abstract class ReplicaMachine
     {
         var own = Setup.StampFor?.Invoke(asker) ?? default;
         if (by is null) return own;
-        return new(own.Time, Stamp.IsMark(by.Mark) ? by.Mark : null, by.Name is null ? own.Name : Stamp.Clean(by.Name)) { Prefix = by.Prefix };
+        string? mark = Stamp.IsMark(by.Mark) ? by.Mark : null;
+        string? name = by.Name is null ? own.Name : Stamp.Clean(by.Name);
+        return new(own.Time, mark, name) { Prefix = by.Prefix };
     }
 
     protected void Answer(object to, object message) => Do(new ObjectEffect.Answer(to, message));
@@ -109,7 +111,8 @@ internal abstract class ReplicaMachine
     protected void Refuse(object to, Reject why) => Answer(to, new ObjectProtocol.Refused(why));
 
     /// <summary>Keeps a question until <see cref="AskAgain"/>, or refuses it where too many wait.</summary>
-    protected void Wait(Request request, ObjectProtocol.Refused ifTooMany) => _waiting.Add(request.Said, request.Asker, ifTooMany);
+    protected void Wait(Request request, ObjectProtocol.Refused ifTooMany) =>
+        _waiting.Add(request.Said, request.Asker, ifTooMany);
 
     protected void AskAgain()
     {

@@ -5,10 +5,10 @@ using Hhs.Model.Types;
 namespace Hhs.Actors.Objects;
 
 /// <summary>Versions of the TypeScript original that an object can still be shared with.</summary>
-internal sealed partial class LocalObject
+internal static class OriginalCompatibility
 {
     /// <summary>Why the object cannot be shared with a version of the TypeScript original: its log shows another. Null where it can.</summary>
-    public Reject? WhyNotShared(string original)
+    public static Reject? WhyNotShared(Replica replica, PayloadStore payloads, string original)
     {
         if (!OriginalVersion.TryFind(original, out var rules, out string unknown)) return new(RejectCode.InvalidOperation, unknown);
         if (replica.Object is null) return ObjectProtocol.NotHere(replica.Id).Why;
@@ -19,14 +19,14 @@ internal sealed partial class LocalObject
         if (replica.AreRulesFound)
             return new(RejectCode.InvalidOperation, $"{now}, as its log here shows: make a new one for {rules.Name}, and write the contents again. "
                 + $"If others have it for {rules.Name}, delete it here, and join it again for that one");
-        if (IsTakenBy(rules)) return null;
+        if (IsTakenBy(replica, payloads, rules)) return null;
         return new(
             RejectCode.InvalidOperation,
             $"{now}, and has texts or lists that {rules.Name} reads otherwise: delete it here, and join it again for that one");
     }
 
     // What is stored beside an entry depends on the rules, too.
-    private bool IsTakenBy(RuleSet rules)
+    private static bool IsTakenBy(Replica replica, PayloadStore payloads, RuleSet rules)
     {
         var other = Replica.Empty(replica.Id, payloads, replica.Object!.Scope.Types, replica.Object.Scope.Foreign);
         other.Chosen = rules;

@@ -1,0 +1,155 @@
+using Hhs.Actors.Private;
+using Hhs.Model;
+using Hhs.Model.Dag;
+using Hhs.Model.Identity;
+using Hhs.Model.Json;
+using Hhs.Model.Types;
+using Hhs.Model.Types.Authority;
+using Hhs.Model.Types.Sealed;
+
+namespace Hhs.Actors.Objects;
+
+/// <summary>The encrypted write and read of a private object. <see cref="LocalObject"/> delegates to this class.</summary>
+/// <remarks>
+/// A private object has two logs. The outer log is stored and synced: it holds member changes, wrapped keys and ciphertext.
+/// The contents have a log of their own, which a member decrypts from the outer log. Callers always name versions of the outer log.
+/// </remarks>
+/// <param name="local">The object, whose type must be <see cref="SealedObject"/>.</param>
+internal sealed class EncryptedObject(LocalObject local)
+{
+    /// <summary>This device's keys and decrypted contents. Null if the object is not private, or if no key for reading was given.</summary>
+    public MemberSide? Members =>
+        local.Reader is { } reader ? field ??= new(Outer, new MemberKeys(local.Journal, reader)) : null;
+
+    /// <summary>True if the object is private and its log knows one of this device's keys, even if the device was removed later.</summary>
+    public bool HasJoined
+    {
+        get
+        {
+            if (local.Reader is not { } own) return false;
+            if (Outer.Knows(own.KeyId.ToString())) return true;
+            return new MemberKeys(local.Journal, own).Ids.Any(key => Outer.Knows(key.ToString()));
+        }
+    }
+
+    /// <summary>Returns the decrypted contents at a version of the outer log, or null if this device cannot decrypt them.</summary>
+    /// <remarks>A removed device keeps showing the last version in which it was a member, instead of any later version.</remarks>
+    public (ReplicatedObject Object, DagVersion At)? ContentsAt(DagVersion version)
+    {
+        if (Members is not { } members) return null;
+        if (CurrentAccess.Last is { } last && Log.Includes(version, last)) return members.At(last);
+        return members.At(version);
+    }
+
+    /// <summary>Writes a command, together with any key entries that it needs. Returns the reason for a refusal, or null on success.</summary>
+    /// <param name="command">An edit of the contents, or a change of members or invitations.</param>
+    /// <param name="on">The version of the outer log that the command is based on.</param>
+    /// <param name="author">The key that the edit is built with.</param>
+    /// <param name="batch">Appends the entries.</param>
+    public Reject? Write(IObjectCommand command, DagVersion on, SecretKey author, LocalObject.Batch batch)
+    {
+        if (command is ObjectMessages.At at) command = at.Command;
+        if (Members is not { } members) return LocalObject.NotForUs;
+        on = LimitHeads(on);
+        return command is IMemberCommand change
+            ? WriteMemberChange(change, members, on, batch)
+            : WriteEdit(command, members, on, author, batch);
+    }
+
+    /// <summary>Runs a query at a version of the outer log. Returns <see cref="ObjectProtocol.Answered"/> or <see cref="ObjectProtocol.Refused"/>.</summary>
+    public object Answer(IObjectQuery query, DagVersion version)
+    {
+        bool needsNoKey = query is MemberMessages.GetMembers or LinkMessages.GetLinks or ObjectMessages.Counting;
+        if (needsNoKey) return new ObjectProtocol.Answered(query.Answer(Outer, version));
+
+        var readable = query is AccessMessages.AsMembersSee ? Members?.At(version) : ContentsAt(version);
+        if (readable is not var (contents, at))
+        {
+            // The subscriber stays at its version, so that it receives all changes once this device becomes a member.
+            if (query is ObjectMessages.Since { Version: var unchanged })
+                return new ObjectProtocol.Answered(new ObjectMessages.Changed(null, unchanged));
+            return new ObjectProtocol.Refused(LocalObject.NotForUs);
+        }
+        if (query is not ObjectMessages.Since since) return new ObjectProtocol.Answered(query.Answer(contents, at));
+
+        // Translate the caller's version from the outer log to the log of the contents.
+        if (local.WhyNoVersion(since.Version, out var before) is { } unknown) return new ObjectProtocol.Refused(unknown);
+        if (before.Tips.Length > 0) before = ContentsAt(since.WasFrontier ? Members!.ShownThen(before) : before)!.Value.At;
+        var change = since.Delta.Between(contents, before, at);
+        return new ObjectProtocol.Answered(new ObjectMessages.Changed(change, Log.PositionOf(version)));
+    }
+
+    /// <summary>Returns a copy of the status with the fields that only a private object has.</summary>
+    public ObjectProtocol.Status WithAccess(ObjectProtocol.Status status)
+    {
+        var access = CurrentAccess;
+        return status with
+        {
+            IsPrivate = true,
+            Access = access.Access,
+            EndedBy = access.End?.By,
+            EndCause = access.End?.Cause ?? default,
+            OnlyHere = access.End?.OnlyHere ?? 0,
+            WaitingForKey = Members?.WaitingForKeyAt(access) ?? 0,
+            Moves = Members?.Moves is [_, ..] moves
+                ? moves.Select(move => new ObjectMove(move.To, KeyId.Parse(move.Author))).ToArray()
+                : [],
+        };
+    }
+
+    private SealedObject Outer => (SealedObject)local.Replica.Object!;
+
+    private DagLog Log => local.Replica.Log;
+
+    private AccessWatch.Standing CurrentAccess => Members?.StandingAt(local.VisibleVersion) ?? AccessWatch.Standing.Stranger;
+
+    // A removed device may try this too, because it can rejoin, or write with the recovery phrase.
+    private Reject? WriteMemberChange(IMemberCommand command, MemberSide members, DagVersion on, LocalObject.Batch batch)
+    {
+        var removed = members.StandingAt(Log.FrontierVersion).End;
+        // The command may have nothing to write. Its acknowledgement then names the create entry.
+        if (batch.Last == default) batch.Last = local.Replica.Id;
+        Reject why = default;
+        if (AppendAll(now => command.Entries(members, now, out why) ?? [], on, batch) is { } refusal)
+            return removed?.Explained(refusal) ?? refusal;
+        return why == default ? null : why;
+    }
+
+    private Reject? WriteEdit(IObjectCommand command, MemberSide members, DagVersion on, SecretKey author, LocalObject.Batch batch)
+    {
+        if (members.StandingAt(Log.FrontierVersion).End is { } removed) return removed.Refusal;
+        if (ContentsAt(on) is not var (contents, at)) return LocalObject.NotForUs;
+        if (members.Moves is [var move, ..]) return MoveMessages.Refusal(move.To);
+        // Check the latest permissions: an edit on an earlier version would be admitted, but ignored at once.
+        if (!members.MayWrite) return NoWriter;
+
+        if (LocalObject.Build(command, contents, at, author, out var why) is not Literal.Map operation) return why;
+        if (JsonText.Write(operation.Without(GuardedObject.Nonce)).Length > MemberSide.OperationBytesMax)
+            return new(RejectCode.OverLimit, $"an operation in a private object has at most {MemberSide.OperationBytesMax:N0} bytes");
+        if (contents.Check(operation, at) is Verdict.Refused(var refused)) return refused;
+
+        // Write new keys on the latest version, even for an edit on an earlier one. A device that receives such a key
+        // then knows all earlier removals, and does not pass the key to a removed member.
+        var latest = LimitHeads(Log.FrontierVersion);
+        bool isOnLatest = Log.Includes(on, latest);
+        if (!isOnLatest && AppendAll(now => members.Entries(null, [], now), latest, batch) is { } keysRefused) return keysRefused;
+        return AppendAll(now => members.Entries(operation, [], now), on, batch);
+    }
+
+    // The payloads are created lazily, because each one is based on the entry that was appended before it.
+    private Reject? AppendAll(Func<Func<DagVersion>, IEnumerable<Literal.Map>> payloads, DagVersion on, LocalObject.Batch batch)
+    {
+        foreach (var payload in payloads(() => on))
+        {
+            int entry = batch.Append(payload, on, out var why);
+            if (entry < 0) return why;
+            on = Log.MinimalCover(Log.VersionOf([.. on.Tips, entry]));
+        }
+        return null;
+    }
+
+    private DagVersion LimitHeads(DagVersion version) =>
+        version.Tips.Length > local.TipsMax ? Members!.Sealed.Fewer(version, local.TipsMax, local.LastOwnEntry) : version;
+
+    private static readonly Reject NoWriter = new(RejectCode.InvalidOperation, "the author may not write");
+}

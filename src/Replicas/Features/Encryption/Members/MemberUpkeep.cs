@@ -1,0 +1,55 @@
+using Hhs.Model.Dag;
+using Hhs.Model.Types;
+using Hhs.Model.Types.Sealed;
+
+namespace Hhs.Actors.Objects;
+
+/// <summary>Upkeep of a private object's members and invitations: hands out missing keys and closes used-up invitations.</summary>
+/// <remarks>
+/// The upkeep runs after a random delay, so that the members' devices do not all write the same entries.
+/// <see cref="ObjectMachine"/> owns this class, and stores the entries that it writes.
+/// </remarks>
+/// <param name="local">The object. If it is not private, no upkeep is ever scheduled.</param>
+/// <param name="setup">The driver's settings.</param>
+/// <param name="carryOut">Carries out each effect.</param>
+internal sealed class MemberUpkeep(LocalObject local, ReplicaSetup setup, Action<ObjectEffect> carryOut)
+{
+    private GuestWarnings? _guests;
+
+    /// <summary>True while the timer for the upkeep is armed.</summary>
+    public bool IsScheduled { get; private set; }
+
+    /// <summary>True if the object is private and peers can connect.</summary>
+    public bool MayBeNeeded => !setup.IsAlone && local.Replica.Object is SealedObject;
+
+    /// <summary>Arms the timer, unless it is armed already, no peer can connect, or this device has never joined the object.</summary>
+    public void Schedule()
+    {
+        if (setup.IsAlone || IsScheduled || !local.IsTended) return;
+        IsScheduled = true;
+        carryOut(new ObjectEffect.ArmTimer(ObjectTimer.Upkeep, LinkMessages.Tend.After(setup.Random)));
+    }
+
+    /// <summary>Schedules the upkeep if it would write an entry now.</summary>
+    public void ScheduleIfNeeded()
+    {
+        if (LinkMessages.Tend.IsOwed(local)) Schedule();
+    }
+
+    /// <summary>Clears <see cref="IsScheduled"/>, and returns its previous value.</summary>
+    public bool TakeScheduled()
+    {
+        bool wasScheduled = IsScheduled;
+        IsScheduled = false;
+        return wasScheduled;
+    }
+
+    /// <summary>Writes the entries that are due, usually none, and warns about guests that a manager must add or remove.</summary>
+    /// <param name="admit">See <see cref="ObjectMachine.Admit"/>.</param>
+    public void Run(Func<Entry, Judgement>? admit)
+    {
+        var admitted = local.Write([new LinkMessages.Tend()], setup.Identity, admit).Admitted;
+        if (admitted.Count > 0) carryOut(new ObjectEffect.Wrote(admitted, By: null));
+        (_guests ??= new(local, carryOut)).Look();
+    }
+}

@@ -1,0 +1,136 @@
+using Hhs.Model;
+using Hhs.Model.Dag;
+using Hhs.Model.Identity;
+using Hhs.Model.Types;
+
+namespace Hhs.Actors.Objects;
+
+/// <summary>Expands commands into single operations before <see cref="LocalObject"/> writes them.</summary>
+/// <remarks>
+/// Undo, revert, restore and <see cref="IConcurrentCommand"/> need this step. Planning and writing happen in the same call,
+/// so no entry can arrive in between and be overwritten unnoticed.
+/// </remarks>
+internal static class CommandPlanner
+{
+    /// <summary>Replaces the commands with the operations to write. Returns the reason if the whole call is refused, and otherwise null.</summary>
+    public static Reject? Plan(LocalObject local, ref IReadOnlyList<IObjectCommand> commands, SecretKey author) =>
+        WhyNotPlanned(local, ref commands) ?? WhyNotConcurrent(local, ref commands) ?? WhyNotAll(local, commands, author);
+
+    // Puts the operations of a patch in its place; other commands stay as they are.
+    private static Reject? WhyNotPlanned(LocalObject local, ref IReadOnlyList<IObjectCommand> commands)
+    {
+        if (commands is not [var whole] || Innermost(whole) is not PatchMessages.Patching asked) return null;
+        if (local.Replica.Object!.Scope.Held is not null) return OnlyAPart;
+        if (local.WhyNoBaseVersion(whole, default, out var on) is { } unknown) return unknown;
+        if (local.ShownAt(on) is not var (root, now)) return LocalObject.NotForUs;
+        try
+        {
+            var patch = PatchOf(local, asked, root.Scope.Log, on, now);
+            commands = [.. patch.For(TargetOf(whole, root)).Select(payload => InPlaceOfPatch(whole, new(payload)))];
+            return null;
+        }
+        catch (Exception mistake) when (mistake is ArgumentException or MissingDependencyException)
+        {
+            return Reject.Of(mistake);
+        }
+    }
+
+    // A private object's contents have a log of their own, without the entries about members and keys.
+    private static Patch PatchOf(LocalObject local, PatchMessages.Patching asked, DagLog contents, DagVersion on, DagVersion now)
+    {
+        switch (asked)
+        {
+            case PatchMessages.Restore(var version): return Patch.Restore(contents, Shown(version), now);
+            case PatchMessages.Revert(var version, var before): return Patch.Revert(contents, Shown(version), Shown(before), now);
+        }
+        var undone = new List<int>();
+        foreach (var hash in ((PatchMessages.Undo)asked).Entries)
+        {
+            Require(hash);
+            if (contents.TryIndex(hash, out int entry) && contents.Includes(now, entry)) undone.Add(entry);
+        }
+        return Patch.Undo(contents, undone, now);
+
+        DagVersion Shown(Position version) => local.ShownAt(local.Replica.Log.VersionOf([.. version.Select(Require)]))!.Value.At;
+
+        int Require(ContentHash hash) => local.Replica.Log.TryIndex(hash, out int entry) && local.Replica.Log.Includes(on, entry)
+            ? entry : throw new ArgumentException($"object {local.Replica.Id} has no such version here: it lacks entry {hash}");
+    }
+
+    // Puts the operations of such a command in its place; other commands stay as they are.
+    private static Reject? WhyNotConcurrent(LocalObject local, ref IReadOnlyList<IObjectCommand> commands)
+    {
+        if (commands is not [IConcurrentCommand asked]) return null;
+        var log = local.Replica.Log;
+        if (local.ShownAt(log.FrontierVersion) is not var (shown, now)) return LocalObject.NotForUs;
+        var (operations, unseen) = (new List<IObjectCommand>(), new List<ContentHash>());
+        try
+        {
+            if (asked.Plan(shown, now, operations, unseen) is { } why) return why;
+        }
+        catch (Exception mistake) when (LocalObject.IsCallerError(mistake))
+        {
+            return Reject.Of(mistake);
+        }
+        commands = operations;
+        if (unseen.Count == 0) return null;
+        // The contents of a private object have a log of their own, but rights are in this one.
+        var on = log.PositionOf(log.VersionWithout(unseen, local.Count));
+        commands = [.. operations.Select(operation => new ObjectMessages.At(on, operation))];
+        return null;
+    }
+
+    // An author who may insert and may not delete would leave half of a patch or an edit. The first operation is judged when it is written.
+    private static Reject? WhyNotAll(LocalObject local, IReadOnlyList<IObjectCommand> commands, SecretKey author)
+    {
+        if (commands.Count < 2) return null;
+        var others = commands.DistinctBy(KindOf, StringComparer.Ordinal).Skip(1).Where(command => KindOf(command) is not null);
+        return others.Select(command => WhyRefused(local, command, author)).FirstOrDefault(why => why is not null);
+
+        static string? KindOf(IObjectCommand command) => (Innermost(command) as PatchMessages.Planned)?.Kind;
+    }
+
+    private static Reject? WhyRefused(LocalObject local, IObjectCommand command, SecretKey author)
+    {
+        if (local.WhyNoBaseVersion(command, default, out var on) is { } unknown) return unknown;
+        if (local.ShownAt(on) is not var (root, at)) return LocalObject.NotForUs;
+        if (command is ObjectMessages.At(_, var inner)) command = inner;
+        try
+        {
+            // As the write does it: in an open object the author must not have lost the right since.
+            var payload = root == local.Replica.Object
+                ? local.TryBuild(command, on, author, out var why)
+                : LocalObject.Build(command, root, at, author, out why);
+            if (payload is null) return why;
+            return root.Check(payload, at) is Verdict.Refused(var refusal) ? refusal : null;
+        }
+        catch (MissingDependencyException missing)
+        {
+            return Reject.Of(missing);
+        }
+    }
+
+    private static IObjectCommand Innermost(IObjectCommand command) => command switch
+    {
+        ObjectMessages.At(_, var inner) => Innermost(inner),
+        ObjectMessages.Update(_, var inner) => Innermost(inner),
+        _ => command,
+    };
+
+    private static ReplicatedObject TargetOf(IObjectCommand command, ReplicatedObject outer) => command switch
+    {
+        ObjectMessages.At(_, var inner) => TargetOf(inner, outer),
+        ObjectMessages.Update(var id, var inner) =>
+            TargetOf(inner, outer.Nested(id) ?? throw new ArgumentException($"object {outer.Id} has no nested object {id}")),
+        _ => outer,
+    };
+
+    private static IObjectCommand InPlaceOfPatch(IObjectCommand command, PatchMessages.Planned operation) => command switch
+    {
+        ObjectMessages.At at => at with { Command = InPlaceOfPatch(at.Command, operation) },
+        ObjectMessages.Update update => update with { Command = InPlaceOfPatch(update.Command, operation) },
+        _ => operation,
+    };
+
+    private static readonly Reject OnlyAPart = new(RejectCode.Declined, "only a part of the object is here, which has no history: an undo needs all of it");
+}
