@@ -60,4 +60,11 @@ public sealed partial class SequenceHandle(ObjectHandle handle) : TypedHandle<Se
     /// <param name="cancel">Ends the wait.</param>
     public Task<IReadOnlyList<Literal>> ItemsAsync([Optional] Position? at, CancellationToken cancel) =>
         Object.AskAsync<IReadOnlyList<Literal>>(new SequenceMessages.GetItems(), at, cancel);
+
+    /// <summary>The author of each item, in the order of the items. An item that was moved keeps its author.</summary>
+    /// <param name="at">A version of the past; null for all that is known.</param>
+    /// <param name="cancel">Ends the wait.</param>
+    /// <exception cref="HhsException">Only a part of the object is here, or the version is not.</exception>
+    public Task<IReadOnlyList<Authorship>> AuthorsAsync(Position? at = null, CancellationToken cancel = default) =>
+        Object.AskOfHistoryAsync<IReadOnlyList<Authorship>>(now => new HistoryMessages.ListAuthors(now), at, cancel);
 }

@@ -64,4 +64,42 @@ public sealed partial class TextHandle(ObjectHandle handle) : TypedHandle<TextDe
     /// <summary>Where a cursor is now.</summary>
     public Task<int> IndexOfAsync(SequenceCursor cursor, CancellationToken cancel = default) =>
         Object.AskAsync<int>(new TextMessages.IndexOf(cursor), null, cancel);
+
+    /// <summary>Where a cursor is now; null while its character has yet to arrive.</summary>
+    public async Task<int?> FindAsync(SequenceCursor cursor, CancellationToken cancel = default) =>
+        (await FindAllAsync([cursor], cancel).ConfigureAwait(false))[0];
+
+    /// <summary>The authors of the text, part by part from its beginning.</summary>
+    /// <param name="at">A version of the past; null for all that is known.</param>
+    /// <param name="cancel">Ends the wait.</param>
+    /// <exception cref="HhsException">Only a part of the object is here, or the version is not.</exception>
+    public Task<IReadOnlyList<TextAuthorship>> AuthorsAsync(Position? at = null, CancellationToken cancel = default) =>
+        Object.AskOfHistoryAsync<IReadOnlyList<TextAuthorship>>(now => new HistoryMessages.TextAuthors(now), at, cancel);
+
+    /// <summary>Writes what somebody has typed into an editor, at the version that the editor shows, and answers what others have changed meanwhile.</summary>
+    /// <param name="shown">The version that the editor shows; <see cref="Position.Empty"/> at first, which answers the whole text.</param>
+    /// <param name="typed">Splices by ascending index in the text at that version; none to ask for changes only.</param>
+    /// <param name="length">
+    /// The length of that text in the editor, as a check; null for no check. A version of a private text grows when a missing key arrives.
+    /// If the length differs, typed splices are refused. Without any, the answer replaces the whole text.
+    /// </param>
+    /// <param name="cancel">Ends the wait.</param>
+    /// <exception cref="HhsException">The write is refused. If a splice does not fit the text, or a right is missing, nothing is written.</exception>
+    public Task<TextEdit> EditAsync(Position shown, IReadOnlyList<TextSplice> typed, int? length = null, CancellationToken cancel = default)
+    {
+        var splices = Given.Items(typed);
+        foreach (var splice in splices) Given.NotNull(splice.Inserted, nameof(typed));
+        return EditAsync(Given.NotNull(shown), splices, length, mark: null, cancel);
+    }
+
+    /// <summary>The same with the random part of the entries' stamp: a second call with that mark writes nothing twice.</summary>
+    internal Task<TextEdit> EditAsync(Position shown, IReadOnlyList<TextSplice> typed, int? length, string? mark, CancellationToken cancel) =>
+        new EditorSync(Object).EditAsync(shown, typed, length, mark, cancel);
+
+    /// <summary>The same of many, in one version.</summary>
+    internal async Task<int?[]> FindAllAsync(SequenceCursor[] cursors, CancellationToken cancel)
+    {
+        var indices = await Object.AskAsync<IReadOnlyList<int>>(new EditMessages.Find(cursors), null, cancel).ConfigureAwait(false);
+        return [.. indices.Select(index => index < 0 ? (int?)null : index)];
+    }
 }

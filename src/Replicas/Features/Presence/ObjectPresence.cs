@@ -9,17 +9,19 @@ namespace Hhs.Actors.Node;
 
 /// <summary>Presence of an object: who has it open now, and what they say, such as a name or a cursor. Nothing of it is stored.</summary>
 /// <remarks>In a private object only members read it. Source: docs/presence.md.</remarks>
-public sealed partial class ObjectPresence
+public sealed class ObjectPresence
 {
     private readonly ObjectHandle _object;
     private readonly IPresenceHost _host;
     private readonly PresenceSession _speaker;
+    private readonly PresenceKeyTracker _keyTracker;
     private readonly Lock _lock = new();
     private Literal.Map? _value;
     private long _asked, _told;   // calls that set a value, by number
     private CancellationTokenSource? _following;
 
-    internal ObjectPresence(ObjectHandle handle, PresenceSession speaker) => (_object, _host, _speaker) = (handle, handle.Host, speaker);
+    internal ObjectPresence(ObjectHandle handle, PresenceSession speaker) =>
+        (_object, _host, _speaker, _keyTracker) = (handle, handle.Host, speaker, new PresenceKeyTracker(handle));
 
     /// <summary>Shows you to the others with these fields, and those that you have set before. The first call adds the node's name.</summary>
     /// <remarks>Call it as often as you like: the node sends the latest value, ten times a second at most. A followed object has to come first.</remarks>
@@ -53,12 +55,12 @@ public sealed partial class ObjectPresence
     internal async IAsyncEnumerable<IReadOnlyList<Present>> WatchAsync([EnumeratorCancellation] CancellationToken cancel)
     {
         _host.RequirePresence();
-        var keys = await KeysAsync(cancel).ConfigureAwait(false);
+        var keys = await _keyTracker.KeysAsync(cancel).ConfigureAwait(false);
         var watcher = new Watcher();
         using var end = CancellationTokenSource.CreateLinkedTokenSource(_host.PresenceEnds);
         using var ended = end.Token.Register(() => watcher.Latest.Writer.TryComplete());
         _host.Tell(new PresenceRequest.Watch(_object.Root, watcher, keys));
-        if (keys is not null) _ = FollowKeysAsync(isSpeaker: false, why => watcher.Latest.Writer.TryComplete(why), end.Token);
+        if (keys is not null) _ = _keyTracker.FollowKeysAsync(isSpeaker: false, why => watcher.Latest.Writer.TryComplete(why), end.Token);
         try
         {
             await foreach (var people in watcher.Latest.Reader.ReadAllAsync(cancel).ConfigureAwait(false)) yield return people;
@@ -89,7 +91,7 @@ public sealed partial class ObjectPresence
             (_value, number) = (Checked(value), ++_asked);
         }
         // Asked for after the value was set: whoever was removed before this call does not get it.
-        var keys = await KeysAsync(cancel).ConfigureAwait(false);
+        var keys = await _keyTracker.KeysAsync(cancel).ConfigureAwait(false);
         lock (_lock)
         {
             if (number < _told) return;   // a later call has overtaken this one
@@ -97,7 +99,7 @@ public sealed partial class ObjectPresence
             _host.Tell(new PresenceRequest.Say(_object.Root, _speaker, value, keys));
             if (keys is null || _following is not null) return;
             _following = CancellationTokenSource.CreateLinkedTokenSource(_host.PresenceEnds);
-            _ = FollowKeysAsync(isSpeaker: true, _ => Leave(), _following.Token);
+            _ = _keyTracker.FollowKeysAsync(isSpeaker: true, _ => Leave(), _following.Token);
         }
     }
 

@@ -5,28 +5,28 @@ using Hhs.Protocols.Presence;
 
 namespace Hhs.Actors.Node;
 
-// The keys of a private object: read from its log, kept up to date, and made where nobody writes.
-public sealed partial class ObjectPresence
+/// <summary>Reads the keys that encrypt the presence of a private object, and passes new keys to the host when the log changes.</summary>
+internal sealed class PresenceKeyTracker(ObjectHandle handle)
 {
     private bool? _isPrivate;
 
     // Null for an open object. Nothing is said before it is known which kind it is.
-    private async Task<PresenceKeys?> KeysAsync(CancellationToken cancel)
+    public async Task<PresenceKeys?> KeysAsync(CancellationToken cancel)
     {
         if (_isPrivate is null)
         {
-            await _object.WhenHereAsync(cancel).ConfigureAwait(false);
-            await _object.CheckPrivateAsync(cancel).ConfigureAwait(false);
-            _isPrivate = (await _object.StatusAsync(cancel).ConfigureAwait(false)).IsPrivate;
+            await handle.WhenHereAsync(cancel).ConfigureAwait(false);
+            await handle.CheckPrivateAsync(cancel).ConfigureAwait(false);
+            _isPrivate = (await handle.StatusAsync(cancel).ConfigureAwait(false)).IsPrivate;
         }
         if (_isPrivate == false) return null;
-        return await _object.RootHandle.AskAsync<PresenceKeys>(new PresenceMessages.GetKeys(), null, cancel).ConfigureAwait(false);
+        return await handle.RootHandle.AskAsync<PresenceKeys>(new PresenceMessages.GetKeys(), null, cancel).ConfigureAwait(false);
     }
 
     // Any entry can bring a new key, or remove a member. Only a speaker hands out keys: watching writes nothing.
-    private async Task FollowKeysAsync(bool isSpeaker, Action<Exception> failed, CancellationToken cancel)
+    public async Task FollowKeysAsync(bool isSpeaker, Action<Exception> failed, CancellationToken cancel)
     {
-        var (news, root) = (new ObjectMessages.Something(), _object.RootHandle);
+        var (news, root) = (new ObjectMessages.Something(), handle.RootHandle);
         var handOut = isSpeaker ? new KeyHandOut(root, cancel) : null;
         try
         {
@@ -53,7 +53,7 @@ public sealed partial class ObjectPresence
         async Task RekeyAsync()
         {
             var keys = (await KeysAsync(cancel).ConfigureAwait(false))!;
-            _host.Tell(new PresenceRequest.Rekey(root.Id, keys));
+            handle.Host.Tell(new PresenceRequest.Rekey(root.Id, keys));
             if (keys.AreOwed) handOut?.Soon();
         }
     }

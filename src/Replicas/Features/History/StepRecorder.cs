@@ -1,0 +1,50 @@
+using Hhs.Actors.Objects;
+
+namespace Hhs.Actors.Node;
+
+/// <summary>Sends the writes of a handle, and records their entries in the caller's undo step if there is one.</summary>
+/// <remarks>Source: docs/undo.md.</remarks>
+internal static class StepRecorder
+{
+    /// <summary>Sends a write. Inside an undo step, also records its entries, even if the write fails halfway.</summary>
+    public static Task<ObjectProtocol.Applied> SendWriteAsync(ObjectHandle handle, object message, CancellationToken cancel)
+    {
+        if (cancel.IsCancellationRequested || OpenStep.Enter() is not { } step)
+            return handle.SendAsync<ObjectProtocol.Applied>(message, cancel);
+        // The caller may give up waiting. The step still has to hear what was written.
+        return SendInStepAsync(handle, message, step).WaitAsync(cancel);
+    }
+
+    /// <summary>Makes entries a part of the caller's step that an earlier attempt of the same call has written.</summary>
+    public static void AddToStep(ObjectHandle handle, IReadOnlyList<ContentHash> entries)
+    {
+        if (OpenStep.Enter() is not { } step) return;
+        step.Add(handle.Host, handle.Root, entries);
+        step.Leave();
+    }
+
+    private static async Task<ObjectProtocol.Applied> SendInStepAsync(ObjectHandle handle, object message, OpenStep step)
+    {
+        Byline Named(Byline? by) => (by ?? new()) with { Name = by?.Name ?? step.Name };
+        try
+        {
+            var applied = await handle.SendAsync<ObjectProtocol.Applied>(message switch
+            {
+                ObjectProtocol.Apply one => one with { By = Named(one.By) },
+                ObjectProtocol.ApplyAll all => all with { By = Named(all.By) },
+                _ => message,
+            }).ConfigureAwait(false);
+            step.Add(handle.Host, handle.Root, applied.Entries);
+            return applied;
+        }
+        catch (HhsException refused)
+        {
+            step.Add(handle.Host, handle.Root, refused.Written);
+            throw;
+        }
+        finally
+        {
+            step.Leave();
+        }
+    }
+}

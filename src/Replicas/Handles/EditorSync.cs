@@ -1,0 +1,63 @@
+using Hhs.Actors.Objects;
+using Hhs.Model;
+using Hhs.Model.Dag;
+using Hhs.Model.Types.Text;
+
+namespace Hhs.Actors.Node;
+
+/// <summary>Syncs a text editor with a replicated text: writes the editor's splices at its version, and returns the changes of other writers.</summary>
+internal sealed class EditorSync(ObjectHandle handle)
+{
+    /// <summary>Implements the <c>EditAsync</c> methods of <see cref="TextHandle"/>.</summary>
+    public async Task<TextEdit> EditAsync(Position shown, IReadOnlyList<TextSplice> typed, int? length, string? mark, CancellationToken cancel)
+    {
+        if (handle.TypeId.Length > 0) ObjectHandle.RequireType(handle.Id, handle.TypeId, TextType.Id);
+        if (length is { } expected && shown.Count > 0
+            && await handle.AskAsync<int>(new EditMessages.GetLength(), shown, cancel).ConfigureAwait(false) != expected)
+        {
+            if (typed.Count > 0) throw new HhsException(new(RejectCode.Declined, "the editor shows another text than its version has: open it again"));
+            var (all, now) = await SinceAsync(Position.Empty, wasFrontier: false, cancel).ConfigureAwait(false);
+            return new(shown, now, [new(0, expected, string.Concat(all.Select(splice => splice.Inserted)))]);
+        }
+        var written = typed.Count == 0 ? shown : await WriteGrantedAsync(shown, typed, mark, cancel).ConfigureAwait(false);
+        var (splices, version) = await SinceAsync(written, wasFrontier: typed.Count == 0, cancel).ConfigureAwait(false);
+        return new(written, version, splices);
+    }
+
+    // A grant changes no letter, so an editor does not hear of it, and its version may lack it. A later one with the same text does as well.
+    // A refusal does not wait until the entries before it are durable: a second attempt might not see them, and write them again.
+    private async Task<Position> WriteGrantedAsync(Position shown, IReadOnlyList<TextSplice> typed, string? mark, CancellationToken cancel)
+    {
+        try
+        {
+            return await WriteAsync(shown, typed, mark, cancel).ConfigureAwait(false);
+        }
+        catch (HhsException refused) when (refused.Why.Code == RejectCode.InvalidOperation && shown.Count > 0 && refused.Written is null or [])
+        {
+            var (splices, now) = await SinceAsync(shown, wasFrontier: true, cancel).ConfigureAwait(false);
+            if (splices.Count > 0 || now.Equals(shown)) throw;
+            return await WriteAsync(now, typed, mark, cancel).ConfigureAwait(false);
+        }
+    }
+
+    private async Task<Position> WriteAsync(Position shown, IReadOnlyList<TextSplice> typed, string? mark, CancellationToken cancel)
+    {
+        var (found, missing) = await handle.AskAsync<EditMessages.Planned>(new EditMessages.Plan(typed, mark), shown, cancel).ConfigureAwait(false);
+        var writer = handle.At(shown);
+        if (found is [.., var last]) writer.HasWritten(last);
+        StepRecorder.AddToStep(writer, found);
+        if (missing.Count > 0) await writer.ApplyAllAsync(missing, new Byline(Mark: mark), cancel).ConfigureAwait(false);
+        return writer.Version!;
+    }
+
+    private async Task<(IReadOnlyList<TextSplice> Splices, Position Version)> SinceAsync(Position version, bool wasFrontier, CancellationToken cancel)
+    {
+        var (change, now) = await handle.ChangedSinceAsync(version, wasFrontier, cancel).ConfigureAwait(false);
+        return change switch
+        {
+            null => ([], now),
+            TextDelta delta => (delta.Splices, now),
+            _ => throw new HhsException(new(RejectCode.InvalidOperation, $"object {handle.Id} is not a text")),
+        };
+    }
+}
