@@ -1,6 +1,7 @@
 using System.Data.Common;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Node;
+using Hhs.Sql.Kept;
 using Hhs.Sql.Postgres;
 using Hhs.Sql.Sqlite;
 using Microsoft.Data.Sqlite;
@@ -57,8 +58,8 @@ public static class NodeTables
         try
         {
             if (!PostgresAddress.IsOne(target)) GuardedFiles.RequireNoNodeFile(target);
-            return new(node, PostgresAddress.IsOne(target) ? PostgresTables.Open(PostgresAddress.Read(target)) : SqliteTables.Open(target))
-                { Argument = PostgresAddress.Argument(target) };
+            TablesDatabase database = PostgresAddress.IsOne(target) ? PostgresTables.Open(PostgresAddress.Read(target)) : SqliteTables.Open(target);
+            return new(node, database, PostgresAddress.Argument(target));
         }
         catch (Exception failure) when (failure is DbException or ArgumentException or IOException)
         {

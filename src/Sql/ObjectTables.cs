@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Data.Common;
 using System.Runtime.CompilerServices;
 using Hhs.Actors.Node;
@@ -8,111 +7,120 @@ using Hhs.Sql.Kept;
 
 namespace Hhs.Sql;
 
-/// <summary>Objects of a node as tables of a database, kept current for as long as this is not disposed of.</summary>
+/// <summary>Live SQL tables that show a node's objects in one database. The tables are kept current until this instance is disposed of.</summary>
 /// <remarks>
-/// After each commit there, every table shows its object at the version that <c>hhs_tables</c> names, and the edits that wait. Source: docs/tables.md.
+/// After each commit in the database, every table shows its object at the version recorded in <c>hhs_tables</c>, plus the table's pending edits.
+/// Source: docs/tables.md.
 /// </remarks>
-public sealed partial class ObjectTables : IAsyncDisposable
+public sealed class ObjectTables : IAsyncDisposable
 {
-    private readonly HhsNode _node;
     private readonly TablesDatabase _database;
-    private readonly SemaphoreSlim _turn = new(1, 1), _due = new(1);
-    private readonly CancellationTokenSource _end = new();
-    private readonly EditListeners _listeners = new();
-    private readonly Dictionary<ContentHash, Task> _watched = [];
-    private Task _running = Task.CompletedTask, _watcher = Task.CompletedTask;
-    private readonly ConcurrentDictionary<string, TableNote> _noted = new(StringComparer.Ordinal);   // they come back if the database loses them
-    private readonly ConcurrentDictionary<string, string?> _transactions = new(StringComparer.Ordinal);   // those under way, and why they were refused
-    private readonly Lazy<Task> _disposal;   // a host can stop its services twice at once, and a connection bears one thread
-    private bool _isBegun;
-    private TaskCompletionSource _nextCommit = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TableSignals _signals = new();
+    private readonly EditOutcomes _outcomes = new();
+    private readonly TableCatalog _catalog;
+    private readonly TableSources _sources;
+    private readonly TableSynchronizer _synchronizer;
+    private readonly TableBuilder _builder;
+    private readonly TableNameResolver _resolver;
+    private readonly TableTransactions _transactions;
+    // Disposal runs only once, because a host can stop its services twice concurrently, and the connection is not thread-safe.
+    private readonly Lazy<Task> _disposal;
+    private Task _running = Task.CompletedTask, _watching = Task.CompletedTask;
 
-    internal ObjectTables(HhsNode node, TablesDatabase database) => (_node, _database, _disposal) = (node, database, new(CloseAsync));
+    /// <summary>Creates the tables without updating them in the background. <see cref="Begin"/> starts the updates.</summary>
+    /// <param name="node">The local node.</param>
+    /// <param name="database">The database, which this instance disposes of.</param>
+    /// <param name="databaseArgument">The database as a command-line argument, for error messages that suggest a command.</param>
+    internal ObjectTables(HhsNode node, TablesDatabase database, string databaseArgument = "FILE")
+    {
+        var names = new FollowedNames(node);
+        _database = database;
+        _catalog = new(node, database);
+        _sources = new(node, database, _signals);
+        _synchronizer = new(node, database, _catalog, _sources, names, _outcomes, _signals);
+        _builder = new(node, database, _catalog, _sources, _synchronizer, names, databaseArgument);
+        _resolver = new(node, database, _catalog, _sources, _builder, names, _signals);
+        _transactions = new(database, _catalog, _synchronizer, _outcomes, _signals);
+        _disposal = new(CloseAsync);
+    }
 
-    /// <summary>The tables, and how they stand.</summary>
+    // Status and updates
+
+    /// <summary>Returns the status of each table.</summary>
     public async Task<IReadOnlyList<TableStatus>> StatusAsync(CancellationToken cancel = default)
     {
-        using var turn = await InTurnAsync(cancel).ConfigureAwait(false);
-        var (all, notKept) = (new List<TableStatus>(), WhyNotKept);
-        foreach (var note in Notes)
+        using var held = await _catalog.LockAsync(cancel).ConfigureAwait(false);
+        var (all, ownershipError) = (new List<TableStatus>(), _catalog.OwnershipError);
+        foreach (var table in _catalog.Tables)
         {
-            all.Add(new(note.Name, note.Object, note.Version, notKept ?? note.Trouble)
+            all.Add(new(table.Name, table.Object, table.Version, ownershipError ?? table.Trouble)
             {
-                Refused = Edits.RefusedOf(_database.Connection, note.Name), Waiting = Edits.Count(_database.Connection, note.Name),
-                IsCurrent = notKept is null && await AreCurrentAsync([note], cancel).ConfigureAwait(false),
+                Refused = Edits.RefusedOf(_database.Connection, table.Name),
+                Waiting = Edits.Count(_database.Connection, table.Name),
+                IsCurrent = ownershipError is null && await _sources.AreCurrentAsync([table], cancel).ConfigureAwait(false),
             });
         }
         return all;
     }
 
-    /// <summary>Brings all that is stored here by now into the tables.</summary>
-    /// <exception cref="HhsException">A table cannot follow its object; the message says why. The others have.</exception>
+    /// <summary>Applies the pending edits, and updates the tables with all changes that this node has stored so far.</summary>
+    /// <exception cref="HhsException">A table cannot be updated; the message says why. The other tables are updated.</exception>
     public async Task WhenCurrentAsync(CancellationToken cancel = default)
     {
-        await FollowNamesAsync(waitsForPeers: true, cancel).ConfigureAwait(false);
+        await _resolver.FollowNamesAsync(waitForPeers: true, cancel).ConfigureAwait(false);
         await RequireCurrentAsync(_ => true, cancel).ConfigureAwait(false);
     }
 
-    /// <summary>The same at the start, which waits for no peer: a table whose joined object has not come yet follows later.</summary>
-    internal Task WhenFilledAsync(CancellationToken cancel) => RequireCurrentAsync(table => table.Trouble != LostName, cancel);
+    /// <summary>Updates the tables at startup, without waiting for peers. A table whose joined object has not arrived yet is updated later.</summary>
+    internal Task WhenFilledAsync(CancellationToken cancel) => RequireCurrentAsync(table => table.Trouble != FollowedNames.LostNameError, cancel);
 
-    private async Task RequireCurrentAsync(Func<TableStatus, bool> counts, CancellationToken cancel)
-    {
-        await FollowAsync(cancel).ConfigureAwait(false);
-        if ((await StatusAsync(cancel).ConfigureAwait(false)).Where(counts).FirstOrDefault(table => table.Trouble is not null) is { } behind)
-            throw new HhsException(new(RejectCode.Declined, $"table {behind.Name}: {behind.Trouble}"));
-    }
+    /// <summary>Synchronizes all tables with their objects, and retries the failed tables. Returns true if no table has an error.</summary>
+    /// <exception cref="HhsException">Another node owns the tables.</exception>
+    internal Task<bool> FollowAsync(CancellationToken cancel) => _synchronizer.SyncAsync(retryFailed: true, cancel);
 
-    /// <summary>Tells what becomes of each edit that any program makes in the tables, from now on until this is disposed of.</summary>
-    /// <remarks>What is refused or lost is in the table <c>hhs_refused</c>, too, also while nobody listens.</remarks>
-    /// <param name="cancel">Ends it.</param>
-    /// <exception cref="HhsException">Whoever listens is too slow: more than 100,000 wait.</exception>
-    public IAsyncEnumerable<TableEdit> EditsAsync(CancellationToken cancel = default) => _listeners.Listen(_end.Token, cancel);
+    // Subscriptions
 
-    /// <summary>Asks a question again whenever the tables have changed; tells what it answers at first, and then each answer that differs.</summary>
-    /// <remarks>Tables of people's own are looked at when one of an object changes.</remarks>
-    /// <param name="ask">Reads over a connection that is open. Rows are compared by <see cref="object.Equals(object)"/>, as records are made for.</param>
-    /// <param name="cancel">Ends it, as disposing of the tables does.</param>
+    /// <summary>Reports the outcome of each edit that any program makes in the tables, from this call until this instance is disposed of.</summary>
+    /// <remarks>Refused and lost edits are also recorded in the table <c>hhs_refused</c>, even without a subscriber.</remarks>
+    /// <param name="cancel">Cancels the enumeration.</param>
+    /// <exception cref="HhsException">The subscriber is too slow: more than 100,000 outcomes are unread.</exception>
+    public IAsyncEnumerable<TableEdit> EditsAsync(CancellationToken cancel = default) => _outcomes.Subscribe(_signals.Stopping, cancel);
+
+    /// <summary>Runs a query again whenever the tables change. Yields the first result, and then each result that differs from the previous one.</summary>
+    /// <remarks>A change in one of your own tables does not rerun the query. It appears with the next change of a live table.</remarks>
+    /// <param name="ask">Runs the query on an open connection. Rows are compared with <see cref="object.Equals(object)"/>, so records work well.</param>
+    /// <param name="cancel">Cancels the enumeration. Disposing of the tables also ends it.</param>
     public async IAsyncEnumerable<IReadOnlyList<T>> WatchAsync<T>(
         Func<DbConnection, IEnumerable<T>> ask, [EnumeratorCancellation] CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(ask);
-        for (IReadOnlyList<T>? told = null; ;)
+        for (IReadOnlyList<T>? previous = null; ;)
         {
-            var next = _nextCommit.Task;   // before the question: what is written meanwhile is asked for again
-            if (_end.IsCancellationRequested) yield break;
-            IReadOnlyList<T> now;
-            using (var connection = _database.Another()) now = [.. ask(connection)];
-            if (told?.SequenceEqual(now) != true) yield return told = now;
-            await next.WaitAsync(cancel).ConfigureAwait(false);
+            var nextCommit = _signals.NextCommit;   // Get the task first, so that a commit during the query runs the query again.
+            if (_signals.Stopping.IsCancellationRequested) yield break;
+            IReadOnlyList<T> result;
+            using (var connection = _database.Another()) result = [.. ask(connection)];
+            if (previous?.SequenceEqual(result) != true) yield return previous = result;
+            await nextCommit.WaitAsync(cancel).ConfigureAwait(false);
         }
     }
 
-    /// <summary>Writes to several tables: all of it, or nothing. What is written to members of a space is one transaction there.</summary>
-    /// <param name="write">Writes over a connection that is in a transaction.</param>
-    /// <param name="cancel">Ends the wait.</param>
+    // Transactions
+
+    /// <summary>Writes to several tables in one SQL transaction, and waits until the objects have accepted or refused the edits.</summary>
+    /// <remarks>The edits to the objects of one space become one transaction in that space. Other objects accept or refuse each row separately.</remarks>
+    /// <param name="write">Runs the statements on a connection that is already in a transaction.</param>
+    /// <param name="cancel">Cancels the wait.</param>
     /// <exception cref="HhsException">
-    /// With <see cref="RejectCode.Declined"/> an object did not take it; the message says why, or who was first. Its rows are as they were.
-    /// With <see cref="RejectCode.TimedOut"/> it waits in a table that is in trouble, and is taken later: do not write it again.
+    /// With <see cref="RejectCode.Declined"/>, an object refused an edit, and the refused rows are restored. The message gives the reason, or the
+    /// author who wrote first. With <see cref="RejectCode.TimedOut"/>, the edits are pending in a table that cannot be updated now.
+    /// They will be applied later, so do not write them again.
     /// </exception>
     public async Task TransactAsync(Func<DbConnection, Task> write, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(write);
-        await TryFollowNamesAsync(cancel).ConfigureAwait(false);
-        string together = "";
-        try
-        {
-            await _database.TransactAsync((connection, id) =>
-            {
-                _transactions[together = id] = null;
-                return write(connection);
-            }, cancel).ConfigureAwait(false);
-            await WhenSettledAsync(together, cancel).ConfigureAwait(false);
-        }
-        finally
-        {
-            _transactions.TryRemove(together, out _);
-        }
+        await _resolver.TryFollowNamesAsync(cancel).ConfigureAwait(false);
+        await _transactions.RunAsync(write, cancel).ConfigureAwait(false);
     }
 
     /// <inheritdoc cref="TransactAsync(Func{DbConnection, Task}, CancellationToken)"/>
@@ -126,67 +134,105 @@ public sealed partial class ObjectTables : IAsyncDisposable
         }, cancel);
     }
 
-    // The edits are committed. A caller that heard of a busy database now would write them again.
-    private async Task WhenSettledAsync(string together, CancellationToken cancel)
+    // Adding and dropping tables
+
+    /// <inheritdoc cref="TableNameResolver.AddAsync"/>
+    internal Task ChooseAsync(TableChoice choice, bool isWritten, CancellationToken cancel) => _resolver.AddAsync(choice, isWritten, cancel);
+
+    /// <inheritdoc cref="TableBuilder.AddAsync"/>
+    internal Task<IReadOnlyList<TableNote>> AddAsync(TableChoice choice, ContentHash? objectId, bool? isWritten, CancellationToken cancel) =>
+        _builder.AddAsync(choice, objectId, isWritten, cancel);
+
+    /// <inheritdoc cref="TableBuilder.RequireReferencesAsync"/>
+    internal Task RequireReferencesAsync(IEnumerable<(string Table, string Column, string Target)> references, CancellationToken cancel) =>
+        _builder.RequireReferencesAsync(references, cancel);
+
+    /// <inheritdoc cref="TableCatalog.Restore"/>
+    internal void Restore(TableNote table) => _catalog.Restore(table);
+
+    /// <summary>Applies a table's pending edits, and then drops the table, but not its object. Returns false if there is no such table.</summary>
+    /// <exception cref="HhsException">Another node owns the tables.</exception>
+    internal async Task<bool> DropAsync(string table, CancellationToken cancel)
     {
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancel, _end.Token);
-        for (bool isSettled = false; !isSettled;)
+        if ((await StatusAsync(cancel).ConfigureAwait(false)).Any(status => status.Name == table && status.Waiting > 0))
+            await FollowAsync(cancel).ConfigureAwait(false);
+        return await _catalog.DropAsync(table, cancel).ConfigureAwait(false);
+    }
+
+    // Ownership
+
+    /// <inheritdoc cref="TableCatalog.TakeOverAsync"/>
+    internal Task TakeOverAsync(bool isSure, CancellationToken cancel) => _catalog.TakeOverAsync(isSure, cancel);
+
+    /// <summary>Returns the message that names the other node that owns the tables; null if this node may update them.</summary>
+    internal async Task<string?> WhyNotKeptAsync(CancellationToken cancel)
+    {
+        using var held = await _catalog.LockAsync(cancel).ConfigureAwait(false);
+        return _catalog.OwnershipError;
+    }
+
+    // Repair
+
+    /// <summary>Refills all tables, and adds a column for each property that their objects have now.</summary>
+    /// <exception cref="HhsException">A table cannot be updated.</exception>
+    internal async Task RebuildAsync(CancellationToken cancel)
+    {
+        await _catalog.WriteAsOwnerAsync(async () =>
         {
-            try
+            foreach (var group in TableCatalog.Groups(_catalog.Tables))
             {
-                await FollowAsync(areAll: false, either.Token).ConfigureAwait(false);
-                using var turn = await InTurnAsync(either.Token).ConfigureAwait(false);
-                var waiting = _database.Connection.Texts("select distinct source from hhs_edits where together = @p0", together);
-                if (Notes.FirstOrDefault(note => waiting.Contains(note.Name) && note.Trouble is not null && !HasNewEdit(note, true)) is { } stuck)
-                    throw new HhsException(new(RejectCode.TimedOut, $"table {stuck.Name}: {stuck.Trouble}{StillWaits}"));
-                isSettled = !Notes.Any(note => waiting.Contains(note.Name));
-                var refused = _database.Connection.Texts("select reason from hhs_refused where together = @p0 order by number", together);
-                if (isSettled && (_transactions[together] ?? (refused is [var first, ..] ? first : null)) is { } why)
-                    throw new HhsException(new(RejectCode.Declined, why));
+                // If the store lacks the version that the tables show, discard that version. Keep it if pending edits are based on it.
+                bool discardsVersion = _sources.IsStored(group[0].Object) && !group.Any(table => Edits.Any(_database.Connection, table.Name))
+                    && await (await _sources.OpenGroupAsync(group, cancel).ConfigureAwait(false)).IsStoreOlderAsync(cancel).ConfigureAwait(false);
+                foreach (var table in group)
+                    (table with { Owed = Owed.Columns, Version = discardsVersion ? null : table.Version }).Write(_database.Connection);
             }
-            catch (DbException)
-            {
-                await Task.Delay(ShortestPause, either.Token).ConfigureAwait(false);
-            }
-            catch (HhsException notKept) when (notKept.Why.Code == RejectCode.InvalidOperation)
-            {
-                throw new HhsException(new(RejectCode.TimedOut, notKept.Message + StillWaits));
-            }
-        }
+        }, cancel).ConfigureAwait(false);
+        await WhenCurrentAsync(cancel).ConfigureAwait(false);
     }
 
-    // hhs_refused has only the last thousand, so a transaction hears of its own refusals here.
-    private void Tell(IReadOnlyList<Fate> fates)
+    /// <summary>Compares each table with its object at the version that the table shows. Returns the number of differing rows for each table.</summary>
+    /// <param name="repair">Whether the differing rows are corrected.</param>
+    /// <param name="cancel">Cancels the check, and rolls back its corrections.</param>
+    /// <exception cref="HhsException">A table cannot be updated.</exception>
+    internal async Task<IReadOnlyList<(string Table, int Rows)>> CheckAsync(bool repair, CancellationToken cancel)
     {
-        foreach (var (edit, together) in fates.Where(fate => fate.Together is not null)) _transactions.TryUpdate(together!, edit.Reason, null);
-        _listeners.Tell([.. fates.Select(fate => fate.Edit)]);
+        var differences = new List<(string, int)>();
+        await WhenCurrentAsync(cancel).ConfigureAwait(false);
+        await _catalog.WriteAsOwnerAsync(async () =>
+        {
+            foreach (var group in TableCatalog.Groups(_catalog.Tables))
+            {
+                var update = await _sources.OpenGroupAsync(group, cancel).ConfigureAwait(false);
+                differences.AddRange(await update.CheckAsync(repair, cancel).ConfigureAwait(false));
+            }
+        }, cancel).ConfigureAwait(false);
+        return differences;
     }
 
-    /// <summary>Goes on until it is disposed of.</summary>
+    // Starting and stopping
+
+    /// <inheritdoc cref="TableSignals.MinBackoff"/>
+    internal TimeSpan ShortestPause
+    {
+        get => _signals.MinBackoff;
+        set => _signals.MinBackoff = value;
+    }
+
+    /// <summary>Starts updating the tables in the background, until this instance is disposed of. Returns this instance.</summary>
     internal ObjectTables Begin()
     {
-        _isBegun = true;
-        _running = RunAsync();
-        _watcher = Task.WhenAll(WatchAsync(), WatchNamesAsync());
+        var loop = new TableSyncLoop(_database, _synchronizer, _signals);
+        _sources.StartWatching();
+        _running = loop.RunAsync();
+        _watching = Task.WhenAll(loop.WatchDatabaseAsync(), _resolver.PollNamesAsync());
         return this;
-    }
-
-    /// <summary>Something is new: a change, or a table.</summary>
-    internal void Look()
-    {
-        if (_due.CurrentCount == 0) _due.Release();
     }
 
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => new(_disposal.Value);
 
-    private async Task CloseAsync()
-    {
-        await StopAsync().ConfigureAwait(false);
-        _database.Dispose();
-    }
-
-    /// <summary>The same, and leaves nothing of ours in a database that shows no object.</summary>
+    /// <summary>Stops the updates and closes the database. If no live table is left, also removes the library's bookkeeping tables.</summary>
     internal async Task LeaveAsync()
     {
         await StopAsync().ConfigureAwait(false);
@@ -194,58 +240,33 @@ public sealed partial class ObjectTables : IAsyncDisposable
         {
             _database.Leave();
         }
-        catch (Exception failure) when (failure is DbException or InvalidOperationException)   // it is away, or people have built on what is ours
+        catch (Exception failure) when (failure is DbException or InvalidOperationException)
         {
+            // The database is unreachable, or a user's views or tables depend on the bookkeeping tables.
         }
+        _database.Dispose();
+    }
+
+    // Helpers
+
+    private async Task RequireCurrentAsync(Func<TableStatus, bool> isRequired, CancellationToken cancel)
+    {
+        await FollowAsync(cancel).ConfigureAwait(false);
+        if ((await StatusAsync(cancel).ConfigureAwait(false)).Where(isRequired).FirstOrDefault(table => table.Trouble is not null) is { } failed)
+            throw new HhsException(new(RejectCode.Declined, $"table {failed.Name}: {failed.Trouble}"));
+    }
+
+    private async Task CloseAsync()
+    {
+        await StopAsync().ConfigureAwait(false);
         _database.Dispose();
     }
 
     private async Task StopAsync()
     {
-        await _end.CancelAsync().ConfigureAwait(false);
-        EndCommit();
+        await _signals.StopAsync().ConfigureAwait(false);
         await _running.ConfigureAwait(false);
-        await _watcher.ConfigureAwait(false);
-        _isBegun = false;
-        await Task.WhenAll([.. _watched.Values]).ConfigureAwait(false);
+        await _watching.ConfigureAwait(false);
+        await _sources.StopWatchingAsync().ConfigureAwait(false);
     }
-
-    private IReadOnlyList<TableNote> Notes => TableNote.In(_database.Connection);
-
-    private IReadOnlyList<TableNote> Remember()
-    {
-        var notes = Notes;
-        foreach (var note in notes) _noted[note.Name] = note;
-        return notes;
-    }
-
-    private async Task<Turn> InTurnAsync(CancellationToken cancel)
-    {
-        await _turn.WaitAsync(cancel).ConfigureAwait(false);
-        var turn = new Turn(_turn);
-        try
-        {
-            // What somebody has deleted is made again.
-            _database.Connect();
-            if (Remember().Count == _noted.Count || OtherKeeper is not null) return turn;
-            await _database.WriteAsync(() =>
-            {
-                foreach (var note in _noted.Values.ExceptBy(Notes.Select(note => note.Name), note => note.Name))
-                    _database.Note(note with { Version = null, Owed = Owed.Columns, Trouble = null });
-            }).ConfigureAwait(false);
-            return turn;
-        }
-        catch
-        {
-            turn.Dispose();
-            throw;
-        }
-    }
-
-    private sealed record Turn(SemaphoreSlim Of) : IDisposable
-    {
-        public void Dispose() => Of.Release();
-    }
-
-    private const string StillWaits = ". The edits wait there, and are taken later: do not write them again";
 }

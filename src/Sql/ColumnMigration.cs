@@ -1,0 +1,89 @@
+using System.Data.Common;
+using System.Text.Json;
+using Hhs.Actors.Node;
+using Hhs.Sql.Kept;
+
+namespace Hhs.Sql;
+
+/// <summary>Migrates the columns of an existing table when a new version of an app has other properties.</summary>
+/// <remarks>Migrate inside a transaction, and save the resulting columns to the table's definition in the same transaction.</remarks>
+/// <param name="database">The database that contains the tables.</param>
+/// <param name="sources">Opens the objects from which the rows are rewritten.</param>
+/// <param name="databaseArgument">The database as a command-line argument, for error messages that suggest a command.</param>
+internal sealed class ColumnMigration(TablesDatabase database, TableSources sources, string databaseArgument)
+{
+    /// <summary>Returns whether the table already has all columns of the choice, with the same types.</summary>
+    public static bool HasColumns(TableNote table, TableChoice choice)
+    {
+        static string Describe(TableColumn column) => JsonSerializer.Serialize(new { column.Property, column.Type, column.Typed });
+
+        if (choice.TypedColumns is { } typed) return !typed.Select(Describe).Except(table.Columns.Select(Describe)).Any();
+        return table.Columns is not [{ Property: "key", Role: ColumnRole.Key }, ..] || choice.Columns.All(wanted => table.Columns.Any(column =>
+            column is { Role: ColumnRole.Property, Typed: null } && column.Property == wanted.Property && CellType.AreSame(column.Type, wanted.Type)));
+    }
+
+    /// <summary>Adds the columns and types of an untyped choice to a table.</summary>
+    /// <returns>The table's new columns, with which it must be refilled; null if it already had them.</returns>
+    /// <exception cref="HhsException">The table is typed, or a user has added a column with the same name.</exception>
+    public IReadOnlyList<TableColumn>? AddColumns(TableNote table, TableChoice choice)
+    {
+        if (HasColumns(table, choice)) return null;
+        if (table.IsTyped)
+            throw EditPlanner.Refusal($"the table '{table.Name}' is typed: use TableChoice.Typed, or 'hhs tables drop {table.Name} --from {databaseArgument}'");
+        try
+        {
+            using var writer = database.Writer(table.Name, table.Columns);
+            writer.Add(choice.Columns);
+            return writer.Columns;
+        }
+        catch (DbException failure) when (database.WordsOf(failure) is { } reason)
+        {
+            throw CannotChange(table, reason);
+        }
+    }
+
+    /// <summary>Gives a table the columns and types of a typed choice, and returns its new definition.</summary>
+    /// <remarks>The rows are rewritten in the same transaction, so no program reads an empty column or computes with it.</remarks>
+    /// <param name="before">The table's definition so far.</param>
+    /// <param name="choice">The typed choice.</param>
+    /// <param name="builtIn">The names of the object's built-in columns, such as <c>key</c>.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="HhsException">The database refuses the change, or a user has added a column with the same name.</exception>
+    public async Task<TableNote> RetypeAsync(TableNote before, TableChoice choice, IEnumerable<string> builtIn, CancellationToken cancel)
+    {
+        var columns = new TableColumns(database.NameOf, before.Columns);
+        columns.Open(builtIn);
+        columns.BeginTyped(choice.TypedColumns!);
+        var table = before with { Columns = columns.All, Owed = Owed.Columns };
+        if (!database.Has(table.Name) || !database.IsOurs(table.Name)) return table;
+        try
+        {
+            RequireNoUserColumn(before, table);
+            database.Declare(table);
+            database.Guard(table);
+            if (table.Version is null) return table;
+            var update = await sources.OpenGroupAsync([table], cancel).ConfigureAwait(false);
+            await update.CheckAsync(isRepaired: true, cancel).ConfigureAwait(false);
+            return update.Tables[0].Note;
+        }
+        catch (DbException failure) when (database.WordsOf(failure) is { } reason)
+        {
+            throw CannotChange(before, reason);
+        }
+    }
+
+    // A new column must not have the name of a user's column, whose values would be overwritten.
+    // The check is skipped if the table has lost its definition, because the library's columns cannot be distinguished from the user's then.
+    private void RequireNoUserColumn(TableNote before, TableNote typed)
+    {
+        if (before.Version is null) return;
+        using var command = database.Connection.Command($"select * from {SqlText.Quoted(before.Name)} limit 0");
+        using var reader = command.ExecuteReader();
+        var added = typed.Columns.Skip(before.Columns.Count).Select(column => column.Name);
+        if (Enumerable.Range(0, reader.FieldCount).Select(reader.GetName).Intersect(added, StringComparer.OrdinalIgnoreCase).FirstOrDefault() is { } name)
+            throw CannotChange(before, $"somebody has added a column '{name}': rename it");
+    }
+
+    private static HhsException CannotChange(TableNote table, string reason) =>
+        EditPlanner.Refusal($"the table '{table.Name}' cannot get the columns of its type: {reason}");
+}

@@ -1,0 +1,33 @@
+using System.Collections.Concurrent;
+using Hhs.Sql.Kept;
+
+namespace Hhs.Sql;
+
+/// <summary>Distributes the outcomes of edits to subscribers, and to the transactions that wait for them.</summary>
+/// <remarks>A transaction cannot rely on <c>hhs_refused</c> alone, because that table has only the last 1,000 refusals.</remarks>
+internal sealed class EditOutcomes
+{
+    private readonly EditListeners _listeners = new();
+    // The first refusal of each running transaction, by its id. The value is null until an edit is refused.
+    private readonly ConcurrentDictionary<string, string?> _refusals = new(StringComparer.Ordinal);
+
+    /// <summary>Returns the outcomes that are published from this call on, until <paramref name="stopping"/> is cancelled.</summary>
+    public IAsyncEnumerable<TableEdit> Subscribe(CancellationToken stopping, CancellationToken cancel) => _listeners.Listen(stopping, cancel);
+
+    /// <summary>Publishes the outcomes of a round that has committed.</summary>
+    public void Publish(IReadOnlyList<Fate> outcomes)
+    {
+        foreach (var (edit, transaction) in outcomes.Where(outcome => outcome.Together is not null))
+            _refusals.TryUpdate(transaction!, edit.Reason, null);
+        _listeners.Tell([.. outcomes.Select(outcome => outcome.Edit)]);
+    }
+
+    /// <summary>Starts to record the first refusal of a transaction.</summary>
+    public void Track(string transaction) => _refusals[transaction] = null;
+
+    /// <summary>Returns the first refusal of a tracked transaction; null if none of its edits was refused.</summary>
+    public string? RefusalOf(string transaction) => _refusals[transaction];
+
+    /// <summary>Stops tracking a transaction.</summary>
+    public void Untrack(string transaction) => _refusals.TryRemove(transaction, out _);
+}

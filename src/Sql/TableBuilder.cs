@@ -1,0 +1,179 @@
+using Hhs.Actors.Node;
+using Hhs.Actors.Spaces;
+using Hhs.Model;
+using Hhs.Model.Hashing;
+using Hhs.Model.Types.Space;
+using Hhs.Sql.Kept;
+
+namespace Hhs.Sql;
+
+/// <summary>Creates the definitions of live tables, and adapts existing tables to a new <see cref="TableChoice"/>.</summary>
+/// <param name="node">The local node.</param>
+/// <param name="database">The database that contains the tables.</param>
+/// <param name="catalog">The definitions of the tables, and the lock on the connection.</param>
+/// <param name="sources">Opens the objects.</param>
+/// <param name="synchronizer">Applies pending edits before a table is changed.</param>
+/// <param name="names">The object names that typed tables follow.</param>
+/// <param name="databaseArgument">The database as a command-line argument, for error messages that suggest a command.</param>
+internal sealed class TableBuilder(
+    HhsNode node, TablesDatabase database, TableCatalog catalog, TableSources sources, TableSynchronizer synchronizer, FollowedNames names,
+    string databaseArgument)
+{
+    private readonly ColumnMigration _migration = new(database, sources, databaseArgument);
+
+    /// <summary>Adds the table of an object. For a space, adds one table for each object in the space.</summary>
+    /// <param name="choice">The object's name, and the options of its table.</param>
+    /// <param name="objectId">The object; null if the name refers to an object inside a space.</param>
+    /// <param name="isWritable">Whether the table accepts edits; null to keep the setting of an existing table.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <returns>The definitions of the tables.</returns>
+    /// <exception cref="HhsException">There is no such object, or the database has another table with that name.</exception>
+    public async Task<IReadOnlyList<TableNote>> AddAsync(TableChoice choice, ContentHash? objectId, bool? isWritable, CancellationToken cancel)
+    {
+        if (objectId is not { } id)
+        {
+            var (_, space, member) = await MemberRows.FindAsync(node, SqlText.NameOf(choice.Name), cancel).ConfigureAwait(false)
+                ?? throw new HhsException(new(RejectCode.InvalidOperation, $"no object here has the name '{choice.Name}'. {SqlNames.Advice}"));
+            return [await AddMemberAsync(choice, space, member, isWritable, cancel).ConfigureAwait(false)];
+        }
+        var source = await node.OpenAsync(id, cancel).ConfigureAwait(false);
+        if (source.TypeId == SpaceType.Id)
+        {
+            if (choice.TypedColumns is not null) throw EditPlanner.Refusal($"'{choice.Name}' is a space: name one of its members, as '{choice.Name}_MEMBER'");
+            var members = await new SpaceHandle(source, null).MembersAsync(cancel).ConfigureAwait(false);
+            if (members.Count == 0) throw new HhsException(new(RejectCode.InvalidOperation, $"'{choice.Name}' has no members yet, and so no tables"));
+            var added = new List<TableNote>();
+            foreach (var member in members)
+            {
+                var memberChoice = choice.For(MemberRows.TableOf(choice.Name, member.Name));
+                added.Add(await AddMemberAsync(memberChoice, id, member, isWritable, cancel).ConfigureAwait(false));
+            }
+            return added;
+        }
+        if (isWritable == true && (await source.StatusAsync(cancel).ConfigureAwait(false)).IsPrivate)
+            throw new HhsException(new(RejectCode.InvalidOperation, $"'{choice.Name}' is private: its table can only be read"));
+        var rows = await ObjectRows.OfAsync(source, cancel).ConfigureAwait(false);
+        if (rows is null or { Kind: RowKind.Record }) RequireUntyped(choice);
+        return [await AddTableAsync(choice, id, null, rows?.Columns ?? [], isWritable, cancel).ConfigureAwait(false)];
+    }
+
+    /// <summary>Checks that the table, the column and the target table of each reference exist.</summary>
+    /// <exception cref="HhsException">A table or column does not exist.</exception>
+    public async Task RequireReferencesAsync(IEnumerable<(string Table, string Column, string Target)> references, CancellationToken cancel)
+    {
+        using var held = await catalog.LockAsync(cancel).ConfigureAwait(false);
+        var tables = catalog.Tables.ToDictionary(table => table.Name, StringComparer.OrdinalIgnoreCase);
+        foreach (var (table, column, target) in references)
+        {
+            if (tables.GetValueOrDefault(database.NameOf(table)) is not { } definition)
+                throw EditPlanner.Refusal($"there is no table '{table}' here");
+            if (!tables.ContainsKey(database.NameOf(target)))
+                throw EditPlanner.Refusal($"{table}.{column} refers to '{target}', which is no table here yet: add it, too");
+            if (definition.ColumnOf(column) is null)
+                throw EditPlanner.Refusal($"'{table}' has no column '{column}' yet: 'hhs tables rebuild {databaseArgument}' takes in new ones");
+        }
+    }
+
+    private Task<TableNote> AddMemberAsync(TableChoice choice, ContentHash space, SpaceMember member, bool? isWritable, CancellationToken cancel)
+    {
+        if (member is CounterMember or RegisterMember or TextMember) RequireUntyped(choice);
+        string[] builtIn = member is ListMember ? ["key", "place"] : member is LogMember ? ["key", "author"] : ["key"];
+        return AddTableAsync(choice, space, member.Id, builtIn, isWritable, cancel);
+    }
+
+    private async Task<TableNote> AddTableAsync(
+        TableChoice choice, ContentHash id, ContentHash? member, IEnumerable<string> builtIn, bool? isWritable, CancellationToken cancel)
+    {
+        using var held = await catalog.LockAsync(cancel).ConfigureAwait(false);
+        string baseName = database.NameOf(choice.Name), name = baseName;
+        // Two objects in a space can have the same name, so later tables get a number.
+        for (int i = 2; member is not null && catalog.Tables.Any(other => other.Name == name && other.Object == id && other.Part != member); i++)
+            name = $"{baseName}_{i}";
+        if (choice.TypedColumns is not null) await RetargetAsync(name, id, member, cancel).ConfigureAwait(false);
+        // An earlier release stored no column roles. A round fills them in.
+        if (Existing() is { Kind: null, Version: not null }) await synchronizer.RunRoundAsync(retryFailed: true, cancel).ConfigureAwait(false);
+        var references = choice.References.Where(each => each.Table is null || database.NameOf(each.Table) == name);
+        var targets = references.ToDictionary(each => each.Column, each => database.NameOf(each.Target));
+        var table = Existing();
+        if (table is not null && ReferenceEquals(WithOptions(table), table) && ColumnMigration.HasColumns(table, choice)) return table;
+        // Apply pending edits before the types change, because their cells are formatted for the old types.
+        bool isRetyped = table is not null && NeedsRetyping(table);
+        for (int round = 0; isRetyped && round < TableSynchronizer.ExtraRoundsMax && Edits.Any(database.Connection, name); round++)
+            await synchronizer.RunRoundAsync(retryFailed: true, cancel).ConfigureAwait(false);
+        await database.WriteAsync(async () =>
+        {
+            table = WithOptions(Existing() ?? Create());
+            if (NeedsRetyping(table)) table = await _migration.RetypeAsync(table, choice, builtIn, cancel).ConfigureAwait(false);
+            else if (_migration.AddColumns(table, choice) is { } columns) table = table with { Columns = columns, Owed = Owed.Columns };
+            database.Note(table);
+        }).ConfigureAwait(false);
+        return table!;
+
+        bool NeedsRetyping(TableNote known) => choice.TypedColumns is not null && !ColumnMigration.HasColumns(known, choice);
+
+        TableNote? Existing() => catalog.Tables.FirstOrDefault(other => other.Name == name) is not { } known ? null
+            : (known.Object, known.Part) == (id, member) ? known
+            : throw EditPlanner.Refusal($"the table '{name}' shows another object: 'hhs tables drop {name} --from {databaseArgument}' takes it away");
+
+        // Returns the same instance if the options are unchanged.
+        TableNote WithOptions(TableNote known)
+        {
+            var chosen = known with { IsWritten = isWritable ?? known.IsWritten, Refers = targets.Count > 0 ? targets : known.Refers, Owed = Owed.Columns };
+            return chosen.IsWritten == known.IsWritten && chosen.Refers.ToHashSet().SetEquals(known.Refers) ? known : chosen;
+        }
+
+        // A table that exists with the library's triggers has lost its definition. The next round recovers the columns from that table.
+        TableNote Create()
+        {
+            bool exists = database.Has(name);
+            if (exists && !database.IsOurs(name)) throw EditPlanner.Refusal($"there is another table '{name}': give the object another name");
+            var columns = new TableColumns(database.NameOf, []);
+            if (choice.Columns.Count > 0) columns.Open(builtIn);
+            columns.Begin(choice.Columns);
+            return new(name, id) { Part = member, Columns = exists ? [] : columns.All, Keeper = node.KeyId.ToString() };
+        }
+    }
+
+    // Switches a typed table to the object that has its name now.
+    // The table is refilled in the same transaction, so no edit of an old row reaches the new object.
+    private async Task RetargetAsync(string name, ContentHash id, ContentHash? member, CancellationToken cancel)
+    {
+        TableNote? Outdated() => catalog.Tables.FirstOrDefault(table => table.Name == name && table.IsTyped && (table.Object, table.Part) != (id, member));
+
+        if (Outdated() is not { } before) return;
+        if (!names.Contains(name) && !HasNoStoredRows(before))
+        {
+            // The name moved while no node was updating the table. If the store lacks the table's rows, they may be the last copy, so do not switch.
+            await synchronizer.RunRoundAsync(retryFailed: true, cancel).ConfigureAwait(false);
+            if (Outdated() is not { Trouble: null }) return;
+        }
+        await synchronizer.RunRoundAsync(retryFailed: true, Switch, RequireFilled, cancel).ConfigureAwait(false);
+
+        // Pending inserts are applied to the new object, except in a space: a transaction can span several tables, which switch one by one.
+        void Switch()
+        {
+            if (Outdated() is not { } outdated) return;
+            foreach (var table in TableCatalog.Groups(catalog.Tables).First(group => group.Any(each => each.Name == name)))
+                Edits.Refuse(database, table, keepsNewRows: table.Part is null, OldRowError);
+            database.Note(outdated with { Object = id, Part = member, Version = null, Owed = Owed.Columns, Trouble = null });
+        }
+
+        void RequireFilled()
+        {
+            if (catalog.Tables.First(table => table.Name == name) is { Version: null, Trouble: var error })
+                throw EditPlanner.Refusal($"the table '{name}' cannot show the object that has its name now: {error}");
+        }
+    }
+
+    // Returns whether the table would be empty without its pending edits.
+    private bool HasNoStoredRows(TableNote table) => !database.Has(table.Name) || database.Connection.Texts(
+        $"select 'row' from {SqlText.Quoted(table.Name)} where key not in (select key from hhs_edits where source = @p0 and what = 'insert') "
+        + "union all select 'edit' from hhs_edits where source = @p0 and what = 'delete' limit 1", table.Name) is [];
+
+    private static void RequireUntyped(TableChoice choice)
+    {
+        if (choice.TypedColumns is not null) throw EditPlanner.Refusal($"'{choice.Name}' has no items with properties: use TableChoice.Of(name)");
+    }
+
+    private const string OldRowError = "another object has the table's name now: look, and write it again";
+}

@@ -1,0 +1,85 @@
+using Hhs.Actors.Node;
+using Hhs.Model.Hashing;
+using Hhs.Sql.Kept;
+
+namespace Hhs.Sql;
+
+/// <summary>Resolves the name in a <see cref="TableChoice"/> to an object, and resolves it again when the name moves to another object.</summary>
+/// <remarks>Typed tables follow names, as collections do. A join, a move or <c>hhs rename</c> can give a name to another object.</remarks>
+/// <param name="node">The node whose store has the names.</param>
+/// <param name="database">The database that contains the tables.</param>
+/// <param name="catalog">The definitions of the tables, and the lock on the connection.</param>
+/// <param name="sources">Reports which objects are stored locally.</param>
+/// <param name="builder">Creates a table, or switches it to another object.</param>
+/// <param name="names">The object names that typed tables follow.</param>
+/// <param name="signals">Receives the requests for rounds, and stops the polling.</param>
+internal sealed class TableNameResolver(
+    HhsNode node, TablesDatabase database, TableCatalog catalog, TableSources sources, TableBuilder builder, FollowedNames names, TableSignals signals)
+{
+    /// <summary>Adds the tables of the object that the choice identifies, by its current name or by its id.</summary>
+    /// <exception cref="HhsException">There is no such object, or the database has another table with that name.</exception>
+    public async Task AddAsync(TableChoice choice, bool isWritable, CancellationToken cancel)
+    {
+        if (ContentHash.TryParse(choice.Name, out var id))
+        {
+            string name = SqlNames.In(node.Journal).FirstOrDefault(each => each.Id == id).Name
+                ?? throw EditPlanner.Refusal($"object {id} has no name here, which its tables need. {SqlNames.Advice}");
+            await builder.AddAsync(choice.Called(name), id, isWritable, cancel).ConfigureAwait(false);
+            return;
+        }
+        var found = SqlNames.Find(node.Journal, choice.Name);
+        List<(string Name, ContentHash Id)> candidates = found is { } exact ? [(choice.Name, exact)]
+            : [.. new LocalNames(node.Journal).All.Where(each => MemberRows.CanBeIn(SqlText.NameOf(choice.Name), each.Name))];
+        if (choice.TypedColumns is not null && candidates is [var only] && !sources.IsStored(only.Id)
+            && await FindPreviousTableAsync(choice, cancel).ConfigureAwait(false) is { } previous)
+        {
+            names.Set(previous.Name, new(choice, isWritable, only.Name, previous.Object));
+            return;
+        }
+        var table = (await builder.AddAsync(choice, found, isWritable, cancel).ConfigureAwait(false))[0];
+        if (choice.TypedColumns is not null && candidates.Find(each => each.Id == table.Object).Name is { } followed)
+            names.Set(table.Name, new(choice, isWritable, followed, table.Object));
+    }
+
+    /// <summary>Switches each typed table whose name has moved to the object that has the name now.</summary>
+    /// <param name="waitForPeers">Whether to wait for an object that is not stored locally yet. Otherwise its table is skipped.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    public async Task FollowNamesAsync(bool waitForPeers, CancellationToken cancel)
+    {
+        foreach (var followed in names.All)
+        {
+            if (names.NewObjectOf(followed) is not { } next || !(waitForPeers || sources.IsStored(next))) continue;
+            if (!sources.IsStored(next)) await node.OpenAsync(next, cancel).ConfigureAwait(false);
+            await AddAsync(followed.Choice, followed.IsWritable, cancel).ConfigureAwait(false);
+            signals.RequestRound();
+        }
+    }
+
+    /// <summary>Follows moved names without waiting for peers. Returns false instead of throwing.</summary>
+    /// <remarks><see cref="ObjectTables.WhenCurrentAsync"/> reports why a table cannot follow its name.</remarks>
+    public async Task<bool> TryFollowNamesAsync(CancellationToken cancel)
+    {
+        var following = FollowNamesAsync(waitForPeers: false, cancel);
+        await following.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return following.IsCompletedSuccessfully;
+    }
+
+    /// <summary>Polls for moved names until the tables stop, because the store raises no event when a name changes.</summary>
+    public async Task PollNamesAsync()
+    {
+        for (var delay = PollInterval; !names.IsEmpty && !signals.Stopping.IsCancellationRequested;)
+        {
+            await signals.DelayAsync(delay).ConfigureAwait(false);
+            delay = await TryFollowNamesAsync(signals.Stopping).ConfigureAwait(false) ? PollInterval : TableSignals.NextBackoff(delay);
+        }
+    }
+
+    // Returns the typed table from before a join. The app starts with that table, because the peer with the joined object can be offline for days.
+    private async Task<TableNote?> FindPreviousTableAsync(TableChoice choice, CancellationToken cancel)
+    {
+        using var held = await catalog.LockAsync(cancel).ConfigureAwait(false);
+        return catalog.Tables.FirstOrDefault(table => table.Name == database.NameOf(choice.Name) && table.IsTyped && sources.IsStored(table.Object));
+    }
+
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
+}

@@ -1,0 +1,98 @@
+using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
+using Hhs.Actors.Parts;
+using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
+using Hhs.Sql.Kept;
+
+namespace Hhs.Sql;
+
+/// <summary>Source objects of the live tables. Opens each object, and requests a round whenever the object changes.</summary>
+/// <remarks>The members that open an object need the lock from <see cref="TableCatalog.LockAsync"/>.</remarks>
+/// <param name="node">The local node.</param>
+/// <param name="database">The database that contains the tables.</param>
+/// <param name="signals">Receives the requests for rounds.</param>
+internal sealed class TableSources(HhsNode node, TablesDatabase database, TableSignals signals)
+{
+    private readonly Dictionary<ContentHash, Task> _watchers = [];
+    private bool _isWatching;
+
+    /// <summary>Subscribes to the changes of each object that is opened from now on.</summary>
+    public void StartWatching() => _isWatching = true;
+
+    /// <summary>Starts no more subscriptions, and waits until the running ones end. Call <see cref="TableSignals.StopAsync"/> first.</summary>
+    public Task StopWatchingAsync()
+    {
+        _isWatching = false;
+        return Task.WhenAll([.. _watchers.Values]);
+    }
+
+    /// <summary>Returns whether the local store has a full or partial copy of the object.</summary>
+    public bool IsStored(ContentHash id) => node.Journal.Contains(id, id) || StoredPart.All(node.Journal).Contains(id);
+
+    /// <summary>Opens the object of a group of tables, and returns the helper that updates these tables in one round.</summary>
+    /// <exception cref="HhsException">The object is not stored locally.</exception>
+    public async Task<KeptTables> OpenGroupAsync(TableNote[] group, CancellationToken cancel)
+    {
+        var source = await OpenAsync(group[0].Object, cancel).ConfigureAwait(false);
+        return group[0].Part is null ? new KeptObject(database, group[0], source) : new KeptSpace(database, group, source, node.KeyId);
+    }
+
+    /// <summary>Returns whether the tables show their object's latest version, have all their triggers, and have no errors or pending work.</summary>
+    public async Task<bool> AreCurrentAsync(TableNote[] group, CancellationToken cancel)
+    {
+        bool IsClean(TableNote table) =>
+            table is { Trouble: null, Owed: Owed.Nothing } && !Edits.Any(database.Connection, table.Name) && database.IsGuarded(table);
+
+        if (!group.All(IsClean)) return false;
+        try
+        {
+            var source = await OpenAsync(group[0].Object, cancel).ConfigureAwait(false);
+            var status = await source.StatusAsync(cancel).ConfigureAwait(false);
+            return group.All(table => status.Frontier.Equals(table.Version));
+        }
+        catch (HhsException)   // The next round records the error.
+        {
+            return false;
+        }
+    }
+
+    private async Task<ObjectHandle> OpenAsync(ContentHash id, CancellationToken cancel)
+    {
+        // Opening a missing object would wait for peers, and the database would stay locked for other writers meanwhile.
+        if (!IsStored(id)) throw EditPlanner.Refusal(ObjectMissing);
+        var source = await node.OpenAsync(id, cancel).ConfigureAwait(false);
+        if (_isWatching && _watchers.GetValueOrDefault(id) is not { IsCompleted: false }) _watchers[id] = WatchAsync(source);
+        return source;
+    }
+
+    private async Task WatchAsync(ObjectHandle source)
+    {
+        while (!signals.Stopping.IsCancellationRequested)
+        {
+            try
+            {
+                // The first change covers the whole history, so no change from before the subscription is missed.
+                var changes = source.ChangesAsync<object>(new ObjectMessages.Something(), Position.Empty, signals.Stopping);
+                await foreach (object _ in changes.ConfigureAwait(false)) signals.RequestRound();
+                return;   // The node is shutting down.
+            }
+            catch (OperationCanceledException)
+            {
+            }
+            catch (HhsException) when (!IsStored(source.Id))
+            {
+                signals.RequestRound();
+                return;
+            }
+            catch (HhsException)   // The object's actor has moved or stopped.
+            {
+                await signals.DelayAsync(signals.MinBackoff).ConfigureAwait(false);
+                signals.RequestRound();
+            }
+        }
+    }
+
+    private const string ObjectMissing =
+        "its object is not here: 'hhs join INVITATION' brings it back, and 'hhs tables drop TABLE --from FILE' takes the table away";
+}

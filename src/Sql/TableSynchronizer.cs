@@ -1,0 +1,137 @@
+using Hhs.Actors.Node;
+using Hhs.Sql.Kept;
+
+namespace Hhs.Sql;
+
+/// <summary>Synchronizes live tables with their objects, in rounds.</summary>
+/// <remarks>
+/// A round is one database transaction. It first writes the pending edits of the tables to the objects, and then writes the changes of the objects
+/// to the tables. If a group of tables fails, its error is stored in <c>hhs_tables</c>, and the other groups continue.
+/// </remarks>
+/// <param name="node">The local node.</param>
+/// <param name="database">The database that contains the tables.</param>
+/// <param name="catalog">The definitions of the tables, and the lock on the connection.</param>
+/// <param name="sources">Opens the objects.</param>
+/// <param name="names">Detects tables whose name now belongs to another object.</param>
+/// <param name="outcomes">Receives the outcomes of the edits after each commit.</param>
+/// <param name="signals">Is notified of each commit.</param>
+internal sealed class TableSynchronizer(
+    HhsNode node, TablesDatabase database, TableCatalog catalog, TableSources sources, FollowedNames names, EditOutcomes outcomes, TableSignals signals)
+{
+    // For each failed table, the id of its newest edit at the time of the failure.
+    private readonly Dictionary<string, string> _lastTriedEdit = new(StringComparer.Ordinal);
+
+    /// <summary>Runs rounds until the tables are current. Returns true if no table has an error.</summary>
+    /// <remarks>The number of rounds is limited, so the call also returns if other programs keep writing, or if triggers fire each other endlessly.</remarks>
+    /// <param name="retryFailed">Whether all failed tables are retried. Otherwise a failed table is retried only if it has a new edit.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="HhsException">Another node owns the tables.</exception>
+    public async Task<bool> SyncAsync(bool retryFailed, CancellationToken cancel)
+    {
+        for (long round = 0, editsLeft = 0, extraRounds = ExtraRoundsMax; ; round++)
+        {
+            using (await catalog.LockAsync(cancel).ConfigureAwait(false))
+            {
+                catalog.RequireOwnership();
+                if (round == 0) editsLeft = Edits.Count(database.Connection);
+                bool retries = retryFailed && round < 2;
+                bool isDue = (await DueGroupsAsync(retries, cancel).ConfigureAwait(false)).Count > 0;
+                bool hasMore = isDue && await RunRoundAsync(retries, cancel).ConfigureAwait(false);
+                if ((editsLeft -= Math.Max(database.Settled.Count, 1)) < 0) extraRounds--;
+                if (hasMore && extraRounds == 0) signals.RequestRound();
+                if (!hasMore || extraRounds == 0) return catalog.HasNoErrors;
+            }
+            // Pause after a large round, so that other programs can get the database's write lock.
+            if (database.Settled.Count >= LargeRoundEdits) await Task.Delay(BatchDelay, cancel).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Runs one round. Returns true if another round could make progress. The caller must hold the catalog's lock.</summary>
+    public Task<bool> RunRoundAsync(bool retryFailed, CancellationToken cancel) => RunRoundAsync(retryFailed, null, null, cancel);
+
+    /// <summary>Runs one round, with an extra first and last step inside its transaction. The caller must hold the catalog's lock.</summary>
+    /// <returns>True if another round could make progress.</returns>
+    public async Task<bool> RunRoundAsync(bool retryFailed, Action? first, Action? last, CancellationToken cancel)
+    {
+        bool hasMore = false;
+        database.Settled.Clear();
+        await database.WriteAsync(async () =>
+        {
+            database.Stepped?.Invoke(RoundStep.Locked);
+            catalog.RequireOwnership();
+            first?.Invoke();
+            var before = catalog.Tables;
+            TableNote[] withoutTriggers = [.. before.Where(table => table.Owed == Owed.Nothing && !database.IsGuarded(table))];
+            foreach (var table in withoutTriggers) (table with { Owed = Owed.Rows }).Write(database.Connection);
+            if (Edits.Count(database.Connection) > 0) database.Flush();
+            // Apply all edits before writing any row. A written row can cause an edit in another table, and that edit is not durable yet.
+            var applied = new List<(TableNote[] Group, KeptTables Update)>();
+            foreach (var group in await DueGroupsAsync(retryFailed, cancel).ConfigureAwait(false))
+            {
+                await RunIsolatedAsync(group, async () =>
+                {
+                    if (group.Any(names.HasLostName)) throw EditPlanner.Refusal(FollowedNames.LostNameError);
+                    var update = await sources.OpenGroupAsync(group, cancel).ConfigureAwait(false);
+                    await update.TakeAsync(withoutTriggers.Select(table => table.Name).ToHashSet(), cancel).ConfigureAwait(false);
+                    applied.Add((group, update));
+                }).ConfigureAwait(false);
+            }
+            foreach (var (group, update) in applied)
+            {
+                await RunIsolatedAsync(group, () => update.ShowAsync(node.KeyId.ToString(), cancel)).ConfigureAwait(false);
+                database.Stepped?.Invoke(RoundStep.Shown);
+            }
+            database.ShowDangling(Dangling.In(before));
+            last?.Invoke();
+            var after = catalog.RefreshCache();
+            // A new error gets another round, because a foreign key can reject a row until a later table has been written.
+            bool hasNewError = applied.Count > 1 && after.Zip(before).Any(pair => pair is ({ Trouble: not null }, { Trouble: null }));
+            hasMore = hasNewError || TableCatalog.Groups(after).Any(group => group.Any(table => HasNewEdit(table, group[0].Trouble is not null)));
+        }).ConfigureAwait(false);
+        outcomes.Publish(database.Settled);
+        signals.SignalCommit();
+        database.Stepped?.Invoke(RoundStep.Committed);
+        return hasMore;
+    }
+
+    /// <summary>Returns whether the table has a pending edit. For a failed table, only an edit that was made after the failure counts.</summary>
+    public bool HasNewEdit(TableNote table, bool hasFailed) =>
+        Edits.Last(database.Connection, table.Name) is { Length: > 0 } last && !(hasFailed && last == _lastTriedEdit.GetValueOrDefault(table.Name));
+
+    // If the work fails, only its own changes are rolled back, and the error is stored with each table of the group.
+    private async Task RunIsolatedAsync(TableNote[] group, Func<Task> work)
+    {
+        string? error = await database.TryAsync(work).ConfigureAwait(false);
+        foreach (var table in group)
+        {
+            if (error is null)
+            {
+                _lastTriedEdit.Remove(table.Name);
+                continue;
+            }
+            database.Connection.Execute("update hhs_tables set trouble = @p0 where name = @p1", error, table.Name);
+            _lastTriedEdit[table.Name] = Edits.Last(database.Connection, table.Name);
+        }
+    }
+
+    private async Task<List<TableNote[]>> DueGroupsAsync(bool retryFailed, CancellationToken cancel)
+    {
+        var due = new List<TableNote[]>();
+        foreach (var group in TableCatalog.Groups(catalog.Tables))
+        {
+            bool isDue = group.Any(table => table.Trouble is not null)
+                ? retryFailed || group.Any(table => HasNewEdit(table, hasFailed: true))
+                : !await sources.AreCurrentAsync(group, cancel).ConfigureAwait(false);
+            if (isDue) due.Add(group);
+        }
+        return due;
+    }
+
+    /// <summary>The short delay before a round, during which more changes can arrive and other programs can write.</summary>
+    public static readonly TimeSpan BatchDelay = TimeSpan.FromMilliseconds(20);
+
+    /// <summary>The most rounds that one call adds to those that its initially pending edits need.</summary>
+    public const int ExtraRoundsMax = 8;
+
+    private const int LargeRoundEdits = 100;
+}
