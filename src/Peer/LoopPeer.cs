@@ -7,6 +7,7 @@ using Hhs.Actors.Node;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Parts;
 using Hhs.Actors.Private;
+using Hhs.Actors.Settings;
 using Hhs.Actors.Spaces;
 using Hhs.Model;
 using Hhs.Model.Dag;
@@ -17,19 +18,21 @@ using Hhs.Model.Types;
 using Hhs.Peer.Login;
 using Hhs.Peer.Objects;
 using Hhs.Peer.Sessions;
+using Hhs.Peer.Store;
+using Hhs.Protocols.Invitation;
+using Hhs.Protocols.Presence;
 
 namespace Hhs.Peer;
 
 /// <summary>A whole peer on one thread: keeps replicas in a journal, judges every entry itself, and syncs with other peers.</summary>
 /// <remarks>For a browser's tab, and for a command that nobody else hears of.</remarks>
-internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
+internal sealed class LoopPeer : IObjectHost, IDeviceHost, IAsyncDisposable
 {
     private readonly LoopObjects _objects;
     private readonly Connections _connections;
     private readonly LoopBlindRelays _doors;
-    private readonly TimeSpan? _answerAfter;
-    private readonly AsyncLocal<CallWrites?> _call = new();   // of the call whose work is running
-    private readonly CancellationTokenSource _ended = new();   // cancelled in the last step of the loop, after the last commit
+    private readonly CallRunner _calls;
+    private readonly CancellationTokenSource _closed = new();
     private LoginClient? _login;
 
     /// <summary>Starts. Its identity is kept in the journal.</summary>
@@ -38,13 +41,21 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
     /// <param name="verify">Verifies signatures ahead; null to leave all to the code that judges.</param>
     /// <param name="types">The types that it knows; null for those of this library.</param>
     /// <param name="environment">Its clock and randomness; null for the system's.</param>
-    public LoopPeer(IJournal journal, Connect connect, VerifySignatures? verify = null, TypeRegistry? types = null, PeerEnvironment? environment = null)
+    public LoopPeer(
+        IJournal journal,
+        Connect connect,
+        VerifySignatures? verify = null,
+        TypeRegistry? types = null,
+        PeerEnvironment? environment = null)
     {
         environment ??= PeerEnvironment.OfSystem;
         (Journal, Types) = (journal, types ?? TypeRegistry.BuiltIn);
         Identity = environment.Identity ?? IdentityIn(journal, environment.Random);
         Loop = new(() => _objects!.Commit(), failure => Noted?.Invoke($"a step failed: {failure}"), environment);
-        _objects = new(journal, Identity, Types, Loop, environment, verify, opened => _connections!.Offer(opened.Id), why => Noted?.Invoke(why));
+        _objects = new(
+            journal, Identity, Types, Loop, environment, verify,
+            opened => _connections!.Offer(opened.Id), why => Noted?.Invoke(why));
+        _calls = new(Loop, _objects, environment.AnswerAfter);
         var clock = environment is { IsAlone: false, IsStepped: false } ? environment.Time : null;
         Task<IFrames> DialAsync(Uri address) => _login?.ConnectAsync(connect, address) ?? connect(address);
         PeersChanged += () => _login?.Changed();
@@ -53,7 +64,6 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
         _doors = new(Loop, Identity, _objects, _connections, connect, () => PeersChanged?.Invoke());
         Names = new(this);
         AttachmentPeers = new LoopTransfers(this, _connections, environment.Time);
-        _answerAfter = environment.AnswerAfter;
         Device = NewDevice(environment);
         if (!environment.IsAlone) BeginToKeep();
         _objects.Refused += why => _connections.Rest(why);
@@ -114,6 +124,40 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
     /// <summary>What is open of them. On the event loop.</summary>
     public LoopObjects Replicas => _objects;
 
+    /// <summary>Keeps the list of your private objects complete.</summary>
+    public PrivateIndexSync Keeper => Device.Keeper;
+
+    /// <summary>The refusal of an invitation that would lead nowhere; null for the words of a page.</summary>
+    public string? WhyNobody { get; init; }
+
+    /// <summary>Cancelled when the disposal begins.</summary>
+    public CancellationToken Closing => _closed.Token;
+
+    /// <inheritdoc/>
+    public IOwnNotes Notes => Owed.Notes;
+
+    /// <inheritdoc/>
+    public TimeProvider Time => Loop.Time;
+
+    /// <summary>Stops: what was acknowledged is stored, connections are closed.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        _closed.Cancel();
+        await Device.EndAsync().ConfigureAwait(false);
+        if (!_objects.AreAlone) SetOnline(false);
+        Loop.End(() =>
+        {
+            if (!_objects.AreAlone) SetOnline(false);   // a sync on another thread may have gone online again
+            _objects.Commit();
+            _calls.End();
+            _objects.End(CallRunner.StoreClosed);
+        });
+        await Loop.Ended.ConfigureAwait(false);
+        Journal.Dispose();
+    }
+
+    // Connections
+
     /// <summary>Its connections. On the event loop.</summary>
     public IReadOnlyList<Session> Sessions => _connections.Sessions;
 
@@ -135,7 +179,9 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
         {
             await Loop.DoAsync(() => (found, isDialling) = (_connections.WhoHas(id), _connections.IsDialling)).ConfigureAwait(false);
             if (isDialling) until = Loop.Now + RelayWithin;
-            return found.Count > 0 || (!isDialling && (Loop.Now > until || !Peers.Any(peer => peer.IsConnected)));
+            if (found.Count > 0) return true;
+            if (isDialling) return false;
+            return Loop.Now > until || !Peers.Any(peer => peer.IsConnected);
         }
     }
 
@@ -175,6 +221,8 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
         _doors.DialNow();
     });
 
+    // Objects
+
     /// <summary>Creates an object of any known type from its create payload.</summary>
     /// <param name="createPayload">The payload.</param>
     /// <param name="rules">Rule set that it is to follow, if it is of one of the original's types; null for the one that is assumed.</param>
@@ -187,7 +235,8 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
         var create = Types.CreateEntry(createPayload, Types.RulesOf(createPayload, rules, _objects.Has));
         var message = new ObjectProtocol.CreateWith(create) { Rules = rules };
         void Say(TaskCompletionSource<object> answer) => _objects.Begin(create).Say(message, answer);
-        await InOneGoAsync(() => SayAsync<ObjectProtocol.Applied>(create.Hash, Say, AnswerWithin, default)).ConfigureAwait(false);
+        await InOneGoAsync(() => _calls.SayAsync<ObjectProtocol.Applied>(create.Hash, Say, AnswerWithin, default))
+            .ConfigureAwait(false);
         if (isPrivate) Keeper.Look();
         return new(this, create.Hash) { TypeId = typeId };
     }
@@ -217,6 +266,18 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
     /// <inheritdoc/>
     public Task DropAsync(ContentHash id) => Device.DropAsync(id);
 
+    /// <inheritdoc/>
+    public Task DeleteAsync(ContentHash id) => Loop.DoAsync(() =>
+    {
+        if (_objects.Drop(id) is { } why) throw new HhsException(why);
+        _connections.Offer(id);   // it is not here any more: sessions leave it
+    });
+
+    /// <inheritdoc/>
+    public Task<string> InviteAsync(ContentHash id, SecretKey? link, CancellationToken cancel) => Device.InviteAsync(id, link, cancel);
+
+    // Reads and writes
+
     /// <summary>Does something on the event loop, and answers when all is stored that it has written or seen.</summary>
     /// <remarks>
     /// Whatever it asks of objects is answered at once, from memory, unless it has to wait for others. So things are done in the order in which they are asked
@@ -225,13 +286,7 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
     public Task<T> InOneGoAsync<T>(Func<Task<T>> work) => InOneGoAsync(work, null);
 
     /// <summary>The same for a page, whose writes have its own name and times: pages of one site share a peer.</summary>
-    public Task<T> InOneGoAsync<T>(Func<Task<T>> work, StampSettings? stamps)
-    {
-        if (Loop.IsHere) return work();   // a part of something that is done so
-        var answer = new TaskCompletionSource<T>(Loop.IsSerial ? TaskCreationOptions.RunContinuationsAsynchronously : TaskCreationOptions.None);
-        var writes = new CallWrites(_call.Value) { Stamps = stamps };
-        return Loop.Post(() => _ = DoInOneGoAsync(work, writes, answer)) ? answer.Task : Loop.TooLate<T>();
-    }
+    public Task<T> InOneGoAsync<T>(Func<Task<T>> work, StampSettings? stamps) => _calls.RunAsync(work, stamps);
 
     /// <summary>Stores what was written by now, for what builds on it and is kept elsewhere.</summary>
     /// <exception cref="HhsException">It could not be stored.</exception>
@@ -241,27 +296,19 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
     });
 
     /// <inheritdoc/>
-    public Task<T> AskAsync<T>(ContentHash id, object message, CancellationToken cancel = default) => IfAllowedAsync(() => SayAsync<T>(id, answer =>
-    {
-        if (_objects.Find(id) is { } found) found.Say(message, answer);
-        else answer.TrySetResult(ObjectProtocol.NotHere(id));
-    }, AnswerWithin, cancel));
+    public Task<T> AskAsync<T>(ContentHash id, object message, CancellationToken cancel = default) =>
+        IfAllowedAsync(() => _calls.SayAsync<T>(id, answer =>
+        {
+            if (_objects.Find(id) is { } found) found.Say(message, answer);
+            else answer.TrySetResult(ObjectProtocol.NotHere(id));
+        }, AnswerWithin, cancel));
 
     /// <inheritdoc/>
     public Task<ObjectProtocol.Status> WhenHereAsync(ContentHash id, CancellationToken cancel)
     {
         void Say(TaskCompletionSource<object> answer) => _objects.Follow(id).Say(ObjectProtocol.Open.Instance, answer);
-        return IfAllowedAsync(() => SayAsync<ObjectProtocol.Status>(id, Say, Timeout.InfiniteTimeSpan, cancel));
+        return IfAllowedAsync(() => _calls.SayAsync<ObjectProtocol.Status>(id, Say, Timeout.InfiniteTimeSpan, cancel));
     }
-
-    /// <inheritdoc/>
-    public Task<string> InviteAsync(ContentHash id, SecretKey? link, CancellationToken cancel) => Device.InviteAsync(id, link, cancel);
-
-    /// <inheritdoc/>
-    public IOwnNotes Notes => Owed.Notes;
-
-    /// <inheritdoc/>
-    public TimeProvider Time => Loop.Time;
 
     /// <inheritdoc/>
     public async IAsyncEnumerable<object> ChangesAsync(
@@ -272,7 +319,7 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
     {
         CheckCaller?.Invoke();
         var reader = new ChangeReader(first);
-        using var ending = _ended.Token.Register(() => reader.Changes.Writer.TryComplete(ClosedError()));
+        using var ending = _calls.Ended.Register(() => reader.Changes.Writer.TryComplete(_calls.ClosedError()));
         await Loop.DoAsync(() =>
         {
             _objects.Commit();   // what was written before is no change any more
@@ -293,21 +340,153 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
     public Task<IReadOnlySet<ContentHash>> WrittenHereAsync(IEnumerable<ContentHash> entries) =>
         Loop.GetAsync<IReadOnlySet<ContentHash>>(() => entries.Where(_objects.Written.Contains).ToHashSet());
 
-    /// <summary>Stops: what was acknowledged is stored, connections are closed.</summary>
-    public async ValueTask DisposeAsync()
+    // Attachments. Source: docs/attachments.md, docs/attachments-storage.md.
+
+    /// <summary>The keeper of attachments.</summary>
+    public AttachmentKeeper Kept => Device.Kept;
+
+    /// <summary>Adds attachments. Call it outside <see cref="InOneGoAsync{T}(Func{Task{T}})"/>, which would keep all pieces for one commit.</summary>
+    public AttachmentWriter AttachmentWriter => field ??= new(this, _objects.Random);
+
+    public AttachmentReader AttachmentReader => field ??= new(this);
+
+    IAttachmentKeeper IAttachmentHost.Kept => Kept;
+
+    TimeProvider IAttachmentHost.Time => Loop.Time;
+
+    TimeSpan IAttachmentHost.FetchTimeout => _objects.PieceWithin;
+
+    Task IAttachmentHost.CreateAsync(Literal.Map create, CancellationToken cancel) => CreateAsync(create);
+
+    // Presence
+
+    /// <summary>The presence of each page that listens to it, by the page's first session. On the event loop.</summary>
+    public Dictionary<string, ObjectPresence> PresenceOfPages => field ??= new(StringComparer.Ordinal);
+
+    // Each page says its own.
+    string? IPresenceHost.OwnName => null;
+
+    CancellationToken[] IPresenceHost.PresenceEnds => [_closed.Token];
+
+    void IPresenceHost.RequirePresence()
     {
-        _closed.Cancel();
-        await Device.EndAsync().ConfigureAwait(false);
-        if (!_objects.AreAlone) SetOnline(false);
-        Loop.End(() =>
+        if (_closed.IsCancellationRequested) throw _calls.ClosedError();
+    }
+
+    void IPresenceHost.Tell(PresenceRequest request) => Loop.Post(() => _connections.UsePresence().Asked(request));
+
+    // Services that the device needs from its host
+
+    string IPersonHost.DeviceName => OperatingSystem.IsBrowser() ? "browser" : Environment.MachineName;
+
+    TimeSpan IPersonHost.Patience => LookFor;
+
+    async Task<bool> IPersonHost.HasPeersAsync() =>
+        Peers.Count > 0 || await ((IPersonHost)this).IsConnectedAsync().ConfigureAwait(false);
+
+    Task<bool> IPersonHost.IsConnectedAsync() => Loop.GetAsync(() => Sessions.Count > 0);
+
+    // What is looked for comes when it comes, as long as the page is open.
+    void IPersonHost.Unfollow(ContentHash id)
+    {
+    }
+
+    Task IPersonHost.TakeAsync(ContentHash id, IReadOnlyList<Entry> entries) => InOneGoAsync(() =>
+    {
+        _objects.Follow(id).Say(new ObjectProtocol.Take(entries), new TaskCompletionSource<object>());   // the asker looks at what has come
+        // Whoever asks next is answered from what is stored.
+        return _objects.Commit() is { } why ? throw new HhsException(why) : Task.FromResult(true);
+    });
+
+    Task IPersonHost.NameAsync(string name, ContentHash id) => Device.MoveNameAsync(name, id);
+
+    // A page has WebSockets and nothing else. Its own invitation comes back to a page whose address has it.
+    void IPersonHost.Dial(ObjectInvitation invitation)
+    {
+        foreach (var inviter in ObjectInvitations.PeersOf(invitation))
         {
-            if (!_objects.AreAlone) SetOnline(false);   // a sync on another thread may have gone online again
-            _objects.Commit();
-            _ended.Cancel();
-            _objects.End(StoreClosed);
-        });
-        await Loop.Ended.ConfigureAwait(false);
-        Journal.Dispose();
+            bool isWebSocket = inviter.Endpoint.Scheme is "ws" or "wss";
+            if (isWebSocket && inviter.KeyId != Identity.KeyId.Hash) Names.Keep(inviter);
+        }
+    }
+
+    // A page keeps its peers by itself, and one that it has disconnected stays so.
+    void IDeviceHost.DialInviters(ObjectInvitation invitation, bool isNew)
+    {
+        if (!isNew) return;
+        _objects.Audiences.KeepInviters(invitation.Object, invitation.Peers.Select(inviter => new KeyId(inviter.KeyId)));
+        ((IPersonHost)this).Dial(invitation);
+    }
+
+    // After the end, the loop refuses what it is given.
+    void IDeviceHost.ThrowIfStopped()
+    {
+    }
+
+    Task IDeviceHost.WithStoreAsync(Action work, CancellationToken cancel) => Loop.DoAsync(() =>
+    {
+        _objects.Commit();
+        if (LoopObjects.TryStore(work) is { } why) throw new HhsException(why);
+    });
+
+    async Task<ObjectHandle> IDeviceHost.CreateAsync(
+        string name, Func<string, Literal.Map> create, RuleSet? rules, bool isPrivate, CancellationToken cancel)
+    {
+        var made = await CreateAsync(create(SystemRandom.NewSeed()), rules, isPrivate).ConfigureAwait(false);
+        await StoreAsync().ConfigureAwait(false);   // or a crash could leave the name alone
+        return made;
+    }
+
+    Task<ObjectHandle> IDeviceHost.FollowAsync(ContentHash id, PartTerms? part, CancellationToken cancel) =>
+        part is null ? FollowAsync(id) : TakePartAsync(id, part);
+
+    // The connected peers that have the object, and the page's own addresses at blind relays.
+    async Task<ObjectSources> IDeviceHost.SourcesAsync(ContentHash id, CancellationToken cancel)
+    {
+        var status = await new ObjectHandle(this, id).StatusAsync(cancel).ConfigureAwait(false);
+        var (others, doors) = (await WhoHasAsync(id).ConfigureAwait(false), await DoorsAsync().ConfigureAwait(false));
+        bool isReachable = others.Count > 0 || doors.Any(door => door.IsOpen);
+        if (!isReachable) throw new HhsException(new(RejectCode.InvalidOperation, WhyNobody ?? WhyNoPeer(doors)));
+        var ownAddresses = doors.Select(door => door.Address).Take(InvitationCodec.EndpointsMax);
+        return new(status.TypeId, [.. others.Take(InvitationCodec.PeersMax - 1), .. ownAddresses], []);
+    }
+
+    void IDeviceHost.Note(string what, Exception failure)
+    {
+        if (failure is not ObjectDisposedException) Noted?.Invoke($"{what}: {failure.Message}");
+    }
+
+    // Helpers
+
+    private Device NewDevice(PeerEnvironment environment)
+    {
+        void Note(Exception failure) => Noted?.Invoke($"attachments are seen to later: {failure.Message}");
+        void Post(Action work) => Loop.Post(work);
+        return new(this, new(Journal, Identity, Types, this, AttachmentPeers, environment.Time, Post, DeleteAsync, Note)
+        {
+            Settings = environment.Attachments,
+            FreeBytes = environment.FreeBytes,
+            Rank = environment.Rank,
+            IsStepped = environment.IsStepped,
+            IsShared = environment.IsStoreShared,
+        }, isInOrder: true, environment.WakeUp);
+    }
+
+    private void BeginToKeep()
+    {
+        _connections.Sought = Kept.Sought;
+        _objects.MayName += Kept.Notice;
+        _objects.Refused += _ => Kept.Refused();
+        _objects.RefusedPieces += Kept.Refused;
+        if (Journal is FileJournal file) file.CutOff += id => Loop.Post(() => OnCutOff(id));
+        Kept.Begin();
+    }
+
+    private void OnCutOff(ContentHash id)
+    {
+        _objects.CutOff(id);
+        foreach (var session in Sessions.ToArray()) if (session.Has(id.ToString())) session.Reopen(id.ToString());
+        Kept.LostPieces();
     }
 
     private Task<T> IfAllowedAsync<T>(Func<Task<T>> work)
@@ -323,69 +502,11 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
         return InOneGoAsync(work);
     }
 
-    private async Task DoInOneGoAsync<T>(Func<Task<T>> work, CallWrites writes, TaskCompletionSource<T> answer)
-    {
-        _call.Value = writes;
-        try
-        {
-            while (true)
-            {
-                var done = work();
-                await ((Task)done).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                var stored = Task.FromResult<Reject?>(null);
-                await Loop.DoAsync(() => stored = _objects.StoredAsync()).ConfigureAwait(false);
-                var why = await stored.ConfigureAwait(false);
-                if (why is not null && !writes.HasWritten) continue;   // it has seen what is not there any more
-                if (_answerAfter is { } pause) await Task.Delay(pause, Loop.Time).ConfigureAwait(false);
-                else if (!Loop.IsSerial) await Task.Yield();   // off the loop, and one after the other
-                if (writes.NotStored is { } refused && done.IsCompletedSuccessfully) answer.SetException(new HhsException(refused));
-                else answer.SetFromTask(done);
-                return;
-            }
-        }
-        catch (Exception failure)
-        {
-            if (Loop.IsHere && _answerAfter is null && !Loop.IsSerial) await Task.Yield();   // the caller must not go on in the loop
-            answer.TrySetException(failure);
-        }
-    }
-
-    // On the event loop. Who has waited goes on at once, before the next one that waits is answered: that may be asked about what this one writes.
-    private async Task<T> SayAsync<T>(ContentHash id, Action<TaskCompletionSource<object>> say, TimeSpan within, CancellationToken cancel)
-    {
-        cancel.ThrowIfCancellationRequested();
-        if (_ended.IsCancellationRequested) throw ClosedError();
-        var answer = new TaskCompletionSource<object>(_call.Value ?? new CallWrites(outer: null));
-        say(answer);
-        using var ending = answer.Task.IsCompleted ? default : _ended.Token.Register(() => answer.TrySetException(ClosedError()));
-        try
-        {
-            return Expect<T>(id, await answer.Task.WaitAsync(within, cancel).ConfigureAwait(false));
-        }
-        catch (TimeoutException)
-        {
-            throw new HhsException(new(RejectCode.TimedOut, "there was no answer in time"));
-        }
-        finally
-        {
-            answer.TrySetCanceled(CancellationToken.None);   // whoever still keeps the question sees that nobody waits
-        }
-    }
-
-    private Exception ClosedError() => (Exception?)Loop.DisposedError() ?? new HhsException(StoreClosed);
-
     private void Now(Action work)
     {
         if (Loop.IsHere) work();
         else Loop.Post(work);
     }
-
-    private static T Expect<T>(ContentHash id, object answer) => answer switch
-    {
-        T expected => expected,
-        ObjectProtocol.Refused refused => throw Refusals.ExceptionOf(refused, id),
-        _ => throw new InvalidOperationException($"unexpected answer {answer}"),
-    };
 
     private static SecretKey IdentityIn(IJournal journal, IRandomSource random)
     {
@@ -397,7 +518,12 @@ internal sealed partial class LoopPeer : IObjectHost, IAsyncDisposable
         return made;
     }
 
-    private static readonly Reject StoreClosed = new(RejectCode.Declined, "the store was closed");
+    private static string WhyNoPeer(IReadOnlyList<BlindRelayState> doors) =>
+        $"an invitation would not work: no connected peer has the object, and {(doors.Count == 0
+            ? "this page uses no relay. Name a relay with open({ peers }), or a blind relay with open({ via })"
+            : $"peers cannot reach this page: {string.Join("; ", doors.Select(door => door.Trouble))}. Invite again when hhs.doors() shows one that is open")}";
+
     private static readonly TimeSpan RelayWithin = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan LookFor = TimeSpan.FromSeconds(10);
 }

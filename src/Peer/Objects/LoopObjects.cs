@@ -3,16 +3,18 @@ using Hhs.Actors.Journal;
 using Hhs.Actors.Objects;
 using Hhs.Actors.Parts;
 using Hhs.Model;
+using Hhs.Model.Dag;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
 using Hhs.Model.Types;
+using Hhs.Model.Types.Attachments;
 using Hhs.Protocols.Mux;
 using Hhs.Protocols.Sync;
 
 namespace Hhs.Peer.Objects;
 
 /// <summary>The objects of a tab: opens them when they are first asked for, and stores what all of them have admitted as one commit.</summary>
-internal sealed partial class LoopObjects(
+internal sealed class LoopObjects(
     IJournal journal,
     SecretKey identity,
     TypeRegistry types,
@@ -28,6 +30,9 @@ internal sealed partial class LoopObjects(
     private readonly HashSet<LoopObject> _toStore = [];
     private readonly List<TaskCompletionSource<Reject?>> _waiting = [];   // one for each: those who wait for one task go on in the wrong order
     private readonly HashSet<CallWrites> _writers = [];   // calls whose entries are in the next commit
+    private readonly HashSet<CallWrites> _pieceWriters = [];
+    private readonly Dictionary<ContentHash, int> _expected = [];   // with the most pieces that each may have
+    private bool _isClosingSoon;
 
     public IJournal Journal => journal;
 
@@ -85,6 +90,8 @@ internal sealed partial class LoopObjects(
 
     /// <summary>Notes the exception of a call, with the stack trace that its caller does not get.</summary>
     public void CallFailed(Exception failure) => note($"a call failed: {failure}");
+
+    // Opening and deleting
 
     /// <summary>The object, which somebody here wants for itself, and not only to judge another one by it.</summary>
     public LoopReplica Follow(ContentHash id)
@@ -156,22 +163,6 @@ internal sealed partial class LoopObjects(
         });
     }
 
-    private void Offer(LoopReplica changed) => offer(changed);
-
-    /// <summary>Changes the store; null, or why it has refused.</summary>
-    public static Reject? TryStore(Action change)
-    {
-        try
-        {
-            change();
-            return null;
-        }
-        catch (JournalException failure)
-        {
-            return new(RejectCode.NotStored, $"the store refused: {failure.Message}");
-        }
-    }
-
     /// <summary>Has the stored parts kept up, and looks for what was joined and has not come yet. Other objects are opened when they are needed.</summary>
     public void OpenOwed()
     {
@@ -204,6 +195,30 @@ internal sealed partial class LoopObjects(
             EndExpecting(id);
             if (!_open.ContainsKey(id)) _forOthers.Add(id);
             Get(id);
+        }
+    }
+
+    /// <summary>Nothing more comes of any object.</summary>
+    public void End(Reject why)
+    {
+        foreach (var one in _open.Values.ToArray()) one.End(why);
+        _open.Clear();
+        _toStore.Clear();
+    }
+
+    // Committing
+
+    /// <summary>Changes the store; null, or why it has refused.</summary>
+    public static Reject? TryStore(Action change)
+    {
+        try
+        {
+            change();
+            return null;
+        }
+        catch (JournalException failure)
+        {
+            return new(RejectCode.NotStored, $"the store refused: {failure.Message}");
         }
     }
 
@@ -253,13 +268,73 @@ internal sealed partial class LoopObjects(
         return null;
     }
 
-    /// <summary>Nothing more comes of any object.</summary>
-    public void End(Reject why)
+    // Attachments are committed apart from other objects, and closed when they are idle, because a page can have thousands.
+    // Their topics are quiet: a session opens them only on request.
+
+    /// <summary>The journal has refused pieces. Other objects and connections go on.</summary>
+    public event Action? RefusedPieces;
+
+    /// <summary>See <see cref="CutOff"/>.</summary>
+    public event Action<ContentHash>? LostPieces;
+
+    /// <inheritdoc cref="PeerEnvironment.PieceWithin"/>
+    public TimeSpan PieceWithin => AreAlone ? TimeSpan.Zero : environment.PieceWithin;
+
+    /// <summary>The journal has lost the last pieces of an attachment.</summary>
+    public void CutOff(ContentHash id)
     {
-        foreach (var one in _open.Values.ToArray()) one.End(why);
-        _open.Clear();
-        _toStore.Clear();
+        LostPieces?.Invoke(id);
+        if (!_open.TryGetValue(id, out var open)) return;
+        if (open is LoopObject grown) _toStore.Remove(grown);   // these build on what is lost
+        ReadAgain(open, new(RejectCode.NotStored, "a piece of the attachment is damaged"));
     }
+
+    public bool IsQuiet(ContentHash id) => Quiet.Contains(id) || _expected.ContainsKey(id);
+
+    /// <summary>The object of a first entry that was made here.</summary>
+    public LoopReplica Begin(Entry create)
+    {
+        if (QuietObjects.Fits(create, Pieces.CountMax)) Quiet.Add(create.Hash);   // before peers are asked for it
+        return Follow(create.Hash);
+    }
+
+    /// <summary>An attachment. One of which nothing is here is open to peers until <see cref="EndExpecting"/>, and none is asked for it.</summary>
+    public LoopReplica Expect(ContentHash id, int piecesMax)
+    {
+        if (!Has(id) || _expected.ContainsKey(id)) _expected[id] = piecesMax;
+        return Get(id);
+    }
+
+    /// <summary>Forgets an expected attachment if nothing of it has come.</summary>
+    public void EndExpecting(ContentHash id)
+    {
+        if (!_expected.ContainsKey(id)) return;
+        if (_open.TryGetValue(id, out var sought) && sought.Object is null)
+        {
+            _open.Remove(id);
+            sought.End(new(RejectCode.Declined, "the attachment is not looked for any more"));
+            Offer(sought);   // sessions leave it
+        }
+        _expected.Remove(id);
+    }
+
+    /// <summary>Whether a first entry that a peer has shown is what was looked for.</summary>
+    public bool IsAsExpected(Entry create) => !_expected.TryGetValue(create.Hash, out int piecesMax) || QuietObjects.Fits(create, piecesMax);
+
+    /// <summary>An object was loaded, or has its first entry.</summary>
+    public void NoteIfQuiet(LoopObject one)
+    {
+        if (one.Object is not AttachmentObject) return;
+        Quiet.Add(one.Id);
+        QuietObjects.Note(Journal, one.Object);
+        CloseIdleSoon();
+    }
+
+    // Helpers
+
+    private HashSet<ContentHash> Quiet => field ??= [.. QuietObjects.In(Journal).Keys];
+
+    private void Offer(LoopReplica changed) => offer(changed);
 
     private Reject? Store(LoopObject[] stored, CallWrites[] writers)
     {
@@ -309,7 +384,43 @@ internal sealed partial class LoopObjects(
         offer(sought);   // sessions leave it
     }
 
+    // False if none has grown.
+    private bool CommitAttachments()
+    {
+        if (!_toStore.Any(IsAttachment)) return false;
+        LoopObject[] stored = [.. _toStore.Where(IsAttachment)];
+        CallWrites[] writers = [.. _pieceWriters];
+        _toStore.ExceptWith(stored);
+        _pieceWriters.Clear();
+        if (Store(stored, writers) is not null) RefusedPieces?.Invoke();
+        return true;
+    }
+
+    private void CloseIdleSoon()
+    {
+        if (_isClosingSoon || _open.Values.Count(IsAttachment) <= OpenAttachmentsMax) return;
+        _isClosingSoon = true;
+        Loop.After(IdleAfter, () =>
+        {
+            foreach (var one in _open.Values.OfType<LoopObject>().Where(IsAttachment).ToArray())
+            {
+                if (IsIdle(one)) ReadAgain(one, new(RejectCode.Declined, "nobody uses the attachment"));
+                one.WasUsed = false;
+            }
+            _isClosingSoon = false;
+            CloseIdleSoon();
+        });
+    }
+
+    private bool IsIdle(LoopObject one) =>
+        one is { IsHere: true, WasUsed: false, HasPeers: false, Machine: { HasWaiting: false, HasSubscribers: false } }
+        && !_toStore.Contains(one) && !_observers.ContainsKey(one.Id);
+
+    private static bool IsAttachment(LoopReplica one) => one is LoopObject { Object: AttachmentObject };
+
     private const int WrittenMax = 16_384;   // of older ones a page's log does not say that they are its own
     private const int ObservedMax = 64;
     private const int ObservedByAllMax = 4096;
+    private const int OpenAttachmentsMax = 16;   // so many may stay open unused
+    private static readonly TimeSpan IdleAfter = TimeSpan.FromSeconds(2);
 }

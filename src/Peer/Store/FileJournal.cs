@@ -12,13 +12,13 @@ namespace Hhs.Peer.Store;
 /// Pieces of attachments have a second file.
 /// Any thread may call it. One lock guards the files, the pieces and the quarantine. Settings are read without it, so they do not wait for a flush.
 /// </remarks>
-internal sealed partial class FileJournal : IKeepsPhrase, IBlockJournal, ICountsQuarantine
+internal sealed class FileJournal : IKeepsPhrase, IBlockJournal, ICountsQuarantine
 {
     private readonly Lock _lock = new();
     private readonly IStoreFile _file;
     private readonly MemoryJournal _memory = new();
     private readonly MissingEntries _missing;
-    private readonly List<QuarantinedRecord> _cutAttachments = [];
+    private readonly PieceStore _pieces;
     private FileRecord _format = null!;
     private long _end, _forgotten;
     private bool _isDisposed;
@@ -30,16 +30,27 @@ internal sealed partial class FileJournal : IKeepsPhrase, IBlockJournal, ICounts
     /// <exception cref="JournalException">The file cannot be read.</exception>
     public FileJournal(IStoreFile file, IStoreFile? pieces = null, long spareBytes = 0)
     {
-        (_file, _slots) = (file, pieces is null ? null : new(pieces, file, spareBytes));
+        _file = file;
         _missing = new(_memory);
+        _pieces = new(this, _memory, _missing, pieces is null ? null : new(pieces, file, spareBytes));
         Guard(() => Load(file));
-        TakeCopiedPlaces();
-        Guard(HoldSlots);
+        _pieces.TakeCopiedPlaces();
+        Guard(_pieces.HoldSlots);
         Opening = new(Version, null, Quarantine);
     }
 
     /// <summary>Size of the records beyond which it takes no more entries. Objects can still be dropped then.</summary>
     public long BytesMax { get; init; } = long.MaxValue;
+
+    /// <inheritdoc cref="PieceStore.CutOff"/>
+    public event Action<ContentHash>? CutOff
+    {
+        add => _pieces.CutOff += value;
+        remove => _pieces.CutOff -= value;
+    }
+
+    /// <summary>The record format of this file.</summary>
+    public FileRecord Format => _format;
 
     /// <inheritdoc/>
     public JournalOpening Opening { get; }
@@ -49,7 +60,7 @@ internal sealed partial class FileJournal : IKeepsPhrase, IBlockJournal, ICounts
     {
         get
         {
-            lock (_lock) return _chains.Count == 0 ? _memory.Objects : [.. _memory.Objects.Select(WithPieces)];
+            lock (_lock) return _pieces.Chains.Count == 0 ? _memory.Objects : [.. _memory.Objects.Select(WithPieces)];
         }
     }
 
@@ -58,14 +69,14 @@ internal sealed partial class FileJournal : IKeepsPhrase, IBlockJournal, ICounts
     {
         get
         {
-            lock (_lock) return [.. _missing.Records, .. _cutAttachments];
+            lock (_lock) return [.. _missing.Records, .. _pieces.Quarantine];
         }
     }
 
     /// <inheritdoc/>
     public int CountQuarantined(ContentHash objectId)
     {
-        lock (_lock) return _missing.CountOf(objectId) + _cutAttachments.Count(record => record.ObjectId == objectId);
+        lock (_lock) return _missing.CountOf(objectId) + _pieces.Quarantine.Count(record => record.ObjectId == objectId);
     }
 
     /// <inheritdoc/>
@@ -77,10 +88,10 @@ internal sealed partial class FileJournal : IKeepsPhrase, IBlockJournal, ICounts
         var runs = new List<PieceRun>();
         try
         {
-            if (batches.Any(IsAttachment))
+            if (batches.Any(_pieces.IsAttachment))
             {
-                foreach (var its in batches.GroupBy(batch => batch.ObjectId).Where(its => its.Any(IsAttachment)))
-                    runs.Add(WritePieces(its.Key, its.SelectMany(batch => batch.Entries)));
+                foreach (var its in batches.GroupBy(batch => batch.ObjectId).Where(its => its.Any(_pieces.IsAttachment)))
+                    runs.Add(_pieces.WritePieces(its.Key, its.SelectMany(batch => batch.Entries)));
                 batches = [.. batches.Where(batch => !runs.Exists(run => run.Id == batch.ObjectId))];
             }
             Write(new StoredChange.Entries(batches) { Runs = runs });
@@ -90,11 +101,11 @@ internal sealed partial class FileJournal : IKeepsPhrase, IBlockJournal, ICounts
         {
             if (_end > before) Guard(() => _file.Truncate(before));
             _end = before;
-            if (runs.Count > 0) _slots!.Free(runs.SelectMany(run => run.Slots));
+            if (runs.Count > 0) _pieces.Abandon(runs);
             throw;
         }
-        foreach (var run in runs) Take(run);
-        foreach (var run in runs) CopyPlaces(_chains[run.Id]);
+        foreach (var run in runs) _pieces.Take(run);
+        foreach (var run in runs) _pieces.CopyPlaces(_pieces.Chains[run.Id]);
         foreach (var batch in batches) ReleaseSupplied(batch);
     }
 
@@ -103,12 +114,12 @@ internal sealed partial class FileJournal : IKeepsPhrase, IBlockJournal, ICounts
     {
         using var locked = _lock.EnterScope();
         if (!_memory.Contains(objectId, objectId) && _memory.BytesOf(objectId) == 0 && _missing.CountOf(objectId) == 0) return;
-        ForgetCopiedPlaces(objectId);
+        _pieces.ForgetCopiedPlaces(objectId);
         Write(new StoredChange.Dropped(objectId));
         _forgotten += _memory.BytesOf(objectId);
         _memory.Drop(objectId);
         _missing.RemoveObject(objectId);
-        if (_chains.Remove(objectId, out var chain)) _slots!.Free(chain.Slots);
+        _pieces.Drop(objectId);
         ShrinkIfWorthIt();
     }
 
@@ -139,13 +150,13 @@ internal sealed partial class FileJournal : IKeepsPhrase, IBlockJournal, ICounts
     {
         using var locked = _lock.EnterScope();
         _missing.Clear();
-        _cutAttachments.Clear();
+        _pieces.ForgetQuarantine();
     }
 
     /// <inheritdoc/>
     public JournalVerification VerifyAll(IProgress<long>? progress = null)
     {
-        lock (_lock) return VerifyPieces(_memory.VerifyAll(progress));
+        lock (_lock) return _pieces.VerifyPieces(_memory.VerifyAll(progress));
     }
 
     /// <inheritdoc/>
@@ -157,14 +168,14 @@ internal sealed partial class FileJournal : IKeepsPhrase, IBlockJournal, ICounts
     /// <inheritdoc/>
     public bool Contains(ContentHash objectId, ContentHash entry)
     {
-        lock (_lock) return _memory.Contains(objectId, entry) || _chains.GetValueOrDefault(objectId)?.NumberOf(entry) >= 0;
+        lock (_lock) return _memory.Contains(objectId, entry) || _pieces.Chains.GetValueOrDefault(objectId)?.NumberOf(entry) >= 0;
     }
 
     /// <inheritdoc/>
     public IEnumerable<IndexedEntry> ReadIndex(ContentHash objectId)
     {
         using var locked = _lock.EnterScope();
-        if (!_chains.TryGetValue(objectId, out var chain)) return _memory.ReadIndex(objectId);
+        if (!_pieces.Chains.TryGetValue(objectId, out var chain)) return _memory.ReadIndex(objectId);
         return [.. _memory.ReadIndex(objectId), .. chain.Headers.Select(header => new IndexedEntry(header, default))];
     }
 
@@ -173,13 +184,24 @@ internal sealed partial class FileJournal : IKeepsPhrase, IBlockJournal, ICounts
     {
         using var locked = _lock.EnterScope();
         if (_memory.TryReadPayload(objectId, entry, out payload)) return true;
-        return _chains.TryGetValue(objectId, out var chain) && TryRead(chain, chain.NumberOf(entry), out payload);
+        return _pieces.Chains.TryGetValue(objectId, out var chain) && _pieces.TryRead(chain, chain.NumberOf(entry), out payload);
+    }
+
+    /// <inheritdoc/>
+    public StoredLog ReadLog(ContentHash objectId) => new(LogStart.Empty, ReadIndex(objectId));
+
+    /// <inheritdoc/>
+    public bool TryReadPayload(ContentHash objectId, ContentHash entry, long number, out ReadOnlyMemory<byte> payload)
+    {
+        using var locked = _lock.EnterScope();
+        if (_memory.TryReadPayload(objectId, entry, out payload)) return true;
+        return _pieces.Chains.TryGetValue(objectId, out var chain) && _pieces.TryRead(chain, (int)number - 1, out payload);
     }
 
     /// <inheritdoc/>
     public long BytesOf(ContentHash objectId)
     {
-        lock (_lock) return _memory.BytesOf(objectId) + ((_chains.GetValueOrDefault(objectId)?.Slots.Count ?? 0L) * Pieces.SealedBytes);
+        lock (_lock) return _memory.BytesOf(objectId) + ((_pieces.Chains.GetValueOrDefault(objectId)?.Slots.Count ?? 0L) * Pieces.SealedBytes);
     }
 
     /// <inheritdoc/>
@@ -203,19 +225,33 @@ internal sealed partial class FileJournal : IKeepsPhrase, IBlockJournal, ICounts
         using var locked = _lock.EnterScope();
         _isDisposed = true;
         _file.Dispose();
-        _slots?.Dispose();
+        _pieces.Dispose();
     }
 
-    private ObjectSummary WithPieces(ObjectSummary stored) =>
-        _chains.TryGetValue(stored.ObjectId, out var chain) ? new(chain.Id, 1 + chain.Slots.Count, Position.Of([chain.Last])) : stored;
-
-    private void Write(StoredChange change) => Guard(() =>
+    /// <summary>Appends one record to the file, without applying it in memory. Only for the journal and its <see cref="PieceStore"/>.</summary>
+    public void Write(StoredChange change) => Guard(() =>
     {
         byte[] record = change.ToRecord(_format);
         if (_file.Length > _end) _file.Truncate(_end);   // what a write that failed has left would be read after this one
         _file.Write(_end, record);
         _end += record.Length;
     });
+
+    /// <summary>Runs a file operation, and reports an I/O error as a full store.</summary>
+    public static void Guard(Action io)
+    {
+        try
+        {
+            io();
+        }
+        catch (IOException failure)
+        {
+            throw new JournalException(JournalFault.Full, failure.Message, failure);
+        }
+    }
+
+    private ObjectSummary WithPieces(ObjectSummary stored) =>
+        _pieces.Chains.TryGetValue(stored.ObjectId, out var chain) ? new(chain.Id, 1 + chain.Slots.Count, Position.Of([chain.Last])) : stored;
 
     private void Load(IStoreFile file)
     {
@@ -247,8 +283,8 @@ internal sealed partial class FileJournal : IKeepsPhrase, IBlockJournal, ICounts
         switch (change)
         {
             case StoredChange.Entries(var batches) { Runs: var runs }:
-                foreach (var batch in batches) if (!_chains.ContainsKey(batch.ObjectId)) Take(batch);
-                if (_slots is not null) foreach (var run in runs) Take(run);
+                foreach (var batch in batches) if (!_pieces.Chains.ContainsKey(batch.ObjectId)) Take(batch);
+                _pieces.Replay(runs);
                 break;
             case StoredChange.Setting(var name, var value):
                 _forgotten += name.Length + (_memory.TryGetSetting(name, out var before) ? before.Length : 0);
@@ -258,7 +294,7 @@ internal sealed partial class FileJournal : IKeepsPhrase, IBlockJournal, ICounts
             case StoredChange.Dropped(var id):
                 _forgotten += _memory.BytesOf(id);   // the room of a drop is still free after a restart
                 _memory.Drop(id);
-                _chains.Remove(id);
+                _pieces.ReplayDrop(id);
                 _missing.RemoveObject(id);
                 break;
             case StoredChange.Missing(var ids):
@@ -328,7 +364,7 @@ internal sealed partial class FileJournal : IKeepsPhrase, IBlockJournal, ICounts
     }
 
     private StoredChange.Entries AllOf(ContentHash id) =>
-        _chains.TryGetValue(id, out var chain) ? RecordOf(chain.Whole) : new([new(id, [.. EntriesOf(id)])]);
+        _pieces.Chains.TryGetValue(id, out var chain) ? PieceStore.RecordOf(chain.Whole) : new([new(id, [.. EntriesOf(id)])]);
 
     private IEnumerable<JournalEntry> EntriesOf(ContentHash id)
     {
@@ -336,18 +372,6 @@ internal sealed partial class FileJournal : IKeepsPhrase, IBlockJournal, ICounts
         {
             _memory.TryReadPayload(id, entry.Header.Hash, out var payload);
             yield return new(entry.Header, payload, entry.Tags);
-        }
-    }
-
-    private static void Guard(Action io)
-    {
-        try
-        {
-            io();
-        }
-        catch (IOException failure)
-        {
-            throw new JournalException(JournalFault.Full, failure.Message, failure);
         }
     }
 

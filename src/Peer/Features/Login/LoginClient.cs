@@ -14,11 +14,12 @@ namespace Hhs.Peer.Login;
 
 /// <summary>A device's side of an app's login: opens the server's collections by name, and keeps their rights. All of it runs on the event loop.</summary>
 /// <remarks>A store belongs to its first user and server for good. Source: docs/protocol/login.md.</remarks>
-internal sealed partial class LoginClient
+internal sealed class LoginClient
 {
     private readonly LoopObjects _objects;
     private readonly Connections _connections;
-    private readonly Device _device;
+    private readonly SyncStateTracker _states;
+    private readonly DataLossCheck _lossCheck;
     private readonly Dictionary<string, ServerObject> _named = new(StringComparer.Ordinal);
     private readonly Dictionary<ContentHash, ServerObject> _byId = [];
     private LoginMessage.Welcome? _own;
@@ -29,15 +30,18 @@ internal sealed partial class LoginClient
 
     public LoginClient(LoopObjects objects, Connections connections, Device device)
     {
-        (_objects, _connections, _device) = (objects, connections, device);
-        (objects.WriterOf, objects.Moved) = (WriterOf, Moved);
-        device.LoginLossAsync = LossByDropAsync;
+        (_objects, _connections) = (objects, connections);
+        _states = new(this, objects, device);
+        _lossCheck = new(this, _states, objects, device);
+        (objects.WriterOf, objects.Moved) = (WriterOf, _states.Moved);
+        device.LoginLossAsync = _lossCheck.LossByDropAsync;
         foreach (var (key, value) in Journal.Settings(Names))
         {
             var kept = ServerObject.Read(key[Names.Length..], objects.Identity, value.Span);
             _named[kept.Name] = _byId[kept.Id!.Value] = kept;
         }
-        if (Journal.TryGetSetting(Server, out var own) && LoginMessage.TryRead(own.Span, out var welcome)) _own = welcome as LoginMessage.Welcome;
+        if (Journal.TryGetSetting(Server, out var own) && LoginMessage.TryRead(own.Span, out var welcome))
+            _own = welcome as LoginMessage.Welcome;
     }
 
     /// <summary>The names of the server's collections that this device has opened.</summary>
@@ -51,6 +55,26 @@ internal sealed partial class LoginClient
 
     /// <summary>Called each time the server names the user who is logged in, with whether the store belongs to that user.</summary>
     public Action<bool>? UserNamed { get; set; }
+
+    /// <summary>Whether a sign-out has passed its check, so that the store is to be deleted.</summary>
+    public bool IsSignedOut => _isSignedOut;
+
+    /// <summary>Whether the server has welcomed the user of this store on the current socket.</summary>
+    public bool IsConnected => _socket is not null;
+
+    /// <summary>Whether the server has revoked the login, and has not opened a collection since.</summary>
+    public bool IsRevoked => _isRevoked;
+
+    /// <summary>The user and the server to which this store belongs; null before the first login.</summary>
+    public LoginMessage.Welcome? Owner => _own;
+
+    /// <summary>The status and the reason of the last failure to connect or log in; null if there is none.</summary>
+    public (SyncStatus Status, string Why)? Failure => _trouble;
+
+    /// <summary>The collections of the server whose ids are known.</summary>
+    public IReadOnlyDictionary<ContentHash, ServerObject> Collections => _byId;
+
+    // The connection
 
     /// <summary>Stays connected to the server from now on. Without a <paramref name="greeting"/> it cannot be asked now.</summary>
     public void Begin(Uri address, LoginMessage.Welcome? greeting)
@@ -76,36 +100,104 @@ internal sealed partial class LoginClient
         if (address != _address?.Endpoint) return await connect(address).ConfigureAwait(false);
         try
         {
-            return new LoginFrames(await connect(address).ConfigureAwait(false), (from, message) => Loop.DoAsync(() => Hear(from, message)));
+            var frames = await connect(address).ConfigureAwait(false);
+            return new LoginFrames(frames, (from, message) => Loop.DoAsync(() => Hear(from, message)));
         }
         catch (Exception failure)
         {
             // A refused login stays the reason. Of network errors, the newest counts.
             Loop.Post(() =>
             {
-                if (_trouble is null or { Status: SyncStatus.Offline }) Fail(SyncStatus.Offline, $"the server cannot be reached: {failure.Message}");
+                bool isLoginRefused = _trouble is { Status: not SyncStatus.Offline };
+                if (!isLoginRefused) Fail(SyncStatus.Offline, $"the server cannot be reached: {failure.Message}");
             });
             throw;
         }
     }
+
+    /// <summary>Whether the server and the user are those of this store. If not, it notes that as the reason why nothing syncs.</summary>
+    public bool IsOwn(LoginMessage.Welcome welcome)
+    {
+        UserNamed?.Invoke(welcome.User == _own!.User);
+        if (welcome.Server != _own!.Server)
+            Fail(SyncStatus.OtherServer, "the server has another identity than before: its operator has to restore it");
+        else if (welcome.User != _own.User)
+            Expire("another user is logged in");
+        return welcome == _own;
+    }
+
+    /// <summary>Notes why nothing syncs now.</summary>
+    public void Fail(SyncStatus status, string why)
+    {
+        _trouble = (status, why);
+        Changed();
+    }
+
+    /// <summary>Has all states worked out again.</summary>
+    public void Changed()
+    {
+        Trouble = _trouble?.Why;
+        _states.RefreshAll();
+    }
+
+    // Collections
 
     /// <summary>A collection by its name. The first time, it waits for the server, and until all has come.</summary>
     /// <exception cref="HhsException">The user has no access, or the server cannot be asked.</exception>
     public async Task<(ContentHash Id, string Kind)> OpenAsync(string name, CancellationToken cancel)
     {
         // Any number of blanks would pass for a name, and the server ends a socket whose request is too long.
-        string? odd = Accents.Seen(name) == name ? null : $"'{Reject.Excerpt(name)}' cannot be a name: it has extra blanks or invisible characters";
+        string? odd = Accents.Seen(name) == name
+            ? null
+            : $"'{Reject.Excerpt(name)}' cannot be a name: it has extra blanks or invisible characters";
         if ((LocalNames.WhyNot(name) ?? odd) is { } why) throw new HhsException(new(RejectCode.InvalidOperation, why));
         ServerObject named = null!;
         await Loop.DoAsync(() =>
         {
             if (!_named.TryGetValue(name, out named!)) _named[name] = named = new(name, _objects.Identity);
-            if (!IsHere(named)) Ask(named);
+            if (!_states.IsHere(named)) Ask(named);
         }).ConfigureAwait(false);
-        if (await UntilAsync(() => IsHere(named) ? "" : WhyNotOpen(named), cancel).ConfigureAwait(false) is { Length: > 0 } refusal)
-            throw new HhsException(new(RejectCode.Declined, $"'{name}' cannot be opened: {refusal}"));
+        string refusal = await _states.UntilAsync(() => _states.IsHere(named) ? "" : WhyNotOpen(named), cancel)
+            .ConfigureAwait(false);
+        if (refusal.Length > 0) throw new HhsException(new(RejectCode.Declined, $"'{name}' cannot be opened: {refusal}"));
         return (named.Id!.Value, named.Kind);
     }
+
+    /// <inheritdoc cref="SyncStateTracker.StatesAsync"/>
+    public IAsyncEnumerable<SyncState> StatesAsync(ContentHash id, CancellationToken cancel) => _states.StatesAsync(id, cancel);
+
+    /// <inheritdoc cref="SyncStateTracker.Dismiss"/>
+    public void Dismiss(ContentHash id) => _states.Dismiss(id);
+
+    /// <summary>Stores the access, the signing key and the saved version of a collection, if they have changed.</summary>
+    /// <remarks>A full store is ignored, so that the sync continues. The server repeats its answers on the next connection.</remarks>
+    public void Keep(ServerObject named)
+    {
+        byte[] bytes = named.ToBytes();
+        bool isKept = Journal.TryGetSetting(Names + named.Name, out var kept) && kept.Span.SequenceEqual(bytes);
+        if (named.Id is not null && !isKept) LoopObjects.TryStore(() => Journal.PutSetting(Names + named.Name, bytes));
+    }
+
+    // Signing out
+
+    /// <summary>Refuses all further writes, and has the server forget this device. The caller then deletes the store.</summary>
+    /// <exception cref="HhsException">Something would be lost, also after a short wait, and <paramref name="lose"/> is false.</exception>
+    public async Task SignOutAsync(bool lose)
+    {
+        await _lossCheck.WhenNothingIsLostAsync(lose, () =>
+        {
+            _isSignedOut = true;
+            _socket?.Say(new LoginMessage.Ended());
+        }).ConfigureAwait(false);
+        // The server closes the socket when it has forgotten the device.
+        var closed = _states.UntilAsync(() => _socket is null ? "" : null, default);
+        await Task.WhenAny(closed, Task.Delay(DataLossCheck.SavedWithin, Loop.Time)).ConfigureAwait(false);
+    }
+
+    /// <summary>Throws if <see cref="SignOutAsync"/> would refuse now, and changes nothing.</summary>
+    public Task CheckSignOutAsync() => _lossCheck.WhenNothingIsLostAsync(lose: false, () => { });
+
+    // Helpers
 
     private EventLoop Loop => _objects.Loop;
 
@@ -135,16 +227,23 @@ internal sealed partial class LoginClient
                 _socket = null;
                 foreach (var named in _named.Values) (named.IsAnswered, named.Trouble) = (false, null);
                 break;
-            case LoginMessage.Opened opened when _named.TryGetValue(opened.Name, out var named): OnOpened(named, opened); break;
+            case LoginMessage.Opened opened when _named.TryGetValue(opened.Name, out var named):
+                OnOpened(named, opened);
+                break;
             case LoginMessage.Retired(var name, var writer) when _named.TryGetValue(name, out var named):
                 if (writer == named.Writer.KeyId) named.RetireWriter();
                 Keep(named);
                 Ask(named);
                 break;
-            case LoginMessage.Trouble("", var why): Fail(SyncStatus.Offline, why); break;
+            case LoginMessage.Trouble("", var why):
+                Fail(SyncStatus.Offline, why);
+                break;
             case LoginMessage.Trouble(var name, var why) when _named.TryGetValue(name, out var named):
                 (named.IsAnswered, named.Trouble) = (false, why);
-                Loop.After(AskAgainAfter, () => { if (from == _socket && named is { IsAnswered: false, Id: not null }) Ask(named); });
+                Loop.After(AskAgainAfter, () =>
+                {
+                    if (from == _socket && named is { IsAnswered: false, Id: not null }) Ask(named);
+                });
                 break;
             case LoginMessage.Ended:
                 foreach (var named in _byId.Values.Where(named => named.Access != Access.None)) Lose(named);
@@ -164,17 +263,8 @@ internal sealed partial class LoginClient
         }
         (_socket, _trouble) = (from, null);
         foreach (var named in _named.Values) named.OutdateState();
-        foreach (var named in _named.Values) AddCheckpoint(named);
+        foreach (var named in _named.Values) _states.AddCheckpoint(named);
         foreach (var named in _named.Values) Ask(named);
-    }
-
-    /// <summary>Whether the server and the user are those of this store. If not, it notes that as the reason why nothing syncs.</summary>
-    public bool IsOwn(LoginMessage.Welcome welcome)
-    {
-        UserNamed?.Invoke(welcome.User == _own!.User);
-        if (welcome.Server != _own!.Server) Fail(SyncStatus.OtherServer, "the server has another identity than before: its operator has to restore it");
-        else if (welcome.User != _own.User) Expire("another user is logged in");
-        return welcome == _own;
     }
 
     private void OnOpened(ServerObject named, LoginMessage.Opened opened)
@@ -203,24 +293,9 @@ internal sealed partial class LoginClient
         _socket?.Say(LoginMessage.Open.By(named.Name, named.Writer, _objects.Identity.KeyId));
     }
 
-    /// <summary>Notes why nothing syncs now.</summary>
-    public void Fail(SyncStatus status, string why)
-    {
-        _trouble = (status, why);
-        Changed();
-    }
-
-    // A full store must not end the sync. The server says all again at the next connection.
-    private void Keep(ServerObject named)
-    {
-        byte[] bytes = named.ToBytes();
-        bool isKept = Journal.TryGetSetting(Names + named.Name, out var kept) && kept.Span.SequenceEqual(bytes);
-        if (named.Id is not null && !isKept) LoopObjects.TryStore(() => Journal.PutSetting(Names + named.Name, bytes));
-    }
-
     public const string NoAccess = "you have no access to it";
+    public const string Revoked = "your login was revoked: log in again";
 
-    private const string Revoked = "your login was revoked: log in again";
     private const string Server = StoreKeys.Login + "server", Names = StoreKeys.Login + "name/";
     private static readonly TimeSpan AskAgainAfter = TimeSpan.FromSeconds(5);
 }

@@ -1,0 +1,87 @@
+using System.Runtime.Versioning;
+using Hhs.Actors.Collections;
+using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
+using Hhs.Model;
+using Hhs.Model.Hashing;
+
+namespace Hhs.Peer.App;
+
+/// <summary>One run of <see cref="HhsPeer.SyncAsync"/>: reconnects, then waits until all named objects are in sync.</summary>
+/// <param name="app">The public peer, which knows the collections of the server.</param>
+/// <param name="peer">Its running peer.</param>
+/// <param name="server">The server of the app; null if the app has none.</param>
+[UnsupportedOSPlatform("browser")]
+internal sealed class OnDemandSync(HhsPeer app, LoopPeer peer, AppServer? server)
+{
+    /// <summary>Returns true when everything is in sync, or false at once if there is no server or peer to sync with.</summary>
+    /// <remarks>It reconnects first, because after a sleep a dead connection still looks alive and in sync.</remarks>
+    public async Task<bool> RunAsync(CancellationToken cancel)
+    {
+        (IReadOnlyList<string> served, bool hasOtherPeers) = ([], false);
+        await peer.Loop.DoAsync(() =>
+        {
+            peer.SetOnline(false);
+            peer.SetOnline(true);
+            hasOtherPeers = app.Via.Count > 0 || peer.Peers.Count > (server is not null && peer.Login.IsDialling ? 1 : 0);
+            if (server is not null) served = [.. peer.Login.Opened.Union(app.ServerCollections.Select(Accents.Composed))];
+        }).ConfigureAwait(false);
+        if (!hasOtherPeers && server is null) return false;
+        // The server is dialled only once its key is known, and an earlier request for it may have failed.
+        if (server is not null && !peer.Login.IsDialling) _ = server.GreetAsync(peer, CancellationToken.None);
+        await peer.Keeper.CompleteAsync().ConfigureAwait(false);
+        var others = new LocalNames(peer.Journal).All.Where(named => !served.Contains(named.Name)).Select(named => named.Id);
+        if (peer.Keeper.Home.Id is { } home) others = others.Append(home);
+        if (!hasOtherPeers) others = [];
+        await Task.WhenAll([.. served.Select(name => SyncWithServerAsync(name, cancel)), .. others.Select(id => SyncWithPeersAsync(id, cancel))])
+            .ConfigureAwait(false);
+        // Without any object, nothing above has needed a peer.
+        while (app.Via.Count == 0 && !peer.Peers.Any(one => one.IsConnected)) await Task.Delay(AskAgainAfter / 10, cancel).ConfigureAwait(false);
+        return true;
+    }
+
+    private async Task SyncWithServerAsync(string name, CancellationToken cancel)
+    {
+        for (; ; await Task.Delay(AskAgainAfter, cancel).ConfigureAwait(false))
+        {
+            try
+            {
+                var saved = app.SyncStatesAsync(name, cancel).Where(now => now is { Status: SyncStatus.Online, Unsaved: 0 });
+                var state = await saved.FirstAsync(cancel).ConfigureAwait(false);
+                var handle = await peer.FollowAsync(await app.FetchAsync(peer, name, cancel).ConfigureAwait(false)).ConfigureAwait(false);
+                if (state.Access != Access.None) await new SyncWait(SyncGoal.WeHaveTheirs).ForAsync(handle, cancel).ConfigureAwait(false);
+                return;
+            }
+            catch (HhsException refused) when (refused.Why.Code == RejectCode.Declined)
+            {
+                if (refused.Message.EndsWith(Login.LoginClient.NoAccess, StringComparison.Ordinal)) return;   // else the network may come yet
+            }
+        }
+    }
+
+    private async Task SyncWithPeersAsync(ContentHash id, CancellationToken cancel)
+    {
+        try
+        {
+            // The check and the request are one step of the loop, or the request could fetch an object again that another thread has just dropped.
+            if (!await peer.InOneGoAsync(FollowIfKeptAsync).ConfigureAwait(false)) return;
+            await new SyncWait(SyncGoal.Both).ForAsync(new(peer, id), cancel).ConfigureAwait(false);
+            while ((await peer.Kept.OnlyHereAsync(id, cancel).ConfigureAwait(false)).Count > 0) await Task.Delay(AskAgainAfter, cancel).ConfigureAwait(false);
+        }
+        catch (HhsException) when (!IsKept())
+        {
+            // It was dropped during the sync.
+        }
+
+        bool IsKept() => new LocalNames(peer.Journal).All.Any(named => named.Id == id) || id == peer.Keeper.Home.Id;
+
+        async Task<bool> FollowIfKeptAsync()
+        {
+            if (!peer.Replicas.Has(id) && !IsKept()) return false;
+            await peer.WhenHereAsync(id, cancel).ConfigureAwait(false);
+            return true;
+        }
+    }
+
+    private static readonly TimeSpan AskAgainAfter = TimeSpan.FromSeconds(1);
+}

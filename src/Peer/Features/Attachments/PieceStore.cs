@@ -1,0 +1,217 @@
+using System.Diagnostics;
+using Hhs.Actors.Journal;
+using Hhs.Model.Dag;
+using Hhs.Model.Hashing;
+using Hhs.Model.Json;
+using Hhs.Model.Types.Attachments;
+
+namespace Hhs.Peer.Store;
+
+/// <summary>Stores the pieces of attachments for a <see cref="FileJournal"/>, in a second file and never in memory.</summary>
+/// <remarks>
+/// <para>
+/// A piece is first written into a free slot, and counts as stored once a record of the journal refers to that slot.
+/// A slot is freed only after the record that ends its use. So a crash at any write leaves no record with a wrong slot.
+/// </para>
+/// <para>
+/// A setting holds a copy of the slots of each complete attachment, because an earlier release that compacts the journal
+/// preserves settings but drops the records of pieces.
+/// </para>
+/// <para>The class is not thread-safe. Once the journal is open, it is called under the lock of the journal.</para>
+/// </remarks>
+/// <param name="journal">The journal, which writes the records and settings.</param>
+/// <param name="memory">The contents of the journal, which include the create entry of each attachment.</param>
+/// <param name="missing">The entries that the journal has lost through damage.</param>
+/// <param name="slots">The file of pieces; null if pieces are stored like all other entries.</param>
+internal sealed class PieceStore(FileJournal journal, MemoryJournal memory, MissingEntries missing, PieceSlots? slots) : IDisposable
+{
+    private readonly Dictionary<ContentHash, PieceChain> _chains = [];
+    private readonly List<QuarantinedRecord> _cutAttachments = [];
+
+    /// <summary>A damaged piece was found. The attachment now ends before it, and has to be read again.</summary>
+    /// <remarks>Raised under the store's lock, so a handler must only queue its work.</remarks>
+    public event Action<ContentHash>? CutOff;
+
+    /// <summary>The stored attachments, by id.</summary>
+    public IReadOnlyDictionary<ContentHash, PieceChain> Chains => _chains;
+
+    /// <summary>One record for each attachment that was truncated at a damaged piece.</summary>
+    public IReadOnlyList<QuarantinedRecord> Quarantine => _cutAttachments;
+
+    public void ForgetQuarantine() => _cutAttachments.Clear();
+
+    /// <summary>Returns whether a batch creates or continues an attachment whose pieces belong in the file of pieces.</summary>
+    public bool IsAttachment(ObjectBatch batch) =>
+        slots is not null && (_chains.ContainsKey(batch.ObjectId)
+            || (batch.Entries is [var first, ..] && PieceChain.IsCreate(batch.ObjectId, first) && !memory.Contains(batch.ObjectId, batch.ObjectId)));
+
+    /// <summary>Writes the new pieces of an attachment into free slots. The slots are reserved, but no record refers to them yet.</summary>
+    public PieceRun WritePieces(ContentHash id, IEnumerable<JournalEntry> entries)
+    {
+        var chain = _chains.GetValueOrDefault(id);
+        var (create, last) = (chain is null ? entries.First() : null, chain?.Last ?? id);
+        var (boxes, taken) = (new List<byte[]>(), new HashSet<ContentHash> { id });
+        foreach (var entry in entries)
+        {
+            if (entry.Header.PrevEntryHashes is not [var before] || before != last)
+            {
+                if (taken.Contains(entry.Entry) || chain?.NumberOf(entry.Entry) >= 0) continue;
+                throw JournalException.MissingPredecessor(id, entry.Entry, entry.Header.PrevEntryHashes.FirstOrDefault());
+            }
+            if (!entry.Tags.IsEmpty || !AttachmentPayloads.TryReadPiece(entry.Payload, out byte[]? box))
+                throw new UnreachableException($"entry {entry.Entry.Short} of attachment {id.Short} is no piece");
+            boxes.Add(box);
+            taken.Add(last = entry.Entry);
+        }
+        Slot[] written = [];
+        FileJournal.Guard(() => written = slots!.Write(boxes));
+        return new(id, create, chain?.Slots.Count ?? 0, written, last);
+    }
+
+    /// <summary>Frees the slots of pieces whose record could not be written.</summary>
+    public void Abandon(IEnumerable<PieceRun> runs) => slots!.Free(runs.SelectMany(run => run.Slots));
+
+    /// <summary>Applies a change of an attachment to the state in memory.</summary>
+    public void Take(PieceRun run)
+    {
+        if (run.Create is { } create)
+        {
+            if (!_chains.ContainsKey(run.Id)) memory.Drop(run.Id);   // what an earlier release has fetched of it
+            memory.Append([new(run.Id, [create])]);
+            memory.TryReadPayload(run.Id, run.Id, out var payload);
+            _chains[run.Id] = new(create with { Payload = payload, Tags = create.Tags.ToArray() });   // keeps no caller's buffer, nor the file's text
+        }
+        if (!_chains.TryGetValue(run.Id, out var chain) || run.First > chain.Slots.Count) return;   // the record before it is damaged
+        chain.Slots.RemoveRange(run.First, chain.Slots.Count - run.First);
+        chain.Slots.AddRange(run.Slots);
+        chain.Last = run.Last;
+        if (!missing.IsEmpty && chain.IsWhole) missing.Remove(run.Id);
+    }
+
+    /// <summary>Applies the changes in a record while the store is loaded. They are ignored if there is no file of pieces.</summary>
+    public void Replay(IReadOnlyList<PieceRun> runs)
+    {
+        if (slots is not null) foreach (var run in runs) Take(run);
+    }
+
+    /// <summary>Removes an attachment and frees its slots.</summary>
+    public void Drop(ContentHash id)
+    {
+        if (_chains.Remove(id, out var chain)) slots!.Free(chain.Slots);
+    }
+
+    /// <summary>Removes an attachment while the store is loaded, when no slots are reserved yet.</summary>
+    public void ReplayDrop(ContentHash id) => _chains.Remove(id);
+
+    /// <summary>Reserves the slots of all attachments. Call it after all records are loaded.</summary>
+    /// <remarks>Attachments are truncated where the file of pieces is too short, for example because it was deleted.</remarks>
+    public void HoldSlots()
+    {
+        if (slots is null) return;
+        var isThere = slots.Within();
+        foreach (var chain in _chains.Values) chain.Slots.ForEach(slots.Hold);
+        foreach (var chain in _chains.Values) if (chain.Slots.FindIndex(slot => !isThere(slot)) is >= 0 and var absent) Cut(chain, absent);
+        slots.Free([]);   // what a crash has left at the end
+        foreach (var chain in _chains.Values.Where(chain => chain.IsWhole != HasCopiedPlaces(chain.Id))) CopyPlaces(chain);
+    }
+
+    /// <summary>Reads the payload of a piece; returns false if the attachment has no stored piece with that number.</summary>
+    /// <remarks>Every read checks the hash, because a peer would give penalty points for a damaged piece.</remarks>
+    /// <exception cref="JournalException">The piece cannot be read, or it is damaged. A damaged piece truncates the attachment.</exception>
+    public bool TryRead(PieceChain chain, int number, out ReadOnlyMemory<byte> payload)
+    {
+        payload = default;
+        if (number < 0 || number >= chain.Slots.Count) return false;
+        byte[] box;
+        try
+        {
+            box = slots!.Read(chain.Slots[number]) ?? [];
+        }
+        catch (IOException failure)
+        {
+            throw new JournalException(JournalFault.InputOutput, failure.Message, failure);
+        }
+        payload = PieceJson.Of(box);
+        if (CanonicalJson.Hash(AttachmentPayloads.Piece(box)) == chain.HashOf(number)) return true;
+        throw new JournalException(JournalFault.DamagedRecord, Cut(chain, number).Reason);
+    }
+
+    /// <summary>Verifies all pieces, and adds their counts to the result for the other entries.</summary>
+    public JournalVerification VerifyPieces(JournalVerification others)
+    {
+        var (entries, bytes, damaged) = (others.Entries, others.PayloadBytes, new List<QuarantinedRecord>());
+        foreach (var chain in _chains.Values)
+        {
+            try
+            {
+                for (int number = 0; TryRead(chain, number, out var payload); number++) (entries, bytes) = (entries + 1, bytes + payload.Length);
+            }
+            catch (JournalException failure) when (failure.Fault == JournalFault.DamagedRecord)
+            {
+                damaged.Add(_cutAttachments[^1]);
+            }
+        }
+        return new(entries, bytes, damaged);
+    }
+
+    /// <summary>Copies the slots of a complete attachment into a setting, or removes the setting of an incomplete attachment.</summary>
+    public void CopyPlaces(PieceChain chain) => IfThereIsRoom(() =>
+    {
+        if (chain.IsWhole) journal.PutSetting(PlacesKey + chain.Id, RecordOf(chain.Whole).ToRecord(journal.Format).AsMemory(FileRecord.HeadBytes));
+        else ForgetCopiedPlaces(chain.Id);
+    });
+
+    /// <summary>Removes the setting with the slots of an attachment, if it exists.</summary>
+    public void ForgetCopiedPlaces(ContentHash id)
+    {
+        if (HasCopiedPlaces(id)) journal.PutSetting(PlacesKey + id, null);
+    }
+
+    /// <summary>Restores the attachments that have a setting but no record.</summary>
+    /// <remarks>An outdated setting does no harm, because each piece is checked when it is read.</remarks>
+    public void TakeCopiedPlaces()
+    {
+        if (slots is null) return;
+        foreach (var (_, copy) in memory.Settings(PlacesKey))
+        {
+            if (StoredChange.Read(copy) is not StoredChange.Entries { Runs: [var run] } || _chains.ContainsKey(run.Id)) continue;
+            IfThereIsRoom(() => journal.Write(RecordOf(run)));   // later records build on it
+            Take(run);
+        }
+    }
+
+    /// <summary>Returns the record that stores a change of an attachment.</summary>
+    public static StoredChange.Entries RecordOf(PieceRun run) => new([]) { Runs = [run] };
+
+    public void Dispose() => slots?.Dispose();
+
+    private bool HasCopiedPlaces(ContentHash id) => memory.TryGetSetting(PlacesKey + id, out _);
+
+    private QuarantinedRecord Cut(PieceChain chain, int count)
+    {
+        var (run, lost) = (chain.CutTo(count), chain.Slots[count..]);
+        IfThereIsRoom(() => journal.Write(RecordOf(run)));   // otherwise the damage is found again after the next start
+        Take(run);
+        slots!.Free(lost);
+        CopyPlaces(chain);
+        var damage = new QuarantinedRecord(chain.Id, null, $"piece {count} of attachment {chain.Id.Short} is damaged: it comes again from a peer that has it");
+        _cutAttachments.RemoveAll(earlier => earlier.ObjectId == chain.Id);
+        _cutAttachments.Add(damage);
+        CutOff?.Invoke(chain.Id);
+        return damage;
+    }
+
+    private static void IfThereIsRoom(Action write)
+    {
+        try
+        {
+            write();
+        }
+        catch (JournalException)
+        {
+            // The next start tries again.
+        }
+    }
+
+    private const string PlacesKey = "piece-places/";
+}

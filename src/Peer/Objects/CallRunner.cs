@@ -1,0 +1,96 @@
+using Hhs.Actors.Node;
+using Hhs.Actors.Objects;
+using Hhs.Actors.Spaces;
+using Hhs.Model;
+using Hhs.Model.Hashing;
+
+namespace Hhs.Peer.Objects;
+
+/// <summary>Runs calls on the event loop, and holds back each result until the entries that the call wrote or read are stored.</summary>
+/// <param name="loop">The event loop.</param>
+/// <param name="objects">The open objects, whose commit a call waits for.</param>
+/// <param name="answerAfter">A delay before each result; null for none.</param>
+internal sealed class CallRunner(EventLoop loop, LoopObjects objects, TimeSpan? answerAfter)
+{
+    private readonly AsyncLocal<CallWrites?> _call = new();   // of the call whose work is running
+    private readonly CancellationTokenSource _ended = new();   // cancelled in the last step of the loop, after the last commit
+
+    /// <summary>Cancelled by <see cref="End"/>.</summary>
+    public CancellationToken Ended => _ended.Token;
+
+    /// <summary>Runs a call on the event loop, and completes after the commit. A call that is already on the loop runs at once.</summary>
+    /// <param name="work">The call. It runs again if it only read, and the commit failed.</param>
+    /// <param name="stamps">The author name and time settings for its writes; null for those of the outer call or the peer.</param>
+    public Task<T> RunAsync<T>(Func<Task<T>> work, StampSettings? stamps)
+    {
+        if (loop.IsHere) return work();   // The outer call waits for the commit.
+        var answer = new TaskCompletionSource<T>(loop.IsSerial ? TaskCreationOptions.RunContinuationsAsynchronously : TaskCreationOptions.None);
+        var writes = new CallWrites(_call.Value) { Stamps = stamps };
+        return loop.Post(() => _ = DoInOneGoAsync(work, writes, answer)) ? answer.Task : loop.TooLate<T>();
+    }
+
+    /// <summary>Sends a request to an object and waits for the response. Call it on the event loop.</summary>
+    /// <remarks>The caller continues inline, before the next waiting request is answered, because that request may read the caller's writes.</remarks>
+    public async Task<T> SayAsync<T>(ContentHash id, Action<TaskCompletionSource<object>> say, TimeSpan within, CancellationToken cancel)
+    {
+        cancel.ThrowIfCancellationRequested();
+        if (_ended.IsCancellationRequested) throw ClosedError();
+        var answer = new TaskCompletionSource<object>(_call.Value ?? new CallWrites(outer: null));
+        say(answer);
+        using var ending = answer.Task.IsCompleted ? default : _ended.Token.Register(() => answer.TrySetException(ClosedError()));
+        try
+        {
+            return Expect<T>(id, await answer.Task.WaitAsync(within, cancel).ConfigureAwait(false));
+        }
+        catch (TimeoutException)
+        {
+            throw new HhsException(new(RejectCode.TimedOut, "there was no answer in time"));
+        }
+        finally
+        {
+            answer.TrySetCanceled(CancellationToken.None);   // whoever still keeps the question sees that nobody waits
+        }
+    }
+
+    /// <summary>Fails all waiting requests, and all later ones.</summary>
+    public void End() => _ended.Cancel();
+
+    /// <summary>Returns the exception for a call that the disposal of the peer interrupts.</summary>
+    public Exception ClosedError() => (Exception?)loop.DisposedError() ?? new HhsException(StoreClosed);
+
+    private async Task DoInOneGoAsync<T>(Func<Task<T>> work, CallWrites writes, TaskCompletionSource<T> answer)
+    {
+        _call.Value = writes;
+        try
+        {
+            while (true)
+            {
+                var done = work();
+                await ((Task)done).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                var stored = Task.FromResult<Reject?>(null);
+                await loop.DoAsync(() => stored = objects.StoredAsync()).ConfigureAwait(false);
+                var why = await stored.ConfigureAwait(false);
+                if (why is not null && !writes.HasWritten) continue;   // it has seen what is not there any more
+                if (answerAfter is { } pause) await Task.Delay(pause, loop.Time).ConfigureAwait(false);
+                else if (!loop.IsSerial) await Task.Yield();   // off the loop, and one after the other
+                if (writes.NotStored is { } refused && done.IsCompletedSuccessfully) answer.SetException(new HhsException(refused));
+                else answer.SetFromTask(done);
+                return;
+            }
+        }
+        catch (Exception failure)
+        {
+            if (loop.IsHere && answerAfter is null && !loop.IsSerial) await Task.Yield();   // the caller must not go on in the loop
+            answer.TrySetException(failure);
+        }
+    }
+
+    private static T Expect<T>(ContentHash id, object answer) => answer switch
+    {
+        T expected => expected,
+        ObjectProtocol.Refused refused => throw Refusals.ExceptionOf(refused, id),
+        _ => throw new InvalidOperationException($"unexpected answer {answer}"),
+    };
+
+    public static readonly Reject StoreClosed = new(RejectCode.Declined, "the store was closed");
+}
