@@ -26,9 +26,28 @@ using Hhs.Protocols.Tracker;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>One node: opens the store, starts journal, mesh and objects, and passes on what is said to them.</summary>
+/// <summary>Root actor of a node: opens the store, starts and supervises the node's other actors, and routes messages to them.</summary>
 /// <remarks>
-/// Phases: Starting, then Running or Failed. Whoever is told of a failure gets a <see cref="Status.Failure"/> that says what to do.
+/// <para>
+/// Children: the journal actor writes to the store, the mesh owns the connections, and the registry (<see cref="ObjectsActor"/>) owns the objects.
+/// Further children handle discovery, allow lists and followed objects, and, depending on the settings, relays, trackers and the local network.
+/// </para>
+/// <para>
+/// Inputs: the messages of <see cref="NodeProtocol"/> and <see cref="ObjectsProtocol"/>, and the public messages of <see cref="MeshProtocol"/>.
+/// Outputs: most messages are forwarded, and the child replies. This actor itself reports its readiness, and signs with the node's key.
+/// </para>
+/// <para>
+/// Phases: while Starting, messages are stashed until every listener is bound. The actor is then Running. If the start fails, it is Failed: it stops
+/// its children, and replies to every message with a <see cref="Status.Failure"/> whose exception says how to fix the problem.
+/// </para>
+/// <para>
+/// Threading: all state belongs to the actor's thread. The store is opened on that thread. Later reads of the blocked peers run on the store's threads,
+/// so that a database outage does not block the mailbox.
+/// </para>
+/// <para>
+/// Invariants: the mesh gets the blocked peers and the allow lists before any object is offered. Calls to objects pass through this mailbox, so a write
+/// cannot overtake an earlier request to block, open or drop. The store is closed only after all children have stopped.
+/// </para>
 /// </remarks>
 [EditorBrowsable(Never)] public sealed class NodeActor : HandlerActor, IWithUnboundedStash
 {
@@ -111,33 +130,50 @@ namespace Hhs.Actors.Node;
                 + "switch it off, or give the node an actor system of its own (HhsNode.StartAsync)");
         }
         NodeDispatchers.AddTo(Context.System);
+        var journal = OpenStore();
+        _identity = _settings.Identity ?? LoadOrMakeIdentity();
+        _journalActor = Context.ActorOf(JournalActor.Props(journal, _settings.Journal), "journal");
+        StartMesh(journal);
+        StartObjects(journal);
+        foreach (var peer in _settings.Peers) _mesh.Tell(new MeshProtocol.AddPeer(peer));
+        foreach (var relay in _settings.Via) StandBy(relay, journal);
+    }
+
+    private IJournal OpenStore()
+    {
         string? directory = _settings.DataDirectory;
         if (directory is not null) DataFolder.Prepare(directory);
         _folder = _settings.Store is null ? JournalStore.Lock(_settings.Journal, directory, isCommand: _settings.IsOffline) : null;
         _journal = JournalStore.OpenForNode(_settings.Store, _settings.Journal, directory, Warn, _settings.GivenUp);
-        if (directory is not null && _settings is { Store: null, IsCommandLine: false, IsOffline: false }) _appStore = Path.Combine(directory, StoreName);
+        bool isAppStore = _settings is { Store: null, IsCommandLine: false, IsOffline: false };
+        if (directory is not null && isAppStore) _appStore = Path.Combine(directory, StoreName);
         if (_appStore is not null) StoreLock.SignAsHolder(_appStore, isApp: true);
         if (_journal is IServerStore server) Context.ActorOf(OutageEndActor.Props(server.Outage), "outage");
         WatchCommand(_journal);
         if (_journal.Opening.LogSetAside is { } log) _log.Warning(SqliteLog.SetAsideMessage, log);
-        if (!_settings.IsOffline && QuarantineSummary.Of(_journal.Opening.Quarantined) is { } missing) Warn($"{missing}. {QuarantineSummary.Advice}");
-        _identity = _settings.Identity ?? LoadOrMakeIdentity();
-        _journalActor = Context.ActorOf(JournalActor.Props(_journal, _settings.Journal), "journal");
+        if (!_settings.IsOffline && QuarantineSummary.Of(_journal.Opening.Quarantined) is { } missing)
+            Warn($"{missing}. {QuarantineSummary.Advice}");
+        return _journal;
+    }
+
+    private void StartMesh(IJournal journal)
+    {
         bool isCalled = _settings.Listen.Count > 0 || _settings.Lan;
         // Inbound connections could take all open files, and .NET ends a process that cannot open one more.
         var limits = !isCalled ? _settings.Transport : OpenFiles.Bound(_settings.Transport, Warn);
         var doors = StartDoors(limits);
         ITransport[] transports =
         [
-            new WebSocketTransport(limits) { Paths = doors, Warn = Warn }, new WebSocketTransport(limits, _settings.Tls) { Paths = doors, Warn = Warn },
-            new TcpTransport(limits), .. _settings.ExtraTransports,
+            new WebSocketTransport(limits) { Paths = doors, Warn = Warn },
+            new WebSocketTransport(limits, _settings.Tls) { Paths = doors, Warn = Warn },
+            new TcpTransport(limits),
+            .. _settings.ExtraTransports,
         ];
         foreach (var transport in transports) _transports[transport.Scheme] = transport;   // a host's own replaces ours
-        _mesh = Context.ActorOf(MeshActor.Props(new(
-            Handshake, SystemRandom.Instance, _transports, _settings.Mesh) 
+        _mesh = Context.ActorOf(MeshActor.Props(new(Handshake, SystemRandom.Instance, _transports, _settings.Mesh)
         {
             Joins = _joins,
-            Journal = _journal,
+            Journal = journal,
             Rank = HhsNode.RankBy(_settings),
             TakesIntroductions = Introduces,
             TakesPresence = !_settings.Singletons.IsShared,   // the nodes of a cluster do not tell one another who is present
@@ -145,25 +181,30 @@ namespace Hhs.Actors.Node;
         _discovery = Context.ActorOf(DiscoveryActor.Props(_settings.Discovery, _identity.KeyId, _mesh, [.. _transports.Keys]), "discovery");
         // Subscribed from here, before anybody is dialled: an actor that starts late would never hear of the first connections.
         _mesh.Tell(new MeshProtocol.Watch(), _discovery);
-        TakeBlocked(BlockedIn(_journal));
+        TakeBlocked(BlockedIn(journal));
         // Before the first object is offered to anybody.
-        foreach (object policy in AudiencesActor.Beforehand(_journal, _log)) _mesh.Tell(policy);
-        _audiences = Context.ActorOf(AudiencesActor.Props(_journal, _mesh), "audiences");
-        _relay = StartRelay(PatientJournal.Of(_journal));
+        foreach (object policy in AudiencesActor.Beforehand(journal, _log)) _mesh.Tell(policy);
+        _audiences = Context.ActorOf(AudiencesActor.Props(journal, _mesh), "audiences");
+    }
+
+    private void StartObjects(IJournal journal)
+    {
+        _relay = StartRelay(PatientJournal.Of(journal));
         var (stamps, clock) = (_settings.Stamps, _settings.Clock);
         _objects = Context.ActorOf(_settings.Registry(new(
-            _journal, _journalActor, _relay.IsNobody() ? _mesh : _relay, _identity, _settings.TypesWithRules, SystemRandom.Instance,
+            journal, _journalActor, _relay.IsNobody() ? _mesh : _relay, _identity, _settings.TypesWithRules, SystemRandom.Instance,
             _settings.Sync, _settings.Objects)
         {
-            Relay = _relay, IsOffline = _settings.IsOffline, NamedPeers = [.. _settings.Peers.Select(peer => new KeyId(peer.KeyId))],
-            StampFor = _ => stamps.Now(clock), MayName = _news.Notice,
+            Relay = _relay,
+            IsOffline = _settings.IsOffline,
+            NamedPeers = [.. _settings.Peers.Select(peer => new KeyId(peer.KeyId))],
+            StampFor = _ => stamps.Now(clock),
+            MayName = _news.Notice,
         }), "objects");
         _awaited = Context.ActorOf(AwaitedActor.Props(_objects, _settings.Objects), "awaited");
-        StartIntroductions(_journal);
+        StartIntroductions(journal);
         _relay.Tell(new RelayProtocol.Begin(_objects));
         _audiences.Tell(new AudiencesActor.Follow(_objects));
-        foreach (var peer in _settings.Peers) _mesh.Tell(new MeshProtocol.AddPeer(peer));
-        foreach (var relay in _settings.Via) StandBy(relay, _journal);
     }
 
     // Stores and listeners call it on threads of their own, where there is no Context.
@@ -172,7 +213,8 @@ namespace Hhs.Actors.Node;
     // Before the registry lists the objects: what is written between the two counts as grown.
     private void WatchCommand(IJournal journal)
     {
-        if (_settings is not { IsOffline: false, Journal.IsShared: true, DataDirectory: { } directory } || !JournalStore.HasCommand(directory)) return;
+        if (_settings is not { IsOffline: false, Journal.IsShared: true, DataDirectory: { } directory }) return;
+        if (!JournalStore.HasCommand(directory)) return;
         Context.ActorOf(RunningCommandActor.Props(journal, directory, journal.Objects), "command");
     }
 
@@ -195,7 +237,8 @@ namespace Hhs.Actors.Node;
     private Func<WebSocketRequest, Task?>? StartDoors(ConnectionLimits limits)
     {
         var relay = _settings.Relay;
-        if (!(relay.Enabled || relay.Blind) || _settings.Singletons.IsShared) return null;
+        bool isRelay = relay.Enabled || relay.Blind;
+        if (!isRelay || _settings.Singletons.IsShared) return null;
         var setup = new BlindRelaySetup(Handshake, SystemRandom.Instance, relay.Doors, RelayActor.Allowed(relay), _settings.Mesh.HandshakeTimeout);
         var doors = Context.ActorOf(BlindRelayActor.Props(setup), "doors");
         return new BlindRelayRequests(doors, relay.Doors, limits).Take;
@@ -302,7 +345,9 @@ namespace Hhs.Actors.Node;
     // The nodes of a cluster are one peer, which is not on one machine's network.
     private void FindNeighbours(TimeSpan answerAfter)
     {
-        if (!_neighbours.IsNobody() || LanSwitch.IsOff || _settings.IsNeverOnLan || _settings.IsOffline || _settings.Singletons.IsShared) return;
+        if (!_neighbours.IsNobody()) return;
+        bool isLanDisabled = LanSwitch.IsOff || _settings.IsNeverOnLan || _settings.IsOffline;
+        if (isLanDisabled || _settings.Singletons.IsShared) return;
         KeyId[] named = [.. _settings.Peers.Select(peer => new KeyId(peer.KeyId))];
         var setup = new LocalDiscoverySetup(_identity.KeyId, named, SystemRandom.Instance, _settings.Transport, _mesh, _discovery, _journal!)
         {
@@ -465,7 +510,6 @@ namespace Hhs.Actors.Node;
 
     /// <summary>Name of the store in a data folder.</summary>
     public const string StoreName = JournalStore.FileName;
-
 
     private const int NeighbourPriority = 10, TrackerPriority = 100;
     private static readonly TimeSpan SeekFirst = TimeSpan.FromSeconds(1);

@@ -11,11 +11,12 @@ using Hhs.Actors.Telemetry;
 using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Identity;
+using Hhs.Protocols.Presence;
 
 namespace Hhs.Actors.Node;
 
 /// <summary>Link from handles to their node: asks it, bounds every wait, and turns refusals into exceptions.</summary>
-internal sealed partial class NodeLink : IObjectHost
+internal sealed class NodeLink : IObjectHost
 {
     private readonly CancellationTokenSource _stopped = new();
     private readonly CancellationTokenSource _changesEnded = new();
@@ -34,6 +35,11 @@ internal sealed partial class NodeLink : IObjectHost
     public ActorSystem System { get; }
 
     public IActorRef Node { get; }
+
+    public string? OwnName { get; init; }
+
+    /// <summary>Whether the node is one of a cluster.</summary>
+    public bool IsShared { get; init; }
 
     /// <summary>How long peers are asked for an object before the node answers that none has it.</summary>
     public TimeSpan FetchTimeout { get; }
@@ -231,6 +237,19 @@ internal sealed partial class NodeLink : IObjectHost
         {
             throw Stopped("");
         }
+    }
+
+    public CancellationToken[] PresenceEnds => [_stopped.Token, _changesEnded.Token];
+
+    public void RequirePresence()
+    {
+        ThrowIfStopped();
+        if (IsShared) throw new HhsException(new(RejectCode.Unsupported, "the nodes of a cluster have no presence: use a single node, or a single relay"));
+    }
+
+    public void Tell(PresenceRequest request)
+    {
+        if (!_stopped.IsCancellationRequested) Node.Tell(request, ActorRefs.NoSender);
     }
 
     public void ThrowIfStopped()

@@ -5,19 +5,41 @@ using Akka.Event;
 using Hhs.Actors.Gossip;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Journal.Postgres;
+using Hhs.Actors.Passivation;
+using Hhs.Actors.Spaces;
 using Hhs.Actors.Telemetry;
 using Hhs.Model;
 using Hhs.Model.Hashing;
 using Hhs.Model.Types;
+using Hhs.Protocols.Sync;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>One replicated object in a node: reads it from the store, and carries out what its <see cref="ObjectMachine"/> decides.</summary>
+/// <summary>Actor of one replicated object: loads the object from the store, and carries out the effects of its <see cref="ObjectMachine"/>.</summary>
 /// <remarks>
-/// If the journal refuses a batch, the log in memory is ahead of the truth: the actor dies, and its successor starts from what is stored.
-/// That one is read-only if the journal takes no more writes. Where it may take them again, local writes try it, and offers of peers wait for that.
+/// <para>
+/// Inputs: the calls of <see cref="ObjectProtocol"/>, which the registry (<see cref="ObjectsActor"/>, the parent) forwards; entries from peers, which
+/// the gossip actor (a child) offers; replies of the journal actor; and the new entries of objects that this object refers to.
+/// </para>
+/// <para>
+/// Outputs: replies to callers, changes for subscribers, batches for the journal actor, and notices of stored entries for the gossip actor and for
+/// followers. A follower is the actor of another object that validates its entries against this object, for example against its permissions.
+/// </para>
+/// <para>
+/// Threading: all state belongs to the actor's thread. Only the first read from the store and the signature checks of large batches run on other
+/// threads. Messages are stashed until the object is loaded.
+/// </para>
+/// <para>
+/// Invariants: at most one batch is being stored, and entries that are admitted meanwhile form the next batch. Peers and followers see only stored
+/// entries. When the actor stops, every waiting caller gets a refusal.
+/// </para>
+/// <para>
+/// Failure: if the journal refuses a batch, the log in memory is ahead of the store. The actor then throws, and restarts from the stored entries.
+/// After a permanent failure of the store, the restarted actor is read-only. After a temporary failure such as a full disk, local writes try the
+/// store again at once, and entries from peers wait for such a write or for a timer.
+/// </para>
 /// </remarks>
-[EditorBrowsable(Never)] public sealed partial class ObjectActor : HandlerActor, IWithTimers, IWithUnboundedStash
+[EditorBrowsable(Never)] public sealed class ObjectActor : HandlerActor, IWithTimers, IWithUnboundedStash
 {
     private readonly ActorNote _note = ActorNote.Begin(Context, "judges, stores and shows one object");
     private readonly ContentHash _id;
@@ -32,13 +54,20 @@ namespace Hhs.Actors.Objects;
     private ObjectMachine _machine = null!;   // these two from when it is read
     private TracedEntries _traced = null!;
     private IActorRef _gossip = ActorRefs.Nobody;
-
-    private Replica Replica => _machine.Local.Replica;
-
-    private DurableReplica Durable => _machine.Local.Durable;
+    private SealWatcher _seals = null!;
+    private readonly EntryIntake _intake;
+    private IReadOnlyList<JournalEntry>? _storing;
+    private readonly HashSet<IActorRef> _followers = [];
+    private readonly Dictionary<ContentHash, IActorRef> _following = [];   // by what is observed: the actors that have answered
+    private long _soughtSince;   // when the latest of what is observed was first looked for
+    private int _partFollowers;   // as the metric has them
+    private bool _isToReadAgain;
+    private long _lastUsed = Stopwatch.GetTimestamp();
+    private bool _toldGrown, _releasing;
 
     /// <summary>Props of the object with an id.</summary>
-    public static Props Props(ContentHash id, ObjectServices services) => Akka.Actor.Props.Create(() => new ObjectActor(id, services));
+    public static Props Props(ContentHash id, ObjectServices services) =>
+        Akka.Actor.Props.Create(() => new ObjectActor(id, services));
 
     /// <summary>Makes the actor; use <see cref="Props"/>.</summary>
     public ObjectActor(ContentHash id, ObjectServices services)
@@ -47,23 +76,9 @@ namespace Hhs.Actors.Objects;
         _payloads = new(id, services.Journal, services.Settings.PayloadCacheBytesMax);
         _observed = new(services);
         var self = Self;
-        _intake = new EntryIntake(target: () => Replica.Object, () => self.Tell(JudgeNext.Instance), EntryIntake.OnAllCoresAsync, VerifiedTogetherMin);
+        _intake = new EntryIntake(
+            target: () => Replica.Object, () => self.Tell(JudgeNext.Instance), EntryIntake.OnAllCoresAsync, VerifiedTogetherMin);
         Become(_note.Enter(Opening));
-    }
-
-    private void Open()
-    {
-        ReceiveWriting();
-        ReceiveReferences();
-        ReceiveOriginal();
-        ReceiveSleep();
-        Receive<Terminated>(gone =>
-        {
-            _machine.Forget(gone.ActorRef);
-            _followers.Remove(gone.ActorRef);
-            OnObservedEnded(gone.ActorRef);
-        });
-        ReceiveInputs();
     }
 
     /// <inheritdoc/>
@@ -72,67 +87,14 @@ namespace Hhs.Actors.Objects;
     /// <inheritdoc/>
     public IStash Stash { get; set; } = null!;
 
-    private sealed record Opened(Epoch Epoch, Replica Replica);
+    private Replica Replica => _machine.Local.Replica;
 
-    private sealed record NotOpened(Exception Cause);
+    private DurableReplica Durable => _machine.Local.Durable;
 
-    private sealed record OpenAgain;
+    // Lifecycle
 
     /// <inheritdoc/>
     protected override void PreStart() => BeginToRead();
-
-    private void BeginToRead()
-    {
-        _away = null;
-        StoreThreads.AskAsync(Context.System, Read).PipeTo(Self, success: opened => opened, failure: cause => new NotOpened(cause));
-    }
-
-    // Touches nothing that the actor uses while it waits.
-    private Opened Read()
-    {
-        var epoch = _services.Journal.Acquire(_id);   // before reading: what is read then is all that there is until we write
-        var replica = StoredReplica.Read(_id, _services.Journal, _payloads, _services.Types, _observed, _services.Random);
-        _observed.Observe(replica.References);
-        QuietObjects.Note(_services.Journal, replica.Object);
-        return new(epoch, replica);
-    }
-
-    private void Opening()
-    {
-        Receive<Opened>(OnOpened);
-        Receive<NotOpened>(failed => OnNotOpened(failed.Cause));
-        Receive<OpenAgain>(_ => BeginToRead());
-        Receive<Release>(_ => Context.Stop(Self), _ => _away is not null);   // no read is under way that could take it back
-        ReceiveAny(message =>
-        {
-            if (_away is not null && ObjectProtocol.IsQuestion(message)) Sender.Tell(Refusal(RejectCode.NotStored, _away));
-            else Stash.Stash();
-        });
-    }
-
-    // A server that is away is no failure of the object. Those who have waited are told, and peers find the object when the server is back.
-    private void OnNotOpened(Exception cause)
-    {
-        if (cause is not JournalException { MayPass: true } || _services.Journal is not IServerStore) ExceptionDispatchInfo.Throw(cause);
-        _away = cause.Message;
-        Stash.UnstashAll();
-        Timers.StartSingleTimer(nameof(OpenAgain), new OpenAgain(), OpenAgainAfter);
-    }
-
-    private void OnOpened(Opened opened)
-    {
-        _epoch = opened.Epoch;
-        var local = new LocalObject(opened.Replica, _payloads) { Reader = _services.Identity, CallFailed = LogsCalls(Context.GetLogger(), _id) };
-        local.Durable.AdvanceTo(opened.Replica.Log.Count);
-        _traced = new(local);
-        _machine = new ObjectMachine(local, _services.SetupWith(_observed), CarryOut) { ReadOnly = _readOnly, Admit = _traced.Admit };
-        _contradicting = ContradictingSeals;   // whoever stored them has told it
-        Become(_note.Enter(Open));
-        _gossip = Context.ActorOf(GossipActor.Props(Durable, _services.ForGossip), "gossip");
-        if (_observed.Ids.Count > 0) BeginToFollow();
-        Stash.UnstashAll();
-        if (_machine.MayOweUpkeep) Self.Tell(LookForOwed.Instance);
-    }
 
     // A journal that has failed refuses every write until the node is restarted: trying again would only cost us the reads.
     // One that is full may have room again.
@@ -161,7 +123,8 @@ namespace Hhs.Actors.Objects;
             if (awaited.IsLate) return true;
             message = awaited.Question;
         }
-        if (message is ObjectProtocol.Offered || ObjectProtocol.IsQuestion(message)) _lastUsed = Stopwatch.GetTimestamp();
+        bool countsAsUse = message is ObjectProtocol.Offered || ObjectProtocol.IsQuestion(message);
+        if (countsAsUse) _lastUsed = Stopwatch.GetTimestamp();
         try
         {
             return base.AroundReceive(receive, message);
@@ -203,10 +166,461 @@ namespace Hhs.Actors.Objects;
     protected override SupervisorStrategy SupervisorStrategy() =>
         new OneForOneStrategy(failure => failure is JournalException ? Directive.Escalate : Directive.Restart);
 
+    // Loading the object
+
+    private void BeginToRead()
+    {
+        _away = null;
+        StoreThreads.AskAsync(Context.System, Read).PipeTo(Self, success: opened => opened, failure: cause => new NotOpened(cause));
+    }
+
+    // Touches nothing that the actor uses while it waits.
+    private Opened Read()
+    {
+        var epoch = _services.Journal.Acquire(_id);   // before reading: what is read then is all that there is until we write
+        var replica = StoredReplica.Read(_id, _services.Journal, _payloads, _services.Types, _observed, _services.Random);
+        _observed.Observe(replica.References);
+        QuietObjects.Note(_services.Journal, replica.Object);
+        return new(epoch, replica);
+    }
+
+    private void Opening()
+    {
+        Receive<Opened>(OnOpened);
+        Receive<NotOpened>(failed => OnNotOpened(failed.Cause));
+        Receive<OpenAgain>(_ => BeginToRead());
+        Receive<Release>(_ => Context.Stop(Self), _ => _away is not null);   // no read is under way that could take it back
+        ReceiveAny(message =>
+        {
+            if (_away is not null && ObjectProtocol.IsQuestion(message)) Sender.Tell(Refusal(RejectCode.NotStored, _away));
+            else Stash.Stash();
+        });
+    }
+
+    // A server that is away is no failure of the object. Those who have waited are told, and peers find the object when the server is back.
+    private void OnNotOpened(Exception cause)
+    {
+        bool isServerOutage = cause is JournalException { MayPass: true } && _services.Journal is IServerStore;
+        if (!isServerOutage) ExceptionDispatchInfo.Throw(cause);
+        _away = cause.Message;
+        Stash.UnstashAll();
+        Timers.StartSingleTimer(nameof(OpenAgain), new OpenAgain(), OpenAgainAfter);
+    }
+
+    private void OnOpened(Opened opened)
+    {
+        _epoch = opened.Epoch;
+        var local = new LocalObject(opened.Replica, _payloads)
+        {
+            Reader = _services.Identity,
+            CallFailed = LogsCalls(Context.GetLogger(), _id),
+        };
+        local.Durable.AdvanceTo(opened.Replica.Log.Count);
+        _traced = new(local);
+        _machine = new ObjectMachine(local, _services.SetupWith(_observed), CarryOut)
+        {
+            ReadOnly = _readOnly,
+            Admit = _traced.Admit,
+        };
+        _seals = new(local);
+        Become(_note.Enter(Open));
+        _gossip = Context.ActorOf(GossipActor.Props(Durable, _services.ForGossip), "gossip");
+        if (_observed.Ids.Count > 0) BeginToFollow();
+        Stash.UnstashAll();
+        if (_machine.MayOweUpkeep) Self.Tell(LookForOwed.Instance);
+    }
+
+    private void Open()
+    {
+        ReceiveWriting();
+        ReceiveReferences();
+        ReceiveOriginal();
+        ReceiveSleep();
+        Receive<Terminated>(gone =>
+        {
+            _machine.Forget(gone.ActorRef);
+            _followers.Remove(gone.ActorRef);
+            OnObservedEnded(gone.ActorRef);
+        });
+        ReceiveInputs();
+    }
+
+    // Inputs and effects of the machine
+
+    private void ReceiveInputs()
+    {
+        Receive<ObjectProtocol.GetProgress>(_ => _gossip.Forward(new ObjectProtocol.AwaitProgress(SyncGoal.None, null)));
+        Receive<ObjectProtocol.GetProgressWith>(get => _gossip.Forward(new ObjectProtocol.AwaitProgress(SyncGoal.None, get.Keys)));
+        Receive<ObjectProtocol.AwaitProgress>(question => _gossip.Forward(question));
+        Receive<GossipActor.FetchFailed>(failed => _machine.CannotCome(failed.Why));
+        Receive<SyncEffect.PartAsked>(asked =>
+        {
+            _machine.PartAsked(asked.From, asked.Message);
+            CountPartFollowers(_machine.PartFollowers);
+        });
+        Receive<GossipActor.PartLeft>(left =>
+        {
+            _machine.PeerLeft(left.Peer);
+            CountPartFollowers(_machine.PartFollowers);
+        });
+        Receive<ObjectTimer>(timer => _machine.TimerFired(timer));
+        Receive<LookForOwed>(_ => _machine.LookForOwed());
+        Receive<object>(message =>
+        {
+            if (message is ObjectProtocol.Subscribe) Context.Watch(Sender);
+            return _machine.Say(_received!, Sender);
+        });
+    }
+
+    private void CarryOut(ObjectEffect effect)
+    {
+        switch (effect)
+        {
+            case ObjectEffect.Answer(IActorRef to, var message): to.Tell(message); break;
+            case ObjectEffect.ArmTimer(var timer, var after): Timers.StartSingleTimer(timer, timer, after); break;
+            case ObjectEffect.AskAgain:
+                foreach (var (question, asker) in _machine.TakeWaiting()) Self.Tell(question, (IActorRef)asker);
+                break;
+            case ObjectEffect.GiveUp(var why):
+                _stopped = new(RejectCode.Declined, why.Detail);
+                Context.Parent.Tell(new ObjectsProtocol.GaveUp(_id));
+                break;
+            case ObjectEffect.Gossip(var verdicts, IActorRef offeredBy): offeredBy.Tell(verdicts); break;
+            case ObjectEffect.Gossip(var stored, null): _gossip.Tell(_traced.Stored(stored)); break;
+            case ObjectEffect.Grew(var entries): OnGrown(entries); break;
+            case ObjectEffect.RefuseSoon(IActorRef to, var refusal): ObjectServices.RefuseSoon(Context, to, refusal); break;
+            case ObjectEffect.RetryDeferred: _gossip.Tell(GossipActor.Retry.Instance); break;
+            case ObjectEffect.Seek seek: _gossip.Tell(new GossipActor.Fetch(seek.PiecesMax)); break;
+            case ObjectEffect.Store(var mayBeAtOnce):
+                if (Durable.Count == 0) QuietObjects.Note(_services.Journal, Replica.Object);
+                StoreNext(mayBeAtOnce);
+                break;
+            case ObjectEffect.Tell(IActorRef to, var change): to.Tell(new ObjectProtocol.Changed(_id, change)); break;
+            case ObjectEffect.TellPart: _gossip.Tell(effect); break;
+            case ObjectEffect.Warn(var what): Context.GetLogger().Warning("Object {0}: {1}", _id, what); break;
+            case ObjectEffect.Wrote: break;
+            default: throw new UnreachableException(effect.GetType().Name);   // a new effect must be carried out here
+        }
+    }
+
+    private void OnGrown(IReadOnlyList<JournalEntry> entries)
+    {
+        TellGrown();
+        ReportContradictingSeals();
+        foreach (var follower in _followers) follower.Tell(new ObjectProtocol.Grew(_id, Durable.Count, entries));
+    }
+
+    private void ReportContradictingSeals()
+    {
+        if (!_seals.TryFindNewContradiction(out string? authority, out var seals)) return;
+        Context.Parent.Tell(new ObjectsProtocol.Contradicted(_id, authority, seals));
+    }
+
+    private void CountPartFollowers(int now)
+    {
+        if (now != _partFollowers) PartMetrics.Followed(now - _partFollowers);
+        _partFollowers = now;
+    }
+
+    // Writing: entries wait in the intake queue, the machine validates them, and the journal stores them.
+
+    private void ReceiveWriting()
+    {
+        Receive<ObjectProtocol.Offered>(offered =>
+        {
+            var from = Sender;
+            var admit = offered.IsTraced ? _machine.Admit : null;
+            bool canSkipQueue = offered.Entries.Count == 1 && IsAlone && !_intake.IsPaused;
+            if (canSkipQueue) _machine.Judge(offered.Entries, from, admit);
+            else _intake.Add(offered.Entries, () => _machine.Judge(offered.Entries, from, admit));
+        });
+        Receive<ObjectProtocol.Take>(take =>
+        {
+            var (from, asked) = (Sender, _received!);
+            _intake.Resume();   // what comes from here tries whether there is room again
+            _intake.Add(take.Entries, () => _machine.Say(asked, from), () => from.Tell(new ObjectProtocol.Refused(_stopped)));
+        });
+        Receive<JudgeNext>(_ => _intake.Next());
+        Receive<JournalProtocol.Appended>(stored => { if (stored.Tag == _storing) OnStored(); });   // else an earlier incarnation's
+        Receive<JournalProtocol.AppendFailed>(OnNotStored);
+        Receive<StoreAgain>(_ => Append());
+        Receive<RoomAgain>(_ => _intake.Resume());
+    }
+
+    // Whether nothing waits here that could be stored together with the present message's, or would wait for that.
+    private bool IsAlone => ((ActorCell)Context).NumberOfMessages == 0 && _intake.IsEmpty;
+
+    private bool IsAllStored => _storing is null && !_machine.Local.HasUnstored;
+
+    private void StoreNext(bool mayBeAtOnce)
+    {
+        ObserveReferences();
+        if (_storing is not null) return;
+        _storing = _machine.Local.TakeNextUnstored();
+        bool isLone = mayBeAtOnce && _storing.Count == 1 && IsAlone;
+        bool atOnce = isLone && _services.Relay.IsNobody();   // a relay is told by the journal's actor how much it hosts
+        var store = atOnce ? _services.Journal as IAppendsAlone : null;
+        if (store is not null && store.TryAppendAlone(new(_id, _storing, _epoch))) OnStored();
+        else Append();
+    }
+
+    private void Append() =>
+        _services.JournalActor.Tell(new JournalProtocol.Append(new ObjectBatch(_id, _storing!, _epoch), Tag: _storing!));
+
+    private void OnStored()
+    {
+        _intake.Resume();
+        var entries = _storing!;
+        _storing = null;
+        _machine.Stored(entries);
+        StopIfReleased();
+        ReadAgainIfStored();
+    }
+
+    private void OnNotStored(JournalProtocol.AppendFailed failed)
+    {
+        if (failed.Tag != _storing) return;   // an earlier incarnation's
+        if (failed.Fault == JournalFault.Overloaded)
+        {
+            // Others have filled the journal's queue; what we hold is bounded by what gossip may offer.
+            Timers.StartSingleTimer(nameof(StoreAgain), StoreAgain.Instance, StoreAgainAfter);
+            return;
+        }
+        bool isOfThisObject = failed.Fault is JournalFault.MissingPredecessor or JournalFault.Fenced;
+        _stopped = new(isOfThisObject ? RejectCode.Declined : RejectCode.NotStored, $"the journal refused: {failed.Reason}");
+        _machine.IsBatchRefused = failed.Fault is not (JournalFault.Corrupt or JournalFault.InputOutput);   // a broken store may have some of it
+        _traced.NotStored(failed.Reason);
+        throw new NotStoredException(failed);
+    }
+
+    // References: the objects that this object is validated against, and the followers that are validated against this object.
+
+    private void ReceiveReferences()
+    {
+        Receive<ObjectProtocol.Follow>(_ => OnFollow());
+        Receive<ObjectProtocol.Grew>(OnGrew);
+        Receive<FollowAgain>(_ => OnFollowAgain());
+        Receive<ObjectProtocol.FollowLost>(_ => OnObservedEnded(Sender));
+    }
+
+    // What the object judges by lives in other objects' logs: they are kept beside it, and fetched if they are not here.
+    private void ObserveReferences()
+    {
+        if (_observed.Observe(Replica.References)) BeginToFollow();
+    }
+
+    private void BeginToFollow()
+    {
+        _soughtSince = Stopwatch.GetTimestamp();
+        FollowObserved();
+    }
+
+    private void FollowObserved()
+    {
+        _observed.Follow(_id, Context.Parent);
+        FollowLater();
+    }
+
+    // Until each has answered: what was asked can be lost with a node.
+    private void FollowLater()
+    {
+        if (_observed.Ids.All(_following.ContainsKey)) Timers.Cancel(nameof(FollowAgain));
+        else Timers.StartSingleTimer(nameof(FollowAgain), FollowAgain.Instance, FollowAgainAfter);
+    }
+
+    private void OnFollowAgain()
+    {
+        FollowObserved();
+        var missing = _observed.Ids.FirstOrDefault(id => !_observed.TryGet(id, out _));
+        if (missing == default) return;
+        // Peers have as long to show it as any object that is opened. An asker that may be gone by the next look is told now.
+        bool isGivenUp = Stopwatch.GetElapsedTime(_soughtSince) >= _services.Settings.FetchTimeout;
+        _machine.RefuseWaiting(
+            new(RejectCode.Declined, $"object {missing}, which this one depends on, is not here yet: connect to a peer that has it, and ask again"),
+            question => isGivenUp || (question is ObjectProtocol.Awaited awaited && awaited.Left < FollowAgainAfter * 2));
+    }
+
+    private void OnGrew(ObjectProtocol.Grew grew)
+    {
+        bool isNewSender = _following.TryAdd(grew.Id, Sender) || !_following[grew.Id].Equals(Sender);
+        if (isNewSender)
+        {
+            _following[grew.Id] = Context.Watch(Sender);   // at another node it can end without a word
+            FollowLater();
+        }
+        if (_observed.Grew(grew)) _machine.ReferencesGrew();
+    }
+
+    private void OnObservedEnded(IActorRef ended)
+    {
+        foreach (var id in _following.Where(f => f.Value.Equals(ended)).Select(f => f.Key).ToArray()) _following.Remove(id);
+        FollowLater();
+    }
+
+    private void OnFollow()
+    {
+        if (_followers.Add(Sender)) Context.Watch(Sender);
+        if (Durable.Count > 0) Sender.Tell(new ObjectProtocol.Grew(_id, Durable.Count, []));
+        else if (Replica.Log.Count == 0) _gossip.Tell(GossipActor.Fetch.Instance);
+    }
+
+    // Choosing the rules of a TypeScript version, if the log does not show which version applies.
+    // The actor restarts, so that the object is read again by those rules and the gossip actor forgets earlier refusals.
+
+    private void ReceiveOriginal()
+    {
+        Receive<ObjectProtocol.ShareWith>(share =>
+        {
+            if (_machine.Local.WhyNotShared(share.Original) is { } why)
+            {
+                Sender.Tell(new ObjectProtocol.Refused(why));
+                return;
+            }
+            StoredReplica.KeepOriginal(_services.Journal, _id, share.Original);
+            Self.Tell(ReadAgain.Instance);   // before the answer: who has that sees the object as it is then
+            Sender.Tell(new ObjectProtocol.Applied(_id));
+        });
+        Receive<ReadAgain>(_ =>
+        {
+            (_isToReadAgain, _stopped) = (true, new(RejectCode.Declined, "the object is shared with another TypeScript version from now on"));
+            _machine.Close();
+            ReadAgainIfStored();
+        });
+    }
+
+    private void ReadAgainIfStored()
+    {
+        if (_isToReadAgain && IsAllStored) throw new ReadAgainException();
+    }
+
+    // Passivation: the actor stops if the registry asks, the object is idle, and the gossip actor has handed over its peers.
+
+    private void ReceiveSleep()
+    {
+        Receive<EndUnknown>(_ =>
+        {
+            bool isInUse = Replica.Log.Count > 0 || _machine.HasWaiting || !_intake.IsEmpty;
+            if (isInUse) StayAwake();
+            else Context.Stop(Self);
+        });
+        Receive<Release>(_ =>
+        {
+            _machine.TendIfDue();   // the next node lets the object sleep
+            _machine.Close();
+            (_releasing, _stopped) = (true, new(RejectCode.Declined, "the object moves to another node"));
+            StopIfReleased();
+        });
+        Receive<Passivate>(passivate =>
+        {
+            if (IsNeeded || Stopwatch.GetElapsedTime(_lastUsed) < passivate.IdleFor) StayAwake();
+            else _gossip.Tell(new GossipActor.Leave(passivate.IdleFor));
+        });
+        Receive<GossipActor.Stays>(_ => StayAwake());
+        // The registry passes nothing on since it asked, so nothing can have happened here meanwhile.
+        Receive<GossipActor.Left>(_ =>
+        {
+            Context.Parent.Tell(new ObjectsProtocol.FellAsleep(new(_id, Durable.Count, Durable.Frontier)));
+            Context.Stop(Self);
+        });
+    }
+
+    // A follower is another object's actor.
+    private bool IsNeeded => _machine.IsNeeded || _followers.Count > 0 || !_intake.IsEmpty || _intake.IsPaused;
+
+    private void StopIfReleased()
+    {
+        if (_releasing && (_readOnly is not null || IsAllStored)) Context.Stop(Self);
+    }
+
+    private void StayAwake() => Context.Parent.Tell(new ObjectsProtocol.StaysAwake(_id));
+
+    private void TellGrown()
+    {
+        if (_toldGrown) return;
+        _toldGrown = true;
+        _services.Sleepers.Tell(new PassivationProtocol.Grew(_id));
+    }
+
+    // Helpers
+
     /// <summary>Logs the exception of a call, with the stack trace that its caller does not get.</summary>
-    internal static Action<Exception> LogsCalls(ILoggingAdapter log, ContentHash id) => failure => log.Error(failure, "A call to object {0} failed", id);
+    internal static Action<Exception> LogsCalls(ILoggingAdapter log, ContentHash id) =>
+        failure => log.Error(failure, "A call to object {0} failed", id);
 
     private static ObjectProtocol.Refused Refusal(RejectCode code, string detail) => new(new(code, detail));
 
+    // Messages and exceptions
+
+    /// <summary>Go to sleep if you have been idle for so long.</summary>
+    /// <remarks>Answered by <see cref="ObjectsProtocol.FellAsleep"/> and the end of the actor, or by <see cref="ObjectsProtocol.StaysAwake"/>.</remarks>
+    internal sealed record Passivate(TimeSpan IdleFor);
+
+    /// <summary>End, if nothing is known of you and nobody has asked again or brought entries.</summary>
+    /// <remarks>Answered by the end of the actor, or by <see cref="ObjectsProtocol.StaysAwake"/>.</remarks>
+    internal sealed record EndUnknown
+    {
+        public static readonly EndUnknown Instance = new();
+    }
+
+    /// <summary>Stop when all that was admitted is stored, and admit nothing more: the object is to be another node's.</summary>
+    internal sealed record Release
+    {
+        public static readonly Release Instance = new();
+    }
+
+    /// <summary>The journal refused a write.</summary>
+    internal sealed class NotStoredException(JournalProtocol.AppendFailed failed) : Exception(failed.Reason)
+    {
+        public JournalFault Fault { get; } = failed.Fault;
+
+        public bool MayPass { get; } = failed.MayPass;
+
+        /// <summary>Whether the store takes no writes of any object, which the journal has logged.</summary>
+        public bool IsOfTheStore => Fault is not (JournalFault.MissingPredecessor or JournalFault.Fenced);
+    }
+
+    /// <summary>All that was admitted is stored, and the successor reads it.</summary>
+    internal sealed class ReadAgainException : Exception;
+
+    private sealed record Opened(Epoch Epoch, Replica Replica);
+
+    private sealed record NotOpened(Exception Cause);
+
+    private sealed record OpenAgain;
+
+    private sealed record LookForOwed
+    {
+        public static readonly LookForOwed Instance = new();
+    }
+
+    private sealed record JudgeNext
+    {
+        public static readonly JudgeNext Instance = new();
+    }
+
+    private sealed record StoreAgain
+    {
+        public static readonly StoreAgain Instance = new();
+    }
+
+    private sealed record RoomAgain
+    {
+        public static readonly RoomAgain Instance = new();
+    }
+
+    private sealed record FollowAgain
+    {
+        public static readonly FollowAgain Instance = new();
+    }
+
+    private sealed record ReadAgain
+    {
+        public static readonly ReadAgain Instance = new();
+    }
+
+    private const int VerifiedTogetherMin = 8;   // below it a thread's waking costs more than is won
+    private static readonly TimeSpan StoreAgainAfter = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan TryRoomAfter = TimeSpan.FromSeconds(10);   // each attempt that fails has the object read again
+    private static readonly TimeSpan FollowAgainAfter = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan OpenAgainAfter = TimeSpan.FromMilliseconds(250);
 }

@@ -3,6 +3,7 @@ using Akka.Actor.Internal;
 using Akka.Event;
 using Hhs.Actors.Journal;
 using Hhs.Actors.Mesh;
+using Hhs.Actors.Parts;
 using Hhs.Actors.Passivation;
 using Hhs.Actors.Private;
 using Hhs.Actors.Spaces;
@@ -20,14 +21,17 @@ namespace Hhs.Actors.Objects;
 /// judges an entry, stops that object alone; the next who asks starts it from what is stored. After damage, or a batch that the journal refused, it starts
 /// over by itself, at most three times a minute. A full store does not count towards that.</para>
 /// </remarks>
-[EditorBrowsable(Never)] public sealed partial class ObjectsActor : HandlerActor, IWithTimers
+[EditorBrowsable(Never)] public sealed class ObjectsActor : HandlerActor, IWithTimers
 {
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly ActiveObjects _active = new();
     private readonly HashSet<ContentHash> _asleep = [];
     private readonly HashSet<ContentHash> _failed = [];   // until the next who asks: that starts them again, from what is stored
     private readonly PendingDrops _drops = new();
-    private readonly HashSet<ContentHash> _contradicted = [];
+    private readonly ContradictionReporter _contradictions;
+    private readonly ObjectOwnership _ownership;
+    private readonly Dictionary<ContentHash, PartTerms> _parts = [];
+    private readonly Queue<PassivationProtocol.Wake> _wakes = new();
     private ObjectServices _services;
 
     /// <summary>Props of a node's registry.</summary>
@@ -38,6 +42,8 @@ namespace Hhs.Actors.Objects;
     {
         ActorNote.Begin(Context, "wakes objects, creates them, puts them to sleep");
         _services = services;
+        _contradictions = new(_log);
+        _ownership = new(_active, services.Settings);
         Receive<ObjectsProtocol.Create>(OnCreate);
         Receive<ObjectsProtocol.Open>(open =>
         {
@@ -49,7 +55,7 @@ namespace Hhs.Actors.Objects;
         Receive<JournalProtocol.DropFailed>(failed => OnDropEnded(failed.ObjectId, new ObjectsProtocol.DropFailed(failed.ObjectId, failed.Reason)));
         Receive<ObjectsProtocol.ToObject>(OnToObject);
         Receive<ObjectsProtocol.GetObjects>(_ => List(_services.Journal));
-        Receive<ObjectsProtocol.Contradicted>(OnContradicted);
+        Receive<ObjectsProtocol.Contradicted>(space => _contradictions.Report(space.Id, space.SealAuthority, space.Seals));
         Receive<Gone>(gone => OnGone(gone.Id));
         ReceiveSleep();
         ReceiveParts();
@@ -57,10 +63,10 @@ namespace Hhs.Actors.Objects;
         Receive<DeadLetter>(OnDeadLetter);
     }
 
-    private sealed record Gone(ContentHash Id);
-
     /// <inheritdoc/>
     public ITimerScheduler Timers { get; set; } = null!;
+
+    // Lifecycle and supervision
 
     /// <inheritdoc/>
     protected override void PreStart()
@@ -91,7 +97,7 @@ namespace Hhs.Actors.Objects;
     /// <inheritdoc/>
     protected override SupervisorStrategy SupervisorStrategy() => new ObjectStrategy(failure =>
     {
-        bool isReleased = _active.Find(Sender) is { } one && _releasing.ContainsKey(one.Id);   // its successor is another node's
+        bool isReleased = _active.Find(Sender) is { } one && _ownership.IsReleasing(one.Id);   // its successor is another node's
         if (failure is ObjectActor.NotStoredException { MayPass: true }) return isReleased ? Directive.Stop : Directive.Restart;
         if (failure is ObjectActor.ReadAgainException)
         {
@@ -110,34 +116,14 @@ namespace Hhs.Actors.Objects;
         if (isReleased) return Directive.Stop;
         if (_services.IsShared && _active.Find(Sender) is { } lost && cause is ObjectActor.NotStoredException { Fault: JournalFault.Fenced })
         {
-            OnFenced(lost.Id);
+            _ownership.OnFenced(lost.Id, Now, _services.LeftAfterFenced);
             return Directive.Stop;
         }
         if (_active.Find(Sender) is { } failed) Self.Tell(new ObjectsProtocol.StaysAwake(failed.Id));   // the successor has not been asked to sleep
         return Directive.Restart;
     });
 
-    // That there is no room is no failure of the object, however often it is met.
-    private sealed class ObjectStrategy(Func<Exception, Directive> decide) : OneForOneStrategy(3, TimeSpan.FromMinutes(1), decide)
-    {
-        public override void ProcessFailure(
-            IActorContext context,
-            bool restart,
-            IActorRef child,
-            Exception cause,
-            ChildRestartStats stats,
-            IReadOnlyCollection<ChildRestartStats> children)
-        {
-            bool isFailure = cause is not (ObjectActor.NotStoredException { MayPass: true } or ObjectActor.ReadAgainException);
-            if (restart && !isFailure) RestartChild(child, cause, suspendFirst: false);
-            else base.ProcessFailure(context, restart, child, cause, stats, children);
-        }
-
-        // Who decides has said it, or the journal before, once for all objects.
-        protected override void LogFailure(IActorContext context, IActorRef child, Exception cause, Directive directive)
-        {
-        }
-    }
+    // Creating, dropping and routing
 
     // On another thread: objects that are awake go on while a server is away.
     private void List(IJournal journal) => StoreThreads.AskAsync(Context.System, () => journal.Objects).PipeTo(
@@ -245,14 +231,6 @@ namespace Hhs.Actors.Objects;
         return _active.Add(id, actor, Now);
     }
 
-    // Once for each space while the node runs. Strangers can make any number of such spaces: beyond the bound the log has enough of them.
-    private void OnContradicted(ObjectsProtocol.Contradicted space)
-    {
-        if (_contradicted.Count >= ContradictedMax || !_contradicted.Add(space.Id)) return;
-        SpaceMetrics.Contradicted();
-        _log.Warning("Space {0}: {1}", space.Id, SpaceText.Contradiction(space.SealAuthority, space.Seals));
-    }
-
     private void OnGone(ContentHash id)
     {
         if (_active.Remove(id) is not { } gone) return;
@@ -267,10 +245,10 @@ namespace Hhs.Actors.Objects;
         else
         {
             Forget(id);
-            bool moves = _releasing.ContainsKey(id);
+            bool moves = _ownership.IsReleasing(id);
             if (moves) Drain(id);
             bool wasToEnd = moves || dropped || gone.GaveUp;
-            bool isOurs = !_services.IsShared || _acquired.ContainsKey(id);
+            bool isOurs = !_services.IsShared || _ownership.Owns(id);
             bool hasFailed = !wasToEnd && isOurs;
             if (hasFailed) _failed.Add(id);
             foreach (var (message, sender) in gone.Waiting ?? [])
@@ -309,5 +287,280 @@ namespace Hhs.Actors.Objects;
     // The id in the alphabet of actor paths: '/' and '+' are not of it.
     internal static string ActorName(ContentHash id) => id.ToString().Replace('/', '_').Replace('+', '-');
 
-    private const int ContradictedMax = 256;
+    // Passivation: an object is asked to stop after ObjectSettings.PassivateAfter without use, or sooner if more than ActiveMax are active.
+    // The object can decline: see ObjectMachine.IsNeeded.
+
+    private void ReceiveSleep()
+    {
+        Receive<PassivationProtocol.Wake>(OnWake);
+        Receive<ObjectsProtocol.GaveUp>(gaveUp => OnGaveUp(gaveUp.Id));
+        Receive<ObjectsProtocol.StaysAwake>(stays => OnStaysAwake(stays.Id));
+        Receive<ObjectsProtocol.FellAsleep>(fell => { if (_active.Find(fell.Summary.ObjectId) is { } o) o.Slept = fell.Summary; });
+        Receive<Tick>(_ => OnTick());
+        Receive<RoomTick>(_ => OnRoomTick());
+    }
+
+    private void BeginToTick()
+    {
+        long every = Math.Clamp((_services.Settings.PassivateAfter / 4).Ticks, TickEveryMin.Ticks, TickEvery.Ticks);
+        Timers.StartPeriodicTimer(nameof(Tick), Tick.Instance, new TimeSpan(every));
+    }
+
+    private void OnWake(PassivationProtocol.Wake wake)
+    {
+        if (!_asleep.Contains(wake.Id)) return;
+        if (_active.Count < MostFor(wake.Cause)) Activate(wake.Id);
+        else _wakes.Enqueue(wake);
+        MakeRoom();
+    }
+
+    // A part is kept for those who ask: or nodes that all wait for one another's answers would wait until they give up.
+    private int MostFor(WakeCause cause) =>
+        cause == WakeCause.Asked ? _services.Settings.ActiveMax : Math.Max(1, _services.Settings.ActiveMax - (_services.Settings.ActiveMax / 4));
+
+    private void ServeWakes()
+    {
+        for (int i = _wakes.Count; i > 0 && _active.Count < _services.Settings.ActiveMax; i--) OnWake(_wakes.Dequeue());
+    }
+
+    private void OnTick()
+    {
+        var now = Now;
+        foreach (var idle in _active.Unused(now - _services.Settings.PassivateAfter, PassivateAtOnce)) AskToSleep(idle, _services.Settings.PassivateAfter);
+        _ownership.CheckUnused(Now, _services.Sleepers);
+    }
+
+    private void OnRoomTick()
+    {
+        MakeRoom();
+        ServeWakes();
+    }
+
+    // An object that was just used, or is needed, may sleep a little later: it is tried again as long as there are too many.
+    private void MakeRoom()
+    {
+        int most = _wakes.Count > 0 ? MostFor(WakeCause.Announced) : _services.Settings.ActiveMax;
+        int tooMany = _active.Count + _wakes.Count - most;
+        if (tooMany <= 0) return;
+        if (!Timers.IsTimerActive(nameof(RoomTick))) Timers.StartSingleTimer(nameof(RoomTick), RoomTick.Instance, JustUsed);
+        int excess = tooMany - _active.FallingAsleep;
+        if (excess > 0) foreach (var idle in _active.Unused(Now - JustUsed, excess)) AskToSleep(idle, JustUsed);
+    }
+
+    // A forwarded message is used there a little later. An object whose time is up must not count as just used for that.
+    private void AskToSleep(ActiveObject o, TimeSpan idleFor)
+    {
+        _active.BeginToSleep(o);
+        o.Actor.Tell(new ObjectActor.Passivate(idleFor - (idleFor / 4 < PassedOnWithin ? idleFor / 4 : PassedOnWithin)));
+    }
+
+    // A question from now on is for a successor, which asks peers anew.
+    private void OnGaveUp(ContentHash id)
+    {
+        if (_active.Find(id) is not { Waiting: null } o) return;   // it is being asked to sleep, and stays awake
+        _active.BeginToSleep(o);
+        o.GaveUp = true;
+        o.Actor.Tell(ObjectActor.EndUnknown.Instance);
+    }
+
+    private void OnStaysAwake(ContentHash id)
+    {
+        if (_active.Find(id) is not { Waiting: { } waiting } o) return;
+        _active.StayAwake(o, Now);
+        foreach (var (message, sender) in waiting) o.Actor.Tell(message, sender);
+    }
+
+    // Partial copies. They stay active as long as the node runs, because a passivated partial copy would not be kept up to date.
+
+    private void ReceiveParts()
+    {
+        Receive<ObjectsProtocol.TakePart>(OnTakePart);
+        Receive<ObjectsProtocol.IsWhole>(whole => DropPart(whole.Id));
+        Receive<ObjectsProtocol.DropPart>(drop =>
+        {
+            if (_parts.ContainsKey(drop.Id)) OnDrop(drop.Id);
+            else Sender.Tell(new ObjectProtocol.Refused(new(RejectCode.InvalidOperation, $"there is no partial copy of object {drop.Id} here")));
+        });
+        Receive<ObjectsProtocol.GetParts>(_ =>
+        {
+            var held = _parts.OrderBy(part => part.Key).Select(part => (part.Key, part.Value));
+            Sender.Tell(new ObjectsProtocol.Parts([.. held]));
+        });
+    }
+
+    // Of a shared store the objects are placed on one node or another, and whoever places them knows whole ones only.
+    private void BeginParts()
+    {
+        if (_services.IsShared) return;
+        foreach (var id in StoredPart.All(_services.Journal))
+        {
+            // Beside what has come of the log there is the state, and what was written on top of it.
+            if (new StoredPart(_services.Journal, id).Terms is not { } terms || (_asleep.Contains(id) && !terms.ThenWhole)) continue;
+            _parts.Add(id, terms);
+            Activate(id);
+        }
+        PartMetrics.Held(_parts.Count);
+    }
+
+    private void OnTakePart(ObjectsProtocol.TakePart take)
+    {
+        if (_drops.TryHold(take.Id, take, Sender)) return;
+        if (_services.IsShared || (!_parts.ContainsKey(take.Id) && IsHere(take.Id)))
+        {
+            string why = _services.IsShared ? "the nodes of a cluster hold only full copies" : "a full copy is here, or is being fetched";
+            Sender.Tell(new ObjectProtocol.Refused(new(RejectCode.InvalidOperation, $"cannot make a partial copy of object {take.Id}: {why}")));
+            return;
+        }
+        if (_parts.Count >= PartsMax)
+        {
+            Sender.Tell(new ObjectProtocol.Refused(new(RejectCode.OverLimit, $"partial copies of {PartsMax} objects are here: drop one of them")));
+            return;
+        }
+        bool isHere = _parts.TryGetValue(take.Id, out var had);
+        if (!isHere || !IsSame(had!, take.Terms))
+        {
+            var stored = new StoredPart(_services.Journal, take.Id);
+            // What cannot be had is not to take the place of what is here.
+            if (isHere && stored.Head is { } head && take.Terms.WhyNotOf(head.Claim.Head.TypeId) is { } why)
+            {
+                Sender.Tell(new ObjectProtocol.Refused(new(RejectCode.InvalidOperation, why)));
+                return;
+            }
+            stored.Terms = take.Terms;
+            _parts[take.Id] = take.Terms;
+            if (!isHere) PartMetrics.Held(1);
+            if (_active.Find(take.Id) is { Waiting: null } other)
+            {
+                // Its successor goes by the new terms, and answers who asks meanwhile.
+                _active.BeginToSleep(other);
+                other.GaveUp = true;
+                Context.Stop(other.Actor);
+            }
+        }
+        Deliver(take.Id, ObjectProtocol.Open.AsWanted);
+    }
+
+    private void DropPart(ContentHash id)
+    {
+        if (!_parts.Remove(id)) return;
+        PartMetrics.Held(-1);
+        new StoredPart(_services.Journal, id).Drop();
+    }
+
+    private static bool IsSame(PartTerms one, PartTerms other) =>
+        one.Text == other.Text && one.ThenWhole == other.ThenWhole && one.Trusted.ToHashSet().SetEquals(other.Trusted);
+
+    // Ownership of objects in a store that several nodes share: see ObjectOwnership.
+
+    private void ReceiveSharing()
+    {
+        Receive<ObjectsProtocol.Acquire>(acquire =>
+        {
+            var left = _ownership.BeginAcquire(acquire.Id, Sender, Now);
+            if (left > TimeSpan.Zero) Timers.StartSingleTimer(acquire.Id, new Look(acquire.Id), left);
+            else LookFor(acquire.Id);
+        });
+        Receive<Look>(look => LookFor(look.Id));
+        Receive<Looked>(OnLooked);
+        Receive<NotLooked>(failed =>
+        {
+            _log.Warning("Object {0} cannot be acquired yet: {1}", failed.Id, failed.Cause.Message);
+            Timers.StartSingleTimer(failed.Id, new Look(failed.Id), LookAgainAfter);
+        });
+        Receive<PassivationProtocol.NobodyTakesPart>(alone => _ownership.ReportIfUnused(alone.Id, Now));
+        Receive<ObjectsProtocol.Release>(release => OnRelease(release.Id));
+        Receive<JournalProtocol.Drained>(drained => _ownership.CompleteRelease(drained.ObjectId));
+    }
+
+    // A store that is away is waited for, elsewhere.
+    private void LookFor(ContentHash id)
+    {
+        if (!_ownership.TryContinueAcquire(id)) return;
+        var journal = _services.Journal;
+        StoreThreads.AskAsync(Context.System, () => journal.BytesOf(id) > 0)
+            .PipeTo(Self, success: stored => new Looked(id, stored), failure: cause => new NotLooked(id, cause));
+    }
+
+    private void OnLooked(Looked looked)
+    {
+        if (_ownership.CompleteAcquire(looked.Id) is not { } owner) return;
+        if (looked.IsStored && _active.Find(looked.Id) is null) Activate(looked.Id);
+        owner.Tell(new ObjectsProtocol.Acquired(looked.Id));
+        MakeRoom();
+    }
+
+    private void OnRelease(ContentHash id)
+    {
+        _ownership.BeginRelease(id, Sender);
+        // One that is falling asleep is told when it has decided; if it sleeps, its successor is.
+        if (_active.Find(id) is not null) Deliver(id, ObjectActor.Release.Instance);
+        else
+        {
+            _asleep.Remove(id);
+            _failed.Remove(id);
+            Forget(id);
+            Drain(id);
+        }
+    }
+
+    // What the object had sent to the journal before it stopped is stored before another node reads it.
+    private void Drain(ContentHash id) => _services.JournalActor.Tell(new JournalProtocol.Drain(id));
+
+    // Of a shared store, an object may observe one that is another node's.
+    private bool TryPassOn(ObjectsProtocol.Follow follow)
+    {
+        if (!_services.IsShared || _ownership.Owns(follow.Id)) return false;
+        Context.Parent.Forward(follow);
+        return true;
+    }
+
+    // Nested types
+
+    // That there is no room is no failure of the object, however often it is met.
+    private sealed class ObjectStrategy(Func<Exception, Directive> decide) : OneForOneStrategy(3, TimeSpan.FromMinutes(1), decide)
+    {
+        public override void ProcessFailure(
+            IActorContext context,
+            bool restart,
+            IActorRef child,
+            Exception cause,
+            ChildRestartStats stats,
+            IReadOnlyCollection<ChildRestartStats> children)
+        {
+            bool isFailure = cause is not (ObjectActor.NotStoredException { MayPass: true } or ObjectActor.ReadAgainException);
+            if (restart && !isFailure) RestartChild(child, cause, suspendFirst: false);
+            else base.ProcessFailure(context, restart, child, cause, stats, children);
+        }
+
+        // Who decides has said it, or the journal before, once for all objects.
+        protected override void LogFailure(IActorContext context, IActorRef child, Exception cause, Directive directive)
+        {
+        }
+    }
+
+    private sealed record Gone(ContentHash Id);
+
+    private sealed record Tick
+    {
+        public static readonly Tick Instance = new();
+    }
+
+    private sealed record RoomTick
+    {
+        public static readonly RoomTick Instance = new();
+    }
+
+    private sealed record Look(ContentHash Id);
+
+    private sealed record Looked(ContentHash Id, bool IsStored);
+
+    private sealed record NotLooked(ContentHash Id, Exception Cause);
+
+    private const int PartsMax = 1024;
+    private const int PassivateAtOnce = 256;
+    private static readonly TimeSpan PassedOnWithin = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan JustUsed = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan TickEvery = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan TickEveryMin = TimeSpan.FromMilliseconds(10);   // or they would pile up on a slow machine
+    private static readonly TimeSpan LookAgainAfter = TimeSpan.FromSeconds(1);
 }
