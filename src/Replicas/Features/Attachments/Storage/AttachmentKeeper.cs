@@ -5,135 +5,217 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Attachments;
 
-/// <summary>Keeper of a device's attachments: fetches those that its objects name, offers those that it has, and deletes the rest in time.</summary>
+/// <summary>Manager of a device's attachments. It downloads referenced attachments, offers stored ones to peers, and deletes unreferenced ones.</summary>
 /// <remarks>
-/// Any thread may call it. It sleeps, without a timer, until the store has an attachment or a reference. In a short command it is never begun,
-/// and only does what it is asked. Source: docs/attachments-storage.md.
+/// <para>
+/// This class creates the parts and routes calls and events to them. <see cref="ScanScheduler"/> decides when objects are scanned for references,
+/// and <see cref="NamingObjects"/> indexes the results. <see cref="Wants"/> queues the missing attachments, and <see cref="Fetching"/> downloads them.
+/// <see cref="Offering"/> uploads. <see cref="Cleaning"/> and <see cref="DiskRoom"/> delete. <see cref="KeptRecords"/> stores a record for each attachment.
+/// </para>
+/// <para>Any thread may call this class. The parts run on one serial queue, <see cref="Turns"/>, so they need no locks.</para>
+/// <para>
+/// Background work starts with <see cref="Begin"/>. A short command never calls that method, and the manager then only answers calls.
+/// In a cluster, one node's manager is started, and the others forward their events to it. Source: docs/attachments-storage.md.
+/// </para>
 /// </remarks>
-internal sealed partial class AttachmentKeeper : IAttachmentKeeper
+internal sealed class AttachmentKeeper : IAttachmentKeeper
 {
     private readonly KeeperSetup _setup;
     private readonly Turns _turns;
+    private readonly ClusterRole _role;
     private readonly KeptRecords _records;
     private readonly Wants _wants;
     private readonly NamingObjects _names;
-    private readonly StoreSearch _search;
     private readonly DiskRoom _room;
     private readonly Fetching _fetching;
     private readonly Offering _offering;
     private readonly Cleaning _cleaning;
-    private readonly Alarm _daily, _news, _joins;
-    private readonly HashSet<ContentHash> _noticed = [];   // these two under their own locks
-    private readonly HashSet<KeyId> _joined = [];
-    private Task _lookingAtNews = Task.CompletedTask, _looking = Task.CompletedTask;
-    private TimeSpan _newsFrom;
-    private int _failedLooks;
-    private volatile bool _isBegun, _isAwake;
+    private readonly ScanScheduler _scans;
+    private readonly OpenAttachments _open;
+    private readonly PeerEventHandler _peerEvents;
+    private readonly RemoteCopies _copies;
+    private readonly AttachmentInventory _inventory;
+    private readonly LossChecks _lossChecks;
+    private readonly PendingTransfers _pending;
 
     public AttachmentKeeper(KeeperSetup setup)
     {
-        (_setup, _turns, _records) = (setup, new(setup), new(setup.Journal));
+        (_setup, _turns, _role, _records) = (setup, new(setup), new(setup), new(setup.Journal));
         _wants = new(setup, _records, FetchSoon);
         _names = new(setup, _turns, _records, _wants) { Named = Offer };
-        _search = new(setup, _turns, _records);
+        var search = new StoreSearch(setup, _turns, _records);
         _offering = new(setup, _turns, _records, _names);
-        _room = new(setup, _turns, _records, _wants, _names, _offering, LookAgain);
+        _room = new(setup, _turns, _records, _wants, _names, _offering, Rescan);
         _fetching = new(setup, _turns, _records, _wants, _room, Offer);
-        _cleaning = new(setup, _turns, _records, _names, _wants, _search) { CatchUpAsync = LookAtNewsAsync };
-        _daily = new(_turns, () => _turns.Start(_looking = LookAsync(_looking)));
-        _news = new(_turns, () => _turns.Start(LookAtNewsAsync()));
-        _joins = new(_turns, OnJoined);
-        setup.Peers.PeerJoined += Joined;
+        _cleaning = new(setup, _turns, _records, _names, _wants, search) { CatchUpAsync = ScanChangesAsync };
+        _scans = new(setup, _turns, _role, _records, _names, search, _room, _offering, _cleaning, FetchSoon);
+        _open = new(setup, _turns, _role, _records, _wants, _names, _scans);
+        _peerEvents = new(setup, _turns, _role, _wants, _names, _room, _offering, _scans);
+        _copies = new(setup, _turns, _role, _records, _offering);
+        _inventory = new(setup, _turns, _records, _names, search, _copies);
+        _lossChecks = new(setup, _turns, _records, _names, search, _offering, _inventory, _copies);
+        _pending = new(setup, _turns, _role, _records, _wants, _names, _room, _offering, _scans, _inventory);
+        setup.Peers.PeerJoined += _peerEvents.OnJoined;
     }
 
-    /// <summary>Begins to work by itself.</summary>
+    // Lifetime and settings
+
+    /// <summary>Whether this manager does background work.</summary>
+    public bool IsBegun => _role.IsStarted;
+
+    /// <summary>Starts the background work.</summary>
     public void Begin()
     {
-        _isBegun = true;
-        if (!_setup.IsStepped) _turns.Post(BeginByStore);
-        else if (HasAny) _turns.Post(Wake);
+        _role.Start();
+        _scans.Start();
     }
 
-    /// <summary>Ends. The next start finds what is left.</summary>
+    /// <summary>Stops all transfers and timers. The next start finds the unfinished work in the store.</summary>
     public void End() => _turns.End();
 
-    /// <summary>An object has stored entries that may have a reference.</summary>
-    public void Notice(ContentHash id)
-    {
-        if (TryPassOn(KeeperNews.Noticed, id) || !_isBegun) return;
-        lock (_noticed) if (!_noticed.Add(id) || _noticed.Count > 1) return;
-        _turns.Post(() => _news.Set(_newsFrom - _turns.Now));
-    }
-
-    /// <summary>The store has refused a write.</summary>
-    public void Refused()
-    {
-        if (_isAwake) _turns.Post(_fetching.Refused);
-    }
-
-    /// <summary>The store has cut an attachment off before a damaged piece. The rest is fetched again now, and not after the daily look.</summary>
-    public void LostPieces() => _turns.Post(LookAgain);
-
-    /// <summary>Changes the largest size that is fetched unasked.</summary>
+    /// <summary>Changes the size of the largest attachment that is downloaded automatically.</summary>
     public void SetFetchMax(long bytes) => _turns.Post(() =>
     {
         if (bytes == _setup.Settings.FetchMax) return;
         _setup.Settings = _setup.Settings with { FetchMax = bytes };
         _wants.TakeFetchMax();
-        if (_isAwake) LookAgain();
+        if (_scans.IsAwake) _scans.Rescan();
     });
+
+    // Events
+
+    /// <summary>Reports that an object has stored entries that may contain a reference to an attachment.</summary>
+    public void Notice(ContentHash id) => _scans.OnObjectChanged(id);
+
+    /// <summary>Reports that the store has refused a write, which pauses automatic downloads.</summary>
+    public void Refused()
+    {
+        if (_scans.IsAwake) _turns.Post(_fetching.Refused);
+    }
+
+    /// <summary>Reports that the store has truncated an attachment at a damaged piece. The rest is fetched again without waiting for the daily scan.</summary>
+    public void LostPieces() => _turns.Post(Rescan);
+
+    /// <summary>Reports that a peer has requested an id that may be an attachment.</summary>
+    public void Sought(KeyId peer, ContentHash id) => _peerEvents.OnRequested(peer, id);
+
+    /// <summary>Handles an event from another process.</summary>
+    /// <param name="what">The kind of event.</param>
+    /// <param name="id">The object, attachment or peer that the event is about.</param>
+    /// <param name="size">The size of an opened attachment, or the tag of the requesting peer.</param>
+    public void Hear(KeeperNews what, ContentHash id, long size) => _turns.Post(() =>
+    {
+        switch (what)
+        {
+            case KeeperNews.Noticed: _scans.OnObjectChanged(id); break;
+            case KeeperNews.Added when _records.Find(id) is { } record: Added(record); break;
+            case KeeperNews.Open: _open.OpenRemote(id, size); break;
+            case KeeperNews.Sought: _peerEvents.FetchFor(size, id); break;
+            case KeeperNews.Joined: _peerEvents.OnJoined(new(id)); break;
+            case KeeperNews.Asked: _turns.Start(_copies.RefreshAsync([id])); break;
+            case KeeperNews.Written: _scans.OnStoreChanged(); break;
+        }
+    });
+
+    // Adding and reading
 
     /// <inheritdoc/>
     public Task AddingAsync(ContentHash id) => _turns.RunAsync(async () =>
     {
         _cleaning.Adding[id] = true;
-        if (_isBegun) await _turns.AtMost(RoomWithin, _room.MakeAsync(0));
-        return Stored(() => _records.Put(new(id) { Used = Seconds }));
+        if (IsBegun) await _turns.AtMost(RoomWithin, _room.MakeAsync(0));
+        return Stored(() => _records.Put(new(id) { Used = _setup.UnixSeconds }));
     }, CancellationToken.None);
 
     /// <inheritdoc/>
     public Task AddedAsync(Attachment attachment) => _turns.RunAsync(() => Task.FromResult(Stored(() =>
     {
-        var record = (_records.Find(attachment.Id) ?? new(attachment.Id)) with { Pieces = attachment.PieceCount, Here = attachment.PieceCount, Used = Seconds };
+        var record = _records.Find(attachment.Id) ?? new(attachment.Id);
+        record = record with { Pieces = attachment.PieceCount, Here = attachment.PieceCount, Used = _setup.UnixSeconds };
         _records.Put(record = record with { Looks = 0 });
         _cleaning.Adding.TryRemove(attachment.Id, out _);
         _cleaning.HasAdded = true;
-        if (!TryPassOn(KeeperNews.Added, record.Id)) Added(record);
+        if (!_role.TryForward(KeeperNews.Added, record.Id)) Added(record);
     })), CancellationToken.None);
 
     /// <inheritdoc/>
     public Task AbandonAsync(ContentHash id) => _turns.RunAsync(async () =>
     {
         _cleaning.Adding.TryRemove(id, out _);
-        Wake();   // if deleting fails, the daily look does it
+        _scans.Wake();   // if deleting fails, the daily look does it
         await _turns.Back(_cleaning.DeleteAsync(id));
         return true;
     }, CancellationToken.None);
 
     /// <inheritdoc/>
-    public IDisposable Want(Attachment attachment)
+    public IDisposable Want(Attachment attachment) => _open.OpenLocal(attachment);
+
+    /// <inheritdoc/>
+    public Task<TimeSpan> QueueStillForAsync(ContentHash id, CancellationToken cancel) =>
+        _turns.RunAsync(() => Task.FromResult(_wants.QueueStillFor(id)), cancel);
+
+    // Queries
+
+    /// <inheritdoc/>
+    public Task<bool> IsElsewhereAsync(Attachment attachment, CancellationToken cancel) =>
+        _turns.RunAsync(() => _copies.CheckAsync(attachment), cancel);
+
+    /// <summary>Lists the attachments that an object refers to, without duplicates and sorted by file name.</summary>
+    /// <param name="of">The object, or null for all of this device's own objects.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    public Task<IReadOnlyList<KeptAttachment>> ListAsync(ContentHash? of, CancellationToken cancel = default) =>
+        _turns.RunAsync(() => _inventory.ListAsync(of), cancel);
+
+    /// <summary>Counts the referenced attachments that are incomplete, and the private objects that could not be read in full. Writes nothing.</summary>
+    public Task<(int Lacking, int Unread)> LackingAsync(CancellationToken cancel) => _turns.RunAsync(_inventory.CountMissingAsync, cancel);
+
+    /// <summary>Counts the remaining transfers. To wait for them, call this method repeatedly until <see cref="AttachmentsOwed.IsDone"/> is true.</summary>
+    /// <param name="of">The object, or null for all of this device's own objects.</param>
+    /// <param name="wait">The same instance in each call. If it is null, no peer is asked to confirm, and only scheduled offers count as uploads.</param>
+    /// <param name="cancel">Cancels this call.</param>
+    public Task<AttachmentsOwed> OwedAsync(ContentHash? of, PeerWait? wait = null, CancellationToken cancel = default) =>
+        _turns.RunAsync(() => _pending.CountAsync(of, wait), cancel);
+
+    // Checks before data is dropped
+
+    /// <summary>Returns the attachments that would be lost with an object: no other local object refers to them, and none of its peers confirms them.</summary>
+    public Task<IReadOnlyList<Attachment>> OnlyHereAsync(ContentHash of, CancellationToken cancel = default) =>
+        _turns.RunAsync(() => _lossChecks.OnlyHereAsync(of), cancel);
+
+    /// <summary>Counts an object's complete attachments that a peer has not confirmed, and asks the peer again for the next count.</summary>
+    /// <param name="of">The object.</param>
+    /// <param name="peer">The peer.</param>
+    /// <param name="saved">The caller's cache of confirmed attachments, with the peer's restart count. It saves reading their records again.</param>
+    /// <param name="ignored">The attachments to leave out.</param>
+    /// <param name="canAsk">Whether the peer still answers about the object. If false, its answers from before a restart remain valid.</param>
+    public Task<int> UnsavedAsync(ContentHash of, KeyId peer, Dictionary<ContentHash, int> saved, IReadOnlySet<ContentHash> ignored, bool canAsk) =>
+        _turns.RunAsync(() => _lossChecks.UnsavedAsync(of, peer, saved, ignored, canAsk), CancellationToken.None);
+
+    /// <summary>Counts the attachments that were added locally, that no entry has ever referred to, and that no peer has confirmed.</summary>
+    public Task<int> CountUnnamedAsync() => _turns.RunAsync(_lossChecks.CountUnnamedAsync, CancellationToken.None);
+
+    /// <summary>Counts the attachments that several objects refer to, and that no peer of those objects confirms now.</summary>
+    /// <param name="isCovered">Takes an object and an attachment, and returns whether another check covers them. It runs on the manager's queue.</param>
+    public Task<int> CountSharedOnlyHereAsync(Func<ContentHash, ContentHash, bool> isCovered) =>
+        _turns.RunAsync(() => _lossChecks.CountSharedOnlyHereAsync(isCovered), CancellationToken.None);
+
+    // Deleting
+
+    /// <summary>Deletes the unreferenced attachments now, without waiting for the daily scans.</summary>
+    public Task<FreedAttachments> FreeAsync(CancellationToken cancel = default) => _turns.RunAsync(async () =>
     {
-        var reading = new Reading(() => _turns.Post(() => _wants.Close(attachment.Id)));
-        _turns.Post(() => PassOnWhileOpen(attachment.Id, attachment.Size, reading));
-        _turns.Post(() => Open(attachment.Id, attachment.Size));
-        return reading;
-    }
+        var pace = new LookPace(_turns, isAwaited: true);
+        await _turns.Back(_scans.RepairRecordsAsync(pace));
+        await _turns.Back(_names.LookAtChangedAsync(_names.OwnMarked, pace));
+        return await _turns.Back(_cleaning.FreeAsync(pace));
+    }, cancel);
 
-    private long Seconds => _setup.Time.GetUtcNow().ToUnixTimeSeconds();
-
-    private bool HasAny => _setup.Journal.Settings(StoreKeys.AboutAttachments).Any(setting => setting.Key != StoreKeys.AttachmentSearch);
-
-    private void BeginByStore()
+    /// <summary>Deletes the unreferenced attachments now, except those that were added in the last hour and have never been referenced.</summary>
+    /// <remarks>The app may hold such a reference from before this start, because a page can outlive the tab that owned the store.</remarks>
+    public Task<FreedAttachments> FreeForAppAsync(CancellationToken cancel)
     {
-        try
-        {
-            if (HasAny) Wake();
-            if (_search.IsOwed && _setup.Journal.Objects.Count > 0) _turns.After(SearchAfter, () => Search(isAwaited: false));
-        }
-        catch (JournalException)   // its server is away
-        {
-            _turns.After(AfterFailure, BeginByStore);
-        }
+        _turns.Post(() => _cleaning.HasAdded = true);
+        return FreeAsync(cancel);
     }
 
     private static bool Stored(Action write)
@@ -149,33 +231,18 @@ internal sealed partial class AttachmentKeeper : IAttachmentKeeper
         }
     }
 
-    private void Open(ContentHash id, long size)
-    {
-        _wants.Open(id);
-        if (size == 0) return;
-        Wake();
-        var old = _records.Find(id);
-        if (old is { Pieces: null }) return;
-        var record = _records.AsStored(id, old);
-        if (record is not { IsWhole: true })
-        {
-            var want = _wants.Hurry(id, size);
-            want.By.AddRange([.. _names.All.Where(obj => obj.Named.ContainsKey(id)).Except(want.By)]);
-            if (want.By.Count == 0 && _isBegun) Search(isAwaited: true);
-        }
-        if (record is null || (!_isBegun && _setup.PassOn is not null) || (old is null && _setup.IsHosted(id))) return;
-        // Each is a write to the disk, and nobody cares for the minute.
-        if (record != old || record.Looks > 0 || Math.Abs(Seconds - record.Used) >= UsedSecondsMin) _records.Put(record with { Looks = 0, Used = Seconds });
-    }
+    private void Rescan() => _scans.Rescan();
+
+    private Task ScanChangesAsync() => _scans.ScanChangesAsync();
 
     private void FetchSoon()
     {
-        if (_isBegun) _fetching.Soon();
+        if (IsBegun) _fetching.Soon();
     }
 
     private void Added(KeptRecord record)
     {
-        Wake();
+        _scans.Wake();
         Offer(record);
     }
 
@@ -183,46 +250,8 @@ internal sealed partial class AttachmentKeeper : IAttachmentKeeper
 
     private void Offer(IReadOnlyList<ContentHash> ids)
     {
-        if (_isBegun) _turns.Start(_offering.PlanAsync(() => ids.Select(_records.Find).OfType<KeptRecord>()));
+        if (IsBegun) _turns.Start(_offering.PlanAsync(() => ids.Select(_records.Find).OfType<KeptRecord>()));
     }
 
-    private void Joined(KeyId peer)
-    {
-        if (!_isAwake && (_isBegun || _setup.PassOn is null)) return;
-        lock (_joined) if (!_joined.Add(peer) || _joined.Count > 1) return;
-        _turns.Post(() => _joins.Set(JoinsWithin));
-    }
-
-    private void OnJoined()
-    {
-        var peers = TakeAll(_joined);
-        if (peers.All(peer => TryPassOn(KeeperNews.Joined, peer.Hash))) return;
-        _wants.AskAgain(peers);
-        _offering.PlanAll(_names.All.Sum(obj => obj.Named.Count) * PerItem);
-    }
-
-    private static List<T> TakeAll<T>(HashSet<T> set)
-    {
-        lock (set)
-        {
-            List<T> all = [.. set];
-            set.Clear();
-            return all;
-        }
-    }
-
-    private sealed class Reading(Action close) : IDisposable
-    {
-        private Action? _close = close;
-
-        public bool IsOver => _close is null;
-
-        public void Dispose() => Interlocked.Exchange(ref _close, null)?.Invoke();
-    }
-
-    private const long UsedSecondsMin = 600;
-    private static readonly TimeSpan SearchAfter = TimeSpan.FromMinutes(1);
-    private static readonly TimeSpan JoinsWithin = TimeSpan.FromMilliseconds(50);   // a peer joins all objects at once
     private static readonly TimeSpan RoomWithin = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan PerItem = TimeSpan.FromMicroseconds(50);   // a pause that is ten times the work
 }

@@ -50,6 +50,9 @@ internal sealed record KeeperSetup(
 
     public bool IsHosted(ContentHash id) => Journal.TryGetSetting(StoreKeys.Relay + id, out _);
 
+    /// <summary>The current time, in seconds since 1970.</summary>
+    public long UnixSeconds => Time.GetUtcNow().ToUnixTimeSeconds();
+
     /// <summary>Days since 1970.</summary>
     public int Today => (int)(Time.GetUtcNow() - DateTimeOffset.UnixEpoch).TotalDays;
 }
