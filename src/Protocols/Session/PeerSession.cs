@@ -36,7 +36,8 @@ internal sealed class PeerSession : SecureLink
     /// <param name="handshake">Our side of the handshake.</param>
     /// <param name="own">What we say of ourselves.</param>
     /// <param name="settings">Bounds and paces.</param>
-    public PeerSession(IHandshake handshake, MuxFrame.Hello own, MeshSettings settings) : base(handshake, settings.HandshakeTimeout)
+    public PeerSession(IHandshake handshake, MuxFrame.Hello own, MeshSettings settings)
+        : base(handshake, settings.HandshakeTimeout)
     {
         (_settings, _own, _hasDialled) = (settings, own, handshake is InitiatorHandshake);
         (Topics, Quiet) = (new(this, settings), new(this));
@@ -59,11 +60,15 @@ internal sealed class PeerSession : SecureLink
     /// <summary>Charges of the peer that are not forgiven yet.</summary>
     public int Charged => _charges.Points;
 
+    private bool CanPing => Phase == SessionPhase.Open && Remote!.Kind == PeerKind.Native;
+
     /// <summary>The peer, if it can be asked for attachments and takes part in a topic; without a topic, if this side keeps the connection.</summary>
     public NearPeer? AsSource(string? topic, bool isThroughDoor)
     {
         bool isMeant = TakesVisits && (topic is null ? Topics.WantsAll : Topics.IsJoined(topic));
-        return isMeant ? new(Remote!.KeyId, isThroughDoor, Quiet.RoundTrip ?? TimeSpan.MaxValue, Abilities.Rank, Abilities.Instance.Low) : null;
+        if (!isMeant) return null;
+        var roundTrip = Quiet.RoundTrip ?? TimeSpan.MaxValue;
+        return new(Remote!.KeyId, isThroughDoor, roundTrip, Abilities.Rank, Abilities.Instance.Low);
     }
 
     /// <summary>A frame has come, whose memory is used.</summary>
@@ -81,8 +86,9 @@ internal sealed class PeerSession : SecureLink
         switch (_phase)
         {
             case SessionPhase.Greeting: OnGreeting(opened); break;
-            case SessionPhase.Negotiating: Carry(_negotiation.Advance(_negotiationState, new NegotiationInput.FrameArrived(opened))); break;
-            case SessionPhase.Open when opened is MuxFrame.TopicData(var topic, var payload) && Topics.OnMessage(topic, payload):
+            case SessionPhase.Negotiating: AdvanceNegotiation(new NegotiationInput.FrameArrived(opened)); break;
+            case SessionPhase.Open
+                when opened is MuxFrame.TopicData(var topic, var payload) && Topics.OnMessage(topic, payload):
                 Add(new SessionEffect.Message(topic, payload, frame.Length));
                 return true;
             case SessionPhase.Open when opened is MuxFrame.Presence(var said): return OnPresence(said, frame.Length);
@@ -104,7 +110,7 @@ internal sealed class PeerSession : SecureLink
         {
             case (SessionTimer.Deadline, SessionPhase.Greeting): Fail(RejectCode.TimedOut, "no hello came"); break;
             case (SessionTimer.Deadline, SessionPhase.Negotiating):
-                Carry(_negotiation.Advance(_negotiationState, new NegotiationInput.DeadlinePassed()));
+                AdvanceNegotiation(new NegotiationInput.DeadlinePassed());
                 break;
             case (SessionTimer.Check, _): Check(isReading); break;
             case (SessionTimer.Probe, _):
@@ -143,8 +149,10 @@ internal sealed class PeerSession : SecureLink
     {
         _now = now;
         if (Phase == SessionPhase.Open) Topics.OnRelayDone(topic, limit);
-        else if (Phase == SessionPhase.Negotiating && _negotiationState is NegotiationState.AwaitingVerdict(var awaited) && awaited == topic) Decide(topic);
+        else if (IsAwaitingVerdict(topic)) Decide(topic);
     }
+
+    public void Send(MuxFrame frame) => Send(MuxCodec.Write(frame));
 
     /// <summary>Sends a message on a topic; false if the peer does not take part in it.</summary>
     /// <param name="topic">The topic.</param>
@@ -186,7 +194,7 @@ internal sealed class PeerSession : SecureLink
     public void Probe(TimeSpan now)
     {
         _now = now;
-        if (Phase != SessionPhase.Open || Remote!.Kind != PeerKind.Native || _probed is not null) return;
+        if (!CanPing || _probed is not null) return;
         _probed = now;
         Ping();
         // An answer that is ten times as late as the last one will not come.
@@ -198,7 +206,8 @@ internal sealed class PeerSession : SecureLink
     /// <remarks>For what it leaves unanswered it is charged once it answers a ping: that a connection lets nothing through is not its fault.</remarks>
     public void Charge(Reject why, int points, TimeSpan now)
     {
-        if (why.Code != RejectCode.TimedOut || Phase != SessionPhase.Open || Remote!.Kind != PeerKind.Native) ChargeNow(why, points, now);
+        bool mayBeConnectionFault = why.Code == RejectCode.TimedOut && CanPing;
+        if (!mayBeConnectionFault) ChargeNow(why, points, now);
         else if (_unanswered is not { } before)
         {
             _unanswered = (why, points, now);
@@ -248,8 +257,10 @@ internal sealed class PeerSession : SecureLink
         }
         Abilities = hello with
         {
-            TakesEntries = hello.TakesEntries && _own.TakesEntries, TakesIntroductions = hello.TakesIntroductions && _own.TakesIntroductions,
-            TakesPresence = hello.TakesPresence && _own.TakesPresence, TakesAttachments = hello.TakesAttachments && _own.TakesAttachments,
+            TakesEntries = hello.TakesEntries && _own.TakesEntries,
+            TakesIntroductions = hello.TakesIntroductions && _own.TakesIntroductions,
+            TakesPresence = hello.TakesPresence && _own.TakesPresence,
+            TakesAttachments = hello.TakesAttachments && _own.TakesAttachments,
         };
         Admit(hello.Instance);
     }
@@ -291,13 +302,22 @@ internal sealed class PeerSession : SecureLink
         }
     }
 
-    private void Decide(string topic) => Carry(_negotiation.Advance(_negotiationState, new NegotiationInput.Decided(_open.Contains(topic))));
+    private void AdvanceNegotiation(NegotiationInput input) => Carry(_negotiation.Advance(_negotiationState, input));
+
+    private void Decide(string topic) => AdvanceNegotiation(new NegotiationInput.Decided(_open.Contains(topic)));
+
+    private bool IsAwaitingVerdict(string topic) =>
+        Phase == SessionPhase.Negotiating
+        && _negotiationState is NegotiationState.AwaitingVerdict(var awaited)
+        && awaited == topic;
 
     private void Open(string? first)
     {
         Enter(SessionPhase.Open);
         Topics.Open(_open, first);
-        (_idleSince, _askAgainPause, _askAgainAt) = (_now, _settings.OfferAgainEvery, _now + _settings.OfferAgainEvery);
+        _idleSince = _now;
+        _askAgainPause = _settings.OfferAgainEvery;
+        _askAgainAt = _now + _settings.OfferAgainEvery;
         if (Remote!.Kind == PeerKind.Native) Ping();
         Add(new SessionEffect.ArmTimer(SessionTimer.Check, _settings.CheckEvery));
     }
@@ -307,11 +327,13 @@ internal sealed class PeerSession : SecureLink
         switch (frame)
         {
             case MuxFrame.Interest(var asked):
-                if (!Topics.OnInterest(asked)) Charge(new(RejectCode.Malformed, "interest in what is no object's id"), 1, _now);
+                if (!Topics.OnInterest(asked))
+                    Charge(new(RejectCode.Malformed, "interest in what is no object's id"), 1, _now);
                 break;
             case MuxFrame.Accept(var accepted): Topics.OnAccept(accepted); break;
             case MuxFrame.Reject(var rejected):
-                if (!Topics.OnReject(rejected)) Charge(new(RejectCode.UnexpectedMessage, "joins and leaves a topic again and again"), 1, _now);
+                if (!Topics.OnReject(rejected))
+                    Charge(new(RejectCode.UnexpectedMessage, "joins and leaves a topic again and again"), 1, _now);
                 break;
             case MuxFrame.NoRoom(var refused, var limit): Topics.OnNoRoom(refused, limit); break;
             case MuxFrame.Introduce(var said) when Abilities.TakesIntroductions:
@@ -332,7 +354,9 @@ internal sealed class PeerSession : SecureLink
                 break;
             case MuxFrame.Dropped(var reason): Add(new SessionEffect.Dropped(reason)); break;
             // It may have pooled the connection, and then it never says interest.
-            case MuxFrame.TopicData(var unknown, _) when Remote!.Kind == PeerKind.Original && Topics.TryAskRelay(unknown, owesAnswer: false): break;
+            case MuxFrame.TopicData(var unknown, _)
+                when Remote!.Kind == PeerKind.Original && Topics.TryAskRelay(unknown, owesAnswer: false):
+                break;
             case MuxFrame.TopicData: Add(new SessionEffect.Dropped("topic not joined")); break;
         }
     }
@@ -387,8 +411,6 @@ internal sealed class PeerSession : SecureLink
         _phase = phase;
         Add(new SessionEffect.Entered(phase));
     }
-
-    public void Send(MuxFrame frame) => Send(MuxCodec.Write(frame));
 
     private void Fail(RejectCode code, string detail) => Close(new(code, detail), isFault: true);
 

@@ -12,12 +12,13 @@ namespace Hhs.Protocols.Session;
 /// Telling all topics under a salted hash would be cheaper than asking for each, but shows how many there are, and lets a peer test for those it can guess.
 /// Source: docs/protocol/topics.md, docs/protocol/original.md#connections-and-topics.
 /// </remarks>
-internal sealed partial class SessionTopics
+internal sealed class SessionTopics
 {
     private readonly PeerSession _session;
     private readonly int _declinedMax;
     private readonly InterestQueue _questions;
     private readonly ChangedTopics _changed;
+    private readonly TopicVisits _visits;
     private readonly HashSet<string> _joined = new(StringComparer.Ordinal), _wanted = new(StringComparer.Ordinal), _declinedByUs = new(StringComparer.Ordinal);
     private readonly Dictionary<string, int> _left = new(StringComparer.Ordinal);   // how often the peer has left a topic of late
     private readonly Dictionary<string, bool> _awaited = new(StringComparer.Ordinal);   // of the relay; whether the peer is owed an answer
@@ -28,6 +29,7 @@ internal sealed partial class SessionTopics
     public SessionTopics(PeerSession session, MeshSettings settings)
     {
         (_session, _declinedMax, _changed) = (session, settings.DeclinedTopicsMax, new(settings));
+        _visits = new(session, this);
         _questions = new(topic => _session.Send(new MuxFrame.Interest(topic)), topic => _joined.Contains(topic) || !IsOpen(topic) || IsQuiet(topic));
     }
 
@@ -92,7 +94,7 @@ internal sealed partial class SessionTopics
         _joined.Add(topic);
         _changed.Remove(topic);
         ForgetNoRoom(topic);
-        if (IsQuiet(topic)) StayIn(topic);
+        if (IsQuiet(topic)) _visits.Track(topic);
         _session.Add(new SessionEffect.Joined(topic));
         return true;
     }
@@ -110,7 +112,9 @@ internal sealed partial class SessionTopics
     /// <summary>The peer shares the topic.</summary>
     public void OnAccept(string topic)
     {
-        if (JoinsOnAccept(topic)) TryJoin(topic);
+        bool isTransfer = _visits.OnAccepted(topic);
+        // An accept that comes after the visit has ended was answered by a reject already.
+        if (!IsQuiet(topic) || _questions.Contains(topic) || isTransfer) TryJoin(topic);
         _questions.Answered(topic);
     }
 
@@ -119,7 +123,7 @@ internal sealed partial class SessionTopics
     {
         int left = _joined.Contains(topic) ? _left[topic] = _left.GetValueOrDefault(topic) + 1 : 0;
         Leave(topic);
-        OnVisitRejected(topic, wasJoined: left > 0);
+        _visits.OnRejected(topic, wasJoined: left > 0);
         _awaited.Remove(topic);
         if (!_questions.Answered(topic)) return left <= LeftMax;
         bool isAll = !_hasDeclinedAll && _questions.Count == 0 && _joined.Count == 0;
@@ -131,7 +135,7 @@ internal sealed partial class SessionTopics
     /// <summary>The peer says that it has no room for the topic. It repeats that each time it is asked.</summary>
     public void OnNoRoom(string topic, RelayLimit limit)
     {
-        if (TryNoRoomForQuiet(topic) || (!_joined.Contains(topic) && !_questions.Contains(topic))) return;
+        if (_visits.TryRecordNoRoom(topic) || (!_joined.Contains(topic) && !_questions.Contains(topic))) return;
         if (!IsOpen(topic) || !_noRoom.Add(topic)) return;
         _session.Add(new SessionEffect.NoRoom(topic, limit));
     }
@@ -140,7 +144,7 @@ internal sealed partial class SessionTopics
     public void TimePassed(TimeSpan passed)
     {
         _left.Clear();
-        EndIdleStays(passed);
+        _visits.EndIdle(passed);
     }
 
     /// <summary>Asks the relay, if there is one for this peer, for a topic that is not here.</summary>
@@ -174,11 +178,11 @@ internal sealed partial class SessionTopics
         if (!_joined.Contains(topic) && IsOpen(topic) && IsWanted(topic)) _changed.Add(topic, now);
         else _changed.Remove(topic);
         if (!IsOpen(topic)) ForgetNoRoom(topic);
-        if (!IsOpen(topic)) PartUnshared();
+        if (!IsOpen(topic)) _visits.LeaveUnshared();
         if (_awaited.ContainsKey(topic)) OnRelayDone(topic);
         else if (_joined.Contains(topic))
         {
-            if (IsQuiet(topic)) StayIn(topic);   // a relay learns that from the first entry
+            if (IsQuiet(topic)) _visits.Track(topic);   // a relay learns that from the first entry
             if (IsOpen(topic)) return;
             _declinedByUs.Add(topic);   // the peer knows of it: should it come back, it is offered again
             TellNoRoom(topic, null);
@@ -186,7 +190,7 @@ internal sealed partial class SessionTopics
         }
         // What the peer has named itself is no secret to it.
         else if (IsOpen(topic) && (_declinedByUs.Remove(topic) || IsWanted(topic))) Ask(topic);
-        AskIfVisited(topic);
+        _visits.AskIfVisited(topic);
     }
 
     /// <summary>Takes part in the topic with this peer no more, for now.</summary>
@@ -197,7 +201,36 @@ internal sealed partial class SessionTopics
         Part(topic);
     }
 
-    private void Part(string topic)
+    /// <inheritdoc cref="TopicVisits.Visit"/>
+    public Visit Visit(string topic, VisitKind kind) => _visits.Visit(topic, kind);
+
+    /// <inheritdoc cref="TopicVisits.End"/>
+    public void EndVisit(string topic, VisitKind kind) => _visits.End(topic, kind);
+
+    /// <summary>A message has come on a topic: whether the peer takes part in it.</summary>
+    /// <remarks>A message joins no quiet topic. It may have been on its way when we left, and would bring both sides back.</remarks>
+    public bool OnMessage(string topic, ReadOnlyMemory<byte> message)
+    {
+        _visits.OnMessage(topic, message);
+        return _joined.Contains(topic) || (!IsQuiet(topic) && TryJoin(topic));
+    }
+
+    /// <inheritdoc cref="TopicVisits.OnSending"/>
+    public bool OnSending(string topic, int bytes) => _visits.OnSending(topic, bytes);
+
+    /// <summary>Returns whether the topic exists on this node and the peer may sync it.</summary>
+    /// <remarks>An attachment is closed to a peer without attachment support, because an older relay would count it as an ordinary object.</remarks>
+    public bool IsOpen(string topic) => _open?.Contains(topic) == true && (_session.Abilities.TakesAttachments || !IsQuiet(topic));
+
+    /// <summary>Returns whether the topic belongs to an attachment.</summary>
+    public bool IsQuiet(string topic) => _open?.IsQuiet(topic) == true;
+
+    /// <summary>Returns whether the topic is open to the peer and, for an attachment, whether the peer may have that attachment.</summary>
+    public bool MayJoin(string topic) =>
+        IsOpen(topic) && (!IsQuiet(topic) || _open!.Shares(topic, isVisited: _visits.IsTransfer(topic)));
+
+    /// <summary>Leaves the topic, and notifies the peer if it is an Hhs.Actors node.</summary>
+    public void Part(string topic)
     {
         Leave(topic);
         if (_session.Remote!.Kind == PeerKind.Native) _session.Send(new MuxFrame.Reject(topic));
@@ -206,7 +239,7 @@ internal sealed partial class SessionTopics
     private void Leave(string topic)
     {
         if (!_joined.Remove(topic)) return;
-        OnQuietLeft(topic);
+        _visits.OnLeft(topic);
         _session.Add(new SessionEffect.Left(topic));
     }
 
@@ -246,9 +279,6 @@ internal sealed partial class SessionTopics
     }
 
     private bool IsWanted(string topic) => (WantsAll || _wanted.Contains(topic)) && !IsQuiet(topic);
-
-    // A released relay would count an attachment as a list.
-    private bool IsOpen(string topic) => _open?.Contains(topic) == true && (_session.Abilities.TakesAttachments || !IsQuiet(topic));
 
     private const int LeftMax = 8;   // between two checks; whoever only visits a topic stays for half a minute
 }

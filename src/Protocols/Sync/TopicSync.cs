@@ -28,7 +28,8 @@ namespace Hhs.Protocols.Sync;
     private TimeSpan _retryFrom;
 
     /// <summary>Makes the machine of one object.</summary>
-    public TopicSync(ISyncReplica replica, IRandomSource random, SyncSettings settings) : this(replica, random, settings, new(settings.WaitingBytesOfAllMax))
+    public TopicSync(ISyncReplica replica, IRandomSource random, SyncSettings settings)
+        : this(replica, random, settings, new(settings.WaitingBytesOfAllMax))
     {
     }
 
@@ -87,8 +88,12 @@ namespace Hhs.Protocols.Sync;
             if (announced.Any(tip => _pending.IsUnknown(tip))) behind++;
             inParts |= announced.Count == WireLimits.HashesMax;
         }
-        int untaken = _context.Replica.Frontier.Count(tip => !_context.Peers.Values.Any(p => p.Announced?.Contains(tip) == true && Counts(p)));
-        return new(heard, unheard, behind, PendingEntries, _fetcher.IsBusy || (inParts && now - LastActive < NextPartWithin)) { Untaken = untaken };
+        int untaken = _context.Replica.Frontier.Count(tip => !IsAnnounced(tip));
+        bool expectsNextPart = inParts && now - LastActive < NextPartWithin;
+        return new(heard, unheard, behind, PendingEntries, _fetcher.IsBusy || expectsNextPart) { Untaken = untaken };
+
+        bool IsAnnounced(ContentHash tip) =>
+            _context.Peers.Values.Any(p => p.Announced?.Contains(tip) == true && Counts(p));
 
         bool Counts(SyncPeer peer) => !_context.IsShunned(peer) && !peer.IsPart && IsMeant(peer.KeyId);
 
@@ -106,7 +111,9 @@ namespace Hhs.Protocols.Sync;
             case SyncInput.EntryDeferred i: OnDeferred(i); break;
             case SyncInput.EntryRefused i: OnRefused(i); break;
             case SyncInput.MessageArrived i: OnMessage(i); break;
-            case SyncInput.PartTold i: if (_context.Peers.TryGetValue(i.Peer, out var told)) _parts.Told(told, i.Message, i.Took); break;
+            case SyncInput.PartTold i:
+                if (_context.Peers.TryGetValue(i.Peer, out var told)) _parts.Told(told, i.Message, i.Took);
+                break;
             case SyncInput.PeerJoined i: _places.Join(i); break;
             case SyncInput.PeerLeft i: OnLeft(i); break;
             case SyncInput.RetryDeferred: Retry(); break;
@@ -126,7 +133,8 @@ namespace Hhs.Protocols.Sync;
     }
 
     /// <summary>The frontier that the owner of a key has told last; null if it takes no part now.</summary>
-    internal Position? AnnouncedBy(KeyId key) => _context.Peers.Values.LastOrDefault(peer => peer.KeyId == key)?.Announced;
+    internal Position? AnnouncedBy(KeyId key) =>
+        _context.Peers.Values.LastOrDefault(peer => peer.KeyId == key)?.Announced;
 
     /// <summary>The machine is not used any more.</summary>
     internal void Release() => _pending.Release();
@@ -181,11 +189,14 @@ namespace Hhs.Protocols.Sync;
     // Whoever passes on what it cannot read is not to blame. But it may not keep us busy with that.
     private void OnRefused(SyncInput.EntryRefused input)
     {
-        var brought = _pending.Refuse(input.Entry, isForGood: input.Why.Code != RejectCode.OtherVersion);   // the peer is left instead, and tried again
+        bool isOtherVersion = input.Why.Code == RejectCode.OtherVersion;
+        var brought = _pending.Refuse(input.Entry, isForGood: !isOtherVersion);   // the peer is left instead, and tried again
         AskForReleased();
         _fetcher.Relieved();
-        if (brought is not var (from, bytes) || !_context.Peers.TryGetValue(from, out var peer) || peer.IsMisfit) return;
-        if (peer.Refused++ == 0 || input.Why.Code == RejectCode.OtherVersion) Charge(peer, input.Why, Penalties.InvalidEntry);
+        if (brought is not var (from, bytes)) return;
+        if (!_context.Peers.TryGetValue(from, out var peer) || peer.IsMisfit) return;
+        bool isFirstRefusal = peer.Refused++ == 0;
+        if (isFirstRefusal || isOtherVersion) Charge(peer, input.Why, Penalties.InvalidEntry);
         peer.Vain.Spend(VainWork.Verdict + VainWork.Reading(bytes), input.Now);
     }
 
@@ -213,7 +224,8 @@ namespace Hhs.Protocols.Sync;
     {
         var waiting = _pending.Waiting.Entries;
         _retryFrom = _context.Now + (10 * waiting.Count * VainWork.Verdict);
-        foreach (var some in waiting.GroupBy(entry => entry.From)) _context.Do(new SyncEffect.Offer(some.Key, [.. some.Select(entry => entry.Entry)]));
+        foreach (var some in waiting.GroupBy(entry => entry.From))
+            _context.Do(new SyncEffect.Offer(some.Key, [.. some.Select(entry => entry.Entry)]));
     }
 
     private void Entered(SyncPeer peer, SyncInput.PeerJoined joined)
@@ -257,7 +269,8 @@ namespace Hhs.Protocols.Sync;
                 _fetcher.Announced();
                 _gossip.KeepUp();
                 Forgive();
-                if (_pending.Count + _pending.Waiting.Entries.Count > 0) _context.WakeAt(timer, _context.Now + _context.Settings.KeepAliveEvery);
+                bool hasPendingEntries = _pending.Count + _pending.Waiting.Entries.Count > 0;
+                if (hasPendingEntries) _context.WakeAt(timer, _context.Now + _context.Settings.KeepAliveEvery);
                 break;
             case SyncTimerKind.Lazy: _gossip.TellLazy(); break;
             case SyncTimerKind.Pace:
@@ -299,7 +312,11 @@ namespace Hhs.Protocols.Sync;
 
     private void OnMessage(SyncInput.MessageArrived input)
     {
-        if (!_context.Peers.TryGetValue(input.Peer, out var peer) && !(_places.TryGet(input.Peer) && _context.Peers.TryGetValue(input.Peer, out peer))) return;
+        if (!_context.Peers.TryGetValue(input.Peer, out var peer))
+        {
+            if (!_places.TryGet(input.Peer)) return;
+            if (!_context.Peers.TryGetValue(input.Peer, out peer)) return;
+        }
         if (_context.IsShunned(peer)) return;
         if (EntriesMessage.IsOne(input.Message.Span))
         {
@@ -317,7 +334,8 @@ namespace Hhs.Protocols.Sync;
             Charge(peer, why, Penalties.Malformed);
             return;
         }
-        if (message is not (SyncMessage.NewFrontier or SyncMessage.Prune or SyncMessage.Unknown)) LastActive = input.Now;
+        bool isActivity = message is not (SyncMessage.NewFrontier or SyncMessage.Prune or SyncMessage.Unknown);
+        if (isActivity) LastActive = input.Now;
         switch (message)
         {
             case SyncMessage.CancelRequest m: _server.CancelRequest(peer, m.RequestId); break;
@@ -353,11 +371,13 @@ namespace Hhs.Protocols.Sync;
             PutAside(peer, bytes);
             return;
         }
-        if (!EntriesMessage.TryOpen(bytes, out var message, out var why)) _context.Charge(peer, why, Penalties.Malformed);
+        if (!EntriesMessage.TryOpen(bytes, out var message, out var why))
+            _context.Charge(peer, why, Penalties.Malformed);
         else if (message.Kind == EntriesMessage.Headers)
         {
             LastActive = _context.Now;
-            if (message.TryReadHeaders(out var headers, out why)) _fetcher.HeaderBatch(peer, new(message.RequestId!, message.Number, headers));
+            if (message.TryReadHeaders(out var headers, out why))
+                _fetcher.HeaderBatch(peer, new(message.RequestId!, message.Number, headers));
             else _context.Charge(peer, why, Penalties.Malformed);
         }
         else if (message.Kind == EntriesMessage.Answer)
@@ -365,7 +385,8 @@ namespace Hhs.Protocols.Sync;
             LastActive = _context.Now;
             _fetcher.Answered(peer, message);
         }
-        else if (!message.TryRead(out var entries, out var frontier, out why)) _context.Charge(peer, why, Penalties.Malformed);
+        else if (!message.TryRead(out var entries, out var frontier, out why))
+            _context.Charge(peer, why, Penalties.Malformed);
         else
         {
             bool isNews = _fetcher.IsNews(frontier);
@@ -394,7 +415,11 @@ namespace Hhs.Protocols.Sync;
             return;
         }
         // Four bytes can say it, and have our tips compared with what the peer knows: of some objects these are thousands.
-        if (!isNews) peer.Vain.Spend(VainWork.Walking(Math.Min(_context.Replica.Frontier.Count, WireLimits.HashesMax)), _context.Now);
+        if (!isNews)
+        {
+            int compared = Math.Min(_context.Replica.Frontier.Count, WireLimits.HashesMax);
+            peer.Vain.Spend(VainWork.Walking(compared), _context.Now);
+        }
         _gossip.Heard(peer, frontier, isNews);
         _rescuer.Watch();
         _fetcher.Announced(peer, frontier);

@@ -4,8 +4,12 @@ using Hhs.Protocols.Wire;
 
 namespace Hhs.Protocols.Session;
 
-// Quiet topics, those of attachments: a peer is asked for one only during a visit. Source: docs/protocol/quiet-topics.md.
-internal sealed partial class SessionTopics
+/// <summary>State of the attachment topics of one session.</summary>
+/// <remarks>
+/// The topic of an attachment is called quiet, because it is not offered to peers as other topics are. It is requested from a peer only
+/// during a visit, which lasts until the caller ends it or it times out. Source: docs/protocol/quiet-topics.md.
+/// </remarks>
+internal sealed class TopicVisits(PeerSession session, SessionTopics topics)
 {
     private readonly Dictionary<string, Stay> _stays = new(StringComparer.Ordinal);
 
@@ -17,35 +21,31 @@ internal sealed partial class SessionTopics
         if (stay.Kind is null || (stay.Kind, kind) is (VisitKind.Reminder, VisitKind.Transfer))
         {
             (stay.Kind, stay.IsAsked, stay.Returns) = (kind, false, 0);
-            stay.State = stay.State with { Answer = _joined.Contains(topic) ? VisitAnswer.Accepted : VisitAnswer.None };
+            stay.State = stay.State with { Answer = topics.IsJoined(topic) ? VisitAnswer.Accepted : VisitAnswer.None };
         }
         AskIfVisited(topic);
         return stay.State;
     }
 
     /// <summary>Ends a visit, and leaves its topic.</summary>
-    public void EndVisit(string topic, VisitKind kind)
+    public void End(string topic, VisitKind kind)
     {
         if (!_stays.TryGetValue(topic, out var stay) || stay.Kind != kind) return;
         stay.Kind = null;
-        if (!_joined.Contains(topic))
+        if (!topics.IsJoined(topic))
         {
             _stays.Remove(topic);
-            if (stay.IsAsked) _session.Send(new MuxFrame.Reject(topic));   // its accept may be on the way
+            if (stay.IsAsked) session.Send(new MuxFrame.Reject(topic));   // its accept may be on the way
         }
-        else if (kind == VisitKind.Transfer && IsQuiet(topic)) Part(topic);
+        else if (kind == VisitKind.Transfer && topics.IsQuiet(topic)) topics.Part(topic);
     }
 
-    /// <summary>A message has come on a topic: whether the peer takes part in it.</summary>
-    /// <remarks>A message joins no quiet topic. It may have been on its way when we left, and would bring both sides back.</remarks>
-    public bool OnMessage(string topic, ReadOnlyMemory<byte> message)
+    /// <summary>Records a received message. A large message resets the idle time, and a small message may carry the peer's frontier.</summary>
+    public void OnMessage(string topic, ReadOnlyMemory<byte> message)
     {
-        if (_stays.TryGetValue(topic, out var stay))
-        {
-            if (message.Length > FrontierBytesMax) stay.IdleFor = TimeSpan.Zero;
-            else if (FrontierIn(message) is { } told) stay.State = stay.State with { Told = told };
-        }
-        return _joined.Contains(topic) || (!IsQuiet(topic) && TryJoin(topic));
+        if (!_stays.TryGetValue(topic, out var stay)) return;
+        if (message.Length > FrontierBytesMax) stay.IdleFor = TimeSpan.Zero;
+        else if (FrontierIn(message) is { } told) stay.State = stay.State with { Told = told };
     }
 
     /// <summary>A message is to be sent on a topic in which the peer takes part: whether the topic is quiet.</summary>
@@ -54,39 +54,39 @@ internal sealed partial class SessionTopics
         if (!_stays.TryGetValue(topic, out var stay)) return false;
         if (bytes > FrontierBytesMax) stay.IdleFor = TimeSpan.Zero;
         stay.State = stay.State with { SentBytes = stay.State.SentBytes + bytes };
-        return IsQuiet(topic);
+        return topics.IsQuiet(topic);
     }
 
-    // The peer may have gone without leaving, and so may the caller of a visit.
-    private void EndIdleStays(TimeSpan passed)
+    /// <summary>Ends the visits and leaves the topics that have been idle too long, because the peer or the caller may be gone.</summary>
+    public void EndIdle(TimeSpan passed)
     {
         foreach (var (topic, stay) in _stays.ToArray())
         {
             if ((stay.IdleFor += passed) < IdleMax) continue;
-            if (stay.Kind is { } kind) EndVisit(topic, kind);
-            else if (IsQuiet(topic)) Part(topic);
+            if (stay.Kind is { } kind) End(topic, kind);
+            else if (topics.IsQuiet(topic)) topics.Part(topic);
             else _stays.Remove(topic);
         }
     }
 
-    private void AskIfVisited(string topic)
+    public void AskIfVisited(string topic)
     {
         if (!_stays.TryGetValue(topic, out var stay) || stay is not { Kind: { } kind, IsAsked: false, State.Answer: VisitAnswer.None }) return;
-        if (_joined.Contains(topic) || !_session.Abilities.TakesAttachments || (kind == VisitKind.Transfer && !IsOpen(topic))) return;
-        stay.IsAsked = kind == VisitKind.Reminder || MayJoin(topic);
-        if (stay.IsAsked) _session.Send(new MuxFrame.Interest(topic));
+        if (topics.IsJoined(topic) || !session.Abilities.TakesAttachments || (kind == VisitKind.Transfer && !topics.IsOpen(topic))) return;
+        stay.IsAsked = kind == VisitKind.Reminder || topics.MayJoin(topic);
+        if (stay.IsAsked) session.Send(new MuxFrame.Interest(topic));
         else stay.State = stay.State with { Answer = VisitAnswer.Rejected };
     }
 
-    // An accept that comes after the visit has ended was answered by a reject already.
-    private bool JoinsOnAccept(string topic)
+    /// <summary>Records that the peer has accepted the topic. Returns true if a transfer was waiting for that answer.</summary>
+    public bool OnAccepted(string topic)
     {
         bool isVisited = _stays.TryGetValue(topic, out var stay) && stay.IsAsked;
         if (isVisited && stay!.State.Answer == VisitAnswer.None) stay.State = stay.State with { Answer = VisitAnswer.Accepted };
-        return !IsQuiet(topic) || _questions.Contains(topic) || (isVisited && stay!.Kind == VisitKind.Transfer);
+        return isVisited && stay!.Kind == VisitKind.Transfer;
     }
 
-    private void OnVisitRejected(string topic, bool wasJoined)
+    public void OnRejected(string topic, bool wasJoined)
     {
         if (!_stays.TryGetValue(topic, out var stay)) return;
         stay.IsAsked = false;
@@ -97,35 +97,38 @@ internal sealed partial class SessionTopics
         AskIfVisited(topic);
     }
 
-    // A photo without room is for its caller to report. It must not look like a list that is not synced.
-    private bool TryNoRoomForQuiet(string topic)
+    /// <summary>Records that the peer has no capacity for an attachment. Returns false if the topic is not that of an attachment.</summary>
+    /// <remarks>The caller of the visit reports this, so that it does not look like an ordinary object that fails to sync.</remarks>
+    public bool TryRecordNoRoom(string topic)
     {
-        if (!_stays.TryGetValue(topic, out var stay)) return IsQuiet(topic);
+        if (!_stays.TryGetValue(topic, out var stay)) return topics.IsQuiet(topic);
         stay.State = stay.State with { Answer = VisitAnswer.NoRoom };
         return true;
     }
 
-    private void OnQuietLeft(string topic)
+    public void OnLeft(string topic)
     {
         if (!_stays.TryGetValue(topic, out var stay)) return;
-        _session.Quiet.Drop(topic);
+        session.Quiet.Drop(topic);
         if (stay.Kind is null) _stays.Remove(topic);
         stay.IsAsked = false;
         if (stay.State.Answer == VisitAnswer.Accepted) stay.State = stay.State with { Answer = VisitAnswer.None };
     }
 
-    private bool MayJoin(string topic) =>
-        IsOpen(topic) && (!IsQuiet(topic) || _open!.Shares(topic, isVisited: _stays.GetValueOrDefault(topic)?.Kind == VisitKind.Transfer));
+    /// <summary>Returns whether this node is visiting the peer to transfer the attachment.</summary>
+    public bool IsTransfer(string topic) => _stays.GetValueOrDefault(topic)?.Kind == VisitKind.Transfer;
 
-    // An object has closed to the peer, perhaps in the middle of a video that it names.
-    private void PartUnshared()
+    /// <summary>Starts to track an attachment topic that the peer has joined, so that the topic is left when it becomes idle.</summary>
+    public void Track(string topic) => StayIn(topic);
+
+    /// <summary>Leaves the attachments that the peer may no longer have, even during a transfer. Called when an object closes to the peer.</summary>
+    public void LeaveUnshared()
     {
-        foreach (string topic in _stays.Keys.Where(topic => _joined.Contains(topic) && IsOpen(topic) && !MayJoin(topic)).ToArray()) Part(topic);
+        string[] unshared = [.. _stays.Keys.Where(topic => topics.IsJoined(topic) && topics.IsOpen(topic) && !topics.MayJoin(topic))];
+        foreach (string topic in unshared) topics.Part(topic);
     }
 
     private Stay StayIn(string topic) => _stays.TryGetValue(topic, out var stay) ? stay : _stays[topic] = new();
-
-    private bool IsQuiet(string topic) => _open?.IsQuiet(topic) == true;
 
     private static Position? FrontierIn(ReadOnlyMemory<byte> message)
     {
