@@ -4,20 +4,20 @@ using Akka.Event;
 
 namespace Hhs.Actors;
 
-/// <summary>Actor that has a handler for each type of message, as Akka's <see cref="ReceiveActor"/> does.</summary>
+/// <summary>Base class for actors with one handler per message type, like Akka's <see cref="ReceiveActor"/>.</summary>
 /// <remarks>
-/// Akka's generates code for every behaviour when that is first entered, which takes longer than all else that an actor does at a start.
-/// Handlers are tried in the order in which they were given. They are given in the constructor and in what is passed to <see cref="Become(Action)"/>.
+/// Akka's class compiles code for each behaviour on first use, which takes longer than the rest of an actor's start. This class does not.
+/// Register handlers in the constructor, or in the action passed to <see cref="Become(Action)"/>. They are tried in the order of registration.
 /// </remarks>
 [EditorBrowsable(Never)] public abstract class HandlerActor : UntypedActor
 {
     private readonly long _started = Stopwatch.GetTimestamp();
     private List<Func<object, bool>> _handlers = [];
 
-    /// <summary>Time since the actor was made, which it gives to its machine.</summary>
+    /// <summary>The time since the actor was created. The actor passes it to its state machine as the clock.</summary>
     private protected virtual TimeSpan Now => Stopwatch.GetElapsedTime(_started);
 
-    /// <summary>Handles the messages of a type, or those of them that are for this handler.</summary>
+    /// <summary>Registers a handler for the messages of a type. With <paramref name="isForIt"/>, it handles only the messages that match.</summary>
     protected void Receive<T>(Action<T> handler, Predicate<T>? isForIt = null) => Receive<T>(message =>
     {
         if (isForIt?.Invoke(message) == false) return false;
@@ -25,13 +25,13 @@ namespace Hhs.Actors;
         return true;
     });
 
-    /// <summary>Handles the messages of a type for which it answers true; the others are for the handlers after it.</summary>
+    /// <summary>Registers a handler that returns true if it has handled the message, or false to pass the message to later handlers.</summary>
     protected void Receive<T>(Func<T, bool> handler) => _handlers.Add(message => message is T one && handler(one));
 
-    /// <summary>Handles all that no handler before it took.</summary>
+    /// <summary>Registers a handler for every message that no earlier handler has handled.</summary>
     protected void ReceiveAny(Action<object> handler) => Receive<object>(handler);
 
-    /// <summary>Handles messages by other handlers from now on: those that the behaviour gives.</summary>
+    /// <summary>Replaces the current handlers with the handlers that <paramref name="behaviour"/> registers.</summary>
     protected void Become(Action behaviour)
     {
         var former = _handlers;
@@ -44,7 +44,7 @@ namespace Hhs.Actors;
     /// <inheritdoc/>
     protected sealed override void OnReceive(object message) => Handle(message, _handlers);
 
-    /// <summary>Supervision that logs a child's failure and stops that child.</summary>
+    /// <summary>Returns a supervisor strategy that logs a child's failure and stops that child.</summary>
     internal static SupervisorStrategy LogAndStop(string message) => new OneForOneStrategy(failure =>
     {
         Context.GetLogger().Error(failure, message);

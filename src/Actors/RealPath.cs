@@ -1,11 +1,11 @@
 namespace Hhs.Actors;
 
-/// <summary>Path without symbolic links, as the system follows them.</summary>
-/// <remarks>.NET takes <c>..</c> in a link by its text. That leads elsewhere if the link's own folder was reached by a link.</remarks>
+/// <summary>Resolves the symbolic links in a path in the same way as the operating system.</summary>
+/// <remarks>.NET resolves <c>..</c> in a link's target as text. That gives a wrong path if the link's own folder was reached through a link.</remarks>
 internal static class RealPath
 {
-    /// <summary>Follows all links. The file need not be there.</summary>
-    /// <exception cref="IOException">The links go round in a circle.</exception>
+    /// <summary>Returns the path with all links resolved. The file does not have to exist.</summary>
+    /// <exception cref="IOException">The path has too many links, probably because they form a cycle.</exception>
     public static string Of(string path)
     {
         var ahead = new Stack<string>();
@@ -19,7 +19,7 @@ internal static class RealPath
         }
         return real;
 
-        // Answers the folder that the names of a path start from.
+        // Pushes the segments of a path onto the stack, and returns the folder that they are relative to.
         string Enter(string text, string folder)
         {
             string root = Path.GetPathRoot(text) ?? "";
@@ -29,5 +29,5 @@ internal static class RealPath
         }
     }
 
-    private const int LinksMax = 40;   // as in Linux
+    private const int LinksMax = 40;   // Linux has the same limit.
 }

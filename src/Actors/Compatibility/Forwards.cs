@@ -8,7 +8,7 @@ using Hhs.Actors.Objects;
 using Hhs.Actors.Settings;
 using Hhs.Actors.Spaces;
 
-// Types that were in this assembly once: programs built against it find them.
+// These types have moved to other assemblies. The forwards keep programs working that were compiled against earlier releases.
 [assembly: TypeForwardedTo(typeof(AttachmentStore))]
 [assembly: TypeForwardedTo(typeof(Audience))]
 [assembly: TypeForwardedTo(typeof(Epoch))]

@@ -30,12 +30,12 @@ using Hhs.Protocols.Relay;
 
 namespace Hhs.Actors.Node;
 
-#pragma warning disable CS1591   // editors do not offer these, and their successors have the documentation
+#pragma warning disable CS1591   // Editors hide these members, and their replacements have the documentation.
 
-// Names of released versions. They are not [Obsolete], which would break builds that treat warnings as errors.
+// Members of earlier releases. They are not [Obsolete], because that would break builds that treat warnings as errors.
 public sealed partial class HhsNode
 {
-    // Now TextAsync(name) and its siblings, or Objects.CreateAsync.
+    // Replaced by TextAsync(name) and the similar methods for other types, or by Objects.CreateAsync.
     [EditorBrowsable(Never)] public Task<SetHandle> CreateSetAsync([Optional] AuthorityRules? authority, CancellationToken cancel) =>
         CreateSetAsync(new SetOptions { Seed = NewSeed(), Authority = authority }, forOriginals: false, cancel);
     [EditorBrowsable(Never)] public Task<SetHandle> CreateSetAsync(SetOptions options, CancellationToken cancel = default) =>
@@ -119,7 +119,7 @@ public sealed partial class HhsNode
     public async Task<GrowSetHandle> CreatePrivateGrowSetAsync(IReadOnlyList<Literal>? initial = null, CancellationToken cancel = default) =>
         new(await CreatePrivateAsync(GrowSetPayloads.Create(NewSeed(), [.. initial ?? []]), cancel).ConfigureAwait(false));
 
-    // Now OpenAsync<THandle>, FollowAsync<THandle>, and isPrivate.
+    // Replaced by OpenAsync<THandle>, FollowAsync<THandle> and the parameter isPrivate.
     [EditorBrowsable(Never)] public Task<SetHandle> OpenSetAsync(ContentHash id) => OpenAsync<SetHandle>(id);
     [EditorBrowsable(Never)] public Task<SetHandle> OpenSetAsync(ContentHash id, CancellationToken cancel) => OpenAsync<SetHandle>(id, cancel);
     [EditorBrowsable(Never)] public Task<SetHandle> FollowSetAsync(ContentHash id, CancellationToken cancel = default) => FollowAsync<SetHandle>(id, cancel);
@@ -165,7 +165,7 @@ public sealed partial class HhsNode
     [EditorBrowsable(Never)] public Task<IReplicatedLog<T>> PrivateLogAsync<T>(
         string name, JsonTypeInfo<T>? type = null, CancellationToken cancel = default) where T : notnull => LogAsync(name, isPrivate: true, type, cancel);
 
-    // Now under Objects.
+    // Moved to the property Objects.
     [EditorBrowsable(Never)] public async Task<IReadOnlyList<(ContentHash Id, long Entries)>> ObjectsAsync(CancellationToken cancel = default) =>
         await Objects.ListAsync(cancel).ConfigureAwait(false);
     [EditorBrowsable(Never)] public Task<ObjectHandle> CreateAsync(Literal.Map createPayload, CancellationToken cancel = default) =>
@@ -178,7 +178,7 @@ public sealed partial class HhsNode
     [EditorBrowsable(Never)] public Task DropAsync(ContentHash id, CancellationToken cancel = default) => Objects.DropAsync(id, cancel);
     [EditorBrowsable(Never)] public Task DropIfSyncedAsync(ContentHash id, CancellationToken cancel = default) => Objects.DropIfSyncedAsync(id, cancel);
 
-    // Now under Parts.
+    // Moved to the property Parts.
     [EditorBrowsable(Never)] public Task<ObjectHandle> TakePartAsync(
         ContentHash id, string part, IReadOnlyList<KeyId> trusted, CancellationToken cancel = default) => Parts.TakeAsync(id, part, trusted, cancel);
     [EditorBrowsable(Never)] public Task<ObjectHandle> TakePartAsync(
@@ -190,7 +190,7 @@ public sealed partial class HhsNode
     [EditorBrowsable(Never)] public Task DropPartAsync(ContentHash id, CancellationToken cancel = default) => Parts.DropAsync(id, cancel);
     [EditorBrowsable(Never)] public Task<IReadOnlyList<PartSummary>> PartsAsync(CancellationToken cancel = default) => Parts.ListAsync(cancel);
 
-    // Now under Peers.
+    // Moved to the property Peers.
     [EditorBrowsable(Never)] public IReadOnlyList<Uri> Listening => Peers.Listening;
     [EditorBrowsable(Never)] public IReadOnlyList<PeerAddress> Doors => Peers.Doors;
     [EditorBrowsable(Never)] public void AddPeer(PeerAddress address) => Peers.Add(address);
@@ -206,7 +206,7 @@ public sealed partial class HhsNode
     [EditorBrowsable(Never)] public Task<IReadOnlyList<KeyId>> BlockedAsync(CancellationToken cancel = default) => Peers.BlockedAsync(cancel);
     [EditorBrowsable(Never)] public Task<IReadOnlyList<HostedObject>> HostedAsync(CancellationToken cancel = default) => Peers.HostedAsync(cancel);
 
-    // Now under Devices.
+    // Moved to the property Devices.
     [EditorBrowsable(Never)] public Task<string> CardAsync(CancellationToken cancel = default) => Devices.CardAsync(cancel);
     [EditorBrowsable(Never)] public Task<string?> WordsAsync(CancellationToken cancel = default) => Devices.WordsAsync(cancel);
     [EditorBrowsable(Never)] public Task ForgetWordsAsync(CancellationToken cancel = default) => Devices.ForgetWordsAsync(cancel);
@@ -222,7 +222,7 @@ public sealed partial class HhsNode
         string words, bool move = false, IReadOnlyCollection<KeyId>? members = null, CancellationToken cancel = default) =>
         Devices.UseNewWordsAsync(words, move, members, cancel);
 
-    // Now under Members.
+    // Moved to the property Members.
     [EditorBrowsable(Never)] public Task NamePersonAsync(KeyId person, string name, CancellationToken cancel = default) =>
         Members.NameAsync(person, name, cancel);
     [EditorBrowsable(Never)] public Task<MemberUndo> PreviewRestoreTextsAsync(ContentHash id, ContentHash removal, CancellationToken cancel = default) =>
@@ -234,7 +234,7 @@ public sealed partial class HhsNode
     [EditorBrowsable(Never)] public Task<MemberUndo> UndoAsync(ContentHash id, KeyId who, CancellationToken cancel = default) =>
         Members.UndoAsync(id, who, cancel);
 
-    // Without a token, for programs that were built before there was one.
+    // Overloads without a cancellation token, for programs that were compiled before the token was added.
     [EditorBrowsable(Never), OverloadResolutionPriority(-1)] public Task<SetHandle> CreateSetAsync(AuthorityRules? authority = null) =>
         CreateSetAsync(authority, CancellationToken.None);
     [EditorBrowsable(Never), OverloadResolutionPriority(-1)] public Task<SetHandle> CreateSetAsync(SetOptions options) =>
@@ -326,7 +326,7 @@ public sealed partial class HhsNode
         return await TypedHandles.OfAsync<SpaceHandle>(made, CancellationToken.None).ConfigureAwait(false);
     }
 
-    // Only a seed from this node's own code counts: a stranger chooses that of a space which comes by sync.
+    // Lets a space be found by its seed. Only seeds from local code are recorded, because an untrusted peer chooses the seed of a synced space.
     private void KeepSeed(string seed, ContentHash space)
     {
         if (LocalNames.WhyNot(seed) is not null) return;
@@ -335,7 +335,7 @@ public sealed partial class HhsNode
             var seeds = LocalNames.OfSeeds(Journal);
             if (!seeds.TryFind(seed, out var first) || !Journal.Contains(first, first)) seeds.Give(seed, space);
         }
-        catch (JournalException)   // a space that is there opens on a full disk, too
+        catch (JournalException)   // An existing space must open even if the disk is full.
         {
         }
     }

@@ -13,10 +13,10 @@ using Hhs.Protocols.Sync;
 
 namespace Hhs.Actors.Gossip;
 
-/// <summary>The gossip channel of one object's topic: carries out what <see cref="ObjectSync"/> decides.</summary>
+/// <summary>Syncs one object with its peers: carries out the effects of <see cref="ObjectSync"/>.</summary>
 /// <remarks>
-/// Phases: Idle (nothing is known of the object), Fetching (its create entry is asked for), Syncing, Leaving (the object goes
-/// to sleep: another channel takes over its peers). The object judges and stores; what it answers comes back as inputs.
+/// Phases: Idle (the object has no entries), Fetching (peers are asked for the create entry), Syncing, and Leaving (the object is being passivated, and
+/// the passivation actor takes over its peers). The parent <c>ObjectActor</c> validates and stores entries, and its results come back as inputs.
 /// Source: docs/protocol/sync-messages.md, docs/sync.md.
 /// </remarks>
 internal sealed class GossipActor : HandlerActor, IWithTimers
@@ -29,13 +29,13 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly HandOver _handOver = new();
     private readonly ProgressWaiters _waiters;
-    private readonly Dictionary<PeerId, List<MeshProtocol.TopicMessage>> _left = [];   // said after we had begun to leave
-    private readonly HashSet<PeerId> _parts = [];   // who holds a part, or wants to
-    private readonly List<ContentHash> _untold = [];   // of the entries that have spans, those that no peer has been told of
-    private int _traced;   // entries of peers that have spans, since no more than a few were on their way
-    private int? _piecesMax;   // while it is looked for as an attachment, and by nobody as anything else
+    private readonly Dictionary<PeerId, List<MeshProtocol.TopicMessage>> _left = [];   // Messages that peers sent after the Leaving phase began.
+    private readonly HashSet<PeerId> _parts = [];   // The peers that hold or have requested a partial copy.
+    private readonly List<ContentHash> _untold = [];   // Traced entries that have not been announced to any peer yet.
+    private int _traced;   // The number of received entries that got spans since the backlog was last small.
+    private int? _piecesMax;   // The size limit while the object is fetched only as an attachment. Otherwise null.
     private ObjectSync _sync;
-    private TopicSync? _machine;   // from when the object is here
+    private TopicSync? _machine;   // Null until the object's create entry is stored.
 
     public static Props Props(DurableReplica replica, GossipSetup setup) => Akka.Actor.Props.Create(() => new GossipActor(replica, setup));
 
@@ -49,21 +49,21 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
         else StartSyncing();
     }
 
-    /// <summary>Ask peers for the create entry. The object is told <see cref="ObjectProtocol.CreateWith"/> or <see cref="FetchFailed"/>.</summary>
+    /// <summary>Asks peers for the create entry. The parent then gets <see cref="ObjectProtocol.CreateWith"/> or <see cref="FetchFailed"/>.</summary>
     /// <param name="PiecesMax">See <see cref="ObjectProtocol.Open.PiecesMax"/>.</param>
     internal sealed record Fetch(int? PiecesMax = null)
     {
         public static readonly Fetch Instance = new();
     }
 
-    /// <summary>Another object has grown: offer again what was put off for it.</summary>
+    /// <summary>Offers the deferred entries again, because an object that they depend on has new entries.</summary>
     internal sealed record Retry
     {
         public static readonly Retry Instance = new();
     }
 
-    /// <summary>Leave the topic to <see cref="PassivationActor"/> if nothing is under way, and nothing has been for so long.</summary>
-    /// <remarks>The object is told <see cref="Left"/> or <see cref="Stays"/>.</remarks>
+    /// <summary>Hands the topic over to <see cref="PassivationActor"/> if syncing has been idle for the given time.</summary>
+    /// <remarks>The parent then gets <see cref="Left"/> or <see cref="Stays"/>.</remarks>
     internal sealed record Leave(TimeSpan IdleFor);
 
     internal sealed record Left
@@ -76,7 +76,7 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
         public static readonly Stays Instance = new();
     }
 
-    /// <summary>A peer that had asked the object something is gone.</summary>
+    /// <summary>A peer that had sent a partial sync request has left the topic.</summary>
     internal sealed record PartLeft(PeerId Peer);
 
     private sealed record HandOverTick
@@ -84,10 +84,10 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
         public static readonly HandOverTick Instance = new();
     }
 
-    /// <summary>No peer had the object.</summary>
+    /// <summary>No peer supplied the object.</summary>
     internal sealed record FetchFailed(Reject Why);
 
-    /// <summary>The time of the long polls is up.</summary>
+    /// <summary>The timeout of the callers that wait for sync progress has expired.</summary>
     private sealed record WaitersTick
     {
         public static readonly WaitersTick Instance = new();
@@ -98,7 +98,7 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
     protected override void PostRestart(Exception reason)
     {
         base.PostRestart(reason);
-        Context.Parent.Tell(Stays.Instance);   // it may have asked
+        Context.Parent.Tell(Stays.Instance);   // The parent may be waiting for the reply to a Leave message.
         if (_replica.Count == 0) Context.Parent.Tell(new FetchFailed(new(RejectCode.TimedOut, "the fetch failed on this node, whose log says why")));
     }
 
@@ -129,13 +129,13 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
     {
         ReceivePeers();
         ReceiveWhileNotHere();
-        Receive<Fetch>(fetch =>   // is under way
+        Receive<Fetch>(fetch =>   // A fetch is already running, so only its size limit can change.
         {
             if (_piecesMax is null) return;
             _piecesMax = fetch.PiecesMax;
             if (_piecesMax is null) OpenTopic(Self);
         });
-        Receive<ObjectProtocol.Refused>(_ => { });    // of the create entry; the object ends itself
+        Receive<ObjectProtocol.Refused>(_ => { });    // The create entry was refused, and the object's actor stops by itself.
         Receive<ObjectProtocol.Applied>(_ => { });
     }
 
@@ -156,7 +156,7 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
     {
         Become(_note.Enter(Idle));
         _peers.Clear();
-        _sync = new(_replica.Id);   // peers join anew when the topic is opened again
+        _sync = new(_replica.Id);   // Peers join again when the topic is reopened.
         _setup.Mesh.Tell(new MeshProtocol.CloseTopic(_replica.Id, Self));
         Context.Parent.Tell(new FetchFailed(why));
     }
@@ -177,7 +177,7 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
         ReceiveWaiters();
         Receive<ObjectEffect.TellPart>(tell => Advance(new SyncInput.PartTold(tell.Peer, tell.Message, Now) { Took = tell.Took }));
         Receive<Retry>(_ => Advance(new SyncInput.RetryDeferred(Now)));
-        Receive<Fetch>(_ => { });   // has been found meanwhile
+        Receive<Fetch>(_ => { });   // The object has been found meanwhile.
         Receive<ObjectProtocol.Applied>(_ => { });
     }
 
@@ -194,7 +194,7 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
         LeaveIfAlone();
     }
 
-    // Each session that has heard of it takes its peer from here to the other channel; what comes before that goes after it.
+    // Each session moves its peer to the passivation actor, and then sends PeerLeft. Messages that arrive before that are handed over with the peer.
     private void Leaving()
     {
         Receive<MeshProtocol.PeerJoined>(joined => { _peers.Add(joined, Now); });
@@ -213,7 +213,7 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
             LeaveIfAlone();
         });
         Receive<ObjectProtocol.AwaitProgress>(_ => Sender.Tell(default(SyncProgress)));
-        ReceiveAny(_ => { });   // nothing is under way
+        ReceiveAny(_ => { });   // Syncing is idle, so other messages can be ignored.
     }
 
     private void LeaveIfAlone()
@@ -263,7 +263,8 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
         if (judged.Traced.Count > 0) _untold.AddRange(judged.Traced);
         if (_untold.Count > UntoldMax) _untold.RemoveRange(0, _untold.Count - UntoldMax);
         foreach (var input in judged.Inputs(Now)) Advance(input);
-        if (_machine!.PendingEntries < TracedMax) _traced = 0;   // some can wait for another object for ever
+        // Reset below the limit, not only at zero, because deferred entries can wait forever.
+        if (_machine!.PendingEntries < TracedMax) _traced = 0;
     }
 
     private void Advance(SyncInput input) => Carry(_sync.Advance(input));
@@ -312,19 +313,19 @@ internal sealed class GossipActor : HandlerActor, IWithTimers
                 Context.Parent.Tell(asked);
                 break;
             case SyncEffect.Send(var peer, var message): _peers.Send(peer, message); break;
-            default: throw new UnreachableException(effect.GetType().Name);   // a new effect must be carried out here
+            default: throw new UnreachableException(effect.GetType().Name);   // Every new effect needs a case in this switch.
         }
     }
 
     private const int UntoldMax = 64;
-    private const int TracedMax = 64;   // of a large sync: each entry would cost more for its spans than for itself
+    private const int TracedMax = 64;   // Limits the traced entries of a large sync, in which the spans would cost more than the entries.
 }
 
-/// <summary>Services and settings of a gossip channel.</summary>
-/// <param name="Mesh">Where topics are registered.</param>
-/// <param name="Sleepers">The channel of sleeping objects.</param>
-/// <param name="Random">Randomness for the protocol.</param>
-/// <param name="Sync">Bounds of the protocol.</param>
-/// <param name="WaitingRoom">Room for entries that wait, which all objects share.</param>
-/// <param name="FetchTimeout">How long peers are asked for an object of which nothing is here.</param>
+/// <summary>Services and settings of a gossip actor.</summary>
+/// <param name="Mesh">The actor with which topics are registered.</param>
+/// <param name="Sleepers">The passivation actor, which talks to peers on behalf of passivated objects.</param>
+/// <param name="Random">The source of randomness for the protocol.</param>
+/// <param name="Sync">The limits of the sync protocol.</param>
+/// <param name="WaitingRoom">The memory budget for pending entries, which all objects share.</param>
+/// <param name="FetchTimeout">How long peers are asked for an object that has no local entries.</param>
 internal sealed record GossipSetup(IActorRef Mesh, IActorRef Sleepers, IRandomSource Random, SyncSettings Sync, WaitingRoom WaitingRoom, TimeSpan FetchTimeout);

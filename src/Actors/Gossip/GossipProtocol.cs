@@ -4,12 +4,12 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Gossip;
 
-/// <summary>Events that gossip channels publish on the event stream.</summary>
+/// <summary>Events that the syncing actors of objects publish on Akka's event stream.</summary>
 [EditorBrowsable(Never)] public static class GossipProtocol
 {
-    /// <summary>Published when a peer has supplied entries that were not here, before they are judged: the way that changes take can be followed.</summary>
-    /// <param name="Object">The object.</param>
-    /// <param name="From">The peer that sent them.</param>
+    /// <summary>Published when a peer has sent new entries, before they are validated. Use it to observe how changes spread.</summary>
+    /// <param name="Object">The object's id.</param>
+    /// <param name="From">The peer that sent the entries.</param>
     /// <param name="Entries">The entries, in topological order.</param>
     public sealed record Arrived(ContentHash Object, KeyId From, IReadOnlyList<Entry> Entries);
 }

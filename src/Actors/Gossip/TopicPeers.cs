@@ -8,15 +8,16 @@ using Hhs.Protocols.Sync;
 
 namespace Hhs.Actors.Gossip;
 
-/// <summary>Sessions that carry one topic, by the names that a sync machine has for their peers.</summary>
+/// <summary>The sessions that sync one topic, keyed by the peer ids that the sync state machine uses.</summary>
 internal sealed class TopicPeers(string topic)
 {
     private readonly Dictionary<PeerId, MeshProtocol.PeerJoined> _all = [];
-    private readonly Dictionary<IActorRef, List<(PeerId Peer, ReadOnlyMemory<byte> Message)>> _forHubs = [];   // until the next flush
+    // Messages for peers on other cluster nodes, held until the next flush.
+    private readonly Dictionary<IActorRef, List<(PeerId Peer, ReadOnlyMemory<byte> Message)>> _forHubs = [];
 
     public IReadOnlyCollection<PeerId> All => _all.Keys;
 
-    /// <summary>Takes a peer in; answers the input that tells a sync machine of it.</summary>
+    /// <summary>Adds a peer, and returns the input that reports the peer to the sync state machine.</summary>
     public SyncInput.PeerJoined Add(MeshProtocol.PeerJoined joined, TimeSpan now)
     {
         _all[joined.Peer] = joined;
@@ -34,10 +35,10 @@ internal sealed class TopicPeers(string topic)
 
     public void Clear() => _all.Clear();
 
-    /// <summary>The key that a peer has proven; null if it has left.</summary>
+    /// <summary>Returns the authenticated key id of a peer, or null if the peer has left.</summary>
     public KeyId? KeyOf(PeerId peer) => _all.TryGetValue(peer, out var joined) ? joined.KeyId : null;
 
-    /// <summary>Sends a message. One for a peer at another node of a cluster waits for <see cref="Flush"/>.</summary>
+    /// <summary>Sends a message to a peer. If the peer is connected to another cluster node, the message waits for <see cref="Flush"/>.</summary>
     public void Send(PeerId peer, ReadOnlyMemory<byte> message)
     {
         if (!_all.TryGetValue(peer, out var to)) return;
@@ -50,7 +51,7 @@ internal sealed class TopicPeers(string topic)
         messages.Add((peer, message));
     }
 
-    /// <summary>Sends each node of a cluster all that waits for its peers, as one message.</summary>
+    /// <summary>Sends the held messages, as one batch per cluster node.</summary>
     public void Flush()
     {
         foreach (var (hub, messages) in _forHubs) hub.Tell(new MeshProtocol.SendToMany(topic, messages));

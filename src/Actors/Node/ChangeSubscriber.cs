@@ -7,7 +7,7 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Subscriber of an object for a reader: writes what it is told into the reader's channel.</summary>
+/// <summary>Actor that subscribes to an object's changes, and writes them to the channel that the app reads.</summary>
 internal sealed class ChangeSubscriber : HandlerActor, IWithTimers
 {
     private readonly ChannelWriter<object> _changes;
@@ -18,7 +18,7 @@ internal sealed class ChangeSubscriber : HandlerActor, IWithTimers
         _changes = changes;
         Receive<ObjectProtocol.Subscribed>(_ =>
         {
-            Context.Watch(Sender);   // a node that dies tells nobody
+            Context.Watch(Sender);   // A cluster node that crashes sends no refusal, so watch the object's actor.
             if (first is null) Timers.Cancel(nameof(Late));
             else link.Node.Tell(new ObjectsProtocol.ToObject(id, new ObjectProtocol.Ask(first)), Self);
         });
@@ -32,11 +32,11 @@ internal sealed class ChangeSubscriber : HandlerActor, IWithTimers
         Receive<Terminated>(_ => End(new(RejectCode.Declined, "the object's actor or its node is gone: subscribe again")));
         Receive<Late>(_ => End(new(RejectCode.TimedOut, "the object did not answer in time: subscribe again")));
 
-        // When a node ends, its objects can be gone before this is.
+        // When the node shuts down, its objects can stop before this actor does. Report the shutdown in that case.
         void End(Reject why) => changes.TryComplete(link.IsEnding ? NodeLink.Stopped("") : new HhsException(why));
     }
 
-    // With its node; a reader that has gone has no use for it.
+    // If the channel still has a reader, this actor stops only because the node does.
     protected override void PostStop() => _changes.TryComplete(NodeLink.Stopped(""));
 
     private sealed record Late

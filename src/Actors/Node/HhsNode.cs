@@ -89,28 +89,30 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
 
     // Starting and stopping
 
-    /// <summary>Props of a node, to be spawned as a child of a host's own actor.</summary>
-    /// <remarks>The actor system gets the dispatchers of <see cref="HhsSettings.Reference"/> where its configuration has none of their names.</remarks>
+    /// <summary>Returns the props of a node, so that your app can start the node as a child of its own actor.</summary>
+    /// <remarks>
+    /// The node adds the dispatchers of <see cref="HhsSettings.Reference"/> to the actor system, unless the system already configures them.
+    /// </remarks>
     public static Props Props(HhsSettings settings) => NodeActor.Props(Given.NotNull(settings));
 
-    /// <summary>Starts a node in an actor system of its own; answers once it listens.</summary>
-    /// <param name="settings">How it runs.</param>
-    /// <param name="config">More configuration for the actor system (logging, dispatchers); null for the defaults.</param>
-    /// <param name="cancel">Ends the wait.</param>
+    /// <summary>Starts a node in its own actor system. The task completes when the node listens.</summary>
+    /// <param name="settings">The node's settings.</param>
+    /// <param name="config">Additional configuration for the actor system (logging, dispatchers), or null for the defaults.</param>
+    /// <param name="cancel">Cancels the start.</param>
     /// <exception cref="JournalException">The store cannot be opened.</exception>
-    /// <exception cref="Transport.TransportException">An address cannot be listened on.</exception>
-    /// <exception cref="IdentityFileException">The identity cannot be used.</exception>
+    /// <exception cref="Transport.TransportException">The node cannot listen on one of its addresses.</exception>
+    /// <exception cref="IdentityFileException">The identity file cannot be used.</exception>
     public static Task<HhsNode> StartAsync(HhsSettings settings, [Optional] Config? config, CancellationToken cancel) =>
         StartAsync(Given.NotNull(settings), config ?? Config.Empty, ActorSystemSetup.Empty, cancel);
 
-    /// <summary>The same for an actor system that is given more than a configuration can hold.</summary>
+    /// <summary>Starts a node in its own actor system, with an Akka setup for options that a configuration cannot express.</summary>
     internal static async Task<HhsNode> StartAsync(HhsSettings settings, Config config, ActorSystemSetup more, CancellationToken cancel = default)
     {
         cancel.ThrowIfCancellationRequested();
         bool usesAkkaPersistence = settings.Journal.Provider == JournalProvider.AkkaPersistence;
         var below = usesAkkaPersistence ? AkkaPersistenceSettings.Dispatcher.WithFallback(Quiet) : Quiet;
         config = config.WithFallback(below).WithFallback(HhsSettings.Reference);
-        // With a setup, Akka reads the app.config of .NET Framework beside it, which takes a tenth of a second and is not used.
+        // Avoid a setup if possible. With a setup, Akka also reads the unused app.config of .NET Framework, which takes a tenth of a second.
         var system = more == ActorSystemSetup.Empty
             ? ActorSystem.Create("hhs", config)
             : ActorSystem.Create("hhs", more.And(BootstrapSetup.Create().WithConfig(config)));
@@ -127,14 +129,14 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
         }
     }
 
-    /// <summary>Starts a node in an actor system that is there already, as its actor <c>/user/hhs</c>; answers once it listens.</summary>
-    /// <remarks>Disposing of the node leaves the system running. When the system ends, so does the node.</remarks>
-    /// <param name="system">The app's actor system, which logs for the node, too.</param>
-    /// <param name="settings">How the node runs.</param>
-    /// <param name="cancel">Ends the wait, and the node.</param>
+    /// <summary>Starts a node in an existing actor system, as the actor <c>/user/hhs</c>. The task completes when the node listens.</summary>
+    /// <remarks>Disposing of the node leaves the system running. When the system terminates, the node stops too.</remarks>
+    /// <param name="system">The app's actor system. The node writes to its log.</param>
+    /// <param name="settings">The node's settings.</param>
+    /// <param name="cancel">Cancels the start, and stops the node.</param>
     /// <exception cref="JournalException">The store cannot be opened.</exception>
-    /// <exception cref="Transport.TransportException">An address cannot be listened on.</exception>
-    /// <exception cref="IdentityFileException">The identity cannot be used.</exception>
+    /// <exception cref="Transport.TransportException">The node cannot listen on one of its addresses.</exception>
+    /// <exception cref="IdentityFileException">The identity file cannot be used.</exception>
     public static async Task<HhsNode> StartInAsync(ActorSystem system, HhsSettings settings, CancellationToken cancel = default)
     {
         cancel.ThrowIfCancellationRequested();
@@ -168,8 +170,8 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
         }
     }
 
-    /// <summary>Why this node should get no work for the moment; null if it is ready.</summary>
-    /// <remarks>Its store takes no writes, it is not up in its cluster, or it has stopped.</remarks>
+    /// <summary>Returns the reason why this node should not get requests at the moment, or null if it is ready. Use it for health checks.</summary>
+    /// <remarks>A node is not ready if its store accepts no writes, if it is not up in its cluster, or if it has stopped.</remarks>
     public async Task<string?> WhyNotReadyAsync(CancellationToken cancel = default)
     {
         try
@@ -186,10 +188,12 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
         }
     }
 
-    /// <summary>The same node for somebody who must not stop it: disposing of what is answered does nothing.</summary>
+    /// <summary>Returns a reference to this node for code that must not stop it. Disposing of that reference does nothing.</summary>
     public HhsNode Borrow() => new(_link, _ready, _settings, Device);
 
-    /// <summary>Stops: what was begun is finished, for as long as five seconds, what was acknowledged is stored, connections are closed.</summary>
+    /// <summary>
+    /// Stops the node and closes its connections. Calls in progress get up to five seconds to finish, and all acknowledged writes are stored.
+    /// </summary>
     public async ValueTask DisposeAsync()
     {
         if (_borrowed) return;
@@ -198,63 +202,63 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
             await _link.FinishAsync().ConfigureAwait(false);
             (Journal as IServerStore)?.Outage.EndWaits();
         }).ConfigureAwait(false);
-        await LastKeeperTurn.ConfigureAwait(false);   // the store is closed next
-        // A system that is one of several leaves them first, while the node still runs and can hand its objects over; the node's actors end with it.
+        await LastKeeperTurn.ConfigureAwait(false);   // Finish the queued attachment work, because the store is closed next.
+        // A system that is in a cluster leaves it first, while the node still runs and can hand over its objects. The node's actors stop with the system.
         await (_ownsSystem ? _link.System.Terminate() : _link.StopNodeAsync()).ConfigureAwait(false);
     }
 
-    /// <exception cref="ObjectDisposedException">It has been.</exception>
+    /// <summary>Throws <see cref="ObjectDisposedException"/> if the node has stopped.</summary>
     internal void ThrowIfStopped() => _link.ThrowIfStopped();
 
-    /// <summary>Says to all who listen for changes that no more will come. All else goes on.</summary>
+    /// <summary>Completes all streams of changes. The node keeps running.</summary>
     internal void EndChanges() => _link.EndChanges();
 
-    /// <summary>Has the node's end wait for no call that is under way. In a cluster such a call may be lost, and never end.</summary>
+    /// <summary>Lets the node stop without waiting for calls in progress. In a cluster, such a call may have been lost and never complete.</summary>
     internal void AbandonCalls() => _link.AreCallsOver = true;
 
     // Identity, store and groups of operations
 
-    /// <summary>The node's key id, which peers pin.</summary>
+    /// <summary>The id of the node's key. Peers use it to verify that they are connected to this node.</summary>
     public KeyId KeyId => _ready.KeyId;
 
-    /// <summary>The node's public key, which others enrol.</summary>
+    /// <summary>The node's public key. Other users need it to give this node permissions.</summary>
     public PublicKey PublicKey => _ready.PublicKey;
 
-    /// <summary>What the node signs by, for programs that write beside it.</summary>
+    /// <summary>The node's signing key, for code that signs outside the node's actors.</summary>
     internal SecretKey Identity => _ready.Identity;
 
-    /// <summary>The node's store, for reading and for settings.</summary>
+    /// <summary>The node's store. Use it only to read, and to store settings.</summary>
     public IJournal Journal => _ready.Journal;
 
     /// <summary>The actor system that the node runs in.</summary>
     public ActorSystem System => _link.System;
 
-    /// <summary>Lists, names and deletes the objects that are here, and creates objects without a name.</summary>
+    /// <summary>Lists, names and deletes the objects of this node, and creates objects without a name.</summary>
     public NodeObjects Objects => field ??= new(this, _link);
 
-    /// <summary>Connects to peers, blocks them, and keeps the allow lists of objects.</summary>
+    /// <summary>Connects to peers, blocks them, and manages the allow lists of objects.</summary>
     public NodePeers Peers => field ??= new(_link, _ready);
 
-    /// <summary>Your devices, and your recovery phrase.</summary>
+    /// <summary>Manages your devices and your recovery phrase.</summary>
     public UserDevices Devices => field ??= new(this, Keeper, ThrowIfStopped);
 
     /// <summary>Names the members of private objects, and undoes their changes.</summary>
     public PrivateMembers Members => field ??= new(this, _link, ThrowIfStopped);
 
-    /// <summary>Names, joins and background work: one for all who share the node.</summary>
+    /// <summary>Manages local names, joined invitations and background work. Borrowed references to the node share this instance.</summary>
     internal Device Device { get; }
 
-    /// <summary>Whether several nodes have one store.</summary>
+    /// <summary>Whether this node belongs to a cluster, whose nodes share one store.</summary>
     internal bool IsShared => _settings.Singletons.IsShared;
 
-    /// <summary>The node's actors: what each is for and does, what waits for it, how often it failed.</summary>
-    /// <remarks>None of them is asked, so a busy node is as quick to answer, and does no more than before.</remarks>
+    /// <summary>Returns the tree of the node's actors, with the purpose, phase, mailbox size and restart count of each actor.</summary>
+    /// <remarks>This method sends no message to any actor, so it returns at once and adds no load, even on a busy node.</remarks>
     /// <param name="path">
-    /// Where to begin: names below the node, such as <c>mesh</c> or <c>objects/ID</c>. With <c>/</c> in front, they are below the actor system's root.
-    /// The first 6 or more characters of a name are enough.
+    /// The actor to start from, relative to the node, such as <c>mesh</c> or <c>objects/ID</c>. A leading <c>/</c> starts at the actor system's root.
+    /// You can shorten a name to a unique prefix of at least 6 characters.
     /// </param>
-    /// <param name="most">How many children of each actor are told; the others are counted.</param>
-    /// <returns>Null if there is no such actor: an object that sleeps has none.</returns>
+    /// <param name="most">The maximum number of children to list for each actor. Further children are only counted.</param>
+    /// <returns>The actor and its children, or null if there is no such actor. A passivated object has no actor.</returns>
     public ActorInfo? Actors(string path = "", int most = 20) =>
         ActorTree.Read(Given.NotNull(path).StartsWith('/') ? ((ExtendedActorSystem)System).Provider.RootGuardian : _link.Node, path, most);
 
@@ -266,19 +270,23 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
         string name, JsonTypeInfo<T>? type = null, CancellationToken cancel = default) where T : notnull =>
         MapAsync(name, isPrivate: false, type, cancel);
 
-    /// <summary>A map of items by keys. A name that is new here makes a new map, which others join by an invitation.</summary>
-    /// <param name="name">What the collection is called at this node, also by <c>hhs</c>.</param>
-    /// <param name="isPrivate">Whether only its members read it. Your other devices find it by the name, and other people by an invitation.</param>
-    /// <param name="type">What a source generator has made for the type (<c>AppJson.Default.Todo</c>); null to look at it by reflection.</param>
-    /// <param name="cancel">Ends the wait.</param>
-    /// <exception cref="HhsException">The name is that of another type of object, or of an open one where you ask for a private one.</exception>
+    /// <summary>Opens the map with the given local name, or creates it if the name is new. Other users join the map with an invitation.</summary>
+    /// <param name="name">The collection's name on this node. The <c>hhs</c> tool uses the same name.</param>
+    /// <param name="isPrivate">
+    /// Whether the collection is end-to-end encrypted. Your other devices find it by its name; other people need an invitation.
+    /// </param>
+    /// <param name="type">Source-generated JSON metadata of the item type (<c>AppJson.Default.Todo</c>), or null to use reflection.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="HhsException">
+    /// The name belongs to an object of another type, or to an unencrypted object although you asked for a private one.
+    /// </exception>
     [OverloadResolutionPriority(-1)]
     public async Task<IReplicatedMap<T>> MapAsync<T>(
         string name, bool isPrivate, JsonTypeInfo<T>? type = null, CancellationToken cancel = default)
         where T : notnull
     {
         var map = new ReplicatedMap<T>(name, Device, new(type), isPrivate);
-        // The first question has the object read from the disk: who opens a collection waits for that, and not who asks it later.
+        // The first query loads the object from disk. Run a query now, so that opening bears that delay and the app's first call does not.
         await NamedObject.OrDefaultAsync(map.GetAsync("", cancel)).ConfigureAwait(false);
         return map;
     }
@@ -288,7 +296,7 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
         string name, JsonTypeInfo<T>? type = null, CancellationToken cancel = default) where T : notnull =>
         ListAsync(name, isPrivate: false, type, cancel);
 
-    /// <summary>A list of items in an order that people choose. A name that is new here makes a new list, which others join by an invitation.</summary>
+    /// <summary>Opens the ordered list with the given local name, or creates it if the name is new. Other users join the list with an invitation.</summary>
     /// <inheritdoc cref="MapAsync{T}(string, bool, JsonTypeInfo{T}, CancellationToken)"/>
     [OverloadResolutionPriority(-1)]
     public async Task<IReplicatedList<T>> ListAsync<T>(
@@ -305,7 +313,7 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
         string name, JsonTypeInfo<T>? type = null, CancellationToken cancel = default) where T : notnull =>
         LogAsync(name, isPrivate: false, type, cancel);
 
-    /// <summary>A log to which everybody appends items. A name that is new here makes a new log, which others join by an invitation.</summary>
+    /// <summary>Opens the append-only log with the given local name, or creates it if the name is new. Other users join the log with an invitation.</summary>
     /// <inheritdoc cref="MapAsync{T}(string, bool, JsonTypeInfo{T}, CancellationToken)"/>
     [OverloadResolutionPriority(-1)]
     public async Task<IReplicatedLog<T>> LogAsync<T>(
@@ -317,13 +325,14 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
         return log;
     }
 
-    /// <summary>A space with the members that a class declares. A name that is new here makes a new space, which others join by an invitation.</summary>
-    /// <typeparam name="T">A class whose constructor takes the members, see <see cref="IReplicatedSpace{T}"/>.</typeparam>
-    /// <param name="name">What the space is called at this node, also by <c>hhs</c>.</param>
-    /// <param name="types">What a source generator has made for the items (<c>AppJson.Default</c>); null to look at them by reflection.</param>
-    /// <param name="cancel">Ends the wait.</param>
-    /// <exception cref="ArgumentException">The class declares no members, or something else among them.</exception>
-    /// <exception cref="HhsException">The name, or that of a member, belongs to another type; or a map's items have a <c>[Counter]</c>.</exception>
+    /// <summary>Opens the space with the given local name, or creates it if the name is new. A space groups objects for transactions.</summary>
+    /// <remarks>Other users join the space with an invitation.</remarks>
+    /// <typeparam name="T">A class whose constructor takes the objects of the space (its members): see <see cref="IReplicatedSpace{T}"/>.</typeparam>
+    /// <param name="name">The space's name on this node. The <c>hhs</c> tool uses the same name.</param>
+    /// <param name="types">Source-generated JSON metadata of the item types (<c>AppJson.Default</c>), or null to use reflection.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="ArgumentException">The class declares no members, or its constructor takes something that is not a member.</exception>
+    /// <exception cref="HhsException">The name of the space or of a member belongs to another type, or a map's items have a <c>[Counter]</c>.</exception>
     public async Task<IReplicatedSpace<T>> SpaceAsync<T>(
         string name, JsonSerializerContext? types = null, CancellationToken cancel = default) where T : class
     {
@@ -334,80 +343,95 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
 
     // Objects of each built-in type, by their local names. Source: docs/types/README.md.
 
-    /// <summary>A seed that nobody else has or can guess: an object that is made with it has an id of its own.</summary>
+    /// <summary>Returns a random seed. An object that is created with it gets a unique id that cannot be guessed.</summary>
     public static string NewSeed() => SystemRandom.NewSeed();
 
-    /// <summary>The text with a name.</summary>
+    /// <summary>Opens the shared text with the given local name, or creates it if the name is new.</summary>
     /// <remarks>
-    /// A name that is new here makes a new object. Initial contents, options and the authority count only then.
-    /// The handle stays with its object, also if the name goes to another.
+    /// Initial contents, options and the authority apply only if the object is created.
+    /// The handle keeps referring to the same object, even if the name is later given to another object.
     /// </remarks>
-    /// <param name="name">What the object is called at this node, also by <c>hhs</c>.</param>
-    /// <param name="isPrivate">Whether only its members read it. Your other devices find it by the name.</param>
-    /// <param name="authority">Access rules, see <see cref="CapabilitiesHandle.Require"/>. With null, anybody who knows its id may do anything.</param>
-    /// <param name="cancel">Ends the wait.</param>
-    /// <exception cref="HhsException">The name is that of another type of object, or of an open one where you ask for a private one.</exception>
+    /// <param name="name">The object's name on this node. The <c>hhs</c> tool uses the same name.</param>
+    /// <param name="isPrivate">
+    /// Whether the object is end-to-end encrypted, so that only its members can read it. Your other devices find it by its name.
+    /// </param>
+    /// <param name="authority">Access rules: see <see cref="CapabilitiesHandle.Require"/>. With null, anybody who knows the id may do anything.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="HhsException">
+    /// The name belongs to an object of another type, or to an unencrypted object although you asked for a private one.
+    /// </exception>
     public Task<TextHandle> TextAsync(
         string name, bool isPrivate = false, AuthorityRules? authority = null, CancellationToken cancel = default) =>
         TypedHandles.NamedAsync<TextHandle>(Device, name, TextPayloads.Create, isPrivate, authority, cancel);
 
-    /// <summary>The sequence with a name: a list of JSON values.</summary>
+    /// <summary>Opens or creates the sequence with the given local name. A sequence is a list of JSON values.</summary>
     /// <inheritdoc cref="TextAsync"/>
     public Task<SequenceHandle> SequenceAsync(
         string name, bool isPrivate = false, AuthorityRules? authority = null, CancellationToken cancel = default) =>
         TypedHandles.NamedAsync<SequenceHandle>(Device, name, SequencePayloads.Create, isPrivate, authority, cancel);
 
-    /// <summary>The log of JSON values with a name.</summary>
+    /// <summary>Opens or creates the log of JSON values with the given local name.</summary>
     /// <inheritdoc cref="TextAsync"/>
     public Task<LogHandle> LogAsync(
         string name, bool isPrivate = false, AuthorityRules? authority = null, CancellationToken cancel = default) =>
         TypedHandles.NamedAsync<LogHandle>(Device, name, LogPayloads.Create, isPrivate, authority, cancel);
 
-    /// <summary>The counter with a name. A new one begins at <paramref name="initial"/>.</summary>
+    /// <summary>Opens or creates the counter with the given local name. A new counter starts at <paramref name="initial"/>.</summary>
     /// <inheritdoc cref="TextAsync"/>
     public Task<CounterHandle> CounterAsync(
         string name, long initial = 0, bool isPrivate = false, AuthorityRules? authority = null, CancellationToken cancel = default) =>
         TypedHandles.NamedAsync<CounterHandle>(Device, name, seed => CounterPayloads.Create(seed, initial), isPrivate, authority, cancel);
 
-    /// <summary>The register with a name. A new one has the value <paramref name="initial"/>, or none.</summary>
+    /// <summary>
+    /// Opens or creates the register with the given local name. A new register holds <paramref name="initial"/>, or no value if that is null.
+    /// </summary>
     /// <inheritdoc cref="TextAsync"/>
     public Task<RegisterHandle> RegisterAsync(
         string name, Literal? initial = null, bool isPrivate = false, AuthorityRules? authority = null, CancellationToken cancel = default) =>
         TypedHandles.NamedAsync<RegisterHandle>(Device, name, seed => RegisterPayloads.Create(seed, initial), isPrivate, authority, cancel);
 
-    /// <summary>The grow-only set with a name. A new one has the elements <paramref name="initial"/>.</summary>
+    /// <summary>Opens or creates the grow-only set with the given local name. A new set contains the elements of <paramref name="initial"/>.</summary>
     /// <inheritdoc cref="TextAsync"/>
     public Task<GrowSetHandle> GrowSetAsync(
         string name, IReadOnlyList<Literal>? initial = null, bool isPrivate = false, AuthorityRules? authority = null, CancellationToken cancel = default) =>
         TypedHandles.NamedAsync<GrowSetHandle>(Device, name, seed => GrowSetPayloads.Create(seed, [.. initial ?? []]), isPrivate, authority, cancel);
 
-    /// <summary>The record with a name. A <paramref name="schema"/> refuses other fields than its own, except with <paramref name="isOpen"/>.</summary>
+    /// <summary>
+    /// Opens or creates the record with the given local name.
+    /// A record with a <paramref name="schema"/> refuses fields that are not in the schema, unless <paramref name="isOpen"/> is true.
+    /// </summary>
     /// <inheritdoc cref="TextAsync"/>
     public Task<RecordHandle> RecordAsync(
         string name, Literal.Map? initial = null, IReadOnlyDictionary<string, FieldRule>? schema = null, bool isOpen = false,
         bool isPrivate = false, AuthorityRules? authority = null, CancellationToken cancel = default) =>
         TypedHandles.NamedAsync<RecordHandle>(Device, name, seed => RecordPayloads.Create(seed, initial, schema, isOpen), isPrivate, authority, cancel);
 
-    /// <summary>The set with a name. <paramref name="options"/> changes the defaults of a new one: <c>set => set with { ... }</c>.</summary>
+    /// <summary>
+    /// Opens or creates the set with the given local name.
+    /// For a new set, <paramref name="options"/> changes the defaults: <c>set => set with { ... }</c>.
+    /// </summary>
     /// <inheritdoc cref="TextAsync"/>
     public Task<SetHandle> SetAsync(
         string name, Func<SetOptions, SetOptions>? options = null, bool isPrivate = false, AuthorityRules? authority = null,
         CancellationToken cancel = default) => TypedHandles.NamedAsync<SetHandle>(
             Device, name, seed => SetPayloads.Create(With(new() { Seed = seed, Authority = authority }, options), false), isPrivate, null, cancel);
 
-    /// <summary>The space with a name. You are the creator of a new one, and <paramref name="options"/> changes its defaults.</summary>
+    /// <summary>
+    /// Opens or creates the space with the given local name.
+    /// You are the creator of a new space, and <paramref name="options"/> changes its defaults.
+    /// </summary>
     /// <inheritdoc cref="TextAsync"/>
     public Task<SpaceHandle> SpaceAsync(
         string name, Func<SpaceOptions, SpaceOptions>? options = null, CancellationToken cancel = default) =>
         TypedHandles.NamedAsync<SpaceHandle>(
             Device, name, seed => SpacePayloads.Create(With(new() { Seed = seed, Creators = [PublicKey] }, options)), isPrivate: false, null, cancel);
 
-    /// <summary>The permissions object with a name. A name that is new here makes a new one, and you are its creator.</summary>
-    /// <param name="name">What the object is called at this node, also by <c>hhs</c>.</param>
-    /// <param name="capabilities">The permissions of a new one, each with the names of those that manage it, or <c>creator</c>.</param>
-    /// <param name="forOriginals">Makes the type of the TypeScript version (docs/permissions.md#two-types); otherwise ours.</param>
-    /// <param name="cancel">Ends the wait.</param>
-    /// <exception cref="HhsException">The name is that of another type of object.</exception>
+    /// <summary>Opens the permissions object with the given local name. If the name is new, creates the object with you as its creator.</summary>
+    /// <param name="name">The object's name on this node. The <c>hhs</c> tool uses the same name.</param>
+    /// <param name="capabilities">For a new object: maps each permission to the names of the permissions that manage it, or to <c>creator</c>.</param>
+    /// <param name="forOriginals">True creates the type that the TypeScript version understands (docs/permissions.md#two-types).</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="HhsException">The name belongs to an object of another type.</exception>
     public Task<CapabilitiesHandle> CapabilitiesAsync(
         string name, IReadOnlyDictionary<string, string[]>? capabilities = null, bool forOriginals = false, CancellationToken cancel = default) =>
         TypedHandles.NamedAsync<CapabilitiesHandle>(Device, name, seed => CapabilityPayloads.Create(
@@ -421,36 +445,36 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
     /// <inheritdoc cref="OpenAsync(ContentHash, CancellationToken)"/>
     public Task<ObjectHandle> OpenAsync(ContentHash id) => OpenAsync(id, CancellationToken.None);
 
-    /// <summary>Opens an object that is stored here or that a peer has; the rest of it arrives as peers supply it.</summary>
+    /// <summary>Opens an object from the local store, or fetches it from a peer. The handle is returned before all entries have arrived.</summary>
     /// <param name="id">The object's id.</param>
-    /// <param name="cancel">Ends the wait for peers.</param>
+    /// <param name="cancel">Cancels the wait for peers.</param>
     /// <exception cref="HhsException">
-    /// No peer had it in time, or it is of another type than the handle.
-    /// <see cref="FollowAsync(ContentHash, CancellationToken)"/> waits for as long as it takes.
+    /// No peer supplied the object in time, or the object's type does not match the handle.
+    /// Use <see cref="FollowAsync(ContentHash, CancellationToken)"/> to wait without a timeout.
     /// </exception>
     public Task<ObjectHandle> OpenAsync(ContentHash id, CancellationToken cancel) => OpenAsync(id, "", cancel);
 
     /// <inheritdoc cref="OpenAsync(ContentHash, CancellationToken)"/>
-    /// <typeparam name="THandle">The handle of its type, such as <see cref="TextHandle"/>.</typeparam>
+    /// <typeparam name="THandle">The handle class for the object's type, such as <see cref="TextHandle"/>.</typeparam>
     public async Task<THandle> OpenAsync<THandle>(ContentHash id, CancellationToken cancel = default) where THandle : class
     {
         var handle = await OpenAsync(id, TypedHandles.TypeIdOf<THandle>(), cancel).ConfigureAwait(false);
         return await TypedHandles.OfAsync<THandle>(handle, cancel).ConfigureAwait(false);
     }
 
-    /// <summary>A handle of an object that may not be here yet: answered at once, and filled when a peer that has the object is connected.</summary>
+    /// <summary>Returns a handle at once, even if the object is not on this node yet. The node fetches the object when a connected peer has it.</summary>
     /// <remarks>
-    /// Until then, reading and writing throw <see cref="ObjectNotHereException"/>, and <see cref="ObjectHandle.WhenHereAsync"/> waits.
-    /// The changes of the handle begin with all that there is.
-    /// The object is looked for as long as the node runs, or until <see cref="NodeObjects.Unfollow"/>. After a restart, follow it again.
+    /// Until then, reads and writes throw <see cref="ObjectNotHereException"/>, and <see cref="ObjectHandle.WhenHereAsync"/> waits.
+    /// The handle's stream of changes begins with the object's full contents.
+    /// The node keeps searching until it stops, or until you call <see cref="NodeObjects.Unfollow"/>. After a restart, follow the object again.
     /// </remarks>
     /// <exception cref="HhsException">
-    /// Too many followed objects are still missing (<c>hhs.objects.awaited-max</c>), or it is here and of another type than the handle.
+    /// Too many followed objects are still missing (<c>hhs.objects.awaited-max</c>), or the object is stored and its type does not match the handle.
     /// </exception>
     public Task<ObjectHandle> FollowAsync(ContentHash id, CancellationToken cancel = default) => FollowAsync(id, "", cancel);
 
     /// <inheritdoc cref="FollowAsync(ContentHash, CancellationToken)"/>
-    /// <typeparam name="THandle">The handle of its type, such as <see cref="TextHandle"/>.</typeparam>
+    /// <typeparam name="THandle">The handle class for the object's type, such as <see cref="TextHandle"/>.</typeparam>
     public async Task<THandle> FollowAsync<THandle>(ContentHash id, CancellationToken cancel = default) where THandle : class
     {
         var handle = await FollowAsync(id, TypedHandles.TypeIdOf<THandle>(), cancel).ConfigureAwait(false);
@@ -490,27 +514,27 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
         return new(_link, applied.Entry) { TypeId = create.Payload.Text("type") ?? "" };
     }
 
-    /// <summary>Takes entries of an object, in topological order, after it has judged them like a peer's; answers the last one that is stored.</summary>
-    /// <param name="id">The object.</param>
-    /// <param name="entries">The entries.</param>
-    /// <param name="rules">What is known of its rule set, as <see cref="Model.Types.Replica.KnownRules"/>; null for nothing.</param>
-    /// <param name="cancel">Ends the wait.</param>
-    /// <exception cref="HhsException">The first is refused, or cannot be stored.</exception>
+    /// <summary>Imports entries, for example from a file, and validates them like a peer's. Returns the hash of the last entry that was stored.</summary>
+    /// <param name="id">The object's id.</param>
+    /// <param name="entries">The entries, in topological order.</param>
+    /// <param name="rules">The object's rule set, in the form of <see cref="Model.Types.Replica.KnownRules"/>, or null if it is unknown.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="HhsException">The first entry is refused, or cannot be stored.</exception>
     internal async Task<ContentHash> TakeAsync(ContentHash id, IReadOnlyList<Entry> entries, string? rules, CancellationToken cancel) =>
         (await _link.AskAsync<ObjectProtocol.Applied>(id, new ObjectProtocol.Take(entries, rules), cancel).ConfigureAwait(false)).Entry;
 
     // Invitations and private objects. Source: docs/protocol/private.md.
 
-    /// <summary>Takes part in an object that somebody has shared, by his invitation: the link or the words. Answers once it is here.</summary>
+    /// <summary>Joins a shared object with an invitation. The task completes when the object has arrived on this node.</summary>
     /// <remarks>
-    /// By an invitation that lets into a private object this device is a member then, and reads or writes: all that it takes is a connected peer with the log.
-    /// Its id then opens a handle of its type, as with <see cref="FollowAsync{THandle}"/>.
+    /// If the invitation gives access to a private object, this device becomes a member that can read or write. Any connected peer with the log is enough.
+    /// To get a typed handle, pass the object's id to <see cref="FollowAsync{THandle}"/>.
     /// </remarks>
     /// <param name="invitation">
-    /// What <see cref="ObjectHandle.InviteAsync(MemberRight, int, TimeSpan?, CancellationToken)"/> answers, or <c>hhs share</c> shows.
+    /// The link or words from <see cref="ObjectHandle.InviteAsync(MemberRight, int, TimeSpan?, CancellationToken)"/> or from <c>hhs share</c>.
     /// </param>
-    /// <param name="cancel">Ends the wait. The object stays followed.</param>
-    /// <exception cref="HhsException">It is no invitation, or it lets nobody in any more.</exception>
+    /// <param name="cancel">Cancels the wait. The node keeps following the object.</param>
+    /// <exception cref="HhsException">The text is not an invitation, or the invitation is no longer valid.</exception>
     public Task<ObjectHandle> JoinAsync(string invitation, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(invitation);
@@ -520,17 +544,20 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
         async Task<ObjectHandle> JoinedAsync() => await Device.JoinAndEnterAsync(ObjectInvitations.Read(invitation), cancel).ConfigureAwait(false);
     }
 
-    /// <summary>The peers that invitations name in the place of this node.</summary>
+    /// <summary>Finds the peers that an invitation can name instead of this node.</summary>
     internal HoldingPeers Holders => new(_link, _settings.Peers);
 
-    /// <summary>Upkeep of private objects that sleep, and the ends of links. All who share the node have the same.</summary>
+    /// <summary>
+    /// Maintains the keys of passivated private objects, and closes ended invitations. Borrowed references to the node share this instance.
+    /// </summary>
     internal KeyMaintenance Owed => Device.Owed;
 
-    /// <summary>Keeps the list of your private objects complete.</summary>
+    /// <summary>Keeps the index of your private objects complete.</summary>
     internal PrivateIndexSync Keeper => Device.Keeper;
 
-    /// <summary>Waits a moment until connected peers that take part in home have what was written there: for a command that ends then.</summary>
-    /// <param name="ids">Other objects for which it does the same.</param>
+    /// <summary>Waits briefly until a connected peer has the local changes of the home object. A command calls this before it exits.</summary>
+    /// <remarks>The home object is the private object in which a user's devices share the index of their private objects.</remarks>
+    /// <param name="ids">Further objects to wait for.</param>
     internal async Task HandOverAsync(IReadOnlyList<ContentHash> ids)
     {
         await Keeper.CompleteAsync().ConfigureAwait(false);
@@ -547,7 +574,9 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
         }
     }
 
-    /// <summary>Does at once what a node that runs on would do a little later for home and for links: for a command that is about to end.</summary>
+    /// <summary>
+    /// Runs the pending upkeep of the home object and of invitations now. A command calls this before it exits; a running node does it by itself.
+    /// </summary>
     internal async Task SeeToOwnAsync()
     {
         if (Keeper.Home.Id is { } id && Journal.Contains(id, id))
@@ -561,11 +590,13 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
 
     // Addresses, discovery and relays. Source: docs/operations/connections.md.
 
-    /// <summary>The address that a peer can be given for this node.</summary>
-    /// <remarks>For <c>0.0.0.0</c> or <c>[::]</c> it has the announced address, a name of the certificate, or the machine's first address.</remarks>
-    /// <param name="index">Which of <see cref="NodePeers.Listening"/>.</param>
+    /// <summary>Returns an address that you can give to a peer, so that the peer can connect to this node.</summary>
+    /// <remarks>
+    /// If the node listens on <c>0.0.0.0</c> or <c>[::]</c>, the host is the announced address, a name in the certificate, or the machine's first address.
+    /// </remarks>
+    /// <param name="index">The index in <see cref="NodePeers.Listening"/>.</param>
     /// <exception cref="InvalidOperationException">The node does not listen.</exception>
-    /// <exception cref="ArgumentOutOfRangeException">It listens on fewer addresses.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">The node has no listening address with that index.</exception>
     public PeerAddress Address(int index = 0)
     {
         if (Listening.Count == 0)
@@ -578,14 +609,14 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
     /// <summary>The addresses at which peers can dial this node's listeners.</summary>
     internal IReadOnlyList<PeerAddress> Addresses => [.. Listening.SelectMany(AddressesOf).Distinct()];
 
-    /// <summary>The addresses of this node that an invitation names.</summary>
+    /// <summary>The addresses of this node to put into an invitation.</summary>
     internal IReadOnlyList<Uri> Reachable =>
         DialableAddresses.ToInvite(Listening, _settings.Announce, _settings.Tls, [.. Doors.Select(door => door.Endpoint)]);
 
-    /// <summary>Whether the settings name an address. The machine's own may be of no use to others, as in a container.</summary>
+    /// <summary>Whether the settings give an explicit address for others to dial. The machine's own address may be unreachable, as in a container.</summary>
     internal bool HasNamedAddress => AnnouncedAddresses.Of(_settings.Announce, Listening, Doors).Count > 0;
 
-    /// <summary>Waits until the peers that were dialled have introduced the other members, for three seconds at most.</summary>
+    /// <summary>Waits up to three seconds until the dialled peers have introduced the other members (peer exchange).</summary>
     internal Task WhenIntroducedAsync(CancellationToken cancel) =>
         _link.AskAsync<Status.Success>(new PeerExchangeActor.AwaitFirstWords(), cancel: cancel);
 
@@ -595,25 +626,25 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
     /// <summary>The trackers that the node was started with.</summary>
     internal IReadOnlyList<TrackerAddress> Trackers => _settings.Trackers;
 
-    /// <summary>Whether peers on the same network find this node without an address.</summary>
+    /// <summary>Whether local network discovery is on, so that nearby peers find this node without an address.</summary>
     internal bool IsOnLan => _settings is { Lan: true, IsNeverOnLan: false } && !LanSwitch.IsOff;
 
-    /// <summary>Who is heard on the local network.</summary>
+    /// <summary>Returns the peers that were discovered on the local network.</summary>
     internal Task<LocalDiscoveryActor.Near> NearAsync(CancellationToken cancel = default) =>
         _link.AskAsync<LocalDiscoveryActor.Near>(new LocalDiscoveryActor.GetNear(), cancel: cancel);
 
-    /// <summary>Relays at which nobody can call this node now, and why.</summary>
+    /// <summary>Returns the blind relays through which this node cannot be reached at the moment, each with the reason.</summary>
     internal Task<BlindRelayStatus[]> DoorTroublesAsync(CancellationToken cancel = default) =>
         _link.AskAsync<BlindRelayStatus[]>(new NodeProtocol.GetDoorTroubles(), cancel: cancel);
 
-    /// <summary>Looks on the local network for peers who take part in an object.</summary>
+    /// <summary>Searches the local network for peers that sync an object.</summary>
     internal void SeekNear(ContentHash id, IReadOnlyList<KeyId> keys, bool isToBegin)
     {
         _link.KnowsPeers = true;
         _link.Node.Tell(new LocalDiscoveryActor.Seek(id, keys, isToBegin));
     }
 
-    /// <summary>The objects that this node hosts as a relay, and the keys for which there was no room.</summary>
+    /// <summary>Returns the objects that this node hosts as a relay, and the keys that it refused for lack of capacity.</summary>
     internal Task<RelayProtocol.Hosted> HostingAsync(CancellationToken cancel = default) =>
         _link.AskAsync<RelayProtocol.Hosted>(RelayProtocol.GetHosted.Instance, cancel: cancel);
 
@@ -633,13 +664,13 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
     Task<T> IAttachmentHost.AskAsync<T>(ContentHash id, object message, CancellationToken cancel) =>
         _link.AskAsync<T>(id, message, cancel);
 
-    /// <summary>Transfers of attachments with its peers.</summary>
+    /// <summary>Transfers attachments to and from the node's peers.</summary>
     internal IAttachmentPeers AttachmentPeers => field ??= new NodeTransfers(_link, _ready.Joins, _settings.Singletons);
 
-    /// <summary>The keeper of attachments: one for all who share the node.</summary>
+    /// <summary>Fetches, offers and deletes attachments in the background. Borrowed references to the node share this instance.</summary>
     internal AttachmentKeeper Kept => Device.Kept;
 
-    // The nodes of a cluster have one store, so they must not differ by which of them listen.
+    // All nodes of a cluster share one store, so they must have the same rank, whether or not each of them listens.
     internal static CopyRank RankBy(HhsSettings settings)
     {
         if (settings.Relay.Enabled) return CopyRank.Relay;
@@ -680,15 +711,15 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
 
     // Partial copies. Source: docs/partial-sync.md.
 
-    /// <summary>Takes, lists and drops partial copies of large objects.</summary>
+    /// <summary>Fetches, lists and drops partial copies of large objects.</summary>
     public NodeParts Parts => field ??= new(_link, Journal);
 
-    /// <summary>Why a part is not here that was asked for.</summary>
+    /// <summary>Returns the reason why a requested partial copy has not arrived.</summary>
     internal Task<PartActor.Trouble> WhyNoPartAsync(ContentHash id, CancellationToken cancel = default) =>
         _link.AskAsync<PartActor.Trouble>(id, PartActor.GetTrouble.Instance, cancel);
 
-    /// <summary>Signs what an object comes to, as it is here.</summary>
-    /// <exception cref="HhsException">Not all of it is here, or its type does not tell what it holds.</exception>
+    /// <summary>Returns a signed snapshot of the object's current state on this node.</summary>
+    /// <exception cref="HhsException">This node has no full copy of the object, or the object's type does not support snapshots.</exception>
     internal async Task<StateClaim> ClaimAsync(ObjectHandle handle, CancellationToken cancel = default)
     {
         var head = await handle.AskAsync<StateHead>(new StateMessages.GetHead(), null, cancel).ConfigureAwait(false);
@@ -743,26 +774,27 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
         }
     }
 
-    // A node keeps no peers over a restart, so it dials the earlier inviters, too.
+    // A node forgets its peers on restart, so it also dials the inviters of earlier invitations.
     void IDeviceHost.DialInviters(ObjectInvitation invitation, bool isNew) => ((IPersonHost)this).Dial(invitation);
 
     void IDeviceHost.ThrowIfStopped() => ThrowIfStopped();
 
-    Task IDeviceHost.WithStoreAsync(Action work, CancellationToken cancel) => Task.Run(work, cancel);   // a store can take its time
+    Task IDeviceHost.WithStoreAsync(Action work, CancellationToken cancel) => Task.Run(work, cancel);   // A call to the store can block.
 
     async Task<ObjectHandle> IDeviceHost.CreateAsync(
         string name, Func<string, Literal.Map> create, RuleSet? rules, bool isPrivate, CancellationToken cancel)
     {
-        // Its id does not follow from the name, so two nodes that are asked at once would make two.
+        // A private object's id does not follow from its name, so two cluster nodes that are asked at once would create two objects.
         if (isPrivate && IsShared)
             throw HhsException.Invalid(
                 $"'{name}' is new here, and a cluster makes a private object once, for all nodes: do that with 'hhs create ... {name} --private'");
-        // Any of several nodes can be the first that is asked for a name, and two at once.
+        // In a cluster, derive the seed from the name, so that two nodes that are asked at once create the same object.
         string seed = IsShared
             ? (await _link.AskAsync<NodeProtocol.Seed>(new NodeProtocol.GetSeed(name), null, cancel).ConfigureAwait(false)).Text
             : NewSeed();
         var made = new ObjectsProtocol.Create(create(seed)) { Rules = rules, IsPrivate = isPrivate };
-        return await CreateAsync(made, CancellationToken.None).ConfigureAwait(false);   // to the end, or it could be made and have no name
+        // Do not cancel from here on, or the object could be created without getting its name.
+        return await CreateAsync(made, CancellationToken.None).ConfigureAwait(false);
     }
 
     Task<ObjectHandle> IDeviceHost.FollowAsync(ContentHash id, PartTerms? part, CancellationToken cancel) =>
@@ -792,17 +824,18 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
         _link.Node.Tell(new RelayProtocol.Drop(id));
         await _link.AskAsync<ObjectsProtocol.Dropped>(new ObjectsProtocol.Drop(id)).ConfigureAwait(false);
         _link.Node.Tell(new PeerExchangeActor.Forget(id));
-        await Peers.OfferToAsync(id, new Audience.Everyone()).ConfigureAwait(false);   // last: until it has gone, the allow list holds
+        // Remove the allow list last, because it must apply until the object is deleted.
+        await Peers.OfferToAsync(id, new Audience.Everyone()).ConfigureAwait(false);
     }
 
-    // A device that was revoked hears that here again and again.
+    // Expected failures are logged as information only, because a revoked device gets the same refusal again and again.
     void IDeviceHost.Note(string what, Exception failure)
     {
         if (failure is HhsException or JournalException or ObjectDisposedException) System.Log.Info("{0}: {1}", what, failure.Message);
         else System.Log.Error(failure, "{0}", what);
     }
 
-    /// <summary>For an actor system that is ours alone: it logs to standard error, and does nothing while there is nothing to do.</summary>
+    /// <summary>Configuration for an actor system that the node owns. It logs to standard error, and uses no processor time while idle.</summary>
     internal static readonly Config Quiet = ConfigurationFactory.ParseString(
         """
         # Standard output is the program's.

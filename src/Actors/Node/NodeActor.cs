@@ -64,7 +64,7 @@ namespace Hhs.Actors.Node;
     private bool _isReadingBlocked, _isToReadAgain;
     private IJournal? _journal;
     private IDisposable? _folder;
-    private string? _appStore;   // the path of the store while an app's node is named as its holder
+    private string? _appStore;   // The store's path, if this node has registered as an app that holds the store's lock.
     private SecretKey _identity = null!;
     private IActorRef _mesh = ActorRefs.Nobody;
     private IActorRef _objects = ActorRefs.Nobody;
@@ -75,20 +75,20 @@ namespace Hhs.Actors.Node;
     private IActorRef _awaited = ActorRefs.Nobody;
     private IActorRef _neighbours = ActorRefs.Nobody;
     private IActorRef _introductions = ActorRefs.Nobody;
-    private IActorRef _announced = ActorRefs.Nobody;   // among nodes of which one announces all
+    private IActorRef _announced = ActorRefs.Nobody;   // Only in a cluster, where one node announces the addresses of all nodes to trackers.
     private string? _storeFailure;
     private readonly Dictionary<string, ITransport> _transports = new(StringComparer.Ordinal);
     private readonly Dictionary<TrackerAddress, IActorRef> _trackers = [];
     private readonly string _instance = TrackerRequest.NewInstance(SystemRandom.Instance);
 
-    /// <summary>Props of a node.</summary>
+    /// <summary>Returns the props of a node.</summary>
     public static Props Props(HhsSettings settings)
     {
         settings = settings.Rooted();
         return Akka.Actor.Props.Create(() => new NodeActor(settings));
     }
 
-    /// <summary>Makes the actor; use <see cref="Props"/>.</summary>
+    /// <summary>Creates the actor. Call <see cref="Props"/> instead.</summary>
     public NodeActor(HhsSettings settings)
     {
         _settings = settings;
@@ -112,7 +112,7 @@ namespace Hhs.Actors.Node;
         {
             Open();
         }
-        catch (Exception failure)   // whatever it is, whoever asks is told
+        catch (Exception failure)   // Any failure is reported to the callers, whatever its type.
         {
             Fail(failure);
             return;
@@ -159,7 +159,7 @@ namespace Hhs.Actors.Node;
     private void StartMesh(IJournal journal)
     {
         bool isCalled = _settings.Listen.Count > 0 || _settings.Lan;
-        // Inbound connections could take all open files, and .NET ends a process that cannot open one more.
+        // Inbound connections could use up all file descriptors, and .NET ends a process that cannot open another file.
         var limits = !isCalled ? _settings.Transport : OpenFiles.Bound(_settings.Transport, Warn);
         var doors = StartDoors(limits);
         ITransport[] transports =
@@ -169,20 +169,21 @@ namespace Hhs.Actors.Node;
             new TcpTransport(limits),
             .. _settings.ExtraTransports,
         ];
-        foreach (var transport in transports) _transports[transport.Scheme] = transport;   // a host's own replaces ours
+        // A transport from the app replaces the built-in transport for its scheme.
+        foreach (var transport in transports) _transports[transport.Scheme] = transport;
         _mesh = Context.ActorOf(MeshActor.Props(new(Handshake, SystemRandom.Instance, _transports, _settings.Mesh)
         {
             Joins = _joins,
             Journal = journal,
             Rank = HhsNode.RankBy(_settings),
             TakesIntroductions = Introduces,
-            TakesPresence = !_settings.Singletons.IsShared,   // the nodes of a cluster do not tell one another who is present
+            TakesPresence = !_settings.Singletons.IsShared,   // The nodes of a cluster do not share presence with each other.
         }), "mesh");
         _discovery = Context.ActorOf(DiscoveryActor.Props(_settings.Discovery, _identity.KeyId, _mesh, [.. _transports.Keys]), "discovery");
-        // Subscribed from here, before anybody is dialled: an actor that starts late would never hear of the first connections.
+        // Subscribe the discovery actor now, before any peer is dialled. If it subscribed itself later, it could miss the first connections.
         _mesh.Tell(new MeshProtocol.Watch(), _discovery);
         TakeBlocked(BlockedIn(journal));
-        // Before the first object is offered to anybody.
+        // The mesh must have the allow lists before the first object is offered to a peer.
         foreach (object policy in AudiencesActor.Beforehand(journal, _log)) _mesh.Tell(policy);
         _audiences = Context.ActorOf(AudiencesActor.Props(journal, _mesh), "audiences");
     }
@@ -207,10 +208,10 @@ namespace Hhs.Actors.Node;
         _audiences.Tell(new AudiencesActor.Follow(_objects));
     }
 
-    // Stores and listeners call it on threads of their own, where there is no Context.
+    // Stores and listeners call this method on their own threads, so it must not use Context.
     private void Warn(string said) => _log.Warning("{0}", said);
 
-    // Before the registry lists the objects: what is written between the two counts as grown.
+    // Call this before the registry lists the objects, so that entries written in between count as new.
     private void WatchCommand(IJournal journal)
     {
         if (_settings is not { IsOffline: false, Journal.IsShared: true, DataDirectory: { } directory }) return;
@@ -218,8 +219,8 @@ namespace Hhs.Actors.Node;
         Context.ActorOf(RunningCommandActor.Props(journal, directory, journal.Objects), "command");
     }
 
-    // The nodes of a cluster are one peer, which is wherever its operator says.
-    private bool Introduces => _settings.Introduce && !_settings.IsOffline && !_settings.Singletons.IsShared;   // a cluster's node knows only its own peers
+    // Peer exchange is off in a cluster: its nodes act as one peer at a configured address, and each node knows only its own connections.
+    private bool Introduces => _settings.Introduce && !_settings.IsOffline && !_settings.Singletons.IsShared;
 
     private void StartIntroductions(IJournal journal)
     {
@@ -233,7 +234,7 @@ namespace Hhs.Actors.Node;
         else if (!_settings.Introduce) new StoredAcquaintances(journal).Clear();
     }
 
-    // The nodes of a cluster do not know who stands at another one of them.
+    // A cluster cannot be a blind relay, because a node does not know which peers wait for connections at the other nodes.
     private Func<WebSocketRequest, Task?>? StartDoors(ConnectionLimits limits)
     {
         var relay = _settings.Relay;
@@ -246,7 +247,7 @@ namespace Hhs.Actors.Node;
 
     private void StandBy(PeerAddress relay, IJournal journal)
     {
-        // A relay that is named by 0.0.0.0 is on this machine.
+        // A relay with the address 0.0.0.0 runs on this machine, and callers need an address that they can dial.
         var forCallers = relay with { Endpoint = DialableAddresses.Of(relay.Endpoint, [], _settings.Tls)[0] };
         _doors.Add(BlindRelaySecrets.AddressOf(_identity.KeyId, forCallers, journal));
         if (_settings.IsOffline) return;
@@ -270,7 +271,7 @@ namespace Hhs.Actors.Node;
         ? IdentityFile.LoadOrCreate(file, _settings.IdentityPassphrase, Warn)
         : SecretKey.Generate(SystemRandom.Instance);
 
-    // A database that is away is not to hold up what the node is asked meanwhile. One read at a time: each keeps a thread of the store waiting.
+    // Reads on a store thread, so that a database outage does not block this actor. Only one read runs at a time, because each occupies a thread.
     private void ReadBlocked()
     {
         _isToReadAgain = _isReadingBlocked;
@@ -284,8 +285,9 @@ namespace Hhs.Actors.Node;
     private void OnBlockedRead(BlockedRead read)
     {
         _isReadingBlocked = false;
-        _audiences.Tell(SharedSettings.Read.Instance);   // only now: while the database is away, they would pile up there
-        bool isStale = read.Changes != _blockedChanges;   // somebody was blocked or unblocked here meanwhile
+        // Reload the allow lists only after a successful read. During an outage, such requests would pile up in that actor's mailbox.
+        _audiences.Tell(SharedSettings.Read.Instance);
+        bool isStale = read.Changes != _blockedChanges;   // A peer was blocked or unblocked on this node during the read.
         if (!isStale) TakeBlocked(read.Stored);
         if (isStale || _isToReadAgain) ReadBlocked();
     }
@@ -322,7 +324,7 @@ namespace Hhs.Actors.Node;
         if (_listening.Count < _settings.Listen.Count) return;
         if (_settings.Singletons.IsShared) _announced = StartAnnouncer(_settings.Singletons);
         if (_settings.Singletons.IsShared) _news.Share(_settings.Singletons, Context);
-        foreach (var tracker in _settings.Trackers) AddTracker(tracker);   // they are told where we listen
+        foreach (var tracker in _settings.Trackers) AddTracker(tracker);   // Trackers need the listening addresses, which are known only now.
         if (_settings.Lan) FindNeighbours(TimeSpan.Zero);
         _introductions.Tell(new PeerExchangeActor.Listening([.. _listening], [.. _doors]));
         Become(_note.Enter(Running));
@@ -342,7 +344,7 @@ namespace Hhs.Actors.Node;
         _discovery.Tell(new DiscoveryProtocol.AddSource(client, TrackerPriority));
     }
 
-    // The nodes of a cluster are one peer, which is not on one machine's network.
+    // Local network discovery is off in a cluster, because its nodes act as one peer that is not on a single machine's network.
     private void FindNeighbours(TimeSpan answerAfter)
     {
         if (!_neighbours.IsNobody()) return;
@@ -361,7 +363,7 @@ namespace Hhs.Actors.Node;
 
     private IReadOnlyList<string> Addresses => AnnouncedAddresses.Of(_settings.Announce, _listening, _doors);
 
-    // The announcer calls the answer on its own thread.
+    // The announcer calls the returned function on its own thread, so the function must not use this actor's mutable state.
     private Func<TrackerAddress, TrackerClientSetup> Clients()
     {
         var (handshake, transports, journal) = (Handshake, _transports, PatientJournal.Of(_journal!));
@@ -387,7 +389,7 @@ namespace Hhs.Actors.Node;
         Receive<MeshActor.Accepted>(_mesh.Forward);
         Receive<UserChanged>(Context.System.EventStream.Publish);
         Receive<NodeProtocol.ClaimState>(claim => Sender.Tell(StateClaim.Make(claim.Head, _identity)));
-        // The node answers this itself, so that the health check of any host knows as much as 'hhs serve'.
+        // The node computes its readiness itself, so that the health check of any host app is as accurate as that of 'hhs serve'.
         Receive<NodeProtocol.GetReadiness>(_ =>
         {
             string? storeTrouble = _storeFailure ?? (_journal as ILookedAfter)?.WhyAway;
@@ -437,13 +439,14 @@ namespace Hhs.Actors.Node;
         Receive<SharedSettings.Read>(_ =>
         {
             ReadBlocked();
-            if (!_settings.Singletons.IsShared) _news.CommandEnded();   // a cluster's nodes hear this every few seconds
+            // In a cluster this message is periodic, and does not mean that a command has ended.
+            if (!_settings.Singletons.IsShared) _news.CommandEnded();
         });
         Receive<BlockedRead>(OnBlockedRead);
         Receive<NotRead>(failed =>
         {
             _isReadingBlocked = false;
-            _log.Warning("The list of blocked peers could not be read: {0}", failed.Cause.Message);   // it is read again later
+            _log.Warning("The list of blocked peers could not be read: {0}", failed.Cause.Message);   // The next request reads the list again.
         });
         Receive<MeshProtocol.GetPeers>(_mesh.Forward);
         Receive<DiscoveryProtocol.AddSource>(_discovery.Forward);
@@ -469,7 +472,7 @@ namespace Hhs.Actors.Node;
         });
         Receive<ObjectsProtocol.DropPart>(_objects.Forward);
         Receive<ObjectsProtocol.GetParts>(_objects.Forward);
-        // Through this mailbox and not straight to the registry: a write must not overtake an earlier Block, Open or Drop.
+        // Calls to objects pass through this mailbox, and not straight to the registry, so that a write cannot overtake an earlier Block, Open or Drop.
         Receive<ObjectsProtocol.ToObject>(_objects.Forward);
         Receive<AwaitedActor.Await>(_awaited.Forward);
         Receive<AwaitedActor.Forget>(_awaited.Forward);
@@ -477,7 +480,7 @@ namespace Hhs.Actors.Node;
         Receive<VisitProtocol.IToMesh>(_mesh.Forward);
     }
 
-    /// <summary>See <see cref="NodeProtocol.Seed"/>.</summary>
+    /// <summary>Derives the seed for a named object from the node's key: see <see cref="NodeProtocol.Seed"/>.</summary>
     internal static string SeedOf(SecretKey identity, string name) =>
         Convert.ToBase64String(SHA256.HashData(identity.Sign(Encoding.UTF8.GetBytes($"hhs-actors/name {name}"))));
 
@@ -488,7 +491,7 @@ namespace Hhs.Actors.Node;
         Stash.UnstashAll();
     }
 
-    // By now the children have stopped: what the journal had accepted is written.
+    // The children have stopped by now, so all writes that the journal actor accepted are in the store.
     /// <inheritdoc/>
     protected override void PostStop()
     {
@@ -497,75 +500,76 @@ namespace Hhs.Actors.Node;
         _folder?.Dispose();
     }
 
-    // The journal and the registry start over on failure: they begin from the store. The mesh and discovery go on, since their
-    // state is what others have told them (topics, peers, addresses) and would not tell them again; so do audiences and trackers.
+    // The journal actor and the registry restart after a failure, because they can rebuild their state from the store.
+    // All other children resume, because their state (topics, peers, addresses) came in messages that would not be sent again.
     /// <inheritdoc/>
     protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(failure =>
     {
         _log.Error(failure, "{0} failed", Sender.Path);
-        if (failure is ActorInitializationException) return Directive.Stop;   // it would fail again, and again at once
-        if (failure is JournalException { MayPass: true }) return Directive.Resume;   // the store is away, so nothing can begin from it
+        if (failure is ActorInitializationException) return Directive.Stop;   // A restart would fail in the same way, in an endless loop.
+        // The store is unavailable, so a restart could not read from it.
+        if (failure is JournalException { MayPass: true }) return Directive.Resume;
         return Sender.Equals(_journalActor) || Sender.Equals(_objects) ? Directive.Restart : Directive.Resume;
     });
 
-    /// <summary>Name of the store in a data folder.</summary>
+    /// <summary>The file name of the store in a data folder.</summary>
     public const string StoreName = JournalStore.FileName;
 
     private const int NeighbourPriority = 10, TrackerPriority = 100;
     private static readonly TimeSpan SeekFirst = TimeSpan.FromSeconds(1);
 }
 
-/// <summary>Messages to and from a node, beside <see cref="ObjectsProtocol"/> and the public part of <see cref="MeshProtocol"/>.</summary>
+/// <summary>Messages to and from the node's actor. It also accepts <see cref="ObjectsProtocol"/> and the public part of <see cref="MeshProtocol"/>.</summary>
 public static class NodeProtocol
 {
-    /// <summary>Relays at which nobody can call this node now. Answered by an array of <see cref="BlindRelayStatus"/>.</summary>
+    /// <summary>Asks for the blind relays through which this node cannot be reached now. The reply is an array of <see cref="BlindRelayStatus"/>.</summary>
     internal sealed record GetDoorTroubles;
 
-    /// <summary>Answered by <see cref="Ready"/> once the node runs and listens, or by a <see cref="Status.Failure"/>.</summary>
+    /// <summary>Waits for the node to start. The reply is <see cref="Ready"/> when the node listens, or a <see cref="Status.Failure"/>.</summary>
     public sealed record GetReady
     {
         /// <summary>The only instance.</summary>
         public static readonly GetReady Instance = new();
     }
 
-    /// <summary>Answered by <see cref="Seed"/>.</summary>
+    /// <summary>Asks for the seed of the object with a local name. The reply is <see cref="Seed"/>.</summary>
     internal sealed record GetSeed(string Name);
 
-    /// <summary>A seed for the object that gets a name: the same at all nodes of an identity, and nobody else can guess it.</summary>
+    /// <summary>The seed for a named object. All nodes with the same identity derive the same seed, and it cannot be guessed without their key.</summary>
     internal sealed record Seed(string Text);
 
-    /// <summary>Sign that an object comes to this. Answered by a <see cref="StateClaim"/>.</summary>
+    /// <summary>Asks the node to sign a snapshot of an object's state. The reply is a <see cref="StateClaim"/>.</summary>
     internal sealed record ClaimState(StateHead Head);
 
-    /// <summary>Answered by <see cref="Readiness"/>.</summary>
+    /// <summary>Asks whether the node is ready for requests. The reply is <see cref="Readiness"/>.</summary>
     internal sealed record GetReadiness
     {
         public static readonly GetReadiness Instance = new();
     }
 
-    /// <summary>Why the node had better be given no work for the moment; null if it is ready.</summary>
+    /// <summary>The reason why the node should not get requests at the moment, or null if it is ready.</summary>
     internal sealed record Readiness(string? WhyNot);
 
-    /// <summary>Announce to this tracker from now on, and find peers by it.</summary>
+    /// <summary>Adds a tracker. The node announces its objects to the tracker, and asks it for peers.</summary>
     public sealed record AddTracker(TrackerAddress Address);
 
-    /// <summary>The node runs.</summary>
-    /// <param name="KeyId">Its key id, which peers pin.</param>
-    /// <param name="PublicKey">Its public key, which others enrol.</param>
-    /// <param name="Listening">The addresses that it accepts connections on, with the ports really bound.</param>
-    /// <param name="Journal">Its store, for reading and for settings.</param>
+    /// <summary>Reply to <see cref="GetReady"/>: the node is running.</summary>
+    /// <param name="KeyId">The id of the node's key, by which peers verify the node.</param>
+    /// <param name="PublicKey">The node's public key, which others need to give it permissions.</param>
+    /// <param name="Listening">The addresses on which the node accepts connections, with the ports that were actually bound.</param>
+    /// <param name="Journal">The node's store. Use it only to read, and to store settings.</param>
     public sealed record Ready(KeyId KeyId, PublicKey PublicKey, IReadOnlyList<Uri> Listening, IJournal Journal)
     {
-        /// <summary>Its key, for handles in the same process.</summary>
+        /// <summary>The node's signing key, for handles in the same process.</summary>
         internal SecretKey Identity { get; init; } = null!;
 
-        /// <summary>The addresses at which relays pass callers on to it.</summary>
+        /// <summary>The addresses at blind relays through which peers can reach the node.</summary>
         internal IReadOnlyList<PeerAddress> Doors { get; init; } = [];
 
-        /// <summary>Tells of peers that may have attachments.</summary>
+        /// <summary>Raises events when peers join that may have attachments.</summary>
         internal PeerJoins Joins { get; init; } = null!;
 
-        /// <summary>The way from its actors to the keeper of attachments.</summary>
+        /// <summary>Forwards attachment events from the node's actors to the attachment manager.</summary>
         internal AttachmentNews News { get; init; } = new();
     }
 }

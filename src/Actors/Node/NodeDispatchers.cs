@@ -5,11 +5,11 @@ using Hhs.Actors.Settings;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Gives an actor system the dispatchers that a node's actors run on.</summary>
+/// <summary>Adds the dispatchers for a node's actors to an actor system.</summary>
 /// <remarks>
-/// A dispatcher of the system's own configuration stays, except one that wants a thread for each actor.
-/// Added one by one, and not as a fallback of the system's configuration: Akka then makes its serializers anew, without those
-/// that the host has added since the start.
+/// A dispatcher that the system already configures is kept, unless it is a pinned dispatcher (one thread per actor).
+/// The dispatchers are registered individually, and not as a fallback configuration. A new fallback would make Akka rebuild its serializers,
+/// and lose the serializers that the app has added since the start.
 /// </remarks>
 internal static class NodeDispatchers
 {

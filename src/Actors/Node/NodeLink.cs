@@ -15,7 +15,7 @@ using Hhs.Protocols.Presence;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Link from handles to their node: asks it, bounds every wait, and turns refusals into exceptions.</summary>
+/// <summary>Client through which handles call the node's actor. It puts a timeout on every request, and turns refusals into exceptions.</summary>
 internal sealed class NodeLink : IObjectHost
 {
     private readonly CancellationTokenSource _stopped = new();
@@ -27,7 +27,7 @@ internal sealed class NodeLink : IObjectHost
     public NodeLink(ActorSystem system, IActorRef node, TimeSpan fetchTimeout)
     {
         (System, Node, FetchTimeout) = (system, node, fetchTimeout);
-        // From another thread: Akka comes back to the one that asks, and an app's window may be waiting there for the end.
+        // Watch from a pool thread, because Akka resumes on the caller's thread, and an app's UI thread may be blocked waiting for the node to stop.
         _ended = Task.WhenAny(system.WhenTerminated, Task.Run(() => node.WatchAsync()));
         _ended.ContinueWith(_ => _stopped.Cancel(), TaskScheduler.Default);
     }
@@ -38,31 +38,31 @@ internal sealed class NodeLink : IObjectHost
 
     public string? OwnName { get; init; }
 
-    /// <summary>Whether the node is one of a cluster.</summary>
+    /// <summary>Whether the node belongs to a cluster.</summary>
     public bool IsShared { get; init; }
 
-    /// <summary>How long peers are asked for an object before the node answers that none has it.</summary>
+    /// <summary>How long the node asks peers for an object before it reports that no peer has the object.</summary>
     public TimeSpan FetchTimeout { get; }
 
     /// <summary>Cancelled when the node has stopped.</summary>
     public CancellationToken WhenStopped => _stopped.Token;
 
-    /// <summary>Whether peers or trackers were named while the node ran.</summary>
+    /// <summary>Whether the app has added peers or trackers, or searched the local network, since the node started.</summary>
     public bool KnowsPeers { get; set; }
 
-    /// <summary>The peers that were named while the node ran.</summary>
+    /// <summary>The peers that the app has added since the node started. The values are unused.</summary>
     public ConcurrentDictionary<PeerAddress, bool> AddedPeers { get; } = [];
 
-    /// <summary>Whether nobody waits for an answer any more, so that the node's end need not wait for one.</summary>
+    /// <summary>True if callers no longer wait for replies, so that the node can stop without finishing their calls.</summary>
     public bool AreCallsOver { get; set; }
 
-    /// <summary>The node for apps, as soon as it runs: only then it knows its addresses, and can invite others.</summary>
+    /// <summary>The node's public API, or null until the node runs. Only a running node knows its addresses and can create invitations.</summary>
     public HhsNode? Facade { get; set; }
 
-    /// <summary>Whether the node is about to stop, or has: by itself, or with its system.</summary>
+    /// <summary>Whether the node or its actor system is stopping or has stopped.</summary>
     public bool IsEnding => _isStopped || CoordinatedShutdown.Get(System).ShutdownReason is not null;
 
-    /// <summary>Ends the node alone, and leaves its system as it is. By then what was acknowledged is stored, and the store is closed.</summary>
+    /// <summary>Stops the node, but not its actor system. When the task completes, all acknowledged writes are stored and the store is closed.</summary>
     public Task StopNodeAsync()
     {
         _isStopped = true;
@@ -70,13 +70,15 @@ internal sealed class NodeLink : IObjectHost
         return _ended;
     }
 
-    /// <summary>Done when what apps have asked for is answered, or at the latest after <see cref="FinishWithin"/>.</summary>
-    /// <remarks>An app can start a write and end without awaiting it: a click saves, and the window closes. That write must not be lost.</remarks>
+    /// <summary>Waits until all pending calls have been answered, but no longer than <see cref="FinishWithin"/>.</summary>
+    /// <remarks>
+    /// An app can start a write and exit without awaiting it, for example when a click saves and closes the window. That write must not be lost.
+    /// </remarks>
     public async Task FinishAsync()
     {
         if (AreCallsOver || Volatile.Read(ref _unanswered) == 0) return;
         long began = Stopwatch.GetTimestamp();
-        int silent = 0;   // looks in turn: one call can ask several times, and others can wait for their turn behind it
+        int silent = 0;   // Require several idle polls in a row, because one call can send several requests, and other calls can be queued behind it.
         while (silent < LooksAtSilence && Stopwatch.GetElapsedTime(began) < FinishWithin)
         {
             await Task.Delay(BetweenLooks, CancellationToken.None).ConfigureAwait(false);
@@ -84,10 +86,10 @@ internal sealed class NodeLink : IObjectHost
         }
     }
 
-    /// <summary>Does the same when the actor system is asked to end, which is the app's.</summary>
+    /// <summary>Makes the shutdown of the app's actor system wait for pending calls, as <see cref="FinishAsync"/> does.</summary>
     public void FinishBeforeSystemEnds()
     {
-        var link = new WeakReference<NodeLink>(this);   // the system keeps the task, also when the node has ended long before
+        var link = new WeakReference<NodeLink>(this);   // The system keeps the shutdown task forever, and must not keep a stopped node alive with it.
         CoordinatedShutdown.Get(System).AddTask(CoordinatedShutdown.PhaseBeforeServiceUnbind, "hhs-finish", async () =>
         {
             if (link.TryGetTarget(out var running)) await running.FinishAsync().ConfigureAwait(false);
@@ -95,10 +97,10 @@ internal sealed class NodeLink : IObjectHost
         });
     }
 
-    /// <summary>Ends the changes of all objects, as if no more were to come: a web server does not stop while a page listens.</summary>
+    /// <summary>Completes the change streams of all objects. A web server needs this to stop, because it waits for pages that still listen.</summary>
     public void EndChanges() => _changesEnded.Cancel();
 
-    // An object that fails for good answers nobody, and so does a node that has stopped: nobody is to wait for ever.
+    // Every request has a timeout, because a stopped node or a permanently failed object never replies.
     public Task<T> AskAsync<T>(object message, TimeSpan? within = null, CancellationToken cancel = default) =>
         WriteSpan.IsWanted && Writes(message) ? SayInSpanAsync<T>(message, within, cancel) : SayAsync<T>(message, within, cancel);
 
@@ -108,18 +110,19 @@ internal sealed class NodeLink : IObjectHost
     private async Task<T> SayAsync<T>(object message, TimeSpan? within, CancellationToken cancel)
     {
         ThrowIfStopped();
-        cancel.ThrowIfCancellationRequested();   // Ask would send the message all the same
+        cancel.ThrowIfCancellationRequested();   // Akka's Ask would send the message even with a cancelled token.
         using var either = cancel.CanBeCanceled ? CancellationTokenSource.CreateLinkedTokenSource(cancel, _stopped.Token) : null;
-        int counted = within is null ? 1 : 0;   // a call with its own time limit waits for peers, and the node's end does not wait for those
+        // A call with its own timeout waits for peers. It is not counted, because shutdown must not wait for it.
+        int counted = within is null ? 1 : 0;
         Interlocked.Add(ref _unanswered, counted);
         try
         {
             var patience = within ?? AnswerWithin;
-            // The deadline goes along, and an object skips a question that is past it. Otherwise retries add up, and a slow node never catches up.
+            // The request carries its deadline, and the object skips expired requests. Otherwise retries would pile up, and a slow node would never catch up.
             object asked = message is ObjectsProtocol.ToObject to ? to with { Message = ObjectProtocol.Awaited.For(to.Message, patience) } : message;
             return Expect<T>(message, await AnswerAsync(asked, patience, either?.Token ?? _stopped.Token).ConfigureAwait(false));
         }
-        // The object only knows that this device is no member. The pending invitation knows why it has not let the device in.
+        // The object only knows that this device is not a member. The pending invitation knows why the device has not been admitted.
         catch (HhsException refused) when (message is ObjectsProtocol.ToObject to && Facade?.Device.Entrance.Explain(refused, to.Id) is { } explained)
         {
             throw explained;
@@ -139,8 +142,8 @@ internal sealed class NodeLink : IObjectHost
         }
     }
 
-    // In a cluster, a message is lost when its node dies or its object moves. So a read is sent again, and the first answer counts.
-    // A write is sent only once, since it could be applied twice.
+    // In a cluster, a message is lost when its node crashes or its object moves. So a read is sent again, and the first reply is used.
+    // A write is sent only once, because it could otherwise be applied twice.
     private async Task<object> AnswerAsync(object asked, TimeSpan patience, CancellationToken cancel)
     {
         var answer = Node.Ask(asked, patience, cancel);
@@ -196,7 +199,7 @@ internal sealed class NodeLink : IObjectHost
 
     public IOwnNotes Notes => Facade!.Owed.Notes;
 
-    public TimeProvider Time => TimeProvider.System;   // the clock of the settings gives dates, and actors do not run on it
+    public TimeProvider Time => TimeProvider.System;   // The clock in the settings only supplies dates. The actors' timers use real time.
 
     public Task<string> InviteAsync(ContentHash id, SecretKey? link, CancellationToken cancel) => Facade!.Device.InviteAsync(id, link, cancel);
 
@@ -211,10 +214,10 @@ internal sealed class NodeLink : IObjectHost
         ThrowIfStopped();
         var changes = Channel.CreateUnbounded<object>();
         using var end = _changesEnded.Token.Register(() => changes.Writer.TryComplete());
-        // A subscriber that is made while the node stops may never run, or never hear from its object.
+        // A subscriber that is created while the node stops may never run, or never get a reply from its object.
         using var stop = _stopped.Token.Register(() => changes.Writer.TryComplete(Stopped("")));
         var subscriber = StartSubscriber(id, first, changes.Writer);
-        // Sent from here: if the subscriber sent it when it starts, the reader's next write could overtake it and never be reported.
+        // Subscribe from this thread. If the subscriber did so when it starts, the caller's next write could come first and never be reported.
         Node.Tell(new ObjectsProtocol.ToObject(id, new ObjectProtocol.Subscribe(delta)), subscriber);
         try
         {
@@ -233,7 +236,7 @@ internal sealed class NodeLink : IObjectHost
         {
             return System.ActorOf(subscriber);
         }
-        catch (InvalidOperationException)   // the actor system is ending, and takes no new actor
+        catch (InvalidOperationException)   // The actor system is terminating, and creates no new actors.
         {
             throw Stopped("");
         }
@@ -274,7 +277,7 @@ internal sealed class NodeLink : IObjectHost
 
     public static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(60);
 
-    /// <summary>How long a node that is to end goes on for what was begun.</summary>
+    /// <summary>How long a stopping node waits for calls in progress.</summary>
     public static readonly TimeSpan FinishWithin = TimeSpan.FromSeconds(5);
 
     private const int LooksAtSilence = 5;

@@ -8,7 +8,7 @@ using Hhs.Model.Types.Authority;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Objects of a node by their ids: creating them without a name, listing, naming and deleting them.</summary>
+/// <summary>Lists, names and deletes a node's objects by their ids, and creates objects without a name.</summary>
 public sealed class NodeObjects
 {
     private readonly HhsNode _node;
@@ -16,29 +16,33 @@ public sealed class NodeObjects
 
     internal NodeObjects(HhsNode node, NodeLink link) => (_node, _link) = (node, link);
 
-    /// <summary>Ids and entry counts of what is stored here.</summary>
-    /// <param name="cancel">Ends the wait. It is nullable only to differ from the released signature.</param>
+    /// <summary>Returns the id and entry count of each object in this node's store.</summary>
+    /// <param name="cancel">Cancels the wait. It is nullable only so that this overload differs from the earlier released signature.</param>
     public async Task<StoredObjectList> ListAsync(CancellationToken? cancel)
     {
         var objects = await _link.AskAsync<ObjectsProtocol.Objects>(ObjectsProtocol.GetObjects.Instance, cancel: cancel ?? default).ConfigureAwait(false);
         return new(objects.Stored);
     }
 
-    /// <summary>Ids and entry counts of what is stored here.</summary>
+    /// <summary>Returns the id and entry count of each object in this node's store.</summary>
     public Task<StoredObjectList> ListAsync() => ListAsync(CancellationToken.None);
 
-    /// <summary>The released signature, for compiled programs. A serializer that goes by its declared type writes empty objects.</summary>
+    /// <summary>
+    /// The signature of earlier releases, for programs compiled against them. A serializer that uses its declared type writes empty JSON objects.
+    /// </summary>
     [EditorBrowsable(Never), OverloadResolutionPriority(-1)]
     public async Task<IReadOnlyList<(ContentHash Id, long Entries)>> ListAsync(CancellationToken cancel = default) =>
         await ListAsync((CancellationToken?)cancel).ConfigureAwait(false);
 
     /// <summary>Creates an empty object without a name.</summary>
-    /// <typeparam name="THandle">The handle of its type, such as <see cref="TextHandle"/>.</typeparam>
-    /// <param name="seed">Equal arguments make the same object on every node, except for a private one. With null, nobody can guess the id.</param>
-    /// <param name="isPrivate">Whether only its members read it.</param>
-    /// <param name="authority">Access rules, see <see cref="CapabilitiesHandle.Require"/>. With null, anybody who knows its id may do anything.</param>
-    /// <param name="cancel">Ends the wait.</param>
-    /// <exception cref="ArgumentException">That is no handle of a built-in type, or the type takes no authority.</exception>
+    /// <typeparam name="THandle">The handle class for the object's type, such as <see cref="TextHandle"/>.</typeparam>
+    /// <param name="seed">
+    /// Equal arguments create the same object on every node, unless it is private. With null, the id is random and cannot be guessed.
+    /// </param>
+    /// <param name="isPrivate">Whether the object is end-to-end encrypted, so that only its members can read it.</param>
+    /// <param name="authority">Access rules: see <see cref="CapabilitiesHandle.Require"/>. With null, anybody who knows the id may do anything.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="ArgumentException">The handle class does not belong to a built-in type, or the type does not support an authority.</exception>
     public async Task<THandle> CreateAsync<THandle>(
         string? seed = null, bool isPrivate = false, AuthorityRules? authority = null, CancellationToken cancel = default) where THandle : class
     {
@@ -49,53 +53,60 @@ public sealed class NodeObjects
         return await TypedHandles.OfAsync<THandle>(made, CancellationToken.None).ConfigureAwait(false);
     }
 
-    /// <summary>Creates an object of any known type from its create payload. Equal payloads make the same object, except for a private one.</summary>
-    /// <param name="createPayload">The payload.</param>
-    /// <param name="isPrivate">Whether only its members read it.</param>
-    /// <param name="original">The TypeScript version to share it with, see <see cref="OriginalVersion"/>; null for that of the settings.</param>
-    /// <param name="cancel">Ends the wait.</param>
-    /// <exception cref="ArgumentException">No such version is known here.</exception>
-    /// <exception cref="HhsException">Objects of the type cannot be private: spaces, capability objects, those of the TypeScript version.</exception>
+    /// <summary>Creates an object of any known type from its create payload. Equal payloads create the same object, unless it is private.</summary>
+    /// <param name="createPayload">The payload of the object's first entry.</param>
+    /// <param name="isPrivate">Whether the object is end-to-end encrypted, so that only its members can read it.</param>
+    /// <param name="original">
+    /// The TypeScript version to share the object with (<see cref="OriginalVersion"/>), or null for the version in the settings.
+    /// </param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="ArgumentException">The TypeScript version is unknown.</exception>
+    /// <exception cref="HhsException">
+    /// The type cannot be private. This applies to spaces, permissions objects and the types of the TypeScript version.
+    /// </exception>
     public Task<ObjectHandle> CreateAsync(Literal.Map createPayload, bool isPrivate = false, string? original = null, CancellationToken cancel = default) =>
         _node.CreateAsync(
             new ObjectsProtocol.Create(createPayload) { IsPrivate = isPrivate, Rules = original is null ? null : OriginalVersion.Find(original) }, cancel);
 
-    /// <summary>Looks no longer for an object that is followed and not here yet; one that is here stays.</summary>
+    /// <summary>Stops searching for a followed object that has not arrived yet. An object that has arrived is not affected.</summary>
     public void Unfollow(ContentHash id) => _link.Node.Tell(new AwaitedActor.Forget(id));
 
-    /// <summary>Gives an object a name at this node, by which SQL, tables and <c>hhs</c> find it. The name is kept over restarts.</summary>
-    /// <remarks>An object can have several names. Giving it one that it has changes nothing.</remarks>
-    /// <param name="id">The object. It has to be here, and not nested in another.</param>
-    /// <param name="name">1 to 128 characters.</param>
-    /// <param name="cancel">Ends the wait.</param>
-    /// <exception cref="HhsException">That cannot be a name, or another object has it.</exception>
-    /// <exception cref="ObjectNotHereException">The object is not here: wait for a followed one with <see cref="ObjectHandle.WhenHereAsync"/>.</exception>
+    /// <summary>Gives an object a name on this node, by which SQL, tables and <c>hhs</c> find it. The name survives restarts.</summary>
+    /// <remarks>An object can have several names. Giving it a name that it already has changes nothing.</remarks>
+    /// <param name="id">The object's id. The object must be on this node, and must not be nested in another object.</param>
+    /// <param name="name">The name, with 1 to 128 characters.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="HhsException">The name is invalid, or belongs to another object.</exception>
+    /// <exception cref="ObjectNotHereException">
+    /// The object is not on this node. Wait for a followed object with <see cref="ObjectHandle.WhenHereAsync"/>.
+    /// </exception>
     public Task NameAsync(ContentHash id, string name, CancellationToken cancel = default) => _node.Device.GiveAsync(name, new(_link, id), cancel);
 
-    /// <summary>The id of the object that has a name at this node; null if none has it.</summary>
-    /// <param name="name">The name.</param>
-    /// <param name="cancel">Ends the wait.</param>
+    /// <summary>Returns the id of the object with the given local name, or null if no object has that name.</summary>
+    /// <param name="name">The object's name on this node.</param>
+    /// <param name="cancel">Cancels the wait.</param>
     public Task<ContentHash?> IdOfAsync(string name, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(name);
         _node.ThrowIfStopped();
-        return Task.Run(() => new LocalNames(_node.Journal).TryFind(name, out var id) ? id : (ContentHash?)null, cancel);   // a store can take its time
+        // A call to the store can block.
+        return Task.Run(() => new LocalNames(_node.Journal).TryFind(name, out var id) ? id : (ContentHash?)null, cancel);
     }
 
-    /// <summary>Deletes an object from this node: its entries, its names, and to whom it is offered. Peers keep theirs.</summary>
+    /// <summary>Deletes an object from this node, with its entries, its names and its allow list. Peers keep their copies.</summary>
     /// <remarks>
-    /// An object that is not here is no error. Changes and attachments that no peer has are lost: see <see cref="DropIfSyncedAsync"/>.
-    /// Peers that share the object do not bring it back. Opening, following or joining it does, and so does opening its former name.
-    /// Readers of its changes get an exception.
+    /// It is not an error if the object is not on this node. Changes and attachments that no peer has are lost: see <see cref="DropIfSyncedAsync"/>.
+    /// Syncing with peers does not bring the object back. Opening, following or joining it does, and so does opening its former name.
+    /// Code that reads the object's stream of changes gets an exception.
     /// </remarks>
-    /// <param name="id">The object.</param>
-    /// <param name="cancel">Ends the wait before something is deleted.</param>
-    /// <exception cref="HhsException">Another object here is judged by it, or the store cannot be written.</exception>
+    /// <param name="id">The object's id.</param>
+    /// <param name="cancel">Cancels the call, as long as nothing has been deleted.</param>
+    /// <exception cref="HhsException">Another object on this node depends on this object for validation, or the store cannot be written.</exception>
     public Task DropAsync(ContentHash id, CancellationToken cancel = default) => _node.Device.DropAsync(id, cancel);
 
-    /// <summary>Deletes an object as <see cref="DropAsync"/> does, if connected peers show all its changes and attachments now.</summary>
-    /// <param name="id">The object.</param>
-    /// <param name="cancel">Ends the wait before something is deleted. A relay first gets the attachments that it lacks.</param>
-    /// <exception cref="HhsException">This may be the last copy of something. The message names such attachments.</exception>
+    /// <summary>Deletes an object like <see cref="DropAsync"/>, but only if connected peers have all its changes and attachments.</summary>
+    /// <param name="id">The object's id.</param>
+    /// <param name="cancel">Cancels the call, as long as nothing has been deleted. The call first sends a relay the attachments that it lacks.</param>
+    /// <exception cref="HhsException">This node may have the last copy of a change or an attachment. The message names such attachments.</exception>
     public Task DropIfSyncedAsync(ContentHash id, CancellationToken cancel = default) => _node.Device.DropIfSyncedAsync(id, cancel);
 }

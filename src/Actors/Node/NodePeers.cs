@@ -12,7 +12,7 @@ using Hhs.Protocols.Relay;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Peers of a node: how they are found and reached, which are blocked, and which may have an object.</summary>
+/// <summary>Manages a node's peers: discovery, connections, blocking, and the allow lists of objects.</summary>
 /// <remarks>Source: docs/operations/connections.md.</remarks>
 public sealed class NodePeers
 {
@@ -21,14 +21,14 @@ public sealed class NodePeers
 
     internal NodePeers(NodeLink link, NodeProtocol.Ready ready) => (_link, _ready) = (link, ready);
 
-    /// <summary>The addresses that the node accepts connections on, with the ports really bound.</summary>
+    /// <summary>The addresses on which the node accepts connections, with the ports that were actually bound.</summary>
     public IReadOnlyList<Uri> Listening => _ready.Listening;
 
-    /// <summary>The addresses at which relays pass callers on to this node, by <see cref="HhsSettings.Via"/>.</summary>
-    /// <remarks>They stay the same for as long as the store is there.</remarks>
+    /// <summary>The addresses at blind relays through which peers can reach this node: see <see cref="HhsSettings.Via"/>.</summary>
+    /// <remarks>The addresses stay the same as long as the node keeps its store.</remarks>
     public IReadOnlyList<PeerAddress> Doors => _ready.Doors;
 
-    /// <summary>Stays connected to a peer from now on.</summary>
+    /// <summary>Connects to a peer, and reconnects whenever the connection is lost.</summary>
     public void Add(PeerAddress address)
     {
         _link.AddedPeers.TryAdd(Given.NotNull(address), true);
@@ -36,7 +36,7 @@ public sealed class NodePeers
         _link.Node.Tell(new MeshProtocol.AddPeer(address));
     }
 
-    /// <summary>Announces objects to a tracker from now on, and finds peers by it.</summary>
+    /// <summary>Adds a tracker. The node announces its objects to the tracker, and asks it for peers.</summary>
     public void AddTracker(TrackerAddress address)
     {
         ArgumentNullException.ThrowIfNull(address);
@@ -44,30 +44,30 @@ public sealed class NodePeers
         _link.Node.Tell(new NodeProtocol.AddTracker(address));
     }
 
-    /// <summary>Talks to the owner of a key no more, until <see cref="Unblock"/>: sessions are closed, dials refused. Kept over restarts.</summary>
+    /// <summary>Blocks a peer until <see cref="Unblock"/>: closes its sessions, and refuses new connections. The block survives restarts.</summary>
     public void Block(KeyId key)
     {
         _ready.Journal.PutSetting(StoreKeys.Blocked + key, ReadOnlyMemory<byte>.Empty);
         _link.Node.Tell(new MeshProtocol.Block(key));
     }
 
-    /// <summary>Talks to the owner of a key again.</summary>
+    /// <summary>Allows connections with a blocked peer again.</summary>
     public void Unblock(KeyId key)
     {
         _ready.Journal.PutSetting(StoreKeys.Blocked + key, null);
         _link.Node.Tell(new MeshProtocol.Unblock(key));
     }
 
-    /// <summary>Finds peers in another way beside trackers; see <see cref="DiscoveryProtocol"/> for what the actor is told.</summary>
-    /// <param name="source">The actor.</param>
-    /// <param name="priority">Lower ones are asked first; trackers have 100.</param>
+    /// <summary>Adds your own source of peers, in addition to trackers.</summary>
+    /// <param name="source">An actor that handles the messages of <see cref="DiscoveryProtocol"/>.</param>
+    /// <param name="priority">Sources with a lower number are asked first. Trackers have 100.</param>
     public void AddDiscovery(IActorRef source, int priority) => _link.Node.Tell(new DiscoveryProtocol.AddSource(Given.NotNull(source), priority));
 
-    /// <summary>Whether peers are looked for and let in for an object. Not kept over a restart.</summary>
+    /// <summary>Sets whether the node searches for peers of an object, and whether it accepts them. The mode does not survive a restart.</summary>
     public void SetMode(ContentHash id, TopicMode mode) => _link.Node.Tell(new DiscoveryActor.SetMode(id, mode));
 
-    /// <summary>Offers an object to these alone from now on; kept over restarts.</summary>
-    /// <remarks>Whoever has it already keeps it, and can pass it on. It can be said before the object is here.</remarks>
+    /// <summary>Sets an object's allow list: from now on, only these peers may sync the object with this node. The list survives restarts.</summary>
+    /// <remarks>A peer that already has the object keeps its copy, and can pass it on. You can set the list before the object has arrived.</remarks>
     public Task OfferToAsync(ContentHash id, Audience audience, CancellationToken cancel = default) =>
         _link.AskAsync<Status.Success>(new AudiencesActor.Set(id, Given.NotNull(audience) switch
         {
@@ -76,19 +76,19 @@ public sealed class NodePeers
             var everyone => everyone,
         }), cancel: cancel);
 
-    /// <summary>To whom an object is offered.</summary>
+    /// <summary>Returns an object's allow list.</summary>
     public Task<Audience> AudienceAsync(ContentHash id, CancellationToken cancel = default) =>
         _link.AskAsync<Audience>(new AudiencesActor.Get(id), cancel: cancel);
 
-    /// <summary>The open sessions.</summary>
+    /// <summary>Returns the open sessions with peers.</summary>
     public async Task<IReadOnlyList<MeshProtocol.PeerInfo>> ListAsync(CancellationToken cancel = default) =>
         (await _link.AskAsync<MeshProtocol.Peers>(MeshProtocol.GetPeers.Instance, cancel: cancel).ConfigureAwait(false)).Sessions;
 
-    /// <summary>Who is blocked.</summary>
+    /// <summary>Returns the key ids of the blocked peers.</summary>
     public async Task<IReadOnlyList<KeyId>> BlockedAsync(CancellationToken cancel = default) =>
         (await _link.AskAsync<MeshProtocol.Peers>(MeshProtocol.GetPeers.Instance, cancel: cancel).ConfigureAwait(false)).Blocked;
 
-    /// <summary>What this node hosts for others, if it is a relay.</summary>
+    /// <summary>Returns the objects that this node hosts as a relay. The list is empty if the node is not a relay.</summary>
     public async Task<IReadOnlyList<HostedObject>> HostedAsync(CancellationToken cancel = default) =>
         (await _link.AskAsync<RelayProtocol.Hosted>(RelayProtocol.GetHosted.Instance, cancel: cancel).ConfigureAwait(false)).Objects;
 }

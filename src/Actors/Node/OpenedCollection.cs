@@ -1,4 +1,6 @@
 namespace Hhs.Actors.Node;
 
-/// <summary>A collection that is opened with the host: otherwise one that others share would sync only from its first use on, and have no table.</summary>
+/// <summary>
+/// A collection to open when the host app starts. Otherwise a shared collection would not sync, and would have no table, until its first use.
+/// </summary>
 internal sealed record OpenedCollection(Func<CancellationToken, Task> OpenAsync);

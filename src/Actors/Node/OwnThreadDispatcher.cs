@@ -3,7 +3,7 @@ using Akka.Dispatch;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Gives each actor a thread of its own.</summary>
+/// <summary>Configures a dispatcher that gives each actor a dedicated thread.</summary>
 internal sealed class OwnThreadDispatcher(Config config, IDispatcherPrerequisites prerequisites) : MessageDispatcherConfigurator(config, prerequisites)
 {
     public override MessageDispatcher Dispatcher() =>

@@ -2,10 +2,10 @@ using Akka.Dispatch;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Threads of a dispatcher's own, which sleep as soon as there is nothing to do.</summary>
+/// <summary>Dedicated threads of a dispatcher, which block as soon as there is no work.</summary>
 /// <remarks>
-/// Akka's threads spin for a while to look for more work, hundreds of times a second in an idle node.
-/// That takes a processor away from the caller that they have just answered.
+/// Akka's own threads spin while they wait for more work, hundreds of times per second in an idle node.
+/// The spinning takes processor time from the caller that has just got its reply.
 /// </remarks>
 internal sealed class OwnThreads : ExecutorService
 {
@@ -49,7 +49,7 @@ internal sealed class OwnThreads : ExecutorService
         }
     }
 
-    /// <summary>Makes them when the first actor has something to do.</summary>
+    /// <summary>Creates the threads when the dispatcher's first actor has work.</summary>
     internal sealed class Factory(int count) : ExecutorServiceFactory
     {
         public override ExecutorService Produce(string id) => new OwnThreads(id, count);

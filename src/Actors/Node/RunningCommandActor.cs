@@ -6,8 +6,8 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Watch on a command that was running on a shared store when the node started. When the command ends, the node opens the objects that grew.</summary>
-/// <remarks>The node lists its objects once, at its start. Its peers would not hear of what the command wrote after that.</remarks>
+/// <summary>Waits for a command that was using the shared store when the node started, and then opens the objects that have new entries.</summary>
+/// <remarks>The node lists its objects only once, at its start. Without this actor, peers would not learn of the command's later writes.</remarks>
 internal sealed class RunningCommandActor : HandlerActor, IWithTimers
 {
     public static Props Props(IJournal journal, string directory, IReadOnlyList<ObjectSummary> before) =>

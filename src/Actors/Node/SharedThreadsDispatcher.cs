@@ -3,7 +3,7 @@ using Akka.Dispatch;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Has the actors of a dispatcher share threads that do nothing else: as many as the section fork-join-executor says.</summary>
+/// <summary>Configures a dispatcher whose actors share a pool of dedicated threads. The section <c>fork-join-executor</c> sets the pool's size.</summary>
 internal sealed class SharedThreadsDispatcher : MessageDispatcherConfigurator
 {
     private readonly Dispatcher _dispatcher;

@@ -14,7 +14,7 @@ public sealed class StoredObjectList : ReadOnlyCollection<(ContentHash Id, long 
     {
     }
 
-    /// <summary>The JSON form of the list. It is public for generated JSON code.</summary>
+    /// <summary>Converts the list to and from JSON. It is public so that source-generated JSON code can use it.</summary>
     [EditorBrowsable(Never)] public sealed class Converter : FormConverter<StoredObjectList>
     {
         /// <inheritdoc/>

@@ -6,8 +6,8 @@ using Akka.Event;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Timers of actors, on one thread that sleeps until the next is due.</summary>
-/// <remarks>Akka's own scheduler looks a hundred times a second whether something is. That is most of what an idle node does.</remarks>
+/// <summary>Akka scheduler that runs all timers on one thread, which sleeps until the next timer is due.</summary>
+/// <remarks>Akka's own scheduler polls a hundred times per second, which would be most of the work of an idle node.</remarks>
 internal class TimerScheduler : SchedulerBase, IDateTimeOffsetNowTimeProvider, IDisposable
 {
     private readonly long _started = Stopwatch.GetTimestamp();
@@ -24,7 +24,9 @@ internal class TimerScheduler : SchedulerBase, IDateTimeOffsetNowTimeProvider, I
 
     protected override DateTimeOffset TimeNow => DateTimeOffset.Now;
 
-    /// <summary>Ends the timers, and runs the single actions that still wait, as Akka's scheduler does: a dispatcher ends its threads by one.</summary>
+    /// <summary>
+    /// Stops the timers, and runs the pending one-time actions, as Akka's scheduler does. Dispatchers rely on such an action to stop their threads.
+    /// </summary>
     public void Dispose()
     {
         Waiting[] owed;
@@ -107,7 +109,7 @@ internal class TimerScheduler : SchedulerBase, IDateTimeOffsetNowTimeProvider, I
         }
     }
 
-    /// <summary>Waits for the next timer that is due; null when the actor system has ended.</summary>
+    /// <summary>Waits until the next timer is due, and returns it. Returns null when the actor system has terminated.</summary>
     private Waiting? Next()
     {
         lock (_waiting)
@@ -133,17 +135,17 @@ internal class TimerScheduler : SchedulerBase, IDateTimeOffsetNowTimeProvider, I
         }
     }
 
-    /// <summary>Moment at which a repeated timer fires: the same as others', so that a processor that sleeps is woken less often.</summary>
+    /// <summary>Rounds a repeating timer's due time up to a common step, so that timers fire together and an idle processor wakes less often.</summary>
     internal static TimeSpan Together(TimeSpan due, TimeSpan interval) => interval < Step ? due : new((due.Ticks + Step.Ticks - 1) / Step.Ticks * Step.Ticks);
 
     private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(250);
-    private static readonly TimeSpan Longest = TimeSpan.FromDays(36500);   // far from where adding to it would fail
+    private static readonly TimeSpan Longest = TimeSpan.FromDays(36500);   // Caps the delay, so that adding it to the clock cannot overflow.
 
     private sealed class Waiting(long number, TimeSpan interval, Action action, TimeSpan due)
     {
         private TimeSpan _due = due;
 
-        /// <summary>Moment at which the timer fires.</summary>
+        /// <summary>The time at which the timer fires next, on the scheduler's monotonic clock.</summary>
         public TimeSpan At { get; private set; } = due;
 
         public TimeSpan Interval => interval;
@@ -154,10 +156,10 @@ internal class TimerScheduler : SchedulerBase, IDateTimeOffsetNowTimeProvider, I
 
         public bool IsOver { get; set; }
 
-        /// <summary>Whether it runs at the latest when the actor system ends.</summary>
+        /// <summary>Whether the action also runs if the actor system terminates before it is due.</summary>
         public bool IsOwed { get; init; }
 
-        /// <summary>Sets the timer for the next time, by its first and not by when it was done: what was late once does not stay late.</summary>
+        /// <summary>Schedules the next run relative to the previous due time, not to the actual run, so that delays do not accumulate.</summary>
         public void Repeat(TimeSpan now)
         {
             _due = _due + interval > now ? _due + interval : now;

@@ -4,17 +4,17 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>The objects that are awake, the least recently used first.</summary>
+/// <summary>The objects that currently have an actor, ordered from the least to the most recently used.</summary>
 internal sealed class ActiveObjects
 {
     private readonly Dictionary<ContentHash, ActiveObject> _byId = [];
     private readonly Dictionary<IActorRef, ActiveObject> _byActor = [];
-    private readonly LinkedList<ActiveObject> _byUse = [];   // without those that are falling asleep
+    private readonly LinkedList<ActiveObject> _byUse = [];   // Excludes the objects that are being passivated.
 
-    /// <summary>All that are awake, those that are falling asleep included.</summary>
+    /// <summary>The number of active objects, including the objects that are being passivated.</summary>
     public int Count => _byId.Count;
 
-    /// <summary>How many have been asked to sleep and have not answered.</summary>
+    /// <summary>The number of objects that were asked to passivate, and have neither stopped nor declined yet.</summary>
     public int FallingAsleep => _byId.Count - _byUse.Count;
 
     public ActiveObject? Find(ContentHash id) => _byId.GetValueOrDefault(id);
@@ -38,17 +38,17 @@ internal sealed class ActiveObjects
         _byUse.AddLast(o.Place);
     }
 
-    /// <summary>Those that were last used at that time or before, at most so many, the least recently used first.</summary>
+    /// <summary>Returns up to <paramref name="countMax"/> objects that have not been used after the given time, the least recently used first.</summary>
     public IReadOnlyList<ActiveObject> Unused(TimeSpan since, int countMax) => [.. _byUse.TakeWhile(o => o.Used <= since).Take(countMax)];
 
-    /// <summary>The object is asked to sleep: what is for it waits from now on.</summary>
+    /// <summary>Marks the object as being passivated. From now on, its messages are queued.</summary>
     public void BeginToSleep(ActiveObject o)
     {
         o.Waiting = new();
         _byUse.Remove(o.Place);
     }
 
-    /// <summary>It does not sleep; counts as used, so that others are asked first.</summary>
+    /// <summary>Marks the object as active again. It counts as just used, so that other objects are asked to passivate first.</summary>
     public void StayAwake(ActiveObject o, TimeSpan now)
     {
         (o.Waiting, o.GaveUp) = (null, false);
@@ -65,7 +65,7 @@ internal sealed class ActiveObjects
     }
 }
 
-/// <summary>An object that is awake.</summary>
+/// <summary>The registry's record of an object that currently has an actor.</summary>
 internal sealed class ActiveObject
 {
     public ActiveObject(ContentHash id, IActorRef actor) => (Id, Actor, Place) = (id, actor, new(this));
@@ -78,12 +78,12 @@ internal sealed class ActiveObject
 
     public TimeSpan Used { get; set; }
 
-    /// <summary>While it is being asked to sleep: what is for it or for its successor, with the senders.</summary>
+    /// <summary>Messages queued while the object is being passivated, for its current or its next actor. Null at other times.</summary>
     public Queue<(object Message, IActorRef Sender)>? Waiting { get; set; }
 
-    /// <summary>Whether it is to end since nobody had it: what is for it meanwhile is for a successor.</summary>
+    /// <summary>Whether the actor is being stopped on purpose, for example because no peer had the object. Queued messages then go to a new actor.</summary>
     public bool GaveUp { get; set; }
 
-    /// <summary>What it said before it stopped, if it fell asleep.</summary>
+    /// <summary>The summary that the actor sent when it passivated, or null if it has not passivated.</summary>
     public ObjectSummary? Slept { get; set; }
 }

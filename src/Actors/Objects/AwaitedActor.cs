@@ -5,10 +5,10 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Has objects opened that no peer could show yet, again and again until they are here, for as long as the node runs.</summary>
+/// <summary>Keeps trying to open followed objects that no peer has supplied yet, until they arrive or the node stops.</summary>
 /// <remarks>
-/// The registry gives each try up after <c>hhs.objects.fetch-timeout</c>, and keeps nothing of it.
-/// In a cluster each try goes to the node that the object belongs to by then.
+/// The registry gives up each attempt after <c>hhs.objects.fetch-timeout</c>, and then forgets the object.
+/// In a cluster, each attempt goes to the node that owns the object at that time.
 /// </remarks>
 internal sealed class AwaitedActor : HandlerActor, IWithTimers
 {
@@ -38,16 +38,16 @@ internal sealed class AwaitedActor : HandlerActor, IWithTimers
             else if (_awaited.Contains(tried.Id)) Timers.StartSingleTimer(tried.Id, new Again(tried.Id), Pause);
         });
 
-        // A registry that has started over answers nothing.
+        // The request needs a timeout, because a registry that has restarted does not reply.
         void Try(ContentHash id) => objects.Ask(new ObjectsProtocol.Open(id), settings.FetchTimeout + AnswerWithin)
             .PipeTo(Self, success: answer => new Tried(id, answer is ObjectProtocol.Status), failure: _ => new Tried(id, false));
     }
 
-    /// <summary>Have the object here as soon as a peer shows it.</summary>
-    /// <remarks>Answered by <see cref="Status.Success"/> at once, or by <see cref="ObjectProtocol.Refused"/>.</remarks>
+    /// <summary>Requests that the object be fetched as soon as a peer has it.</summary>
+    /// <remarks>The immediate reply is <see cref="Status.Success"/> or <see cref="ObjectProtocol.Refused"/>.</remarks>
     internal sealed record Await(ContentHash Id);
 
-    /// <summary>Nobody waits for the object any more.</summary>
+    /// <summary>Stops the attempts to fetch the object.</summary>
     internal sealed record Forget(ContentHash Id);
 
     private sealed record Again(ContentHash Id);
@@ -56,7 +56,7 @@ internal sealed class AwaitedActor : HandlerActor, IWithTimers
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    /// <summary>Between two tries.</summary>
+    /// <summary>The delay between two attempts.</summary>
     internal static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(30);

@@ -47,29 +47,30 @@ namespace Hhs.Actors.Objects;
     private readonly PayloadStore _payloads;
     private Epoch _epoch;
     private string? _readOnly;
-    private string? _away;   // why it could not be read, until that is tried again
+    private string? _away;   // Why the store was unavailable at the last read. Null while a read is running, and after it has succeeded.
     private object? _received;
     private Reject _stopped = new(RejectCode.Declined, "the object was stopped");
     private readonly ObservedObjects _observed;
-    private ObjectMachine _machine = null!;   // these two from when it is read
+    private ObjectMachine _machine = null!;   // Set when the object has been loaded, as are _traced and _seals.
     private TracedEntries _traced = null!;
     private IActorRef _gossip = ActorRefs.Nobody;
     private SealWatcher _seals = null!;
     private readonly EntryIntake _intake;
     private IReadOnlyList<JournalEntry>? _storing;
     private readonly HashSet<IActorRef> _followers = [];
-    private readonly Dictionary<ContentHash, IActorRef> _following = [];   // by what is observed: the actors that have answered
-    private long _soughtSince;   // when the latest of what is observed was first looked for
-    private int _partFollowers;   // as the metric has them
+    // For each referenced object, the actor that has answered the request to follow it.
+    private readonly Dictionary<ContentHash, IActorRef> _following = [];
+    private long _soughtSince;   // The timestamp at which the search for the newest referenced object began.
+    private int _partFollowers;   // The number of peers with a partial copy, as last reported to the metric.
     private bool _isToReadAgain;
     private long _lastUsed = Stopwatch.GetTimestamp();
     private bool _toldGrown, _releasing;
 
-    /// <summary>Props of the object with an id.</summary>
+    /// <summary>Returns the props of the actor for the object with the given id.</summary>
     public static Props Props(ContentHash id, ObjectServices services) =>
         Akka.Actor.Props.Create(() => new ObjectActor(id, services));
 
-    /// <summary>Makes the actor; use <see cref="Props"/>.</summary>
+    /// <summary>Creates the actor. Call <see cref="Props"/> instead.</summary>
     public ObjectActor(ContentHash id, ObjectServices services)
     {
         (_id, _services) = (id, services);
@@ -96,8 +97,8 @@ namespace Hhs.Actors.Objects;
     /// <inheritdoc/>
     protected override void PreStart() => BeginToRead();
 
-    // A journal that has failed refuses every write until the node is restarted: trying again would only cost us the reads.
-    // One that is full may have room again.
+    // A journal that has failed permanently refuses every write until the node restarts. The object becomes read-only, because each further attempt
+    // would only force another reload. A full store may have space again later.
     /// <inheritdoc/>
     protected override void PostRestart(Exception reason)
     {
@@ -108,12 +109,13 @@ namespace Hhs.Actors.Objects;
 
     private void WaitForRoom(JournalFault fault)
     {
-        if (_services.Journal is IServerStore && fault != JournalFault.Full) return;   // opening the object waits until the server is back
+        // During a server outage, loading the object already waits for the server.
+        if (_services.Journal is IServerStore && fault != JournalFault.Full) return;
         _intake.Pause();
         Timers.StartSingleTimer(nameof(RoomAgain), RoomAgain.Instance, TryRoomAfter);
     }
 
-    // The asker whose message we fail on is told; what stands behind it is answered by the successor, or as a dead letter.
+    // If a call throws, its caller gets a refusal. The messages behind it are answered by the restarted actor, or by the registry as dead letters.
     /// <inheritdoc/>
     protected override bool AroundReceive(Receive receive, object message)
     {
@@ -136,7 +138,7 @@ namespace Hhs.Actors.Objects;
         }
     }
 
-    // Whoever still waits must not wait for ever.
+    // Refuses all pending calls, so that no caller waits forever.
     /// <inheritdoc/>
     protected override void PostStop()
     {
@@ -147,7 +149,7 @@ namespace Hhs.Actors.Objects;
         foreach (var follower in _followers) follower.Tell(ObjectProtocol.FollowLost.Instance);
     }
 
-    // Of a shared store the object may be another node's by now.
+    // Saves the object's index, except in a shared store, where another node may own the object by now.
     private void KeepIndex()
     {
         if (_machine is null || _services.IsShared) return;
@@ -156,12 +158,12 @@ namespace Hhs.Actors.Objects;
         {
             StoredReplica.KeepIndex(_services.Journal, Replica);
         }
-        catch (JournalException)   // it is made anew the next time
+        catch (JournalException)   // The index is rebuilt at the next load.
         {
         }
     }
 
-    // A damaged payload that gossip came upon is mended by reading the index again.
+    // If the gossip actor finds a damaged payload, the failure escalates. This actor then restarts and reads the index again, which repairs the object.
     /// <inheritdoc/>
     protected override SupervisorStrategy SupervisorStrategy() =>
         new OneForOneStrategy(failure => failure is JournalException ? Directive.Escalate : Directive.Restart);
@@ -174,10 +176,10 @@ namespace Hhs.Actors.Objects;
         StoreThreads.AskAsync(Context.System, Read).PipeTo(Self, success: opened => opened, failure: cause => new NotOpened(cause));
     }
 
-    // Touches nothing that the actor uses while it waits.
+    // Runs on a store thread. It must not touch state that the actor uses in the Opening phase.
     private Opened Read()
     {
-        var epoch = _services.Journal.Acquire(_id);   // before reading: what is read then is all that there is until we write
+        var epoch = _services.Journal.Acquire(_id);   // Acquire the object before reading it, so that no other writer can add entries after the read.
         var replica = StoredReplica.Read(_id, _services.Journal, _payloads, _services.Types, _observed, _services.Random);
         _observed.Observe(replica.References);
         QuietObjects.Note(_services.Journal, replica.Object);
@@ -189,7 +191,8 @@ namespace Hhs.Actors.Objects;
         Receive<Opened>(OnOpened);
         Receive<NotOpened>(failed => OnNotOpened(failed.Cause));
         Receive<OpenAgain>(_ => BeginToRead());
-        Receive<Release>(_ => Context.Stop(Self), _ => _away is not null);   // no read is under way that could take it back
+        // Stop only while no read is running, because a read could acquire the object again.
+        Receive<Release>(_ => Context.Stop(Self), _ => _away is not null);
         ReceiveAny(message =>
         {
             if (_away is not null && ObjectProtocol.IsQuestion(message)) Sender.Tell(Refusal(RejectCode.NotStored, _away));
@@ -197,7 +200,7 @@ namespace Hhs.Actors.Objects;
         });
     }
 
-    // A server that is away is no failure of the object. Those who have waited are told, and peers find the object when the server is back.
+    // A database outage is not a failure of the object. Waiting callers get a refusal, and peers can sync the object when the database is back.
     private void OnNotOpened(Exception cause)
     {
         bool isServerOutage = cause is JournalException { MayPass: true } && _services.Journal is IServerStore;
@@ -299,7 +302,7 @@ namespace Hhs.Actors.Objects;
             case ObjectEffect.TellPart: _gossip.Tell(effect); break;
             case ObjectEffect.Warn(var what): Context.GetLogger().Warning("Object {0}: {1}", _id, what); break;
             case ObjectEffect.Wrote: break;
-            default: throw new UnreachableException(effect.GetType().Name);   // a new effect must be carried out here
+            default: throw new UnreachableException(effect.GetType().Name);   // Every new effect needs a case in this switch.
         }
     }
 
@@ -337,17 +340,18 @@ namespace Hhs.Actors.Objects;
         Receive<ObjectProtocol.Take>(take =>
         {
             var (from, asked) = (Sender, _received!);
-            _intake.Resume();   // what comes from here tries whether there is room again
+            _intake.Resume();   // A local import tests whether the store has space again.
             _intake.Add(take.Entries, () => _machine.Say(asked, from), () => from.Tell(new ObjectProtocol.Refused(_stopped)));
         });
         Receive<JudgeNext>(_ => _intake.Next());
-        Receive<JournalProtocol.Appended>(stored => { if (stored.Tag == _storing) OnStored(); });   // else an earlier incarnation's
+        // Any other tag belongs to a write from before a restart.
+        Receive<JournalProtocol.Appended>(stored => { if (stored.Tag == _storing) OnStored(); });
         Receive<JournalProtocol.AppendFailed>(OnNotStored);
         Receive<StoreAgain>(_ => Append());
         Receive<RoomAgain>(_ => _intake.Resume());
     }
 
-    // Whether nothing waits here that could be stored together with the present message's, or would wait for that.
+    // True if no other message or entry is waiting. Then nothing could be batched with the current write, and a blocking write delays nothing.
     private bool IsAlone => ((ActorCell)Context).NumberOfMessages == 0 && _intake.IsEmpty;
 
     private bool IsAllStored => _storing is null && !_machine.Local.HasUnstored;
@@ -358,7 +362,8 @@ namespace Hhs.Actors.Objects;
         if (_storing is not null) return;
         _storing = _machine.Local.TakeNextUnstored();
         bool isLone = mayBeAtOnce && _storing.Count == 1 && IsAlone;
-        bool atOnce = isLone && _services.Relay.IsNobody();   // a relay is told by the journal's actor how much it hosts
+        // On a relay, writes must go through the journal actor, which reports the hosted sizes to the relay.
+        bool atOnce = isLone && _services.Relay.IsNobody();
         var store = atOnce ? _services.Journal as IAppendsAlone : null;
         if (store is not null && store.TryAppendAlone(new(_id, _storing, _epoch))) OnStored();
         else Append();
@@ -379,16 +384,17 @@ namespace Hhs.Actors.Objects;
 
     private void OnNotStored(JournalProtocol.AppendFailed failed)
     {
-        if (failed.Tag != _storing) return;   // an earlier incarnation's
+        if (failed.Tag != _storing) return;   // The reply belongs to a write from before a restart.
         if (failed.Fault == JournalFault.Overloaded)
         {
-            // Others have filled the journal's queue; what we hold is bounded by what gossip may offer.
+            // Other objects have filled the journal's queue. Retrying is safe, because the gossip actor limits how many entries can pile up here.
             Timers.StartSingleTimer(nameof(StoreAgain), StoreAgain.Instance, StoreAgainAfter);
             return;
         }
         bool isOfThisObject = failed.Fault is JournalFault.MissingPredecessor or JournalFault.Fenced;
         _stopped = new(isOfThisObject ? RejectCode.Declined : RejectCode.NotStored, $"the journal refused: {failed.Reason}");
-        _machine.IsBatchRefused = failed.Fault is not (JournalFault.Corrupt or JournalFault.InputOutput);   // a broken store may have some of it
+        // After damage or an I/O error, part of the batch may have been stored.
+        _machine.IsBatchRefused = failed.Fault is not (JournalFault.Corrupt or JournalFault.InputOutput);
         _traced.NotStored(failed.Reason);
         throw new NotStoredException(failed);
     }
@@ -403,7 +409,7 @@ namespace Hhs.Actors.Objects;
         Receive<ObjectProtocol.FollowLost>(_ => OnObservedEnded(Sender));
     }
 
-    // What the object judges by lives in other objects' logs: they are kept beside it, and fetched if they are not here.
+    // Validation needs the logs of the referenced objects. This keeps copies of them, and has missing objects fetched.
     private void ObserveReferences()
     {
         if (_observed.Observe(Replica.References)) BeginToFollow();
@@ -421,7 +427,7 @@ namespace Hhs.Actors.Objects;
         FollowLater();
     }
 
-    // Until each has answered: what was asked can be lost with a node.
+    // Repeats the request until every referenced object has answered, because a request is lost if a cluster node fails.
     private void FollowLater()
     {
         if (_observed.Ids.All(_following.ContainsKey)) Timers.Cancel(nameof(FollowAgain));
@@ -433,7 +439,7 @@ namespace Hhs.Actors.Objects;
         FollowObserved();
         var missing = _observed.Ids.FirstOrDefault(id => !_observed.TryGet(id, out _));
         if (missing == default) return;
-        // Peers have as long to show it as any object that is opened. An asker that may be gone by the next look is told now.
+        // Peers get the usual fetch timeout to supply the missing object. A call whose deadline may pass before the next check is refused now.
         bool isGivenUp = Stopwatch.GetElapsedTime(_soughtSince) >= _services.Settings.FetchTimeout;
         _machine.RefuseWaiting(
             new(RejectCode.Declined, $"object {missing}, which this one depends on, is not here yet: connect to a peer that has it, and ask again"),
@@ -445,7 +451,7 @@ namespace Hhs.Actors.Objects;
         bool isNewSender = _following.TryAdd(grew.Id, Sender) || !_following[grew.Id].Equals(Sender);
         if (isNewSender)
         {
-            _following[grew.Id] = Context.Watch(Sender);   // at another node it can end without a word
+            _following[grew.Id] = Context.Watch(Sender);   // An actor on another cluster node can disappear without sending FollowLost.
             FollowLater();
         }
         if (_observed.Grew(grew)) _machine.ReferencesGrew();
@@ -477,7 +483,7 @@ namespace Hhs.Actors.Objects;
                 return;
             }
             StoredReplica.KeepOriginal(_services.Journal, _id, share.Original);
-            Self.Tell(ReadAgain.Instance);   // before the answer: who has that sees the object as it is then
+            Self.Tell(ReadAgain.Instance);   // Queue the restart before replying, so that the caller's next message sees the new rules.
             Sender.Tell(new ObjectProtocol.Applied(_id));
         });
         Receive<ReadAgain>(_ =>
@@ -505,7 +511,7 @@ namespace Hhs.Actors.Objects;
         });
         Receive<Release>(_ =>
         {
-            _machine.TendIfDue();   // the next node lets the object sleep
+            _machine.TendIfDue();   // Do pending upkeep now, because the next owner may leave the object passivated.
             _machine.Close();
             (_releasing, _stopped) = (true, new(RejectCode.Declined, "the object moves to another node"));
             StopIfReleased();
@@ -516,7 +522,7 @@ namespace Hhs.Actors.Objects;
             else _gossip.Tell(new GossipActor.Leave(passivate.IdleFor));
         });
         Receive<GossipActor.Stays>(_ => StayAwake());
-        // The registry passes nothing on since it asked, so nothing can have happened here meanwhile.
+        // The registry has queued all messages since it asked for passivation, so the object cannot have changed meanwhile.
         Receive<GossipActor.Left>(_ =>
         {
             Context.Parent.Tell(new ObjectsProtocol.FellAsleep(new(_id, Durable.Count, Durable.Frontier)));
@@ -524,7 +530,7 @@ namespace Hhs.Actors.Objects;
         });
     }
 
-    // A follower is another object's actor.
+    // Whether the actor must stay active. A follower is the actor of another object that depends on this object.
     private bool IsNeeded => _machine.IsNeeded || _followers.Count > 0 || !_intake.IsEmpty || _intake.IsPaused;
 
     private void StopIfReleased()
@@ -543,7 +549,7 @@ namespace Hhs.Actors.Objects;
 
     // Helpers
 
-    /// <summary>Logs the exception of a call, with the stack trace that its caller does not get.</summary>
+    /// <summary>Returns a callback that logs a call's exception, including the stack trace that the caller does not get.</summary>
     internal static Action<Exception> LogsCalls(ILoggingAdapter log, ContentHash id) =>
         failure => log.Error(failure, "A call to object {0} failed", id);
 
@@ -551,18 +557,18 @@ namespace Hhs.Actors.Objects;
 
     // Messages and exceptions
 
-    /// <summary>Go to sleep if you have been idle for so long.</summary>
-    /// <remarks>Answered by <see cref="ObjectsProtocol.FellAsleep"/> and the end of the actor, or by <see cref="ObjectsProtocol.StaysAwake"/>.</remarks>
+    /// <summary>Asks the actor to passivate if it has been idle for the given time.</summary>
+    /// <remarks>The actor either replies <see cref="ObjectsProtocol.FellAsleep"/> and stops, or replies <see cref="ObjectsProtocol.StaysAwake"/>.</remarks>
     internal sealed record Passivate(TimeSpan IdleFor);
 
-    /// <summary>End, if nothing is known of you and nobody has asked again or brought entries.</summary>
-    /// <remarks>Answered by the end of the actor, or by <see cref="ObjectsProtocol.StaysAwake"/>.</remarks>
+    /// <summary>Asks the actor to stop if the object has no entries, and no calls or entries are waiting.</summary>
+    /// <remarks>The actor either stops, or replies <see cref="ObjectsProtocol.StaysAwake"/>.</remarks>
     internal sealed record EndUnknown
     {
         public static readonly EndUnknown Instance = new();
     }
 
-    /// <summary>Stop when all that was admitted is stored, and admit nothing more: the object is to be another node's.</summary>
+    /// <summary>Asks the actor to admit no more entries, and to stop when the admitted entries are stored. The object moves to another node.</summary>
     internal sealed record Release
     {
         public static readonly Release Instance = new();
@@ -575,11 +581,11 @@ namespace Hhs.Actors.Objects;
 
         public bool MayPass { get; } = failed.MayPass;
 
-        /// <summary>Whether the store takes no writes of any object, which the journal has logged.</summary>
+        /// <summary>Whether the fault affects the whole store, and not only this object. The journal has already logged such a fault.</summary>
         public bool IsOfTheStore => Fault is not (JournalFault.MissingPredecessor or JournalFault.Fenced);
     }
 
-    /// <summary>All that was admitted is stored, and the successor reads it.</summary>
+    /// <summary>Thrown to restart the actor, so that it reloads the object. All admitted entries are stored by then.</summary>
     internal sealed class ReadAgainException : Exception;
 
     private sealed record Opened(Epoch Epoch, Replica Replica);
@@ -618,9 +624,9 @@ namespace Hhs.Actors.Objects;
         public static readonly ReadAgain Instance = new();
     }
 
-    private const int VerifiedTogetherMin = 8;   // below it a thread's waking costs more than is won
+    private const int VerifiedTogetherMin = 8;   // For fewer entries, waking other threads costs more than parallel signature checks save.
     private static readonly TimeSpan StoreAgainAfter = TimeSpan.FromMilliseconds(50);
-    private static readonly TimeSpan TryRoomAfter = TimeSpan.FromSeconds(10);   // each attempt that fails has the object read again
+    private static readonly TimeSpan TryRoomAfter = TimeSpan.FromSeconds(10);   // Long, because each failed attempt reloads the object.
     private static readonly TimeSpan FollowAgainAfter = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan OpenAgainAfter = TimeSpan.FromMilliseconds(250);
 }

@@ -10,15 +10,15 @@ using Hhs.Protocols.Sync;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Services of a node that every object and gossip channel works with.</summary>
-/// <param name="Journal">For reads; safe beside the journal actor.</param>
-/// <param name="JournalActor">For writes.</param>
-/// <param name="Mesh">Where topics are registered.</param>
-/// <param name="Identity">Who signs what this node writes.</param>
-/// <param name="Types">The types known here.</param>
-/// <param name="Random">Randomness for the protocols.</param>
-/// <param name="Sync">Bounds of the sync protocol.</param>
-/// <param name="Settings">Bounds of objects.</param>
+/// <summary>The node's services and settings that all object actors and gossip actors use.</summary>
+/// <param name="Journal">The store, for reads. It is safe to read while the journal actor writes.</param>
+/// <param name="JournalActor">The actor that writes to the store.</param>
+/// <param name="Mesh">The actor with which objects register their topics.</param>
+/// <param name="Identity">The key that signs this node's writes.</param>
+/// <param name="Types">The data types that this node knows.</param>
+/// <param name="Random">The source of randomness for the protocols.</param>
+/// <param name="Sync">The limits of the sync protocol.</param>
+/// <param name="Settings">The limits and timeouts of objects.</param>
 public sealed record ObjectServices(
     IJournal Journal,
     IActorRef JournalActor,
@@ -29,43 +29,45 @@ public sealed record ObjectServices(
     SyncSettings Sync,
     ObjectSettings Settings)
 {
-    /// <summary>Who is asked before an object that a hosted one observes is fetched; nobody on a node that is no relay.</summary>
+    /// <summary>
+    /// The relay actor, which decides whether an object that a hosted object refers to may be fetched. <c>Nobody</c> if the node is not a relay.
+    /// </summary>
     public IActorRef Relay { get; init; } = ActorRefs.Nobody;
 
-    /// <summary>Whether nobody will ever be connected, so that an object that is not here will not come.</summary>
+    /// <summary>Whether the node never connects to peers, so that a missing object will never arrive.</summary>
     internal bool IsOffline { get; init; }
 
-    /// <summary>The peers that the settings name, with their keys: they are believed about what objects hold of which only a part is here.</summary>
+    /// <summary>The key ids of the peers in the settings. Partial copies trust the snapshots that these peers sign.</summary>
     internal IReadOnlyList<KeyId> NamedPeers { get; init; } = [];
 
-    /// <summary>Whether other nodes have objects of the same store. Then an object is here only after <see cref="ObjectsProtocol.Acquire"/>.</summary>
+    /// <summary>Whether other nodes use the same store. If so, this node serves an object only after <see cref="ObjectsProtocol.Acquire"/>.</summary>
     internal bool IsShared { get; init; }
 
-    /// <summary>How long a shared object that another writer has taken from this node is left to that one, whoever asks for it here.</summary>
+    /// <summary>How long this node waits before it acquires an object again, after another writer has taken the object (fencing).</summary>
     internal TimeSpan LeftAfterFenced { get; init; }
 
-    /// <summary>Time and name of what an asker writes now; null for neither.</summary>
+    /// <summary>Returns the time and author name to record with a caller's write. If null, neither is recorded.</summary>
     internal Func<object, Stamp>? StampFor { get; init; }
 
     /// <inheritdoc cref="ReplicaSetup.MayName"/>
     internal Action<ContentHash>? MayName { get; init; }
 
-    /// <summary>Room for entries that wait, which all objects share.</summary>
+    /// <summary>The memory budget for pending entries, which all objects share.</summary>
     internal WaitingRoom WaitingRoom { get; } = new(Sync.WaitingBytesOfAllMax);
 
-    /// <summary>The channel of sleeping objects; the registry sets it.</summary>
+    /// <summary>The passivation actor, which talks to peers on behalf of passivated objects. The registry sets this property.</summary>
     internal IActorRef Sleepers { get; init; } = ActorRefs.Nobody;
 
     internal GossipSetup ForGossip => new(Mesh, Sleepers, Random, Sync, WaitingRoom, Settings.FetchTimeout);
 
-    /// <summary>Surroundings of one object's machine, with a clock that starts now.</summary>
+    /// <summary>Returns the dependencies of one object's state machine, with a clock that starts now.</summary>
     internal ReplicaSetup SetupWith(IForeignObjects observed)
     {
         long started = Stopwatch.GetTimestamp();
         return new(observed, Identity, Random, () => Stopwatch.GetElapsedTime(started)) { IsAlone = IsOffline, StampFor = StampFor, MayName = MayName };
     }
 
-    /// <summary>Refuses an asker after a moment: something that was written here may still be on its way, and answer it first.</summary>
+    /// <summary>Sends a refusal after a short delay, because a local write that is still in progress may satisfy the call first.</summary>
     internal static void RefuseSoon(IActorContext context, IActorRef asker, ObjectProtocol.Refused refusal) =>
         context.System.Scheduler.ScheduleTellOnce(OfflineWait, asker, refusal, context.Self);
 

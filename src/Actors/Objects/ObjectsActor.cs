@@ -13,20 +13,24 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>The registry of a node's objects: wakes them, creates them, passes on what is addressed to them, puts them to sleep.</summary>
+/// <summary>The registry of a node's objects: creates, activates and passivates them, and routes messages to their actors.</summary>
 /// <remarks>
-/// Every stored object is awake (an actor of its own), asleep (an entry of <see cref="PassivationActor"/>), or has failed. While
-/// one is asked to go to sleep, what is addressed to it waits here, and is delivered to it or to its successor.
-/// <para>Supervision: an exception in one caller's command, question or delta refuses that call alone. A broken invariant, or an exception while a type
-/// judges an entry, stops that object alone; the next who asks starts it from what is stored. After damage, or a batch that the journal refused, it starts
-/// over by itself, at most three times a minute. A full store does not count towards that.</para>
+/// <para>
+/// Every stored object is active (it has an actor), passivated (<see cref="PassivationActor"/> has its summary), or failed. While an object is being
+/// passivated, the registry queues its messages. It then delivers them to the same actor if that declines, or else to a new actor.
+/// </para>
+/// <para>
+/// Supervision: an exception in a caller's command, query or delta fails only that call. A broken invariant, or an exception while a type validates an
+/// entry, stops only that object; the next call loads it from the store again. After damage in the store, or a batch that the journal refused, the object
+/// restarts by itself, at most three times a minute. Restarts because of a full store do not count towards that limit.
+/// </para>
 /// </remarks>
 [EditorBrowsable(Never)] public sealed class ObjectsActor : HandlerActor, IWithTimers
 {
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly ActiveObjects _active = new();
     private readonly HashSet<ContentHash> _asleep = [];
-    private readonly HashSet<ContentHash> _failed = [];   // until the next who asks: that starts them again, from what is stored
+    private readonly HashSet<ContentHash> _failed = [];   // A failed object is loaded from the store again when it is next used.
     private readonly PendingDrops _drops = new();
     private readonly ContradictionReporter _contradictions;
     private readonly ObjectOwnership _ownership;
@@ -34,10 +38,10 @@ namespace Hhs.Actors.Objects;
     private readonly Queue<PassivationProtocol.Wake> _wakes = new();
     private ObjectServices _services;
 
-    /// <summary>Props of a node's registry.</summary>
+    /// <summary>Returns the props of a node's registry.</summary>
     public static Props Props(ObjectServices services) => Akka.Actor.Props.Create(() => new ObjectsActor(services));
 
-    /// <summary>Makes the actor; use <see cref="Props"/>.</summary>
+    /// <summary>Creates the actor. Call <see cref="Props"/> instead.</summary>
     public ObjectsActor(ObjectServices services)
     {
         ActorNote.Begin(Context, "wakes objects, creates them, puts them to sleep");
@@ -74,7 +78,7 @@ namespace Hhs.Actors.Objects;
         Context.System.EventStream.Subscribe(Self, typeof(DeadLetter));
         var sleepers = PassivationActor.Props(new(_services.Journal, _services.Settings, _services.Sync, _services.IsShared));
         _services = _services with { Sleepers = Context.ActorOf(sleepers, "sleepers") };
-        // One of which nothing usable is left is opened like one that was never here. Of a shared store, one at a time is acquired.
+        // An object without usable entries is treated as missing. With a shared store, no objects are listed, because each is acquired individually.
         ObjectSummary[] stored = _services.IsShared ? [] : [.. _services.Journal.Objects.Where(o => o.EntryCount > 0)];
         _asleep.UnionWith(stored.Select(o => o.ObjectId));
         _services.Sleepers.Tell(new PassivationProtocol.Asleep(stored));
@@ -92,12 +96,13 @@ namespace Hhs.Actors.Objects;
         Context.System.EventStream.Unsubscribe(Self);
     }
 
-    // A damaged record is in quarantine once the object has read its index again, and the journal's refusal leaves the log
-    // in memory ahead of the store: both are mended by starting over. An object that keeps failing stops alone.
+    // A restart repairs two failures. Reloading the index moves a damaged record to quarantine, and discards entries in memory that the journal refused.
+    // An object that keeps failing is stopped, and the other objects continue.
     /// <inheritdoc/>
     protected override SupervisorStrategy SupervisorStrategy() => new ObjectStrategy(failure =>
     {
-        bool isReleased = _active.Find(Sender) is { } one && _ownership.IsReleasing(one.Id);   // its successor is another node's
+        // The object moves to another node, so it must not restart on this node.
+        bool isReleased = _active.Find(Sender) is { } one && _ownership.IsReleasing(one.Id);
         if (failure is ObjectActor.NotStoredException { MayPass: true }) return isReleased ? Directive.Stop : Directive.Restart;
         if (failure is ObjectActor.ReadAgainException)
         {
@@ -105,12 +110,12 @@ namespace Hhs.Actors.Objects;
             return Directive.Restart;
         }
         if (failure is not ObjectActor.NotStoredException { IsOfTheStore: true }) _log.Error(failure, "Object {0} failed", Sender.Path.Name);
-        // What it knows, others have told it, and would not tell it again.
+        // The passivation actor resumes, because its state came in messages that would not be sent again.
         if (Sender.Equals(_services.Sleepers)) return Directive.Resume;
         var cause = failure is ActorInitializationException ? failure.InnerException : failure;
         if (cause is not (JournalException or ObjectActor.NotStoredException))
         {
-            if (_active.Find(Sender) is { Waiting: null } broken) _active.BeginToSleep(broken);   // whoever asks from now on is for its successor
+            if (_active.Find(Sender) is { Waiting: null } broken) _active.BeginToSleep(broken);   // Queue later messages for the object's next actor.
             return Directive.Stop;
         }
         if (isReleased) return Directive.Stop;
@@ -119,13 +124,14 @@ namespace Hhs.Actors.Objects;
             _ownership.OnFenced(lost.Id, Now, _services.LeftAfterFenced);
             return Directive.Stop;
         }
-        if (_active.Find(Sender) is { } failed) Self.Tell(new ObjectsProtocol.StaysAwake(failed.Id));   // the successor has not been asked to sleep
+        // A restart cancels a pending request to passivate.
+        if (_active.Find(Sender) is { } failed) Self.Tell(new ObjectsProtocol.StaysAwake(failed.Id));
         return Directive.Restart;
     });
 
     // Creating, dropping and routing
 
-    // On another thread: objects that are awake go on while a server is away.
+    // Lists the objects on a store thread, so that active objects keep working during a database outage.
     private void List(IJournal journal) => StoreThreads.AskAsync(Context.System, () => journal.Objects).PipeTo(
         Sender,
         success: stored => new ObjectsProtocol.Objects([.. stored.OrderBy(o => o.ObjectId).Select(o => (o.ObjectId, o.EntryCount))]),
@@ -133,7 +139,7 @@ namespace Hhs.Actors.Objects;
 
     private void OnCreate(ObjectsProtocol.Create create)
     {
-        // What a peer makes is relayed unread; what is made here is to be judged by its type's rules from the start.
+        // A node relays a peer's object of an unknown type without validating it. An object that is created locally must have a known type.
         if (create.Payload.Text("type") is { } type && !_services.Types.TryGet(type, out _))
         {
             Sender.Tell(new ObjectProtocol.Refused(new(RejectCode.Unsupported, $"the type '{type}' is not known here")));
@@ -145,7 +151,7 @@ namespace Hhs.Actors.Objects;
         if (!_drops.TryHold(entry.Hash, create, Sender)) Deliver(entry.Hash, new ObjectProtocol.CreateWith(entry) { Rules = create.Rules });
     }
 
-    // What a hosted object makes this node fetch is the relay's to judge; it asks again without naming the observer.
+    // The relay decides whether a hosted object may make this node fetch another object. If so, the relay repeats the request without the By field.
     private void OnFollow(ObjectsProtocol.Follow follow)
     {
         if (TryPassOn(follow) || _drops.TryHold(follow.Id, follow, Sender)) return;
@@ -156,7 +162,8 @@ namespace Hhs.Actors.Objects;
     private void OnDrop(ContentHash id)
     {
         if (!_drops.Begin(id, Sender)) return;
-        if (_active.Find(id) is { } active) Context.Stop(active.Actor);   // all that it writes is on its way to the journal by the time it has stopped
+        // Stop the actor first, so that all its writes reach the journal before the drop.
+        if (_active.Find(id) is { } active) Context.Stop(active.Actor);
         else DropStored(id);
     }
 
@@ -183,7 +190,7 @@ namespace Hhs.Actors.Objects;
         {
             QuietObjects.Forget(_services.Journal, id);
         }
-        catch (JournalException)   // the note stays true, should the attachment come again
+        catch (JournalException)   // A leftover mark is harmless: it is still true if the attachment is fetched again.
         {
         }
         OnDropEnded(id, new ObjectsProtocol.Dropped(id));
@@ -199,7 +206,7 @@ namespace Hhs.Actors.Objects;
     private void Forget(ContentHash id)
     {
         _services.Sleepers.Tell(new PassivationProtocol.Gone(id));
-        _services.Mesh.Tell(new MeshProtocol.CloseTopic(id, _services.Sleepers));   // where it was not even opened
+        _services.Mesh.Tell(new MeshProtocol.CloseTopic(id, _services.Sleepers));   // Closes the topic if the passivation actor still has it.
     }
 
     private void OnToObject(ObjectsProtocol.ToObject envelope)
@@ -260,8 +267,8 @@ namespace Hhs.Actors.Objects;
         ServeWakes();
     }
 
-    // What was under way to an object that stopped has an asker, who must not wait for ever. What a session has sent to the channel of
-    // an object that fell asleep, before it heard of that, is for the sleepers.
+    // A call to a stopped object gets a refusal, so that the caller does not wait forever.
+    // A session may still send to the gossip actor of an object that has just passivated. Such messages go to the passivation actor.
     private void OnDeadLetter(DeadLetter letter)
     {
         switch (letter.Message)
@@ -284,7 +291,7 @@ namespace Hhs.Actors.Objects;
 
     private static ObjectProtocol.Refused HasStopped(string name) => new(new(RejectCode.Declined, $"object {name} has stopped; the log says why"));
 
-    // The id in the alphabet of actor paths: '/' and '+' are not of it.
+    // Returns the id as an actor name. Actor paths cannot contain '/' or '+'.
     internal static string ActorName(ContentHash id) => id.ToString().Replace('/', '_').Replace('+', '-');
 
     // Passivation: an object is asked to stop after ObjectSettings.PassivateAfter without use, or sooner if more than ActiveMax are active.
@@ -314,7 +321,7 @@ namespace Hhs.Actors.Objects;
         MakeRoom();
     }
 
-    // A part is kept for those who ask: or nodes that all wait for one another's answers would wait until they give up.
+    // A quarter of the capacity is reserved for requests from peers. Otherwise full nodes that wait for each other's replies would all time out.
     private int MostFor(WakeCause cause) =>
         cause == WakeCause.Asked ? _services.Settings.ActiveMax : Math.Max(1, _services.Settings.ActiveMax - (_services.Settings.ActiveMax / 4));
 
@@ -336,7 +343,7 @@ namespace Hhs.Actors.Objects;
         ServeWakes();
     }
 
-    // An object that was just used, or is needed, may sleep a little later: it is tried again as long as there are too many.
+    // Passivates objects if too many are active. Objects that are in use may decline, so a timer retries until the count is within the limit.
     private void MakeRoom()
     {
         int most = _wakes.Count > 0 ? MostFor(WakeCause.Announced) : _services.Settings.ActiveMax;
@@ -347,17 +354,17 @@ namespace Hhs.Actors.Objects;
         if (excess > 0) foreach (var idle in _active.Unused(Now - JustUsed, excess)) AskToSleep(idle, JustUsed);
     }
 
-    // A forwarded message is used there a little later. An object whose time is up must not count as just used for that.
+    // The actor records a use slightly later than the registry does. The idle time is shortened by that delay, so that an idle actor does not decline.
     private void AskToSleep(ActiveObject o, TimeSpan idleFor)
     {
         _active.BeginToSleep(o);
         o.Actor.Tell(new ObjectActor.Passivate(idleFor - (idleFor / 4 < PassedOnWithin ? idleFor / 4 : PassedOnWithin)));
     }
 
-    // A question from now on is for a successor, which asks peers anew.
+    // No peer had the object. Later calls are queued for a new actor, which asks the peers again.
     private void OnGaveUp(ContentHash id)
     {
-        if (_active.Find(id) is not { Waiting: null } o) return;   // it is being asked to sleep, and stays awake
+        if (_active.Find(id) is not { Waiting: null } o) return;   // The actor is already being asked to passivate, and will decline.
         _active.BeginToSleep(o);
         o.GaveUp = true;
         o.Actor.Tell(ObjectActor.EndUnknown.Instance);
@@ -388,13 +395,13 @@ namespace Hhs.Actors.Objects;
         });
     }
 
-    // Of a shared store the objects are placed on one node or another, and whoever places them knows whole ones only.
+    // A cluster has no partial copies, because its sharding only knows full copies.
     private void BeginParts()
     {
         if (_services.IsShared) return;
         foreach (var id in StoredPart.All(_services.Journal))
         {
-            // Beside what has come of the log there is the state, and what was written on top of it.
+            // If part of the log is stored, resume only a copy that is still fetching its history. Its snapshot and local writes are stored beside the log.
             if (new StoredPart(_services.Journal, id).Terms is not { } terms || (_asleep.Contains(id) && !terms.ThenWhole)) continue;
             _parts.Add(id, terms);
             Activate(id);
@@ -420,7 +427,7 @@ namespace Hhs.Actors.Objects;
         if (!isHere || !IsSame(had!, take.Terms))
         {
             var stored = new StoredPart(_services.Journal, take.Id);
-            // What cannot be had is not to take the place of what is here.
+            // A selection that the object's type does not support must not replace the existing partial copy.
             if (isHere && stored.Head is { } head && take.Terms.WhyNotOf(head.Claim.Head.TypeId) is { } why)
             {
                 Sender.Tell(new ObjectProtocol.Refused(new(RejectCode.InvalidOperation, why)));
@@ -431,7 +438,7 @@ namespace Hhs.Actors.Objects;
             if (!isHere) PartMetrics.Held(1);
             if (_active.Find(take.Id) is { Waiting: null } other)
             {
-                // Its successor goes by the new terms, and answers who asks meanwhile.
+                // Replace the actor. The new actor uses the new selection, and gets the messages that are queued meanwhile.
                 _active.BeginToSleep(other);
                 other.GaveUp = true;
                 Context.Stop(other.Actor);
@@ -472,7 +479,7 @@ namespace Hhs.Actors.Objects;
         Receive<JournalProtocol.Drained>(drained => _ownership.CompleteRelease(drained.ObjectId));
     }
 
-    // A store that is away is waited for, elsewhere.
+    // Checks on a store thread whether the object is stored, so that a database outage does not block the registry.
     private void LookFor(ContentHash id)
     {
         if (!_ownership.TryContinueAcquire(id)) return;
@@ -492,7 +499,7 @@ namespace Hhs.Actors.Objects;
     private void OnRelease(ContentHash id)
     {
         _ownership.BeginRelease(id, Sender);
-        // One that is falling asleep is told when it has decided; if it sleeps, its successor is.
+        // If the object is being passivated, the request is queued, and goes to the same actor or to a new actor.
         if (_active.Find(id) is not null) Deliver(id, ObjectActor.Release.Instance);
         else
         {
@@ -503,10 +510,10 @@ namespace Hhs.Actors.Objects;
         }
     }
 
-    // What the object had sent to the journal before it stopped is stored before another node reads it.
+    // Waits for the object's pending writes, so that they are stored before another node reads the object.
     private void Drain(ContentHash id) => _services.JournalActor.Tell(new JournalProtocol.Drain(id));
 
-    // Of a shared store, an object may observe one that is another node's.
+    // In a cluster, an object may refer to an object that another node owns. Returns true if the request was forwarded for that reason.
     private bool TryPassOn(ObjectsProtocol.Follow follow)
     {
         if (!_services.IsShared || _ownership.Owns(follow.Id)) return false;
@@ -516,7 +523,7 @@ namespace Hhs.Actors.Objects;
 
     // Nested types
 
-    // That there is no room is no failure of the object, however often it is met.
+    // Limits restarts to three a minute. Temporary store failures, such as a full disk, and deliberate reloads do not count.
     private sealed class ObjectStrategy(Func<Exception, Directive> decide) : OneForOneStrategy(3, TimeSpan.FromMinutes(1), decide)
     {
         public override void ProcessFailure(
@@ -532,7 +539,7 @@ namespace Hhs.Actors.Objects;
             else base.ProcessFailure(context, restart, child, cause, stats, children);
         }
 
-        // Who decides has said it, or the journal before, once for all objects.
+        // The decider has already logged the failure, or the journal has logged it once for all objects.
         protected override void LogFailure(IActorContext context, IActorRef child, Exception cause, Directive directive)
         {
         }
@@ -561,6 +568,6 @@ namespace Hhs.Actors.Objects;
     private static readonly TimeSpan PassedOnWithin = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan JustUsed = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan TickEvery = TimeSpan.FromSeconds(15);
-    private static readonly TimeSpan TickEveryMin = TimeSpan.FromMilliseconds(10);   // or they would pile up on a slow machine
+    private static readonly TimeSpan TickEveryMin = TimeSpan.FromMilliseconds(10);   // Faster ticks would pile up on a slow machine.
     private static readonly TimeSpan LookAgainAfter = TimeSpan.FromSeconds(1);
 }

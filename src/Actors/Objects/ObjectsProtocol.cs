@@ -9,102 +9,102 @@ namespace Hhs.Actors.Objects;
 /// <summary>Messages to and from the registry of objects.</summary>
 public static class ObjectsProtocol
 {
-    /// <summary>Make an object of this create payload.</summary>
-    /// <remarks>Answered by <see cref="ObjectProtocol.Applied"/> with the object's id, or <see cref="ObjectProtocol.Refused"/>.</remarks>
+    /// <summary>Creates an object from its create payload.</summary>
+    /// <remarks>The reply is <see cref="ObjectProtocol.Applied"/> with the object's id, or <see cref="ObjectProtocol.Refused"/>.</remarks>
     public sealed record Create(Model.Json.Literal.Map Payload)
     {
-        /// <summary>Rule set that the object is to follow, if it is of one of the original's types; null for the one that is assumed here.</summary>
+        /// <summary>The rule set for an object whose type comes from the TypeScript version, or null for this node's default.</summary>
         internal RuleSet? Rules { get; init; }
 
-        /// <summary>Whether only members are to read it: it belongs to whom the node belongs to.</summary>
+        /// <summary>Whether the object is end-to-end encrypted. It then belongs to the node's user.</summary>
         internal bool IsPrivate { get; init; }
 
-        /// <summary>The same as everybody sees it.</summary>
+        /// <summary>Returns the request with an encrypted payload if the object is private, and otherwise unchanged.</summary>
         internal Create Sealed(ObjectServices services) => IsPrivate
             ? this with { Payload = new OwnPerson(services.Journal, services.Identity).Seal(Payload), IsPrivate = false } : this;
     }
 
-    /// <summary>Have the object here: from the store, or fetched from peers.</summary>
-    /// <remarks>Answered by <see cref="ObjectProtocol.Status"/> or <see cref="ObjectProtocol.Refused"/>.</remarks>
+    /// <summary>Loads an object from the store, or fetches it from peers.</summary>
+    /// <remarks>The reply is <see cref="ObjectProtocol.Status"/> or <see cref="ObjectProtocol.Refused"/>.</remarks>
     public sealed record Open(ContentHash Id)
     {
         /// <inheritdoc cref="ObjectProtocol.Open.PiecesMax"/>
         internal int? PiecesMax { get; init; }
     }
 
-    /// <summary>Have a part of the object here, and keep it up. Answered as <see cref="Open"/> is.</summary>
+    /// <summary>Fetches a partial copy of an object, and keeps it up to date. The reply is the same as for <see cref="Open"/>.</summary>
     internal sealed record TakePart(ContentHash Id, PartTerms Terms);
 
-    /// <summary>From a part whose object is here whole by now: it is an object like any other.</summary>
+    /// <summary>Sent by a partial copy that has become a full copy. The registry now treats it like any other object.</summary>
     internal sealed record IsWhole(ContentHash Id);
 
-    /// <summary>Forget the part of an object that is here. Answered as <see cref="Drop"/> is, or by <see cref="ObjectProtocol.Refused"/>.</summary>
+    /// <summary>Deletes the partial copy of an object. The reply is the same as for <see cref="Drop"/>, or <see cref="ObjectProtocol.Refused"/>.</summary>
     internal sealed record DropPart(ContentHash Id);
 
-    /// <summary>Which objects are here in part. Answered by <see cref="Parts"/>.</summary>
+    /// <summary>Asks for the list of partial copies. The reply is <see cref="Parts"/>.</summary>
     internal sealed record GetParts
     {
         public static readonly GetParts Instance = new();
     }
 
-    /// <summary>The objects that are here in part, with what was asked for.</summary>
+    /// <summary>The node's partial copies, each with the selection that was requested.</summary>
     internal sealed record Parts(IReadOnlyList<(ContentHash Id, PartTerms Terms)> Held);
 
-    /// <summary>An object observes this one: it is to be here, and the sender told of its growth.</summary>
-    /// <param name="Id">The object observed.</param>
-    /// <param name="By">The object that observes it; null for who may have anything fetched.</param>
+    /// <summary>Opens or fetches an object, and subscribes the sender to its newly stored entries.</summary>
+    /// <param name="Id">The object to follow.</param>
+    /// <param name="By">The object that refers to it, or null if the sender may fetch any object without the relay's approval.</param>
     internal sealed record Follow(ContentHash Id, ContentHash? By = null);
 
-    /// <summary>Stop the object and forget all that is stored of it. Answered by <see cref="Dropped"/> or <see cref="DropFailed"/>.</summary>
+    /// <summary>Stops an object, and deletes it from the store. The reply is <see cref="Dropped"/> or <see cref="DropFailed"/>.</summary>
     internal sealed record Drop(ContentHash Id);
 
-    /// <summary>The object is gone from the store.</summary>
+    /// <summary>The object has been deleted from the store.</summary>
     internal sealed record Dropped(ContentHash Id);
 
-    /// <summary>The object is still in the store.</summary>
+    /// <summary>The object could not be deleted, and is still in the store.</summary>
     internal sealed record DropFailed(ContentHash Id, string Why);
 
-    /// <summary>The object is this node's from now on. Said to a registry that shares its store with others.</summary>
-    /// <remarks>Answered by <see cref="Acquired"/>, and later perhaps by <see cref="Lost"/>.</remarks>
+    /// <summary>Makes this node the owner of an object in a shared store.</summary>
+    /// <remarks>The reply is <see cref="Acquired"/>. <see cref="Lost"/> may follow later.</remarks>
     internal sealed record Acquire(ContentHash Id);
 
-    /// <summary>The registry takes what is for the object.</summary>
+    /// <summary>The node owns the object now, and the registry accepts messages for it.</summary>
     internal sealed record Acquired(ContentHash Id);
 
-    /// <summary>The object has another writer: it has stopped here, and whoever places objects is to place it anew.</summary>
+    /// <summary>Another writer has taken the object. It has stopped on this node, and the cluster must assign it to a node again.</summary>
     internal sealed record Lost(ContentHash Id);
 
-    /// <summary>To who has acquired the object: it has slept for long, or is not there, and nobody takes part in it. It may be released.</summary>
+    /// <summary>Notifies the acquirer that the object may be released: it has long been passivated or missing, and no peer syncs it.</summary>
     internal sealed record Unused(ContentHash Id);
 
-    /// <summary>The object is to be another node's: stop it, with all that it has admitted stored. Answered by <see cref="Released"/>.</summary>
+    /// <summary>Stops an object after storing its admitted entries, so that another node can own it. The reply is <see cref="Released"/>.</summary>
     internal sealed record Release(ContentHash Id);
 
-    /// <summary>Nothing of the object is here any more, and nothing of it is under way to the store.</summary>
+    /// <summary>The object has stopped on this node, and none of its writes are pending.</summary>
     internal sealed record Released(ContentHash Id);
 
-    /// <summary>A message of <see cref="ObjectProtocol"/> for an object that is here, asleep or not; the object answers.</summary>
+    /// <summary>Envelope for a message of <see cref="ObjectProtocol"/> to an object on this node, active or passivated. The object sends the reply.</summary>
     public sealed record ToObject(ContentHash Id, object Message);
 
-    /// <summary>What is stored here. Answered by <see cref="Objects"/>.</summary>
+    /// <summary>Asks for the list of stored objects. The reply is <see cref="Objects"/>.</summary>
     public sealed record GetObjects
     {
         /// <summary>The only instance.</summary>
         public static readonly GetObjects Instance = new();
     }
 
-    /// <summary>Ids and entry counts, in ordinal order of the ids.</summary>
+    /// <summary>The ids and entry counts of the stored objects, in ordinal order of the ids.</summary>
     public sealed record Objects(IReadOnlyList<(ContentHash Id, long Entries)> Stored);
 
-    /// <summary>From a space: a seal has come that contradicts another one.</summary>
+    /// <summary>Sent by a space that has stored a seal which contradicts another seal.</summary>
     internal sealed record Contradicted(ContentHash Id, string SealAuthority, IReadOnlyList<ContentHash> Seals);
 
-    /// <summary>From an object that was asked to sleep: it is about to stop, and this is how it stands.</summary>
+    /// <summary>Sent by an object that was asked to passivate and is about to stop. It carries the object's final summary.</summary>
     internal sealed record FellAsleep(ObjectSummary Summary);
 
-    /// <summary>From an object of which nothing is known, and nobody had it: let it end.</summary>
+    /// <summary>Sent by an object that has no entries and that no peer supplied. It asks the registry to stop the actor.</summary>
     internal sealed record GaveUp(ContentHash Id);
 
-    /// <summary>From an object that was asked to sleep, or to end: it does not.</summary>
+    /// <summary>Sent by an object that declines a request to passivate or to stop.</summary>
     internal sealed record StaysAwake(ContentHash Id);
 }

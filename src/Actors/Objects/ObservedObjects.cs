@@ -6,16 +6,16 @@ using Hhs.Model.Types;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Copies of the objects that one object is judged by, so that it can judge without asking another actor.</summary>
+/// <summary>Private copies of the objects that one object refers to, so that it can validate entries without asking another actor.</summary>
 /// <remarks>
-/// A copy is read from the journal and then follows what the observed object makes durable; it holds nothing that the
-/// observed object's own type has not admitted. Capability objects are small; their payloads stay in the journal.
+/// A copy is read from the journal, and then receives the entries that the referenced object stores. So it holds only entries that the referenced
+/// object has admitted. The copies are cheap, because permissions objects are small and their payloads stay in the journal.
 /// </remarks>
 internal sealed class ObservedObjects(ObjectServices services) : IForeignObjects
 {
     private readonly Dictionary<ContentHash, Replica> _copies = [];
 
-    /// <summary>The objects observed.</summary>
+    /// <summary>The ids of the observed objects.</summary>
     public IReadOnlyCollection<ContentHash> Ids => _copies.Keys;
 
     /// <inheritdoc/>
@@ -25,7 +25,7 @@ internal sealed class ObservedObjects(ObjectServices services) : IForeignObjects
         return obj is not null;
     }
 
-    /// <summary>Whether any of these is observed from now on and was not before.</summary>
+    /// <summary>Starts to observe the objects. Returns true if at least one of them was added.</summary>
     public bool Observe(IEnumerable<ContentHash> ids)
     {
         bool more = false;
@@ -33,29 +33,29 @@ internal sealed class ObservedObjects(ObjectServices services) : IForeignObjects
         return more;
     }
 
-    /// <summary>Whether the object is observed from now on and was not before.</summary>
+    /// <summary>Starts to observe the object. Returns false if it is already observed, or if the limit is reached.</summary>
     public bool Observe(ContentHash id)
     {
-        // A set of nested objects that anybody may write to can name any number of objects; what observes one more waits.
+        // A set of nested objects that anybody may write to can name any number of objects. Entries that need an object beyond the limit stay deferred.
         if (_copies.ContainsKey(id) || _copies.Count >= ObservedMax) return false;
         Load(id);
         return true;
     }
 
-    /// <summary>Has the registry keep them here, and tell <paramref name="by"/> of their growth.</summary>
+    /// <summary>Asks the registry to open the observed objects, and to report their new entries to the actor of <paramref name="by"/>.</summary>
     public void Follow(ContentHash by, IActorRef registry)
     {
         foreach (var id in Ids) registry.Tell(new ObjectsProtocol.Follow(id, by));
     }
 
-    /// <summary>An observed object has more durable entries; whether its copy grew by them.</summary>
+    /// <summary>Adds an observed object's newly stored entries to its copy. Returns true if the copy was behind.</summary>
     public bool Grew(ObjectProtocol.Grew grew)
     {
         var (id, count, last) = grew;
         if (!_copies.TryGetValue(id, out var copy) || copy.Log.Count >= count) return false;
         if (copy.Object is null || copy.Log.Count < count - last.Count)
         {
-            Load(id);   // something was stored between the first reading and the first message
+            Load(id);   // The copy has missed entries that were stored between its load and the first notification.
             return true;
         }
         var keys = new TagCode.KeyPool();
@@ -67,7 +67,7 @@ internal sealed class ObservedObjects(ObjectServices services) : IForeignObjects
             copy.Log.Append(entry.Header, tags);
             isTold |= Replica.RulesIn(tags) is not null;
         }
-        if (isTold) Load(id);   // by other rules, perhaps
+        if (isTold) Load(id);   // A new entry names a rule set, so the object may have to be read by other rules.
         return true;
     }
 

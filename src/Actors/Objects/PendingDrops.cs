@@ -3,14 +3,14 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Drops of objects that are under way, with those who wait for them and the messages that are held until then.</summary>
+/// <summary>Tracks the objects that are being deleted, with the callers that wait for each deletion and the messages that are held until it ends.</summary>
 internal sealed class PendingDrops
 {
     private readonly Dictionary<ContentHash, (List<IActorRef> Askers, List<(object Message, IActorRef Sender)> Held)> _all = [];
 
     public bool Contains(ContentHash id) => _all.ContainsKey(id);
 
-    /// <summary>Whether the drop is to begin; false when it is under way.</summary>
+    /// <summary>Adds a waiting caller. Returns true if the deletion must be started, or false if it is already in progress.</summary>
     public bool Begin(ContentHash id, IActorRef asker)
     {
         bool first = !_all.TryGetValue(id, out var dropping);
@@ -19,7 +19,7 @@ internal sealed class PendingDrops
         return first;
     }
 
-    /// <summary>Keeps what would wake the object until it is gone; false when it is not being dropped.</summary>
+    /// <summary>Holds a message that would activate the object until the deletion ends. Returns false if the object is not being deleted.</summary>
     public bool TryHold(ContentHash id, object message, IActorRef sender)
     {
         if (!_all.TryGetValue(id, out var dropping)) return false;

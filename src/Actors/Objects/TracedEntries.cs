@@ -6,12 +6,12 @@ using Hhs.Model.Types;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Entries of one object that have spans, from their verdict until they are durable.</summary>
+/// <summary>Tracks the tracing spans of one object's entries, from their validation until they are stored.</summary>
 internal sealed class TracedEntries(LocalObject local)
 {
     private readonly List<(ContentHash Entry, DateTime Since)> _admitted = [];
 
-    /// <summary>Judges an entry, with a span if anybody listens.</summary>
+    /// <summary>Validates an entry, and records a span if a trace listener is attached.</summary>
     public Judgement Admit(Entry entry)
     {
         var since = EntrySpans.Begin();
@@ -21,7 +21,7 @@ internal sealed class TracedEntries(LocalObject local)
         return verdict;
     }
 
-    /// <summary>Ends the spans of what is durable; answers the same news, with those entries marked.</summary>
+    /// <summary>Ends the spans of the entries that are now stored. Returns the same notification, with those entries marked as traced.</summary>
     public ObjectProtocol.Judged Stored(ObjectProtocol.Judged stored)
     {
         if (_admitted.Count == 0) return stored;
@@ -31,6 +31,6 @@ internal sealed class TracedEntries(LocalObject local)
         return stored with { Traced = durable.ConvertAll(one => one.Entry) };
     }
 
-    /// <summary>Ends all spans as failed.</summary>
+    /// <summary>Ends the spans of all unstored entries with an error.</summary>
     public void NotStored(string why) => EntrySpans.Stored(local.Replica.Id, _admitted, new(RejectCode.NotStored, why));
 }

@@ -6,37 +6,42 @@ using Hhs.Protocols.Wire;
 
 namespace Hhs.Actors.Passivation;
 
-/// <summary>Peers whose last frontier equals that of a sleeping object. They will not say it again, so the object hears it from here when it wakes.</summary>
-/// <remarks>Nearly all peers of sleeping objects agree, so only the others are kept.</remarks>
+/// <summary>Remembers which peers last announced the same heads as a passivated object.</summary>
+/// <remarks>
+/// Such peers will not announce their heads again, so this class replays the announcement when the object is activated.
+/// Nearly all peers agree, so only the other peers are stored.
+/// </remarks>
 internal sealed class AgreeingPeers
 {
     private readonly Dictionary<PeerId, HashSet<ContentHash>> _others = [];
-    private readonly Dictionary<ContentHash, Position> _woken = [];   // the frontier with which each object slept that is awake now
+    private readonly Dictionary<ContentHash, Position> _woken = [];   // For each object that is active again, the heads that it had while passivated.
 
-    /// <summary>A peer has joined an object, or has told a frontier that is not known to be the object's.</summary>
+    /// <summary>Records that a peer may not agree: it has just joined the object, or has announced heads that are not known to match.</summary>
     public void Doubt(ContentHash id, PeerId peer)
     {
         if (!_others.TryGetValue(peer, out var ids)) _others.Add(peer, ids = []);
         ids.Add(id);
     }
 
-    /// <summary>A peer has told the frontier with which the object sleeps.</summary>
+    /// <summary>Records that a peer has announced the same heads as the passivated object.</summary>
     public void Agrees(ContentHash id, PeerId peer) => Remove(id, peer);
 
-    /// <summary>An object wakes that slept with a frontier.</summary>
+    /// <summary>Records that an object was activated, with the heads that it had while passivated.</summary>
     public void Woken(ContentHash id, Position frontier) => _woken[id] = frontier;
 
-    /// <summary>A peer leaves the sleepers' channel. Answers its frontier as a message, if it agreed with an object that has woken.</summary>
+    /// <summary>
+    /// Removes a peer that leaves the passivation actor. If the peer agreed with a now active object, returns its announcement as a message.
+    /// </summary>
     public ReadOnlyMemory<byte>[] Left(ContentHash id, PeerId peer) =>
         !Remove(id, peer) && _woken.TryGetValue(id, out var frontier) ? [Said(id, frontier)] : [];
 
-    /// <summary>An object sleeps again, or is gone.</summary>
+    /// <summary>Forgets the heads of an object that was passivated again or removed.</summary>
     public void Forget(ContentHash id) => _woken.Remove(id);
 
-    /// <summary>A session has ended.</summary>
+    /// <summary>Forgets a peer whose session has ended.</summary>
     public void Forget(PeerId peer) => _others.Remove(peer);
 
-    /// <summary>The message by which a peer tells a frontier.</summary>
+    /// <summary>Returns the encoded sync message that announces the given heads.</summary>
     public static ReadOnlyMemory<byte> Said(ContentHash id, Position frontier)
     {
         var buffer = new JsonBuffer();

@@ -3,12 +3,11 @@ using Hhs.Protocols;
 
 namespace Hhs.Actors.Passivation;
 
-/// <summary>Puts into order what peers say to two channels in turn: first what the channel before hands over, then what came by itself.</summary>
+/// <summary>Keeps a peer's messages in order while a topic moves between a gossip actor and the passivation actor.</summary>
 /// <remarks>
-/// A session tells the old channel that its peer has left, and the new one that it has joined. The old channel answers the
-/// first with <see cref="PassivationProtocol.HandedOver"/>, which can reach the new one before or after anything that the
-/// session says; so the peer's own messages wait here until both are there. They are not released meanwhile, so the receive
-/// window of the connection bounds them.
+/// The session sends PeerLeft to the old actor, and PeerJoined to the new actor. The old actor then passes its unprocessed messages on in
+/// <see cref="PassivationProtocol.HandedOver"/>, which can arrive before or after anything from the session. So the peer's newer messages are held until
+/// both PeerJoined and the hand-over have arrived. Held messages are not released, so the connection's receive window limits their size.
 /// </remarks>
 internal sealed class HandOver
 {
@@ -22,17 +21,19 @@ internal sealed class HandOver
         public List<MeshProtocol.TopicMessage> Later { get; } = [];
     }
 
-    /// <summary>Whether anything is waited for.</summary>
+    /// <summary>Whether any hand-over is incomplete.</summary>
     public bool IsAwaiting => _waiting.Count > 0;
 
-    /// <summary>The peer has come from a channel that hands over; answers what that has handed over already.</summary>
+    /// <summary>
+    /// Records that a peer has joined from the old actor. Returns the messages to process now, which is none until the hand-over has arrived.
+    /// </summary>
     public IReadOnlyList<ReadOnlyMemory<byte>> Joined(string topic, PeerId peer, TimeSpan now)
     {
         Of(topic, peer, now).Joined = true;
         return Complete(topic, peer);
     }
 
-    /// <summary>The channel before has handed over; answers what is to be processed now.</summary>
+    /// <summary>Records the old actor's hand-over. Returns the messages to process now, which is none until the peer has joined.</summary>
     public IReadOnlyList<ReadOnlyMemory<byte>> Handed(PassivationProtocol.HandedOver handed, TimeSpan now)
     {
         var waiting = Of(handed.Topic, handed.Peer, now);
@@ -40,7 +41,7 @@ internal sealed class HandOver
         return Complete(handed.Topic, handed.Peer);
     }
 
-    /// <summary>Keeps the message if others of the peer must come before it.</summary>
+    /// <summary>Holds the message and returns true if the peer's hand-over is incomplete.</summary>
     public bool TryHold(MeshProtocol.TopicMessage message)
     {
         if (!_waiting.TryGetValue((message.Topic, message.Peer), out var waiting)) return false;
@@ -48,10 +49,10 @@ internal sealed class HandOver
         return true;
     }
 
-    /// <summary>The peer has left; answers what it said last, for who carries the topic next.</summary>
+    /// <summary>Removes a peer, and returns its held messages in order.</summary>
     public IReadOnlyList<ReadOnlyMemory<byte>> Left(string topic, PeerId peer) => _waiting.Remove((topic, peer), out var waiting) ? Taken(waiting) : [];
 
-    /// <summary>What has been waited for in vain for too long: a channel that failed hands nothing over.</summary>
+    /// <summary>Removes and returns the hand-overs that have timed out. That happens if the old actor has failed.</summary>
     public IReadOnlyList<(string Topic, PeerId Peer, IReadOnlyList<ReadOnlyMemory<byte>> Messages)> Overdue(TimeSpan now) =>
         [.. _waiting.Where(w => now - w.Value.Since >= Patience).ToArray().Select(w => (w.Key.Topic, w.Key.Peer, Left(w.Key.Topic, w.Key.Peer)))];
 

@@ -3,8 +3,8 @@ using Hhs.Protocols;
 
 namespace Hhs.Actors.Passivation;
 
-/// <summary>Messages of peers to objects that are being woken or wait for it: in order, and within a bound for each peer and for all.</summary>
-/// <param name="bytesMax">Bytes for all peers; each may have a quarter.</param>
+/// <summary>Buffers the messages that peers send to objects which are waiting to be activated, in order and within size limits.</summary>
+/// <param name="bytesMax">The limit in bytes for all peers together. One peer may use a quarter of it.</param>
 internal sealed class HeldMessages(int bytesMax)
 {
     private readonly Dictionary<ContentHash, Dictionary<PeerId, List<Message>>> _held = [];
@@ -13,16 +13,16 @@ internal sealed class HeldMessages(int bytesMax)
 
     private readonly record struct Message(ReadOnlyMemory<byte> Bytes, bool IsFrontier);
 
-    /// <summary>Whether the peer wants the object awake.</summary>
+    /// <summary>Returns true if the peer is waiting for the object to be activated.</summary>
     public bool Has(ContentHash id, PeerId peer) => _held.TryGetValue(id, out var peers) && peers.ContainsKey(peer);
 
-    /// <summary>Who wants the object awake.</summary>
+    /// <summary>Returns the peers that are waiting for the object to be activated.</summary>
     public IReadOnlyCollection<PeerId> PeersOf(ContentHash id) => _held.TryGetValue(id, out var peers) ? peers.Keys : [];
 
-    /// <summary>Remembers that the peer wants the object awake, without a message.</summary>
+    /// <summary>Records that the peer is waiting for the object to be activated, without buffering a message.</summary>
     public void Want(ContentHash id, PeerId peer) => ListOf(id, peer);
 
-    /// <summary>Keeps a message; false if there is no room. A frontier takes the place of the one before, which says less.</summary>
+    /// <summary>Buffers a message, or returns false if a limit is reached. An announcement of heads replaces the peer's previous announcement.</summary>
     public bool TryAdd(ContentHash id, PeerId peer, ReadOnlyMemory<byte> bytes, bool isFrontier)
     {
         int size = bytes.Length + OverheadBytes;
@@ -33,12 +33,12 @@ internal sealed class HeldMessages(int bytesMax)
             Count(peer, -(list[old].Bytes.Length + OverheadBytes));
             list.RemoveAt(old);
         }
-        list.Add(new(bytes.ToArray(), isFrontier));   // what it is a part of may be large
+        list.Add(new(bytes.ToArray(), isFrontier));   // Copy the bytes, because they may be a slice of a large buffer.
         Count(peer, size);
         return true;
     }
 
-    /// <summary>Takes what the peer has said, in order.</summary>
+    /// <summary>Removes and returns the peer's buffered messages, in order.</summary>
     public IReadOnlyList<ReadOnlyMemory<byte>> Take(ContentHash id, PeerId peer)
     {
         if (!_held.TryGetValue(id, out var peers) || !peers.Remove(peer, out var list)) return [];

@@ -3,7 +3,7 @@ using Hhs.Protocols;
 
 namespace Hhs.Actors.Passivation;
 
-/// <summary>Peers that take part in sleeping objects. Kept only where that decides whether this node goes on having the object.</summary>
+/// <summary>Tracks the peers that sync passivated objects. Only a cluster node needs this, to decide whether it can release an object.</summary>
 internal sealed class Participants
 {
     private readonly Dictionary<ContentHash, HashSet<PeerId>> _peers = [];
@@ -21,7 +21,7 @@ internal sealed class Participants
 
     public void Forget(ContentHash id) => _peers.Remove(id);
 
-    /// <summary>Whether anybody does whose session is open.</summary>
+    /// <summary>Returns true if a peer with an open session syncs the object.</summary>
     public bool Any(ContentHash id, Predicate<PeerId> isConnected)
     {
         if (!_peers.TryGetValue(id, out var peers)) return false;

@@ -14,17 +14,24 @@ using Hhs.Protocols.Wire;
 
 namespace Hhs.Actors.Passivation;
 
-/// <summary>The one channel of all objects that sleep: tells peers how each stands, and has one woken when a peer needs it or has news.</summary>
+/// <summary>Talks to peers on behalf of all passivated objects: announces their heads, and has an object activated when a peer needs it.</summary>
 /// <remarks>
-/// All it knows of an object is the summary that the journal keeps. Whatever it cannot answer from that wakes the object; what
-/// peers say until the object's own channel has taken over is handed to that, in order. What one peer can have woken without
-/// bringing anything is bounded by <see cref="WakeBudget"/>, and a peer that never brings what it announced is charged.
-/// <para>An equal frontier wakes nothing, nor does one whose entries are all stored: that peer is behind, and is told again. So the side that lacks
-/// something wakes first. If both woke on every difference, each could sit on places that wait for the other. An object is also woken for an original
-/// (which has to be paced), for a frontier wider than the summary's 64 hashes, and when it is larger than one stage.</para>
-/// <para>Keeping each object's channel would save only half the memory, and forwarding for ever would put one actor on the path of every message. The
-/// price: a frontier that narrows again is known only when the index is next read. A peer can keep an object awake until it is shunned, or by not reading.
-/// A missing capability object is looked for only while awake. An object that cannot be reopened is reported at its first use.</para>
+/// <para>
+/// This actor knows only each object's summary from the journal. A message that it cannot answer from the summary activates the object. Messages that
+/// arrive until the object's gossip actor takes over are handed to that actor in order. <see cref="WakeBudget"/> limits how many objects one peer can
+/// activate without supplying entries. A peer that never supplies the entries it announced gets penalty points.
+/// </para>
+/// <para>
+/// Equal heads activate nothing. Neither do heads that are all stored locally: that peer is behind, and gets the local heads again. So the side that lacks
+/// entries activates first. If both sides activated on every difference, each could fill its capacity with objects that wait for the other side.
+/// An object is also activated for a TypeScript peer (which needs pacing), for more heads than the summary's 64 hashes, and if it exceeds one sync stage.
+/// </para>
+/// <para>
+/// Two alternatives were rejected. Keeping each object's gossip actor would save only half the memory, and always forwarding through this actor would put
+/// it on the path of every message. The design has these costs. If the heads drop to 64 or fewer again, that is noticed only when the index is next read.
+/// A peer can keep an object active until the peer is banned, or by not reading. A missing permissions object is searched for only while the object is
+/// active. An object that cannot be loaded again is reported only at its first use.
+/// </para>
 /// </remarks>
 internal sealed class PassivationActor : HandlerActor, IWithTimers
 {
@@ -86,12 +93,12 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
         public static readonly Tick Instance = new();
     }
 
-    // Half the size of a summary, for what there are tens of thousands of.
+    // Half the size of an ObjectSummary, because a node can have tens of thousands of passivated objects.
     private readonly record struct Sleeper(Position? Frontier, bool IsLarge);
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    // Time matters only while something waits for its turn, or for another channel.
+    // The timer runs only while an activation is queued or a hand-over is incomplete.
     protected override bool AroundReceive(Receive receive, object message)
     {
         bool isKnown = base.AroundReceive(receive, message);
@@ -104,12 +111,12 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
         _asleep.EnsureCapacity(_asleep.Count + asleep.Objects.Count);
         foreach (var o in asleep.Objects)
         {
-            // A large object is told of in stages, which only the sync machine can do.
+            // A large object is announced in stages, which only the sync state machine can do.
             _asleep[o.ObjectId] = new(o.Frontier, o.EntryCount > _setup.Sync.NativeStageEntries);
             _agreeing.Forget(o.ObjectId);
             if (_budget.Ended(o.ObjectId) is { } vain)
                 Charge(vain, new(RejectCode.InvalidOperation, $"announced entries of {o.ObjectId.Short} and never supplied them"), VainWakeUp);
-            // Said while the object went to sleep: as if it were said now.
+            // Messages that arrived while the object was being passivated are processed as if they arrived now.
             foreach (var peer in _held.PeersOf(o.ObjectId).ToArray()) ProcessAll(o.ObjectId.ToString(), peer, _held.Take(o.ObjectId, peer));
         }
     }
@@ -122,10 +129,11 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
         if (_setup.IsShared) _participants.Joined(id, joined.Peer);
         if (joined.Before is not null)
         {
-            ProcessAll(joined.Topic, joined.Peer, _handOver.Joined(joined.Topic, joined.Peer, Now));   // it has been told already
+            // The previous actor has already announced the heads to this peer.
+            ProcessAll(joined.Topic, joined.Peer, _handOver.Joined(joined.Topic, joined.Peer, Now));
             return;
         }
-        if (!_asleep.TryGetValue(id, out var sleeper)) return;   // whoever carries it next tells the peer
+        if (!_asleep.TryGetValue(id, out var sleeper)) return;   // The object is not passivated, so the next actor of the topic announces its heads.
         if (joined.Kind == PeerKind.Native && sleeper is { IsLarge: false, Frontier: { } frontier }) Tell(id, joined.Peer, joined.Session, frontier);
         else if (TryWake(id, joined.Peer, WakeCause.Joined)) _held.Want(id, joined.Peer);
     }
@@ -173,7 +181,7 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
         if (message is SyncMessage.NewFrontier && _peers.ContainsKey(peer)) _agreeing.Doubt(id, peer);
         if (!_asleep.TryGetValue(id, out var sleeper))
         {
-            Hold(id, peer, bytes, isFrontier);   // on its way to the object's own channel
+            Hold(id, peer, bytes, isFrontier);   // The message will be handed over to the object's gossip actor.
             return;
         }
         switch (message)
@@ -183,11 +191,11 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
             case SyncMessage.HeaderRequest or SyncMessage.InitRequest or SyncMessage.PayloadRequest:
                 HoldAndWake(id, peer, WakeCause.Asked, bytes, isFrontier);
                 break;
-            default: break;   // nothing was asked of the peer, so it has nothing to answer or to cancel
+            default: break;   // This actor sends no requests, so responses and cancellations can be ignored.
         }
     }
 
-    // Entries that a peer has sent are a frontier that brings something: no later one says the same.
+    // Treats pushed entries as an announcement of heads. If the message carries entries, isFrontier is false, because a later announcement cannot replace it.
     private static bool TryDecode(ContentHash id, ReadOnlyMemory<byte> bytes, [NotNullWhen(true)] out SyncMessage? message, out bool isFrontier, out Reject why)
     {
         isFrontier = false;
@@ -208,7 +216,8 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
 
     private void OnDiffering(ContentHash id, PeerId peer, Sleeper sleeper, Position theirs, ReadOnlyMemory<byte> bytes, bool isFrontier)
     {
-        // A peer that is behind asks once it knows: no reason to wake. An original may have missed it, and needs to be paced.
+        // A peer that is behind sends a request once it has the local heads, so the object need not be activated yet.
+        // A TypeScript peer may have missed the announcement, and needs the pacing of an active object.
         bool isNative = _peers.TryGetValue(peer, out var known) && known.Kind == PeerKind.Native;
         bool canBeTold = isNative && sleeper is { IsLarge: false, Frontier: not null };
         bool behind = canBeTold && IsKnown(id, theirs);
@@ -224,7 +233,7 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
         }
         catch (JournalException)
         {
-            return false;   // the object will come upon it, and report it
+            return false;   // The activated object will hit the same error, and report it.
         }
     }
 
@@ -283,9 +292,9 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
     private static readonly TimeSpan TickAfter = TimeSpan.FromMilliseconds(100);
 }
 
-/// <summary>Store and settings of the channel of sleeping objects.</summary>
-/// <param name="Journal">For reads.</param>
-/// <param name="Settings">Bounds of objects.</param>
-/// <param name="Sync">Bounds of the sync protocol.</param>
-/// <param name="IsShared">Whether other nodes have objects of the same store.</param>
+/// <summary>Store and settings of the passivation actor.</summary>
+/// <param name="Journal">The store, for reads.</param>
+/// <param name="Settings">The limits and timeouts of objects.</param>
+/// <param name="Sync">The limits of the sync protocol.</param>
+/// <param name="IsShared">Whether other nodes use the same store.</param>
 internal sealed record PassivationSetup(IJournal Journal, ObjectSettings Settings, SyncSettings Sync, bool IsShared);

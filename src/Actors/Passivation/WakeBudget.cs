@@ -3,24 +3,24 @@ using Hhs.Protocols;
 
 namespace Hhs.Actors.Passivation;
 
-/// <summary>Reason for which a peer wakes an object.</summary>
+/// <summary>The reason why a peer causes a passivated object to be activated.</summary>
 internal enum WakeCause
 {
-    /// <summary>It announced entries that are not here. It is to supply them.</summary>
+    /// <summary>The peer announced entries that this node lacks, and is expected to supply them.</summary>
     Announced,
-    /// <summary>It asked for something.</summary>
+    /// <summary>The peer sent a request.</summary>
     Asked,
-    /// <summary>It joined, and only the object itself can tell it what there is.</summary>
+    /// <summary>The peer joined the topic, and only the active object can announce its heads to that peer.</summary>
     Joined,
 }
 
-/// <summary>Limit on the objects that one peer may have woken at a time without having brought anything; the rest wait for their turn.</summary>
+/// <summary>Limits how many objects one peer can have activated at a time without supplying entries. Further activations are queued.</summary>
 /// <remarks>
-/// A place is taken from the wish until the object has grown, or sleeps again. Questions have places of their own, which are free
-/// again after a moment: two nodes that each hold all the other's places by what they announced can still answer one another.
+/// An activation occupies a slot until the object stores new entries or is passivated again. Requests use separate slots, which expire after a moment.
+/// So two nodes that have filled each other's slots with announcements can still answer each other's requests.
 /// </remarks>
-/// <param name="placesMax">Places of a peer of either sort.</param>
-/// <param name="waitingMax">Wishes of all peers that wait; a further one is dropped.</param>
+/// <param name="placesMax">The number of slots per peer, for each of the two kinds.</param>
+/// <param name="waitingMax">The maximum number of queued activations of all peers. Further activations are dropped.</param>
 internal sealed class WakeBudget(int placesMax, int waitingMax)
 {
     private readonly Dictionary<PeerId, Peer> _peers = [];
@@ -36,15 +36,15 @@ internal sealed class WakeBudget(int placesMax, int waitingMax)
 
     private sealed record Place(PeerId By, WakeCause Cause, TimeSpan Since, bool WasHeard = false);
 
-    /// <summary>Whether some wish waits, or some place will be free by the mere passing of time.</summary>
+    /// <summary>Whether activations are queued, so that <see cref="Next"/> must be called periodically.</summary>
     public bool NeedsTime => _waiting > 0;
 
-    /// <summary>Takes a place for the object, or puts the wish into the queue. False if there is no room in that either.</summary>
-    /// <param name="id">The object.</param>
-    /// <param name="by">Who causes it to be woken.</param>
-    /// <param name="cause">By what.</param>
-    /// <param name="now">Time since any fixed start.</param>
-    /// <param name="wakeNow">Whether the object is to be woken now.</param>
+    /// <summary>Takes a slot for the object, or queues the activation. Returns false if the queue is full too.</summary>
+    /// <param name="id">The object's id.</param>
+    /// <param name="by">The peer that causes the activation.</param>
+    /// <param name="cause">The reason for the activation.</param>
+    /// <param name="now">The time since any fixed start.</param>
+    /// <param name="wakeNow">True if a slot was free, so that the caller must activate the object now.</param>
     public bool TryAsk(ContentHash id, PeerId by, WakeCause cause, TimeSpan now, out bool wakeNow)
     {
         if (!_peers.TryGetValue(by, out var peer)) _peers.Add(by, peer = new());
@@ -62,9 +62,9 @@ internal sealed class WakeBudget(int placesMax, int waitingMax)
         return true;
     }
 
-    /// <summary>The wishes whose turn it is. Ask again in a moment while <see cref="NeedsTime"/>.</summary>
-    /// <param name="now">Time since any fixed start.</param>
-    /// <param name="isWanted">Whether the object is still asleep, and the peer still wants it awake.</param>
+    /// <summary>Dequeues and returns the activations for which a slot is free. Call it periodically while <see cref="NeedsTime"/> is true.</summary>
+    /// <param name="now">The time since any fixed start.</param>
+    /// <param name="isWanted">Returns true if the object is still passivated and the peer is still waiting for it.</param>
     public IReadOnlyList<(ContentHash Id, WakeCause Cause)> Next(TimeSpan now, Func<ContentHash, PeerId, bool> isWanted)
     {
         foreach (var (id, place) in _places.Where(p => p.Value.Cause == WakeCause.Asked && now - p.Value.Since >= AskedFor).ToArray()) Free(id, place);
@@ -86,19 +86,21 @@ internal sealed class WakeBudget(int placesMax, int waitingMax)
         return next;
     }
 
-    /// <summary>The object has grown: whoever had it woken has kept its word.</summary>
+    /// <summary>Frees the object's slot, because new entries have arrived. The slot of a request expires by time instead.</summary>
     public void Grew(ContentHash id)
     {
         if (_places.TryGetValue(id, out var place) && place.Cause != WakeCause.Asked) Free(id, place);
     }
 
-    /// <summary>What the peer has said has reached the object: from now on it can keep its word.</summary>
+    /// <summary>Records that the peer's messages were handed to the active object. Only from now on can the peer be blamed for missing entries.</summary>
     public void Heard(ContentHash id, PeerId peer)
     {
         if (_places.TryGetValue(id, out var place) && place.By == peer) _places[id] = place with { WasHeard = true };
     }
 
-    /// <summary>The object sleeps again, or is gone; answers the peer that announced what never came, if that is why it was woken.</summary>
+    /// <summary>
+    /// Frees the slot of an object that was passivated or removed. Returns the peer that announced entries and never supplied them, or null.
+    /// </summary>
     public PeerId? Ended(ContentHash id)
     {
         if (!_places.TryGetValue(id, out var place)) return null;
@@ -106,7 +108,7 @@ internal sealed class WakeBudget(int placesMax, int waitingMax)
         return place is { Cause: WakeCause.Announced, WasHeard: true } ? place.By : null;
     }
 
-    /// <summary>The peer is gone.</summary>
+    /// <summary>Frees the slots and the queued activations of a peer that has disconnected.</summary>
     public void Forget(PeerId by)
     {
         foreach (var (id, place) in _places.Where(p => p.Value.By == by).ToArray()) Free(id, place);

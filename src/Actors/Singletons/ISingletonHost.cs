@@ -2,26 +2,26 @@ using Akka.Actor;
 
 namespace Hhs.Actors.Singletons;
 
-/// <summary>Starts actors that run once among all nodes that act as one peer.</summary>
+/// <summary>Starts singleton actors, which run on only one node of a cluster.</summary>
 internal interface ISingletonHost
 {
-    /// <summary>Whether there can be other nodes.</summary>
+    /// <summary>Whether the node belongs to a cluster.</summary>
     bool IsShared { get; }
 
-    /// <summary>Starts an actor by a name that is the same at all nodes; answers where to find it, wherever it runs.</summary>
+    /// <summary>Starts a singleton under a name that is the same on all nodes. Returns a reference that reaches it on any node.</summary>
     IActorRef Start(IActorContext context, string name, Props props);
 
-    /// <summary>Whether another node goes on with what stops at this one.</summary>
+    /// <summary>Returns true if another node will take over the singletons that stop on this node.</summary>
     bool IsSucceeded(ActorSystem system);
 
-    /// <summary>Why this node is none of them for the moment; null if it is one.</summary>
+    /// <summary>Returns the reason why this node is not a working member of its cluster at the moment, or null if it is.</summary>
     string? WhyNotIn(ActorSystem system);
 
-    /// <summary>The other nodes that can be reached.</summary>
+    /// <summary>Returns the addresses of the other reachable nodes.</summary>
     IEnumerable<Address> Others(ActorSystem system) => [];
 }
 
-/// <summary>On a node by itself a singleton is an ordinary child.</summary>
+/// <summary>Singleton host for a node without a cluster. It starts each singleton as an ordinary child actor.</summary>
 internal sealed class LocalSingletons : ISingletonHost
 {
     public static readonly LocalSingletons Instance = new();
@@ -35,5 +35,5 @@ internal sealed class LocalSingletons : ISingletonHost
     public string? WhyNotIn(ActorSystem system) => null;
 }
 
-/// <summary>Messages to and from an actor that runs once. It may be in another process.</summary>
+/// <summary>Marks messages to and from a singleton. They must be serializable, because the singleton may run in another process.</summary>
 internal interface ISingletonMessage;

@@ -1,14 +1,14 @@
 namespace Hhs.Actors.Telemetry;
 
-/// <summary>An actor of a running node, as it was at the moment of the look.</summary>
-/// <param name="Name">What it is called, below its parent.</param>
-/// <param name="Purpose">What it is for, in a line; for an actor that is none of this library, its class.</param>
-/// <param name="Phase">What it does at present, where that changes.</param>
-/// <param name="About">Whom or what it deals with, such as a peer, where its name does not say it.</param>
-/// <param name="Waiting">Messages in its mailbox.</param>
-/// <param name="Restarts">How often it failed and was started anew.</param>
-/// <param name="Age">Since it was first started; null for an actor that is none of this library.</param>
-/// <param name="ChildCount">How many actors it has.</param>
-/// <param name="Children">Those of them that were asked for: if not all, those with most messages waiting.</param>
+/// <summary>A snapshot of one actor in a running node.</summary>
+/// <param name="Name">The actor's name within its parent.</param>
+/// <param name="Purpose">A one-line description of the actor's job. For an actor from outside this library, the name of its class.</param>
+/// <param name="Phase">The actor's current phase, or null if it has no phases.</param>
+/// <param name="About">The actor's subject, such as a peer, or null if its name already shows that.</param>
+/// <param name="Waiting">The number of messages in the actor's mailbox.</param>
+/// <param name="Restarts">How often the actor was restarted after a failure.</param>
+/// <param name="Age">The time since the actor was first started, or null for an actor from outside this library.</param>
+/// <param name="ChildCount">The total number of child actors.</param>
+/// <param name="Children">The children, up to the requested limit. If there are more, these are the children with the fullest mailboxes.</param>
 public sealed record ActorInfo(
     string Name, string Purpose, string? Phase, string? About, int Waiting, int Restarts, TimeSpan? Age, int ChildCount, IReadOnlyList<ActorInfo> Children);

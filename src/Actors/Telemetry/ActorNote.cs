@@ -4,8 +4,10 @@ using Akka.Actor;
 
 namespace Hhs.Actors.Telemetry;
 
-/// <summary>Description of an actor for whoever inspects the node: what it is for, what it does at present, since when, and how often it began anew.</summary>
-/// <remarks>It stands beside the actor, to be read without asking it: one that is busy would answer late, and have more to do.</remarks>
+/// <summary>Diagnostic description of an actor: its purpose, current phase, age and restart count.</summary>
+/// <remarks>
+/// The description is stored outside the actor, so that it can be read without a message. A busy actor would reply late, and get more load.
+/// </remarks>
 internal sealed class ActorNote
 {
     private static readonly ConditionalWeakTable<IActorRef, ActorNote> Notes = [];
@@ -13,22 +15,22 @@ internal sealed class ActorNote
 
     private ActorNote(string purpose) => Purpose = purpose;
 
-    /// <summary>What the actor is for, in a line.</summary>
+    /// <summary>A one-line description of the actor's job.</summary>
     public string Purpose { get; }
 
-    /// <summary>Its behaviour, by name; null for one that has no other.</summary>
+    /// <summary>The name of the actor's current behaviour, or null if it has only one.</summary>
     public string? Phase { get; set; }
 
-    /// <summary>Whom or what it deals with, such as a peer; null where its name says it.</summary>
+    /// <summary>The actor's subject, such as a peer, or null if its name already shows that.</summary>
     public string? About { get; set; }
 
-    /// <summary>How often it failed and was started anew.</summary>
+    /// <summary>How often the actor was restarted after a failure.</summary>
     public int Restarts { get; private set; }
 
-    /// <summary>Since it was first started.</summary>
+    /// <summary>The time since the actor was first started.</summary>
     public TimeSpan Age => Stopwatch.GetElapsedTime(_started);
 
-    /// <summary>To be called by an actor when it is made.</summary>
+    /// <summary>Creates an actor's description, or counts a restart if it exists. An actor calls this once while it is constructed.</summary>
     public static ActorNote Begin(IActorContext context, string purpose)
     {
         if (Notes.TryGetValue(context.Self, out var note))
@@ -41,13 +43,13 @@ internal sealed class ActorNote
         return note;
     }
 
-    /// <summary>To be called with what is given to Become.</summary>
+    /// <summary>Records the behaviour's name as the current phase, and returns the behaviour. Use it as <c>Become(note.Enter(Running))</c>.</summary>
     public Action Enter(Action behaviour, [CallerArgumentExpression(nameof(behaviour))] string phase = "")
     {
         Phase = phase;
         return behaviour;
     }
 
-    /// <summary>Null for an actor that is none of ours.</summary>
+    /// <summary>Returns an actor's description, or null for an actor from outside this library.</summary>
     public static ActorNote? Find(IActorRef actor) => Notes.TryGetValue(actor, out var note) ? note : null;
 }

@@ -2,13 +2,13 @@ using Akka.Actor;
 
 namespace Hhs.Actors.Telemetry;
 
-/// <summary>Reads the tree of actors as it stands, without a message to any of them.</summary>
+/// <summary>Reads the current tree of actors without sending any of them a message.</summary>
 internal static class ActorTree
 {
-    /// <summary>An actor with what is below it; null if there is none.</summary>
-    /// <param name="top">Where the path begins.</param>
-    /// <param name="path">Names, or the first characters of one that alone begins so; empty for the top itself.</param>
-    /// <param name="most">How many children of each actor are told.</param>
+    /// <summary>Returns an actor with its descendants, or null if there is no such actor.</summary>
+    /// <param name="top">The actor that the path is relative to.</param>
+    /// <param name="path">Actor names or their unique prefixes, separated by slashes. An empty path means the top actor itself.</param>
+    /// <param name="most">The maximum number of children to list for each actor.</param>
     public static ActorInfo? Read(IActorRef top, string path, int most)
     {
         var actor = top as ActorRefWithCell;

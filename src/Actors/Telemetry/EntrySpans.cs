@@ -8,17 +8,17 @@ using Hhs.Model.Types;
 
 namespace Hhs.Actors.Telemetry;
 
-/// <summary>Spans of what becomes of an entry on this node, in the entry's own trace (<see cref="HhsActivitySource.TraceOf"/>).</summary>
+/// <summary>Records tracing spans for the steps of an entry on this node, in the entry's own trace (<see cref="HhsActivitySource.TraceOf"/>).</summary>
 /// <remarks>
-/// Each is made when it is over, so that no actor has one to look after. Nothing is done, nor allocated, while nobody listens. Spans go
-/// to whoever runs a collector, so none has a whole id: with an object's id one can fetch the object. Nor has one what people have written.
+/// Each span is created after its step has ended, so that no actor holds an open span. Without a listener, nothing is done or allocated.
+/// Spans are exported to a collector, so they contain no user content and no full id. A full id would be enough to fetch the object.
 /// </remarks>
 internal static partial class EntrySpans
 {
-    /// <summary>When something begins that is to become a span; default while nobody listens, and then none is made of it.</summary>
+    /// <summary>Returns the start time for a span. Without a listener it returns the default value, which means that no span is recorded.</summary>
     public static DateTime Begin() => HhsActivitySource.Instance.HasListeners() ? DateTime.UtcNow : default;
 
-    /// <summary>A peer has supplied entries. Answers whether they have spans from now on.</summary>
+    /// <summary>Records that a peer has sent entries. Returns true if a listener is attached, so that the entries are traced from now on.</summary>
     public static bool Received(ContentHash id, KeyId from, IReadOnlyList<Entry> entries)
     {
         var now = Begin();
@@ -27,7 +27,7 @@ internal static partial class EntrySpans
         return true;
     }
 
-    /// <summary>An object has judged an entry.</summary>
+    /// <summary>Records that an object has validated an entry.</summary>
     public static void Judged(ContentHash id, ContentHash entry, DateTime since, Judgement verdict)
     {
         if (since == default || verdict is Judgement.Known) return;
@@ -35,16 +35,16 @@ internal static partial class EntrySpans
         Tell("hhs.entry.judge", ActivityKind.Internal, id, entry, since, new("hhs.entry.verdict", outcome), (verdict as Judgement.Refused)?.Why);
     }
 
-    /// <summary>The journal has made entries durable, or has not.</summary>
-    /// <param name="id">The object.</param>
-    /// <param name="entries">Each with the time from which it has waited for that.</param>
-    /// <param name="failure">Why they are not stored; null if they are.</param>
+    /// <summary>Records that the journal has stored entries, or has failed to.</summary>
+    /// <param name="id">The object's id.</param>
+    /// <param name="entries">The entries, each with the time at which it began to wait for the store.</param>
+    /// <param name="failure">The reason why the entries were not stored, or null if they were.</param>
     public static void Stored(ContentHash id, IReadOnlyList<(ContentHash Entry, DateTime Since)> entries, Reject? failure = null)
     {
         foreach (var (entry, since) in entries) Tell("hhs.entry.store", ActivityKind.Internal, id, entry, since, failure: failure);
     }
 
-    /// <summary>Peers are told of entries.</summary>
+    /// <summary>Records that entries were announced to peers.</summary>
     public static void Announced(ContentHash id, IReadOnlyList<ContentHash> entries, int peers)
     {
         var now = Begin();
@@ -52,11 +52,13 @@ internal static partial class EntrySpans
         foreach (var entry in entries) Tell("hhs.entry.announce", ActivityKind.Producer, id, entry, now, new("hhs.peer.count", peers));
     }
 
-    /// <summary>Who wrote an entry has been told that it is stored. Answers where the span is that has a link to theirs; null if none was made.</summary>
+    /// <summary>
+    /// Records that a write was acknowledged, in a span that links to the caller's span. Returns the new span's context, or null if none was created.
+    /// </summary>
     public static ActivityContext? Written(ContentHash id, ContentHash entry, Activity caller) =>
         Tell("hhs.entry.write", ActivityKind.Internal, id, entry, caller.StartTimeUtc, caller: caller);
 
-    /// <summary>Says of a span what went wrong.</summary>
+    /// <summary>Marks a span as failed. Quoted text is removed from the detail, and ids are shortened.</summary>
     public static void Fail(Activity span, string type, string detail)
     {
         string told = WholeId().Replace(Quoted().Replace(detail, "'...'"), id => ContentHash.TryParse(id.Value, out var whole) ? whole.Short : id.Value);
@@ -73,7 +75,7 @@ internal static partial class EntrySpans
         Reject? failure = null,
         Activity? caller = null)
     {
-        // What runs here at present would become the parent, from another trace.
+        // Clear the current activity, because it belongs to another trace and would become the span's parent.
         var around = Activity.Current;
         Activity.Current = null;
         try
@@ -92,7 +94,7 @@ internal static partial class EntrySpans
         }
     }
 
-    // To the last quote: what is in them can have some, too.
+    // Matches up to the last quote, because the quoted text can contain quotes too.
     [GeneratedRegex(@"(?<=^|[\s(])'.*'", RegexOptions.Singleline)]
     private static partial Regex Quoted();
 

@@ -3,16 +3,16 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Telemetry;
 
-/// <summary>The source of the runtime's spans.</summary>
+/// <summary>The activity source of this library's tracing spans.</summary>
 public static class HhsActivitySource
 {
-    /// <summary>What a listener subscribes to.</summary>
+    /// <summary>The name that a trace listener subscribes to.</summary>
     public const string Name = "Hhs.Actors";
 
     internal static readonly ActivitySource Instance = new(Name, HhsMeter.Version);
 
-    /// <summary>The trace in which every node tells what becomes of an entry there: the first 16 bytes of the entry's hash.</summary>
-    /// <remarks>So it is the same on all nodes, though no peer is told anything of it.</remarks>
+    /// <summary>Returns the id of the trace in which all nodes record an entry's spans: the first 16 bytes of the entry's hash.</summary>
+    /// <remarks>Every node derives the same id, so no trace context has to be sent to peers.</remarks>
     public static ActivityTraceId TraceOf(ContentHash entry)
     {
         Span<byte> digest = stackalloc byte[ContentHash.SizeBytes];

@@ -4,7 +4,7 @@ using Akka.Event;
 
 namespace Hhs.Actors.Telemetry;
 
-/// <summary>Writes the actors' log to standard error, so that standard output is the program's alone.</summary>
+/// <summary>Writes the actors' log to standard error, so that standard output is left to the program.</summary>
 internal sealed class StderrLogger : HandlerActor
 {
     private readonly Dictionary<string, DateTime> _said = new(StringComparer.Ordinal);
@@ -21,7 +21,7 @@ internal sealed class StderrLogger : HandlerActor
         });
     }
 
-    // Akka says of a node that is down that it is, twice a second for as long as somebody has something to tell it. Once a minute is enough.
+    // Limits repeated warnings from outside this library to one per minute. Akka warns twice a second while messages go to a node that is down.
     private bool IsNews(LogEvent e)
     {
         if (e.LogLevel() != LogLevel.WarningLevel || e.LogClass?.Namespace?.StartsWith("Hhs.", StringComparison.Ordinal) == true) return true;
@@ -32,7 +32,7 @@ internal sealed class StderrLogger : HandlerActor
         return true;
     }
 
-    /// <summary>Makes text from a peer harmless to a terminal: control characters are shown, not obeyed.</summary>
+    /// <summary>Escapes control characters, so that text from a peer cannot send commands to the terminal.</summary>
     internal static string Visible(string text)
     {
         if (!text.Any(char.IsControl)) return text;

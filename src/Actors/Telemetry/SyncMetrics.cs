@@ -3,7 +3,7 @@ using Hhs.Model;
 
 namespace Hhs.Actors.Telemetry;
 
-/// <summary>Metrics of the mesh and the gossip channels.</summary>
+/// <summary>Metrics of peer sessions and of syncing.</summary>
 internal static class SyncMetrics
 {
     private static readonly Counter<long> Faults = HhsMeter.Instance.CreateCounter<long>(

@@ -5,16 +5,16 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Telemetry;
 
-/// <summary>The span of a write in the caller's trace, from the call to the acknowledgement.</summary>
-/// <remarks>A link leads from there to the entry's own trace, and back.</remarks>
+/// <summary>Records the tracing span of a write in the caller's trace, from the call to the acknowledgement.</summary>
+/// <remarks>The span and the entry's own trace link to each other.</remarks>
 internal static class WriteSpan
 {
-    /// <summary>Whether anybody listens.</summary>
+    /// <summary>Whether a trace listener is attached.</summary>
     public static bool IsWanted => HhsActivitySource.Instance.HasListeners();
 
-    /// <summary>Writes, within such a span.</summary>
-    /// <param name="id">The object; null for one that is being made.</param>
-    /// <param name="write">Asks the object to write.</param>
+    /// <summary>Runs a write inside a span.</summary>
+    /// <param name="id">The object's id, or null if the write creates the object.</param>
+    /// <param name="write">Sends the write to the object.</param>
     public static async Task<T> AroundAsync<T>(ContentHash? id, Func<Task<T>> write)
     {
         using var span = HhsActivitySource.Instance.StartActivity("hhs.write");

@@ -2,10 +2,10 @@ using System.Diagnostics.Metrics;
 
 namespace Hhs.Actors.Telemetry;
 
-/// <summary>First measurements of 0. A series that appears with its first event begins at 1, and Prometheus sees no increase in that.</summary>
+/// <summary>Initializes metrics with 0. Otherwise a series would start at 1 with its first event, and Prometheus would see no increase.</summary>
 internal static class ZeroMetrics
 {
-    /// <summary>For a node that starts, before it opens its store. Listeners that are there by then get them.</summary>
+    /// <summary>Initializes a node's metrics. Call it before the store is opened. Only listeners that are already attached get the values.</summary>
     public static void OfNode()
     {
         JournalMetrics.Zero();
@@ -17,7 +17,7 @@ internal static class ZeroMetrics
         TransportMetrics.Zero();
     }
 
-    /// <summary>Begins the series of a counter for each value of its attribute.</summary>
+    /// <summary>Records 0 for each of the given values of a counter's attribute.</summary>
     public static void Zero(this Counter<long> counter, string attribute, params IEnumerable<string> values)
     {
         foreach (string value in values) counter.Add(0, new KeyValuePair<string, object?>(attribute, value));

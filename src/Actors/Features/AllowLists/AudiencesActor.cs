@@ -7,7 +7,7 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Audiences;
 
-/// <summary>Keeps to whom each object is offered, over restarts, and tells the mesh.</summary>
+/// <summary>Stores the allow list of each object, and passes it to the mesh, which enforces it.</summary>
 internal sealed class AudiencesActor : HandlerActor
 {
     private readonly IJournal _journal;
@@ -16,7 +16,7 @@ internal sealed class AudiencesActor : HandlerActor
     private readonly Dictionary<ContentHash, byte[]> _applied = [];
     private IActorRef _objects = ActorRefs.Nobody;
 
-    // It asks the store itself, which may block: a thread of its own.
+    // The actor runs on a dedicated thread, because it calls the store directly and those calls can block.
     public static Props Props(IJournal journal, IActorRef mesh) =>
         Akka.Actor.Props.Create(() => new AudiencesActor(journal, mesh)).WithDispatcher("hhs.journal.dispatcher");
 
@@ -42,16 +42,18 @@ internal sealed class AudiencesActor : HandlerActor
         Receive<Get>(get => Sender.Tell(Of(_journal, get.Object)));
     }
 
-    /// <summary>Offer the object to these. Answered by <see cref="Status.Success"/> once that is kept.</summary>
+    /// <summary>Sets an object's allow list. The reply is <see cref="Status.Success"/>, after the list has been stored.</summary>
     internal sealed record Set(ContentHash Object, Audience Audience);
 
-    /// <summary>To whom is it offered? Answered by an <see cref="Audience"/>.</summary>
+    /// <summary>Asks for an object's allow list. The reply is an <see cref="Audience"/>.</summary>
     internal sealed record Get(ContentHash Object);
 
-    /// <summary>The objects run: those that audiences depend on can be asked.</summary>
+    /// <summary>Reports that the registry is running, so that allow lists which depend on a permissions object can be resolved.</summary>
     internal sealed record Follow(IActorRef Objects);
 
-    /// <summary>What the mesh must know before the first object is offered: for those whose audience must be asked for first, nobody.</summary>
+    /// <summary>
+    /// Returns the policies that the mesh needs before any object is offered. A list that depends on a permissions object starts as "no peer".
+    /// </summary>
     public static IEnumerable<object> Beforehand(IJournal journal, ILoggingAdapter log)
     {
         foreach (var (id, audience) in Stored(journal))
@@ -62,17 +64,17 @@ internal sealed class AudiencesActor : HandlerActor
         }
     }
 
-    /// <summary>To whom an object is offered, as a journal has it.</summary>
+    /// <summary>Reads an object's allow list from the store. Without a stored list, every peer is allowed.</summary>
     public static Audience Of(IJournal journal, ContentHash id) =>
         journal.TryGetSetting(StoreKeys.Audience + id, out var text) ? Parse(text) : new Audience.Everyone();
 
     private static IEnumerable<(ContentHash Id, Audience Audience)> Stored(IJournal journal) =>
         journal.SettingsById(StoreKeys.Audience).Select(stored => (stored.Id, Parse(stored.Text)));
 
-    // What cannot be read is nobody: better an object that is not offered than one that is offered to all.
+    // An unreadable list allows no peer, because that is safer than offering the object to every peer.
     private static Audience Parse(ReadOnlyMemory<byte> text) => Audience.Read(text.Span) ?? new Audience.Keys([]);
 
-    // Of a store that is shared, another node may have set some.
+    // Applies the allow lists that another process has changed in a shared store.
     private void Reload()
     {
         var stored = _journal.SettingsById(StoreKeys.Audience).ToDictionary(s => s.Id, s => s.Text);

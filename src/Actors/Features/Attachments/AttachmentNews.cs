@@ -6,8 +6,12 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Way from a node's actors to its keeper of attachments, which is made after them. Earlier news it finds in the store.</summary>
-/// <remarks>Each node of a cluster has a keeper, and one of them works: that at which the singleton runs. The others pass their news on to it.</remarks>
+/// <summary>
+/// Forwards attachment events from the actors to the attachment manager. The manager starts later, and reads earlier events from the store.
+/// </summary>
+/// <remarks>
+/// In a cluster, every node has a manager, but only the manager on the singleton's node is active. The other nodes forward their events to it.
+/// </remarks>
 internal sealed class AttachmentNews
 {
     private readonly Lock _turn = new();
@@ -15,14 +19,14 @@ internal sealed class AttachmentNews
     private IActorRef? _singleton;
     private bool _isInCharge = true;
 
-    /// <summary>News for the keeper that works.</summary>
+    /// <summary>An attachment event for the cluster's active manager.</summary>
     internal sealed record Told(KeeperNews What, ContentHash Id, long Size) : ISingletonMessage;
 
-    /// <summary>Tells the keeper that works; null on a node by itself.</summary>
+    /// <summary>A callback that sends an event to the cluster's active manager, or null if the node is not in a cluster.</summary>
     public Action<KeeperNews, ContentHash, long>? PassOn =>
         _singleton is { } to ? (what, id, size) => to.Tell(new Told(what, id, size), ActorRefs.NoSender) : null;
 
-    /// <summary>Leaves the work to one of the cluster's nodes.</summary>
+    /// <summary>Starts the cluster singleton that decides which node's manager is active.</summary>
     public void Share(ISingletonHost once, IActorContext context)
     {
         _isInCharge = false;
@@ -44,7 +48,7 @@ internal sealed class AttachmentNews
     /// <inheritdoc cref="AttachmentKeeper.Refused"/>
     public void Refused() => _keeper?.Refused();
 
-    /// <summary>A command that ran beside the node has ended.</summary>
+    /// <summary>Reports that a command has ended which used the node's store, and may have written attachments.</summary>
     public void CommandEnded() => _keeper?.Hear(KeeperNews.Written, default, 0);
 
     private void TakeCharge()
@@ -56,7 +60,7 @@ internal sealed class AttachmentNews
         }
     }
 
-    // The singleton moves only when its node leaves, and the keeper ends with that node.
+    // Activates this node's manager. It never has to deactivate the manager, because the singleton moves only when its node leaves.
     private sealed class InChargeActor : HandlerActor
     {
         public InChargeActor(AttachmentNews news)

@@ -7,7 +7,7 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Audiences;
 
-/// <summary>Follows a capability object, and opens a topic to those who hold one of its capabilities.</summary>
+/// <summary>Keeps an object's allow list equal to the holders of one permission, plus the creators of the permissions object.</summary>
 internal sealed class HoldersActor : HandlerActor, IWithTimers
 {
     private readonly ContentHash _topic;
@@ -26,7 +26,7 @@ internal sealed class HoldersActor : HandlerActor, IWithTimers
         Receive<ObjectProtocol.FollowLost>(_ => Timers.StartSingleTimer(nameof(FollowTick), FollowTick.Instance, FollowAgainAfter));
         Receive<ObjectProtocol.Grew>(_ => Ask());
         Receive<ObjectProtocol.Answered>(answer => OnAnswer(answer.Value as CapabilityContents));
-        Receive<ObjectProtocol.Refused>(_ => OnAnswer(null));   // it is no capability object, or cannot be read: nobody
+        Receive<ObjectProtocol.Refused>(_ => OnAnswer(null));   // The object is not a permissions object, or cannot be read. No peer is allowed.
     }
 
     private sealed record FollowTick
@@ -40,9 +40,9 @@ internal sealed class HoldersActor : HandlerActor, IWithTimers
 
     private void FollowCapabilities()
     {
-        _asking = false;   // the question may have been lost with a node, and its answer would be waited for for ever
+        _asking = false;   // A pending query may have been lost with a cluster node, and its reply would never arrive.
         _objects.Tell(new ObjectsProtocol.Follow(_holders.CapabilityObject));
-        // Following again is harmless, and the object may have come only now.
+        // Repeat the request periodically. That is harmless, and the permissions object may have arrived since.
         Timers.StartSingleTimer(nameof(FollowTick), FollowTick.Instance, FollowEvery);
     }
 

@@ -10,7 +10,7 @@ using Hhs.Protocols.Session;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Transfers of attachments by the sessions of a node, and by those of the other nodes of its cluster.</summary>
+/// <summary>Transfers attachments over the sessions of this node, and of the other nodes in its cluster.</summary>
 internal sealed class NodeTransfers(NodeLink link, PeerJoins joins, ISingletonHost cluster) : AttachmentTransfers(link, TimeProvider.System)
 {
     public override event Action<KeyId>? PeerJoined
@@ -60,13 +60,14 @@ internal sealed class NodeTransfers(NodeLink link, PeerJoins joins, ISingletonHo
         {
             return new ObjectProtocol.Refused(unanswered.Why);
         }
-        catch (ObjectDisposedException stopped)   // the next look says so, and nobody may be waiting here
+        // Do not throw, because nothing may await this task. The next poll reports that the node has stopped.
+        catch (ObjectDisposedException stopped)
         {
             return new ObjectProtocol.Refused(new(RejectCode.Declined, stopped.Message));
         }
     }
 
-    // A node that has died has no peers.
+    // Returns null if the other node does not reply. A node that has crashed has no peers.
     private static async Task<T?> AskAsync<T>(ActorSelection other, object question, CancellationToken cancel) where T : class
     {
         try

@@ -7,7 +7,7 @@ using Hhs.Model.Json;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Partial copies of a node: objects of which only a part is here.</summary>
+/// <summary>Fetches, lists and drops a node's partial copies. A partial copy holds only a selection of a large object.</summary>
 /// <remarks>Source: docs/partial-sync.md.</remarks>
 public sealed class NodeParts
 {
@@ -16,27 +16,36 @@ public sealed class NodeParts
 
     internal NodeParts(NodeLink link, IJournal journal) => (_link, _journal) = (link, journal);
 
-    /// <summary>Takes a part of an object from a peer that has all of it, and keeps it up: usable as soon as it is here, offline, too.</summary>
+    /// <summary>
+    /// Fetches a partial copy of an object from a peer with a full copy, and keeps it up to date. Once it has arrived, it also works offline.
+    /// </summary>
     /// <remarks>
-    /// What the peer shows is checked against a state that somebody has signed: this node's own identity, or a key that you name. A question about what is not
-    /// here is refused, and so is a write. Asked again with another part, that one is taken instead. It stays until <see cref="DropAsync"/>.
+    /// The peer's data is verified against a signed snapshot. The signer must be this node's own identity, a peer in its settings, or a key that you name.
+    /// Reads and writes outside the selection are refused. A later call with another selection replaces the first.
+    /// The copy stays until <see cref="DropAsync"/>.
     /// </remarks>
-    /// <param name="id">The object.</param>
-    /// <param name="part">What of it: <c>last 100</c> of a log, <c>items a..f</c> of a map, <c>all</c> for all that it holds without its history.</param>
-    /// <param name="trusted">Whose word is taken for what the object holds: the key of the peer that has it, as a rule.</param>
-    /// <param name="cancel">Ends the wait.</param>
-    /// <exception cref="ArgumentException">There is no such part.</exception>
-    /// <exception cref="HhsException">The whole object is here, or nobody who is believed showed it in time; it is looked for further.</exception>
+    /// <param name="id">The object's id.</param>
+    /// <param name="part">
+    /// The selection: <c>last 100</c> of a log, <c>items a..f</c> of a map, or <c>all</c> for the full contents without the history.
+    /// </param>
+    /// <param name="trusted">The keys whose snapshots you trust, usually the key of the peer that has the object.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="ArgumentException">The selection is not valid.</exception>
+    /// <exception cref="HhsException">
+    /// This node has a full copy, or no trusted snapshot arrived in time. After a timeout, the node keeps searching.
+    /// </exception>
     public Task<ObjectHandle> TakeAsync(ContentHash id, string part, IReadOnlyList<KeyId> trusted, CancellationToken cancel = default) =>
         PartSelection.TryParse(Given.NotNull(part), out var selection, out string why) ? TakeAsync(id, [selection], trusted, cancel)
             : throw new ArgumentException(why, nameof(part));
 
-    /// <summary>The same for several parts of one object.</summary>
-    /// <param name="id">The object.</param>
-    /// <param name="parts">What of it.</param>
-    /// <param name="trusted">Whose word is taken for what the object holds.</param>
-    /// <param name="cancel">Ends the wait.</param>
-    /// <exception cref="HhsException">The whole object is here, or nobody who is believed showed it in time; it is looked for further.</exception>
+    /// <summary>Fetches a partial copy with several selections of one object, and keeps it up to date.</summary>
+    /// <param name="id">The object's id.</param>
+    /// <param name="parts">The selections.</param>
+    /// <param name="trusted">The keys whose snapshots you trust.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="HhsException">
+    /// This node has a full copy, or no trusted snapshot arrived in time. After a timeout, the node keeps searching.
+    /// </exception>
     public Task<ObjectHandle> TakeAsync(ContentHash id, IReadOnlyList<PartSelection> parts, IReadOnlyList<KeyId> trusted, CancellationToken cancel = default) =>
         OpenPartAsync(id, new(Given.Items(parts), Given.Items(trusted)), cancel);
 
@@ -47,29 +56,31 @@ public sealed class NodeParts
         return new(_link, id) { TypeId = status.TypeId };
     }
 
-    /// <summary>Opens an object that a peer has by its state, so that one with a long history is usable at once; the history follows, and proves it.</summary>
+    /// <summary>Opens an object from a peer's signed snapshot, so that an object with a long history is usable at once.</summary>
     /// <remarks>
-    /// Until the history has come, past versions and the log are missing. Lists and texts are read-only, and changes of others may show later.
-    /// If the state turns out to be false, the node's log names its signer, and the object shows the truth.
+    /// The history is fetched afterwards, and the snapshot is verified against it. Until then, past versions and the log are unavailable, lists and texts are
+    /// read-only, and changes from others may appear late. If the snapshot was false, the node logs its signer, and the object switches to the true state.
     /// </remarks>
-    /// <param name="id">The object.</param>
-    /// <param name="trusted">Whose word is taken until then: the key of the peer that has it, as a rule.</param>
-    /// <param name="cancel">Ends the wait.</param>
-    /// <exception cref="HhsException">It is here already, or nobody who is believed showed it in time; it is looked for further.</exception>
+    /// <param name="id">The object's id.</param>
+    /// <param name="trusted">The keys whose snapshots you trust until the history has arrived, usually the key of the peer that has the object.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="HhsException">
+    /// This node has a full copy, or no trusted snapshot arrived in time. After a timeout, the node keeps searching.
+    /// </exception>
     public Task<ObjectHandle> OpenByStateAsync(ContentHash id, IReadOnlyList<KeyId> trusted, CancellationToken cancel = default) =>
         OpenPartAsync(id, new([PartSelection.All], Given.Items(trusted)) { ThenWhole = true }, cancel);
 
-    /// <summary>Operations that were written here on a false state, and that the object's true log refuses, in their order.</summary>
-    /// <remarks>Only <see cref="OpenByStateAsync"/> can lead to any. They are kept until the object is deleted.</remarks>
-    /// <param name="id">The object.</param>
+    /// <summary>Returns, in order, the local changes that were based on a false snapshot and are not valid in the object's true log.</summary>
+    /// <remarks>Such changes can only arise after <see cref="OpenByStateAsync"/>. They are kept until the object is deleted.</remarks>
+    /// <param name="id">The object's id.</param>
     public IReadOnlyList<Literal> ChangesSetAside(ContentHash id) => new SetAsideChanges(_journal, id).All;
 
-    /// <summary>Forgets the part of an object that is here, with what was written to it and has not reached a peer yet.</summary>
-    /// <exception cref="HhsException">No part of it is here.</exception>
+    /// <summary>Deletes the partial copy of an object, including local changes that have not reached a peer yet.</summary>
+    /// <exception cref="HhsException">This node has no partial copy of the object.</exception>
     public Task DropAsync(ContentHash id, CancellationToken cancel = default) =>
         _link.AskAsync<ObjectsProtocol.Dropped>(new ObjectsProtocol.DropPart(id), cancel: cancel);
 
-    /// <summary>The objects of which a part is here, and which.</summary>
+    /// <summary>Returns the node's partial copies, each with its selection.</summary>
     public async Task<IReadOnlyList<PartSummary>> ListAsync(CancellationToken cancel = default)
     {
         var parts = await _link.AskAsync<ObjectsProtocol.Parts>(ObjectsProtocol.GetParts.Instance, cancel: cancel).ConfigureAwait(false);

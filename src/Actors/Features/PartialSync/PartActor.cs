@@ -14,10 +14,12 @@ using Hhs.Protocols.Sync;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>A part of one object in a node: carries out what its <see cref="PartMachine"/> decides. It is its own gossip channel.</summary>
+/// <summary>
+/// Actor of one partial copy: carries out the effects of its <see cref="PartMachine"/>. It syncs with peers itself, without a gossip actor.
+/// </summary>
 /// <remarks>
-/// Phases: Finding (the create entry is asked for), Taking (a state that is believed is looked for), Standing, and perhaps Whole.
-/// Questions wait for a state, and are refused when the time for that is up.
+/// Phases: Finding (peers are asked for the create entry), Taking (waiting for a trusted snapshot), Standing (the copy is usable), and optionally Whole
+/// (a full copy has taken over). Calls wait for the snapshot, and are refused after the fetch timeout.
 /// </remarks>
 internal sealed class PartActor : HandlerActor, IWithTimers
 {
@@ -67,7 +69,7 @@ internal sealed class PartActor : HandlerActor, IWithTimers
         _machine.End(new(RejectCode.Declined, "the part was stopped"), forSubscribers: new(RejectCode.Declined, "the part was stopped: subscribe again"));
     }
 
-    // A question with a time is unpacked here, as an object does.
+    // Unwraps a call that carries a deadline, and skips it if the deadline has passed, as ObjectActor does.
     protected override bool AroundReceive(Receive receive, object message)
     {
         _received = message;
@@ -81,7 +83,7 @@ internal sealed class PartActor : HandlerActor, IWithTimers
     {
         Receive<MeshProtocol.PeerJoined>(joined =>
         {
-            if (_whole is null) Advance(_peers.Add(joined, Now));   // else that is about to have the topic
+            if (_whole is null) Advance(_peers.Add(joined, Now));   // Otherwise the full copy is about to take over the topic.
         });
         Receive<MeshProtocol.PeerLeft>(left =>
         {
@@ -109,7 +111,8 @@ internal sealed class PartActor : HandlerActor, IWithTimers
             if (_observed.Grew(grew)) _machine.ReferencesGrew();
         });
         Receive<ObjectProtocol.FollowLost>(_ => _observed.Follow(_id, Context.Parent));
-        Receive<ObjectActor.Passivate>(_ => Context.Parent.Tell(new ObjectsProtocol.StaysAwake(_id)));   // a sleeping part would not be kept up
+        // A passivated partial copy would not be kept up to date.
+        Receive<ObjectActor.Passivate>(_ => Context.Parent.Tell(new ObjectsProtocol.StaysAwake(_id)));
         Receive<ObjectActor.EndUnknown>(_ => Context.Parent.Tell(new ObjectsProtocol.StaysAwake(_id)));
         Receive<Terminated>(gone => _machine.Forget(gone.ActorRef));
         ReceiveAny(message =>
@@ -138,7 +141,7 @@ internal sealed class PartActor : HandlerActor, IWithTimers
         {
             case ObjectEffect.Answer(IActorRef to, var message): to.Tell(message); break;
             case ObjectEffect.AskAgain: AskAgain(); break;
-            case ObjectEffect.GiveUp: Context.Parent.Tell(new ObjectsProtocol.DropPart(_id)); break;   // it will never come
+            case ObjectEffect.GiveUp: Context.Parent.Tell(new ObjectsProtocol.DropPart(_id)); break;   // The partial copy can never arrive.
             case ObjectEffect.RefuseSoon(IActorRef to, var refusal): ObjectServices.RefuseSoon(Context, to, refusal); break;
             case ObjectEffect.Seek: Timers.StartSingleTimer(nameof(GiveUp), GiveUp.Instance, _services.Settings.FetchTimeout); break;
             case ObjectEffect.Stands:
@@ -148,7 +151,7 @@ internal sealed class PartActor : HandlerActor, IWithTimers
             case ObjectEffect.Tell(IActorRef to, var change): to.Tell(new ObjectProtocol.Changed(_id, change)); break;
             case ObjectEffect.Warn(var what): _log.Warning("Part of object {0}: {1}", _id, what); break;
             case ObjectEffect.Wrote: break;
-            default: throw new UnreachableException(effect.GetType().Name);   // a new effect must be carried out here
+            default: throw new UnreachableException(effect.GetType().Name);   // Every new effect needs a case in this switch.
         }
     }
 
@@ -160,10 +163,10 @@ internal sealed class PartActor : HandlerActor, IWithTimers
             case SyncEffect.CancelTimer(var timer): Timers.Cancel(timer); break;
             case SyncEffect.Issue(var what): _log.Warning("Part of object {0}: {1}", _id, what); break;
             case SyncEffect.Misbehaved misbehaved: _peers.Charge(misbehaved); break;
-            // Peers talk to the whole object now. They still get what was written here.
+            // Peers sync with the full copy now, so partial sync messages are dropped. Local writes are still sent.
             case SyncEffect.Send(_, var message) when _whole is not null && PartMessage.IsOne(message.Span): break;
             case SyncEffect.Send(var peer, var message): _peers.Send(peer, message); break;
-            default: throw new UnreachableException(effect.GetType().Name);   // a new effect must be carried out here
+            default: throw new UnreachableException(effect.GetType().Name);   // Every new effect needs a case in this switch.
         }
     }
 
@@ -184,7 +187,7 @@ internal sealed class PartActor : HandlerActor, IWithTimers
         foreach (var (question, asker) in _machine.TakeWaiting()) Self.Tell(question, (IActorRef)asker);
     }
 
-    // How far the part has come, and the objects with it that it is judged by: they are always here whole.
+    // Adds up the sync progress of the partial copy and of the objects that it refers to. Referenced objects are always full copies.
     private static async Task<SyncProgress> ProgressAsync(SyncProgress part, IActorRef registry, ContentHash[] observed)
     {
         var asked = observed.Select(id => registry.Ask(new ObjectsProtocol.ToObject(id, ObjectProtocol.GetProgress.Instance), AnswerWithin)).ToArray();
@@ -223,7 +226,7 @@ internal sealed class PartActor : HandlerActor, IWithTimers
     private void FetchWhole()
     {
         if (_whole is not null) return;
-        // They would ask nothing of who holds a part.
+        // Tell the peers that this node no longer holds a partial copy, because they request no entries from such a node.
         var message = new JsonBuffer();
         new PartMessage.Stands(Position.Empty).Write(message);
         foreach (var peer in _peers.All) _peers.Send(peer, message.Written.ToArray());
@@ -238,12 +241,12 @@ internal sealed class PartActor : HandlerActor, IWithTimers
         Receive<Looked>(OnLooked);
         Receive<TakenOver>(OnTakenOver);
         Receive<NotTakenOver>(OnNotTakenOver);
-        // What an object says to the registry is for the registry; that it stays awake it need not know.
+        // The child sends its messages for the registry to this actor. Forward them, except the messages about passivation and stopping.
         Receive<ObjectsProtocol.StaysAwake>(_ => { });
         Receive<ObjectsProtocol.GaveUp>(_ => { });
         Receive<ObjectsProtocol.Follow>(Context.Parent.Forward);
         Receive<ObjectsProtocol.Contradicted>(Context.Parent.Forward);
-        Receive<Terminated>(_ => Context.Stop(Self), gone => gone.ActorRef.Equals(_whole));   // it is read again from what is stored
+        Receive<Terminated>(_ => Context.Stop(Self), gone => gone.ActorRef.Equals(_whole));   // The next call loads the object from the store again.
     }
 
     private void LookLater() => Timers.StartSingleTimer(nameof(LookAtWhole), LookAtWhole.Instance, LookEvery);
@@ -266,12 +269,12 @@ internal sealed class PartActor : HandlerActor, IWithTimers
         }
         _isProven = root == _part.Base!.Root;
         if (!_isProven && !_isCaught) TellOfLie(root);
-        // All that it lacks is what was written here since. What is still to be written waits for the whole object.
+        // The full copy now lacks only the local writes since the snapshot. New writes are held until it has taken over.
         _machine.AreWritesHeld = true;
         TakeOverAsync(_whole!, [.. _part.OwnUncovered], _isProven).PipeTo(Self, failure: cause => new NotTakenOver(cause.Message));
     }
 
-    // An object answers Applied also when it has taken only some entries: the store says which.
+    // An object replies Applied even if it accepted only some of the entries, so the store is checked for each entry.
     private async Task<object> TakeOverAsync(IActorRef whole, Entry[] own, bool isProven)
     {
         if (own.Length > 0) await whole.Ask(new ObjectProtocol.Take(own), AnswerWithin).ConfigureAwait(false);
@@ -299,7 +302,7 @@ internal sealed class PartActor : HandlerActor, IWithTimers
     private void OnTakenOver(TakenOver taken)
     {
         _machine.AreWritesHeld = false;
-        // On a state that was a lie somebody may have written what cannot stand on the truth: it is kept beside the object, and said.
+        // Changes that were based on a false snapshot may be invalid in the true state. They are set aside in the store, and logged.
         if (taken.Refused.Count > 0)
         {
             new SetAsideChanges(_services.Journal, _id).Keep(taken.Refused.Select(entry => entry.Payload));
@@ -336,16 +339,16 @@ internal sealed class PartActor : HandlerActor, IWithTimers
 
     // Messages
 
-    /// <summary>Why is the part not here? Answered by <see cref="Trouble"/>, whatever the phase.</summary>
+    /// <summary>Asks why the partial copy has not arrived. The reply is <see cref="Trouble"/>.</summary>
     internal sealed record GetTrouble
     {
         public static readonly GetTrouble Instance = new();
     }
 
-    /// <summary>Reason why the part is not here, or not as it was asked for.</summary>
+    /// <summary>The reason why a requested partial copy has not arrived.</summary>
     /// <param name="IsFound">Whether a peer has the object.</param>
-    /// <param name="Why">The reason, for a person.</param>
-    /// <param name="IsDoubted">Whether somebody can show it who is not believed.</param>
+    /// <param name="Why">The reason, as a message for the user.</param>
+    /// <param name="IsDoubted">Whether a peer could send a snapshot, but is not trusted.</param>
     internal sealed record Trouble(bool IsFound, string Why, bool IsDoubted = false);
 
     private sealed record GiveUp
@@ -360,7 +363,7 @@ internal sealed class PartActor : HandlerActor, IWithTimers
 
     private sealed record Looked(ObjectProtocol.Status? Status, SyncProgress Progress, ContentHash? Root);
 
-    /// <summary>The whole object has stored all that was written here, but for these.</summary>
+    /// <summary>The full copy has stored all local writes, except the refused entries.</summary>
     private sealed record TakenOver(IReadOnlyList<Entry> Refused, Reject Why);
 
     private sealed record NotTakenOver(string Why);

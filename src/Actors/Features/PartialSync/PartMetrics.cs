@@ -2,7 +2,7 @@ using System.Diagnostics.Metrics;
 
 namespace Hhs.Actors.Telemetry;
 
-/// <summary>Metrics of objects that are held in part.</summary>
+/// <summary>Metrics of partial copies.</summary>
 internal static class PartMetrics
 {
     private static readonly UpDownCounter<long> Parts = HhsMeter.Instance.CreateUpDownCounter<long>(
