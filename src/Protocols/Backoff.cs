@@ -2,20 +2,22 @@ using Hhs.Model;
 
 namespace Hhs.Protocols;
 
-/// <summary>Exponential back-off: pauses that double up to a longest one.</summary>
+/// <summary>Exponential back-off: a delay that doubles up to a maximum.</summary>
 internal static class Backoff
 {
-    /// <summary>The pause after this one.</summary>
+    /// <summary>Returns twice the given delay, but at most the maximum.</summary>
     public static TimeSpan Next(TimeSpan pause, TimeSpan longest) => pause * 2 < longest ? pause * 2 : longest;
 
-    /// <summary>The pause that so many others came before, since the first.</summary>
+    /// <summary>Returns the first delay, doubled once for each earlier attempt, but at most the maximum.</summary>
     public static TimeSpan After(int pauses, TimeSpan first, TimeSpan longest)
     {
         double times = Math.Pow(2, Math.Min(pauses, DoublingsMax));
         return times < longest / first ? first * times : longest;
     }
 
-    /// <summary>A pause that is shorter or longer by up to a half: many lose the same peer at one moment, and would all come back at another.</summary>
+    /// <summary>
+    /// Adds up to 50 % of jitter in either direction, so that nodes that lose the same peer together do not all reconnect at the same moment.
+    /// </summary>
     public static TimeSpan Spread(TimeSpan pause, IRandomSource random)
     {
         Span<byte> chance = stackalloc byte[1];

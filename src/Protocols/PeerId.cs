@@ -1,10 +1,10 @@
 namespace Hhs.Protocols;
 
-/// <summary>One connection to a peer, as the session layer names it (a key can be connected more than once).</summary>
-/// <param name="Text">Unique among the live connections of this node; shown in logs.</param>
+/// <summary>Identifies one connection to a peer. A peer that is connected twice with the same key has two ids.</summary>
+/// <param name="Text">The id as text. It is unique among this node's open connections, and appears in logs.</param>
 [EditorBrowsable(Never)] public readonly record struct PeerId(string Text) : IComparable<PeerId>
 {
-    /// <summary>Ordinal order of the texts, so that every choice among peers is repeatable.</summary>
+    /// <summary>Compares the ids as ordinal strings, so that every choice among peers is deterministic.</summary>
     public int CompareTo(PeerId other) => string.CompareOrdinal(Text, other.Text);
 
     /// <inheritdoc/>

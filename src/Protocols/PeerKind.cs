@@ -3,12 +3,12 @@ using Hhs.Model.Json.Converters;
 
 namespace Hhs.Protocols;
 
-/// <summary>Kind of software at the other end, by the key agreement that was chosen.</summary>
+/// <summary>The implementation that a peer runs, as inferred from the key agreement chosen in the handshake.</summary>
 [JsonConverter(typeof(NamedEnumConverter<PeerKind>))]
 public enum PeerKind
 {
-    /// <summary>Speaks our own key agreement: none of the original's weaknesses to work around.</summary>
+    /// <summary>An Hhs.Actors node. It uses this library's key agreement, and needs no workarounds for the TypeScript version.</summary>
     Native,
-    /// <summary>May be the original, so its races (docs/protocol/original.md) must be avoided on its behalf.</summary>
+    /// <summary>A peer that may run the TypeScript version. This node works around that version's race conditions (docs/protocol/original.md).</summary>
     Original,
 }

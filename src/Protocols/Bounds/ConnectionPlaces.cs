@@ -1,35 +1,36 @@
 namespace Hhs.Protocols.Tracker;
 
-/// <summary>The places for connections to a tracker: who has one, and who gives way when all are taken.</summary>
+/// <summary>Limits the connections to a tracker, and chooses a connection to evict when all slots are in use.</summary>
 /// <remarks>
-/// A place costs whoever takes it nothing until its request is there. So when all are taken, the oldest connection without a request gives
-/// way, of the network that has most of those: whoever only holds places loses them to newcomers, from however many addresses, and an honest
-/// handshake takes less time than it takes to fill all places anew.
+/// Opening a connection without sending a request costs an attacker nothing. So a new connection evicts the oldest connection without a request,
+/// from the network that has the most such connections. An attacker that only holds slots loses them, however many addresses it uses.
+/// An honest handshake finishes before the attacker can refill all slots.
 /// </remarks>
-/// <typeparam name="T">A connection.</typeparam>
-/// <param name="max">Connections in all.</param>
-/// <param name="perHostMax">Connections of one host.</param>
+/// <typeparam name="T">The type of a connection.</typeparam>
+/// <param name="max">The maximum number of connections.</param>
+/// <param name="perHostMax">The maximum number of connections from one host.</param>
 [EditorBrowsable(Never)] public sealed class ConnectionPlaces<T>(int max, int perHostMax) where T : class
 {
     private readonly Dictionary<T, Place> _all = [];
     private readonly Dictionary<string, int> _hosts = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, LinkedList<T>> _unfinished = new(StringComparer.Ordinal);   // of each network, the oldest first
+    // The connections without a request, by network, oldest first.
+    private readonly Dictionary<string, LinkedList<T>> _unfinished = new(StringComparer.Ordinal);
     private long _serial;
 
-    /// <summary>Connections that have a place.</summary>
+    /// <summary>The number of connections that have a slot.</summary>
     public int Count => _all.Count;
 
-    /// <summary>Why the host can have no further place; null if it can.</summary>
+    /// <summary>Returns the reason why the host cannot open another connection, or null if it can.</summary>
     public string? RefusalFor(string host) =>
         _hosts.GetValueOrDefault(host) >= perHostMax ? "too many connections of one address"
         : _all.Count >= max && _unfinished.Count == 0 ? "too many connections"
         : null;
 
-    /// <summary>Gives a place; answers the connection that has lost its own for it, which is to be closed.</summary>
-    /// <param name="connection">The newcomer.</param>
-    /// <param name="host">Where it comes from, not refused by <see cref="RefusalFor"/>.</param>
-    /// <param name="network">The network of that host.</param>
-    /// <exception cref="InvalidOperationException">There is no place.</exception>
+    /// <summary>Gives a slot to a connection. Returns the evicted connection, which the caller must close, or null if none was evicted.</summary>
+    /// <param name="connection">The new connection.</param>
+    /// <param name="host">The remote host. Check it with <see cref="RefusalFor"/> first.</param>
+    /// <param name="network">The network that the host belongs to.</param>
+    /// <exception cref="InvalidOperationException">No slot is available for the host.</exception>
     public T? Enter(T connection, string host, string network)
     {
         if (RefusalFor(host) is { } why) throw new InvalidOperationException(why);
@@ -41,7 +42,7 @@ namespace Hhs.Protocols.Tracker;
         return loser;
     }
 
-    /// <summary>The connection's request is there: it keeps its place until it leaves.</summary>
+    /// <summary>Records that the connection has sent its request. The connection can no longer be evicted.</summary>
     public void Finished(T connection)
     {
         if (!_all.TryGetValue(connection, out var place) || place.Unfinished is null) return;
@@ -49,7 +50,7 @@ namespace Hhs.Protocols.Tracker;
         _all[connection] = place with { Unfinished = null };
     }
 
-    /// <summary>The connection has ended; nothing if it has lost its place before.</summary>
+    /// <summary>Frees the slot of a closed connection. Does nothing if the connection was already evicted.</summary>
     public void Leave(T connection)
     {
         if (!_all.Remove(connection, out var place)) return;
@@ -58,7 +59,7 @@ namespace Hhs.Protocols.Tracker;
         else _hosts[place.Host]--;
     }
 
-    // Of networks with as many, the one whose oldest has waited longest.
+    // Returns the oldest connection of the network with the most connections without a request. On a tie, the oldest of these connections is chosen.
     private T Oldest()
     {
         var networks = _unfinished.Values.OrderByDescending(waiting => waiting.Count).ThenBy(waiting => _all[waiting.First!.Value].Serial);

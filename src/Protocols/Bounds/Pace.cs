@@ -1,17 +1,17 @@
 namespace Hhs.Protocols.Bounds;
 
-/// <summary>Token bucket whose tokens are time: each deed costs some, and a pause earns it back.</summary>
-/// <remarks>A deed is never refused here. It may overdraw the bucket, and the caller then waits until <see cref="NextAt"/>.</remarks>
-/// <param name="burst">The most that a pause can save up.</param>
+/// <summary>Token bucket whose tokens are time. Each operation costs some time, and the bucket refills as time passes.</summary>
+/// <remarks>The bucket never refuses an operation. An operation may overdraw it, and the caller must then wait until <see cref="NextAt"/>.</remarks>
+/// <param name="burst">The capacity of the bucket.</param>
 internal sealed class Pace(TimeSpan burst)
 {
-    /// <summary>When the bucket is no longer overdrawn; <see cref="TimeSpan.MinValue"/> before the first deed.</summary>
+    /// <summary>The time at which the bucket is no longer overdrawn. It is <see cref="TimeSpan.MinValue"/> before the first operation.</summary>
     public TimeSpan NextAt { get; private set; } = TimeSpan.MinValue;
 
-    /// <summary>Whether the next deed has to wait.</summary>
+    /// <summary>Returns true if the next operation must wait.</summary>
     public bool IsOverdrawn(TimeSpan now) => NextAt > now;
 
-    /// <summary>Pays for a deed.</summary>
+    /// <summary>Takes the cost of an operation from the bucket.</summary>
     public void Spend(TimeSpan cost, TimeSpan now)
     {
         var whenFull = now - burst;
@@ -19,6 +19,6 @@ internal sealed class Pace(TimeSpan burst)
         NextAt += cost;
     }
 
-    /// <summary>A bucket for deeds that all cost the same, of which so many may follow each other without a pause.</summary>
+    /// <summary>Creates a bucket for operations of equal cost, which allows a burst of the given number of operations.</summary>
     public static Pace Allowing(int atOnceMax, TimeSpan each) => new(each * (atOnceMax - 1));
 }

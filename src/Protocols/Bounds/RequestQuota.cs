@@ -1,23 +1,23 @@
 namespace Hhs.Protocols.Tracker;
 
-/// <summary>Rate limiter: a fixed number of requests from each source in a window of time.</summary>
+/// <summary>Fixed-window rate limiter that allows each source a number of requests per window.</summary>
 /// <remarks>
-/// Bounded: beyond <see cref="SourcesMax"/> sources in one window, new ones pass uncounted. Refusing them instead would let
-/// whoever has many names shut out all others.
+/// Memory is bounded: beyond <see cref="SourcesMax"/> sources in one window, new sources pass without being counted.
+/// Refusing them would let an attacker with many identities lock out all other sources.
 /// </remarks>
-/// <param name="most">Requests of one source that pass in a window.</param>
-/// <param name="window">How long a window is.</param>
+/// <param name="most">The maximum number of requests from one source in a window.</param>
+/// <param name="window">The length of a window.</param>
 [EditorBrowsable(Never)] public sealed class RequestQuota<TSource>(int most, TimeSpan window) where TSource : notnull
 {
     private readonly Dictionary<TSource, int> _counts = [];
     private TimeSpan _windowEnds = TimeSpan.MinValue;
 
-    /// <summary>Sources counted in one window.</summary>
+    /// <summary>The maximum number of sources that are counted in one window.</summary>
     public const int SourcesMax = 65_536;
 
-    /// <summary>Counts a request; false when it is one too many.</summary>
-    /// <param name="source">Who asks.</param>
-    /// <param name="now">Time since any fixed start.</param>
+    /// <summary>Counts a request. Returns false if the source has used up its quota.</summary>
+    /// <param name="source">The source of the request.</param>
+    /// <param name="now">The time since any fixed start.</param>
     public bool TryTake(TSource source, TimeSpan now)
     {
         if (now >= _windowEnds)

@@ -2,68 +2,68 @@ using Hhs.Model;
 
 namespace Hhs.Protocols.Mux;
 
-/// <summary>State of a negotiation, by what it awaits. Made by <see cref="ITopicNegotiation"/>, kept by the caller.</summary>
+/// <summary>The state of a topic negotiation. <see cref="ITopicNegotiation"/> returns each state, and the caller stores it.</summary>
 [EditorBrowsable(Never)] public abstract record NegotiationState
 {
-    private NegotiationState() { }   // closed: a state is one of those below
+    private NegotiationState() { }   // The private constructor limits the states to the nested types.
 
-    /// <summary>Initiator: the interest is out.</summary>
+    /// <summary>The initiator has requested a topic, and waits for the response.</summary>
     public sealed record AwaitingAnswer : NegotiationState;
 
-    /// <summary>Responder: nothing has come yet.</summary>
+    /// <summary>The responder waits for the peer to request a topic.</summary>
     public sealed record AwaitingInterest : NegotiationState;
 
-    /// <summary>Responder: our own side is deciding about a topic.</summary>
+    /// <summary>The responder waits for its caller to decide whether the peer may sync the topic.</summary>
     public sealed record AwaitingVerdict(string Topic) : NegotiationState;
 
-    /// <summary>The connection is given up; whatever still arrives changes nothing.</summary>
+    /// <summary>The negotiation has failed. Further inputs are ignored.</summary>
     public sealed record Closed : NegotiationState;
 
-    /// <summary>Agreed: frames go to their topics from here on.</summary>
+    /// <summary>Both sides have agreed on a topic. Further frames belong to the open session.</summary>
     public sealed record Open : NegotiationState;
 }
 
-/// <summary>Input of a negotiation.</summary>
+/// <summary>An event for a topic negotiation to process.</summary>
 [EditorBrowsable(Never)] public abstract record NegotiationInput
 {
-    private NegotiationInput() { }   // closed: an input is one of those below
+    private NegotiationInput() { }   // The private constructor limits the inputs to the nested types.
 
-    /// <summary>The time armed by <see cref="NegotiationEffect.ArmDeadline"/> is over.</summary>
+    /// <summary>The deadline that was set by <see cref="NegotiationEffect.ArmDeadline"/> has passed.</summary>
     public sealed record DeadlinePassed : NegotiationInput;
 
-    /// <summary>The answer to <see cref="NegotiationEffect.AskVerdict"/>.</summary>
+    /// <summary>The caller's decision in response to <see cref="NegotiationEffect.AskVerdict"/>.</summary>
     public sealed record Decided(bool Accept) : NegotiationInput;
 
-    /// <summary>A frame came through the channel.</summary>
+    /// <summary>A frame has arrived on the secure channel.</summary>
     public sealed record FrameArrived(MuxFrame Frame) : NegotiationInput;
 }
 
-/// <summary>Instruction of a negotiation to its caller, who carries them out in the order given.</summary>
+/// <summary>An action that a negotiation asks its caller to carry out. The caller must keep the order of the effects.</summary>
 [EditorBrowsable(Never)] public abstract record NegotiationEffect
 {
-    private NegotiationEffect() { }   // closed: an effect is one of those below
+    private NegotiationEffect() { }   // The private constructor limits the effects to the nested types.
 
-    /// <summary>Come back with <see cref="NegotiationInput.DeadlinePassed"/> after that time.</summary>
+    /// <summary>Sets a timer. When it fires, the caller passes in <see cref="NegotiationInput.DeadlinePassed"/>.</summary>
     public sealed record ArmDeadline(TimeSpan After) : NegotiationEffect;
 
-    /// <summary>Find out whether the peer may have the topic, and come back with <see cref="NegotiationInput.Decided"/>.</summary>
+    /// <summary>Asks whether the peer may sync the topic. The caller responds with <see cref="NegotiationInput.Decided"/>.</summary>
     public sealed record AskVerdict(string Topic) : NegotiationEffect;
 
-    /// <summary>Close the connection.</summary>
-    /// <param name="Why">What ended it.</param>
-    /// <param name="Redial">Whether the peer is likely to be well and dialling again, with back-off, likely to help.</param>
+    /// <summary>Closes the connection.</summary>
+    /// <param name="Why">The reason.</param>
+    /// <param name="Redial">Whether the peer is probably healthy, so that dialling again after a back-off is likely to succeed.</param>
     public sealed record CloseTransport(Reject Why, bool Redial) : NegotiationEffect;
 
-    /// <summary>The connection is open for topics, this one first; disarm the deadline.</summary>
+    /// <summary>Reports that the connection is open, with this first topic. The caller cancels the deadline.</summary>
     public sealed record Opened(string Topic) : NegotiationEffect;
 
-    /// <summary>Send a frame through the channel (the first not before the hold that the handshake asked for).</summary>
+    /// <summary>Sends a frame on the secure channel. The first frame must wait for any delay that the handshake requested.</summary>
     public sealed record SendFrame(MuxFrame Frame) : NegotiationEffect;
 }
 
-/// <summary>The outcome of one step.</summary>
-/// <param name="Next">State to go on from.</param>
-/// <param name="Effects">What to do, in this order.</param>
+/// <summary>The result of one step of a topic negotiation.</summary>
+/// <param name="Next">The state to pass to the next step.</param>
+/// <param name="Effects">The effects that the caller must carry out in order.</param>
 [EditorBrowsable(Never)] public sealed record NegotiationStep(NegotiationState Next, IReadOnlyList<NegotiationEffect> Effects)
 {
     internal NegotiationStep(NegotiationState next, params NegotiationEffect[] effects) : this(next, (IReadOnlyList<NegotiationEffect>)effects) { }
@@ -72,13 +72,13 @@ namespace Hhs.Protocols.Mux;
         new(new NegotiationState.Closed(), new NegotiationEffect.CloseTransport(new(code, detail), redial));
 }
 
-/// <summary>One side of the first exchange on a fresh channel: the admission ticket for the connection.</summary>
-/// <remarks>Interests on an open connection are the mesh's business, not this machine's. Source: docs/protocol/topics.md.</remarks>
+/// <summary>One side of the negotiation of a first topic on a new secure channel. The connection stays open only if both sides agree.</summary>
+/// <remarks>Later topic requests are handled by the open session. Source: docs/protocol/topics.md.</remarks>
 [EditorBrowsable(Never)] public interface ITopicNegotiation
 {
-    /// <summary>The first step, once the channel is established.</summary>
+    /// <summary>Returns the first step. Call it once the secure channel is established.</summary>
     NegotiationStep Start();
 
-    /// <summary>Reacts to an input. Never throws on what a peer sent.</summary>
+    /// <summary>Processes an input, and returns the next state and its effects. Data from a peer never causes an exception.</summary>
     NegotiationStep Advance(NegotiationState state, NegotiationInput input);
 }

@@ -2,12 +2,12 @@ using Hhs.Model;
 
 namespace Hhs.Protocols.Mux;
 
-/// <summary>The side that dialled: asks for one topic, and goes by the very next frame.</summary>
-/// <param name="topic">The topic to ask for.</param>
-/// <param name="peer">What the handshake showed about the peer.</param>
+/// <summary>Topic negotiation for the side that dialled. It requests one topic, and the next frame must accept or reject that topic.</summary>
+/// <param name="topic">The topic to request.</param>
+/// <param name="peer">The kind of peer, as determined by the handshake.</param>
 [EditorBrowsable(Never)] public sealed class InitiatorNegotiation(string topic, PeerKind peer) : ITopicNegotiation
 {
-    /// <summary>Sends the interest.</summary>
+    /// <summary>Requests the topic, and sets the deadline for the response.</summary>
     public NegotiationStep Start() => new(
         new NegotiationState.AwaitingAnswer(), new NegotiationEffect.SendFrame(new MuxFrame.Interest(topic)),
         new NegotiationEffect.ArmDeadline(peer == PeerKind.Original ? NegotiationLimits.OriginalAnswer : NegotiationLimits.Deadline));
@@ -18,7 +18,7 @@ namespace Hhs.Protocols.Mux;
         (NegotiationState.AwaitingAnswer, NegotiationInput.FrameArrived f) => OnAnswer(f.Frame),
         (NegotiationState.AwaitingAnswer, NegotiationInput.DeadlinePassed) =>
             NegotiationStep.Close(RejectCode.TimedOut, "no answer to the interest", redial: peer == PeerKind.Original),
-        (NegotiationState.Open, NegotiationInput.DeadlinePassed) => new(state),   // a late timer is harmless
+        (NegotiationState.Open, NegotiationInput.DeadlinePassed) => new(state),   // A late timer is harmless.
         (NegotiationState.Closed, _) => new(state),
         _ => NegotiationStep.Close(RejectCode.UnexpectedMessage, $"in {state.GetType().Name}"),
     };

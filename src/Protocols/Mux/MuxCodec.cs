@@ -7,21 +7,27 @@ using Hhs.Protocols.Relay;
 
 namespace Hhs.Protocols.Mux;
 
-/// <summary>Reads and writes <see cref="MuxFrame"/>s.</summary>
+/// <summary>Encodes and decodes <see cref="MuxFrame"/> values, which multiplex topics over one connection.</summary>
 /// <remarks>
-/// Topic data: <c>0x01 || u16 length || topic || payload</c>; control: <c>0x02 || 0x01 interest, 0x02 accept or 0x03 reject ||
-/// topic</c>; between our own nodes also <c>0x02 || 0x10 hello || 16 bytes || abilities</c>, <c>0x02 || 0x11 ping or 0x12 pong ||
-/// u64</c> and <c>0x02 || 0x13 || introduction</c>, where bytes beyond those are ignored, for what may be added. An older node says no abilities:
-/// a byte of bits. A relay also sends <c>0x02 || 0x14 no room || limit || topic</c>. <c>0x02 || 0x15</c> begins presence.
-/// Topics are read as browsers read UTF-8: a leading byte order mark goes, bad bytes become U+FFFD.
-/// Source: docs/protocol/topics.md.
+/// <para>
+/// Topic data is <c>0x01 || u16 length || topic || payload</c>. A control frame is <c>0x02 || kind || content</c>.
+/// The kinds 0x01 (interest), 0x02 (accept) and 0x03 (reject) contain a topic.
+/// </para>
+/// <para>
+/// Hhs.Actors nodes also use these kinds: 0x10 (hello: 16 bytes, then a byte of feature flags, which older nodes omit), 0x11 and 0x12 (ping and pong:
+/// a u64), 0x13 (introduction), 0x14 (relay has no capacity: a limit, then a topic) and 0x15 (presence).
+/// Extra bytes after a hello, ping, pong or introduction are ignored, so that fields can be added.
+/// </para>
+/// <para>
+/// Topics are decoded as browsers decode UTF-8: a leading byte order mark is removed, and invalid bytes become U+FFFD. Source: docs/protocol/topics.md.
+/// </para>
 /// </remarks>
 [EditorBrowsable(Never)] public static class MuxCodec
 {
-    /// <summary>Longest topic, in bytes of UTF-8: what its length field can say. A control frame with a longer one is dropped.</summary>
+    /// <summary>The maximum length of a topic in UTF-8 bytes, as limited by its length field. A control frame with a longer topic is dropped.</summary>
     public const int TopicBytesMax = ushort.MaxValue;
 
-    /// <summary>Reads a frame that a peer sent. Never throws: what is no frame is <see cref="MuxFrame.Dropped"/>.</summary>
+    /// <summary>Decodes a frame from a peer. Never throws: invalid bytes result in <see cref="MuxFrame.Dropped"/>.</summary>
     public static MuxFrame Read(ReadOnlyMemory<byte> frame)
     {
         var bytes = frame.Span;
@@ -36,8 +42,8 @@ namespace Hhs.Protocols.Mux;
         };
     }
 
-    /// <summary>Writes a frame into a new array.</summary>
-    /// <exception cref="ArgumentException">The topic is too long, or it is a <see cref="MuxFrame.Dropped"/>.</exception>
+    /// <summary>Encodes a frame into a new array.</summary>
+    /// <exception cref="ArgumentException">The topic is too long, or the frame is a <see cref="MuxFrame.Dropped"/>.</exception>
     public static byte[] Write(MuxFrame frame)
     {
         switch (frame)
@@ -63,12 +69,12 @@ namespace Hhs.Protocols.Mux;
         }
     }
 
-    /// <summary>Length of a topic-data frame in bytes.</summary>
+    /// <summary>Returns the length in bytes of a topic-data frame.</summary>
     public static int DataLength(string topic, int payloadLength) => 3 + Encoding.UTF8.GetByteCount(topic) + payloadLength;
 
-    /// <summary>Writes a topic-data frame to the start of a buffer, which may have room left for sealing it in place.</summary>
-    /// <returns>Length of the frame.</returns>
-    /// <exception cref="ArgumentException">The topic is too long, or the buffer too short.</exception>
+    /// <summary>Writes a topic-data frame to the start of a buffer. The buffer may be longer, so that the frame can be encrypted in place.</summary>
+    /// <returns>The length of the frame in bytes.</returns>
+    /// <exception cref="ArgumentException">The topic is too long, or the buffer is too short.</exception>
     public static int WriteData(string topic, ReadOnlySpan<byte> payload, Span<byte> to)
     {
         int topicLength = LengthOf(topic), length = 3 + topicLength + payload.Length;
@@ -150,7 +156,7 @@ namespace Hhs.Protocols.Mux;
         return bytes;
     }
 
-    // The original writes the length modulo 65536 here, and so a frame that says something else.
+    // Throws for an overlong topic. The TypeScript version writes the length modulo 65536 instead, which corrupts the frame.
     private static int LengthOf(string topic)
     {
         int length = Encoding.UTF8.GetByteCount(topic);

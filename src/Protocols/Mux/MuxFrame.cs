@@ -3,75 +3,75 @@ using Hhs.Protocols.Relay;
 
 namespace Hhs.Protocols.Mux;
 
-/// <summary>Frame of the mux: one message inside the secure channel.</summary>
+/// <summary>One message inside the secure channel: either data of a topic, or a control frame.</summary>
 /// <remarks>
-/// A topic is an object's id in honest use, but any text is let through. Source: docs/protocol/topics.md. Hello, ping and pong pass
-/// between our own nodes only: the original would drop them as unknown control frames.
+/// Honest peers use object ids as topics, but the codec accepts any text. Hello, ping and pong are sent only between Hhs.Actors nodes, because the
+/// TypeScript version would drop them as unknown control frames. Source: docs/protocol/topics.md.
 /// </remarks>
 [EditorBrowsable(Never)] public abstract record MuxFrame
 {
-    private MuxFrame() { }   // closed: a frame is one of those below
+    private MuxFrame() { }   // The private constructor limits the frames to the nested types.
 
-    /// <summary>The sender accepts the topic that was asked for.</summary>
+    /// <summary>Accepts a requested topic.</summary>
     public sealed record Accept(string Topic) : MuxFrame;
 
-    /// <summary>No frame at all: to be ignored on an open connection.</summary>
-    /// <param name="Reason">What is wrong with it, for a count or a log.</param>
+    /// <summary>Represents bytes that are not a valid frame. An open connection ignores them.</summary>
+    /// <param name="Reason">The reason, for metrics and logs.</param>
     public sealed record Dropped(string Reason) : MuxFrame;
 
-    /// <summary>The first frame of either side between our own nodes: which node this is, of those that have the key.</summary>
+    /// <summary>The first frame that Hhs.Actors nodes send each other. It identifies the node among all nodes that share its key.</summary>
     public sealed record Hello(NodeInstance Instance) : MuxFrame
     {
-        /// <summary>Whether the node reads messages of packed entries.</summary>
+        /// <summary>Whether the node can read messages of packed entries.</summary>
         internal bool TakesEntries { get; init; }
 
-        /// <summary>Whether the node reads messages about parts.</summary>
+        /// <summary>Whether the node can read the messages of partial sync.</summary>
         internal bool TakesParts { get; init; }
 
-        /// <summary>Whether the node reads entries with more than <see cref="Model.Limits.PrevEntryHashesMax"/> predecessors.</summary>
+        /// <summary>Whether the node accepts entries with more than <see cref="Model.Limits.PrevEntryHashesMax"/> predecessors.</summary>
         internal bool TakesWide { get; init; }
 
-        /// <summary>Whether the node reads entries whose payloads are hashed as RFC 8785 spells them.</summary>
+        /// <summary>Whether the node accepts payloads hashed in the JSON spelling of RFC 8785.</summary>
         internal bool TakesRfc8785 { get; init; }
 
-        /// <summary>Whether the node reads introductions, and prefers a direct connection to one through a door.</summary>
+        /// <summary>Whether the node supports introductions (peer exchange), and prefers a direct connection to one through a blind relay.</summary>
         internal bool TakesIntroductions { get; init; }
 
-        /// <summary>Whether the node reads presence, and passes it on.</summary>
+        /// <summary>Whether the node reads and forwards presence frames.</summary>
         internal bool TakesPresence { get; init; }
 
-        /// <summary>Whether the node knows attachments, and their quiet topics.</summary>
+        /// <summary>Whether the node supports attachments.</summary>
         internal bool TakesAttachments { get; init; }
 
-        /// <summary>Rank of the node's copies of attachments.</summary>
+        /// <summary>The node's rank, which decides whether other nodes may rely on its copies of attachments.</summary>
         internal CopyRank Rank { get; init; }
     }
 
-    /// <summary>The sender asks for a topic.</summary>
+    /// <summary>Requests a topic.</summary>
     public sealed record Interest(string Topic) : MuxFrame;
 
-    /// <summary>Introduces a member.</summary>
-    /// <param name="Said">The introduction; when read, a slice of what was given to the reader.</param>
+    /// <summary>Introduces another peer (peer exchange).</summary>
+    /// <param name="Said">The encoded introduction. In a decoded frame, it is a slice of the input.</param>
     internal sealed record Introduce(ReadOnlyMemory<byte> Said) : MuxFrame;
 
-    /// <summary>The sender is a relay, and says why it is about to reject the topic.</summary>
+    /// <summary>Sent by a relay before it rejects a topic, to say which limit was reached.</summary>
     internal sealed record NoRoom(string Topic, RelayLimit Limit) : MuxFrame;
 
-    /// <summary>Asks for a <see cref="Pong"/> of the same number.</summary>
+    /// <summary>Requests a <see cref="Pong"/> with the same number.</summary>
     public sealed record Ping(ulong Number) : MuxFrame;
 
     /// <summary>Answers a <see cref="Ping"/>.</summary>
     public sealed record Pong(ulong Number) : MuxFrame;
 
-    /// <summary>Says who is present in an object.</summary>
-    /// <param name="Said">The object and its states; when read, a slice of what was given to the reader.</param>
+    /// <summary>Carries the presence states of an object.</summary>
+    /// <param name="Said">The encoded object id and states. In a decoded frame, it is a slice of the input.</param>
     internal sealed record Presence(ReadOnlyMemory<byte> Said) : MuxFrame;
 
-    /// <summary>The sender declines the topic that was asked for.</summary>
+    /// <summary>Declines a requested topic. Between Hhs.Actors nodes, it also leaves a joined topic.</summary>
     public sealed record Reject(string Topic) : MuxFrame;
 
-    /// <summary>A message of a topic's own protocol.</summary>
+    /// <summary>Carries one message of a topic, such as a sync message.</summary>
     /// <param name="Topic">The topic.</param>
-    /// <param name="Payload">The message; when read, a slice of what was given to the reader.</param>
+    /// <param name="Payload">The message. In a decoded frame, it is a slice of the input.</param>
     public sealed record TopicData(string Topic, ReadOnlyMemory<byte> Payload) : MuxFrame;
 }

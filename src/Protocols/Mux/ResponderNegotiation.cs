@@ -2,15 +2,15 @@ using Hhs.Model;
 
 namespace Hhs.Protocols.Mux;
 
-/// <summary>The side that was dialled: waits for one interest, and has it judged by its own side.</summary>
+/// <summary>Topic negotiation for the side that accepted the connection. It waits for one topic request, and asks its caller to decide.</summary>
 [EditorBrowsable(Never)] public sealed class ResponderNegotiation : ITopicNegotiation
 {
-    /// <summary>Waits for the interest.</summary>
+    /// <summary>Starts to wait for the topic request, and sets the deadline.</summary>
     public NegotiationStep Start() =>
         new(new NegotiationState.AwaitingInterest(), new NegotiationEffect.ArmDeadline(NegotiationLimits.Deadline));
 
     /// <inheritdoc/>
-    /// <exception cref="ArgumentException">A verdict was given that nobody asked for.</exception>
+    /// <exception cref="ArgumentException">The input is a decision that was not requested.</exception>
     public NegotiationStep Advance(NegotiationState state, NegotiationInput input) => (state, input) switch
     {
         (NegotiationState.AwaitingInterest, NegotiationInput.FrameArrived { Frame: MuxFrame.Interest(var topic) }) =>
@@ -25,7 +25,7 @@ namespace Hhs.Protocols.Mux;
             new NegotiationEffect.CloseTransport(new(RejectCode.Declined, "the topic was rejected"), Redial: false)),
         (NegotiationState.AwaitingInterest, NegotiationInput.DeadlinePassed) => NegotiationStep.Close(RejectCode.TimedOut, "no interest came"),
         (NegotiationState.AwaitingVerdict, NegotiationInput.DeadlinePassed) => NegotiationStep.Close(RejectCode.TimedOut, "no verdict came"),
-        (NegotiationState.Open, NegotiationInput.DeadlinePassed) => new(state),   // a late timer is harmless
+        (NegotiationState.Open, NegotiationInput.DeadlinePassed) => new(state),   // A late timer is harmless.
         (NegotiationState.Closed, _) => new(state),
         (_, NegotiationInput.Decided) => throw new ArgumentException($"no verdict is due in {state.GetType().Name}", nameof(input)),
         _ => NegotiationStep.Close(RejectCode.UnexpectedMessage, $"in {state.GetType().Name}"),

@@ -2,21 +2,21 @@ using Hhs.Actors.Mesh;
 
 namespace Hhs.Protocols.Session;
 
-/// <summary>Back-off of the topics that have changed here of late, and in which the peer takes no part: each has its own.</summary>
+/// <summary>Back-off for each topic that has recently changed on this node and that the peer has not joined.</summary>
 /// <remarks>
-/// The peer may get a new object a moment after it has declined it. That is no reason to ask for any other topic sooner.
-/// Bound: a topic is forgotten when its pause has grown to the longest, at which the session asks for all.
+/// A peer may get a new object shortly after declining it, so such a topic is requested again sooner than the others.
+/// A topic is removed when its delay reaches the maximum, because the session requests all topics at that interval anyway.
 /// </remarks>
 internal sealed class ChangedTopics(MeshSettings settings)
 {
     private readonly Dictionary<string, (TimeSpan At, TimeSpan Pause)> _next = new(StringComparer.Ordinal);
 
-    /// <summary>Begins with the shortest pause.</summary>
+    /// <summary>Starts or restarts the topic's back-off with the shortest delay.</summary>
     public void Add(string topic, TimeSpan now) => _next[topic] = (now + settings.OfferAgainEvery, settings.OfferAgainEvery);
 
     public void Remove(string topic) => _next.Remove(topic);
 
-    /// <summary>The topics whose pause is over. Each begins its next one.</summary>
+    /// <summary>Returns the topics whose delay has passed, and starts their next delay.</summary>
     public List<string> TakeDue(TimeSpan now)
     {
         List<string> due = [.. _next.Where(next => next.Value.At <= now).Select(next => next.Key)];

@@ -1,25 +1,25 @@
 namespace Hhs.Protocols.Session;
 
-/// <summary>Topics of this node that are open to the peer of one session.</summary>
+/// <summary>The topics of this node that the peer of one session may sync.</summary>
 internal interface IOpenTopics
 {
-    /// <summary>The topics, in the order in which the peer is asked for them; without the quiet ones.</summary>
+    /// <summary>All topics except those of attachments, in the order in which they are requested from the peer.</summary>
     IEnumerable<string> All { get; }
 
-    /// <summary>The one that a dialled original is asked for before any other; null where there is none left to ask for.</summary>
+    /// <summary>The topic to request first after dialling a TypeScript peer, or null if there is none left to try.</summary>
     string? First { get; }
 
     bool Contains(string topic);
 
-    /// <summary>Whether the topic is that of an attachment: the peer is asked for it only during a <see cref="Visit"/>.</summary>
+    /// <summary>Returns whether the topic belongs to an attachment. Such a topic is requested from the peer only during a <see cref="Visit"/>.</summary>
     bool IsQuiet(string topic) => false;
 
-    /// <summary>Whether the peer may have the attachment of a quiet topic. It can read the store, so it is asked seldom.</summary>
+    /// <summary>Returns whether the peer may have the attachment of this topic. The check can read the store, so call it sparingly.</summary>
     bool Shares(string topic, bool isVisited) => true;
 
-    /// <summary>Whether a relay may be asked for a topic that is not here.</summary>
+    /// <summary>Returns whether this node's relay may be asked to fetch a topic that does not exist locally.</summary>
     bool MayFetch(string topic);
 
-    /// <summary>Whether a relay that the peer may use has stopped carrying the topic, because its object has grown too large.</summary>
+    /// <summary>Returns whether the peer may use this node's relay, and the relay has stopped syncing the topic because the object is too large.</summary>
     bool IsStopped(string topic) => false;
 }

@@ -1,17 +1,17 @@
 namespace Hhs.Protocols.Session;
 
-/// <summary>Queue of topics that a peer is asked for: a few at a time, the rest as those are answered.</summary>
+/// <summary>Queue of the topics to request from a peer. It limits the number of unanswered requests.</summary>
 /// <remarks>
-/// A node may have hundreds of thousands. All at once would overflow what waits to be sent, here and, with an answer and a frontier
-/// for each, at the peer, too. How often the unanswered ones are asked for again, <see cref="PeerSession"/> decides.
+/// A node may have hundreds of thousands of topics. Requesting all at once would overflow the local send queue, and also that of the peer,
+/// which sends a response and a frontier for each. <see cref="PeerSession"/> decides when unanswered requests are repeated.
 /// </remarks>
-/// <param name="send">Asks the peer.</param>
-/// <param name="isMoot">Whether a topic need not be asked for any more when its turn comes.</param>
+/// <param name="send">Sends the request for a topic to the peer.</param>
+/// <param name="isMoot">Returns true if a queued topic no longer needs to be requested.</param>
 internal sealed class InterestQueue(Action<string> send, Func<string, bool> isMoot)
 {
     private readonly HashSet<string> _asked = new(StringComparer.Ordinal);
     private readonly HashSet<string> _isWaiting = new(StringComparer.Ordinal);
-    private readonly Queue<string> _waiting = new();   // with some that do not wait any more
+    private readonly Queue<string> _waiting = new();   // The queue may contain stale topics, which are skipped.
 
     public int Count => _asked.Count + _isWaiting.Count;
 
@@ -19,7 +19,7 @@ internal sealed class InterestQueue(Action<string> send, Func<string, bool> isMo
 
     public bool Contains(string topic) => _asked.Contains(topic) || _isWaiting.Contains(topic);
 
-    /// <summary>Asks for the topic, again if need be.</summary>
+    /// <summary>Queues a request for the topic, even if an earlier request is unanswered.</summary>
     public void Ask(string topic)
     {
         _asked.Remove(topic);
@@ -27,7 +27,7 @@ internal sealed class InterestQueue(Action<string> send, Func<string, bool> isMo
         AskNext();
     }
 
-    /// <summary>The peer has answered; false when it was not asked.</summary>
+    /// <summary>Records the peer's response, and sends the next request. Returns false if the topic was neither requested nor queued.</summary>
     public bool Answered(string topic)
     {
         if (!_asked.Remove(topic) && !_isWaiting.Remove(topic)) return false;
@@ -35,7 +35,7 @@ internal sealed class InterestQueue(Action<string> send, Func<string, bool> isMo
         return true;
     }
 
-    /// <summary>What was not answered may have been lost: it is asked again in turn.</summary>
+    /// <summary>Queues all unanswered requests again, because they may have been lost.</summary>
     public void AskAgain()
     {
         foreach (string topic in _asked) if (_isWaiting.Add(topic)) _waiting.Enqueue(topic);

@@ -2,58 +2,58 @@ using Hhs.Protocols.Pool;
 
 namespace Hhs.Actors.Mesh;
 
-/// <summary>Bounds and paces of dialling and sessions. HOCON: <c>hhs.mesh</c>.</summary>
+/// <summary>Limits and intervals for dialling peers and for sessions. The HOCON section is <c>hhs.mesh</c>.</summary>
 public sealed record MeshSettings
 {
-    /// <summary>Sessions at once that came in; a further connection is closed. Those that we dial are not counted.</summary>
+    /// <summary>The maximum number of incoming sessions. A further connection is closed. Sessions that this node dials do not count.</summary>
     public int SessionsMax { get; init; } = 1024;
 
-    /// <summary>First pause before a peer is dialled again; doubles up to <see cref="RedialMax"/>.</summary>
+    /// <summary>The first delay before a peer is dialled again. It doubles up to <see cref="RedialMax"/>.</summary>
     public TimeSpan RedialMin { get; init; } = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Longest pause before a peer is dialled again.</summary>
+    /// <summary>The maximum delay before a peer is dialled again.</summary>
     public TimeSpan RedialMax { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>Dials under way at a time; the rest wait.</summary>
+    /// <summary>The maximum number of concurrent connection attempts. Further attempts wait.</summary>
     public int DialsMax { get; init; } = 16;
 
-    /// <summary>Dials begun in a second.</summary>
+    /// <summary>The maximum number of connection attempts that start per second.</summary>
     public int DialsPerSecondMax { get; init; } = 50;
 
-    /// <summary>Sessions that one key id may have: devices that share a key.</summary>
+    /// <summary>The maximum number of sessions with the same key id. Several devices can share a key.</summary>
     public int SessionsPerKeyMax { get; init; } = 8;
 
-    /// <summary>Silence of one of our own nodes after which it is pinged.</summary>
+    /// <summary>An Hhs.Actors peer is pinged when nothing has arrived from it for this long.</summary>
     public TimeSpan PingEvery { get; init; } = TimeSpan.FromSeconds(20);
 
-    /// <summary>A peer from which nothing has come for so long after a ping is disconnected.</summary>
+    /// <summary>A peer is disconnected if nothing arrives from it within this time after a ping.</summary>
     public TimeSpan PingTimeout { get; init; } = TimeSpan.FromSeconds(20);
 
-    /// <summary>A session in which no topic is shared is closed after this time, unless the peer is one to stay connected to.</summary>
+    /// <summary>A session without a shared topic is closed after this time, unless this node is configured to stay connected to the peer.</summary>
     public TimeSpan IdleTimeout { get; init; } = TimeSpan.FromSeconds(60);
 
-    /// <summary>Longest handshake, and longest wait for the first topic after it; then the connection is closed.</summary>
+    /// <summary>The timeout for the handshake, and separately for the first exchange after it. On a timeout, the connection is closed.</summary>
     public TimeSpan HandshakeTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>Charges at which a peer is disconnected.</summary>
+    /// <summary>The penalty points at which a peer is disconnected.</summary>
     public int ChargesMax { get; init; } = 100;
 
-    /// <summary>Charges forgiven in a minute.</summary>
+    /// <summary>The penalty points that are removed from a peer per minute.</summary>
     public int ChargesForgivenPerMinute { get; init; } = 10;
 
-    /// <summary>Topics asked for and not here that a session remembers, to offer them when they are opened later.</summary>
-    /// <remarks>Further ones are declined and not remembered.</remarks>
+    /// <summary>The maximum number of declined topics that a session remembers, to offer them to the peer if they become available later.</summary>
+    /// <remarks>Further topics are declined without being remembered.</remarks>
     public int DeclinedTopicsMax { get; init; } = 1024;
 
-    /// <summary>First pause before a peer is asked again for topics that it declined; doubles up to <see cref="OfferAgainMax"/>.</summary>
+    /// <summary>The first delay before a peer is asked again for topics that it declined. It doubles up to <see cref="OfferAgainMax"/>.</summary>
     public TimeSpan OfferAgainEvery { get; init; } = TimeSpan.FromSeconds(15);
 
-    /// <summary>Longest pause before a peer is asked again for topics that it declined.</summary>
+    /// <summary>The maximum delay before a peer is asked again for topics that it declined.</summary>
     public TimeSpan OfferAgainMax { get; init; } = TimeSpan.FromMinutes(10);
 
     internal DialSettings Dialling => new(RedialMin, RedialMax, DialsMax, DialsPerSecondMax, SessionsPerKeyMax);
 
-    // How finely a session measures these.
+    // The interval of a session's periodic check: half of the shortest interval that the check has to measure.
     internal TimeSpan CheckEvery
     {
         get

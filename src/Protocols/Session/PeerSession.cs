@@ -11,12 +11,28 @@ using Hhs.Protocols.Relay;
 
 namespace Hhs.Protocols.Session;
 
-/// <summary>Session with one peer, from the handshake to its end: which topics both sides carry, when to ask for one again, ping, or close.</summary>
+/// <summary>State machine for one connection to a peer, from the handshake until it closes. It carries the topics of many objects.</summary>
 /// <remarks>
-/// Each connection has one. No clock, socket or thread in here: each method takes an input and the time.
-/// Effects come out of <see cref="SecureLink.TryTake"/>, in order.
-/// Greeting: our own nodes say which one they are. Admitting: the session's driver judges the connection. Negotiating: an original agrees on a first topic.
-/// A peer's fault ends this session and nothing else. Source: docs/protocol/topics.md, docs/protocol/original.md#connections-and-topics.
+/// <para>
+/// After the handshake, Hhs.Actors nodes exchange hello frames (greeting). The caller then decides whether to keep the connection (admitting).
+/// A TypeScript peer must also agree on a first topic (negotiating). An open session routes messages by topic, pings the peer, repeats declined
+/// topic requests, counts penalty points, and closes when it is idle.
+/// </para>
+/// <para>
+/// The inputs are method calls for received frames, fired timers, changed topics and outgoing messages. The outputs are <see cref="SessionEffect"/>
+/// values. After each call, the caller takes them from <see cref="SecureLink.TryTake"/> and carries them out in order.
+/// The class has no clock, socket or thread, and is not thread-safe. The caller supplies the time.
+/// </para>
+/// <para>
+/// Invariants: messages are sent and delivered only for joined topics. A peer cannot tell a topic that is closed to it from one that does not exist.
+/// A peer's misbehaviour ends only this session. A closed session adds no more effects.
+/// </para>
+/// <para>
+/// The base class <see cref="SecureLink"/> handles the handshake and encryption, and <see cref="MuxCodec"/> encodes the frames.
+/// <see cref="SessionTopics"/> tracks the joined topics, and <see cref="QuietSender"/> throttles attachments.
+/// The session does not sync objects: the caller passes each topic's messages to that object's state machine.
+/// </para>
+/// <para>Source: docs/protocol/topics.md, docs/protocol/original.md#connections-and-topics.</para>
 /// </remarks>
 internal sealed class PeerSession : SecureLink
 {
@@ -33,9 +49,10 @@ internal sealed class PeerSession : SecureLink
     private TimeSpan? _probed;
     private (Reject Why, int Points, TimeSpan Since)? _unanswered;
 
-    /// <param name="handshake">Our side of the handshake.</param>
-    /// <param name="own">What we say of ourselves.</param>
-    /// <param name="settings">Bounds and paces.</param>
+    /// <summary>Creates a session. Call <see cref="SecureLink.Start"/> to begin the handshake.</summary>
+    /// <param name="handshake">This node's side of the handshake.</param>
+    /// <param name="own">The hello frame that describes this node.</param>
+    /// <param name="settings">The limits and intervals.</param>
     public PeerSession(IHandshake handshake, MuxFrame.Hello own, MeshSettings settings)
         : base(handshake, settings.HandshakeTimeout)
     {
@@ -47,7 +64,9 @@ internal sealed class PeerSession : SecureLink
 
     public SessionPhase Phase => IsClosed ? SessionPhase.Closed : _phase;
 
-    /// <summary>What the peer says that it can do; an original can do nothing of it.</summary>
+    /// <summary>
+    /// The peer's hello frame. Packed entries, introductions, presence and attachments are set only if both sides support them. Empty for a TypeScript peer.
+    /// </summary>
     public MuxFrame.Hello Abilities { get; private set; } = new(default(NodeInstance));
 
     public SessionTopics Topics { get; }
@@ -57,12 +76,15 @@ internal sealed class PeerSession : SecureLink
     /// <summary>Whether the peer can be asked for attachments now.</summary>
     public bool TakesVisits => Phase == SessionPhase.Open && Abilities.TakesAttachments;
 
-    /// <summary>Charges of the peer that are not forgiven yet.</summary>
+    /// <summary>The peer's current penalty points.</summary>
     public int Charged => _charges.Points;
 
     private bool CanPing => Phase == SessionPhase.Open && Remote!.Kind == PeerKind.Native;
 
-    /// <summary>The peer, if it can be asked for attachments and takes part in a topic; without a topic, if this side keeps the connection.</summary>
+    /// <summary>Describes the peer as a source of attachments, or returns null if it is not a suitable source.</summary>
+    /// <remarks>
+    /// The peer must support attachments, and must have joined the topic. If the topic is null, this node must sync all topics with the peer.
+    /// </remarks>
     public NearPeer? AsSource(string? topic, bool isThroughDoor)
     {
         bool isMeant = TakesVisits && (topic is null ? Topics.WantsAll : Topics.IsJoined(topic));
@@ -71,8 +93,10 @@ internal sealed class PeerSession : SecureLink
         return new(Remote!.KeyId, isThroughDoor, roundTrip, Abilities.Rank, Abilities.Instance.Low);
     }
 
-    /// <summary>A frame has come, whose memory is used.</summary>
-    /// <returns>Whether it brought a <see cref="SessionEffect.Message"/> or presence, and is in use until that is dealt with.</returns>
+    /// <summary>Processes a received frame, which is decrypted in place.</summary>
+    /// <returns>
+    /// True if a <see cref="SessionEffect.Message"/> or presence effect refers to the frame's memory. Do not reuse the memory until that is handled.
+    /// </returns>
     public bool FrameArrived(Memory<byte> frame, TimeSpan now)
     {
         _now = now;
@@ -98,10 +122,10 @@ internal sealed class PeerSession : SecureLink
         return false;
     }
 
-    /// <summary>A timer has fired.</summary>
+    /// <summary>Processes a timer that has fired.</summary>
     /// <param name="timer">The timer.</param>
-    /// <param name="now">The time.</param>
-    /// <param name="isReading">Whether frames are read, or wait until others are processed: then nobody is taken for dead.</param>
+    /// <param name="now">The current time.</param>
+    /// <param name="isReading">False if back-pressure has paused reading. The periodic check then does not treat a silent peer as dead.</param>
     public void TimerFired(SessionTimer timer, TimeSpan now, bool isReading = true)
     {
         _now = now;
@@ -120,9 +144,9 @@ internal sealed class PeerSession : SecureLink
         }
     }
 
-    /// <summary>The connection is to be kept.</summary>
-    /// <param name="open">The topics that are open to the peer.</param>
-    /// <param name="now">The time.</param>
+    /// <summary>Continues the session after the caller has decided to keep the connection.</summary>
+    /// <param name="open">The topics that the peer may sync.</param>
+    /// <param name="now">The current time.</param>
     public void Admitted(IOpenTopics open, TimeSpan now)
     {
         if (Phase != SessionPhase.Admitting) return;
@@ -133,7 +157,7 @@ internal sealed class PeerSession : SecureLink
         else Fail(RejectCode.Declined, "the peer runs the TypeScript version, and has none of the objects that are here or looked for");
     }
 
-    /// <summary>Topics were opened or closed here, or are open to others than before.</summary>
+    /// <summary>Updates the session after topics were opened or closed on this node, or their allow lists have changed.</summary>
     public void TopicsChanged(IReadOnlyList<string> topics, TimeSpan now)
     {
         if (Phase != SessionPhase.Open)
@@ -144,7 +168,7 @@ internal sealed class PeerSession : SecureLink
         foreach (string topic in topics) Topics.OnChanged(topic, now);
     }
 
-    /// <summary>The relay has the topic here now, or will not: then a limit says that it has no room.</summary>
+    /// <summary>Reports that the local relay has fetched the topic or has refused it. A limit is given if the relay has no capacity for the topic.</summary>
     public void RelayDone(string topic, TimeSpan now, RelayLimit? limit = null)
     {
         _now = now;
@@ -154,10 +178,10 @@ internal sealed class PeerSession : SecureLink
 
     public void Send(MuxFrame frame) => Send(MuxCodec.Write(frame));
 
-    /// <summary>Sends a message on a topic; false if the peer does not take part in it.</summary>
+    /// <summary>Sends a message on a topic. Returns false if the session is not open or the peer has not joined the topic.</summary>
     /// <param name="topic">The topic.</param>
     /// <param name="message">The message.</param>
-    /// <param name="from">Comes back in <see cref="SessionEffect.Send"/>.</param>
+    /// <param name="from">A token that is passed back in <see cref="SessionEffect.Send"/>.</param>
     public bool TrySend(string topic, ReadOnlySpan<byte> message, object? from)
     {
         if (Phase != SessionPhase.Open || !Topics.IsJoined(topic)) return false;
@@ -168,9 +192,9 @@ internal sealed class PeerSession : SecureLink
         return true;
     }
 
-    /// <summary>Sends presence of those objects in which the peer still takes part; false if there is none.</summary>
-    /// <param name="frames">The frames.</param>
-    /// <param name="from">Comes back in the last <see cref="SessionEffect.Send"/>.</param>
+    /// <summary>Sends the presence frames of the objects whose topics the peer has joined. Returns false if no frame was sent.</summary>
+    /// <param name="frames">The presence frames.</param>
+    /// <param name="from">A token that is passed back in the last <see cref="SessionEffect.Send"/>.</param>
     public bool TrySend(IReadOnlyList<PresenceFrame> frames, object from)
     {
         if (Phase != SessionPhase.Open || !Abilities.TakesPresence) return false;
@@ -184,26 +208,28 @@ internal sealed class PeerSession : SecureLink
         return allowed.Length > 0;
     }
 
-    /// <summary>Tells the peer of a member, if both sides take introductions.</summary>
+    /// <summary>Sends the peer an introduction to another peer (peer exchange), if both sides support introductions.</summary>
     public void Introduce(Introduction whom)
     {
         if (Phase == SessionPhase.Open && Abilities.TakesIntroductions) Send(new MuxFrame.Introduce(whom.Write()));
     }
 
-    /// <summary>The network may have changed, or the device have slept: a peer that looks connected has a moment to show that it is.</summary>
+    /// <summary>
+    /// Pings the peer, and closes the session if nothing arrives within a few seconds. Use it after a network change or after the device has slept.
+    /// </summary>
     public void Probe(TimeSpan now)
     {
         _now = now;
         if (!CanPing || _probed is not null) return;
         _probed = now;
         Ping();
-        // An answer that is ten times as late as the last one will not come.
+        // Assume that a pong is lost if it takes ten times the last round trip.
         var patience = _keepAlive.RoundTrip is { } usual && 10 * usual < ProbeMax ? 10 * usual : ProbeMax;
         Add(new SessionEffect.ArmTimer(SessionTimer.Probe, patience > ProbeMin ? patience : ProbeMin));
     }
 
-    /// <summary>The peer did something wrong.</summary>
-    /// <remarks>For what it leaves unanswered it is charged once it answers a ping: that a connection lets nothing through is not its fault.</remarks>
+    /// <summary>Adds penalty points to the peer, and closes the session if they reach the limit.</summary>
+    /// <remarks>The penalty for a timeout is postponed until the peer answers a ping, because a stalled connection is not the peer's fault.</remarks>
     public void Charge(Reject why, int points, TimeSpan now)
     {
         bool mayBeConnectionFault = why.Code == RejectCode.TimedOut && CanPing;
@@ -216,10 +242,10 @@ internal sealed class PeerSession : SecureLink
         }
         else if (now - before.Since < _settings.PingEvery + _settings.PingTimeout)
         {
-            // A suspended phone leaves a request of each object unanswered. That is one fault, however many objects it has.
+            // A suspended phone lets one request per object time out. All of these count as one violation.
             _unanswered = before with { Points = Math.Max(before.Points, points) };
         }
-        else ChargeUnanswered(now);   // the other end would have closed a connection through which nothing comes
+        else ChargeUnanswered(now);   // If the connection had really stalled for this long, the peer would have closed it.
     }
 
     private void ChargeUnanswered(TimeSpan now)
@@ -287,12 +313,13 @@ internal sealed class PeerSession : SecureLink
             {
                 case NegotiationEffect.ArmDeadline(var after): ArmDeadline(after); break;
                 case NegotiationEffect.AskVerdict(var topic):
-                    if (_open.MayFetch(topic)) Add(new SessionEffect.AskRelay(topic));   // decided when it is here or will not be; the deadline runs on
+                    // The decision waits for the relay, while the deadline keeps running.
+                    if (_open.MayFetch(topic)) Add(new SessionEffect.AskRelay(topic));
                     else Decide(topic);
                     break;
                 case NegotiationEffect.CloseTransport(var why, _): Close(why, isFault: true); break;
                 case NegotiationEffect.Opened(var topic):
-                    // An original loses what it reads in one go with our accept.
+                    // A TypeScript peer loses frames that it reads together with the accept frame.
                     if (!_hasDialled) Hold(HandshakeLimits.FirstFrameHold);
                     Open(topic);
                     break;
@@ -353,7 +380,7 @@ internal sealed class PeerSession : SecureLink
                 ChargeUnanswered(_now);
                 break;
             case MuxFrame.Dropped(var reason): Add(new SessionEffect.Dropped(reason)); break;
-            // It may have pooled the connection, and then it never says interest.
+            // A TypeScript peer that reuses a pooled connection sends data without requesting the topic first.
             case MuxFrame.TopicData(var unknown, _)
                 when Remote!.Kind == PeerKind.Original && Topics.TryAskRelay(unknown, owesAnswer: false):
                 break;
@@ -361,7 +388,7 @@ internal sealed class PeerSession : SecureLink
         }
     }
 
-    // It joins no topic, as a message would: an object that is closed to the peer must look like one that is not here.
+    // Unlike a sync message, presence never joins a topic. An object that is closed to the peer must look like an object that does not exist.
     private bool OnPresence(ReadOnlyMemory<byte> said, int frameBytes)
     {
         if (!Abilities.TakesPresence) Add(new SessionEffect.Dropped("unknown control frame"));
@@ -392,7 +419,7 @@ internal sealed class PeerSession : SecureLink
         if (_now >= _askAgainAt)
         {
             Topics.AskAgain();
-            // What is declined again and again is asked for less and less often.
+            // Back off, so that topics that the peer keeps declining are requested less often.
             _askAgainPause = Backoff.Next(_askAgainPause, _settings.OfferAgainMax);
             _askAgainAt = _now + _askAgainPause;
         }

@@ -6,13 +6,13 @@ using Hhs.Protocols.Handshake;
 
 namespace Hhs.Protocols.Session;
 
-/// <summary>Encrypted link to a peer that has proved its key: the handshake, then whole messages in both directions.</summary>
+/// <summary>State machine for an encrypted, authenticated connection. It runs the handshake, and then encrypts and decrypts whole messages.</summary>
 /// <remarks>
-/// No clock, socket or thread in here: effects come out of <see cref="TryTake"/>, in order.
+/// The class has no clock, socket or thread. The caller takes the effects from <see cref="TryTake"/>, and carries them out in order.
 /// Source: docs/protocol/handshake.md, docs/protocol/secure-channel.md.
 /// </remarks>
-/// <param name="handshake">Our side of the handshake.</param>
-/// <param name="timeout">Longest that anything here is waited for.</param>
+/// <param name="handshake">This node's side of the handshake.</param>
+/// <param name="timeout">The upper limit for every deadline.</param>
 internal class SecureLink(IHandshake handshake, TimeSpan timeout) : IDisposable
 {
     private readonly Queue<SessionEffect> _effects = new(), _held = new();
@@ -20,23 +20,23 @@ internal class SecureLink(IHandshake handshake, TimeSpan timeout) : IDisposable
     private SecureChannel? _channel;
     private bool _isHolding;
 
-    /// <summary>Who is there, once that is proved.</summary>
+    /// <summary>The authenticated peer, or null until the handshake is complete.</summary>
     public VerifiedPeer? Remote { get; private set; }
 
     public bool IsClosed { get; private set; }
 
     public void Start() => Carry(handshake.Start());
 
-    /// <summary>The next thing to do; false when there is none.</summary>
+    /// <summary>Dequeues the next effect. Returns false if there is none.</summary>
     public bool TryTake([MaybeNullWhen(false)] out SessionEffect effect) => _effects.TryDequeue(out effect);
 
-    /// <summary>Has something done, unless the link is closed.</summary>
+    /// <summary>Queues an effect for the caller. Does nothing if the connection is closed.</summary>
     public void Add(SessionEffect effect)
     {
         if (!IsClosed) _effects.Enqueue(effect);
     }
 
-    /// <summary>A frame has come, whose memory is used. False when it was one of the handshake, or does not open, which closes the link.</summary>
+    /// <summary>Decrypts a received frame in place. Returns false for a handshake frame, and for an invalid frame, which closes the connection.</summary>
     public bool TryOpen(Memory<byte> frame, out ReadOnlyMemory<byte> message)
     {
         message = default;
@@ -47,7 +47,7 @@ internal class SecureLink(IHandshake handshake, TimeSpan timeout) : IDisposable
         return false;
     }
 
-    /// <summary>Sends a message.</summary>
+    /// <summary>Encrypts and sends a copy of the message.</summary>
     public void Send(ReadOnlySpan<byte> message)
     {
         byte[] frame = new byte[message.Length + SecureChannel.Overhead];
@@ -55,7 +55,10 @@ internal class SecureLink(IHandshake handshake, TimeSpan timeout) : IDisposable
         SendInPlace(frame);
     }
 
-    /// <summary>Sends a message that has <see cref="SecureChannel.Overhead"/> bytes of room behind it; see <see cref="SessionEffect.Send"/>.</summary>
+    /// <summary>
+    /// Encrypts a message in place and sends it as <see cref="SessionEffect.Send"/>.
+    /// The array must end with <see cref="SecureChannel.Overhead"/> spare bytes.
+    /// </summary>
     public void SendInPlace(byte[] frame, int messageBytes = 0, object? from = null)
     {
         if (IsClosed) return;
@@ -63,17 +66,19 @@ internal class SecureLink(IHandshake handshake, TimeSpan timeout) : IDisposable
         (_isHolding ? _held : _effects).Enqueue(new SessionEffect.Send(frame, messageBytes, from));
     }
 
-    /// <summary>Keeps back what is sent: an original loses what it reads in one go with something else.</summary>
+    /// <summary>
+    /// Delays outgoing messages for the given time, because a TypeScript peer can lose a frame that it reads together with the previous frame.
+    /// </summary>
     public void Hold(TimeSpan hold)
     {
         _isHolding = true;
         Add(new SessionEffect.ArmTimer(SessionTimer.Hold, hold));
     }
 
-    /// <summary>Has <see cref="SessionTimer.Deadline"/> fire after that time, or sooner.</summary>
+    /// <summary>Sets <see cref="SessionTimer.Deadline"/> to the given time, but at most to the connection's timeout.</summary>
     public void ArmDeadline(TimeSpan after) => Add(new SessionEffect.ArmTimer(SessionTimer.Deadline, after < timeout ? after : timeout));
 
-    /// <summary>A timer has fired. True when it is for whoever uses the link to act.</summary>
+    /// <summary>Processes a timer that has fired. Returns true if the timer is not for this class, so that the caller must handle it.</summary>
     public bool TimerFired(SessionTimer timer)
     {
         if (IsClosed) return false;
@@ -88,14 +93,14 @@ internal class SecureLink(IHandshake handshake, TimeSpan timeout) : IDisposable
         return false;
     }
 
-    /// <summary>Closes the link: nothing more comes of it.</summary>
+    /// <summary>Queues the effect that closes the connection. No further effects are added.</summary>
     public void Close(Reject why, bool isFault = false)
     {
         Add(new SessionEffect.Close(why, isFault));
         IsClosed = true;
     }
 
-    /// <summary>Forgets the keys.</summary>
+    /// <summary>Discards the encryption keys.</summary>
     public void Dispose() => _channel?.Dispose();
 
     private void Carry(HandshakeStep step)

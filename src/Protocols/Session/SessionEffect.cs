@@ -7,77 +7,79 @@ using Hhs.Protocols.Relay;
 
 namespace Hhs.Protocols.Session;
 
-/// <summary>Instruction of a session to whoever runs it.</summary>
+/// <summary>An action that a session asks its caller to carry out.</summary>
 internal abstract record SessionEffect
 {
-    private SessionEffect() { }   // closed: an effect is one of those below
+    private SessionEffect() { }   // The private constructor limits the effects to the nested types.
 
-    /// <summary>Find out whether the connection is to be kept, and come back with <see cref="PeerSession.Admitted"/>. Frames have to wait until then.</summary>
-    /// <param name="Instance">Which node it is; null for an original, which does not say.</param>
+    /// <summary>Asks whether to keep the connection. If so, call <see cref="PeerSession.Admitted"/>. Pass in no frames until then.</summary>
+    /// <param name="Instance">The id of the peer's node instance, or null for a TypeScript peer, which sends none.</param>
     public sealed record Admit(NodeInstance? Instance) : SessionEffect;
 
-    /// <summary>Come back with the timer after that time; what the same timer was armed for before is void.</summary>
+    /// <summary>Sets a timer, replacing any earlier setting of the same timer.</summary>
     public sealed record ArmTimer(SessionTimer Timer, TimeSpan After) : SessionEffect;
 
-    /// <summary>Ask the relay for a topic that is not here, and come back with <see cref="PeerSession.RelayDone"/>.</summary>
+    /// <summary>Asks the local relay to fetch a topic that does not exist on this node. Report the result with <see cref="PeerSession.RelayDone"/>.</summary>
     public sealed record AskRelay(string Topic) : SessionEffect;
 
-    /// <summary>Close the connection when what was sent before has left.</summary>
-    /// <param name="Why">Why.</param>
-    /// <param name="IsFault">Whether the peer did something wrong.</param>
+    /// <summary>Closes the connection after the earlier frames have been sent.</summary>
+    /// <param name="Why">The reason.</param>
+    /// <param name="IsFault">Whether the peer caused the failure.</param>
     public sealed record Close(Reject Why, bool IsFault) : SessionEffect;
 
-    /// <summary>The peer does not share a topic that it was asked for.</summary>
+    /// <summary>Reports that the peer has declined a requested topic.</summary>
     /// <param name="Topic">The topic.</param>
-    /// <param name="IsAll">Whether it is the first time that it has declined everything.</param>
+    /// <param name="IsAll">True the first time that the peer has declined all requested topics, and has joined none.</param>
     public sealed record Declined(string Topic, bool IsAll) : SessionEffect;
 
-    /// <summary>A frame of the peer was of no use: to be counted.</summary>
+    /// <summary>Reports, for metrics, that a frame from the peer was dropped.</summary>
     public sealed record Dropped(string Reason) : SessionEffect;
 
-    /// <summary>The session has got that far.</summary>
+    /// <summary>Reports that the session has entered a new phase.</summary>
     public sealed record Entered(SessionPhase Phase) : SessionEffect;
 
-    /// <summary>The peer has introduced somebody.</summary>
+    /// <summary>Delivers an introduction to another peer (peer exchange).</summary>
     public sealed record Introduced(Introduction Whom) : SessionEffect;
 
-    /// <summary>Something that an operator may want to know of the peer.</summary>
+    /// <summary>Reports a problem with the peer to the operator.</summary>
     public sealed record Issue(string What) : SessionEffect;
 
-    /// <summary>The peer takes part in the topic from now on.</summary>
+    /// <summary>Reports that the peer has joined the topic.</summary>
     public sealed record Joined(string Topic) : SessionEffect;
 
-    /// <summary>The peer takes part in the topic no more.</summary>
+    /// <summary>Reports that the peer has left the topic.</summary>
     public sealed record Left(string Topic) : SessionEffect;
 
-    /// <summary>A ping was answered.</summary>
+    /// <summary>Reports the round-trip time of a ping.</summary>
     public sealed record Measured(TimeSpan RoundTrip) : SessionEffect;
 
-    /// <summary>A message of a topic in which the peer takes part.</summary>
+    /// <summary>Delivers a message of a joined topic.</summary>
     /// <param name="Topic">The topic.</param>
-    /// <param name="Payload">The message, in the frame's memory.</param>
-    /// <param name="FrameBytes">Length of the frame that brought it.</param>
+    /// <param name="Payload">The message, as a slice of the received frame.</param>
+    /// <param name="FrameBytes">The length of the received frame.</param>
     public sealed record Message(string Topic, ReadOnlyMemory<byte> Payload, int FrameBytes) : SessionEffect;
 
-    /// <summary>The peer, a relay, has no room for the topic's object. Without a limit that is over: it has taken the object, or that is gone here.</summary>
+    /// <summary>
+    /// Reports that the peer is a relay without capacity for the object. A null limit clears the report: the topic was joined, or closed locally.
+    /// </summary>
     public sealed record NoRoom(string Topic, RelayLimit? Limit) : SessionEffect;
 
-    /// <summary>Presence of an object in which the peer takes part.</summary>
-    /// <param name="Frame">What it says, in the frame's memory.</param>
-    /// <param name="FrameBytes">Length of the frame that brought it.</param>
+    /// <summary>Delivers presence data for an object whose topic the peer has joined.</summary>
+    /// <param name="Frame">The presence data, which refers to the memory of the received frame.</param>
+    /// <param name="FrameBytes">The length of the received frame.</param>
     public sealed record Presence(PresenceFrame Frame, int FrameBytes) : SessionEffect;
 
-    /// <summary>Send a frame.</summary>
-    /// <param name="Frame">The frame, as it is.</param>
-    /// <param name="MessageBytes">Length of the topic's message in it; 0 for what is no message of a topic.</param>
-    /// <param name="From">What was given with the message.</param>
+    /// <summary>Sends a frame.</summary>
+    /// <param name="Frame">The bytes to send, which need no further encoding.</param>
+    /// <param name="MessageBytes">The length of the topic message to report as sent, or 0 if there is none.</param>
+    /// <param name="From">The token that the caller passed in with the message.</param>
     public sealed record Send(ReadOnlyMemory<byte> Frame, int MessageBytes = 0, object? From = null) : SessionEffect;
 
-    /// <summary>The peer has asked for an attachment, or for a topic that is not here and may be one.</summary>
+    /// <summary>Reports that the peer has requested an attachment, or an unavailable topic that may be an attachment.</summary>
     public sealed record Sought(ContentHash Id) : SessionEffect;
 }
 
-/// <summary>Phase of a session, by what it waits for.</summary>
+/// <summary>The phase of a session. <see cref="PeerSession"/> describes the phases.</summary>
 internal enum SessionPhase
 {
     Handshaking,
@@ -88,15 +90,15 @@ internal enum SessionPhase
     Closed,
 }
 
-/// <summary>Timer of a session.</summary>
+/// <summary>The timers of a session.</summary>
 internal enum SessionTimer
 {
-    /// <summary>The present phase has lasted too long.</summary>
+    /// <summary>The current phase has timed out.</summary>
     Deadline,
-    /// <summary>Frames need not be kept back any more.</summary>
+    /// <summary>Delayed frames can now be sent.</summary>
     Hold,
-    /// <summary>Time for pings, and to ask for topics again.</summary>
+    /// <summary>The periodic check is due, which sends pings and repeats topic requests.</summary>
     Check,
-    /// <summary>A connection that looked open should have shown it by now.</summary>
+    /// <summary>The time for the peer to answer a probing ping is over.</summary>
     Probe,
 }

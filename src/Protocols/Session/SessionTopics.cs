@@ -5,11 +5,11 @@ using Hhs.Protocols.Relay;
 
 namespace Hhs.Protocols.Session;
 
-/// <summary>Topics of one session: what each side has asked for, and in which ones the peer takes part.</summary>
+/// <summary>Tracks the topics of one session: which topics each side has requested, and which the peer has joined.</summary>
 /// <remarks>
-/// A topic that is not here and one that is not open to the peer are treated alike in everything: whoever asks learns
-/// nothing. We name a topic only to a peer that is to be asked for it, or that has named it itself.
-/// Telling all topics under a salted hash would be cheaper than asking for each, but shows how many there are, and lets a peer test for those it can guess.
+/// A topic that does not exist and a topic that is closed to the peer are treated alike, so a request reveals nothing. This node names a topic only
+/// to a peer that it is meant to sync with, or that has named the topic itself. Sending salted hashes of all topics would be cheaper than requesting
+/// each topic, but would reveal their number and let a peer test guessed ids.
 /// Source: docs/protocol/topics.md, docs/protocol/original.md#connections-and-topics.
 /// </remarks>
 internal sealed class SessionTopics
@@ -20,9 +20,12 @@ internal sealed class SessionTopics
     private readonly ChangedTopics _changed;
     private readonly TopicVisits _visits;
     private readonly HashSet<string> _joined = new(StringComparer.Ordinal), _wanted = new(StringComparer.Ordinal), _declinedByUs = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, int> _left = new(StringComparer.Ordinal);   // how often the peer has left a topic of late
-    private readonly Dictionary<string, bool> _awaited = new(StringComparer.Ordinal);   // of the relay; whether the peer is owed an answer
-    private readonly HashSet<string> _noRoom = new(StringComparer.Ordinal);   // of our own topics alone, which bounds it
+    // How often the peer has left each topic since the last periodic check.
+    private readonly Dictionary<string, int> _left = new(StringComparer.Ordinal);
+    // The topics that the local relay is fetching. The value is true if the peer is waiting for an accept or reject frame.
+    private readonly Dictionary<string, bool> _awaited = new(StringComparer.Ordinal);
+    // The local topics for which the peer has no capacity. Other topics are ignored, which bounds the set.
+    private readonly HashSet<string> _noRoom = new(StringComparer.Ordinal);
     private IOpenTopics? _open;
     private bool _hasDeclinedAll;
 
@@ -33,20 +36,20 @@ internal sealed class SessionTopics
         _questions = new(topic => _session.Send(new MuxFrame.Interest(topic)), topic => _joined.Contains(topic) || !IsOpen(topic) || IsQuiet(topic));
     }
 
-    /// <summary>Number of topics in which the peer takes part.</summary>
+    /// <summary>The number of joined topics.</summary>
     public int Count => _joined.Count;
 
-    /// <summary>Whether the peer is asked for all topics that are open to it, now and later.</summary>
+    /// <summary>Whether all current and future topics that the peer may sync are requested from it.</summary>
     public bool WantsAll { get; private set; }
 
-    /// <summary>Topics that the peer was asked for, or is to be, and has not answered.</summary>
+    /// <summary>The requested or queued topics that the peer has not answered.</summary>
     public IEnumerable<string> Unanswered => _questions.Topics;
 
     public bool IsJoined(string topic) => _joined.Contains(topic);
 
-    /// <summary>The session is open: asks for what is wanted.</summary>
-    /// <param name="open">The topics that are open to the peer.</param>
-    /// <param name="first">The one that was agreed on already.</param>
+    /// <summary>Requests the wanted topics. Called when the session opens.</summary>
+    /// <param name="open">The topics that the peer may sync.</param>
+    /// <param name="first">The topic that was already negotiated, or null.</param>
     public void Open(IOpenTopics open, string? first)
     {
         _open = open;
@@ -54,7 +57,7 @@ internal sealed class SessionTopics
         AskAgain();
     }
 
-    /// <summary>Asks for these, now and again.</summary>
+    /// <summary>Requests the topics from the peer now, and again later if the peer declines them.</summary>
     public void Want(IEnumerable<string> topics)
     {
         foreach (string topic in topics)
@@ -72,7 +75,7 @@ internal sealed class SessionTopics
         AskAgain();
     }
 
-    /// <summary>Asks for what is wanted and was declined before, or never answered.</summary>
+    /// <summary>Requests all wanted topics that the peer has declined or not answered.</summary>
     public void AskAgain()
     {
         if (_open is null) return;
@@ -80,13 +83,13 @@ internal sealed class SessionTopics
         foreach (string topic in WantsAll ? _open.All : _wanted) if (!_joined.Contains(topic)) Ask(topic);
     }
 
-    /// <summary>Asks again for the wanted topics that have changed of late, each in its turn.</summary>
+    /// <summary>Requests the recently changed topics whose back-off delay has passed.</summary>
     public void AskForChanged(TimeSpan now)
     {
         foreach (string topic in _changed.TakeDue(now)) Ask(topic);
     }
 
-    // An original sends on every topic that it has, unasked. Any peer that knows the id may have the object.
+    // Joins the topic if it is open to the peer. No earlier request is needed, because a TypeScript peer sends on all its topics without one.
     private bool TryJoin(string topic)
     {
         if (_joined.Contains(topic)) return true;
@@ -99,26 +102,28 @@ internal sealed class SessionTopics
         return true;
     }
 
-    /// <summary>The peer asks for a topic. False when it is no object's id, which nobody honest asks for.</summary>
+    /// <summary>Handles the peer's request for a topic. Returns false if the topic is not an object id, which an honest peer never sends.</summary>
     public bool OnInterest(string topic)
     {
         if ((IsQuiet(topic) || !IsOpen(topic)) && ContentHash.TryParse(topic, out var id)) _session.Add(new SessionEffect.Sought(id));
         if (MayJoin(topic)) Accept(topic);
-        else if (!ContentHash.TryParse(topic, out _)) return false;   // text of any length
+        else if (!ContentHash.TryParse(topic, out _)) return false;   // Do not remember the topic, because it could be text of any length.
         else if (!TryAskRelay(topic, owesAnswer: true)) Decline(topic);
         return true;
     }
 
-    /// <summary>The peer shares the topic.</summary>
+    /// <summary>Handles the peer's acceptance of a topic.</summary>
     public void OnAccept(string topic)
     {
         bool isTransfer = _visits.OnAccepted(topic);
-        // An accept that comes after the visit has ended was answered by a reject already.
+        // An accept frame that arrives after a visit has ended is ignored, because the peer has already been sent a reject frame.
         if (!IsQuiet(topic) || _questions.Contains(topic) || isTransfer) TryJoin(topic);
         _questions.Answered(topic);
     }
 
-    /// <summary>The peer does not share the topic, or does so no more. False when it has left it so often that it has us begin anew for nothing.</summary>
+    /// <summary>
+    /// Handles a peer that declines or leaves a topic. Returns false if the peer has left the topic so often that it wastes this node's work.
+    /// </summary>
     public bool OnReject(string topic)
     {
         int left = _joined.Contains(topic) ? _left[topic] = _left.GetValueOrDefault(topic) + 1 : 0;
@@ -132,7 +137,9 @@ internal sealed class SessionTopics
         return left <= LeftMax;
     }
 
-    /// <summary>The peer says that it has no room for the topic. It repeats that each time it is asked.</summary>
+    /// <summary>
+    /// Handles a relay's notice that it has no capacity for the topic. The relay repeats the notice at each request, but it is reported only once.
+    /// </summary>
     public void OnNoRoom(string topic, RelayLimit limit)
     {
         if (_visits.TryRecordNoRoom(topic) || (!_joined.Contains(topic) && !_questions.Contains(topic))) return;
@@ -140,16 +147,16 @@ internal sealed class SessionTopics
         _session.Add(new SessionEffect.NoRoom(topic, limit));
     }
 
-    /// <summary>Some time has passed: what the peer has left by now it may leave again.</summary>
+    /// <summary>Resets the counts of how often the peer has left topics, and ends idle visits. Called at each periodic check.</summary>
     public void TimePassed(TimeSpan passed)
     {
         _left.Clear();
         _visits.EndIdle(passed);
     }
 
-    /// <summary>Asks the relay, if there is one for this peer, for a topic that is not here.</summary>
+    /// <summary>Asks the local relay to fetch a missing topic. Returns false if the peer may not use a relay, or too many topics are pending.</summary>
     /// <param name="topic">The topic.</param>
-    /// <param name="owesAnswer">Whether the peer waits to be accepted or rejected.</param>
+    /// <param name="owesAnswer">Whether the peer is waiting for an accept or reject frame.</param>
     public bool TryAskRelay(string topic, bool owesAnswer)
     {
         if (!_open!.MayFetch(topic)) return false;
@@ -163,7 +170,7 @@ internal sealed class SessionTopics
         return true;
     }
 
-    /// <summary>The relay has the topic here now, or will not.</summary>
+    /// <summary>Joins or declines a topic after the local relay has fetched or refused it.</summary>
     public void OnRelayDone(string topic, RelayLimit? limit = null)
     {
         if (!_awaited.Remove(topic, out bool owesAnswer)) return;
@@ -172,7 +179,7 @@ internal sealed class SessionTopics
         else Decline(topic, limit);
     }
 
-    /// <summary>A topic was opened or closed here, or is open to others than before.</summary>
+    /// <summary>Joins, requests or leaves a topic after it was opened or closed on this node, or its allow list has changed.</summary>
     public void OnChanged(string topic, TimeSpan now)
     {
         if (!_joined.Contains(topic) && IsOpen(topic) && IsWanted(topic)) _changed.Add(topic, now);
@@ -182,21 +189,22 @@ internal sealed class SessionTopics
         if (_awaited.ContainsKey(topic)) OnRelayDone(topic);
         else if (_joined.Contains(topic))
         {
-            if (IsQuiet(topic)) _visits.Track(topic);   // a relay learns that from the first entry
+            if (IsQuiet(topic)) _visits.Track(topic);   // A relay learns only from the first entry that an object is an attachment.
             if (IsOpen(topic)) return;
-            _declinedByUs.Add(topic);   // the peer knows of it: should it come back, it is offered again
+            _declinedByUs.Add(topic);   // The peer knows the topic, so offer it again if it reopens.
             TellNoRoom(topic, null);
             Part(topic);
         }
-        // What the peer has named itself is no secret to it.
+        // A topic that the peer has requested earlier can be offered without revealing anything.
         else if (IsOpen(topic) && (_declinedByUs.Remove(topic) || IsWanted(topic))) Ask(topic);
         _visits.AskIfVisited(topic);
     }
 
-    /// <summary>Takes part in the topic with this peer no more, for now.</summary>
+    /// <summary>Leaves the topic, and stops requesting it. Does nothing if all topics are wanted from the peer.</summary>
     public void Forgo(string topic)
     {
-        if (!_joined.Contains(topic) || WantsAll || _session.Remote!.Kind != PeerKind.Native) return;   // an original cannot be told, and stays
+        // The TypeScript version has no way to leave a topic.
+        if (!_joined.Contains(topic) || WantsAll || _session.Remote!.Kind != PeerKind.Native) return;
         _wanted.Remove(topic);
         Part(topic);
     }
@@ -207,8 +215,8 @@ internal sealed class SessionTopics
     /// <inheritdoc cref="TopicVisits.End"/>
     public void EndVisit(string topic, VisitKind kind) => _visits.End(topic, kind);
 
-    /// <summary>A message has come on a topic: whether the peer takes part in it.</summary>
-    /// <remarks>A message joins no quiet topic. It may have been on its way when we left, and would bring both sides back.</remarks>
+    /// <summary>Handles a message on a topic, and joins the topic if necessary. Returns false if the message must be dropped.</summary>
+    /// <remarks>A message never joins an attachment's topic. It may have been in transit when this node left, and would make both sides rejoin.</remarks>
     public bool OnMessage(string topic, ReadOnlyMemory<byte> message)
     {
         _visits.OnMessage(topic, message);
@@ -243,7 +251,7 @@ internal sealed class SessionTopics
         _session.Add(new SessionEffect.Left(topic));
     }
 
-    // Said first: what we send as soon as the peer takes part must not come before it.
+    // Send the accept frame first, so that it precedes the messages that joining triggers.
     private void Accept(string topic)
     {
         _session.Send(new MuxFrame.Accept(topic));
@@ -255,7 +263,7 @@ internal sealed class SessionTopics
         TellNoRoom(topic, limit);
         _session.Send(new MuxFrame.Reject(topic));
         _session.Add(new SessionEffect.Dropped("interest in a topic that is not here"));
-        // No charge: whoever has many objects may offer them all.
+        // There is no penalty, because a peer with many objects may offer all of them.
         if (_declinedByUs.Count >= _declinedMax || !_declinedByUs.Add(topic)) return;
         if (_declinedByUs.Count == _declinedMax)
             _session.Add(new SessionEffect.Issue($"has asked for {_declinedMax} topics that are not here; further ones are forgotten"));
@@ -280,5 +288,6 @@ internal sealed class SessionTopics
 
     private bool IsWanted(string topic) => (WantsAll || _wanted.Contains(topic)) && !IsQuiet(topic);
 
-    private const int LeftMax = 8;   // between two checks; whoever only visits a topic stays for half a minute
+    // The limit applies between two periodic checks. An honest peer that joins only briefly still stays for half a minute.
+    private const int LeftMax = 8;
 }

@@ -13,7 +13,7 @@ internal sealed class TopicVisits(PeerSession session, SessionTopics topics)
 {
     private readonly Dictionary<string, Stay> _stays = new(StringComparer.Ordinal);
 
-    /// <summary>Begins a visit, or keeps it going; answers how it stands. A visit that nobody looks at for some minutes ends by itself.</summary>
+    /// <summary>Starts or continues a visit, and returns its state. The visit ends by itself after five minutes without a call or a data transfer.</summary>
     public Visit Visit(string topic, VisitKind kind)
     {
         var stay = StayIn(topic);
@@ -27,7 +27,7 @@ internal sealed class TopicVisits(PeerSession session, SessionTopics topics)
         return stay.State;
     }
 
-    /// <summary>Ends a visit, and leaves its topic.</summary>
+    /// <summary>Ends a visit of the given kind. After a transfer, the topic is left.</summary>
     public void End(string topic, VisitKind kind)
     {
         if (!_stays.TryGetValue(topic, out var stay) || stay.Kind != kind) return;
@@ -35,7 +35,7 @@ internal sealed class TopicVisits(PeerSession session, SessionTopics topics)
         if (!topics.IsJoined(topic))
         {
             _stays.Remove(topic);
-            if (stay.IsAsked) session.Send(new MuxFrame.Reject(topic));   // its accept may be on the way
+            if (stay.IsAsked) session.Send(new MuxFrame.Reject(topic));   // The peer's accept frame may be in transit.
         }
         else if (kind == VisitKind.Transfer && topics.IsQuiet(topic)) topics.Part(topic);
     }
@@ -48,7 +48,9 @@ internal sealed class TopicVisits(PeerSession session, SessionTopics topics)
         else if (FrontierIn(message) is { } told) stay.State = stay.State with { Told = told };
     }
 
-    /// <summary>A message is to be sent on a topic in which the peer takes part: whether the topic is quiet.</summary>
+    /// <summary>
+    /// Records an outgoing message on a joined topic. Returns true if the topic belongs to an attachment, so that the message must be throttled.
+    /// </summary>
     public bool OnSending(string topic, int bytes)
     {
         if (!_stays.TryGetValue(topic, out var stay)) return false;
@@ -91,7 +93,7 @@ internal sealed class TopicVisits(PeerSession session, SessionTopics topics)
         if (!_stays.TryGetValue(topic, out var stay)) return;
         stay.IsAsked = false;
         if (stay.State.Answer == VisitAnswer.NoRoom) return;
-        // The peer has ended a visit of its own, perhaps before it has told us that it has all.
+        // Request the topic again, because the peer may have ended its own visit before it confirmed that it has the whole attachment.
         bool isToReturn = wasJoined && stay.State.Told is not null && stay.Returns++ < ReturnsMax;
         stay.State = stay.State with { Answer = isToReturn ? VisitAnswer.None : VisitAnswer.Rejected };
         AskIfVisited(topic);
@@ -137,15 +139,15 @@ internal sealed class TopicVisits(PeerSession session, SessionTopics topics)
         return EntriesMessage.TryOpen(message, out var news, out _) && news.TryRead(out _, out var frontier, out _) ? frontier : null;
     }
 
-    /// <summary>A quiet topic in which the peer takes part, or for which it is visited.</summary>
+    /// <summary>The state of an attachment topic that the peer has joined, or that this node is visiting.</summary>
     private sealed class Stay
     {
         public Visit State { get; set; } = new();
 
-        /// <summary>Null where only the peer has asked.</summary>
+        /// <summary>The purpose of this node's visit, or null if this node is not visiting.</summary>
         public VisitKind? Kind { get; set; }
 
-        /// <summary>Whether the peer has our interest, and has not rejected it.</summary>
+        /// <summary>Whether the topic was requested from the peer, and the peer has not rejected it.</summary>
         public bool IsAsked { get; set; }
 
         public int Returns { get; set; }
@@ -153,7 +155,7 @@ internal sealed class TopicVisits(PeerSession session, SessionTopics topics)
         public TimeSpan IdleFor { get; set; }
     }
 
-    private const int FrontierBytesMax = 256;   // a chain has one tip
+    private const int FrontierBytesMax = 256;   // An attachment is a chain of entries, so its frontier has only one head.
     private const int ReturnsMax = 2;
     private static readonly TimeSpan IdleMax = TimeSpan.FromMinutes(5);
 }

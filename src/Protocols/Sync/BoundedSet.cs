@@ -2,7 +2,7 @@ using System.Collections;
 
 namespace Hhs.Protocols.Sync;
 
-/// <summary>A memory of the latest so many values; the oldest is forgotten first.</summary>
+/// <summary>A set with a fixed capacity. When the set is full, adding a value evicts the oldest value.</summary>
 internal sealed class BoundedSet<T>(int countMax) : IEnumerable<T> where T : notnull
 {
     private readonly HashSet<T> _set = [];

@@ -3,34 +3,36 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Protocols.Sync;
 
-/// <summary>Entries that the object has put off until another object has grown, and the names of what stands on them.</summary>
+/// <summary>Cache of deferred entries, which cannot be validated until another object has received more entries.</summary>
 /// <remarks>
-/// A cache: whoever has an entry goes on announcing it, so what is let go only comes later. The room is apart from that of entries that can be
-/// judged, and the peer that has filled most of it gives way. Of what is not kept the name stays, so that it is not asked for again in vain.
+/// Evicting an entry only delays it, because the peers that have the entry keep announcing it. The cache has its own size limit, separate from that
+/// of other pending entries. When the cache is full, it evicts the entries of the peer that uses the most space.
+/// The hashes of evicted entries, and of the successors of deferred entries, are remembered so that they are not requested again too early.
 /// </remarks>
 internal sealed class DeferredEntries(SyncSettings settings, WaitingRoom ofAll)
 {
     private readonly Dictionary<ContentHash, WaitingEntry> _entries = [];
-    private readonly Dictionary<PeerId, int> _brought = [];   // bytes of each peer that has brought any
-    private readonly Dictionary<ContentHash, ContentHash> _names = [];   // of what is not kept, with the entry at the bottom that was put off
+    private readonly Dictionary<PeerId, int> _brought = [];   // The bytes cached for each peer that has supplied an entry.
+    // Maps the hash of an entry that is not cached to the deferred entry that blocks it.
+    private readonly Dictionary<ContentHash, ContentHash> _names = [];
     private readonly Queue<ContentHash> _order = [];
-    private bool _isOver;   // for some of the names
+    private bool _isOver;   // True if some of the remembered hashes may no longer be blocked.
 
-    /// <summary>Entries and names.</summary>
+    /// <summary>The number of cached entries plus the number of remembered hashes.</summary>
     public int Count => _entries.Count + _names.Count;
 
     public IReadOnlyCollection<WaitingEntry> Entries => _entries.Values;
 
     public bool Contains(ContentHash hash) => _entries.ContainsKey(hash) || _names.ContainsKey(hash);
 
-    /// <summary>The entry that was put off, if this is it or stands on it; null if it waits for nothing.</summary>
+    /// <summary>Returns the deferred entry that blocks the given entry, which may be that entry itself. Returns null if the entry is not blocked.</summary>
     public ContentHash? LowestOf(ContentHash hash)
     {
         if (_entries.ContainsKey(hash)) return hash;
         return _names.TryGetValue(hash, out var lowest) ? lowest : null;
     }
 
-    /// <summary>Keeps an entry that was put off, or its name.</summary>
+    /// <summary>Caches a deferred entry. If no space can be freed for the entry, only its hash is remembered.</summary>
     public void Add(Entry entry, PeerId from, int bytes, TimeSpan now)
     {
         while (!TryTake(bytes))
@@ -48,7 +50,7 @@ internal sealed class DeferredEntries(SyncSettings settings, WaitingRoom ofAll)
         _names.Remove(entry.Hash);
     }
 
-    /// <summary>Remembers an entry by name; it stands on one that was put off.</summary>
+    /// <summary>Remembers the hash of a blocked entry, together with the deferred entry that blocks it.</summary>
     public void Remember(ContentHash name, ContentHash lowest)
     {
         if (_entries.ContainsKey(name) || !_names.TryAdd(name, lowest)) return;
@@ -56,7 +58,7 @@ internal sealed class DeferredEntries(SyncSettings settings, WaitingRoom ofAll)
         if (_order.Count > settings.DeferredEntriesMax) _names.Remove(_order.Dequeue());
     }
 
-    /// <summary>The object has decided. Answers who brought the entry, if it was here.</summary>
+    /// <summary>Removes an entry that the object has admitted or refused. Returns the peer that supplied the entry, or null if it was not cached.</summary>
     public PeerId? Remove(ContentHash hash)
     {
         _names.Remove(hash);
@@ -67,10 +69,12 @@ internal sealed class DeferredEntries(SyncSettings settings, WaitingRoom ofAll)
         return entry.From;
     }
 
-    /// <summary>Another object has grown: what is known by name alone may be worth asking for.</summary>
+    /// <summary>Records that another object has grown, so entries that are remembered only by hash may be worth requesting again.</summary>
     public void Grew() => _isOver = true;
 
-    /// <summary>Forgets the names of what waits for nothing that is kept, so that it is asked for again; whether there was any.</summary>
+    /// <summary>
+    /// Forgets the hashes whose blocking entry is no longer cached, so that they are requested again. Returns true if any hash was forgotten.
+    /// </summary>
     public bool ForgetNames()
     {
         if (!_isOver) return false;
@@ -80,17 +84,19 @@ internal sealed class DeferredEntries(SyncSettings settings, WaitingRoom ofAll)
         return _names.Count < before;
     }
 
-    /// <summary>What a peer has brought is kept for a moment longer: others who have it announce it, too.</summary>
+    /// <summary>
+    /// Limits the remaining lifetime of the entries from a peer that has left to one minute. Other peers that have them still announce them.
+    /// </summary>
     public void Left(PeerId peer, TimeSpan now)
     {
         if (!_brought.ContainsKey(peer)) return;
         foreach (var entry in _entries.Values) { if (entry.From == peer && entry.Until > now + KeptAfter) entry.Until = now + KeptAfter; }
     }
 
-    /// <summary>Lets go of what has waited for too long.</summary>
+    /// <summary>Evicts the entries that have expired.</summary>
     public void TimePassed(TimeSpan now) => LetGo(entry => entry.Until <= now);
 
-    /// <summary>The machine ends.</summary>
+    /// <summary>Evicts all entries and frees their share of the node's budget. Called when the object stops syncing.</summary>
     public void Clear() => LetGo(_ => true);
 
     private void LetGo(Func<WaitingEntry, bool> which)
@@ -110,9 +116,9 @@ internal sealed class DeferredEntries(SyncSettings settings, WaitingRoom ofAll)
     private static readonly TimeSpan KeptAfter = TimeSpan.FromMinutes(1);
 }
 
-/// <summary>An entry that was put off.</summary>
+/// <summary>A cached deferred entry, with the peer that supplied it and its size in bytes.</summary>
 internal sealed record WaitingEntry(Entry Entry, PeerId From, int Bytes)
 {
-    /// <summary>When only its name stays.</summary>
+    /// <summary>The time at which the entry is evicted, so that only its hash remains.</summary>
     public TimeSpan Until { get; set; }
 }

@@ -5,15 +5,15 @@ using Hhs.Protocols.Wire;
 
 namespace Hhs.Protocols.Sync;
 
-/// <summary>Entries of our copy as texts to be sent.</summary>
+/// <summary>Reads entries from the local replica in the form in which they are sent to peers.</summary>
 internal static class EntryTexts
 {
-    /// <summary>Reads the first of these entries until there are enough; false if one cannot be read, which an operator hears of.</summary>
-    /// <param name="context">The machine.</param>
-    /// <param name="indices">Arrival numbers.</param>
-    /// <param name="countMax">Most entries.</param>
-    /// <param name="bytesMax">Reading ends with the entry that comes to so many bytes.</param>
-    /// <param name="entries">What was read before the end or the fault.</param>
+    /// <summary>Reads entries in order until a limit is reached. Returns false, and reports an issue, if a payload cannot be read.</summary>
+    /// <param name="context">The sync state of the object.</param>
+    /// <param name="indices">The entries' indices in the replica.</param>
+    /// <param name="countMax">The maximum number of entries.</param>
+    /// <param name="bytesMax">Reading stops after the entry that reaches this total size.</param>
+    /// <param name="entries">The entries that were read, also if the method fails.</param>
     public static bool TryRead(SyncContext context, ReadOnlySpan<int> indices, int countMax, int bytesMax, out List<EntryText> entries)
     {
         entries = [];
@@ -24,7 +24,7 @@ internal static class EntryTexts
             var replica = context.Replica;
             if (!replica.TryReadPayloadAt(index, out var json))
             {
-                // The journal lost or quarantined it.
+                // The store has lost or quarantined the payload.
                 context.Do(new SyncEffect.Issue(new(RejectCode.Malformed, $"the payload of {replica.HashAt(index).Short} cannot be read")));
                 return false;
             }

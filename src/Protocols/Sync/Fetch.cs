@@ -2,67 +2,69 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Protocols.Sync;
 
-/// <summary>A request of ours under way.</summary>
+/// <summary>A request that this node has sent to a peer, and whose response is not complete yet.</summary>
 internal abstract class Fetch(SyncPeer peer, string requestId, TimeSpan now)
 {
     public SyncPeer Peer { get; } = peer;
 
     public string RequestId { get; } = requestId;
 
-    /// <summary>Items announced by the response's meta message; negative before it.</summary>
+    /// <summary>The number of items announced by the response's meta message. Negative until that message arrives.</summary>
     public int Announced { get; set; } = -1;
 
     public int Received { get; set; }
 
     public int NextSequence { get; set; }
 
-    /// <summary>When it was sent.</summary>
+    /// <summary>The time at which the request was sent.</summary>
     public TimeSpan SentAt { get; } = now;
 
-    /// <summary>When it was sent, or a message last came for it.</summary>
+    /// <summary>The time of the last response message. Until the first message arrives, the time at which the request was sent.</summary>
     public TimeSpan LastHeard { get; set; } = now;
 
-    /// <summary>A walk: headers, breadth first from the start hashes.</summary>
+    /// <summary>A request for headers, also called a walk, because the peer walks back through its history from the start hashes.</summary>
     public sealed class Headers(SyncPeer peer, string requestId, TimeSpan now, ContentHash[] start, int maxHeaders) : Fetch(peer, requestId, now)
     {
         public ContentHash[] Start { get; } = start;
 
         public int MaxHeaders { get; } = maxHeaders;
 
-        /// <summary>Only one long walk runs at a time. Short ones probe whether one is needed.</summary>
+        /// <summary>
+        /// Whether this is a long request, during which no other header request starts. Short requests find out whether a long one is needed.
+        /// </summary>
         public bool IsLong { get; set; }
 
-        /// <summary>It brings the entries themselves, the deepest first.</summary>
+        /// <summary>Whether the response contains complete entries, oldest first, instead of headers.</summary>
         public bool IsPacked { get; init; }
 
-        /// <summary>Some of it can be judged; and some has to wait for another object.</summary>
+        /// <summary>Whether the response has contained an entry that can be validated now, and need not wait for another object.</summary>
         public bool IsUseful { get; set; }
 
         public bool IsForLater { get; set; }
 
-        /// <summary>Length of the packed entries so far.</summary>
+        /// <summary>The size in bytes of the packed entries received so far.</summary>
         public int Bytes { get; set; }
 
-        /// <summary>Nothing else was under way when it was asked for, so it may bring everything.</summary>
+        /// <summary>Whether no other header request was running when this one was sent. Only then may it ask for the largest response.</summary>
         public bool IsAlone { get; init; }
 
         public bool Complete { get; set; }
 
         public int PayloadsAnnounced { get; set; }
 
-        /// <summary>What the walk may bring, by whether it has: the start, and the predecessors of all it brought.</summary>
+        /// <summary>The hashes that the response may contain: the start hashes and the predecessors of received headers. True means received.</summary>
         public Dictionary<ContentHash, bool> Reachable { get; } = start.ToDictionary(hash => hash, _ => false);
 
-        /// <summary>The entries that it was the first to bring.</summary>
+        /// <summary>The pending entries whose headers first arrived in this response.</summary>
         public List<PendingEntry> Added { get; } = [];
     }
 
-    /// <summary>Payloads, asked for or sent along with a walk.</summary>
+    /// <summary>A request for payloads, or the payloads that a peer sends automatically after the headers of a header request.</summary>
     public sealed class Payloads(SyncPeer peer, string requestId, TimeSpan now, bool auto) : Fetch(peer, requestId, now)
     {
         public bool Auto { get; } = auto;
 
-        /// <summary>Entries whose payload has not come yet, in the order added (a set that only shrinks keeps it): the deepest last.</summary>
+        /// <summary>The entries whose payloads have not arrived, oldest last. The set keeps its insertion order, because items are only removed.</summary>
         public HashSet<ContentHash> Expected { get; init; } = [];
     }
 }

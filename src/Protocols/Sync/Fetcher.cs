@@ -5,12 +5,29 @@ using Hhs.Protocols.Wire;
 
 namespace Hhs.Protocols.Sync;
 
-/// <summary>Downloads of what peers announce and we lack: headers from one, then their payloads from all that have them.</summary>
+/// <summary>Downloads the entries of one object that peers have announced and the local replica lacks.</summary>
 /// <remarks>
-/// Judges what comes, and who sent it. A peer that answers wrongly is charged, one that is late loses what it was asked for to another that
-/// has it, and one that is late time and again without bringing anything is dropped. What it began and nobody else has goes with
-/// it, so that nothing of a liar's stands in anybody's way; headers of one whose connection broke wait for it to come back.
-/// Source: docs/protocol/sync-messages.md#headers, docs/sync.md#long-histories.
+/// <para>
+/// Inputs: <see cref="TopicSync"/> passes in announced frontiers, responses, pushed entries and timer ticks, and calls <see cref="Pump"/> after each
+/// input. Outputs: requests, timers and penalties become effects in <see cref="SyncContext"/>, and received data goes into <see cref="PendingEntries"/>.
+/// The class is not thread-safe, and runs only inside <see cref="TopicSync.Advance"/>.
+/// </para>
+/// <para>
+/// <see cref="HeaderFetcher"/> and <see cref="PayloadFetcher"/> decide which peer to ask for which entries. This class checks the responses and handles
+/// timeouts and failures. An Hhs.Actors peer usually sends complete entries in packed messages. Otherwise the headers come from one peer, and
+/// the payloads from all peers that have them. Packed entries carry no hashes of their own, so a forged entry is simply a different entry,
+/// which the object must validate.
+/// </para>
+/// <para>
+/// A peer that sends an invalid response gets penalty points and a back-off. If a peer is slow, its requests move to another peer that has the entries.
+/// A peer that is repeatedly late and delivers almost nothing is disconnected.
+/// </para>
+/// <para>
+/// Invariants: the memory for pending entries is limited by <see cref="SyncSettings"/>, and payload downloads pause at that limit.
+/// When a peer fails, the incomplete entries that no other peer has are dropped, so that a dishonest peer cannot block the download.
+/// When a peer only loses its connection, its headers stay for a while, so that the download can resume.
+/// </para>
+/// <para>Source: docs/protocol/sync-messages.md#headers, docs/sync.md#long-histories.</para>
 /// </remarks>
 internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumtree tree)
 {
@@ -19,13 +36,13 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
     private readonly PayloadFetcher _payloads = new(context, pending);
     private bool _deadlinesDue;
 
-    /// <summary>Whether a request of ours is under way.</summary>
+    /// <summary>Whether any request to a peer is still running.</summary>
     public bool IsBusy => _headers.Walks.Count > 0 || _payloads.Fetches.Count > 0;
 
-    /// <summary>A peer announced something, or something may be asked for again.</summary>
+    /// <summary>Makes the next <see cref="Pump"/> check for entries to request.</summary>
     public void Announced() => _headers.IsDue = _payloads.IsDue = _deadlinesDue = true;
 
-    /// <summary>What had to wait is asked for again, at once.</summary>
+    /// <summary>Ends the back-off of peers that had only deferred entries, so that those entries are requested again immediately.</summary>
     public void Released()
     {
         foreach (var peer in context.Peers.Values)
@@ -36,14 +53,14 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
         Announced();
     }
 
-    /// <summary>A peer announced its frontier.</summary>
+    /// <summary>Records that the peer has the entries of the frontier that it announced, and schedules a check for entries to request.</summary>
     public void Announced(SyncPeer peer, Position tips)
     {
         foreach (var tip in tips.Hashes) pending.MarkHeld(tip, peer.Id);
         Announced();
     }
 
-    /// <summary>Whether any of the tips is neither here nor asked for.</summary>
+    /// <summary>Returns whether any of the hashes belongs to an entry that is unknown and not yet requested.</summary>
     public bool IsNews(Position tips) => _headers.IsNews(tips);
 
     public void HeaderMeta(SyncPeer peer, SyncMessage.HeaderResponseMeta meta)
@@ -70,14 +87,15 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
         }
         fetch.LastHeard = context.Now;
         fetch.Announced = meta.PayloadCount;
-        // An original's clock of the walk ticks once more, 100 ms after this, and ends whatever other walk it finds.
+        // A TypeScript peer's timer for this request fires once more, 100 ms after this message, and cancels any other header request that is running.
         if (fetch.Auto && peer.Kind == PeerKind.Original) peer.NoWalkBefore = context.Now + _settings.OriginalWalkGap;
         if (meta.PayloadCount == 0) Finish(fetch);
     }
 
-    /// <param name="peer">Who sent it.</param>
-    /// <param name="message">The payload.</param>
-    /// <param name="bytes">Size of the whole message, which stands for the memory the payload takes.</param>
+    /// <summary>Handles one payload of a response.</summary>
+    /// <param name="peer">The sender.</param>
+    /// <param name="message">The message with the payload.</param>
+    /// <param name="bytes">The size of the whole message, which serves as an estimate of the payload's memory use.</param>
     public void Payload(SyncPeer peer, SyncMessage.PayloadMsg message, int bytes)
     {
         peer.Speed.Brought(bytes);
@@ -91,7 +109,7 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
         }
         fetch.LastHeard = context.Now;
         fetch.Received++;
-        // It may have come from elsewhere by now: that makes this one useless, not wrong.
+        // Another peer may have delivered the payload in the meantime. A duplicate is ignored without a penalty.
         if (pending.Find(message.Hash) is { State: PendingState.AwaitingPayload } entry)
         {
             if (!Entry.TryMake(entry.Header!, message.Payload, context.Replica.Spelling, out var whole, out var why))
@@ -105,8 +123,8 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
         if (fetch.Received == fetch.Announced) Finish(fetch);
     }
 
-    /// <summary>Takes in what a peer has sent unasked; whether any of it was news.</summary>
-    /// <remarks>What there is no room for, or does not lead to our history, is asked for later, like all that is announced.</remarks>
+    /// <summary>Handles entries that a peer has pushed without a request. Returns true if any entry was new.</summary>
+    /// <remarks>An entry that does not fit into memory, or has an unknown predecessor, is skipped. It is requested later, like any announced entry.</remarks>
     public bool Pushed(SyncPeer peer, List<(Entry Entry, int Bytes)> entries)
     {
         bool isNews = false;
@@ -118,7 +136,7 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
                 || pending.Find(entry.Hash) is { State: PendingState.AwaitingPayload };
             if (isNew && IsOtherwiseSpelled(peer, entry)) return false;
             isNews |= isNew;
-            // What there is no room for was read in vain, too: it may come again at once.
+            // An entry that does not fit also counts as wasted work, because the peer could send it again immediately.
             bool isTaken = isNew && pending.IsLinked(entry.Header) && TryTake(peer, share, entry, bytes);
             if (!isTaken) vain += bytes + PendingEntries.SizeOf(entry.Header);
         }
@@ -128,7 +146,7 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
         return isNews;
     }
 
-    /// <summary>Part of the answer to a request for entries.</summary>
+    /// <summary>Handles one message of a response that consists of packed entries.</summary>
     public void Answered(SyncPeer peer, EntriesMessage message)
     {
         peer.Speed.Brought(message.Length);
@@ -162,7 +180,8 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
             Fail(peer, "more entries than were asked for, or none though some are left");
             return;
         }
-        bool waited = pending.PayloadBytes == pending.HeldBytes;   // the object had judged all that came before
+        // True if the object has validated all earlier entries, and so was waiting for this peer.
+        bool waited = pending.PayloadBytes == pending.HeldBytes;
         var share = pending.ShareOf(peer.Id);
         foreach (var (entry, bytes) in entries)
         {
@@ -182,7 +201,8 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
         else if (message.Number == 0) FinishEntries(walk);
         else if (waited && IsTooSlow(walk, message.Number))
         {
-            // Large entries come from all who have them. Of small ones the headers would take as long: another brings it all.
+            // Large entries are now downloaded from all peers that have them. For small entries, the headers alone would take as long,
+            // so another peer is asked for the complete entries.
             _headers.IsShared = walk.Bytes / walk.Received >= SharedBytesMin;
             peer.Speed.TooLate(walk.Received, walk.SentAt, context.Now);
             GiveUp(walk);
@@ -191,16 +211,16 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
         else walk.IsLong = true;
     }
 
-    /// <summary>Entries were admitted or dropped: there may be room again.</summary>
+    /// <summary>Resumes a paused download if half of the payload memory is free again. Called after entries were admitted or dropped.</summary>
     public void Relieved()
     {
         if (_payloads.IsPaused && pending.PayloadBytes > _settings.PendingPayloadBytesMax / 2) return;
-        _headers.IsDue |= _payloads.IsPaused;   // entries were not asked for either
+        _headers.IsDue |= _payloads.IsPaused;   // Requests for packed entries were paused too.
         _payloads.IsPaused = false;
         _payloads.IsDue = true;
     }
 
-    /// <summary>Gives up requests that have gone silent, and looks again at who may be asked.</summary>
+    /// <summary>Ends the requests that have timed out, and schedules a check for peers whose back-off is over.</summary>
     public void TimePassed()
     {
         foreach (var walk in _headers.Walks.ToArray())
@@ -210,17 +230,17 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
         foreach (var fetch in _payloads.Fetches.ToArray())
         {
             if (!_payloads.Fetches.Contains(fetch) || context.Now < DeadlineOf(fetch)) continue;
-            if (fetch is { Auto: true, Announced: < 0 }) Ask(fetch);   // promised, and perhaps lost
+            if (fetch is { Auto: true, Announced: < 0 }) Ask(fetch);   // The automatic payloads may have been lost, so request them explicitly.
             else if (_payloads.HasAlternative(fetch)) IsLate(fetch);
             else FellSilent(fetch);
         }
         Announced();
     }
 
-    /// <summary>What peers that left long ago had begun is let go.</summary>
+    /// <summary>Drops the incomplete entries from peers that left more than one keep-alive interval ago, unless a connected peer has them.</summary>
     public void ForgetOrphans() => pending.ForgetOrphans(context.Now - _settings.KeepAliveEvery);
 
-    /// <summary>Charges the peer and starts over with another: it may be asked again after a pause that grows.</summary>
+    /// <summary>Penalizes the peer and cancels all requests to it. The peer is asked again only after a back-off.</summary>
     public void Fail(SyncPeer peer, Reject why, int charge)
     {
         context.Charge(peer, why, charge);
@@ -228,7 +248,7 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
         BackOff(peer);
     }
 
-    /// <summary>Ends all requests to the peer. What it had begun is dropped, or kept for a while if its connection broke.</summary>
+    /// <summary>Cancels all requests to the peer. Incomplete entries that only this peer has are dropped, or stay for a while if the peer has left.</summary>
     public void Abandon(SyncPeer peer, bool hasLeft)
     {
         foreach (var fetch in _payloads.Fetches.Where(f => f.Peer == peer).ToArray()) Ask(fetch);
@@ -236,7 +256,7 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
         {
             Retire(walk);
             _headers.Remove(walk);
-            _payloads.AskLater(walk.Added);   // after the others, as they lie deeper
+            _payloads.AskLater(walk.Added);   // These are added last and so requested first, because they are older.
         }
         pending.Orphan(peer.Id, context.Now, hasLeft);
         if (!hasLeft && peer.Announced is { } announced)
@@ -256,12 +276,12 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
         if (_deadlinesDue) ArmDeadlines();
     }
 
-    // False if the request is over because of it.
+    // Adds a received payload to its pending entry if there is memory for it. Returns false if the request was cancelled.
     private bool TryHold(Fetch.Payloads fetch, PendingEntry entry, Entry whole, int bytes)
     {
         if (entry.Missing > 0 && pending.HeldBytes + bytes > pending.HeldBytesMax)
         {
-            _payloads.AskLater([entry]);   // perhaps others lag behind that have its predecessors
+            _payloads.AskLater([entry]);   // The peers that deliver the predecessors may be lagging behind.
             if (!fetch.Auto) return true;
             bool isWithinShare = entry.Source.HeldBytes + bytes <= _settings.PendingPayloadBytesMax / 4;
             if (isWithinShare) return true;
@@ -302,7 +322,8 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
         else if (entries.Count == 0) Fail(fetch.Peer, "no entries, though some are left");
     }
 
-    // Another peer may have the right payload for that name, so the entry stays to be asked for.
+    // Fails the peer and returns true if the payload was hashed in a JSON spelling that the object does not accept.
+    // The entry can still be requested, because another peer may have the right payload for that hash.
     private bool IsOtherwiseSpelled(SyncPeer peer, Entry entry)
     {
         if (entry.WhyNotSpelledBy(context.Replica.Spelling) is not { } why) return false;
@@ -313,19 +334,19 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
     private static int PenaltyForMismatch(Reject why) =>
         why.Code == RejectCode.OtherVersion ? Penalties.OtherVersion : Penalties.HashMismatch;
 
-    // False if there is no room.
+    // Adds a complete entry to the pending entries. Returns false if there is no memory for it.
     private bool TryTake(SyncPeer peer, PeerShare share, Entry entry, int bytes)
     {
         bytes += PendingEntries.SizeOf(entry.Header);
         if (!pending.HasRoomFor(bytes)) return false;
         bool isHeaderHere = pending.Find(entry.Hash) is not null;
         var taken = pending.Find(entry.Hash) ?? pending.Add(entry.Header, share);
-        if (taken is null) return true;   // here already, or refused
+        if (taken is null) return true;   // The entry is already known, refused or deferred.
         if (isHeaderHere) pending.MarkHeld(entry.Hash, peer.Id);
         if (taken.State != PendingState.AwaitingPayload) return true;
         bool mayKeepPayload = taken.Missing == 0 || pending.HeldBytes + bytes <= pending.HeldBytesMax;
         if (mayKeepPayload) pending.AddPayload(taken, entry, bytes, peer.Id);
-        else if (!isHeaderHere) _payloads.AskLater([taken]);   // what is far ahead of its predecessors only fills the room that they need
+        else if (!isHeaderHere) _payloads.AskLater([taken]);   // A payload far ahead of its predecessors would use up the memory that they need.
         return true;
     }
 
@@ -335,7 +356,7 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
         if (walk.Received > 0) walk.Peer.Speed.Done(walk.Received, walk.SentAt, context.Now);
         if (walk.IsForLater && !walk.IsUseful)
         {
-            BackOff(walk.Peer);   // without blame: the others have their turn
+            BackOff(walk.Peer);   // This is no penalty. The back-off only lets other peers be asked first.
             walk.Peer.IsForLater = true;
         }
         Finish(walk);
@@ -348,7 +369,7 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
         _deadlinesDue = true;
     }
 
-    // One that keeps the object waiting, for a second or more to come, while others have something that we lack, and may be faster.
+    // Returns true if the response has taken a second, will take at least another second, and a possibly faster peer has missing entries.
     private bool IsTooSlow(Fetch.Headers walk, int left)
     {
         var taken = context.Now - walk.SentAt;
@@ -363,7 +384,8 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
         bool HasMissingEntries(SyncPeer other) => other.Announced?.Any(pending.IsUnknown) == true;
     }
 
-    // Headers that lead nowhere must not keep others from being asked. Whoever has most starts over, without blame; one alone is on its way.
+    // Drops the pending entries of the peer that has the most, without a penalty, so that headers that never connect to the local history
+    // cannot block other peers. If only one peer has pending entries, its download continues.
     private void MakeRoom()
     {
         var shares = pending.Shares.Where(share => share.Weight > 0).ToArray();
@@ -377,7 +399,7 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
         pending.Drop(most);
     }
 
-    // A message puts a deadline off: the timer then runs out too early, and is armed again.
+    // Each received message postpones a deadline without changing the timer. The timer then fires early, and is set again.
     private void ArmDeadlines()
     {
         _deadlinesDue = false;
@@ -388,7 +410,7 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
     private void Fail(SyncPeer peer, string detail) =>
         Fail(peer, new(RejectCode.UnexpectedMessage, detail), Penalties.Unexpected);
 
-    // An original loses ends of answers in good faith: for that it is let be, not charged.
+    // Handles a request that has timed out. A TypeScript peer is not penalized, because it can lose the end of a response by accident.
     private void FellSilent(Fetch fetch)
     {
         var peer = fetch.Peer;
@@ -398,12 +420,13 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
         BackOff(peer);
     }
 
-    // Others have what it was asked for. It is charged only if it brought next to nothing, and dropped if that happens again and again.
+    // Moves a late request to other peers that have the entries. The peer is penalized only if it delivered almost nothing,
+    // and is disconnected if that happens repeatedly.
     private void IsLate(Fetch.Payloads late)
     {
         var peer = late.Peer;
         peer.Speed.TooLate(late.Received, late.SentAt, context.Now);
-        // Answers come in order, so what it is stuck at is the first of what is left: perhaps it has lost that one.
+        // Payloads arrive oldest first, so the peer is stuck at the oldest missing payload. Assume that the peer has lost that payload.
         if (late.Expected.Count > 0 && pending.Find(late.Expected.Last()) is { } stuck)
             stuck.Holders &= ~pending.BitOf(peer.Id);
         foreach (var fetch in _payloads.Fetches.Where(f => f.Peer == peer).ToArray()) Ask(fetch);
@@ -417,7 +440,8 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
         context.Charge(peer, TooSlow, peer.Speed.Strikes < StrikesMax ? Penalties.Silent : Penalties.Useless);
     }
 
-    // Bytes count when their message is whole. On a slow line that is later than others take a piece over.
+    // Bytes are counted only when a whole message has arrived. On a slow connection, a piece of an attachment can still be in transit
+    // after it was requested from another peer.
     private bool MayBeOnItsWay(TimeSpan lastHeard) =>
         context.Replica.IsAttachment && context.Now - lastHeard < _settings.RequestTimeout;
 
@@ -432,8 +456,8 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
     private bool IsNotToWalk(SyncPeer peer) =>
         IsStreaming(peer) || (_payloads.IsPaused && _headers.IsAskedForEntries(peer));
 
-    // An original begins the payloads of a walk 100 ms after its headers; a walk asked for meanwhile loses all but its first
-    // batches (seen on the wire, and in its provider). It is asked when the payloads have come.
+    // A TypeScript peer starts sending payloads 100 ms after the headers. A header request in that gap loses all but its first batches,
+    // as both the traffic and its source code show. So the next header request waits until the payloads have arrived.
     private bool IsStreaming(SyncPeer peer) =>
         peer.Kind == PeerKind.Original && _payloads.Fetches.Any(f => f.Auto && f.Peer == peer);
 
@@ -467,14 +491,14 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
         if (fetch.Received > 0) peer.Speed.Done(fetch.Received, fetch.SentAt, context.Now);
         _payloads.AskLater(lacking);
         if (fetch.Auto || lacking.Count == 0) return;
-        // It may have lost some: whoever else has them is asked. It is blamed for what nobody has.
+        // The peer may have lost some payloads, so ask other peers for them. Penalize the peer only if no other peer has one of them.
         ulong bit = pending.BitOf(peer.Id);
         foreach (var entry in lacking) entry.Holders &= ~bit;
         if (lacking.Exists(e => e.Holders == 0))
             Fail(peer, new(RejectCode.UnexpectedMessage, "has headers without their payloads"), Penalties.Unfounded);
     }
 
-    // Ends a request for payloads without blame; what it did not bring is asked for again.
+    // Cancels a payload request without a penalty, and queues the missing payloads to be requested again.
     private void Ask(Fetch.Payloads fetch)
     {
         var lacking = _payloads.Lacking(fetch);
@@ -493,7 +517,8 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
     private void Pause()
     {
         _payloads.IsPaused = true;
-        for (int i = _payloads.Fetches.Count - 1; i >= 0; i--) Ask(_payloads.Fetches[i]);   // the first asked for is the deepest: on top again
+        // The first request has the oldest entries, so it is queued last, on top of the stack.
+        for (int i = _payloads.Fetches.Count - 1; i >= 0; i--) Ask(_payloads.Fetches[i]);
     }
 
     private Fetch.Payloads? PayloadsOf(SyncPeer peer, string requestId)
@@ -524,7 +549,7 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
             context.Send(fetch.Peer, new SyncMessage.CancelRequest(fetch.RequestId));
     }
 
-    // A walk may take its time if it brings something: others wait for its end.
+    // Other requests wait for a header request to end, so its deadline is shorter if another peer could be asked. Each received header extends it.
     private TimeSpan DeadlineOf(Fetch.Headers walk)
     {
         var others = context.Peers.Values.Where(p => p != walk.Peer && CanBeAsked(p)).ToArray();
@@ -532,7 +557,7 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
         bool isKnownElsewhere = walk.Peer.Kind == PeerKind.Native
             && others.Any(p => walk.Start.Take(StartLooked).Any(hash => Knows(p, hash)));
         var bySilence = walk.LastHeard + (isKnownElsewhere ? _settings.Patience : _settings.StallTimeout);
-        if (walk.IsPacked) return bySilence;   // one that is slow is found out by IsTooSlow
+        if (walk.IsPacked) return bySilence;   // A slow packed response is detected separately, as its messages arrive.
         var byPace = walk.SentAt + _settings.StallTimeout + (HeaderTime * walk.Received);
         return byPace < bySilence ? byPace : bySilence;
 
@@ -558,7 +583,8 @@ internal sealed class Fetcher(SyncContext context, PendingEntries pending, Plumt
     private static readonly Reject TooSlow = new(RejectCode.TimedOut, "next to nothing came of what it was asked for, and others have it");
 
     private const int StartLooked = 64;
-    private const int InheritedMax = 8;   // a few more than one object asks of one peer at a time
+    private const int InheritedMax = 8;   // A few more than the requests that one object sends to one peer at a time.
     private const int StrikesMax = 3;
-    private const int SharedBytesMin = 100;   // an entry; its header takes 33
+    // The average bytes per entry from which several peers share a download. A packed header takes 33 bytes.
+    private const int SharedBytesMin = 100;
 }

@@ -4,7 +4,7 @@ using Hhs.Protocols.Wire;
 
 namespace Hhs.Protocols.Sync;
 
-/// <summary>Gossip of frontiers: tells peers what our copy has come to, and hears the same from them.</summary>
+/// <summary>Exchanges frontiers with peers: announces the heads of the local replica, pushes small changes, and records the heads of each peer.</summary>
 /// <remarks>Source: docs/protocol/sync-messages.md#frontiers.</remarks>
 internal sealed class Gossip(SyncContext context, Plumtree tree)
 {
@@ -21,22 +21,23 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
         context.WakeAt(KeepAlive, context.Now + _settings.KeepAliveEvery);
     }
 
-    /// <param name="peer">Who told it.</param>
-    /// <param name="announced">Its frontier.</param>
-    /// <param name="isNews">Whether there is anything in it that is neither here nor asked for.</param>
+    /// <summary>Records a frontier that a peer has announced, and replies with the local frontier if necessary.</summary>
+    /// <param name="peer">The sender.</param>
+    /// <param name="announced">The peer's frontier.</param>
+    /// <param name="isNews">Whether the frontier contains an entry that is unknown and not yet requested.</param>
     public void Heard(SyncPeer peer, Position announced, bool isNews)
     {
         if (!announced.Equals(peer.Announced)) peer.Repeats = 0;
         var pause = HasMissedOurs(peer, announced) ? _settings.RetellEvery : BeforeRepeat(peer, _settings.PushBackEvery);
         tree.Heard(peer, announced, isNews);
-        if (peer.Announced is not null) peer.HeardAt = context.Now;   // the first is a greeting
+        if (peer.Announced is not null) peer.HeardAt = context.Now;   // Every peer sends a first frontier when it joins, so that one does not count.
         peer.Announced = announced;
         foreach (var tip in announced.Hashes) peer.Common.Add(tip);
         if (Position.Of([.. announced.Where(context.Replica.Contains)]) is { Count: > 0 } known) peer.Has = known;
         peer.Stage.Learn(announced, context.ReplicaFor(peer));
-        if (announced.Equals(context.ReplicaFor(peer).Frontier))   // an equal frontier is never answered
+        if (announced.Equals(context.ReplicaFor(peer).Frontier))   // An equal frontier needs no reply.
         {
-            if (peer.TakesEntries) peer.ToldUnheard = false;   // what it may have missed it has
+            if (peer.TakesEntries) peer.ToldUnheard = false;   // The peer is up to date, even if it missed an announcement.
             return;
         }
 
@@ -49,7 +50,7 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
     {
         foreach (var peer in context.Peers.Values) peer.IsToldAgain |= peer.Kind == PeerKind.Original && entries.Any(peer.Missed.Contains);
         _partEvery = PartEveryMin;
-        // An offer lasts until its sender hears that the last piece is here, also if that piece came from another peer.
+        // The sender of an attachment waits for a receipt for the last piece, even if another peer delivered that piece.
         if (context.Replica.IsAttachment) foreach (var peer in context.Peers.Values) peer.IsOwedReceipt = true;
         if (context.Peers.Values.Any(p => p.IsOwedReceipt)) context.WakeAt(Receipt, context.Now + ReceiptAfter);
         if (_lastAnnounced == TimeSpan.MinValue || context.Now - _lastAnnounced >= _settings.AnnounceEvery) Announce();
@@ -60,7 +61,7 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
         }
     }
 
-    // Entries that are sent at once need not be gathered by time: what comes while others are leaving goes together.
+    // Pushes new entries to the peer without a delay. Entries that appear while an earlier message is still unsent go together in the next push.
     private void Push(SyncPeer peer)
     {
         peer.IsPushDue = false;
@@ -84,7 +85,7 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
         }
     }
 
-    // Not one that has the entries: by itself, or since they were pushed.
+    // Returns whether the peer needs an announcement. A peer that already has the entries, or was pushed them, needs at most a receipt.
     private bool IsToBeTold(SyncPeer peer)
     {
         var target = TargetFor(peer);
@@ -93,22 +94,22 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
         return !tree.IsChosen(peer, target) || peer.Lacks(target) || IsReceiptDue(peer);
     }
 
-    /// <summary>Tells the lazy peers, all together, those of them that have not shown to know by now.</summary>
+    /// <summary>Announces the frontier to a batch of the lazy peers (see <see cref="Plumtree"/>) that have not yet shown that they know it.</summary>
     public void TellLazy()
     {
         tree.PruneVain();
         if (!_laterDue) return;
         if (context.Now < _laterAt)
         {
-            context.WakeAt(Plumtree.Timer, _laterAt);   // it ran out for something else
+            context.WakeAt(Plumtree.Timer, _laterAt);   // The timer is shared, and has fired for another purpose.
             return;
         }
         _laterDue = false;
         var lacking = context.Peers.Values.Where(p => !p.IsEager && TargetFor(p) is var target && tree.IsChosen(p, target) && p.Lacks(target)).ToList();
-        // Many that say nothing would take the turns of the others. Whoever gets news says so at the next keep-alive.
+        // Silent peers are all notified now, so that they cannot fill every batch. An honest peer with new entries announces them by the next keep-alive.
         foreach (var silent in lacking.Where(IsSilentOfLate)) Tell(silent);
         lacking.RemoveAll(IsSilentOfLate);
-        // Where there are many, a few would leave most to the keep-alive: whoever is the centre of a star has none but itself to tell them.
+        // The batch grows with the number of peers, because the centre of a star is their only source. Otherwise most would wait for the keep-alive.
         int most = Math.Max(_settings.LazyPeersMax, lacking.Count / 16);
         for (int told = 0; told < most && lacking.Count > 0; told++)
         {
@@ -116,10 +117,10 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
             Tell(lacking[chosen]);
             lacking.RemoveAt(chosen);
         }
-        if (lacking.Count > 0) TellLater(_laterPause * 2);   // most will show by then that they know
+        if (lacking.Count > 0) TellLater(_laterPause * 2);   // By then, most of the remaining peers will have the entries from others.
     }
 
-    /// <summary>Tells those who gave us something that it is here: whoever wants to leave waits for that.</summary>
+    /// <summary>Sends the frontier as a receipt to peers whose entries have all arrived. A peer that wants to disconnect waits for this receipt.</summary>
     public void TellReceipts()
     {
         foreach (var peer in context.Peers.Values)
@@ -138,11 +139,11 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
         else if (!SendOrTell(peer, target)) tree.Pushed(peer);
     }
 
-    // One that tells of stages waits to hear that we have come up with it.
+    // A peer that announces a long history in stages waits for a receipt before it announces the next stage.
     private bool IsReceiptDue(SyncPeer peer) =>
         context.Replica.Count - peer.LastSentCount >= TakenUnsaid && peer.Announced is { } told && told.All(context.Replica.Contains);
 
-    // True if the entries themselves were sent.
+    // Pushes the missing entries if possible, and otherwise announces the frontier. Returns true if entries were pushed.
     private bool SendOrTell(SyncPeer peer, Position target)
     {
         if (TryPush(peer, target)) return true;
@@ -165,12 +166,12 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
     {
         if (_laterDue && pause >= _laterPause) return;
         (_laterDue, _laterPause) = (true, pause);
-        // Not in step with the peer, or both would tell each other.
+        // Add jitter. Otherwise both sides would announce the same frontier to each other at the same moment.
         _laterAt = context.Now + pause + (pause * context.Choose(256) / 512);
         context.WakeAt(Plumtree.Timer, _laterAt);
     }
 
-    /// <summary>Frontiers can be lost on their way to an original, so where one differs it is told again.</summary>
+    /// <summary>Repeats the frontier to peers whose frontier differs, because a TypeScript peer can lose announcements. Called at each keep-alive.</summary>
     public void KeepUp()
     {
         foreach (var peer in context.Peers.Values)
@@ -185,21 +186,22 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
     private bool IsToldAgain(SyncPeer peer)
     {
         var frontier = context.ReplicaFor(peer).Frontier;
-        if (peer.Rescue.Since > context.Now) return false;   // it has been told often enough, and made nothing of it
+        if (peer.Rescue.Since > context.Now) return false;   // Repeated announcements have not helped this peer, so they are paused.
         if (peer.Kind == PeerKind.Original || !_settings.GossipTree) return !frontier.Equals(peer.Announced);
-        // One of ours that told us first does not know yet that we have it, too. What it is told it does not lose.
+        // An Hhs.Actors peer that announced the entries first does not yet know that this node has them. Such a peer loses no announcements.
         if (!frontier.Equals(peer.LastSent)) return true;
         return !frontier.Equals(peer.Announced) && context.Now - peer.LastSentAt >= BeforeRepeat(peer, _settings.KeepAliveEvery);
     }
 
-    // A relay cannot judge, so it may hold hundreds of tips that no peer ever takes. Back-off lets them cost no more than a narrow frontier.
+    // Returns the delay before the same frontier is sent again. A relay cannot validate entries, so it may have hundreds of heads that no peer accepts.
+    // With the back-off, repeating such a frontier costs no more than repeating a small one.
     private static TimeSpan BeforeRepeat(SyncPeer peer, TimeSpan pause)
     {
         if (peer.Kind == PeerKind.Original || peer.LastSent is not { Count: > NarrowTipsMax } wide) return pause;
         return Backoff.After(peer.Repeats, pause, pause * wide.Count / NarrowTipsMax);
     }
 
-    /// <summary>A frontier wider than a message is told part by part, ever more slowly while nothing changes.</summary>
+    /// <summary>Announces the next part of a frontier that is too large for one message. The interval doubles as long as no entries are added.</summary>
     public void TellNextPart()
     {
         _partEvery = Backoff.Next(_partEvery, _settings.KeepAliveEvery);
@@ -217,8 +219,9 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
         else if (peer.IsPushDue) Push(peer);
     }
 
-    // An original drops what comes while it does not sync an object, and says the same again, or less, when it does. Only
-    // one whose tips we all have is answered sooner for it: two peers cannot both be behind the other and go on for ever.
+    // Returns whether a TypeScript peer seems to have missed the local frontier. Such a peer drops messages while it is not syncing the object,
+    // and then announces the same or an older frontier. The peer gets a faster reply only if this node has all of its heads.
+    // Two peers cannot both be behind each other, so the replies cannot loop.
     private bool HasMissedOurs(SyncPeer peer, Position announced)
     {
         if (peer.Kind != PeerKind.Original || peer.Announced is not { } before) return false;
@@ -226,13 +229,13 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
         return announced.Equals(before) || NewestOf(announced) < NewestOf(before);
     }
 
-    // The newest entry of a history is among its tips, so this number cannot fall while a copy grows.
+    // Returns the highest local index among the heads, or -1. The newest entry is always a head, so this number cannot fall while a replica grows.
     private int NewestOf(Position tips) => tips.Aggregate(-1, (newest, tip) => context.Replica.TryIndex(tip, out int index) ? Math.Max(newest, index) : newest);
 
-    /// <summary>Tells the peer what there is for it now.</summary>
+    /// <summary>Announces the local frontier to the peer, or the current stage if the peer is far behind.</summary>
     public void Tell(SyncPeer peer) => Tell(peer, TargetFor(peer));
 
-    /// <summary>Tells the peer something else than the truth at large.</summary>
+    /// <summary>Sends the given hashes as a frontier, without recording an announcement. They need not be the real heads.</summary>
     public void Say(SyncPeer peer, Position tips)
     {
         if (!peer.TakesEntries)
@@ -244,8 +247,8 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
         context.SendBuffer(peer);
     }
 
-    /// <summary>Tells a peer that follows another version of the original that there is nothing new for it.</summary>
-    /// <remarks>One of ours gets the first entries that it lacks all the same: what it has asked for is not answered any more, and it is to see why.</remarks>
+    /// <summary>Sends a frontier without new entries to a peer that follows an incompatible TypeScript version, so that it stops requesting.</summary>
+    /// <remarks>An Hhs.Actors peer also gets the first entries that it lacks, so that it can find out why its requests are no longer answered.</remarks>
     public void LeaveAlone(SyncPeer peer)
     {
         var tips = NothingNewTo(peer, context.Replica.Id);
@@ -261,7 +264,7 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
         context.SendBuffer(peer);
     }
 
-    /// <summary>Tells the peer what there is for it, unless that was the last that it was told.</summary>
+    /// <summary>Announces the frontier to the peer if it differs from the last announcement.</summary>
     public void TellNews(SyncPeer peer)
     {
         var target = TargetFor(peer);
@@ -275,16 +278,16 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
         return NothingNewTo(peer, context.Replica.Id);
     }
 
-    // An original with an allow list tells those nothing who are not on it. What they write it takes.
+    // A TypeScript peer with an allow list announces nothing to nodes that are not on the list, but it still accepts their entries.
     private bool IsSilent(SyncPeer peer) =>
         peer.Kind == PeerKind.Original && peer.Announced is null && peer.Has.Count == 0 && context.Now - peer.JoinedAt >= SilentAfter;
 
-    /// <summary>A frontier that names nothing that the peer would have to ask for.</summary>
+    /// <summary>Returns a frontier that contains only entries that the peer already has.</summary>
     public static Position NothingNewTo(SyncPeer peer, ContentHash id) => peer.Has.Count > 0 ? peer.Has : Position.Of(id);
 
     private void Tell(SyncPeer peer, Position target)
     {
-        // A peer that reads nothing must not make frontiers pile up; it hears the latest when it reads again.
+        // Frontiers must not pile up for a peer that does not read. The peer gets the latest frontier when it reads again.
         peer.FrontierOwed = peer.InFlight >= _settings.InFlightBytesPerPeerMax;
         if (peer.FrontierOwed || context.IsShunned(peer)) return;
         Told(peer, target);
@@ -293,7 +296,7 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
 
     private void Told(SyncPeer peer, Position target)
     {
-        // A peer that is still fetching the create entry drops this one, and then asks by telling its own.
+        // A peer that is still downloading the create entry drops this frontier. It later announces its own frontier, which needs a reply.
         peer.ToldUnheard = peer.Announced is null;
         if (peer.IsOwedReceipt && IsReceipt(peer, target)) peer.IsOwedReceipt = false;
         peer.IsToldAgain = false;
@@ -305,7 +308,7 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
         if (target.Count == WireLimits.HashesMax) context.WakeAt(Part, context.Now + _partEvery);
     }
 
-    // The log grows on another thread, so it can have entries that the target was read too early for.
+    // Returns whether the frontier confirms all of the peer's heads. The log grows on another thread, so it may be newer than that frontier.
     private bool IsReceipt(SyncPeer peer, Position target) =>
         peer.Announced is { } told && told.All(context.Replica.Contains) && NewestOf(told) <= NewestOf(target);
 
@@ -316,10 +319,10 @@ internal sealed class Gossip(SyncContext context, Plumtree tree)
     private const int NarrowTipsMax = 64;
     private const int ShownAtParting = 4, ShownBytes = 16 << 10;
 
-    /// <summary>A peer that gave us what it announced hears so after this time, in which more may come.</summary>
+    /// <summary>The delay before a receipt is sent, so that one receipt covers entries that arrive in quick succession.</summary>
     public static readonly TimeSpan ReceiptAfter = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>An original that has told no frontier in this time will tell none.</summary>
+    /// <summary>A TypeScript peer that has announced no frontier within this time is assumed never to announce one.</summary>
     public static readonly TimeSpan SilentAfter = TimeSpan.FromSeconds(5);
 
     private static readonly TimeSpan PartEveryMin = TimeSpan.FromSeconds(1);

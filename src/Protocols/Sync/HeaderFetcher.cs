@@ -5,28 +5,35 @@ using Hhs.Protocols.Wire;
 
 namespace Hhs.Protocols.Sync;
 
-/// <summary>Download of headers by walks, from what peers announce back to what is here.</summary>
+/// <summary>Requests headers, or complete entries, from the heads that peers announce back to the local history.</summary>
 /// <remarks>
-/// One of ours brings the entries themselves, all of them, the deepest first: most often one peer is enough. If it turns out to be
-/// slow, and others have what is left, or if that is more than an answer holds, it goes on as with our older nodes: these are asked
-/// for a few headers first, with their payloads, several peers at a time. If one ends before it meets our history, the rest is asked
-/// for in long walks, one at a time, each of the fastest peer, and without payloads, which all who have them are asked for. What may
-/// be an original is asked for one long walk at once. Source: docs/protocol/sync-messages.md#headers, docs/sync.md#long-histories.
+/// <para>
+/// An Hhs.Actors peer is asked for all missing entries in packed form, oldest first, so one peer is usually enough.
+/// If that peer is slow and the entries are large, or the entries exceed one response, the download switches to headers.
+/// </para>
+/// <para>
+/// Headers are also requested from older releases. Several peers at a time are first asked for a few headers with their payloads.
+/// If a response ends before it reaches the local history, the rest is requested in long requests, one at a time, from the fastest peer.
+/// Long requests bring no payloads, because <see cref="PayloadFetcher"/> spreads those over all peers. A TypeScript peer gets a long request immediately.
+/// </para>
+/// <para>Source: docs/protocol/sync-messages.md#headers, docs/sync.md#long-histories.</para>
 /// </remarks>
 internal sealed class HeaderFetcher(SyncContext context, PendingEntries pending, Plumtree tree)
 {
     private readonly SyncSettings _settings = context.Settings;
     private readonly List<Fetch.Headers> _walks = [];
 
-    /// <summary>Something may be asked for.</summary>
+    /// <summary>Whether there may be new requests to send.</summary>
     public bool IsDue { get; set; }
 
-    /// <summary>Nobody is asked for entries, but for headers, until nothing is missing any more: payloads are to come from all who have them.</summary>
+    /// <summary>
+    /// Whether peers are asked for headers instead of complete entries, so that all peers share the payloads. Reset when nothing is missing.
+    /// </summary>
     public bool IsShared { get; set; }
 
     public IReadOnlyList<Fetch.Headers> Walks => _walks;
 
-    /// <summary>Whether any of the tips is neither here nor asked for.</summary>
+    /// <summary>Returns whether any of the hashes belongs to an entry that is unknown and not yet requested.</summary>
     public bool IsNews(Position tips)
     {
         foreach (var tip in tips.Hashes) { if (pending.IsUnknown(tip) && !IsAskedFor(tip)) return true; }
@@ -35,7 +42,7 @@ internal sealed class HeaderFetcher(SyncContext context, PendingEntries pending,
 
     public Fetch.Headers? Find(SyncPeer peer, string requestId) => _walks.Find(w => w.Peer == peer && w.RequestId == requestId);
 
-    /// <summary>Takes in the opening of an answer; what is wrong with it, or null.</summary>
+    /// <summary>Handles the meta message that starts a response. Returns an error message, or null if the message is valid.</summary>
     public string? Meta(Fetch.Headers walk, SyncMessage.HeaderResponseMeta meta)
     {
         if (walk.Announced >= 0) return "a second header-response-meta";
@@ -48,7 +55,7 @@ internal sealed class HeaderFetcher(SyncContext context, PendingEntries pending,
         return null;
     }
 
-    /// <summary>Takes in headers; what is wrong with them and how bad, or null.</summary>
+    /// <summary>Adds a batch of headers to the pending entries. Returns the error and its penalty points, or null if the batch is valid.</summary>
     public (Reject Why, int Charge)? Batch(Fetch.Headers walk, SyncMessage.HeaderBatch batch)
     {
         if (batch.Sequence != walk.NextSequence++ || batch.Headers.Count == 0 || walk.Received + batch.Headers.Count > walk.Announced)
@@ -77,12 +84,12 @@ internal sealed class HeaderFetcher(SyncContext context, PendingEntries pending,
         return (new(RejectCode.OverLimit, $"more than {_settings.PendingEntriesPerPeerMax} headers that do not lead to our history"), Penalties.HashMismatch);
     }
 
-    /// <summary>A walk has brought all that it will; whether it has shown what was announced.</summary>
+    /// <summary>Ends a request whose response is complete. Returns false if the peer did not deliver the entries that it had announced.</summary>
     public bool Finish(Fetch.Headers walk)
     {
         _walks.Remove(walk);
         IsDue = true;
-        // Others may have announced what has only now become known.
+        // Other peers may have announced these entries before their headers were known. Record that those peers have them.
         if (walk.Added.Count > 0 || walk.IsPacked)
         {
             foreach (var peer in context.Peers.Values)
@@ -91,7 +98,7 @@ internal sealed class HeaderFetcher(SyncContext context, PendingEntries pending,
                 foreach (var tip in announced.Hashes) pending.MarkHeld(tip, peer.Id);
             }
         }
-        // A complete walk has shown all that was asked for; one cut short has at least brought news.
+        // A complete response must contain all start hashes that are still unknown. A truncated response must contain at least one header.
         return walk.Complete ? !walk.Start.Any(tip => !walk.Reachable[tip] && pending.IsUnknown(tip)) : walk.Received > 0;
     }
 
@@ -101,11 +108,11 @@ internal sealed class HeaderFetcher(SyncContext context, PendingEntries pending,
         IsDue = true;
     }
 
-    /// <summary>Asks for the walks that are due; whether one was asked for.</summary>
+    /// <summary>Sends the header requests that are due, skipping busy peers. Returns true if any request was sent.</summary>
     public bool Ask(Func<SyncPeer, bool> isBusy)
     {
         int room = _settings.PendingEntriesMax - pending.Weight;
-        if (room <= 0 || _walks.Exists(w => w.IsLong)) return false;   // stays due until that changes
+        if (room <= 0 || _walks.Exists(w => w.IsLong)) return false;   // The requests stay due until they can be sent.
         IsDue = false;
         SyncPeer[] peers = [.. context.Peers.Values.Where(peer => IsAskable(peer) && (pending.Wanted.Count > 0 || HasNews(peer)))];
         if (peers.Length > 1)
@@ -124,7 +131,8 @@ internal sealed class HeaderFetcher(SyncContext context, PendingEntries pending,
         foreach (var peer in peers)
         {
             if (_walks.Exists(w => w.Peer == peer) || isBusy(peer)) continue;
-            if (_walks.Count(w => w.Peer.IsProven || !peer.IsProven) >= WalksMax) break;   // strangers do not keep a proven peer waiting
+            // Requests to peers that have never delivered do not delay a peer that has.
+            if (_walks.Count(w => w.Peer.IsProven || !peer.IsProven) >= WalksMax) break;
             var start = StartFor(peer, out bool goesOn);
             if (start.Length == 0) continue;
             isWanted = true;
@@ -136,14 +144,14 @@ internal sealed class HeaderFetcher(SyncContext context, PendingEntries pending,
             }
             if (IsAskedForEntries(peer))
             {
-                // Nobody else is asked meanwhile: a crowd that never answers would always have a walk under way.
+                // Ask no other peer in the meantime. Otherwise many unresponsive peers could keep a request running forever, and starve this peer.
                 if (peer.IsAskedAlone && _walks.Count > 0) return asked;
                 AskForEntries(peer, start, room);
                 asked = true;
                 continue;
             }
             bool isLong = goesOn || peer.Kind == PeerKind.Original;
-            if (isLong && _walks.Count > 0) return asked;   // when those under way are over
+            if (isLong && _walks.Count > 0) return asked;   // A long request waits until the running requests have ended.
             Ask(peer, start, isLong, room);
             asked = true;
             if (isLong) break;
@@ -152,21 +160,22 @@ internal sealed class HeaderFetcher(SyncContext context, PendingEntries pending,
         return asked;
     }
 
-    /// <summary>Whether the peer is asked for entries, and not for headers.</summary>
+    /// <summary>Returns whether the peer is asked for complete entries instead of headers.</summary>
     public bool IsAskedForEntries(SyncPeer peer) => peer.TakesEntries && !IsShared;
 
-    // The first may bring everything. Those beside it bring a few, or say that there are more: most of that may be the same.
+    // The first request may bring all entries. A concurrent request brings only a few, or reports that there are more, because most would be duplicates.
     private void AskForEntries(SyncPeer peer, ContentHash[] start, int room)
     {
         bool isAlone = _walks.Count == 0;
         int max = Math.Min(room, isAlone ? _settings.HeadersPerResponseMax : FirstHeaders);
-        // One answer has no brake: a large file would pile up in memory before a slow disk. So its pieces are asked for by name.
+        // A response has no flow control, so a large file would pile up in memory if the disk is slow. Its pieces are requested by hash instead.
         if (context.Replica.IsAttachment) max = Math.Min(max, PiecesInOneAnswerMax);
         peer.IsAskedAlone = false;
         Send(new(peer, context.NewRequestId(), context.Now, start, max) { IsPacked = true, IsAlone = isAlone });
     }
 
-    /// <summary>The peer has more than it may bring. Beside others: it is asked again when they are done. Otherwise in parts, as headers.</summary>
+    /// <summary>Handles a reply that the peer has more entries than the request allowed.</summary>
+    /// <remarks>If other requests were running, the peer is asked again after they have ended. Otherwise the download switches to headers.</remarks>
     public void IsTooMuch(Fetch.Headers walk)
     {
         if (walk.IsAlone) IsShared = true;
@@ -174,7 +183,7 @@ internal sealed class HeaderFetcher(SyncContext context, PendingEntries pending,
         Remove(walk);
     }
 
-    // Asked of all peers whenever anything has come, and each may have announced a thousand tips.
+    // Caches a negative result, because this runs for every peer after each response, and each peer may have announced thousands of heads.
     private bool HasNews(SyncPeer peer)
     {
         if (peer.IsAllHere) return false;
@@ -189,7 +198,7 @@ internal sealed class HeaderFetcher(SyncContext context, PendingEntries pending,
 
     private void Ask(SyncPeer peer, ContentHash[] start, bool isLong, int room)
     {
-        // An original paces each response, so one walk is to bring all; ours clamps as it likes.
+        // A TypeScript peer throttles each response, so one request asks for everything. An Hhs.Actors peer applies its own limit.
         int max = room;
         if (peer.Kind != PeerKind.Original)
         {
@@ -199,7 +208,7 @@ internal sealed class HeaderFetcher(SyncContext context, PendingEntries pending,
         Send(new(peer, context.NewRequestId(), context.Now, start, max) { IsLong = isLong });
     }
 
-    // Packed, a header takes a third of the entries that are worth sharing, or less.
+    // Packed headers are requested in larger numbers, because each is at most a third of the size of an entry in a shared download.
     private static int LongWalk(SyncPeer peer) => peer.TakesEntries ? (int)Math.Min(peer.Speed.WalkHeaders * 4L, int.MaxValue) : peer.Speed.WalkHeaders;
 
     private void Send(Fetch.Headers walk)
@@ -208,7 +217,7 @@ internal sealed class HeaderFetcher(SyncContext context, PendingEntries pending,
         _walks.Add(walk);
         peer.AskedAt = context.Now;
         tree.Asking(peer);
-        // Its own tips too: where we have written since, it knows none of ours, and would walk to the root.
+        // Include the peer's own heads in the limits. If this node has written since, the peer knows none of the local heads, and would walk to the root.
         var limits = peer.Has.Union(context.Replica.Frontier).Concat(peer.Kind == PeerKind.Native ? Sample(peer) : []).Take(WireLimits.HashesMax).ToArray();
         bool autoPayload = !walk.IsLong || peer.Kind == PeerKind.Original;
         context.Send(peer, new SyncMessage.HeaderRequest(walk.RequestId, context.Replica.Id, walk.Start, limits, walk.MaxHeaders, autoPayload)
@@ -217,15 +226,15 @@ internal sealed class HeaderFetcher(SyncContext context, PendingEntries pending,
         });
     }
 
-    // Where many write at once the peer may know none of our tips yet: older entries of ours tell it what we have. One of ours
-    // leaves out the history of its limits; an original would walk round them, so it is not told more than it needs.
+    // Returns some older local entries as further limits, because with many concurrent writers the peer may know none of the local heads.
+    // An Hhs.Actors peer omits the whole history of each limit. A TypeScript peer would walk around the limits, so it gets no samples.
     private IEnumerable<ContentHash> Sample(SyncPeer peer)
     {
         if (context.Replica.Frontier.All(peer.Has.Contains)) yield break;
         for (int back = 1; back < Math.Min(context.Replica.Count, SampleBack); back *= 2) yield return context.Replica.HashAt(context.Replica.Count - 1 - back);
     }
 
-    // First what known headers lead to, then its unknown tips.
+    // Returns the start hashes for a request: first the missing predecessors that the peer has, then the peer's unknown heads.
     private ContentHash[] StartFor(SyncPeer peer, out bool goesOn)
     {
         var start = new List<ContentHash>();

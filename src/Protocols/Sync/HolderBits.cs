@@ -2,14 +2,14 @@ using System.Numerics;
 
 namespace Hhs.Protocols.Sync;
 
-/// <summary>Bit of each peer, so that the holders of an entry are one number.</summary>
-/// <remarks>Peers beyond the 64th get none, and are not asked for anything meanwhile.</remarks>
+/// <summary>Assigns a bit to each peer, so that the set of peers that have an entry fits into one <c>ulong</c>.</summary>
+/// <remarks>There are 64 bits. A further peer is not asked for entries until a bit is free.</remarks>
 internal sealed class HolderBits
 {
     private readonly Dictionary<PeerId, ulong> _bits = [];
     private ulong _taken;
 
-    /// <summary>The peer's bit; 0 when there is none left.</summary>
+    /// <summary>Returns the peer's bit, assigning one if necessary. Returns 0 if all bits are in use.</summary>
     public ulong Of(PeerId peer)
     {
         if (_bits.TryGetValue(peer, out ulong bit)) return bit;
@@ -20,7 +20,7 @@ internal sealed class HolderBits
         return bit;
     }
 
-    /// <summary>Takes the bit back; whoever holds it in numbers must clear it there.</summary>
+    /// <summary>Releases the peer's bit and returns it, or 0 if the peer had none. The caller must clear the bit in all masks.</summary>
     public ulong Free(PeerId peer)
     {
         _bits.Remove(peer, out ulong bit);

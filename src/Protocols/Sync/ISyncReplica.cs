@@ -6,51 +6,53 @@ using Hhs.Model.Json;
 
 namespace Hhs.Protocols.Sync;
 
-/// <summary>The local copy of an object, as the sync machine uses it.</summary>
+/// <summary>Read-only view of an object's local replica, as the sync protocol needs it.</summary>
 /// <remarks>
-/// Synchronous; from memory, payloads excepted. Only what is durable and admitted shows here, and it never shrinks. Arrival
-/// numbers are dense from 0 and topological: an entry's predecessors have smaller ones.
+/// All members are synchronous, and only payloads are read from disk. The view shows only entries that are admitted (validated) and durably stored,
+/// and it never shrinks. Entries are indexed from 0 without gaps, in order of arrival, so predecessors always have lower indices.
 /// </remarks>
 [EditorBrowsable(Never)] public interface ISyncReplica
 {
-    /// <summary>The object's id, which is its first entry's hash and the topic.</summary>
+    /// <summary>The object's id. It is the hash of the object's first entry, and also the object's topic on a connection.</summary>
     ContentHash Id { get; }
 
-    /// <summary>Number of admitted entries; 0 before the create entry is there.</summary>
+    /// <summary>The number of admitted entries. It is 0 until the create entry has arrived.</summary>
     int Count { get; }
 
-    /// <summary>The minimal cover of all admitted entries.</summary>
+    /// <summary>The heads: the admitted entries that have no successor.</summary>
     Position Frontier { get; }
 
-    /// <summary>Whether the entry is admitted.</summary>
+    /// <summary>Returns whether the replica contains the entry.</summary>
     bool Contains(ContentHash entry);
 
-    /// <summary>The arrival number of an admitted entry.</summary>
+    /// <summary>Gets the index of an entry. Returns false if the replica does not contain the entry.</summary>
     bool TryIndex(ContentHash entry, out int index);
 
-    /// <summary>The header of the entry with an arrival number below <see cref="Count"/>.</summary>
+    /// <summary>Returns the header of the entry at the index, which must be less than <see cref="Count"/>.</summary>
     Header HeaderAt(int index);
 
-    /// <summary>The header of an admitted entry.</summary>
+    /// <summary>Gets the header of an entry. Returns false if the replica does not contain the entry.</summary>
     bool TryGetHeader(ContentHash entry, [NotNullWhen(true)] out Header? header);
 
-    /// <summary>The payload of an admitted entry as JSON text in UTF-8. May read from disk.</summary>
+    /// <summary>Reads the payload of an entry as UTF-8 JSON, possibly from disk. Returns false if the payload is unavailable.</summary>
     bool TryReadPayload(ContentHash entry, out ReadOnlyMemory<byte> json);
 
-    /// <summary>How payloads are spelled that the object takes; null for either.</summary>
+    /// <summary>The JSON spelling in which the object's payloads must be hashed, or null if both spellings are accepted.</summary>
     internal Spelling? Spelling => Model.Json.Spelling.Ours;
 
-    /// <summary>Whether the object is an attachment, whose entries take seconds each on a slow line.</summary>
+    /// <summary>Whether the object is an attachment. Each entry of an attachment can take seconds on a slow connection.</summary>
     internal bool IsAttachment => false;
 
-    /// <summary>Numbers of the entries whose payloads earlier releases cannot check, as they are hashed in the spelling of RFC 8785. Ascending.</summary>
+    /// <summary>
+    /// The ascending indices of the entries whose payloads are hashed in the JSON spelling of RFC 8785. Earlier releases cannot verify them.
+    /// </summary>
     internal ReadOnlySpan<int> Respelled => default;
 
-    /// <summary>The name of the entry with an arrival number below <see cref="Count"/>.</summary>
-    /// <remarks>This and the next two are for who walks through a long history: a replica can know them without having the header.</remarks>
+    /// <summary>Returns the hash of the entry at the index, which must be less than <see cref="Count"/>.</summary>
+    /// <remarks>This method and the next two make long traversals cheap, because a replica can implement them without building headers.</remarks>
     internal ContentHash HashAt(int index) => HeaderAt(index).Hash;
 
-    /// <summary>The arrival numbers of its predecessors.</summary>
+    /// <summary>Returns the indices of the predecessors of the entry at the index.</summary>
     internal ReadOnlySpan<int> PrevAt(int index)
     {
         var hashes = HeaderAt(index).PrevEntryHashes;
@@ -62,6 +64,6 @@ namespace Hhs.Protocols.Sync;
         return prev;
     }
 
-    /// <summary>Its payload, as <see cref="TryReadPayload"/> has it; likely to be followed by the next one's.</summary>
+    /// <summary>Reads the payload at the index, like <see cref="TryReadPayload"/>. The caller is likely to read the next index afterwards.</summary>
     internal bool TryReadPayloadAt(int index, out ReadOnlyMemory<byte> json) => TryReadPayload(HashAt(index), out json);
 }

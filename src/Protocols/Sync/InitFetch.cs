@@ -7,26 +7,26 @@ using Hhs.Protocols.Wire;
 
 namespace Hhs.Protocols.Sync;
 
-/// <summary>Download of an object's create entry by its id: asks every peer of the topic until one shows it.</summary>
+/// <summary>State machine that downloads an object's create entry by its id. It asks the peers of the topic until one sends the entry.</summary>
 /// <remarks>
-/// Takes <see cref="SyncInput.PeerJoined"/>, <see cref="SyncInput.PeerLeft"/>, <see cref="SyncInput.MessageArrived"/> and
-/// <see cref="SyncInput.TimerFired"/>; ends with <see cref="SyncEffect.Found"/> or <see cref="SyncEffect.GaveUp"/>, after which it
-/// is silent. A wrong answer ends the fetch in the original; here its sender is charged and the others are still heard.
-/// Time runs from the first input. Source: docs/protocol/sync-messages.md#create-payloads.
+/// The inputs are <see cref="SyncInput.PeerJoined"/>, <see cref="SyncInput.PeerLeft"/>, <see cref="SyncInput.MessageArrived"/> and
+/// <see cref="SyncInput.TimerFired"/>. The last effect is <see cref="SyncEffect.Found"/> or <see cref="SyncEffect.GaveUp"/>, and later inputs are ignored.
+/// In the TypeScript version, a wrong response ends the download. This class penalizes the sender and keeps asking the other peers.
+/// The timeout starts with the first input. Source: docs/protocol/sync-messages.md#create-payloads.
 /// </remarks>
 /// <param name="id">The object's id.</param>
-/// <param name="every">Time between the first two rounds of asking. While peers are silent it doubles, up to half a minute.</param>
-/// <param name="within">Time after which the fetch is given up; the original's is 10 s.</param>
+/// <param name="every">The delay between the first two rounds of requests. While no peer responds, it doubles, up to 30 seconds.</param>
+/// <param name="within">The timeout of the whole download. The TypeScript version uses 10 seconds.</param>
 [EditorBrowsable(Never)] public sealed class InitFetch(ContentHash id, TimeSpan every, TimeSpan within)
 {
-    private readonly List<PeerId> _peers = [];   // the next to be asked first
+    private readonly List<PeerId> _peers = [];   // The peers to ask next come first.
     private readonly byte[] _request = Encode(new SyncMessage.InitRequest(id));
     private TimeSpan? _deadline;
     private readonly TimeSpan _first = every;
-    private TimeSpan _pause;   // the last that was waited; zero before the first round
+    private TimeSpan _pause;   // The last back-off delay, or zero before the first round.
     private bool _over;
 
-    /// <summary>Takes one input; answers what is to be done, in order.</summary>
+    /// <summary>Processes one input, and returns the effects that the caller must carry out in order.</summary>
     public IReadOnlyList<SyncEffect> Advance(SyncInput input)
     {
         var effects = new List<SyncEffect>();
@@ -56,7 +56,7 @@ namespace Hhs.Protocols.Sync;
     {
         if (EntriesMessage.IsOne(input.Message.Span) || PartMessage.IsOne(input.Message.Span))
         {
-            OnNews(input.Now, effects);   // the rest is for the machine that comes next
+            OnNews(input.Now, effects);   // The content is ignored, because it matters only once the object syncs.
             return;
         }
         if (!SyncMessage.TryDecode(input.Message.Span, out var message, out var why))
@@ -74,17 +74,17 @@ namespace Hhs.Protocols.Sync;
         }
         _over = true;
         effects.Add(new SyncEffect.CancelTimer(Timer));
-        // The hash is right, so this is the object, and no other peer can show a better one.
+        // The hash matches, so no other peer could send a better create entry, even if this one is invalid.
         bool hasType = response.CreatePayload is Literal.Map map && map.Text("type") is not null;
         effects.Add(hasType
             ? new SyncEffect.Found(create)
             : new SyncEffect.GaveUp(new(RejectCode.InvalidOperation, "the object's create payload names no type")));
     }
 
-    // Somebody has the object now. Those who look for it as well only ask.
+    // Resets the back-off, because the message shows that a peer has the object. Peers that are also searching send only requests.
     private void OnNews(TimeSpan now, List<SyncEffect> effects)
     {
-        if (_pause == default || now >= _deadline) return;   // the timer has fired, and its turn comes
+        if (_pause == default || now >= _deadline) return;   // There is no back-off to reset, or the final timer input is about to arrive.
         _pause = default;
         effects.Add(new SyncEffect.ArmTimer(Timer, Shorter(_first, _deadline!.Value - now)));
     }
@@ -99,7 +99,7 @@ namespace Hhs.Protocols.Sync;
         }
         PeerId[] next = [.. _peers.Take(AskedAtOnceMax)];
         _peers.RemoveRange(0, next.Length);
-        _peers.AddRange(next);   // however many never answer, the others have their turn
+        _peers.AddRange(next);   // Rotate the peers, so that unresponsive peers cannot starve the others.
         foreach (var peer in next) effects.Add(new SyncEffect.Send(peer, _request));
         _pause = Backoff.Next(_pause == default ? _first : _pause, PauseMax);
         effects.Add(new SyncEffect.ArmTimer(Timer, Shorter(_pause, _deadline!.Value - now)));

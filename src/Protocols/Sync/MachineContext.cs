@@ -4,7 +4,9 @@ using Hhs.Protocols.Wire;
 
 namespace Hhs.Protocols.Sync;
 
-/// <summary>Shared state of a machine's pieces: the present input's time, its timers, and the effects gathered so far.</summary>
+/// <summary>
+/// Base class for the state that the parts of a sync state machine share: the time of the current input, the timers, and the collected effects.
+/// </summary>
 internal abstract class MachineContext(IRandomSource random, SyncSettings settings)
 {
     private readonly JsonBuffer _buffer = new();
@@ -25,14 +27,14 @@ internal abstract class MachineContext(IRandomSource random, SyncSettings settin
 
     public void Do(SyncEffect effect) => _effects.Add(effect);
 
-    /// <summary>The buffer for the next message, empty.</summary>
+    /// <summary>Clears and returns the reusable buffer for the next outgoing message.</summary>
     public JsonBuffer Buffer()
     {
         _buffer.Clear();
         return _buffer;
     }
 
-    /// <summary>Sees to it that the timer runs out at that time or earlier; whoever set it looks at the time again when it does.</summary>
+    /// <summary>Ensures that the timer fires at the given time or earlier. The timer's handler must therefore check the time again.</summary>
     public void WakeAt(SyncTimer timer, TimeSpan at)
     {
         if (_armed.TryGetValue(timer, out var armed) && armed <= at) return;
@@ -56,6 +58,6 @@ internal abstract class MachineContext(IRandomSource random, SyncSettings settin
 
     protected IRandomSource Random { get; } = random;
 
-    /// <summary>What is in the buffer.</summary>
+    /// <summary>A copy of the buffer's content.</summary>
     protected byte[] Written => _buffer.Written.ToArray();
 }

@@ -3,13 +3,13 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Protocols.Sync;
 
-/// <summary>Back-off of peers, by their keys, that follow another version of the original with an object than this node does.</summary>
-/// <remarks>They are honest, and the object may be given other rules, or they another release: so a later connection tries again.</remarks>
+/// <summary>Back-off, by key, for peers that follow a different TypeScript version for an object than this node does.</summary>
+/// <remarks>Such peers are honest. A later connection tries again, because the object's rules or the peer's release may have changed.</remarks>
 internal sealed class MisfitPeers
 {
     private readonly OrderedDictionary<KeyId, (int Times, TimeSpan Until, Reject Why)> _keys = [];
 
-    /// <summary>The object is left with the peer: it has sent what fits another version.</summary>
+    /// <summary>Starts the next back-off for a peer that has sent data of another version. Does nothing if the key is null.</summary>
     public void Add(KeyId? key, Reject why, TimeSpan now)
     {
         if (key is not { } peer) return;
@@ -18,7 +18,7 @@ internal sealed class MisfitPeers
         _keys.Add(peer, (times + 1, now + Backoff.After(times, First, Longest), why));
     }
 
-    /// <summary>Why nothing is to be tried with the peer for now; null if it may be.</summary>
+    /// <summary>Returns the reason for the peer's back-off, or null if the object may be synced with the peer now.</summary>
     public Reject? Find(KeyId? key, TimeSpan now)
     {
         if (key is not { } peer || !_keys.TryGetValue(peer, out var found)) return null;

@@ -5,26 +5,26 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Protocols.Sync;
 
-/// <summary>An object as released nodes take it: without entries that they cannot read, and without what stands on these.</summary>
+/// <summary>View of a replica for peers of earlier releases. It hides the entries that they cannot read, and all successors of those entries.</summary>
 /// <remarks>
-/// Those are entries of very many predecessors, and of payloads that they would take for forged. Entries keep their numbers. Of most objects nothing is
-/// hidden, and the whole one is used.
+/// Earlier releases reject entries with very many predecessors, and treat payloads hashed in the spelling of RFC 8785 as forged.
+/// Visible entries keep their indices. Most objects have no hidden entries, and then callers use the full replica.
 /// </remarks>
-/// <param name="whole">The object.</param>
+/// <param name="whole">The full replica.</param>
 /// <param name="hidesWide">Whether entries with more than <see cref="Limits.PrevEntryHashesMax"/> predecessors are hidden.</param>
 internal sealed class NarrowReplica(ISyncReplica whole, bool hidesWide) : ISyncReplica
 {
-    private readonly List<int> _hidden = [];   // ascending
+    private readonly List<int> _hidden = [];   // The indices are in ascending order.
     private readonly HashSet<int> _tips = [];
     private Position? _frontier;
     private int _looked, _joined;
 
-    /// <summary>What is hidden, by number, ascending. Grows with the object.</summary>
+    /// <summary>The ascending indices of the hidden entries. Reading the property first scans any entries that were added to the replica.</summary>
     public List<int> Hidden
     {
         get
         {
-            if (!hidesWide && whole.Respelled.Length == 0) return _hidden;   // most often, and then it costs nothing
+            if (!hidesWide && whole.Respelled.Length == 0) return _hidden;   // In the common case, no scan is needed.
             for (int count = whole.Count; _looked < count; _looked++)
             {
                 var prev = whole.PrevAt(_looked);

@@ -3,38 +3,39 @@ using Hhs.Protocols.Wire;
 
 namespace Hhs.Protocols.Sync;
 
-/// <summary>Sync of one object from its id on: looks for the create entry, then hands the peers over to the machine that syncs it.</summary>
+/// <summary>Syncs one object, starting from only its id. It downloads the create entry, and then hands the peers to the object's sync machine.</summary>
 /// <remarks>
-/// A peer tells its frontier once, when it joins, and then waits. So the last frontier of each peer is kept while the object is not here, and the next
-/// machine hears it. Requests and answers are not kept: their senders repeat them. Source: docs/protocol/sync-messages.md#create-payloads.
+/// A peer announces its frontier once, when it joins, and then waits. So this class buffers each peer's last frontier until the object exists locally,
+/// and replays it to the sync machine. Other messages are not buffered, because their senders repeat them.
+/// Source: docs/protocol/sync-messages.md#create-payloads.
 /// </remarks>
 /// <param name="id">The object's id.</param>
 internal sealed class ObjectSync(ContentHash id)
 {
-    private readonly OrderedDictionary<PeerId, SyncInput.PeerJoined> _early = [];   // joined before the object was here
+    private readonly OrderedDictionary<PeerId, SyncInput.PeerJoined> _early = [];   // The peers that joined before the object existed locally.
     private readonly OrderedDictionary<PeerId, byte[]> _frontiers = [];
     private InitFetch? _fetch;
     private Func<SyncInput, IReadOnlyList<SyncEffect>>? _machine;
 
-    /// <summary>Asks peers for the create entry. Does nothing while they are being asked, or once the object is synced.</summary>
-    /// <param name="within">Time after which it gives up, and can be called again; null for never.</param>
-    /// <param name="now">The time, as in every input.</param>
+    /// <summary>Starts to ask peers for the create entry. Does nothing if that download is running, or if the object already syncs.</summary>
+    /// <param name="within">The timeout, or null for none. After a timeout, the method can be called again.</param>
+    /// <param name="now">The current time, on the same clock as the inputs.</param>
     public IReadOnlyList<SyncEffect> Seek(TimeSpan? within, TimeSpan now)
     {
         if (_fetch is not null || _machine is not null) return [];
         _fetch = new(id, AskEvery, within ?? Never);
-        List<SyncEffect> effects = [.. _fetch.Advance(new SyncInput.TimerFired(FetchTimer, now))];   // its time runs from the first input
+        List<SyncEffect> effects = [.. _fetch.Advance(new SyncInput.TimerFired(FetchTimer, now))];   // The first input starts the timeout.
         foreach (var joined in _early.Values) effects.AddRange(_fetch.Advance(joined with { Now = now }));
         return effects;
     }
 
-    /// <summary>The object is here: a machine takes over, and hears of the peers and their frontiers.</summary>
-    /// <param name="machine">Takes all inputs from now on: <see cref="TopicSync.Advance"/>, or that of a part.</param>
-    /// <param name="now">The time, as in every input.</param>
+    /// <summary>Starts the sync machine once the object exists locally, and replays the buffered peers and frontiers to it.</summary>
+    /// <param name="machine">Receives all further inputs. It is <see cref="TopicSync.Advance"/>, or the equivalent for a partial copy.</param>
+    /// <param name="now">The current time, on the same clock as the inputs.</param>
     public IReadOnlyList<SyncEffect> Start(Func<SyncInput, IReadOnlyList<SyncEffect>> machine, TimeSpan now)
     {
         List<SyncEffect> effects = [];
-        if (_fetch is not null) effects.Add(new SyncEffect.CancelTimer(FetchTimer));   // the object may have come by another way
+        if (_fetch is not null) effects.Add(new SyncEffect.CancelTimer(FetchTimer));   // The object may have come from another source.
         (_fetch, _machine) = (null, machine);
         foreach (var joined in _early.Values) effects.AddRange(machine(joined with { Now = now }));
         foreach (var (peer, frontier) in _frontiers) effects.AddRange(machine(new SyncInput.MessageArrived(peer, frontier, now)));
@@ -43,7 +44,7 @@ internal sealed class ObjectSync(ContentHash id)
         return effects;
     }
 
-    /// <summary>Takes one input; answers what is to be done, in order.</summary>
+    /// <summary>Processes one input, and returns the effects that the caller must carry out in order.</summary>
     public IReadOnlyList<SyncEffect> Advance(SyncInput input)
     {
         if (_machine is not null) return _machine(input);
@@ -53,7 +54,7 @@ internal sealed class ObjectSync(ContentHash id)
         return effects;
     }
 
-    /// <summary>Whether a message tells its sender's frontier.</summary>
+    /// <summary>Returns whether the message announces the sender's frontier.</summary>
     public static bool IsFrontier(ReadOnlySpan<byte> message)
     {
         if (EntriesMessage.IsNews(message)) return true;
@@ -81,9 +82,9 @@ internal sealed class ObjectSync(ContentHash id)
     }
 
     private const int FrontiersMax = 64;
-    private const int FrontierBytesMax = 256 << 10;   // the widest frontier that is read fits
+    private const int FrontierBytesMax = 256 << 10;   // This is enough for the largest valid frontier.
 
     private static readonly SyncTimer FetchTimer = new(SyncTimerKind.Fetch);
     private static readonly TimeSpan AskEvery = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan Never = TimeSpan.MaxValue / 2;   // any time can be added to it
+    private static readonly TimeSpan Never = TimeSpan.MaxValue / 2;   // Half of the maximum, so that adding the current time cannot overflow.
 }

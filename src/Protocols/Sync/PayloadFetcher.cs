@@ -3,23 +3,23 @@ using Hhs.Protocols.Wire;
 
 namespace Hhs.Protocols.Sync;
 
-/// <summary>Download of payloads from all peers that have them, the deepest first.</summary>
-/// <remarks>A fast peer is asked for more, and another one where a peer is late.</remarks>
+/// <summary>Requests the payloads of pending entries from all peers that have them, oldest first.</summary>
+/// <remarks>A faster peer gets larger requests. If a peer is late, its payloads are requested from another peer.</remarks>
 internal sealed class PayloadFetcher(SyncContext context, PendingEntries pending)
 {
     private readonly List<Fetch.Payloads> _fetches = [];
 
-    /// <summary>Something may be asked for.</summary>
+    /// <summary>Whether there may be new requests to send.</summary>
     public bool IsDue { get; set; }
 
-    /// <summary>Too much is held: nothing is asked for until the object has caught up.</summary>
+    /// <summary>Whether requests are paused because the memory for payloads is full. They resume when the object has processed enough entries.</summary>
     public bool IsPaused { get; set; }
 
     public IReadOnlyList<Fetch.Payloads> Fetches => _fetches;
 
     public Fetch.Payloads? Find(SyncPeer peer, string requestId) => _fetches.Find(f => f.Peer == peer && f.RequestId == requestId);
 
-    /// <summary>Awaits the payloads that come along with a walk.</summary>
+    /// <summary>Registers the payloads that the peer sends automatically after the headers of a header request.</summary>
     public void Await(Fetch.Headers walk)
     {
         var expected = new HashSet<ContentHash>(walk.Received);
@@ -33,7 +33,7 @@ internal sealed class PayloadFetcher(SyncContext context, PendingEntries pending
         IsDue = true;
     }
 
-    /// <summary>What the request was to bring, and nobody has brought.</summary>
+    /// <summary>Returns the entries of the request that still lack their payloads, and that no other running request covers.</summary>
     public List<PendingEntry> Lacking(Fetch.Payloads fetch)
     {
         var lacking = new List<PendingEntry>();
@@ -45,7 +45,7 @@ internal sealed class PayloadFetcher(SyncContext context, PendingEntries pending
         return lacking;
     }
 
-    /// <summary>The entries, in the order of a walk, are to be asked for: before all others that are due.</summary>
+    /// <summary>Queues the entries, given newest first, for a later request. They are requested before the entries that are already queued.</summary>
     public void AskLater(List<PendingEntry> entries)
     {
         foreach (var entry in entries)
@@ -56,7 +56,7 @@ internal sealed class PayloadFetcher(SyncContext context, PendingEntries pending
         IsDue = true;
     }
 
-    /// <summary>Whether somebody else could be asked for what the request has not brought.</summary>
+    /// <summary>Returns whether another available peer has any of the payloads that the request still awaits. Only a sample is checked.</summary>
     public bool HasAlternative(Fetch.Payloads fetch)
     {
         ulong others = 0;
@@ -64,10 +64,10 @@ internal sealed class PayloadFetcher(SyncContext context, PendingEntries pending
         return fetch.Expected.Take(LookPast).Any(hash => pending.Find(hash) is { State: PendingState.AwaitingPayload } entry && (entry.Holders & others) != 0);
     }
 
-    /// <summary>Sends the requests that are due, but to a peer that is busy with a walk; whether there were any.</summary>
+    /// <summary>Sends the payload requests that are due, skipping busy peers. Returns true if any request was sent.</summary>
     public bool Ask(Func<SyncPeer, bool> isBusy)
     {
-        if (IsPaused || IsDiskBehind) return false;   // stays due
+        if (IsPaused || IsDiskBehind) return false;   // The requests stay due.
         IsDue = false;
         if (pending.Count == 0) return false;
         bool asked = false;
@@ -90,14 +90,14 @@ internal sealed class PayloadFetcher(SyncContext context, PendingEntries pending
         return asked;
     }
 
-    // Pieces that wait for their predecessors do not count: those have to be asked for.
+    // True if too much of an attachment is waiting to be stored. Pieces that lack predecessors do not count, because those must still be requested.
     private bool IsDiskBehind => context.Replica.IsAttachment && pending.PayloadBytes - pending.HeldBytes > UnstoredBytesMax;
 
     private bool IsAskable(SyncPeer peer) => !context.IsShunned(peer) && !peer.IsPart && peer.NotBefore <= context.Now;
 
     private bool Ask(SyncPeer peer, List<PeerShare> shares, int countMax)
     {
-        // Its own headers' payloads first: they need not be looked for.
+        // Start with the entries whose headers came from this peer, because the peer is known to have them.
         foreach (var share in shares.Where(s => s.Peer == peer.Id).Concat(shares.Where(s => s.Peer != peer.Id)))
         {
             var hashes = Take(share, pending.BitOf(peer.Id), countMax);
@@ -120,7 +120,7 @@ internal sealed class PayloadFetcher(SyncContext context, PendingEntries pending
             if (!IsOpen(entry)) continue;
             if (hashes.Count == 0 && entry.Missing > 0 && pending.HeldBytes > pending.HeldBytesMax / 2)
             {
-                // What is far ahead of its predecessors only fills the room that they need.
+                // Payloads far ahead of their predecessors would use up the memory that those need. Request the predecessors instead.
                 notHeld.Push(entry);
                 hashes = Above(pending.LowestBelow(entry), holder, countMax);
                 break;
@@ -132,7 +132,7 @@ internal sealed class PayloadFetcher(SyncContext context, PendingEntries pending
         return hashes;
     }
 
-    // The entry and what stands on it, wherever it is waiting to be asked for.
+    // Selects the given entry and its successors for a request, regardless of the queue that they are in.
     private static List<ContentHash> Above(PendingEntry? lowest, ulong holder, int countMax)
     {
         var hashes = new List<ContentHash>();

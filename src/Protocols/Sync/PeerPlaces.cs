@@ -1,18 +1,18 @@
 
 namespace Hhs.Protocols.Sync;
 
-/// <summary>Places for the peers of one object: those beyond <see cref="SyncSettings.PeersMax"/> wait, and get one in turn.</summary>
-/// <param name="context">The machine's state, which has the peers with a place.</param>
-/// <param name="entered">A peer has got a place.</param>
-/// <param name="left">A peer has lost its place, or its connection.</param>
+/// <summary>Limits the active peers of one object to <see cref="SyncSettings.PeersMax"/> slots. Further peers wait, and replace idle peers.</summary>
+/// <param name="context">The sync state, which contains the peers that have a slot.</param>
+/// <param name="entered">Called when a peer gets a slot.</param>
+/// <param name="left">Called when a peer loses its slot or its connection.</param>
 internal sealed class PeerPlaces(SyncContext context, Action<SyncPeer, SyncInput.PeerJoined> entered, Action<SyncPeer> left)
 {
     private readonly OrderedDictionary<PeerId, SyncInput.PeerJoined> _waiting = [];
-    // What is under way to peers that have lost their place, or left: they can come back on the same connection.
+    // The unsent messages of peers that have lost their slot or left. They still count, because the peer can return on the same connection.
     private readonly OrderedDictionary<PeerId, UnreadMessages> _unread = [];
     private readonly OwedWork _owed = new(context.Settings.PeersMax);
 
-    /// <summary>A connection carries the topic: its peer gets a place, or waits for one.</summary>
+    /// <summary>Gives a slot to a peer that has joined the topic, or queues the peer if all slots are in use.</summary>
     public void Join(SyncInput.PeerJoined joined)
     {
         if (context.Peers.ContainsKey(joined.Peer)) return;
@@ -24,7 +24,7 @@ internal sealed class PeerPlaces(SyncContext context, Action<SyncPeer, SyncInput
         }
     }
 
-    /// <summary>A connection carries the topic no more; whether its peer had a place.</summary>
+    /// <summary>Removes a peer that has left the topic. Returns true if the peer had a slot.</summary>
     public bool Leave(PeerId id)
     {
         if (_waiting.Remove(id, out var waiting) && waiting.Record?.Vain is { } work) _owed.Keep(waiting.KeyId, work);
@@ -34,7 +34,7 @@ internal sealed class PeerPlaces(SyncContext context, Action<SyncPeer, SyncInput
         return true;
     }
 
-    /// <summary>Gives a free place to whoever has waited longest.</summary>
+    /// <summary>Gives a free slot to the peer that has waited longest.</summary>
     public void Fill()
     {
         if (_waiting.Count == 0) return;
@@ -43,14 +43,14 @@ internal sealed class PeerPlaces(SyncContext context, Action<SyncPeer, SyncInput
         TakeIn(next);
     }
 
-    /// <summary>Gives the places of idle peers to those who wait. However many a stranger brings, they must not keep the others out for long.</summary>
+    /// <summary>Gives the slots of idle peers to waiting peers, so that an attacker with many connections cannot block other peers for long.</summary>
     public void GiveTurns()
     {
         for (int most = _waiting.Count; most > 0 && TryGet(_waiting.GetAt(0).Key); most--) { }
         if (_waiting.Count > 0) context.WakeAt(new(SyncTimerKind.Fetch), context.Now + TurnFor);
     }
 
-    /// <summary>Gives a waiting peer the place of an idle one, sooner than in turn if it has something to say.</summary>
+    /// <summary>Gives a waiting peer the slot of an idle peer. Returns false if the peer is not waiting, or no peer is idle.</summary>
     public bool TryGet(PeerId id)
     {
         if (!_waiting.TryGetValue(id, out var joined)) return false;
@@ -67,7 +67,7 @@ internal sealed class PeerPlaces(SyncContext context, Action<SyncPeer, SyncInput
         return true;
     }
 
-    /// <summary>A peer without a place has taken some of what was sent to it.</summary>
+    /// <summary>Records that bytes were written to the socket of a peer without a slot.</summary>
     public void Drained(PeerId id, int bytes)
     {
         if (_unread.TryGetValue(id, out var unread)) KeepUnread(id, unread.Without(bytes));
@@ -76,9 +76,9 @@ internal sealed class PeerPlaces(SyncContext context, Action<SyncPeer, SyncInput
     private TimeSpan KeepsUntil(SyncPeer peer)
     {
         bool isInUse = peer.UsefulAt > peer.JoinedAt || peer.Responding is not null || peer.IsPart || peer.Questions.IsFollowing;
-        isInUse |= peer == context.NextToAsk;   // otherwise a crowd could take its place each time just before it is asked
+        isInUse |= peer == context.NextToAsk;   // Otherwise many waiting peers could evict this peer each time just before it is asked.
         var until = peer.UsefulAt + (isInUse ? context.Settings.KeepAliveEvery : TurnFor);
-        return peer.AskedAt + TurnFor > until ? peer.AskedAt + TurnFor : until;   // it may be about to answer
+        return peer.AskedAt + TurnFor > until ? peer.AskedAt + TurnFor : until;   // The peer may be about to respond.
     }
 
     private void TakeIn(SyncInput.PeerJoined joined)
@@ -111,5 +111,5 @@ internal sealed class PeerPlaces(SyncContext context, Action<SyncPeer, SyncInput
         if (_unread.Count > context.Settings.PeersMax) _unread.RemoveAt(0);
     }
 
-    private static readonly TimeSpan TurnFor = TimeSpan.FromSeconds(5);   // time for both sides to say what they have
+    private static readonly TimeSpan TurnFor = TimeSpan.FromSeconds(5);   // This is long enough for both sides to exchange frontiers.
 }

@@ -1,23 +1,23 @@
 namespace Hhs.Protocols.Sync;
 
-/// <summary>Share of pending entries that one peer has caused, be it here or gone.</summary>
+/// <summary>Accounts for the pending entries whose headers came from one peer. It can outlive the peer's connection.</summary>
 internal sealed class PeerShare(PeerId peer)
 {
     public static readonly PeerShare Nobody = new(default);
 
     public PeerId Peer { get; } = peer;
 
-    /// <summary>When its peer left or failed; null while it answers for what is here.</summary>
+    /// <summary>The time at which the peer left or failed, or null while the peer is still responsible for these entries.</summary>
     public TimeSpan? OrphanedAt { get; set; }
 
     public int Headers { get; set; }
 
-    /// <summary>See <see cref="PendingEntries.Weight"/>.</summary>
+    /// <summary>This peer's part of <see cref="PendingEntries.Weight"/>.</summary>
     public int Weight { get; set; }
 
-    /// <summary>Payloads that are here and not with the object.</summary>
+    /// <summary>The size in bytes of the received payloads that are waiting for predecessors.</summary>
     public int HeldBytes { get; set; }
 
-    /// <summary>Entries whose payload has to be asked for, the deepest last; some are out of date.</summary>
+    /// <summary>The entries whose payloads must be requested, with the oldest on top. Some items may be stale.</summary>
     public Stack<PendingEntry> Unrequested { get; } = new();
 }

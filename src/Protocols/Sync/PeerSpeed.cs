@@ -1,38 +1,42 @@
 namespace Hhs.Protocols.Sync;
 
-/// <summary>Throughput of one peer, as a moving average, and the sizes of requests that follow from it.</summary>
+/// <summary>Estimates a peer's throughput as a moving average, and derives the size of requests from it.</summary>
 internal sealed class PeerSpeed
 {
     private double _perSecond = EntriesUnknown / RequestSeconds;
     private bool _isKnown;
-    private long _bytes;   // since the last request ended
+    private long _bytes;   // The bytes received since the last request ended.
     private TimeSpan _doneAt = TimeSpan.MinValue;
 
-    /// <summary>Entries a second.</summary>
+    /// <summary>The estimated throughput in entries per second.</summary>
     public double PerSecond => _perSecond;
 
-    /// <summary>Entries in one request: as many as take it a quarter of a second, so that whatever is left undone is soon done by another.</summary>
+    /// <summary>
+    /// The number of entries per request. It is about a quarter of a second of work, so that another peer can quickly take over a late request.
+    /// </summary>
     public int RequestEntries => (int)Math.Clamp(_perSecond * RequestSeconds, EntriesMin, EntriesMax);
 
-    /// <summary>Requests under way at a time: of a slow peer one, since what waits at it waits for nothing.</summary>
+    /// <summary>
+    /// The maximum number of concurrent requests. A slow or unmeasured peer gets only one, because further requests would just queue up there.
+    /// </summary>
     public int Requests => !_isKnown || RequestEntries <= EntriesSlow ? 1 : RequestsMax;
 
-    /// <summary>Headers in one long walk: as many as take it a second or two, for the next may be another's.</summary>
+    /// <summary>The number of headers per long request. It is about two seconds of work, so that the next request can go to another peer.</summary>
     public int WalkHeaders => (int)Math.Clamp(_perSecond * WalkSeconds, WalkMin, int.MaxValue);
 
-    /// <summary>Times in a row that it brought next to nothing of what it was asked for.</summary>
+    /// <summary>The number of consecutive requests that timed out with almost no data received.</summary>
     public int Strikes { get; private set; }
 
-    /// <summary>Whether the last request was taken from it with only a few entries, however large these were.</summary>
+    /// <summary>Whether the last request timed out with only a few entries received, regardless of their size.</summary>
     public bool IsBehind { get; private set; }
 
-    /// <summary>Part of an answer has come, also one that comes too late.</summary>
+    /// <summary>Counts received bytes of a response, including a response that arrives too late.</summary>
     public void Brought(int bytes) => _bytes += bytes;
 
-    /// <summary>Since when it has been at this request: requests are answered one after the other.</summary>
+    /// <summary>Returns when the peer could start on a request. The peer answers requests in order, so this may be later than the time of sending.</summary>
     public TimeSpan Since(TimeSpan sent) => sent > _doneAt ? sent : _doneAt;
 
-    /// <summary>A request was answered in full.</summary>
+    /// <summary>Records a request that was answered in full.</summary>
     public void Done(int entries, TimeSpan sent, TimeSpan now)
     {
         Learn(entries, sent, now);
@@ -40,17 +44,17 @@ internal sealed class PeerSpeed
         (Strikes, IsBehind, _bytes) = (0, false, 0);
     }
 
-    /// <summary>A request was taken from it for taking too long.</summary>
+    /// <summary>Records a request that was cancelled because it took too long.</summary>
     public void TooLate(int entries, TimeSpan sent, TimeSpan now)
     {
         Learn(entries, sent, now);
         _doneAt = now;
         IsBehind = entries < EntriesMin;
-        Strikes = IsBehind && _bytes < BytesMin ? Strikes + 1 : 0;   // large entries on a slow line are few, and not nothing
+        Strikes = IsBehind && _bytes < BytesMin ? Strikes + 1 : 0;   // A few large entries on a slow connection still count as progress.
         _bytes = 0;
     }
 
-    // Half old, half new; what came in one read counts as a millisecond.
+    // Averages the old estimate and the new sample with equal weights. A sample is assumed to take at least one millisecond.
     private void Learn(int entries, TimeSpan sent, TimeSpan now)
     {
         double perSecond = entries / Math.Max((now - Since(sent)).TotalSeconds, 0.001);

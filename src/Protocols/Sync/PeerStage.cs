@@ -4,38 +4,38 @@ using Hhs.Protocols.Wire;
 
 namespace Hhs.Protocols.Sync;
 
-/// <summary>Stages in which one peer is told of a long history, so that it never asks for more than it can hold.</summary>
+/// <summary>Announces a long history to one peer in stages, so that the peer never requests more than it can buffer.</summary>
 /// <remarks>
-/// A peer far behind that hears of our whole frontier at once asks for more than it can hold: an original stalls beyond
-/// about 1,000 entries, and one of ours would have to buffer all headers before the first payload, since
-/// walks run from the tips back. So a peer is told of a stage: what it has, and the next so many entries in order of
-/// arrival, which is closed under predecessors. An object smaller than one stage costs nothing here.
-/// One that takes entries in their order hears of the next stage when it has half of this one, so that it never waits for more.
+/// A peer that is far behind would request everything if it received the real frontier. A TypeScript peer stalls beyond about 1,000 entries.
+/// An Hhs.Actors peer would have to buffer all headers before the first payload, because headers are sent newest first.
+/// A stage consists of the entries that the peer has, plus a fixed number of the next entries in order of arrival, so it includes all predecessors.
+/// An object that is smaller than one stage has no overhead.
+/// A peer that reads packed entries gets the next stage when it has half of the current stage, so that it never waits.
 /// </remarks>
 internal sealed class PeerStage(int stageEntries)
 {
-    // The peer has all entries below _low, and those above it whose bit is set.
+    // The peer has all entries with a lower index than this, and the later entries whose bit is set.
     private int _low;
     private ulong[] _bits = [];
     private int _end;
     private Position? _tips;
-    private readonly HashSet<int> _outside = [];   // tips of the peer's that the stage does not cover
+    private readonly HashSet<int> _outside = [];   // The peer's heads that are not predecessors of the stage.
     private int _stuckAt = -1;
     private bool _whole;
     private int _part;
     private int _skipped;
 
-    /// <summary>Whether the next stage begins before the peer has all of this one.</summary>
+    /// <summary>Whether the next stage starts when the peer has half of the current stage.</summary>
     public bool IsEarly { get; init; }
 
-    /// <summary>Learns from a frontier that the peer announced; what it holds that we do not know teaches nothing.</summary>
+    /// <summary>Records which local entries the peer has, according to its announced frontier. Unknown heads are ignored.</summary>
     public void Learn(Position announced, ISyncReplica replica)
     {
         if (announced.Equals(replica.Frontier)) { _low = replica.Count; return; }
         if (replica.Count > stageEntries) Mark(announced, replica);
     }
 
-    /// <summary>Counts entries that the peer is never told of as taken; true for the first of them.</summary>
+    /// <summary>Marks entries that are hidden from the peer as delivered. Returns true if no entries had been hidden before.</summary>
     public bool Skip(List<int> hidden)
     {
         bool isFirst = _skipped == 0;
@@ -43,7 +43,7 @@ internal sealed class PeerStage(int stageEntries)
         return isFirst;
     }
 
-    /// <summary>The first entries by arrival, at most so many, that the peer lacks and has all predecessors of.</summary>
+    /// <summary>Returns the oldest entries that the peer lacks although it has all their predecessors, up to the given count.</summary>
     public List<ContentHash> LowestLacking(Position has, ISyncReplica replica, int countMax)
     {
         Mark(has, replica);
@@ -69,27 +69,29 @@ internal sealed class PeerStage(int stageEntries)
         while (Has(_low) && _low < replica.Count) _low++;
     }
 
-    /// <summary>The position to announce to the peer, given its own latest.</summary>
+    /// <summary>Returns the frontier to announce to the peer, given the peer's latest frontier.</summary>
     public Position Target(Position? announced, ISyncReplica replica)
     {
-        // Its tips may have been unknown when it announced them.
+        // The peer's heads may have been unknown when it announced them.
         if (announced is not null) Learn(announced, replica);
         if (_whole || replica.Count - _low <= stageEntries) return Capped(replica.Frontier);
         int leftMax = IsEarly ? stageEntries / 2 : 0;
         if (_tips is null || _end - _low <= leftMax) Advance(replica, announced ?? Position.Empty);
 
-        // Its own tips go with the stage, or a peer that stages for us in turn would not hear how far we have come. Those that
-        // it takes from the stage do not: it tells of each entry that it takes, and is not to be answered each time.
+        // Include the peer's own heads, because a peer that also sends in stages needs to see this node's progress. Omit the heads that the peer
+        // got from this stage. The peer announces each entry that it receives, and a changed frontier would cause a reply each time.
         return announced is null ? Capped(_tips!) : Capped(Position.Of([.. _tips!, .. announced.Where(tip => IsItsOwn(tip, replica))]));
     }
 
-    /// <summary>The position to announce to a peer that does not say what it has: all that is here.</summary>
+    /// <summary>Returns the full local frontier, limited to one message. It is used for a peer that does not announce its own frontier.</summary>
     public Position Whole(ISyncReplica replica) => Capped(replica.Frontier);
 
-    /// <summary>Of tips that are too many for one message, the next are announced from now on.</summary>
+    /// <summary>Moves on to the next part of a frontier that is too large for one message.</summary>
     public void NextPart() => _part++;
 
-    /// <summary>A peer that makes nothing of a stage twice in a row is told of everything: it may not want what we stage.</summary>
+    /// <summary>
+    /// Switches to the full frontier if the peer has made no progress since the last call, because the peer may not want the staged entries.
+    /// </summary>
     public void GiveUpIfStuck()
     {
         if (_tips is not null && _stuckAt == _low) _whole = true;
@@ -130,7 +132,7 @@ internal sealed class PeerStage(int stageEntries)
         _tips = _end == replica.Count ? replica.Frontier : Position.Of([.. tips.Select(replica.HashAt)]);
     }
 
-    // Parts follow each other round the tips, so that a peer hears of all while they stay the same.
+    // Returns as many heads as fit into a message. The parts rotate, so that the peer eventually learns all heads of an unchanged frontier.
     private Position Capped(Position tips)
     {
         if (tips.Count <= WireLimits.HashesMax) return tips;

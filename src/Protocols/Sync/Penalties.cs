@@ -1,32 +1,32 @@
 namespace Hhs.Protocols.Sync;
 
-/// <summary>Charges for each kind of fault; at <see cref="SyncSettings.ChargeMax"/> a peer is shunned.</summary>
+/// <summary>Penalty points for each kind of misbehaviour. A peer that reaches <see cref="SyncSettings.ChargeMax"/> is ignored.</summary>
 internal static class Penalties
 {
-    /// <summary>Bytes that do not hash to their name: never an accident.</summary>
+    /// <summary>The data does not match its hash, which never happens by accident.</summary>
     public const int HashMismatch = 50;
 
-    /// <summary>An entry that its object's type refuses: who passed it on may be unable to read it. It is only told of.</summary>
+    /// <summary>The object's type refused an entry. This is only reported, because the peer that forwarded the entry may be unable to validate it.</summary>
     public const int InvalidEntry = 0;
 
-    /// <summary>A payload as another version of the original spells it: its sender follows other rules, and has forged nothing. It is only told of.</summary>
+    /// <summary>A payload uses the JSON spelling of another TypeScript version. This is only reported, because the sender has forged nothing.</summary>
     public const int OtherVersion = 0;
 
-    /// <summary>A message that cannot be read.</summary>
+    /// <summary>A message cannot be parsed.</summary>
     public const int Malformed = 10;
 
-    /// <summary>More than a bound allows.</summary>
+    /// <summary>The peer exceeded a limit.</summary>
     public const int OverLimit = 25;
 
-    /// <summary>No answer in time; the network may be to blame.</summary>
+    /// <summary>A request timed out. The penalty is small, because the network may be the cause.</summary>
     public const int Silent = 2;
 
-    /// <summary>An answer that is not one to our question.</summary>
+    /// <summary>A response does not match the request.</summary>
     public const int Unexpected = 10;
 
-    /// <summary>It keeps us waiting again and again.</summary>
+    /// <summary>The peer is repeatedly late, and delivers almost nothing.</summary>
     public const int Useless = 100;
 
-    /// <summary>It announced what it could not show.</summary>
+    /// <summary>The peer announced entries that it could not deliver.</summary>
     public const int Unfounded = 10;
 }

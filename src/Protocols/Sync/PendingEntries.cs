@@ -3,12 +3,13 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Protocols.Sync;
 
-/// <summary>Entries on their way in, known by their headers: each waits for its payload, its predecessors and the object's verdict.</summary>
+/// <summary>Buffer of incoming entries whose headers have arrived. Each waits for its payload, its predecessors and validation by the object.</summary>
 /// <remarks>
-/// Their number is bounded by <see cref="HeaderFetcher"/>, which asks for no more, and by <see cref="Fetcher"/>, which makes room.
-/// What can be judged only after another object has grown is in <see cref="Waiting"/>, and takes no room here.
-/// A predecessor of which no header has come is an entry too: one that is wanted. What is ready goes out by
-/// <see cref="PendingOffers"/>, who has what is with <see cref="PendingHolders"/>; nothing is ever scanned while entries come in.
+/// At the size limit, <see cref="HeaderFetcher"/> stops requesting and <see cref="Fetcher"/> drops entries.
+/// Entries that wait for another object move to <see cref="Waiting"/>, and do not count towards that limit.
+/// A predecessor whose header has not arrived gets a placeholder, which is called wanted.
+/// <see cref="PendingOffers"/> queues the entries that are ready for validation, and <see cref="PendingHolders"/> tracks which peers have each entry.
+/// Adding an entry never scans the buffer.
 /// </remarks>
 internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings, WaitingRoom waitingRoom)
 {
@@ -16,75 +17,79 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
     private readonly HashSet<ContentHash> _wanted = [];
     private readonly BoundedSet<ContentHash> _refused = new(settings.RefusedEntriesMax);
     private readonly Dictionary<PeerId, PeerShare> _shares = [];
-    private readonly List<PeerShare> _orphans = [];   // the oldest first
+    private readonly List<PeerShare> _orphans = [];   // The shares of peers that have left or failed, oldest first.
     private readonly PendingOffers _offers = new(waitingRoom);
     private PendingHolders? _holders;
 
-    /// <summary>Number of headers held.</summary>
+    /// <summary>The number of buffered headers.</summary>
     public int Count { get; private set; }
 
-    /// <summary>What all headers take, as many ordinary ones: some name thousands of predecessors.</summary>
+    /// <summary>The memory used by all headers, in units of one ordinary header. A header with many predecessors counts as several.</summary>
     public int Weight { get; private set; }
 
-    /// <summary>Size of the payloads held.</summary>
+    /// <summary>The size in bytes of all buffered payloads.</summary>
     public int PayloadBytes { get; private set; }
 
-    /// <summary>Size of those payloads held that are not with the object.</summary>
+    /// <summary>The size in bytes of the payloads that are waiting for predecessors, and so have not been offered to the object.</summary>
     public int HeldBytes => _offers.HeldBytes;
 
-    /// <summary>How large these may become: a peer that withholds what they stand on must not fill the memory, with many objects either.</summary>
+    /// <summary>
+    /// The limit for <see cref="HeldBytes"/>. It stops a peer that withholds predecessors from filling the memory, even across many objects.
+    /// </summary>
     public int HeldBytesMax => settings.PendingPayloadBytesMax / (waitingRoom.IsCrowded ? 128 : 4);
 
-    /// <summary>Whether there is room for a payload.</summary>
-    /// <remarks>While the object judges nothing there is for any: one that is larger than the room would stop the download for good.</remarks>
+    /// <summary>Returns whether a payload of this size fits into the buffer.</summary>
+    /// <remarks>Any payload fits while the object has nothing to validate. Otherwise a payload above the limit would block the download forever.</remarks>
     public bool HasRoomFor(int bytes) => PayloadBytes == HeldBytes || PayloadBytes + bytes <= settings.PendingPayloadBytesMax;
 
-    /// <summary>Everything that peers have made us hold, those that are here first, then those that left last.</summary>
+    /// <summary>The shares of all peers: first the current peers, then the peers that have left or failed, most recent first.</summary>
     public IEnumerable<PeerShare> Shares => _shares.Values.Concat(_orphans.AsEnumerable().Reverse());
 
-    /// <summary>Predecessors without a header.</summary>
+    /// <summary>The hashes of predecessors whose headers have not arrived.</summary>
     public IReadOnlyCollection<ContentHash> Wanted => _wanted;
 
-    /// <summary>What was put off.</summary>
+    /// <summary>The deferred entries, which wait for another object.</summary>
     public DeferredEntries Waiting { get; } = new(settings, waitingRoom);
 
     public bool HasOffers => _offers.Any;
 
-    /// <summary>The machine ends.</summary>
+    /// <summary>Returns the memory to the node's shared budget. Called when the object stops syncing.</summary>
     public void Release()
     {
         Waiting.Clear();
         _offers.Release();
     }
 
-    /// <summary>Entries that became ready since the last call, predecessors first.</summary>
+    /// <summary>Removes and returns the entries that became ready for validation since the last call, predecessors first.</summary>
     public List<PendingEntry> TakeOffers() => _offers.Take();
 
     public bool IsRefused(ContentHash hash) => _refused.Contains(hash);
 
-    /// <summary>The entry if its header is held.</summary>
+    /// <summary>Returns the pending entry, or null if its header is not buffered.</summary>
     public PendingEntry? Find(ContentHash hash) => _entries.TryGetValue(hash, out var entry) && entry.Header is not null ? entry : null;
 
-    /// <summary>Whether the hash has to be asked for: not admitted, not held, not known to be bad.</summary>
+    /// <summary>Returns true if the entry must be requested, because it is not admitted, refused, deferred or pending.</summary>
     public bool IsUnknown(ContentHash hash) => !replica.Contains(hash) && !IsRefused(hash) && !Waiting.Contains(hash) && Find(hash) is null;
 
-    /// <summary>Whether the entry leads to our history, by what is here already.</summary>
+    /// <summary>Returns true if none of the header's direct predecessors is unknown.</summary>
     public bool IsLinked(Header header)
     {
         foreach (var prev in header.PrevEntryHashes.Hashes) { if (IsUnknown(prev)) return false; }
         return true;
     }
 
-    /// <summary>Whether the peer has this entry, as it has one that stands on it.</summary>
+    /// <summary>Returns whether the peer is known to have the pending entry, for example because it has a successor.</summary>
     public bool IsHeldBy(ContentHash hash, PeerId peer) => Holders.Has(peer, hash);
 
-    /// <summary>The peer's bit in <see cref="PendingEntry.Holders"/>.</summary>
+    /// <summary>Returns the peer's bit in <see cref="PendingEntry.Holders"/>.</summary>
     public ulong BitOf(PeerId peer) => Holders.BitOf(peer);
 
-    /// <summary>The peer has the entry, and so everything that it stands on.</summary>
+    /// <summary>Records that the peer has the entry, and therefore all of its predecessors.</summary>
     public void MarkHeld(ContentHash hash, PeerId peer) => Holders.Mark(hash, peer);
 
-    /// <summary>Of the payloads that an entry waits for the first to ask for; null if that is under way, or cannot be asked for yet.</summary>
+    /// <summary>
+    /// Returns the oldest missing entry that blocks the given entry. Returns null if its payload is already requested or cannot be requested yet.
+    /// </summary>
     public PendingEntry? LowestBelow(PendingEntry entry)
     {
         while (Below(entry) is { } below) entry = below;
@@ -101,14 +106,16 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
         return null;
     }
 
-    /// <summary>What the peer has made us hold.</summary>
+    /// <summary>Returns the peer's share of the pending entries, creating it if necessary.</summary>
     public PeerShare ShareOf(PeerId peer)
     {
         if (!_shares.TryGetValue(peer, out var share)) _shares.Add(peer, share = new(peer));
         return share;
     }
 
-    /// <summary>Takes in a header that hashes to its name; the entry if it was news, or null.</summary>
+    /// <summary>
+    /// Adds a header whose hash was verified. Returns the new pending entry, or null if the entry is known or a predecessor is refused or deferred.
+    /// </summary>
     public PendingEntry? Add(Header header, PeerShare source)
     {
         var hash = header.Hash;
@@ -148,14 +155,14 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
         Weight += entry.Weight;
         source.Headers++;
         source.Weight += entry.Weight;
-        // By way of its dependents it may have been marked already, and what it stands on not.
+        // The placeholder may already have holders from its successors. Mark them again, so that they propagate to the new predecessors.
         ulong holders = entry.Holders | BitOf(source.Peer);
         entry.Holders = 0;
         Holders.Mark(entry, holders);
         return entry;
     }
 
-    /// <summary>Takes in an entry whose payload was awaited.</summary>
+    /// <summary>Completes a pending entry with its payload, and offers the entry to the object if no predecessor is missing.</summary>
     public void AddPayload(PendingEntry entry, Entry whole, int bytes, PeerId from)
     {
         entry.Whole = whole;
@@ -167,7 +174,7 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
         if (entry.Missing == 0) _offers.Offer(entry);
     }
 
-    /// <summary>The replica contains the entry now. Answers who brought it, if it was pending.</summary>
+    /// <summary>Removes an entry that the replica now contains. Returns the peer that supplied the payload, or null if there is none.</summary>
     public PeerId? Admit(ContentHash hash)
     {
         var waited = Waiting.Remove(hash);
@@ -178,9 +185,9 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
         return entry.PayloadFrom;
     }
 
-    /// <summary>The object refused the entry: it and all that depends on it go. Answers who brought it, and its size.</summary>
-    /// <param name="hash">The entry.</param>
-    /// <param name="isForGood">Whether they are remembered, so as not to be asked for again.</param>
+    /// <summary>Drops an entry that the object has refused, with all its successors. Returns its sender and size, or null if the sender is unknown.</summary>
+    /// <param name="hash">The refused entry.</param>
+    /// <param name="isForGood">Whether to remember the dropped hashes, so that they are not requested again.</param>
     public (PeerId From, int Bytes)? Refuse(ContentHash hash, bool isForGood = true)
     {
         var entry = Find(hash);
@@ -189,15 +196,17 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
         return (entry?.PayloadFrom ?? waited) is { } from ? (from, entry?.PayloadBytes ?? 0) : null;
     }
 
-    /// <summary>The object put the entry off. What stands on it comes again when it has been admitted.</summary>
+    /// <summary>Moves an entry to the deferred entries. Its successors are dropped, and are downloaded again after the entry is admitted.</summary>
     public void Defer(ContentHash hash, TimeSpan now)
     {
-        if (Find(hash) is not { State: PendingState.Offered } entry) return;   // it waits already, or stands on one that does
+        if (Find(hash) is not { State: PendingState.Offered } entry) return;   // The entry or one of its predecessors is already deferred.
         Waiting.Add(entry.Whole!, entry.PayloadFrom!.Value, entry.PayloadBytes, now);
         Drop(hash, hash);
     }
 
-    /// <summary>The peer failed, or left. What another peer has, too, stays; the rest goes, or waits for the peer to come back.</summary>
+    /// <summary>
+    /// Handles a peer that has failed or left. Entries that only this peer has are dropped after a failure, and stay for a while if it has left.
+    /// </summary>
     public void Orphan(PeerId peer, TimeSpan now, bool hasLeft)
     {
         if (_shares.Remove(peer, out var share) && share.Headers > 0)
@@ -210,18 +219,18 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
         while (_orphans.Count > 0 && _orphans.Sum(o => o.Headers) > settings.PendingEntriesPerPeerMax && DropUnheld(_orphans[0])) { }
     }
 
-    /// <summary>Lets go of what peers that left before that time had begun, and nobody has who is here.</summary>
+    /// <summary>Drops the incomplete entries from peers that left before the given time, unless a connected peer has them.</summary>
     public void ForgetOrphans(TimeSpan leftBefore)
     {
         foreach (var share in _orphans.ToArray()) { if (share.OrphanedAt < leftBefore) DropUnheld(share); }
     }
 
-    /// <summary>Lets go of what a peer has begun, whoever else has it.</summary>
+    /// <summary>Drops the incomplete entries of a share, even if other peers have them.</summary>
     public void Drop(PeerShare share) => Drop(share, e => true);
 
     private bool DropUnheld(PeerShare share) => Drop(share, e => e.Holders == 0);
 
-    // What the object has seen stays in any case. Answers whether anything went.
+    // Entries that were offered to the object are never dropped. Returns true if any entry was dropped.
     private bool Drop(PeerShare share, Func<PendingEntry, bool> which)
     {
         var dropped = _entries.Values
@@ -236,7 +245,7 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
         }
         foreach (var entry in dropped)
         {
-            // Others may depend on it: then it is wanted again.
+            // If other pending entries depend on the dropped entry, it needs a placeholder again.
             entry.Dependents.RemoveAll(d => !d.IsLive);
             if (entry.Dependents.Count == 0) continue;
             var wanted = GetOrAdd(entry.Hash);
@@ -266,7 +275,7 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
         return entry;
     }
 
-    // The entry and all that depends on it share one lot: refused, or waiting for the lowest.
+    // Drops the entry and all its successors. They are remembered as blocked by the given deferred entry, or as refused if that is null.
     private void Drop(ContentHash hash, ContentHash? lowest, bool isRemembered = true)
     {
         if (isRemembered) Remember(hash, lowest);
@@ -309,10 +318,10 @@ internal sealed class PendingEntries(ISyncReplica replica, SyncSettings settings
         if (entry.Source is { Headers: 0, OrphanedAt: not null } empty) _orphans.Remove(empty);
     }
 
-    /// <summary>What a header takes beside the text.</summary>
+    /// <summary>Returns the estimated memory use of a header in bytes, without the payload.</summary>
     public static int SizeOf(Header header) => HeaderBytes + (NameBytes * header.PrevEntryHashes.Count);
 
     private const int HeaderBytes = 150;
     private const int NameBytes = 32;
-    private const int WantedBytes = 96;   // more, for a name of which nothing is known
+    private const int WantedBytes = 96;   // The extra bytes for the placeholder of an unknown predecessor.
 }

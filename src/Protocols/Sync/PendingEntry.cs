@@ -3,20 +3,20 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Protocols.Sync;
 
-/// <summary>Progress of a pending entry.</summary>
+/// <summary>The download state of a pending entry.</summary>
 internal enum PendingState
 {
-    /// <summary>Only its name is known, as a predecessor of another.</summary>
+    /// <summary>Only the hash is known, because another entry names it as a predecessor.</summary>
     Wanted,
-    /// <summary>Its header is here.</summary>
+    /// <summary>The header has arrived, but the payload has not.</summary>
     AwaitingPayload,
-    /// <summary>Complete, but a predecessor is not.</summary>
+    /// <summary>The entry is complete, but waits for a predecessor.</summary>
     Held,
-    /// <summary>With the object, to be judged.</summary>
+    /// <summary>The entry was passed to the object for validation.</summary>
     Offered,
 }
 
-/// <summary>One entry of <see cref="PendingEntries"/>, which alone changes it.</summary>
+/// <summary>An incoming entry in <see cref="PendingEntries"/>, with its download state.</summary>
 internal sealed class PendingEntry(ContentHash hash)
 {
     private bool _retired;
@@ -25,35 +25,35 @@ internal sealed class PendingEntry(ContentHash hash)
 
     public Header? Header { get; set; }
 
-    /// <summary>Who sent the header; set with it.</summary>
+    /// <summary>The share of the peer that sent the header. It is set together with the header.</summary>
     public PeerShare Source { get; set; } = PeerShare.Nobody;
 
-    /// <summary>The peers that have it, since they sent its header or announced what stands on it: a bit each, see <see cref="HolderBits"/>.</summary>
+    /// <summary>A bit mask of the peers that have the entry (see <see cref="HolderBits"/>). They sent its header, or announced it or a successor.</summary>
     public ulong Holders { get; set; }
 
-    /// <summary>Header and payload together, once the payload is here.</summary>
+    /// <summary>The complete entry, or null until the payload has arrived.</summary>
     public Entry? Whole { get; set; }
 
-    /// <summary>See <see cref="PendingEntries.Weight"/>; set with the header.</summary>
+    /// <summary>This entry's part of <see cref="PendingEntries.Weight"/>. It is set together with the header.</summary>
     public int Weight { get; set; }
 
     public int PayloadBytes { get; set; }
 
-    /// <summary>Who sent the payload.</summary>
+    /// <summary>The peer that sent the payload, or null until the payload has arrived.</summary>
     public PeerId? PayloadFrom { get; set; }
 
     public PendingState State { get; set; }
 
-    /// <summary>Predecessors that are neither admitted nor offered.</summary>
+    /// <summary>The number of predecessors that are neither admitted nor offered to the object.</summary>
     public int Missing { get; set; }
 
-    /// <summary>Entries that name this one as a predecessor, some of them retired.</summary>
+    /// <summary>The entries that name this entry as a predecessor. Some may no longer be pending.</summary>
     public List<PendingEntry> Dependents { get; } = new(1);
 
-    /// <summary>A request under way is to bring the payload.</summary>
+    /// <summary>Whether a running request covers the payload.</summary>
     public bool Requested { get; set; }
 
-    /// <summary>Whether it is still pending, with its header here.</summary>
+    /// <summary>Whether the header has arrived and the entry is still pending.</summary>
     public bool IsLive => !_retired && Header is not null;
 
     public void Retire() => _retired = true;

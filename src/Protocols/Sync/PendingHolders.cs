@@ -2,31 +2,31 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Protocols.Sync;
 
-/// <summary>Holders of pending entries: a peer that has one has everything that it stands on.</summary>
-/// <param name="entries">The pending entries, by name.</param>
+/// <summary>Tracks which peers have each pending entry. A peer that has an entry also has all of its predecessors.</summary>
+/// <param name="entries">The pending entries by hash.</param>
 internal sealed class PendingHolders(IReadOnlyDictionary<ContentHash, PendingEntry> entries)
 {
     private readonly HolderBits _bits = new();
 
-    /// <summary>The peer's bit in <see cref="PendingEntry.Holders"/>.</summary>
+    /// <summary>Returns the peer's bit in <see cref="PendingEntry.Holders"/>.</summary>
     public ulong BitOf(PeerId peer) => _bits.Of(peer);
 
-    /// <summary>Whether the peer has this entry, as it has one that stands on it.</summary>
+    /// <summary>Returns whether the peer is known to have the pending entry.</summary>
     public bool Has(PeerId peer, ContentHash hash) => entries.TryGetValue(hash, out var entry) && (entry.Holders & BitOf(peer)) != 0;
 
-    /// <summary>The peer has the entry, and so everything that it stands on.</summary>
+    /// <summary>Records that the peer has the entry, and therefore all of its predecessors.</summary>
     public void Mark(ContentHash hash, PeerId peer)
     {
         if (entries.TryGetValue(hash, out var entry)) Mark(entry, BitOf(peer));
     }
 
-    /// <summary>The same for several peers, by their bits.</summary>
+    /// <summary>Records that the peers in the bit mask have the entry and all of its predecessors.</summary>
     public void Mark(PendingEntry tip, ulong bits)
     {
-        Stack<PendingEntry>? walk = null;   // most entries stand on one that is marked
+        Stack<PendingEntry>? walk = null;   // The stack is created lazily, because most predecessors are already marked.
         for (var entry = tip; entry is not null; entry = walk?.TryPop(out var next) == true ? next : null)
         {
-            // What stands below was marked when this was.
+            // If this entry is marked, its predecessors were marked at the same time.
             if ((entry.Holders & bits) == bits) continue;
             entry.Holders |= bits;
             if (entry.Header is null) continue;
@@ -37,7 +37,7 @@ internal sealed class PendingHolders(IReadOnlyDictionary<ContentHash, PendingEnt
         }
     }
 
-    /// <summary>The peer has nothing any more. False if it never had a bit.</summary>
+    /// <summary>Removes the peer from all entries, and releases its bit. Returns false if the peer had no bit.</summary>
     public bool Free(PeerId peer)
     {
         ulong bit = _bits.Free(peer);

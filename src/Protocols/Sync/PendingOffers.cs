@@ -1,18 +1,18 @@
 namespace Hhs.Protocols.Sync;
 
-/// <summary>Queue of complete entries for the object: each once all of its predecessors are admitted or offered.</summary>
-/// <remarks>What becomes available wakes its dependents alone, by the number of predecessors that each still misses.</remarks>
+/// <summary>Queue of complete entries for the object to validate. An entry is queued once all its predecessors are admitted or queued.</summary>
+/// <remarks>Each entry counts its missing predecessors, so an entry that becomes available updates only its direct successors.</remarks>
 internal sealed class PendingOffers(WaitingRoom ofAll)
 {
     private readonly Queue<PendingEntry> _waking = new();
     private List<PendingEntry> _offers = [];
 
-    /// <summary>Size of those payloads held that are not with the object.</summary>
+    /// <summary>The size in bytes of the payloads that are waiting for predecessors.</summary>
     public int HeldBytes { get; private set; }
 
     public bool Any => _offers.Count > 0;
 
-    /// <summary>Entries that became ready since the last call, predecessors first.</summary>
+    /// <summary>Removes and returns the entries that became ready since the last call, predecessors first.</summary>
     public List<PendingEntry> Take()
     {
         var taken = _offers;
@@ -20,7 +20,7 @@ internal sealed class PendingOffers(WaitingRoom ofAll)
         return taken;
     }
 
-    /// <summary>So many bytes more of the entry are held and not with the object.</summary>
+    /// <summary>Adds bytes to the waiting payloads of the object, the node and the entry's source. A negative number subtracts.</summary>
     public void Hold(PendingEntry entry, int bytes)
     {
         HeldBytes += bytes;
@@ -28,21 +28,21 @@ internal sealed class PendingOffers(WaitingRoom ofAll)
         entry.Source.HeldBytes += bytes;
     }
 
-    /// <summary>The machine ends.</summary>
+    /// <summary>Returns the waiting bytes to the node's shared budget. Called when the object stops syncing.</summary>
     public void Release()
     {
         ofAll.Hold(-HeldBytes);
         HeldBytes = 0;
     }
 
-    /// <summary>The entry is complete, and misses no predecessor.</summary>
+    /// <summary>Queues a complete entry that lacks no predecessor, and then the successors that were waiting for it.</summary>
     public void Offer(PendingEntry entry)
     {
         _waking.Enqueue(entry);
         OfferWaking();
     }
 
-    /// <summary>The entry was admitted without having been offered.</summary>
+    /// <summary>Queues the successors that were waiting for an entry that reached the replica without passing through this queue.</summary>
     public void Wake(PendingEntry available)
     {
         foreach (var dependent in available.Dependents) Satisfy(dependent);

@@ -3,30 +3,38 @@ using Hhs.Protocols.Wire;
 
 namespace Hhs.Protocols.Sync;
 
-/// <summary>Plumtree: eager push along a spanning tree of the swarm, lazy push over all other links.</summary>
+/// <summary>Plumtree gossip: eager push along a spanning tree of the peers, and lazy push over all other links.</summary>
 /// <remarks>
-/// Links begin eager. One that brings what is here, or on its way, becomes lazy; what is left of a swarm's links is a tree
-/// along which news travels. Entries written at the same moment in several places make a tree each: a link that has just
-/// brought news stays, or only what these trees share would be left. Over a lazy link a peer is told after
-/// <see cref="SyncSettings.LazyAfter"/>, unless it has shown by then that it knows. If the tree is broken that is how news
-/// comes, and whoever asks for it makes the link eager again, at both ends. Who is sent entries in vain says so; one that is
-/// only told of them, as older nodes are, shows it by not asking. Nobody is believed: a peer that passes nothing on only delays
-/// its neighbours until a lazy link tells them. Source: Leitao, Pereira, Rodrigues, "Epidemic Broadcast Trees" (2007).
+/// <para>
+/// Links start eager. A link that delivers duplicates becomes lazy, so the remaining eager links form a tree. Concurrent writers each form their own
+/// tree. A link that has just delivered new entries therefore stays eager, or only the links common to all trees would remain.
+/// </para>
+/// <para>
+/// A lazy peer gets an announcement after <see cref="SyncSettings.LazyAfter"/>, unless it has shown by then that it has the entries. This repairs a
+/// broken tree: a peer that requests the entries makes the link eager at both ends. A peer that is pushed duplicates sends a prune message.
+/// An older release gets only announcements, so its link becomes lazy if it does not request the entries.
+/// </para>
+/// <para>
+/// No peer has to be trusted. A peer that forwards nothing only delays its neighbours until a lazy link notifies them.
+/// Source: Leitao, Pereira, Rodrigues, "Epidemic Broadcast Trees" (2007).
+/// </para>
 /// </remarks>
 internal sealed class Plumtree(SyncContext context)
 {
     private readonly SyncSettings _settings = context.Settings;
     private TimeSpan? _partBroughtAt;
 
-    /// <summary>Whether the choice bears on this: a peer that is staged, or may be an original, hears of everything at once.</summary>
+    /// <summary>
+    /// Returns whether the tree controls this announcement. TypeScript peers, and peers that receive stages, are always notified immediately.
+    /// </summary>
     public bool IsChosen(SyncPeer peer, Position target) =>
         _settings.GossipTree && peer.Kind == PeerKind.Native && target.Equals(context.Replica.Frontier) && !context.IsShunned(peer);
 
-    /// <summary>Whether the peer is told of growth at once: those whose links are eager, and all where there are few.</summary>
-    // Links that became lazy while there were many would otherwise hold up news after these have left.
+    /// <summary>Returns whether the peer is notified of new entries immediately. If there are only a few peers, all of them are.</summary>
+    // Otherwise links that became lazy in a large swarm would still delay changes after most peers have left.
     public bool IsEager(SyncPeer peer) => peer.IsEager || !IsCrowded;
 
-    /// <summary>We ask the peer for what it told us of, or it has sent it already.</summary>
+    /// <summary>Makes the link eager, because this node requests entries from the peer or has received new entries from it.</summary>
     public void Asking(SyncPeer peer)
     {
         peer.IsEager = peer.IsOwedReceipt = true;
@@ -35,7 +43,9 @@ internal sealed class Plumtree(SyncContext context)
         if (peer.IsPart) _partBroughtAt = context.Now;
     }
 
-    /// <summary>The peer has sent entries that are all here, or on their way: once is enough to be told. What we send it may still be news there.</summary>
+    /// <summary>
+    /// Asks a peer that has pushed only duplicates to stop pushing. The opposite direction stays eager, because the peer may still need this node.
+    /// </summary>
     public void SentInVain(SyncPeer peer)
     {
         if (peer.IsPruned || !IsCrowded || HasJustBrought(peer)) return;
@@ -43,13 +53,13 @@ internal sealed class Plumtree(SyncContext context)
         context.Send(peer, new SyncMessage.Prune());
     }
 
-    /// <summary>The peer has what we send it from others.</summary>
+    /// <summary>Handles a prune message: the peer gets the entries from others, so the link becomes lazy if there are many peers.</summary>
     public void PrunedBy(SyncPeer peer)
     {
         if (IsCrowded) peer.IsEager = false;
     }
 
-    /// <summary>The peer asks us for a walk.</summary>
+    /// <summary>Makes the link eager, because the peer has requested headers.</summary>
     public void AskedBy(SyncPeer peer)
     {
         peer.IsEager = true;
@@ -57,23 +67,23 @@ internal sealed class Plumtree(SyncContext context)
         peer.PushedAt = null;
     }
 
-    /// <summary>The peer has told us its frontier; that we had it first, or asked another for it, makes the link lazy.</summary>
+    /// <summary>Makes the link lazy if the peer announces the local frontier, and has obtained those entries from other peers.</summary>
     public void Heard(SyncPeer peer, Position announced, bool isNews)
     {
-        // One that repeats what we told it says that it has fetched it: from us, or it has been found out by PruneVain.
-        // One that is behind us brings nothing either, but needs us: only who has all that we have is reached by others.
+        // A peer that repeats this node's announcement has either downloaded the entries from this node, or is pruned later by the timer.
+        // A peer that is behind brings nothing new either, but still needs this node. Only an equal frontier shows that other peers reach it.
         if (!isNews && peer.Lacks(announced) && announced.Equals(context.Replica.Frontier)) Prune(peer);
     }
 
-    /// <summary>The peer has been told at once.</summary>
+    /// <summary>Records an eager announcement to the peer. If the peer requests nothing in time, the link becomes lazy.</summary>
     public void Pushed(SyncPeer peer)
     {
-        if (peer.TakesEntries) return;   // it says what it does not need, and may have made all its other links lazy
+        if (peer.TakesEntries) return;   // Such a peer sends prune messages, and may have made all its other links lazy.
         peer.PushedAt ??= context.Now;
         context.WakeAt(Timer, context.Now + _settings.PruneAfter);
     }
 
-    /// <summary>Makes lazy what has been told at once, and did not need it.</summary>
+    /// <summary>Makes the links lazy whose peers got an eager announcement and requested nothing in time.</summary>
     public void PruneVain()
     {
         foreach (var peer in context.Peers.Values)
@@ -89,20 +99,20 @@ internal sealed class Plumtree(SyncContext context)
         }
     }
 
-    /// <summary>Of peers that are all lazy makes one eager, or nothing of ours would ever leave at once.</summary>
+    /// <summary>Makes a random link eager if all links are lazy. Otherwise every local change would be delayed.</summary>
     public void KeepOneEager()
     {
         var natives = Natives.ToArray();
         if (natives.Length > 0 && !natives.Any(p => p.IsEager)) natives[context.Choose(natives.Length)].IsEager = true;
     }
 
-    // To tell a few peers in vain costs next to nothing, and is faster than any tree.
+    // With only a few peers, links stay eager, because flooding costs almost nothing and is faster than any tree.
     private void Prune(SyncPeer peer)
     {
         if (IsCrowded && !HasJustBrought(peer)) peer.IsEager = false;
     }
 
-    // Who holds a part tells everybody what he writes, and passes nothing on: a tree around him would reach nobody with the next news.
+    // A peer with a partial copy sends its writes to all peers and forwards nothing. A tree formed around that peer would not carry the next change.
     private bool HasJustBrought(SyncPeer peer) => IsJustNow(peer.BroughtAt) || IsJustNow(_partBroughtAt);
 
     private bool IsJustNow(TimeSpan? at) => context.Now - at < SameMoment;

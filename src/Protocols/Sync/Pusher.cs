@@ -4,18 +4,19 @@ using Hhs.Protocols.Wire;
 
 namespace Hhs.Protocols.Sync;
 
-/// <summary>Eager push of new entries to a peer of our kind, with the frontier that they lead to.</summary>
+/// <summary>Builds the message that pushes new entries, with the resulting frontier, to an Hhs.Actors peer.</summary>
 /// <remarks>
-/// One way, where a frontier, a request and an answer take three.
-/// Only what is little, and only if what the peer is known to have says exactly what it lacks. If that was wrong, or the peer had no
-/// room, it has heard the frontier all the same, and asks.
+/// A push takes one message, while an announcement, a request and a response take three. It is used only for small changes, and only if the entries
+/// that the peer lacks can be determined. If the peer cannot use the entries, it still learns the frontier and requests the missing entries.
 /// </remarks>
 internal sealed class Pusher(SyncContext context)
 {
-    private (Position Target, int[] Entries, byte[] Message) _last = (Position.Empty, [], []);   // most peers lack the same
-    private ((ISyncReplica Of, Position Target, Position Given, Position Has, Position Announced) For, int[] Lacks) _walked;   // since most have told the same
+    // The last message is cached, because most peers lack the same entries.
+    private (Position Target, int[] Entries, byte[] Message) _last = (Position.Empty, [], []);
+    // The last traversal is cached, because most peers have announced the same frontier.
+    private ((ISyncReplica Of, Position Target, Position Given, Position Has, Position Announced) For, int[] Lacks) _walked;
 
-    /// <summary>A message with what the peer lacks of our frontier; null if it has to be told of it instead.</summary>
+    /// <summary>Returns a message with the entries that the peer lacks, or null if the frontier must be announced instead.</summary>
     public byte[]? MessageFor(SyncPeer peer, Position target)
     {
         var replica = context.ReplicaFor(peer);
@@ -33,7 +34,7 @@ internal sealed class Pusher(SyncContext context)
         return _last.Message;
     }
 
-    // In ascending order; none if nobody knows what the peer has.
+    // Returns the ascending indices of the entries that the peer lacks. The result is empty if nothing is known about the peer's entries.
     private int[] LackedBy(SyncPeer peer, ISyncReplica replica, Position target)
     {
         var announced = peer.Announced ?? Position.Empty;

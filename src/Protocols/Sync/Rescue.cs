@@ -2,42 +2,42 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Protocols.Sync;
 
-/// <summary>Progress of the rescue of one original.</summary>
+/// <summary>The state of the recovery of one stalled TypeScript peer. See <see cref="Rescuer"/>.</summary>
 internal sealed class Rescue
 {
-    /// <summary>The first entry by arrival that it lacked when we last looked; null when it lacked none.</summary>
+    /// <summary>The oldest entry that the peer lacked at the last check, or null if it lacked none.</summary>
     public ContentHash? Lowest { get; set; }
 
-    /// <summary>Since when it has made nothing of what we told it.</summary>
+    /// <summary>The time since which the peer has made no progress. During a pause, it is the end of the pause.</summary>
     public TimeSpan Since { get; set; }
 
     public RescueStep Step { get; set; }
 
-    /// <summary>When the present step is over.</summary>
+    /// <summary>The time at which the current step ends.</summary>
     public TimeSpan Due { get; set; }
 
-    /// <summary>Calls in vain so far.</summary>
+    /// <summary>The number of unsuccessful attempts so far.</summary>
     public int Calls { get; set; }
 
-    /// <summary>At so many calls there is a pause.</summary>
+    /// <summary>The number of attempts at which the next pause starts.</summary>
     public int PauseAt { get; set; }
 
-    /// <summary>Requests of its that were answered, and did not bring it further.</summary>
+    /// <summary>The number of responses that the peer has received without making progress.</summary>
     public int Answers { get; set; }
 
-    /// <summary>How often it was left in peace for that.</summary>
+    /// <summary>The number of pauses that were started because responses did not help the peer.</summary>
     public int Rests { get; set; }
 }
 
-/// <summary>Steps of a <see cref="Rescue"/>.</summary>
+/// <summary>The steps of a <see cref="Rescue"/>.</summary>
 internal enum RescueStep
 {
-    /// <summary>Nothing: it is told what there is.</summary>
+    /// <summary>No recovery is running, and the peer gets normal announcements.</summary>
     Waiting,
-    /// <summary>It is told nothing that it lacks.</summary>
+    /// <summary>The announcements omit all entries that the peer lacks, so that the peer stops requesting them.</summary>
     Withdrawn,
-    /// <summary>It has been told again, after tips that keep its other peers busy.</summary>
+    /// <summary>The missing entries were announced again, after decoy hashes that keep the peer's other connections busy.</summary>
     Called,
-    /// <summary>It is told nothing that it lacks for a long time: it refuses that, and would ask for it again and again.</summary>
+    /// <summary>The missing entries are not announced for a long time, because the peer refuses them and would request them endlessly.</summary>
     Resting,
 }

@@ -4,26 +4,31 @@ using Hhs.Protocols.Wire;
 
 namespace Hhs.Protocols.Sync;
 
-/// <summary>Rescue of originals that have stopped short of what we told them.</summary>
+/// <summary>Recovers TypeScript peers that have stalled before they downloaded all announced entries.</summary>
 /// <remarks>
-/// An original asks the first of its peers that is free for everything it misses, whoever announced that, and at once again
-/// when the answer is empty: two that met before they met us ask each other for ever for what neither has. So one that gets
-/// nowhere is told nothing new for a while, which ends its asking; then it is told tips that nobody has, one more each time,
-/// each of which takes up one of the peers before us, and with the last of them what it lacks: that it asks of us. It looks
-/// for payloads from announced tips down and stops at what it has, so the lowest entries that it lacks are told as tips, too.
-/// A tip that nobody has makes it ask the peers before us in vain for as long as it stands, so it
-/// stands until the original asks us, and for half a second at most; and rescues in vain come less and less often.
-/// Source: docs/protocol/original.md#originals-that-keep-each-other-busy.
+/// <para>
+/// A TypeScript peer requests all missing entries from its first free peer, regardless of which peer announced them. After an empty response it retries
+/// immediately. So two such peers that connected to each other first can ask each other forever for entries that neither has.
+/// </para>
+/// <para>
+/// To break the loop, this node first withdraws its announcement, which stops the requests. It then announces random decoy hashes, one more in each
+/// attempt. Each decoy occupies one of the earlier peers, so that the request for the real entries reaches this node. The oldest missing entries are
+/// announced as heads too, because the peer searches for payloads from the heads downwards and stops at entries that it has.
+/// </para>
+/// <para>
+/// A decoy causes useless requests to other peers. It is therefore withdrawn when the peer asks this node, or after half a second.
+/// Unsuccessful attempts back off. Source: docs/protocol/original.md#originals-that-keep-each-other-busy.
+/// </para>
 /// </remarks>
 internal sealed class Rescuer(SyncContext context, Gossip gossip, Server server)
 {
-    /// <summary>Looks later at originals that differ from us now.</summary>
+    /// <summary>Schedules a check if any TypeScript peer has a frontier that differs from the local frontier.</summary>
     public void Watch()
     {
         foreach (var peer in context.Peers.Values) { if (MayLack(peer)) context.WakeAt(Timer, context.Now + LookAfter); }
     }
 
-    /// <summary>Looks later at an original that has just joined: it may go on to tell nothing.</summary>
+    /// <summary>Schedules a check for a TypeScript peer that has just joined, because the peer may never announce a frontier.</summary>
     public void Joined(SyncPeer peer)
     {
         if (peer.Kind == PeerKind.Original) context.WakeAt(Timer, context.Now + Gossip.SilentAfter);
@@ -39,7 +44,7 @@ internal sealed class Rescuer(SyncContext context, Gossip gossip, Server server)
         }
     }
 
-    /// <summary>An original asks us: it has been reached, and hears the truth at once.</summary>
+    /// <summary>Withdraws the decoys and announces the real frontier, because the peer has now sent a request to this node.</summary>
     public void AskedBy(SyncPeer peer)
     {
         if (peer.Rescue.Step == RescueStep.Called) Desist(peer, peer.Rescue);
@@ -96,7 +101,7 @@ internal sealed class Rescuer(SyncContext context, Gossip gossip, Server server)
         }
         else if (rescue.Calls >= rescue.PauseAt)
         {
-            // It may not want what we have, though it has asked: then it is not to be bothered for ever.
+            // Back off, because the peer may not want these entries even though it has requested them.
             Desist(peer, rescue);
             rescue.Since = rescue.Due = context.Now + Backoff.After((rescue.PauseAt / CallsInARow) - 1, Rest, RestMax);
             rescue.PauseAt += CallsInARow;
@@ -104,13 +109,13 @@ internal sealed class Rescuer(SyncContext context, Gossip gossip, Server server)
         else
         {
             rescue.Step = RescueStep.Withdrawn;
-            // Not in step with others of ours that do the same.
+            // Add jitter, because other Hhs.Actors nodes may be recovering the same peer.
             rescue.Due = context.Now + WithdrawnTime + (WithdrawnTime * context.Choose(256) / 256);
             gossip.Tell(peer);
         }
     }
 
-    // One of d3c0937 asks again at once for what it has refused, several times a second.
+    // Pauses announcements. The TypeScript version at commit d3c0937 requests refused entries again several times a second.
     private void LeaveInPeace(SyncPeer peer, Rescue rescue)
     {
         if (rescue.Rests == 0) context.Tell(peer, "it accepts none of the entries sent to it: it may follow another TypeScript version");
@@ -124,7 +129,7 @@ internal sealed class Rescuer(SyncContext context, Gossip gossip, Server server)
     {
         if (rescue.Step == RescueStep.Waiting) return;
         rescue.Step = RescueStep.Waiting;
-        // One that is shunned meanwhile is told nothing new, and must not be left with what nobody has.
+        // A blocked peer gets no normal announcements, but the decoy hashes must still be withdrawn.
         if (context.IsShunned(peer)) gossip.Say(peer, Gossip.NothingNewTo(peer, context.Replica.Id));
         else gossip.Tell(peer);
     }
@@ -148,7 +153,7 @@ internal sealed class Rescuer(SyncContext context, Gossip gossip, Server server)
     private static readonly TimeSpan Rest = TimeSpan.FromSeconds(15), RestMax = TimeSpan.FromMinutes(8);
     private static readonly TimeSpan WithdrawnTime = TimeSpan.FromMilliseconds(500);
 
-    private const int AnswersInVainMax = 24;   // more than it takes to bring it a stage
-    private const int CallsInARow = 5;   // an original keeps 6 peers a topic: as many may be before us
+    private const int AnswersInVainMax = 24;   // This is more responses than a peer needs to download one stage.
+    private const int CallsInARow = 5;   // A TypeScript node has 6 peers per topic, so up to 5 can come before this node.
     private const int LowestTold = 16;
 }

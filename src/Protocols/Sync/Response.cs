@@ -2,18 +2,18 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Protocols.Sync;
 
-/// <summary>Response to one request of a peer, while it is being sent; entries are held by their arrival numbers.</summary>
+/// <summary>A response that is being sent to a peer. It refers to entries by their indices in the replica.</summary>
 internal abstract class Response(string requestId)
 {
     public string RequestId { get; } = requestId;
 
-    /// <summary>Messages sent so far, and so the next one's sequence number.</summary>
+    /// <summary>The sequence number of the next message, which is the number of messages sent so far.</summary>
     public int Sequence { get; set; }
 
-    /// <summary>Entries sent so far.</summary>
+    /// <summary>The number of entries sent so far.</summary>
     public int Sent { get; set; }
 
-    /// <summary>Batches of headers; then payloads, if they were asked for along with them.</summary>
+    /// <summary>A response of header batches, followed by the payloads if the request asked for them.</summary>
     public sealed class Headers(string requestId, int[] entries, bool autoPayload) : Response(requestId)
     {
         public int[] Entries { get; } = entries;
@@ -21,11 +21,11 @@ internal abstract class Response(string requestId)
         public bool AutoPayload { get; } = autoPayload;
     }
 
-    /// <summary>Entries, packed, in order of arrival.</summary>
-    /// <param name="requestId">The request.</param>
-    /// <param name="entries">The entries.</param>
-    /// <param name="start">What they lead to: when all have been sent the peer has that.</param>
-    /// <param name="drainedBefore">What the peer had taken when the answer began.</param>
+    /// <summary>A response of packed entries, oldest first.</summary>
+    /// <param name="requestId">The id of the request.</param>
+    /// <param name="entries">The indices of the entries.</param>
+    /// <param name="start">The start hashes of the request. The peer has their history once the response is complete.</param>
+    /// <param name="drainedBefore">The total bytes that had been written to the peer's socket when the response started.</param>
     public sealed class Packed(string requestId, int[] entries, IReadOnlyList<ContentHash> start, long drainedBefore) : Response(requestId)
     {
         public int[] Entries { get; } = entries;
@@ -35,7 +35,7 @@ internal abstract class Response(string requestId)
         public long DrainedBefore { get; } = drainedBefore;
     }
 
-    /// <summary>Payloads, each in a message.</summary>
+    /// <summary>A response with one message for each payload.</summary>
     public sealed class Payloads(string requestId, int[] entries) : Response(requestId)
     {
         public int[] Entries { get; } = entries;

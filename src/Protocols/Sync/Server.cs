@@ -6,8 +6,8 @@ using Hhs.Protocols.Wire;
 
 namespace Hhs.Protocols.Sync;
 
-/// <summary>Server of peers' requests, one at a time a peer, as fast as each drains what it was sent.</summary>
-/// <remarks>Source: docs/protocol/sync-messages.md#headers; towards an original, docs/protocol/original.md#walks-and-payloads.</remarks>
+/// <summary>Answers the requests of peers for one object. Each peer gets one response at a time, as fast as its connection drains.</summary>
+/// <remarks>Source: docs/protocol/sync-messages.md#headers, and for TypeScript peers docs/protocol/original.md#walks-and-payloads.</remarks>
 internal sealed class Server(SyncContext context)
 {
     private readonly ISyncReplica _replica = context.Replica;
@@ -49,7 +49,7 @@ internal sealed class Server(SyncContext context)
         context.SendBuffer(peer);
     }
 
-    /// <summary>There is room again, at this peer or (after it left) in general.</summary>
+    /// <summary>Continues the responses to all peers. Called when capacity has become free in the shared send limit.</summary>
     public void PumpAll()
     {
         foreach (var peer in context.Peers.Values) Pump(peer);
@@ -85,7 +85,7 @@ internal sealed class Server(SyncContext context)
         }
     }
 
-    // What peers that read nothing have filled together must not starve one that reads: each has a small share of its own.
+    // Returns whether sending to the peer must pause. Each peer has a small reserve, so that peers that do not read cannot starve a peer that does.
     public bool IsFull(SyncPeer peer) =>
         peer.InFlight >= _settings.InFlightBytesPerPeerMax || (context.InFlight >= _settings.InFlightBytesMax && peer.InFlight >= OwnShareBytes);
 
@@ -103,19 +103,20 @@ internal sealed class Server(SyncContext context)
     {
         int max = Math.Min(request.MaxHeaders, _settings.HeadersPerResponseMax);
         foreach (var hash in request.Start) { if (peer.Kind == PeerKind.Original && !_replica.Contains(hash)) peer.Missed.Add(hash); }
-        // Limits that we lack stop nothing, and would have the walk run to the root each time both sides write;
-        // what the peer told us before does.
-        // So does what it was sent, which it may still be judging; if it has dropped that it will ask for it by name.
+        // Limits that are unknown to this node cannot stop the traversal, so concurrent writes would make it run to the root each time.
+        // The peer's earlier frontier stops it, and so do the entries already sent, which the peer may still be validating.
+        // If the peer has dropped those entries, it requests them by hash.
         var had = (request.Packed ? peer.Has.Concat(peer.Given) : peer.Has).Except(request.Start);
         int steps = 0;
         var entries = peer.Kind == PeerKind.Original
             ? Walks.BreadthFirst(context.ReplicaFor(peer), request.Start, [.. request.Limits, .. had], max)
             : Walks.Above(context.ReplicaFor(peer), request.Start, request.Limits, had, max, out steps);
-        peer.Vain.Spend(VainWork.Walking(Math.Max(steps, entries.Length)), context.Now);   // it may cancel the answer
-        bool complete = entries.Length < max;   // as the original: an exact fit counts as incomplete
+        // Count the work now, because the peer may cancel the response.
+        peer.Vain.Spend(VainWork.Walking(Math.Max(steps, entries.Length)), context.Now);
+        bool complete = entries.Length < max;   // As in the TypeScript version, an exact fit counts as incomplete.
         if (request.Packed)
         {
-            // A part would be the wrong one, since the walk begins at the end.
+            // A truncated result is not sent. The traversal starts at the newest entries, but the peer needs the oldest first.
             if (complete) BeginEntries(peer, request.RequestId, entries, request.Start);
             else SendEntries(peer, request.RequestId, entries.Length, []);
             return;
@@ -127,11 +128,11 @@ internal sealed class Server(SyncContext context)
             Served(peer);
             peer.Responding = new Response.Headers(request.RequestId, entries, autoPayload);
         }
-        // An original that asks for what we lack asks again as soon as it hears so: let it hear the next answer later.
+        // After an empty response, a TypeScript peer repeats its request immediately. Delay the next response to slow that loop down.
         else if (peer.Kind == PeerKind.Original) peer.PausedUntil = context.Now + _settings.OriginalPause;
     }
 
-    // By arrival number, so that each entry can be judged when it comes.
+    // Entries are sent in index order, so that the peer can validate each entry as it arrives.
     private void BeginEntries(SyncPeer peer, string requestId, int[] entries, IReadOnlyList<ContentHash> start)
     {
         Array.Sort(entries);
@@ -139,16 +140,17 @@ internal sealed class Server(SyncContext context)
         else SendEntries(peer, requestId, 0, []);
     }
 
-    // What is on its way cannot be called back, and others may be faster: so a slow peer is sent little at a time, by what it has taken so far.
+    // Limits the unsent data to a fraction of the bytes that the peer has read so far.
+    // Queued data cannot be recalled if the peer switches to a faster source.
     private static bool IsAhead(SyncPeer peer, Response.Packed response) => peer.InFlight > Math.Max(FirstBytes, (peer.Drained - response.DrainedBefore) / 8);
 
     private void SendEntries(SyncPeer peer, Response.Packed response)
     {
-        // The first messages are short, so that the peer has something to do, and sees how fast they come.
+        // The first messages are short, so that the peer can start working and measure the speed.
         int bytesMax = Math.Min(FirstTextBytes << Math.Min(response.Sequence++, 8), TextBytes);
         if (!EntryTexts.TryRead(context, response.Entries.AsSpan(response.Sent), EntriesMax, bytesMax, out var entries) && entries.Count == 0)
         {
-            peer.Responding = null;   // it will miss the rest, and look elsewhere
+            peer.Responding = null;   // The peer will request the remaining entries from other peers.
             return;
         }
         response.Sent += entries.Count;
@@ -168,8 +170,8 @@ internal sealed class Server(SyncContext context)
     {
         var entries = new List<int>(request.Hashes.Count);
         foreach (var hash in request.Hashes.Distinct()) { if (context.ReplicaFor(peer).TryIndex(hash, out int index)) entries.Add(index); }
-        // An original fails a request whose announced count is not what it asked for, and asks again at once; one that
-        // falls short it lets time out.
+        // A TypeScript peer fails a response whose announced count differs from the request, and retries immediately. If fewer payloads arrive
+        // than were announced, it waits for a timeout. So such a peer is always announced the requested count.
         if (request.Packed)
         {
             BeginEntries(peer, request.RequestId, [.. entries], []);
@@ -216,12 +218,12 @@ internal sealed class Server(SyncContext context)
             peer.Responding = null;
             return;
         }
-        // Deepest first; by arrival number, so that each payload can be judged when it comes.
+        // Payloads are sent oldest first, so that the peer can validate each entry as it arrives.
         Array.Sort(response.Entries);
         var payloads = new Response.Payloads(response.RequestId, response.Entries) { Sequence = MetaOwed };
         peer.Responding = payloads;
         if (peer.Kind == PeerKind.Original) peer.LastAuto = payloads;
-        // An original drops payloads that it reads together with the last batch.
+        // A TypeScript peer drops payloads that it reads together with the last batch of headers.
         if (peer.Kind == PeerKind.Original) peer.PausedUntil = context.Now + _settings.OriginalPause;
     }
 
@@ -235,7 +237,7 @@ internal sealed class Server(SyncContext context)
         var hash = _replica.HeaderAt(response.Entries[response.Sent++]).Hash;
         if (!_replica.TryReadPayload(hash, out var json))
         {
-            // The journal lost or quarantined it: the peer will miss it and look elsewhere.
+            // The store has lost or quarantined the payload. The peer will request it from other peers.
             context.Do(new SyncEffect.Issue(new(RejectCode.Malformed, $"the payload of {hash.Short} cannot be read")));
             peer.Responding = null;
             return;
@@ -246,10 +248,12 @@ internal sealed class Server(SyncContext context)
         else if (peer.Kind == PeerKind.Original && response.Sent % OriginalBurstPayloads == 0) peer.PausedUntil = context.Now + _settings.OriginalPause;
     }
 
-    /// <summary>Sends the payloads of the last walk once more, to an original that makes nothing of them; false if there are none.</summary>
+    /// <summary>
+    /// Resends the payloads of the last header request to a stalled TypeScript peer. Returns false if there are none, or a response is running.
+    /// </summary>
     /// <remarks>
-    /// One that was busy reads them together with the headers in spite of our pause, drops them and waits 30 s. The same
-    /// again is what it waits for; one that lost only a part finds the sequence wrong, and asks for the rest.
+    /// A busy peer can read the payloads together with the headers despite the pause. It then drops them and waits 30 seconds for the same messages.
+    /// A peer that lost only some payloads notices the wrong sequence number, and requests the rest.
     /// </remarks>
     public bool Repeat(SyncPeer peer)
     {
@@ -283,7 +287,8 @@ internal sealed class Server(SyncContext context)
     private const int HeaderBytes = 190;
     private const int MetaOwed = -1;
     private const int NativeBatchHeaders = 256;
-    private const int OriginalBatchHeaders = 1_024;   // all that an original asks for: between two batches it may ask for the same again
+    // One batch covers a whole request, because between two batches a TypeScript peer may request the same headers again.
+    private const int OriginalBatchHeaders = 1_024;
     private const int OriginalBurstPayloads = 1_024;
     private const int OwnShareBytes = 64 << 10;
     private const int PredecessorBytes = 50;

@@ -5,7 +5,9 @@ using Hhs.Protocols.Wire;
 
 namespace Hhs.Protocols.Sync;
 
-/// <summary>Shared state of a sync machine's pieces: the present input's time, the peers, and the effects gathered so far.</summary>
+/// <summary>
+/// The state that the parts of <see cref="TopicSync"/> share: the replica, the peers, the time of the current input, and the collected effects.
+/// </summary>
 internal sealed class SyncContext(ISyncReplica replica, IRandomSource random, SyncSettings settings) : MachineContext(random, settings)
 {
     private readonly MisfitPeers _misfits = new();
@@ -13,7 +15,9 @@ internal sealed class SyncContext(ISyncReplica replica, IRandomSource random, Sy
 
     public ISyncReplica Replica { get; } = replica;
 
-    /// <summary>Our copy as a peer takes it: released nodes charge for entries that they cannot read, and lack what stands on these.</summary>
+    /// <summary>
+    /// Returns the view of the replica that the peer can read. Earlier releases penalize entries that they cannot read, and cannot use their successors.
+    /// </summary>
     public ISyncReplica ReplicaFor(SyncPeer peer)
     {
         if (peer.TakesWide && peer.TakesRfc8785) return Replica;
@@ -24,13 +28,13 @@ internal sealed class SyncContext(ISyncReplica replica, IRandomSource random, Sy
         return readable;
     }
 
-    // Sorted, so that every choice among peers is the same in a replay.
+    // The peers are sorted, so that every choice among them is deterministic.
     public SortedDictionary<PeerId, SyncPeer> Peers { get; } = [];
 
-    /// <summary>Size of what was sent to all peers and not drained.</summary>
+    /// <summary>The size in bytes of the messages to all peers that have not been written to their sockets yet.</summary>
     public int InFlight { get; set; }
 
-    /// <summary>The peer with news that is asked when the requests under way leave room; null if none waits.</summary>
+    /// <summary>The peer with new entries that is next in line for a request, or null if no peer is waiting.</summary>
     public SyncPeer? NextToAsk { get; set; }
 
     public int Send(SyncPeer to, SyncMessage message)
@@ -40,10 +44,10 @@ internal sealed class SyncContext(ISyncReplica replica, IRandomSource random, Sy
         return SendBuffer(to);
     }
 
-    /// <summary>Sends what was written into <see cref="MachineContext.Buffer"/>.</summary>
+    /// <summary>Sends the content of <see cref="MachineContext.Buffer"/>, and returns its length.</summary>
     public int SendBuffer(SyncPeer to) => SendBytes(to, Written);
 
-    /// <summary>Sends a message that is written already, perhaps to others, too.</summary>
+    /// <summary>Sends an encoded message, and returns its length. The same array may be sent to several peers.</summary>
     public int SendBytes(SyncPeer to, byte[] bytes)
     {
         InFlight -= to.InFlight;
@@ -65,18 +69,18 @@ internal sealed class SyncContext(ISyncReplica replica, IRandomSource random, Sy
         Do(new SyncEffect.Misbehaved(peer.Id, why, charge));
     }
 
-    /// <summary>Tells people something of the peer that is no fault of its.</summary>
+    /// <summary>Reports a problem with the peer to the operator, without a penalty.</summary>
     public void Tell(SyncPeer peer, string what) =>
         Do(new SyncEffect.Misbehaved(peer.Id, new(RejectCode.Unsupported, $"object {Replica.Id.Short}: {what}"), 0));
 
-    /// <summary>Whether the object is to be left alone with a peer that has just joined: it did not fit the last time.</summary>
+    /// <summary>Marks a joining peer as incompatible if its back-off for this object is still running. Returns whether the peer is incompatible.</summary>
     public bool IsLeftAlone(SyncPeer peer)
     {
         if (_misfits.Find(peer.KeyId, Now) is { } why) Part(peer, why);
         return peer.IsMisfit;
     }
 
-    // Nothing more is done with the peer in this object, and people are told why.
+    // Stops syncing this object with the peer, and reports the reason.
     private void Part(SyncPeer peer, Reject why)
     {
         if (peer.IsMisfit) return;
@@ -87,7 +91,7 @@ internal sealed class SyncContext(ISyncReplica replica, IRandomSource random, Sy
 
     public bool IsShunned(SyncPeer peer) => peer.IsMisfit || peer.Charged >= Settings.ChargeMax;
 
-    /// <summary>A hash that is nothing's.</summary>
+    /// <summary>Returns a random hash, which belongs to no entry.</summary>
     public ContentHash NewHash()
     {
         Span<byte> digest = stackalloc byte[ContentHash.SizeBytes];
@@ -95,7 +99,7 @@ internal sealed class SyncContext(ISyncReplica replica, IRandomSource random, Sy
         return ContentHash.FromDigest(digest);
     }
 
-    /// <summary>A number from 0 to below the count.</summary>
+    /// <summary>Returns a random number from 0 to one less than the count.</summary>
     public int Choose(int count)
     {
         Span<byte> bytes = stackalloc byte[4];

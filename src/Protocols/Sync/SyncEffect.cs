@@ -7,54 +7,57 @@ using Hhs.Protocols.Parts;
 
 namespace Hhs.Protocols.Sync;
 
-/// <summary>Effects of a sync machine. Carry them out in the order given.</summary>
+/// <summary>An action that a sync state machine asks its caller to carry out. The caller must keep the order of the effects.</summary>
 [EditorBrowsable(Never)] public abstract record SyncEffect
 {
-    private SyncEffect() { }   // closed: whoever carries effects out must know them all
+    private SyncEffect() { }   // The hierarchy is closed, because the caller must handle every kind of effect.
 
-    /// <summary>Answer with <see cref="SyncInput.TimerFired"/> after the time given; replaces an armed timer of the same name.</summary>
+    /// <summary>Sets a timer, replacing an equal timer that is running. When it fires, the caller passes in <see cref="SyncInput.TimerFired"/>.</summary>
     public sealed record ArmTimer(SyncTimer Timer, TimeSpan After) : SyncEffect;
 
-    /// <summary>A part stands on a new base from now on, with these in the place of all that it had (<see cref="PartSync"/> only).</summary>
+    /// <summary>Replaces the content of a partial copy with data from a newer snapshot. Only <see cref="PartSync"/> emits this effect.</summary>
     /// <remarks>
-    /// Answered by <see cref="SyncInput.EntriesAdmitted"/>, of no entries, when the replica shows it. If it has written more by then than the state is known to
-    /// have, it stays where it is and answers by <see cref="SyncInput.EntryDeferred"/> of the state's root.
-    /// It answers by <see cref="SyncInput.EntryRefused"/> if nothing can be made of the state.
+    /// Once the replica shows the new data, the caller passes in <see cref="SyncInput.EntriesAdmitted"/> with no entries.
+    /// If the replica has local writes that the snapshot is not known to contain, it stays unchanged, and the caller passes in
+    /// <see cref="SyncInput.EntryDeferred"/> with the snapshot's root.
+    /// If the snapshot is unusable, the caller passes in <see cref="SyncInput.EntryRefused"/>.
     /// </remarks>
-    /// <param name="Claim">The claim.</param>
-    /// <param name="Ranges">What each wanted range holds in that state.</param>
-    /// <param name="Own">Entries written here that it has.</param>
+    /// <param name="Claim">The signed snapshot.</param>
+    /// <param name="Ranges">The content of each requested range in that snapshot.</param>
+    /// <param name="Own">The locally written entries that the snapshot contains.</param>
     internal sealed record BaseMoved(StateClaim Claim, IReadOnlyList<HeldRange> Ranges, IReadOnlyList<ContentHash> Own) : SyncEffect;
 
-    /// <summary>The timer is not needed any more.</summary>
+    /// <summary>Cancels a timer.</summary>
     public sealed record CancelTimer(SyncTimer Timer) : SyncEffect;
 
-    /// <summary>An object's create entry, fetched by its id (<see cref="InitFetch"/> only).</summary>
+    /// <summary>Delivers an object's create entry. Only <see cref="InitFetch"/> emits this effect.</summary>
     public sealed record Found(Entry Create) : SyncEffect;
 
-    /// <summary>The fetch of a create entry is over without success (<see cref="InitFetch"/> only).</summary>
+    /// <summary>Reports that the download of a create entry has failed. Only <see cref="InitFetch"/> emits this effect.</summary>
     public sealed record GaveUp(Reject Why) : SyncEffect;
 
-    /// <summary>Something an operator may want to see that is no single peer's fault.</summary>
+    /// <summary>Reports a problem to the operator that no particular peer has caused.</summary>
     public sealed record Issue(Reject What) : SyncEffect;
 
-    /// <summary>The peer broke the protocol or sent something bad. The session adds up charges and closes when it has had enough.</summary>
-    /// <param name="Peer">Who.</param>
-    /// <param name="Why">What it did.</param>
-    /// <param name="Charge">How bad, 1 (a lost answer) to 100 (close at once); 0 for what it cannot help, and people are to know.</param>
+    /// <summary>Reports that a peer broke the protocol or sent invalid data. The session adds up the penalty points, and closes at its limit.</summary>
+    /// <param name="Peer">The peer.</param>
+    /// <param name="Why">The violation.</param>
+    /// <param name="Charge">The penalty points, from 1 (minor) to 100 (close immediately). With 0, the problem is only reported.</param>
     public sealed record Misbehaved(PeerId Peer, Reject Why, int Charge) : SyncEffect;
 
-    /// <summary>Entries for the object to judge and store, each after its predecessors (which are admitted, or offered earlier).</summary>
+    /// <summary>Passes entries to the object to validate and store. The predecessors of each entry are admitted or were offered earlier.</summary>
     /// <remarks>
-    /// The object answers each with <see cref="SyncInput.EntriesAdmitted"/>, <see cref="SyncInput.EntryRefused"/> or
-    /// <see cref="SyncInput.EntryDeferred"/>; it stays silent about (or also defers) one whose predecessor it did not admit.
+    /// The object responds to each entry with <see cref="SyncInput.EntriesAdmitted"/>, <see cref="SyncInput.EntryRefused"/> or
+    /// <see cref="SyncInput.EntryDeferred"/>. If it did not admit a predecessor of an entry, it ignores or defers that entry.
     /// </remarks>
     public sealed record Offer(PeerId From, IReadOnlyList<Entry> Entries) : SyncEffect;
 
-    /// <summary>A peer that holds a part of the object, or wants to, asks something.</summary>
-    /// <remarks>For a <see cref="PartServer"/>, whose answers come back with <see cref="SyncInput.PartTold"/>.</remarks>
+    /// <summary>Forwards a request from a peer that has, or wants, a partial copy of the object.</summary>
+    /// <remarks>The caller passes the request to a <see cref="PartServer"/>, and returns the responses as <see cref="SyncInput.PartTold"/>.</remarks>
     internal sealed record PartAsked(PeerId From, PartMessage Message) : SyncEffect;
 
-    /// <summary>A message for the peer on the object's topic; its length comes back with <see cref="SyncInput.Drained"/>.</summary>
+    /// <summary>
+    /// Sends a message to the peer on the object's topic. Once it is written, the caller reports its length with <see cref="SyncInput.Drained"/>.
+    /// </summary>
     public sealed record Send(PeerId Peer, ReadOnlyMemory<byte> Message) : SyncEffect;
 }

@@ -5,69 +5,73 @@ using Hhs.Protocols.Parts;
 
 namespace Hhs.Protocols.Sync;
 
-/// <summary>Inputs of a sync machine.</summary>
-/// <param name="Now">Time since any fixed start; never goes back between two inputs.</param>
+/// <summary>An event for a sync state machine to process.</summary>
+/// <param name="Now">The time since any fixed start. It must never decrease from one input to the next.</param>
 [EditorBrowsable(Never)] public abstract record SyncInput(TimeSpan Now)
 {
-    /// <summary>Our replica grew: by local writes, by offered entries, or otherwise. The replica already contains them.</summary>
+    /// <summary>The local replica now contains these entries, from local writes, from peers or from any other source.</summary>
     public sealed record EntriesAdmitted(IReadOnlyList<ContentHash> Entries, TimeSpan Now) : SyncInput(Now);
 
-    /// <summary>An offered entry needs something of another object first: keep it, and offer it again on <see cref="RetryDeferred"/>.</summary>
+    /// <summary>An offered entry must wait for another object. The machine caches the entry, and offers it again on <see cref="RetryDeferred"/>.</summary>
     public sealed record EntryDeferred(ContentHash Entry, TimeSpan Now) : SyncInput(Now);
 
-    /// <summary>An offered entry breaks a rule of the object's type: forget it with all that depends on it, and charge its source.</summary>
+    /// <summary>An offered entry breaks a rule of the object's type. The machine drops the entry and its successors, and reports the sender.</summary>
     public sealed record EntryRefused(ContentHash Entry, Reject Why, TimeSpan Now) : SyncInput(Now);
 
-    /// <summary>A message came in on the object's topic, as the secure channel delivered it. The bytes are not kept.</summary>
+    /// <summary>A decrypted message has arrived on the object's topic. The machine keeps no reference to the bytes.</summary>
     public sealed record MessageArrived(PeerId Peer, ReadOnlyMemory<byte> Message, TimeSpan Now) : SyncInput(Now);
 
-    /// <summary>The session has written so many bytes of <see cref="SyncEffect.Send"/> to the peer's socket: room for more.</summary>
+    /// <summary>The session has written this many bytes of <see cref="SyncEffect.Send"/> messages to the peer's socket, so more can be sent.</summary>
     public sealed record Drained(PeerId Peer, int Bytes, TimeSpan Now) : SyncInput(Now);
 
-    /// <summary>A connection carries the object's topic from now on.</summary>
+    /// <summary>A peer's connection has joined the object's topic.</summary>
     public sealed record PeerJoined(PeerId Peer, PeerKind Kind, TimeSpan Now) : SyncInput(Now)
     {
-        /// <summary>Whether it reads messages of packed entries.</summary>
+        /// <summary>Whether the peer can read messages of packed entries.</summary>
         internal bool TakesEntries { get; init; }
 
-        /// <summary>Whether it reads messages about parts.</summary>
+        /// <summary>Whether the peer can read the messages of partial sync.</summary>
         internal bool TakesParts { get; init; }
 
-        /// <summary>Whether it reads entries with more than <see cref="Limits.PrevEntryHashesMax"/> predecessors. The original has no bound.</summary>
+        /// <summary>
+        /// Whether the peer accepts entries with more than <see cref="Limits.PrevEntryHashesMax"/> predecessors. The TypeScript version has no limit.
+        /// </summary>
         internal bool TakesWide { get; init; }
 
-        /// <summary>Whether it reads entries whose payloads are hashed as RFC 8785 spells them. Of originals nobody knows: older ones do not.</summary>
+        /// <summary>
+        /// Whether the peer accepts payloads hashed in the JSON spelling of RFC 8785. This is unknown for TypeScript peers, and older ones do not.
+        /// </summary>
         internal bool TakesRfc8785 { get; init; }
 
-        /// <summary>The key that it has proven to have; null if nobody needs to know.</summary>
+        /// <summary>The peer's authenticated key, or null if the caller does not need peers to be identified.</summary>
         internal KeyId? KeyId { get; init; }
 
-        /// <summary>Whether it has said that it holds a part, before it lost its place to another.</summary>
+        /// <summary>Whether the peer had a partial copy. It is set only for a peer that lost its slot and is waiting for another.</summary>
         internal bool IsPart { get; init; }
 
-        /// <summary>Whether it wanted to be told of claims then.</summary>
+        /// <summary>Whether the peer had subscribed to signed snapshots when it lost its slot.</summary>
         internal bool IsFollowing { get; init; }
 
-        /// <summary>What it had done until then; null for a new one.</summary>
+        /// <summary>The peer's reputation from before it lost its slot, or null for a new peer.</summary>
         internal PeerRecord? Record { get; init; }
     }
 
-    /// <summary>Somebody waits for peers to have what was written to the part here.</summary>
+    /// <summary>A caller is waiting for peers to confirm the local writes to a partial copy.</summary>
     internal sealed record Awaited(TimeSpan Now) : SyncInput(Now);
 
-    /// <summary>What the object says to a peer that holds a part of it, or wants to: answers to <see cref="SyncEffect.PartAsked"/>, and claims.</summary>
+    /// <summary>The object has a message for a peer with a partial copy: a response to <see cref="SyncEffect.PartAsked"/>, or a signed snapshot.</summary>
     internal sealed record PartTold(PeerId Peer, PartMessage Message, TimeSpan Now) : SyncInput(Now)
     {
-        /// <summary>Time that the object needed to answer.</summary>
+        /// <summary>The time that the object needed to compute the response.</summary>
         public TimeSpan Took { get; init; }
     }
 
-    /// <summary>The connection is gone, and with it everything in flight on it.</summary>
+    /// <summary>The peer has left the topic, and all messages in flight on its connection are lost.</summary>
     public sealed record PeerLeft(PeerId Peer, TimeSpan Now) : SyncInput(Now);
 
-    /// <summary>Another object grew: entries that were deferred may be admissible now.</summary>
+    /// <summary>Another object has grown, so deferred entries may now be valid.</summary>
     public sealed record RetryDeferred(TimeSpan Now) : SyncInput(Now);
 
-    /// <summary>A timer that an <see cref="SyncEffect.ArmTimer"/> asked for has run out. A late or repeated one is harmless.</summary>
+    /// <summary>A timer that was set by <see cref="SyncEffect.ArmTimer"/> has fired. A late or repeated input is harmless.</summary>
     public sealed record TimerFired(SyncTimer Timer, TimeSpan Now) : SyncInput(Now);
 }

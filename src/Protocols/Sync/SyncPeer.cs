@@ -6,12 +6,12 @@ using Hhs.Protocols.Wire;
 
 namespace Hhs.Protocols.Sync;
 
-/// <summary>Record of a peer since its connection carries the topic. Losing a place among the peers does not clear it.</summary>
+/// <summary>A peer's reputation and back-off since it joined the topic. It is preserved when the peer loses its slot among the active peers.</summary>
 internal readonly record struct PeerRecord(
     TimeSpan AskedAt, bool IsProven = false, int Charged = 0, int Failures = 0, TimeSpan NotBefore = default, VainWork? Vain = null,
     bool IsAskedAlone = false);
 
-/// <summary>State of one peer in a sync machine.</summary>
+/// <summary>The sync state of one peer for one object.</summary>
 internal sealed class SyncPeer(PeerId id, PeerKind kind, bool takesEntries, SyncSettings settings)
 {
     public PeerId Id { get; } = id;
@@ -20,7 +20,7 @@ internal sealed class SyncPeer(PeerId id, PeerKind kind, bool takesEntries, Sync
 
     public TimeSpan JoinedAt { get; init; }
 
-    /// <summary>What it has done so far, also before it lost a place that it had.</summary>
+    /// <summary>The part of the state that is preserved when the peer loses its slot.</summary>
     public PeerRecord Record
     {
         get => new(AskedAt, IsProven, Charged, Failures, NotBefore, Vain, IsAskedAlone);
@@ -28,102 +28,108 @@ internal sealed class SyncPeer(PeerId id, PeerKind kind, bool takesEntries, Sync
             (value.AskedAt, value.IsProven, value.Charged, value.Failures, value.NotBefore, value.Vain ?? new(), value.IsAskedAlone);
     }
 
-    /// <summary>Has brought something that was admitted, and not failed since.</summary>
+    /// <summary>Whether the peer has delivered an entry that was admitted, and has not failed since.</summary>
     public bool IsProven { get; set; }
 
-    /// <summary>Reads messages of packed entries: it is sent what is new itself, and asked for entries instead of headers and payloads.</summary>
+    /// <summary>
+    /// Whether the peer can read packed entries. If so, new entries are pushed to it, and it is asked for complete entries instead of headers.
+    /// </summary>
     public bool TakesEntries => takesEntries;
 
-    /// <summary>Reads entries with very many predecessors, as the original does.</summary>
+    /// <summary>Whether the peer accepts entries with very many predecessors, as the TypeScript version does.</summary>
     public bool TakesWide { get; init; }
 
-    /// <summary>Reads entries whose payloads are hashed as RFC 8785 spells them, or is an original, of which nobody knows.</summary>
+    /// <summary>
+    /// Whether the peer accepts payloads hashed in the JSON spelling of RFC 8785. This is assumed for TypeScript peers, because they do not say.
+    /// </summary>
     public bool TakesRfc8785 { get; init; }
 
-    /// <summary>Holds a part only: it is told what is new, and asked for nothing.</summary>
+    /// <summary>Whether the peer has only a partial copy. Such a peer is notified of changes, but is never asked for entries.</summary>
     public bool IsPart { get; set; }
 
-    /// <summary>What it asks about states.</summary>
+    /// <summary>The peer's pending requests for snapshot data.</summary>
     public PartQuestions Questions { get; } = new();
 
-    /// <summary>Tips of ours that it was sent with all that they lead to; it can still have dropped them.</summary>
+    /// <summary>The heads whose history was sent to the peer. The peer may still have dropped those entries.</summary>
     public Position Given { get; set; } = Position.Empty;
 
-    /// <summary>There is something new for it, which waits until what it was sent before has left.</summary>
+    /// <summary>Whether new entries are waiting to be pushed until the earlier messages to the peer have been written.</summary>
     public bool IsPushDue { get; set; }
 
-    /// <summary>Has been told that what it sends is here already.</summary>
+    /// <summary>Whether the peer was sent a prune message, which asks it to stop pushing entries.</summary>
     public bool IsPruned { get; set; }
 
-    /// <summary>Wants more than may be asked for beside other requests.</summary>
+    /// <summary>Whether the peer has too many new entries for a concurrent request, so that its next request must run alone.</summary>
     public bool IsAskedAlone { get; set; }
 
     public int Charged { get; set; }
 
-    /// <summary>It follows another version of the original with this object: it is neither asked nor answered.</summary>
+    /// <summary>Whether the peer follows an incompatible TypeScript version for this object. If so, it gets neither requests nor responses.</summary>
     public bool IsMisfit { get; set; }
 
-    /// <summary>Who it has proven to be; null if that was not said.</summary>
+    /// <summary>The peer's authenticated key, or null if none was given.</summary>
     public KeyId? KeyId { get; init; }
 
-    /// <summary>What it was sent and has not drained.</summary>
+    /// <summary>The messages to the peer that have not been written to its socket yet.</summary>
     public UnreadMessages Unread { get; set; }
 
-    /// <summary>Size of that.</summary>
+    /// <summary>The size in bytes of <see cref="Unread"/>, including an overhead for each message.</summary>
     public int InFlight => Unread.Size;
 
-    /// <summary>Size of what was drained since it joined.</summary>
+    /// <summary>The total size in bytes of the messages written to the peer's socket since it got its slot.</summary>
     public long Drained { get; set; }
 
-    /// <summary>The latest frontier it told us; null before the first, and after one that it could not back up.</summary>
+    /// <summary>
+    /// The peer's latest frontier. It is null before the first announcement, and after the peer failed to deliver announced entries or was blocked.
+    /// </summary>
     public Position? Announced
     {
         get;
         set => (field, IsAllHere) = (value, false);
     }
 
-    /// <summary>All of that is here, and stays so: it need not be looked at again.</summary>
+    /// <summary>True if the replica is known to contain all of <see cref="Announced"/>, so that the heads need no further checks.</summary>
     public bool IsAllHere { get; set; }
 
-    /// <summary>When it last told a frontier; null if it has told none since its first.</summary>
+    /// <summary>The time of the peer's last announcement, or null if it has sent none after its first.</summary>
     public TimeSpan? HeardAt { get; set; }
 
-    /// <summary>The newest tips of its frontiers that we know: it has all that they lead to.</summary>
+    /// <summary>The locally known heads of the peer's latest frontier that had any. The peer has their whole history.</summary>
     public Position Has { get; set; } = Position.Empty;
 
-    /// <summary>What it has of ours and what it has been told of.</summary>
+    /// <summary>Tracks which local entries the peer has, and which stage of a long history is announced to it.</summary>
     public PeerStage Stage { get; } = new(kind == PeerKind.Original ? settings.OriginalStageEntries : settings.NativeStageEntries) { IsEarly = takesEntries };
 
-    /// <summary>The latest frontier we told it.</summary>
+    /// <summary>The last frontier sent to the peer.</summary>
     public Position? LastSent { get; set; }
 
     public TimeSpan LastSentAt { get; set; }
 
-    /// <summary>How often the peer was told the same again, while its own frontier stayed the same.</summary>
+    /// <summary>The number of times that the same frontier was resent while the peer's own frontier did not change.</summary>
     public int Repeats { get; set; }
 
-    /// <summary>How many entries we had then.</summary>
+    /// <summary>The number of local entries when <see cref="LastSent"/> was sent.</summary>
     public int LastSentCount { get; set; }
 
-    /// <summary>It had told us nothing when we told it, so it may not have been listening: that does not count as an answer.</summary>
+    /// <summary>True if the last frontier was sent before the peer had announced its own. The peer may have missed it, so it must be sent again.</summary>
     public bool ToldUnheard { get; set; }
 
-    /// <summary>When it last brought news; null for never.</summary>
+    /// <summary>The last time that the peer had new entries for this node, or null if it never had any.</summary>
     public TimeSpan? BroughtAt { get; set; }
 
-    /// <summary>Told of growth at once, not later (see <see cref="Plumtree"/>).</summary>
+    /// <summary>Whether the peer is notified of new entries immediately instead of after a delay. See <see cref="Plumtree"/>.</summary>
     public bool IsEager { get; set; } = true;
 
-    /// <summary>Has been asked for what it announced, and not told since what has become of it.</summary>
+    /// <summary>Whether the peer still needs a frontier from this node that confirms the receipt of its entries.</summary>
     public bool IsOwedReceipt { get; set; }
 
-    /// <summary>When it was first told at once of what it has not asked for since; null if it has, or has been told nothing.</summary>
+    /// <summary>The time of the first eager announcement that the peer has not followed with a request, or null if there is none.</summary>
     public TimeSpan? PushedAt { get; set; }
 
-    /// <summary>The latest tips that it told us or that we told it.</summary>
+    /// <summary>The most recent heads that were announced in either direction.</summary>
     public BoundedSet<ContentHash> Common { get; } = new(32);
 
-    /// <summary>Whether there is anything in the position that we have not told it, nor it us.</summary>
+    /// <summary>Returns whether the position contains a head that neither side has recently announced to the other.</summary>
     public bool Lacks(Position target)
     {
         foreach (var tip in target.Hashes)
@@ -133,71 +139,71 @@ internal sealed class SyncPeer(PeerId id, PeerKind kind, bool takesEntries, Sync
         return false;
     }
 
-    /// <summary>The last entries that it asked for and that were not here: newer originals ask again only after the next frontier.</summary>
+    /// <summary>The last entries that the peer requested and this node lacked. Newer TypeScript versions retry only after the next announcement.</summary>
     public BoundedSet<ContentHash> Missed { get; } = new(64);
 
-    /// <summary>One of these is here now: it is told our frontier, even the same again.</summary>
+    /// <summary>Whether the frontier must be resent even if it is unchanged, because an entry in <see cref="Missed"/> has arrived.</summary>
     public bool IsToldAgain { get; set; }
 
-    /// <summary>A frontier was held back because too much is in flight.</summary>
+    /// <summary>Whether an announcement was postponed because too much data to the peer is unsent.</summary>
     public bool FrontierOwed { get; set; }
 
-    /// <summary>When it was last given something that it asked for.</summary>
+    /// <summary>The last time that the peer was sent headers or payloads that it had requested.</summary>
     public TimeSpan ServedAt { get; set; }
 
-    /// <summary>What is done about it if it is an original that got stuck.</summary>
+    /// <summary>The state of the recovery, if the peer runs the TypeScript version and has stalled.</summary>
     public Rescue Rescue { get; } = new();
 
-    /// <summary>Not asked for anything before this time.</summary>
+    /// <summary>The earliest time for the next request to the peer. It covers both the back-off and an exhausted wasted-work budget.</summary>
     public TimeSpan NotBefore
     {
         get => Vain.PaidAt > field ? Vain.PaidAt : field;
         set;
     }
 
-    /// <summary>It is not asked because all that it had for us has to wait for another object.</summary>
+    /// <summary>Whether the peer is in back-off because all the entries that it delivered must wait for another object.</summary>
     public bool IsForLater { get; set; }
 
-    /// <summary>What it has had us do for nothing.</summary>
+    /// <summary>The budget for the useless work that the peer causes on this node.</summary>
     public VainWork Vain { get; private init; } = new();
 
-    /// <summary>Entries of its that were refused since the last keep-alive.</summary>
+    /// <summary>The number of the peer's entries that were refused since the last keep-alive.</summary>
     public int Refused { get; set; }
 
-    /// <summary>News that it sent while it had us do too much for nothing.</summary>
+    /// <summary>The last announcement that arrived while the peer's wasted-work budget was exhausted. It is processed later.</summary>
     public byte[]? PutAside { get; set; }
 
-    /// <summary>When it last brought something that was admitted, or got its place.</summary>
+    /// <summary>The last time that the peer delivered an entry that was admitted, or got its slot.</summary>
     public TimeSpan UsefulAt { get; set; }
 
-    /// <summary>When it was last asked for something; before that, when it joined.</summary>
+    /// <summary>The time of the last request to the peer, or the time of joining if there was none.</summary>
     public TimeSpan AskedAt { get; set; }
 
-    /// <summary>An original is not asked for a walk before this time.</summary>
+    /// <summary>The earliest time for the next header request to a TypeScript peer.</summary>
     public TimeSpan NoWalkBefore { get; set; }
 
-    /// <summary>How fast it brings payloads.</summary>
+    /// <summary>The peer's measured throughput.</summary>
     public PeerSpeed Speed { get; } = new();
 
-    /// <summary>Failures since it last brought something good: the exponent of its back-off.</summary>
+    /// <summary>The number of failures since the peer last delivered an admitted entry. It is the exponent of the back-off.</summary>
     public int Failures { get; set; }
 
-    /// <summary>Requests to it that are over; their late answers are no fault.</summary>
+    /// <summary>The ids of recent requests to the peer that have ended. Late responses to them are not penalized.</summary>
     public BoundedSet<string> Retired { get; } = new(64);
 
-    /// <summary>Requests that we never made and that it answered soon after joining.</summary>
-    /// <remarks>Whoever had the object before may have made them: an earlier start of it, or another node.</remarks>
+    /// <summary>The ids of unknown requests that the peer answered soon after joining. These responses are not penalized.</summary>
+    /// <remarks>An earlier activation of the object, on this or another node, may have sent the requests.</remarks>
     public HashSet<string> Inherited { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>Its requests that wait for their turn.</summary>
+    /// <summary>The peer's requests that are waiting to be answered.</summary>
     public Queue<SyncMessage> Requests { get; } = new();
 
-    /// <summary>The response that is being sent to it.</summary>
+    /// <summary>The response that is being sent to the peer, or null.</summary>
     public Response? Responding { get; set; }
 
-    /// <summary>The last payloads sent to it along with a walk: an original may have lost them all.</summary>
+    /// <summary>The last payloads that were sent automatically after headers. They may be resent, because a TypeScript peer can lose them all.</summary>
     public Response.Payloads? LastAuto { get; set; }
 
-    /// <summary>Nothing of a response is sent before this time.</summary>
+    /// <summary>The time until which responses to the peer are paused.</summary>
     public TimeSpan PausedUntil { get; set; }
 }

@@ -1,16 +1,16 @@
 namespace Hhs.Protocols.Sync;
 
-/// <summary>Progress of an object's sync with its connected peers.</summary>
-/// <param name="Peers">Peers that have said what they have; without those that were caught lying.</param>
-/// <param name="Unheard">Peers that joined a moment ago and have said nothing yet.</param>
-/// <param name="Behind">Of <paramref name="Peers"/>, those that have announced something that is neither here nor was refused.</param>
-/// <param name="Waiting">Entries on their way in: announced by their successors, without payload, being judged, or put off.</param>
-/// <param name="IsUnderWay">Whether a request is unanswered, or a peer that tells of a long history part by part may be about to go on.</param>
+/// <summary>The progress of an object's sync with its connected peers.</summary>
+/// <param name="Peers">The number of peers that have announced their heads. Blocked peers and peers with a partial copy do not count.</param>
+/// <param name="Unheard">The number of peers that have just joined and have not announced their heads yet.</param>
+/// <param name="Behind">The number of <paramref name="Peers"/> that have announced an entry that this node has not received yet.</param>
+/// <param name="Waiting">The number of incoming entries that wait for a payload, a predecessor, validation or another object.</param>
+/// <param name="IsUnderWay">Whether a request is running, or a peer that announces a long history in stages may be about to continue.</param>
 public readonly record struct SyncProgress(int Peers, int Unheard, int Behind, int Waiting, bool IsUnderWay)
 {
-    /// <summary>Of the newest entries here, those that no connected peer has shown to have.</summary>
+    /// <summary>The number of local heads (newest entries) that no connected peer has confirmed.</summary>
     public int Untaken { get; init; }
 
-    /// <summary>Whether all that every connected peer has announced is here. Peers can write at any time: it is a statement about the moment.</summary>
+    /// <summary>Whether at least one peer is connected and everything that the peers have announced has arrived. This can change at any time.</summary>
     public bool IsSynced => Peers > 0 && Unheard + Behind + Waiting == 0 && !IsUnderWay;
 }

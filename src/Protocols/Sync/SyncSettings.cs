@@ -1,119 +1,130 @@
 namespace Hhs.Protocols.Sync;
 
-/// <summary>Bounds and paces of one object's synchronization. Each says what happens when it is hit.</summary>
+/// <summary>Limits and intervals for the synchronization of one object.</summary>
 public sealed record SyncSettings
 {
-    /// <summary>The defaults.</summary>
+    /// <summary>The default settings.</summary>
     public static readonly SyncSettings Default = new();
 
-    /// <summary>Growth is announced at most once in this time, so that a burst of writes makes one frontier.</summary>
-    /// <remarks>Entries that are sent themselves do not wait for it.</remarks>
+    /// <summary>The minimum interval between announcements of new entries, so that a burst of writes causes only one announcement.</summary>
+    /// <remarks>Entries that are pushed directly to a peer do not wait for this interval.</remarks>
     public TimeSpan AnnounceEvery { get; init; } = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>An auto-payload stream silent for so long is asked for explicitly: it may have been lost.</summary>
+    /// <summary>How long to wait for payloads that a peer should send automatically after headers. Afterwards they are requested explicitly.</summary>
     public TimeSpan AutoPayloadGrace { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>First pause before a peer that failed a request is asked again; doubles up to <see cref="BackOffMax"/>.</summary>
+    /// <summary>The first delay before a peer is asked again after a failed request. It doubles up to <see cref="BackOffMax"/>.</summary>
     public TimeSpan BackOffMin { get; init; } = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Longest pause before a peer that failed a request is asked again.</summary>
+    /// <summary>The maximum delay before a peer is asked again after a failed request.</summary>
     public TimeSpan BackOffMax { get; init; } = TimeSpan.FromMinutes(1);
 
-    /// <summary>A peer with this many charges is not asked and not answered any more; below it, one charge is forgiven at each keep-alive.</summary>
+    /// <summary>The penalty points at which a peer gets no more requests or responses. Below this limit, one point is removed at each keep-alive.</summary>
     public int ChargeMax { get; init; } = 100;
 
-    /// <summary>Entries that wait for another object, or stand on such, and are remembered by name so as not to be asked for in vain.</summary>
-    /// <remarks>The oldest are forgotten first.</remarks>
+    /// <summary>The maximum number of remembered hashes of entries that wait for another object, directly or through a predecessor.</summary>
+    /// <remarks>Remembered entries are not requested again while they are blocked. The oldest hashes are forgotten first.</remarks>
     public int DeferredEntriesMax { get; init; } = 16_384;
 
-    /// <summary>Growth goes at once to a few peers of our kind, to the others later if need be; off, to all at once.</summary>
+    /// <summary>
+    /// Whether to use Plumtree gossip, which notifies a few Hhs.Actors peers immediately and the others later. If false, all are notified immediately.
+    /// </summary>
     public bool GossipTree { get; init; } = true;
 
-    /// <summary>Headers in one response of ours; a longer walk ends incomplete, and the peer asks on from there.</summary>
+    /// <summary>The maximum number of headers in one response. A larger response is marked as incomplete, and the peer requests the rest.</summary>
     public int HeadersPerResponseMax { get; init; } = 65_536;
 
-    /// <summary>Bytes sent to one peer and not drained, with 256 more for each message; a response pauses there.</summary>
+    /// <summary>The maximum unsent bytes for one peer, counting 256 extra bytes per message. Responses pause at this limit.</summary>
     public int InFlightBytesPerPeerMax { get; init; } = 1 << 20;
 
-    /// <summary>Bytes sent to all peers of the object and not drained; responses pause there, but for 64 KiB of each peer's own.</summary>
+    /// <summary>The maximum unsent bytes for all peers of the object. Responses pause at this limit, except for a reserve of 64 KiB per peer.</summary>
     public int InFlightBytesMax { get; init; } = 16 << 20;
 
-    /// <summary>A peer whose frontier differs from ours is told ours again this often; deferred entries are offered again.</summary>
+    /// <summary>The interval at which the local heads are announced again to peers with different heads, and deferred entries are validated again.</summary>
     public TimeSpan KeepAliveEvery { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>A peer of our kind that has not been told of growth at once is told after so long, and up to half as much again.</summary>
-    /// <remarks>What is lost on the way to it comes so much later.</remarks>
+    /// <summary>The delay before new entries are announced to the peers that were not notified immediately. Jitter adds up to 50 %.</summary>
+    /// <remarks>If a change gets lost on its direct route to a peer, it arrives this much later.</remarks>
     public TimeSpan LazyAfter { get; init; } = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Peers that are told later are told so many at a time; the pause doubles before the next so many.</summary>
+    /// <summary>
+    /// The number of peers in each round of delayed announcements, or a sixteenth of the waiting peers if that is more. The delay doubles each round.
+    /// </summary>
     public int LazyPeersMax { get; init; } = 3;
 
-    /// <summary>Gap between the last header and the first payload of a response to an original, and between its bursts of payloads.</summary>
+    /// <summary>The pause between the last header and the first payload of a response to a TypeScript peer, and between bursts of payloads.</summary>
     /// <remarks>Source: docs/protocol/original.md#walks-and-payloads.</remarks>
     public TimeSpan OriginalPause { get; init; } = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Entries that an original peer is told of beyond what it has; it stalls at more than 1,000.</summary>
+    /// <summary>The maximum number of missing entries that are announced to a TypeScript peer at a time. Such a peer stalls at more than 1,000.</summary>
     public int OriginalStageEntries { get; init; } = 512;
 
-    /// <summary>Least time from the start of a walk's payloads to the next walk asked of an original, or it drops that one's end.</summary>
+    /// <summary>
+    /// The minimum time from a TypeScript peer's first automatic payload to the next header request. The peer would truncate an earlier response.
+    /// </summary>
     public TimeSpan OriginalWalkGap { get; init; } = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>Entries that a native peer is told of beyond what it has; well below <see cref="PendingEntriesMax"/>, so that one walk fits.</summary>
+    /// <summary>
+    /// The maximum number of missing entries announced to an Hhs.Actors peer at a time. Keep it well below <see cref="PendingEntriesMax"/>.
+    /// </summary>
     public int NativeStageEntries { get; init; } = 32_768;
 
-    /// <summary>What a peer of our kind has not brought in this time is asked for of another that has it.</summary>
-    /// <remarks>Three times next to no payloads, and it is dropped.</remarks>
+    /// <summary>How long to wait for entries from an Hhs.Actors peer before they are requested from another peer that has them.</summary>
+    /// <remarks>A peer that delivers almost nothing three times in a row is disconnected.</remarks>
     public TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(2);
 
-    /// <summary>Peers of one object.</summary>
+    /// <summary>The maximum number of peers that sync one object at the same time.</summary>
     /// <remarks>
-    /// A further one waits until another leaves, or gives way in turn.
-    /// A peer that has brought nothing gives way after 5 s, others after <see cref="KeepAliveEvery"/>.
+    /// A further peer waits until a peer leaves or is idle. A peer that has delivered nothing can be replaced after 5 seconds,
+    /// and any other peer after it has been idle for <see cref="KeepAliveEvery"/>.
     /// </remarks>
     public int PeersMax { get; init; } = 64;
 
-    /// <summary>Headers held that are not admitted yet; beyond it the peer that has brought most of them starts over.</summary>
-    /// <remarks>One that names many predecessors counts as several.</remarks>
+    /// <summary>The maximum number of headers of incoming entries in memory. At the limit, the download from the largest contributor restarts.</summary>
+    /// <remarks>A header with many predecessors counts as several headers.</remarks>
     public int PendingEntriesMax { get; init; } = 200_000;
 
-    /// <summary>Payload bytes held that are not admitted yet; beyond it payloads are dropped, and asked for again once half of it is free.</summary>
-    /// <remarks>An entry that is larger than all of it is taken alone.</remarks>
+    /// <summary>The maximum bytes of incoming payloads in memory. Further payloads are dropped, and requested again once half of the space is free.</summary>
+    /// <remarks>An entry that exceeds the limit by itself is accepted when no other entry is being validated.</remarks>
     public int PendingPayloadBytesMax { get; init; } = 32 << 20;
 
-    /// <summary>Headers held that came from one peer and are not admitted yet; at this number they are dropped and the peer is charged.</summary>
+    /// <summary>
+    /// The maximum number of headers of incoming entries from one peer. Above the limit, the headers are dropped and the peer is penalized.
+    /// </summary>
     public int PendingEntriesPerPeerMax { get; init; } = 131_072;
 
-    /// <summary>With so many peers of our kind or fewer, all of them are told at once.</summary>
+    /// <summary>The number of Hhs.Actors peers up to which all peers are notified of new entries immediately.</summary>
     public int FloodPeersMax { get; init; } = 5;
 
-    /// <summary>A peer that was told of growth at once and did not ask for it in this time is told later from then on.</summary>
+    /// <summary>A peer that requests nothing within this time after an immediate announcement gets delayed announcements from then on.</summary>
     public TimeSpan PruneAfter { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>A frontier is pushed back to the same peer at most once in this time, unless ours has changed.</summary>
+    /// <summary>The minimum interval at which unchanged local heads are resent in reply to a peer's announcement.</summary>
     public TimeSpan PushBackEvery { get; init; } = TimeSpan.FromSeconds(15);
 
-    /// <summary>An original that tells an old frontier again has missed ours: it is answered, at most once in this time.</summary>
+    /// <summary>The minimum interval between replies to a TypeScript peer that repeats old heads, which shows that it has missed an announcement.</summary>
     public TimeSpan RetellEvery { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>Refused entries remembered so as not to be fetched again; the oldest are forgotten first.</summary>
+    /// <summary>The maximum number of refused entries that are remembered, so that they are not downloaded again. The oldest are forgotten first.</summary>
     public int RefusedEntriesMax { get; init; } = 4_096;
 
-    /// <summary>A request fails when no message has come for it for so long.</summary>
+    /// <summary>A request fails if no response message arrives for this long.</summary>
     public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>A request silent for so long is given up when another peer has announced something.</summary>
+    /// <summary>The shorter timeout for a request without response messages, which applies if another peer could be asked instead.</summary>
     public TimeSpan StallTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>Requests of one peer that wait for their turn; a further one is dropped and charged.</summary>
+    /// <summary>The maximum number of queued requests from one peer. A further request is dropped, and the peer is penalized.</summary>
     public int RequestsQueuedMax { get; init; } = 32;
 
-    /// <summary>Bytes of entries that wait for another object to grow.</summary>
-    /// <remarks>Beyond it the peer that has brought most of them gives way, and only names stay.</remarks>
+    /// <summary>The maximum bytes of an object's entries that wait for another object.</summary>
+    /// <remarks>At the limit, the entries of the peer that uses the most space are evicted, and only their hashes are remembered.</remarks>
     public int WaitingBytesMax { get; init; } = 8 << 20;
 
-    /// <summary>The same for all objects of a node together.</summary>
+    /// <summary>The maximum bytes of entries that wait for another object, for all objects of a node together.</summary>
     /// <remarks>
-    /// So much may also wait for predecessors. Beyond it each object holds a 128th of <see cref="PendingPayloadBytesMax"/> of that, not a quarter.
+    /// The same amount applies separately to payloads that wait for predecessors. Above it, each object may use only 1/128 of
+    /// <see cref="PendingPayloadBytesMax"/> for such payloads, instead of a quarter.
     /// </remarks>
     public int WaitingBytesOfAllMax { get; init; } = 64 << 20;
 }

@@ -1,25 +1,25 @@
 namespace Hhs.Protocols.Sync;
 
-/// <summary>Timer of a sync machine: its purpose, and the peer if it is one peer's.</summary>
+/// <summary>Identifies a timer of a sync state machine by its purpose and, if it applies to one peer, by that peer.</summary>
 [EditorBrowsable(Never)] public readonly record struct SyncTimer(SyncTimerKind Kind, PeerId? Peer = null);
 
-/// <summary>Purposes of a sync machine's timers.</summary>
+/// <summary>The purpose of a sync timer.</summary>
 [EditorBrowsable(Never)] public enum SyncTimerKind
 {
-    /// <summary>Growth is gathered before it is announced.</summary>
+    /// <summary>Announces the entries that were added since the last announcement.</summary>
     Announce,
-    /// <summary>A request may have gone silent, or a peer's back-off may be over.</summary>
+    /// <summary>Checks for requests that have timed out, and for peers whose back-off has ended.</summary>
     Fetch,
-    /// <summary>Peers that differ from us are told again, and what waits in vain is let go.</summary>
+    /// <summary>Repeats announcements to peers with different heads, and evicts expired pending entries.</summary>
     KeepAlive,
-    /// <summary>An original peer's pause before the next messages of a response (one timer a peer).</summary>
+    /// <summary>Resumes a paused response. Each peer has its own timer.</summary>
     Pace,
-    /// <summary>Peers that were not told at once are told, and those told in vain are not any more.</summary>
+    /// <summary>Sends delayed announcements, and stops immediate announcements to peers that did not need them.</summary>
     Lazy,
-    /// <summary>Of a frontier too wide for one message another part is told.</summary>
+    /// <summary>Announces the next part of a frontier that is too large for one message.</summary>
     Part,
-    /// <summary>An original may have got stuck.</summary>
+    /// <summary>Checks whether a TypeScript peer has stalled.</summary>
     Rescue,
-    /// <summary>Peers that gave us something are told that it is here.</summary>
+    /// <summary>Confirms to peers that their entries have arrived.</summary>
     Receipt,
 }

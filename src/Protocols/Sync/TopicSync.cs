@@ -8,10 +8,28 @@ using Hhs.Protocols.Wire;
 
 namespace Hhs.Protocols.Sync;
 
-/// <summary>Sync machine of one object with all peers of its topic: gossips frontiers, fetches what is missing, serves what is asked.</summary>
+/// <summary>State machine that syncs one object with all its peers: it announces heads, downloads missing entries, and answers requests.</summary>
 /// <remarks>
-/// One an object and node. No clock, socket or thread in here: inputs in, effects out. Everything that a peer can make it
-/// hold is bounded by <see cref="SyncSettings"/>. Source: docs/protocol/sync-messages.md, docs/sync.md.
+/// <para>
+/// A node has one instance for each object that it syncs. The caller passes each event to <see cref="Advance"/> as a <see cref="SyncInput"/>:
+/// a peer joined or left, a message arrived, a timer fired, or the object admitted, refused or deferred entries.
+/// The result is a list of <see cref="SyncEffect"/> values, such as messages to send, timers to set, and entries for the object to validate.
+/// </para>
+/// <para>
+/// The class has no clock, socket or thread, and is not thread-safe. The caller passes one input at a time, and carries out the effects in order.
+/// Time comes from the inputs and randomness from <see cref="IRandomSource"/>, so a run can be repeated exactly.
+/// </para>
+/// <para>
+/// Invariants: the machine only reads the replica, through <see cref="ISyncReplica"/>. Validating and storing entries is the object's job.
+/// An entry is offered to the object only after its predecessors. <see cref="SyncSettings"/> limits all memory that a peer can occupy.
+/// Invalid input from a peer causes penalty points instead of an exception.
+/// </para>
+/// <para>
+/// The work is delegated. <see cref="Gossip"/> and <see cref="Plumtree"/> announce and push new entries. <see cref="Fetcher"/> downloads entries,
+/// and <see cref="Server"/> answers requests. <see cref="PartRequestQueue"/> serves partial copies, <see cref="PeerPlaces"/> limits the number of peers,
+/// and <see cref="Rescuer"/> recovers stalled TypeScript peers. <see cref="ObjectSync"/> downloads the create entry before this machine starts.
+/// </para>
+/// <para>Source: docs/protocol/sync-messages.md, docs/sync.md.</para>
 /// </remarks>
 [EditorBrowsable(Never)] public sealed class TopicSync
 {
@@ -27,13 +45,15 @@ namespace Hhs.Protocols.Sync;
     private bool _isRetryDue;
     private TimeSpan _retryFrom;
 
-    /// <summary>Makes the machine of one object.</summary>
+    /// <summary>Creates the sync state machine for one object.</summary>
     public TopicSync(ISyncReplica replica, IRandomSource random, SyncSettings settings)
         : this(replica, random, settings, new(settings.WaitingBytesOfAllMax))
     {
     }
 
-    /// <summary>The same for one of several objects that share a room for entries that wait; <see cref="Release"/> gives that back.</summary>
+    /// <summary>
+    /// Creates a machine that shares a memory budget for waiting entries with other objects. Call <see cref="Release"/> to return its share.
+    /// </summary>
     internal TopicSync(ISyncReplica replica, IRandomSource random, SyncSettings settings, WaitingRoom waitingRoom)
     {
         _context = new(replica, random, settings);
@@ -47,31 +67,34 @@ namespace Hhs.Protocols.Sync;
         _places = new(_context, Entered, Left);
     }
 
-    /// <summary>Headers held that are not admitted yet.</summary>
+    /// <summary>The number of incoming entries that are not admitted yet, including deferred entries.</summary>
     public int PendingEntries => _pending.Count + _pending.Waiting.Count;
 
-    /// <summary>Payload bytes held that are not admitted yet.</summary>
+    /// <summary>The size in bytes of the buffered payloads that are not admitted yet.</summary>
     public int PendingPayloadBytes => _pending.PayloadBytes;
 
-    /// <summary>Names of predecessors held of which no header has come.</summary>
+    /// <summary>The number of known predecessor hashes whose headers have not arrived.</summary>
     internal int WantedNames => _pending.Wanted.Count;
 
-    /// <summary>Number of peers.</summary>
+    /// <summary>The number of peers that are syncing the object, without the peers that wait for a slot.</summary>
     public int Peers => _context.Peers.Count;
 
-    /// <summary>When something was last admitted, asked for or answered; announcements alone do not count.</summary>
+    /// <summary>The last time that an entry was admitted, or a request or response arrived. Announcements without entries do not count.</summary>
     public TimeSpan LastActive { get; private set; }
 
-    /// <summary>Whether nothing is under way that would be lost with this machine.</summary>
-    /// <remarks>No fetch, answer or announcement is open, no peer waits for claims, none was told anything but the truth.</remarks>
+    /// <summary>Whether the machine can be discarded without interrupting any work.</summary>
+    /// <remarks>
+    /// No entry is pending, no request or response is running, and no announced entry is missing.
+    /// No peer is subscribed to snapshots, and no recovery of a TypeScript peer is in progress.
+    /// </remarks>
     public bool IsIdle =>
         _pending.Count == 0 && _pending.Waiting.Entries.Count == 0 && !_fetcher.IsBusy
         && _context.Peers.Values.All(IsQuiet);
 
-    /// <summary>How far we have come up with our peers.</summary>
+    /// <summary>Returns the progress of the sync with the connected peers at the given time.</summary>
     public SyncProgress ProgressAt(TimeSpan now) => ProgressAt(now, keys: null);
 
-    /// <summary>The same with only the peers that have proven one of these keys; null for all peers.</summary>
+    /// <summary>Returns the progress of the sync with the peers that have one of the keys, or with all peers if the keys are null.</summary>
     internal SyncProgress ProgressAt(TimeSpan now, IReadOnlyList<ContentHash>? keys)
     {
         int heard = 0, unheard = 0, behind = 0;
@@ -81,7 +104,8 @@ namespace Hhs.Protocols.Sync;
             if (!Counts(peer)) continue;
             if (peer.Announced is not { } announced)
             {
-                if (now - peer.JoinedAt < UnheardFor) unheard++;   // then it has nothing to say, or could not show what it announced
+                // After this time, assume that the peer will not announce, or has failed to deliver its entries.
+                if (now - peer.JoinedAt < UnheardFor) unheard++;
                 continue;
             }
             heard++;
@@ -100,7 +124,7 @@ namespace Hhs.Protocols.Sync;
         bool IsMeant(KeyId? id) => keys is null || (id is { } key && keys.Contains(key.Hash));
     }
 
-    /// <summary>Takes one input; answers what is to be done, in order.</summary>
+    /// <summary>Processes one input, and returns the effects that the caller must carry out in order.</summary>
     public IReadOnlyList<SyncEffect> Advance(SyncInput input)
     {
         _context.Now = input.Now;
@@ -125,18 +149,18 @@ namespace Hhs.Protocols.Sync;
         return _context.TakeEffects();
     }
 
-    /// <summary>The frontier that a peer has told last, if it is ours; else null.</summary>
+    /// <summary>Returns the peer's last announced frontier if it equals the local frontier, and otherwise null.</summary>
     internal Position? AgreedWith(PeerId id)
     {
         if (!_context.Peers.TryGetValue(id, out var peer) || _context.IsShunned(peer)) return null;
         return _context.Replica.Frontier.Equals(peer.Announced) ? peer.Announced : null;
     }
 
-    /// <summary>The frontier that the owner of a key has told last; null if it takes no part now.</summary>
+    /// <summary>Returns the last frontier announced by the peer with this key, or null if there is no such peer or frontier.</summary>
     internal Position? AnnouncedBy(KeyId key) =>
         _context.Peers.Values.LastOrDefault(peer => peer.KeyId == key)?.Announced;
 
-    /// <summary>The machine is not used any more.</summary>
+    /// <summary>Returns the machine's memory to the shared budget. Call it when the machine is no longer used.</summary>
     internal void Release() => _pending.Release();
 
     private bool IsQuiet(SyncPeer peer)
@@ -186,11 +210,12 @@ namespace Hhs.Protocols.Sync;
         _fetcher.Relieved();
     }
 
-    // Whoever passes on what it cannot read is not to blame. But it may not keep us busy with that.
+    // A peer that forwards an invalid entry gets no penalty points, because it may be unable to validate. The work counts against its budget instead.
     private void OnRefused(SyncInput.EntryRefused input)
     {
         bool isOtherVersion = input.Why.Code == RejectCode.OtherVersion;
-        var brought = _pending.Refuse(input.Entry, isForGood: !isOtherVersion);   // the peer is left instead, and tried again
+        // An entry of another version is not refused permanently. Its sender gets a back-off instead.
+        var brought = _pending.Refuse(input.Entry, isForGood: !isOtherVersion);
         AskForReleased();
         _fetcher.Relieved();
         if (brought is not var (from, bytes)) return;
@@ -200,13 +225,13 @@ namespace Hhs.Protocols.Sync;
         peer.Vain.Spend(VainWork.Verdict + VainWork.Reading(bytes), input.Now);
     }
 
-    // What stood on an entry that waited is known by name alone, and asked for again.
+    // Requests the successors of formerly deferred entries again, because only their hashes were remembered.
     private void AskForReleased()
     {
         if (_pending.Waiting.ForgetNames()) _fetcher.Released();
     }
 
-    // Another object has grown. If it grows all the time, and much waits, then not each time.
+    // Offers the deferred entries again, because another object has grown. The more entries are deferred, the less often this happens.
     private void Retry()
     {
         _isRetryDue = _context.Now < _retryFrom;
@@ -231,7 +256,7 @@ namespace Hhs.Protocols.Sync;
     private void Entered(SyncPeer peer, SyncInput.PeerJoined joined)
     {
         if (_context.IsLeftAlone(peer)) return;
-        if (joined.IsFollowing) _parts.Follow(peer);   // it has missed claims
+        if (joined.IsFollowing) _parts.Follow(peer);   // The peer has missed snapshots while it had no slot.
         _gossip.Joined(peer);
         _rescuer.Joined(peer);
     }
@@ -264,7 +289,7 @@ namespace Hhs.Protocols.Sync;
                 break;
             case SyncTimerKind.KeepAlive:
                 _pending.Waiting.TimePassed(_context.Now);
-                OfferWaiting();   // some wait for this very object
+                OfferWaiting();   // Some deferred entries wait for this object itself.
                 _fetcher.ForgetOrphans();
                 _fetcher.Announced();
                 _gossip.KeepUp();
@@ -285,7 +310,7 @@ namespace Hhs.Protocols.Sync;
         }
     }
 
-    // Lost answers over days must not add up to a liar.
+    // Removes one penalty point from each peer, so that occasional lost responses do not add up over days and block an honest peer.
     private void Forgive()
     {
         foreach (var peer in _context.Peers.Values)
@@ -301,7 +326,7 @@ namespace Hhs.Protocols.Sync;
         {
             if (peer.Vain.IsOverdrawn(_context.Now))
             {
-                _context.WakeAt(new(SyncTimerKind.Fetch), peer.Vain.PaidAt);   // another matter has woken us
+                _context.WakeAt(new(SyncTimerKind.Fetch), peer.Vain.PaidAt);   // The timer is shared, and has fired for another purpose.
                 continue;
             }
             var message = peer.PutAside!;
@@ -347,9 +372,9 @@ namespace Hhs.Protocols.Sync;
                 break;
             case SyncMessage.HeaderResponseMeta m: _fetcher.HeaderMeta(peer, m); break;
             case SyncMessage.InitRequest m: _server.Init(peer, m); break;
-            case SyncMessage.InitResponse: break;   // InitFetch's business: several are asked, so late answers are normal
+            case SyncMessage.InitResponse: break;   // The create entry is requested from several peers, so late responses are normal.
             case SyncMessage.NewFrontier m:
-                // One connection can carry several objects' gossip on one topic in the original: others' is not ours.
+                // The TypeScript version can send the frontiers of several objects on one topic. Ignore those of other objects.
                 if (m.DagId != _context.Replica.Id) break;
                 if (peer.Vain.IsOverdrawn(_context.Now)) PutAside(peer, input.Message);
                 else OnFrontier(peer, m.Frontier, _fetcher.IsNews(m.Frontier));
@@ -400,7 +425,7 @@ namespace Hhs.Protocols.Sync;
         if (_context.IsShunned(peer)) Shun(peer);
     }
 
-    // The latest is enough: it has the frontier, and what is missing is asked for.
+    // Postpones an announcement until the peer's budget has recovered. Only the latest is needed, because its frontier leads to all missing entries.
     private void PutAside(SyncPeer peer, ReadOnlyMemory<byte> news)
     {
         peer.PutAside = news.ToArray();
@@ -414,7 +439,7 @@ namespace Hhs.Protocols.Sync;
             _parts.Heard(peer, frontier);
             return;
         }
-        // Four bytes can say it, and have our tips compared with what the peer knows: of some objects these are thousands.
+        // A message of four bytes can trigger a comparison with thousands of local heads, so a redundant announcement counts as wasted work.
         if (!isNews)
         {
             int compared = Math.Min(_context.Replica.Frontier.Count, WireLimits.HashesMax);
@@ -433,7 +458,7 @@ namespace Hhs.Protocols.Sync;
 
     private void Shun(SyncPeer peer)
     {
-        // What it lacks of what it was told it would go on asking for.
+        // Withdraw the last announcement. Otherwise the peer would keep requesting the entries that it lacks.
         if (peer.IsMisfit) _gossip.LeaveAlone(peer);
         peer.Announced = null;
         _fetcher.Abandon(peer, hasLeft: false);
@@ -442,14 +467,14 @@ namespace Hhs.Protocols.Sync;
         peer.Responding = null;
     }
 
-    // Consecutive entries that one peer brought go together, so that the object can store them together.
+    // Passes the ready entries to the object. Consecutive entries from one peer form one batch, so that the object can store them together.
     private void Offer()
     {
         List<Entry>? run = null;
         PeerId? from = null;
         foreach (var entry in _pending.TakeOffers())
         {
-            if (!entry.IsLive || entry.State != PendingState.Offered) continue;   // dropped again in the same step
+            if (!entry.IsLive || entry.State != PendingState.Offered) continue;   // The entry was dropped while the same input was processed.
             if (run is null || entry.PayloadFrom != from)
             {
                 run = [];

@@ -1,18 +1,18 @@
 namespace Hhs.Protocols.Sync;
 
-/// <summary>Messages that were sent to a peer and not drained.</summary>
-/// <param name="Bytes">Their bytes.</param>
-/// <param name="Count">How many they are, by their usual length: what is drained is told in bytes.</param>
+/// <summary>Counts the messages to a peer that have not been written to its socket yet.</summary>
+/// <param name="Bytes">The total length of the messages.</param>
+/// <param name="Count">The number of messages. It is estimated from their average length, because the session reports only bytes.</param>
 internal readonly record struct UnreadMessages(int Bytes, int Count)
 {
-    /// <summary>What they take on their way.</summary>
+    /// <summary>The estimated memory use in bytes, including an overhead for each message.</summary>
     public int Size => Bytes + (Count * MessageCost);
 
     public UnreadMessages With(int bytes) => new(Bytes + bytes, Count + 1);
 
-    /// <summary>So many bytes have been drained; it may have been more, since some may have been forgotten.</summary>
+    /// <summary>Subtracts written bytes. They can exceed the counted bytes, because earlier messages may have been forgotten.</summary>
     public UnreadMessages Without(int bytes) => bytes >= Bytes ? default : new(Bytes - bytes, (int)Math.Ceiling((double)Count * (Bytes - bytes) / Bytes));
 
-    // A message has a topic and a seal, and a place in queues. An answer can have five bytes, and whoever reads none would be sent them without limit.
+    // Covers a message's topic, authentication tag and queue slots. Without it, a peer that never reads could pile up huge numbers of 5-byte responses.
     private const int MessageCost = 256;
 }

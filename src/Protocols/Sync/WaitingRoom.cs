@@ -1,12 +1,12 @@
 namespace Hhs.Protocols.Sync;
 
-/// <summary>Room for the entries that wait, in all objects of a node together. Its machines run beside one another.</summary>
+/// <summary>Memory budget for waiting entries, shared by all objects of a node. It is thread-safe, because objects sync concurrently.</summary>
 internal sealed class WaitingRoom(long bytesMax)
 {
     private long _bytes, _ahead;
 
-    /// <summary>Whether payloads that wait for predecessors take as much as entries that wait for other objects may.</summary>
-    /// <remarks>Then each object keeps only a few.</remarks>
+    /// <summary>Whether the payloads that wait for predecessors exceed the limit, in all objects together.</summary>
+    /// <remarks>If so, each object buffers far fewer of them.</remarks>
     public bool IsCrowded => Interlocked.Read(ref _ahead) > bytesMax;
 
     public bool TryTake(int bytes)
@@ -18,6 +18,6 @@ internal sealed class WaitingRoom(long bytesMax)
 
     public void Free(int bytes) => Interlocked.Add(ref _bytes, -bytes);
 
-    /// <summary>So many bytes more of payloads wait for predecessors.</summary>
+    /// <summary>Adds bytes to the total of payloads that wait for predecessors. A negative number subtracts.</summary>
     public void Hold(int bytes) => Interlocked.Add(ref _ahead, bytes);
 }

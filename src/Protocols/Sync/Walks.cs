@@ -2,13 +2,13 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Protocols.Sync;
 
-/// <summary>Walks back through a replica's graph, by arrival numbers.</summary>
+/// <summary>Traversals of a replica's history from newer to older entries. They return the entries' indices.</summary>
 internal static class Walks
 {
-    /// <summary>As the original walks: breadth first, never into a limit, though round it if there is a way.</summary>
+    /// <summary>Traverses breadth first, as the TypeScript version does. It skips the limits, but can reach their predecessors by other paths.</summary>
     public static int[] BreadthFirst(ISyncReplica replica, IReadOnlyList<ContentHash> start, IReadOnlyList<ContentHash> limits, int max)
     {
-        // The limits count as visited from the start, so the walk neither sends nor passes them.
+        // The limits start as visited, so the traversal neither returns them nor passes through them.
         var visited = new HashSet<int>();
         foreach (var limit in limits) { if (replica.TryIndex(limit, out int index)) visited.Add(index); }
         var walked = new List<int>();
@@ -25,16 +25,19 @@ internal static class Walks
         }
     }
 
-    /// <summary>The history of the start without the history of the limits, the last to arrive first, which is each entry after one that leads to it.</summary>
+    /// <summary>Returns the history of the start entries without the history of the limits, newest first.</summary>
     /// <remarks>
-    /// Where many write at once, a way round the limits leads into all that the peer has. Both histories are followed by falling
-    /// arrival number, so that an entry's lot is certain when it comes up; the cost is the difference of the two, and bounded.
-    /// What the peer is believed to have (<paramref name="stops"/>) only stops the walk: it may have lost it.
+    /// With many concurrent writers, a path around the limits would lead into everything that the peer already has. So both histories are traversed by
+    /// descending index, and when an entry is reached, it is already known whether the peer has it.
+    /// The cost is bounded, and depends on how far the two differ.
+    /// The <paramref name="stops"/> are entries that the peer is only assumed to have. They stop the traversal, but their history is not excluded.
     /// </remarks>
     public static int[] Above(ISyncReplica replica, IEnumerable<ContentHash> start, IEnumerable<ContentHash> limits, IEnumerable<ContentHash> stops, int max) =>
         Above(replica, start, limits, stops, max, out _);
 
-    /// <summary>The same; <paramref name="steps"/> says how many entries were looked at.</summary>
+    /// <summary>
+    /// Returns the history of the start entries without the history of the limits. <paramref name="steps"/> is the number of visited entries.
+    /// </summary>
     public static int[] Above(
         ISyncReplica replica,
         IEnumerable<ContentHash> start,
@@ -52,7 +55,7 @@ internal static class Walks
         var walked = new List<int>();
         while (wanted > 0 && walked.Count < max && queue.TryDequeue(out int index, out _))
         {
-            isHad.Remove(index, out bool isPeers);   // all that leads to it has been passed
+            isHad.Remove(index, out bool isPeers);   // All successors have been visited, so the entry cannot be reached again.
             if (isPeers)
             {
                 if (++had > HadMax) continue;
@@ -78,7 +81,7 @@ internal static class Walks
             if (isHad.TryAdd(index, true)) queue.Enqueue(index, -index);
             else if (!isHad[index])
             {
-                isHad[index] = true;   // it is queued already
+                isHad[index] = true;   // The entry is already queued.
                 wanted--;
             }
         }

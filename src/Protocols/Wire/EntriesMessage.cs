@@ -8,11 +8,11 @@ using Hhs.Model.Types.Attachments;
 
 namespace Hhs.Protocols.Wire;
 
-/// <summary>A run of entries from a peer of our kind, each after its predecessors, without names and headers: these follow by hashing.</summary>
+/// <summary>Binary message of packed entries, each after its predecessors. Hashes and headers are omitted, because the receiver computes them.</summary>
 /// <remarks>
-/// News, with the frontier that the sender's copy has come to; or part of an answer to a request; or headers alone, part of the
-/// answer to a walk. Written by <see cref="EntriesWriter"/>; docs/protocol/packed-entries.md has the bytes. A peer gets one only if its
-/// hello says that it reads them.
+/// There are three kinds: an announcement with the sender's frontier and any pushed entries, part of a response with entries, and a batch of headers.
+/// <see cref="EntriesWriter"/> writes the messages, and docs/protocol/packed-entries.md describes the format.
+/// A peer gets these messages only if its hello frame says that it can read them.
 /// </remarks>
 internal sealed class EntriesMessage
 {
@@ -21,26 +21,26 @@ internal sealed class EntriesMessage
     private EntriesMessage(byte kind, string? requestId, int number, ReadOnlyMemory<byte> run) =>
         (Kind, RequestId, Number, _run) = (kind, requestId, number, run);
 
-    /// <summary>Which of the three it is.</summary>
+    /// <summary>The kind of message: <see cref="News"/>, <see cref="Answer"/> or <see cref="Headers"/>.</summary>
     public byte Kind { get; }
 
-    /// <summary>The request that is answered; null for news.</summary>
+    /// <summary>The id of the answered request, or null for an announcement.</summary>
     public string? RequestId { get; }
 
-    /// <summary>Entries that are still to come for the request (an answer with none, and some left, is all: they are more than it may bring).</summary>
-    /// <remarks>Of headers, the batch's number.</remarks>
+    /// <summary>The number of entries that remain after this message. In a batch of headers, it is the sequence number instead.</summary>
+    /// <remarks>A response without entries but with a positive number is final. It means that the entries exceed the limit of the request.</remarks>
     public int Number { get; }
 
-    /// <summary>Length of the run of entries in bytes.</summary>
+    /// <summary>The length in bytes of the packed data, without the message's prefix.</summary>
     public int Length => _run.Length;
 
-    /// <summary>Whether the bytes are such a message; every other one is JSON.</summary>
+    /// <summary>Returns whether the bytes start like a message of packed entries.</summary>
     public static bool IsOne(ReadOnlySpan<byte> message) => message.Length > 0 && message[0] is News or Answer or Headers;
 
-    /// <summary>Whether the bytes tell of the sender's frontier.</summary>
+    /// <summary>Returns whether the bytes start like a packed announcement of the sender's frontier.</summary>
     public static bool IsNews(ReadOnlySpan<byte> message) => message.Length > 0 && message[0] == News;
 
-    /// <summary>Reads what is before the entries. Errors: <see cref="RejectCode.Malformed"/>, <see cref="RejectCode.OverLimit"/>.</summary>
+    /// <summary>Parses the message's prefix, but not the entries. Errors: <see cref="RejectCode.Malformed"/>, <see cref="RejectCode.OverLimit"/>.</summary>
     public static bool TryOpen(ReadOnlyMemory<byte> bytes, [NotNullWhen(true)] out EntriesMessage? message, out Reject why)
     {
         message = null;
@@ -62,10 +62,10 @@ internal sealed class EntriesMessage
         return true;
     }
 
-    /// <summary>Reads the entries, and the frontier if it is news. Errors: <see cref="RejectCode.Malformed"/>, <see cref="RejectCode.OverLimit"/>.</summary>
-    /// <param name="entries">The entries, with the length of each payload's text.</param>
-    /// <param name="frontier">The sender's frontier; empty in an answer.</param>
-    /// <param name="why">The reason, when the answer is false.</param>
+    /// <summary>Parses the entries and any frontier. Errors: <see cref="RejectCode.Malformed"/>, <see cref="RejectCode.OverLimit"/>.</summary>
+    /// <param name="entries">The entries, each with the length of its payload in bytes.</param>
+    /// <param name="frontier">The sender's frontier. It is empty in a response.</param>
+    /// <param name="why">The error, if the method returns false.</param>
     public bool TryRead(out List<(Entry Entry, int Bytes)> entries, out Position frontier, out Reject why)
     {
         entries = [];
@@ -88,7 +88,7 @@ internal sealed class EntriesMessage
         return true;
     }
 
-    /// <summary>Reads headers, the last first, as a walk has them. Errors: as <see cref="TryRead"/>.</summary>
+    /// <summary>Parses a batch of headers, and returns them newest first. The errors are those of <see cref="TryRead"/>.</summary>
     public bool TryReadHeaders(out NamedHeader[] headers, out Reject why)
     {
         headers = [];
@@ -127,7 +127,7 @@ internal sealed class EntriesMessage
         return true;
     }
 
-    // What each entry stands on: an entry of the message by its number, what is outside of it by -1, -2, ...
+    // Reads each entry's predecessors. Entries in the message are numbered 0, 1, 2, ..., and entries outside it -1, -2, ...
     private static bool TryLinks(ref ReadOnlySpan<byte> rest, int outside, int count, out int[][] links)
     {
         links = new int[count][];
@@ -145,7 +145,7 @@ internal sealed class EntriesMessage
         return true;
     }
 
-    // By how far before the number given.
+    // Reads a list of entry numbers, each encoded as its distance back from the given number.
     private static bool TryReferences(ref ReadOnlySpan<byte> rest, int before, int outside, int countMax, out int[] references)
     {
         references = [];
@@ -182,7 +182,7 @@ internal sealed class EntriesMessage
         return true;
     }
 
-    // Names from outside, the last first, and then those of the entries.
+    // Maps entry numbers to hashes. The list has the external hashes in reverse order, followed by the hashes of the message's entries.
     private readonly struct Names(List<ContentHash> hashes, int outside)
     {
         public int Outside => outside;
@@ -200,19 +200,19 @@ internal sealed class EntriesMessage
         }
     }
 
-    /// <summary>First byte of the three sorts.</summary>
+    /// <summary>The first byte of each kind of message.</summary>
     public const byte News = 1, Answer = 2, Headers = 3;
 
-    /// <summary>Blank before a payload that is hashed as RFC 8785 spells it.</summary>
+    /// <summary>The space character that precedes a payload hashed in the JSON spelling of RFC 8785.</summary>
     public const byte RespelledMark = (byte)' ';
 
-    /// <summary>Most entries in a message; one with more is refused.</summary>
+    /// <summary>The maximum number of entries in a message. A message with more is refused.</summary>
     public const int CountMax = 4_096;
 
-    /// <summary>Length of a request's id: what is 16 hexadecimal digits in JSON.</summary>
+    /// <summary>The length of a request id in bytes. In JSON, the id has 16 hexadecimal digits.</summary>
     public const int RequestIdBytes = 8;
 
-    /// <summary>Most bytes that the payloads of a message may have, unpacked: the longest payload and some others.</summary>
+    /// <summary>The maximum total size in bytes of a message's unpacked payloads. It allows for the largest payload and some others.</summary>
     public const int TextBytesMax = 2 * Limits.PayloadBytesMax;
 
     private static readonly Reject Broken = new(RejectCode.Malformed, "a message of entries that is not well formed");

@@ -5,36 +5,38 @@ using Hhs.Model.Packing;
 
 namespace Hhs.Protocols.Wire;
 
-/// <summary>An entry to be sent: its name, what it stands on, and its payload's JSON text.</summary>
+/// <summary>An entry prepared for sending: its hash, its predecessors, and its payload as JSON text.</summary>
 internal readonly record struct EntryText(ContentHash Name, Position Prev, ReadOnlyMemory<byte> Json)
 {
-    /// <summary>Whether the payload is hashed as RFC 8785 spells it, and would have another hash in the former spelling.</summary>
+    /// <summary>Whether the payload is hashed in the JSON spelling of RFC 8785, and would have a different hash in the earlier spelling.</summary>
     public bool IsRespelled { get; init; }
 
     public EntryText(Header header, ReadOnlyMemory<byte> json) : this(header.Hash, header.PrevEntryHashes, json) { }
 }
 
-/// <summary>Writer of <see cref="EntriesMessage"/>s.</summary>
+/// <summary>Encodes <see cref="EntriesMessage"/> messages.</summary>
 internal static class EntriesWriter
 {
-    /// <summary>Our frontier, and entries that lead to it; of those the peer is to have all that they stand on.</summary>
+    /// <summary>
+    /// Writes an announcement of a frontier, with any pushed entries. The peer is expected to have all other predecessors of those entries.
+    /// </summary>
     public static void News(Position frontier, IReadOnlyList<EntryText> entries, JsonBuffer to)
     {
         to.Add(EntriesMessage.News);
         Texts(entries, Shape(entries, frontier, to), to);
     }
 
-    /// <summary>Whether a request of this id can be answered by entries: ours have 16 hexadecimal digits.</summary>
+    /// <summary>Returns whether the request id fits into a packed response, which requires 16 lowercase hexadecimal digits.</summary>
     public static bool CanAnswer(string requestId) => requestId.Length == 2 * EntriesMessage.RequestIdBytes && requestId.All(char.IsAsciiHexDigitLower);
 
-    /// <summary>Part of the answer to a request for entries.</summary>
+    /// <summary>Writes one message of a response with entries, including the number of entries that remain.</summary>
     public static void Answer(string requestId, int left, IReadOnlyList<EntryText> entries, JsonBuffer to)
     {
         Open(EntriesMessage.Answer, requestId, left, to);
         Texts(entries, Shape(entries, null, to), to);
     }
 
-    /// <summary>A batch of headers, the last first.</summary>
+    /// <summary>Writes a batch of headers, which are given newest first.</summary>
     public static void Headers(string requestId, int sequence, IReadOnlyList<NamedHeader> headers, JsonBuffer to)
     {
         Open(EntriesMessage.Headers, requestId, sequence, to);
@@ -50,12 +52,12 @@ internal static class EntriesWriter
         Varint.Write(number, to);
     }
 
-    // What the entries stand on; answers the names that are not theirs.
+    // Writes the predecessors of the entries, and any frontier. Returns the referenced hashes that are outside the message.
     private static List<ContentHash> Shape(IReadOnlyList<EntryText> entries, Position? frontier, JsonBuffer to)
     {
         var numbers = new Dictionary<ContentHash, int>(entries.Count + 1);
         for (int i = 0; i < entries.Count; i++) numbers.Add(entries[i].Name, i);
-        // What is outside is numbered backwards, -1, -2, ..., so that the first entry stands on the number before it, like the rest of a chain.
+        // External hashes are numbered -1, -2, ..., so that the first entry's predecessor has the number before it, as in the rest of a chain.
         var outside = new List<ContentHash>();
         foreach (var entry in entries) Number(entry.Prev);
         if (frontier is not null) Number(frontier);
@@ -92,7 +94,8 @@ internal static class EntriesWriter
     {
         if (entries.Count == 0) return;
         var texts = new TextPacker(outside.Count + entries.Count);
-        // With their marks; growing by steps would allocate twice as much. An attachment's piece comes alone, and needs none of it.
+        // Reserve space for all payloads and their markers, because growing in steps would allocate twice as much. A single entry, such as a piece
+        // of an attachment, does not need that.
         if (entries.Count > 1) texts.Reserve(entries.Sum(entry => entry.Json.Length + 2));
         foreach (var name in outside) texts.Know(name);
         foreach (var entry in entries)

@@ -2,10 +2,10 @@ using System.Buffers;
 
 namespace Hhs.Protocols.Wire;
 
-/// <summary>Steps through the members of one JSON map or array without looking inside them.</summary>
+/// <summary>Splits one JSON object or array into its members, without parsing them.</summary>
 /// <remarks>
-/// The envelope of a message is a few flat fields; cutting it into slices costs one vectorized pass and no memory, and
-/// each slice then goes to the parser its field deserves. Not recursive, so nesting cannot exhaust the stack.
+/// A message has only a few top-level fields. Slicing it takes one vectorized pass and no allocation, and each slice then goes to a suitable parser.
+/// The reader is not recursive, so deep nesting cannot overflow the stack.
 /// </remarks>
 internal ref struct JsonParts
 {
@@ -20,7 +20,7 @@ internal ref struct JsonParts
         _close = close;
     }
 
-    /// <summary>Whether the slice is not well formed as far as it was looked at; final once Next has answered false.</summary>
+    /// <summary>Whether a syntax error has been found so far. The value is final once reading the next member has returned false.</summary>
     public bool Broken { get; private set; }
 
     public static JsonParts OfArray(ReadOnlySpan<byte> text) => Of(text, (byte)'[', (byte)']');
@@ -35,14 +35,14 @@ internal ref struct JsonParts
         return parts;
     }
 
-    /// <summary>The next item of an array; false at its end, or when it is broken.</summary>
+    /// <summary>Reads the next item of an array. Returns false at the end, or on a syntax error.</summary>
     public bool Next(out ReadOnlySpan<byte> value)
     {
         value = default;
         return Advance() && TryValue(out value);
     }
 
-    /// <summary>The next field of a map, its key with quotes and still escaped; false at its end, or when it is broken.</summary>
+    /// <summary>Reads the next field of an object. The key still has its quotes and escapes. Returns false at the end, or on a syntax error.</summary>
     public bool Next(out ReadOnlySpan<byte> key, out ReadOnlySpan<byte> value)
     {
         key = value = default;
@@ -56,7 +56,7 @@ internal ref struct JsonParts
         return TryValue(out value);
     }
 
-    // Before a member: the comma, or the end of the whole text.
+    // Moves to the next member, past any comma. Returns false at the closing bracket, which must end the text.
     private bool Advance()
     {
         if (Broken) return false;
@@ -120,7 +120,7 @@ internal ref struct JsonParts
             if (stop < 0) return false;
             _at += stop + 1;
             if (_text[_at - 1] == (byte)'"') return true;
-            if (++_at > _text.Length) return false;   // the escaped character can be a quote
+            if (++_at > _text.Length) return false;   // Skip the escaped character, which may be a quote.
         }
     }
 

@@ -6,76 +6,79 @@ using Hhs.Model.Json;
 
 namespace Hhs.Protocols.Wire;
 
-/// <summary>A message between the sync machines of two peers, one JSON object in UTF-8.</summary>
+/// <summary>A message of the sync protocol, encoded as one JSON object in UTF-8.</summary>
 /// <remarks>
-/// Shape: the parameter names are the wire's field names, in the order the original writes them. Source: docs/protocol/sync-messages.md#the-messages.
+/// The parameters correspond to the JSON fields, in the order in which the TypeScript version writes them.
+/// Source: docs/protocol/sync-messages.md#the-messages.
 /// </remarks>
 [EditorBrowsable(Never)] public abstract record SyncMessage
 {
-    private SyncMessage() { }   // closed: the kinds below are all there are
+    private SyncMessage() { }   // The private constructor limits the messages to the nested types.
 
-    /// <summary>Stop answering this request; what is in flight still arrives.</summary>
+    /// <summary>Cancels a request. Response messages that are already in flight still arrive.</summary>
     public sealed record CancelRequest(string RequestId) : SyncMessage;
 
-    /// <summary>Part of the headers of a response; sequence counts batches from 0.</summary>
+    /// <summary>One batch of the headers of a response. Batches are numbered from 0.</summary>
     public sealed record HeaderBatch(string RequestId, int Sequence, IReadOnlyList<NamedHeader> Headers) : SyncMessage;
 
-    /// <summary>Asks for a walk back from <paramref name="Start"/>, breadth first, never into <paramref name="Limits"/>.</summary>
+    /// <summary>Requests headers, traversing back from <paramref name="Start"/> breadth first, and stopping at <paramref name="Limits"/>.</summary>
     public sealed record HeaderRequest(
         string RequestId, ContentHash DagId, IReadOnlyList<ContentHash> Start, IReadOnlyList<ContentHash> Limits,
         int MaxHeaders, bool AutoPayload) : SyncMessage
     {
-        /// <summary>Asks for the entries themselves, as <see cref="EntriesMessage"/>s. Only of a peer that can.</summary>
+        /// <summary>Whether complete entries are requested as <see cref="EntriesMessage"/> messages. Set it only for a peer that supports them.</summary>
         internal bool Packed { get; init; }
     }
 
-    /// <summary>Opens the answer to a header request; complete means that the limits or the first entry ended the walk, not its count.</summary>
+    /// <summary>
+    /// Starts the response to a header request. It is complete if the traversal ended at the limits or the first entry, and not at the maximum count.
+    /// </summary>
     public sealed record HeaderResponseMeta(string RequestId, int HeaderCount, bool Complete, int PayloadCount) : SyncMessage;
 
-    /// <summary>Asks for the create payload of an object known by its id.</summary>
+    /// <summary>Requests the create payload of the object with this id.</summary>
     public sealed record InitRequest(ContentHash ObjectId) : SyncMessage;
 
-    /// <summary>The create payload; hashes, as a first entry, to the object's id.</summary>
+    /// <summary>Delivers an object's create payload. A first entry with this payload has the object's id as its hash.</summary>
     public sealed record InitResponse(ContentHash ObjectId, Literal CreatePayload) : SyncMessage;
 
-    /// <summary>What the sender's copy of an object has come to, or a part of it.</summary>
+    /// <summary>Announces the heads of the sender's replica, or of a part of its history.</summary>
     public sealed record NewFrontier(ContentHash DagId, Position Frontier) : SyncMessage;
 
-    /// <summary>One payload of a response; sequence counts payloads from 0.</summary>
+    /// <summary>One payload of a response. Payloads are numbered from 0.</summary>
     public sealed record PayloadMsg(string RequestId, int Sequence, ContentHash Hash, Literal Payload) : SyncMessage
     {
-        /// <summary>Appends the message around a payload that is JSON text already.</summary>
+        /// <summary>Appends this kind of message to the buffer, for a payload that is already JSON text.</summary>
         public static void Write(string requestId, int sequence, ContentHash hash, ReadOnlySpan<byte> payloadJson, JsonBuffer to) =>
             SyncMessageWriter.PayloadMsg(requestId, sequence, hash, payloadJson, to);
     }
 
-    /// <summary>Asks for the payloads of entries.</summary>
+    /// <summary>Requests the payloads of the given entries.</summary>
     public sealed record PayloadRequest(string RequestId, ContentHash DagId, IReadOnlyList<ContentHash> Hashes) : SyncMessage
     {
-        /// <summary>Asks for the entries whole, as <see cref="EntriesMessage"/>s. Only of a peer that can.</summary>
+        /// <summary>Whether complete entries are requested as <see cref="EntriesMessage"/> messages. Set it only for a peer that supports them.</summary>
         internal bool Packed { get; init; }
     }
 
-    /// <summary>Opens a run of payloads.</summary>
+    /// <summary>Starts a response with payloads, and announces their number.</summary>
     public sealed record PayloadResponseMeta(string RequestId, int PayloadCount) : SyncMessage;
 
-    /// <summary>What came was here already: send frontiers from now on, and no entries. Only to a peer that sends any.</summary>
+    /// <summary>Asks a peer that has pushed duplicates to send only frontiers from now on (Plumtree's prune message).</summary>
     internal sealed record Prune : SyncMessage;
 
-    /// <summary>A message of a type that we do not know; ignored.</summary>
+    /// <summary>A message of an unknown type, which is ignored.</summary>
     public sealed record Unknown(string Type) : SyncMessage;
 
-    /// <summary>Reads a message that a peer sent. Never throws; looks at no more than <see cref="WireLimits.MessageBytesMax"/> bytes.</summary>
+    /// <summary>Parses a message from a peer. Never throws, and refuses a message longer than <see cref="WireLimits.MessageBytesMax"/>.</summary>
     /// <remarks>
-    /// Fields it does not know are skipped unread. Counts above what an int holds are taken as the largest int.
+    /// Unknown fields are skipped without being parsed. Counts above <see cref="int.MaxValue"/> are reduced to that value.
     /// Errors: <see cref="RejectCode.Malformed"/>, <see cref="RejectCode.OverLimit"/>.
     /// </remarks>
     public static bool TryDecode(ReadOnlySpan<byte> utf8, [NotNullWhen(true)] out SyncMessage? message, out Reject why) =>
         SyncMessageReader.TryRead(utf8, out message, out why);
 
-    /// <summary>Appends the message's JSON text.</summary>
+    /// <summary>Appends the message's JSON text to the buffer.</summary>
     public void Write(JsonBuffer to) => SyncMessageWriter.Write(this, to);
 }
 
-/// <summary>A header and the name it came under, which need not be its hash.</summary>
+/// <summary>A header with the hash that the sender claims for it. The claimed hash has not been verified.</summary>
 [EditorBrowsable(Never)] public readonly record struct NamedHeader(ContentHash Hash, Header Header);

@@ -8,7 +8,7 @@ using Hhs.Model.Json;
 
 namespace Hhs.Protocols.Wire;
 
-/// <summary>Parser of sync messages: cuts the envelope into fields, then reads the fields that the type asks for.</summary>
+/// <summary>Parser for sync messages. It splits the JSON object into fields, and then parses only the fields that the message type needs.</summary>
 internal ref struct SyncMessageReader
 {
     private ReadOnlySpan<byte> _autoPayload, _complete, _createPayload, _dagId, _frontier, _hash, _hashes, _headerCount, _headers,
@@ -34,7 +34,7 @@ internal ref struct SyncMessageReader
         return !parts.Broken || Fail("not one JSON object");
     }
 
-    // Of equal keys the last wins, as in JSON.parse.
+    // If a key occurs twice, the last value wins, as in JSON.parse.
     private void Keep(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
         switch (key[1..^1])
@@ -142,7 +142,7 @@ internal ref struct SyncMessageReader
         return true;
     }
 
-    // Exactly the two fields, before anything is hashed.
+    // Checks that the header has exactly its two fields before anything is hashed.
     private bool TryHeader(ReadOnlySpan<byte> text, [NotNullWhen(true)] out Header? header)
     {
         header = null;
@@ -202,7 +202,7 @@ internal ref struct SyncMessageReader
     {
         if (text.Length == ContentHash.TextLength + 2 && text[0] == (byte)'"' && ContentHash.TryParse(text[1..^1], out hash)) return true;
         hash = default;
-        // JSON allows the slash of Base64 to be escaped; nobody does, so it need not be fast.
+        // JSON allows the slash in Base64 to be escaped. No known peer does that, so this path need not be fast.
         return TryText(text, name, HashBytesMax, out var spelled) && (ContentHash.TryParse(spelled, out hash) || Fail($"{name} is not a hash"));
     }
 
@@ -232,7 +232,7 @@ internal ref struct SyncMessageReader
     private bool TryCount(ReadOnlySpan<byte> text, string name, out int count)
     {
         if (Utf8Parser.TryParse(text, out count, out int used) && used == text.Length && count >= 0) return true;
-        // A number of another spelling, such as 1e6, or one beyond an int.
+        // The number may use another notation, such as 1e6, or exceed the range of an int.
         if (LiteralReader.TryRead(text, out var literal, out _) && literal is Literal.Number { Value: >= 0 } number
             && number.Value == Math.Truncate(number.Value))
         {
@@ -252,5 +252,5 @@ internal ref struct SyncMessageReader
         return false;
     }
 
-    private const int HashBytesMax = ContentHash.TextLength * 6;   // every character as a six-byte escape
+    private const int HashBytesMax = ContentHash.TextLength * 6;   // This allows a six-byte escape for every character.
 }

@@ -5,7 +5,7 @@ using Hhs.Model.Json;
 
 namespace Hhs.Protocols.Wire;
 
-/// <summary>Writer of sync messages, as the original does it: no white space, fields in its order.</summary>
+/// <summary>Writer for sync messages. Like the TypeScript version, it writes no white space, and it uses the same field order.</summary>
 internal static class SyncMessageWriter
 {
     public static void Write(SyncMessage message, JsonBuffer to)

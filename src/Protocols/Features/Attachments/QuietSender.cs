@@ -4,21 +4,22 @@ using Hhs.Protocols.Mux;
 
 namespace Hhs.Protocols.Session;
 
-/// <summary>Send window of the quiet topics of one session: keeps their messages back, so that all others find a short queue.</summary>
+/// <summary>Send window for the attachments of one session. It throttles them, so that messages of other objects do not wait in a long queue.</summary>
 /// <remarks>
-/// A ping follows each message, and its pong says that the message has arrived. So the window also covers what kernels, browsers, proxies and relays
-/// hoard, which no socket option does. It is 64 KiB more than has arrived in one and a half of the shortest round trips: enough to fill a long, fast line.
-/// Topics take turns, so that a preview does not wait for a film. Source: docs/protocol/quiet-topics.md#small-changes-first.
+/// Each message is followed by a ping, whose pong acknowledges the message. The window therefore also covers the buffers of kernels, browsers, proxies
+/// and relays, which no socket option can limit. Its size is 64 KiB plus the bytes acknowledged within 1.5 times the shortest round trip,
+/// which is enough to fill a fast connection with high latency. Topics are served round-robin, so that a preview does not wait for a video.
+/// Source: docs/protocol/quiet-topics.md#small-changes-first.
 /// </remarks>
 internal sealed class QuietSender(PeerSession session)
 {
-    private readonly OrderedDictionary<string, Queue<Unsealed>> _waiting = new(StringComparer.Ordinal);   // in the order of their turns
+    private readonly OrderedDictionary<string, Queue<Unsealed>> _waiting = new(StringComparer.Ordinal);   // The topics are in round-robin order.
     private readonly Queue<(ulong Ping, int Bytes, TimeSpan At)> _underWay = new();
     private readonly Queue<(int Bytes, TimeSpan At)> _arrived = new();
     private long _waitingBytes, _underWayBytes, _arrivedBytes;
     private ulong _ping = PingsFrom;
 
-    /// <summary>The shortest round trip so far; null before the first.</summary>
+    /// <summary>The shortest round trip so far, or null before the first measurement.</summary>
     public TimeSpan? RoundTrip { get; private set; }
 
     public void Measured(TimeSpan roundTrip)
@@ -26,7 +27,9 @@ internal sealed class QuietSender(PeerSession session)
         if (RoundTrip is null || roundTrip < RoundTrip) RoundTrip = roundTrip;
     }
 
-    /// <summary>Sends a frame in its turn; see <see cref="SecureLink.SendInPlace"/>.</summary>
+    /// <summary>
+    /// Queues a frame, and sends it with <see cref="SecureLink.SendInPlace"/> when the window allows. Closes the session if the queue overflows.
+    /// </summary>
     public void Send(string topic, byte[] frame, int messageBytes, object? from, TimeSpan now)
     {
         if (!_waiting.TryGetValue(topic, out var frames)) _waiting.Add(topic, frames = new());
@@ -36,7 +39,7 @@ internal sealed class QuietSender(PeerSession session)
         else SendNext(now);
     }
 
-    /// <summary>A pong has come; false if it answers the keep-alive.</summary>
+    /// <summary>Handles a pong as an acknowledgement, and sends more frames. Returns false if the pong answers a keep-alive ping instead.</summary>
     public bool TryAnswered(ulong ping, TimeSpan now)
     {
         if (ping < PingsFrom) return false;
@@ -53,14 +56,15 @@ internal sealed class QuietSender(PeerSession session)
         return true;
     }
 
-    /// <summary>The peer takes part in the topic no more.</summary>
+    /// <summary>Discards the queued frames of a topic that the peer has left.</summary>
     public void Drop(string topic)
     {
         if (!_waiting.Remove(topic, out var frames)) return;
         foreach (var (frame, messageBytes, from) in frames)
         {
             _waitingBytes -= CostOf(frame.Length);
-            // The sender counts a message until it has left, also when the peer comes back, and would send no more. So the last ping leaves in its place.
+            // The sync machine counts a message as in flight until it is written, even if the peer rejoins, and would stop sending.
+            // So a repeated ping is sent in place of the message, and reports the message's bytes as written.
             byte[] ping = MuxCodec.Write(new MuxFrame.Ping(_ping));
             Array.Resize(ref ping, ping.Length + SecureChannel.Overhead);
             session.SendInPlace(ping, messageBytes, from);
@@ -85,7 +89,7 @@ internal sealed class QuietSender(PeerSession session)
 
     private readonly record struct Unsealed(byte[] Frame, int MessageBytes, object? From);
 
-    // Else empty frames would be free, and without limit.
+    // Adds a fixed overhead, because otherwise an unlimited number of empty frames could be queued.
     private static int CostOf(int frameBytes) => frameBytes + 256;
 
     private const int WindowBytesMin = 64 << 10;

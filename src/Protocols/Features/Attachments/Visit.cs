@@ -2,20 +2,20 @@ using Hhs.Model.Dag;
 
 namespace Hhs.Protocols.Session;
 
-/// <summary>State of a visit: one peer is asked for one quiet topic, until its caller has what it came for.</summary>
+/// <summary>The state of a visit, during which this node requests one attachment's topic from one peer. The caller ends the visit when it is done.</summary>
 internal sealed record Visit
 {
-    /// <summary>The peer's answer.</summary>
+    /// <summary>The peer's response to the request.</summary>
     public VisitAnswer Answer { get; init; }
 
-    /// <summary>The frontier that the peer has told last; null before the first.</summary>
+    /// <summary>The last frontier that the peer has announced, or null if it has announced none.</summary>
     public Position? Told { get; init; }
 
-    /// <summary>Bytes of the messages to the peer.</summary>
+    /// <summary>The total size in bytes of the messages to the peer on this topic.</summary>
     public long SentBytes { get; init; }
 }
 
-/// <summary>Answer of a peer that was asked for a quiet topic.</summary>
+/// <summary>A peer's response to the request for an attachment's topic.</summary>
 internal enum VisitAnswer
 {
     None,
@@ -24,12 +24,12 @@ internal enum VisitAnswer
     NoRoom,
 }
 
-/// <summary>Purpose of a visit.</summary>
+/// <summary>The purpose of a visit.</summary>
 internal enum VisitKind
 {
-    /// <summary>Both sides take part, and sync.</summary>
+    /// <summary>Both sides join the topic, and sync the attachment.</summary>
     Transfer,
 
-    /// <summary>Only the peer takes part, so that a relay counts a use. The topic need not be open here.</summary>
+    /// <summary>Only the peer joins the topic, so that a relay records the attachment as still in use. The topic need not be open on this node.</summary>
     Reminder,
 }
