@@ -14,7 +14,7 @@ internal static class RealPath
         {
             string next = name == ".." ? Path.GetDirectoryName(real) ?? real : Path.Join(real, name);
             if (new FileInfo(next).LinkTarget is not { } target) real = next;
-            else if (++links > LinksMax) throw new IOException($"{path} leads through more than {LinksMax} links: they may go round in a circle");
+            else if (++links > LinksMax) throw new IOException($"{path} leads through more than {LinksMax} symbolic links: they may form a cycle");
             else real = Enter(target, real);
         }
         return real;

@@ -14,7 +14,7 @@ internal sealed class ChangeSubscriber : HandlerActor, IWithTimers
 
     public ChangeSubscriber(NodeLink link, ContentHash id, IObjectQuery? first, ChannelWriter<object> changes)
     {
-        ActorNote.Begin(Context, "tells a reader of an object's changes");
+        ActorNote.Begin(Context, "streams an object's changes to a reader");
         _changes = changes;
         Receive<ObjectProtocol.Subscribed>(_ =>
         {

@@ -686,7 +686,7 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
     private Device NewDevice()
     {
         Task Drop(ContentHash id) => _link.AskAsync<ObjectsProtocol.Dropped>(new ObjectsProtocol.Drop(id));
-        void Note(Exception failure) => ((IDeviceHost)this).Note("attachments are seen to later", failure);
+        void Note(Exception failure) => ((IDeviceHost)this).Note("attachment upkeep failed and will be retried", failure);
         return new(this, new(Journal, Identity, _settings.TypesWithRules, _link, AttachmentPeers, _settings.Clock, PostToKeeper, Drop, Note)
         {
             Settings = _settings.Attachments,
@@ -787,7 +787,7 @@ public sealed partial class HhsNode : IAsyncDisposable, IDeviceHost
         // A private object's id does not follow from its name, so two cluster nodes that are asked at once would create two objects.
         if (isPrivate && IsShared)
             throw HhsException.Invalid(
-                $"'{name}' is new here, and a cluster makes a private object once, for all nodes: do that with 'hhs create ... {name} --private'");
+                $"'{name}' does not exist, and a cluster cannot create a private object on demand: create it once with 'hhs create ... {name} --private'");
         // In a cluster, derive the seed from the name, so that two nodes that are asked at once create the same object.
         string seed = IsShared
             ? (await _link.AskAsync<NodeProtocol.Seed>(new NodeProtocol.GetSeed(name), null, cancel).ConfigureAwait(false)).Text

@@ -51,7 +51,7 @@ namespace Hhs.Actors.Node;
 /// </remarks>
 [EditorBrowsable(Never)] public sealed class NodeActor : HandlerActor, IWithUnboundedStash
 {
-    private readonly ActorNote _note = ActorNote.Begin(Context, "opens the store, starts the others");
+    private readonly ActorNote _note = ActorNote.Begin(Context, "opens the store, starts the other actors");
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly HhsSettings _settings;
     private readonly List<Uri> _listening = [];
@@ -126,7 +126,7 @@ namespace Hhs.Actors.Node;
         if (Context.System.Settings.SerializeAllMessages)
         {
             throw new ConfigurationException(
-                "akka.actor.serialize-messages is on, and a node's messages are not for serializers: "
+                "akka.actor.serialize-messages is on, and a node's messages cannot be serialized: "
                 + "switch it off, or give the node an actor system of its own (HhsNode.StartAsync)");
         }
         NodeDispatchers.AddTo(Context.System);

@@ -284,5 +284,5 @@ internal sealed class NodeLink : IObjectHost
     private static readonly TimeSpan BetweenLooks = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan AskAgainAfter = TimeSpan.FromSeconds(5);
 
-    private const string NotKnown = ". It is not known whether the write counts: read before you write again";
+    private const string NotKnown = ". It is not known whether the write was applied: read before you write again";
 }

@@ -105,7 +105,7 @@ internal class TimerScheduler : SchedulerBase, IDateTimeOffsetNowTimeProvider, I
         }
         catch (Exception failure)
         {
-            Log.Error(failure, "What was scheduled failed");
+            Log.Error(failure, "A scheduled action failed");
         }
     }
 

@@ -41,7 +41,7 @@ namespace Hhs.Actors.Objects;
 /// </remarks>
 [EditorBrowsable(Never)] public sealed class ObjectActor : HandlerActor, IWithTimers, IWithUnboundedStash
 {
-    private readonly ActorNote _note = ActorNote.Begin(Context, "judges, stores and shows one object");
+    private readonly ActorNote _note = ActorNote.Begin(Context, "validates, stores and reads one object");
     private readonly ContentHash _id;
     private readonly ObjectServices _services;
     private readonly PayloadStore _payloads;

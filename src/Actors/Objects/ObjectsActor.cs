@@ -44,7 +44,7 @@ namespace Hhs.Actors.Objects;
     /// <summary>Creates the actor. Call <see cref="Props"/> instead.</summary>
     public ObjectsActor(ObjectServices services)
     {
-        ActorNote.Begin(Context, "wakes objects, creates them, puts them to sleep");
+        ActorNote.Begin(Context, "creates, activates and passivates objects");
         _services = services;
         _contradictions = new(_log);
         _ownership = new(_active, services.Settings);

@@ -49,7 +49,7 @@ internal sealed class PassivationActor : HandlerActor, IWithTimers
 
     public PassivationActor(PassivationSetup setup)
     {
-        ActorNote.Begin(Context, "speaks to peers for all objects that sleep");
+        ActorNote.Begin(Context, "answers peers for all passivated objects");
         _setup = setup;
         _held = new(setup.Settings.SleepingBytesMax);
         _budget = new(setup.Settings.WakesPerPeerMax, WishesMax);

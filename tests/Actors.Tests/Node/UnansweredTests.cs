@@ -26,7 +26,7 @@ public sealed class UnansweredTests
             var write = new ObjectsProtocol.ToObject(Id, new ObjectProtocol.Apply(new SetMessages.Add("x")));
             var written = await Assert.ThrowsAsync<HhsException>(() => link.AskAsync<ObjectProtocol.Applied>(write, Soon));
             Assert.Equal(RejectCode.TimedOut, written.Why.Code);
-            Assert.Contains("not known whether the write counts", written.Message, StringComparison.Ordinal);
+            Assert.Contains("not known whether the write was applied", written.Message, StringComparison.Ordinal);
             // Who has it by now is told that nobody waits for it.
             Assert.True(Assert.IsType<ObjectProtocol.Awaited>((await silent.NextAsync<ObjectsProtocol.ToObject>()).Message).Left <= TimeSpan.Zero);
 

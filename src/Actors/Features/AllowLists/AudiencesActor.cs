@@ -22,7 +22,7 @@ internal sealed class AudiencesActor : HandlerActor
 
     public AudiencesActor(IJournal journal, IActorRef mesh)
     {
-        ActorNote.Begin(Context, "keeps to whom each object is offered");
+        ActorNote.Begin(Context, "stores the allow lists of objects");
         (_journal, _mesh) = (journal, mesh);
         Receive<Follow>(follow =>
         {

@@ -20,7 +20,7 @@ internal sealed class HoldersActor : HandlerActor, IWithTimers
 
     public HoldersActor(ContentHash topic, Audience.Holders holders, IActorRef mesh, IActorRef objects)
     {
-        ActorNote.Begin(Context, "offers an object to those who hold a capability");
+        ActorNote.Begin(Context, "offers an object to the holders of a permission");
         (_topic, _holders, _mesh, _objects) = (topic, holders, mesh, objects);
         Receive<FollowTick>(_ => FollowCapabilities());
         Receive<ObjectProtocol.FollowLost>(_ => Timers.StartSingleTimer(nameof(FollowTick), FollowTick.Instance, FollowAgainAfter));

@@ -23,7 +23,7 @@ namespace Hhs.Actors.Objects;
 /// </remarks>
 internal sealed class PartActor : HandlerActor, IWithTimers
 {
-    private readonly ActorNote _note = ActorNote.Begin(Context, "judges, stores and shows a part of one object");
+    private readonly ActorNote _note = ActorNote.Begin(Context, "validates, stores and reads a partial copy");
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly ContentHash _id;
     private readonly ObjectServices _services;
@@ -66,7 +66,9 @@ internal sealed class PartActor : HandlerActor, IWithTimers
     protected override void PostStop()
     {
         _services.Mesh.Tell(new MeshProtocol.CloseTopic(_id, Self));
-        _machine.End(new(RejectCode.Declined, "the part was stopped"), forSubscribers: new(RejectCode.Declined, "the part was stopped: subscribe again"));
+        _machine.End(
+            new(RejectCode.Declined, "the partial copy was stopped"),
+            forSubscribers: new(RejectCode.Declined, "the partial copy was stopped: subscribe again"));
     }
 
     // Unwraps a call that carries a deadline, and skips it if the deadline has passed, as ObjectActor does.
@@ -104,7 +106,8 @@ internal sealed class PartActor : HandlerActor, IWithTimers
         Receive<GetTrouble>(_ => Sender.Tell(WhyNot));
         Receive<ObjectProtocol.GetProgress>(progress => _whole.Forward(progress), _ => _whole is not null);
         Receive<ObjectProtocol.GetProgress>(_ => { ProgressAsync(_machine.AskProgress(), Context.Parent, [.. _observed.Ids]).PipeTo(Sender); });
-        Receive<ObjectProtocol.AwaitProgress>(_ => Sender.Tell(new ObjectProtocol.Refused(new(RejectCode.Unsupported, "a part has no long polls"))));
+        Receive<ObjectProtocol.AwaitProgress>(_ => Sender.Tell(
+            new ObjectProtocol.Refused(new(RejectCode.Unsupported, "a partial copy does not support waiting for sync progress"))));
         Receive<ObjectProtocol.Grew>(grew =>
         {
             Context.Watch(Sender);
@@ -149,7 +152,7 @@ internal sealed class PartActor : HandlerActor, IWithTimers
                 Stand();
                 break;
             case ObjectEffect.Tell(IActorRef to, var change): to.Tell(new ObjectProtocol.Changed(_id, change)); break;
-            case ObjectEffect.Warn(var what): _log.Warning("Part of object {0}: {1}", _id, what); break;
+            case ObjectEffect.Warn(var what): _log.Warning("Partial copy of object {0}: {1}", _id, what); break;
             case ObjectEffect.Wrote: break;
             default: throw new UnreachableException(effect.GetType().Name);   // Every new effect needs a case in this switch.
         }
@@ -161,7 +164,7 @@ internal sealed class PartActor : HandlerActor, IWithTimers
         {
             case SyncEffect.ArmTimer(var timer, var after): Timers.StartSingleTimer(timer, timer, after); break;
             case SyncEffect.CancelTimer(var timer): Timers.Cancel(timer); break;
-            case SyncEffect.Issue(var what): _log.Warning("Part of object {0}: {1}", _id, what); break;
+            case SyncEffect.Issue(var what): _log.Warning("Partial copy of object {0}: {1}", _id, what); break;
             case SyncEffect.Misbehaved misbehaved: _peers.Charge(misbehaved); break;
             // Peers sync with the full copy now, so partial sync messages are dropped. Local writes are still sent.
             case SyncEffect.Send(_, var message) when _whole is not null && PartMessage.IsOne(message.Span): break;
