@@ -5,20 +5,20 @@ using Microsoft.Extensions.Hosting;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
-/// <summary>Adds live tables to a host that has a node by <c>AddHhs</c>.</summary>
+/// <summary>Extension methods that add live SQL tables to a host whose node was registered with <c>AddHhs</c>.</summary>
 public static class HhsTablesServiceCollectionExtensions
 {
-    /// <summary>Adds tables that are filled before the host's other services start, and kept current until it stops.</summary>
+    /// <summary>Adds live tables that are filled before the host's other services start, and are kept current until the host stops.</summary>
     /// <remarks>
-    /// They are injected as <see cref="ObjectTables"/>.
-    /// A host does not start where <see cref="NodeTables.TablesAsync"/> would throw. The table of a private object is not encrypted.
-    /// Several databases are told apart by their targets: <c>[FromKeyedServices("shop.db")] ObjectTables shop</c>. Source: docs/efcore.md.
+    /// Inject the tables as <see cref="ObjectTables"/>.
+    /// With several databases, use the target as the service key: <c>[FromKeyedServices("shop.db")] ObjectTables shop</c>.
+    /// The host fails to start if <see cref="NodeTables.TablesAsync"/> throws. The table of a private object is not encrypted. Source: docs/efcore.md.
     /// </remarks>
     /// <param name="services">The host's services.</param>
-    /// <param name="target">A SQLite file, which is made if there is none, or an address of PostgreSQL: <c>postgresql://user@host/database</c>.</param>
-    /// <param name="objects">The objects, by their names here; <see cref="TableChoice.Typed{T}"/> makes a table for EF Core and Dapper.</param>
-    /// <param name="takeEdits">Whether what programs write to the tables is written to the objects, in the name of this node.</param>
-    /// <exception cref="ArgumentException">The target is empty, or has been added before.</exception>
+    /// <param name="target">A SQLite file, which is created if necessary, or a PostgreSQL address: <c>postgresql://user@host/database</c>.</param>
+    /// <param name="objects">The objects, by their local names. <see cref="TableChoice.Typed{T}"/> creates a table for EF Core and Dapper.</param>
+    /// <param name="takeEdits">Whether edits in the tables are written to the objects, under this node's identity.</param>
+    /// <exception cref="ArgumentException">The target is empty, or was already added.</exception>
     public static IServiceCollection AddTables(this IServiceCollection services, string target, IEnumerable<TableChoice> objects, bool takeEdits = false)
     {
         ArgumentNullException.ThrowIfNull(services);
@@ -28,7 +28,7 @@ public static class HhsTablesServiceCollectionExtensions
             throw new ArgumentException($"{PostgresAddress.Shown(target)} has been added before: name all its tables in one call", nameof(target));
         services.AddKeyedSingleton(target, (provider, _) => new HostedTables(provider, target, chosen, takeEdits));
         services.AddSingleton<IHostedService>(provider => provider.GetRequiredKeyedService<HostedTables>(target));
-        // A constructor cannot wait otherwise.
+        // Block until the tables are filled, because dependency injection cannot await.
         services.AddKeyedSingleton(target, (provider, _) => provider.GetRequiredKeyedService<HostedTables>(target).Tables.GetAwaiter().GetResult());
         return services.AddSingleton(provider => provider.GetRequiredKeyedService<ObjectTables>(target));
     }

@@ -4,7 +4,9 @@ using Microsoft.Extensions.Hosting;
 
 namespace Hhs.Sql;
 
-/// <summary>A host's tables in one database. They are filled before its other services start, or for the first that needs them.</summary>
+/// <summary>
+/// Hosted service for the live tables in one database. Fills the tables before the host's other services start, or when a service first needs them.
+/// </summary>
 internal sealed class HostedTables(IServiceProvider services, string target, IReadOnlyList<TableChoice> objects, bool takeEdits)
     : IHostedLifecycleService, IAsyncDisposable, IDisposable
 {
@@ -12,7 +14,7 @@ internal sealed class HostedTables(IServiceProvider services, string target, IRe
     private readonly CancellationTokenSource _ending = new();
     private Task<ObjectTables>? _tables;
 
-    /// <summary>The tables, as soon as they are filled.</summary>
+    /// <summary>A task that completes when the tables are filled. The first access starts filling them.</summary>
     public Task<ObjectTables> Tables
     {
         get
@@ -29,12 +31,12 @@ internal sealed class HostedTables(IServiceProvider services, string target, IRe
 
     public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    // The node ends in the next phase.
+    // The tables stop in this phase, because the node stops in the next phase.
     public Task StopAsync(CancellationToken cancellationToken) => EndAsync();
 
     public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    /// <summary>Ends tables whose host did not come as far as to stop.</summary>
+    /// <summary>Stops the tables if the host was disposed of without being stopped.</summary>
     public async ValueTask DisposeAsync() => await EndAsync().ConfigureAwait(false);
 
     public void Dispose() => EndAsync().GetAwaiter().GetResult();
@@ -42,7 +44,7 @@ internal sealed class HostedTables(IServiceProvider services, string target, IRe
     private async Task<ObjectTables> FillAsync()
     {
         var node = services.GetRequiredService<HhsNode>();
-        // A collection gets its name when it is opened, and a service's constructor can ask before the host has done that.
+        // Open the collections first, because opening gives them their names. A service's constructor can request the tables before the host has opened them.
         foreach (var collection in services.GetServices<OpenedCollection>()) await collection.OpenAsync(_ending.Token).ConfigureAwait(false);
         return await node.TablesAsync(target, objects, takeEdits, _ending.Token).ConfigureAwait(false);
     }
@@ -51,7 +53,8 @@ internal sealed class HostedTables(IServiceProvider services, string target, IRe
     {
         await _ending.CancelAsync().ConfigureAwait(false);
         var tables = Tables;
-        await ((Task)tables).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);   // the host's start has told why there are none
+        // Ignore a failure, because the host's start has already reported it.
+        await ((Task)tables).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (tables.IsCompletedSuccessfully) await (await tables.ConfigureAwait(false)).DisposeAsync().ConfigureAwait(false);
     }
 }

@@ -11,7 +11,9 @@ using Hhs.Sql.Postgres;
 
 namespace Hhs.Sql;
 
-/// <summary>Files with tables that the store names: a node that runs keeps them current, and commands change what is in them.</summary>
+/// <summary>
+/// Databases with live tables that are registered in the node's store. A running node keeps them current, and the <c>hhs tables</c> commands change them.
+/// </summary>
 internal sealed class KeptFiles : IAsyncDisposable
 {
     private static readonly ConditionalWeakTable<IJournal, KeptFiles> Running = [];
@@ -24,12 +26,15 @@ internal sealed class KeptFiles : IAsyncDisposable
 
     private KeptFiles(HhsNode node, bool isRunning) => (_node, _isRunning) = (node, isRunning);
 
-    /// <summary>Those of a node, which it keeps current if it runs. What is answered is to be disposed of.</summary>
+    /// <summary>
+    /// Returns an instance for commands, which the caller must dispose of.
+    /// If the node is already updating the databases, the instance uses the same open tables.
+    /// </summary>
     public static KeptFiles Of(HhsNode node) => new(node, false);
 
-    /// <summary>Keeps them current until it is disposed of.</summary>
+    /// <summary>Opens all registered databases, and keeps their tables current until the result is disposed of.</summary>
     /// <param name="node">The node.</param>
-    /// <param name="warn">Told which file cannot be opened, and why.</param>
+    /// <param name="warn">Receives a message for each database that cannot be opened or is owned by another node.</param>
     public static KeptFiles Start(HhsNode node, Action<string> warn)
     {
         var files = new KeptFiles(node, true);
@@ -38,7 +43,7 @@ internal sealed class KeptFiles : IAsyncDisposable
         return files;
     }
 
-    // Its disk or its server can come later than the node.
+    // Retries with back-off, because the disk or the database server can become available later than the node.
     private async Task OpenInTimeAsync(string path, Action<string> warn)
     {
         string told = "";
@@ -49,7 +54,8 @@ internal sealed class KeptFiles : IAsyncDisposable
                 if (await Open(path).WhyNotKeptAsync(_end.Token).ConfigureAwait(false) is { } why) warn($"{PostgresAddress.Shown(path)}: {why}");
                 return;
             }
-            catch (Exception failure) when (failure is DbException or OperationCanceledException)   // it is open, and goes on by itself
+            // The database is open, and its background loop handles the retries.
+            catch (Exception failure) when (failure is DbException or OperationCanceledException)
             {
                 return;
             }
@@ -62,15 +68,15 @@ internal sealed class KeptFiles : IAsyncDisposable
         }
     }
 
-    /// <summary>The tables that show an object, as the store has noted them: no file is opened.</summary>
+    /// <summary>Returns the tables that show an object, according to the store. No database is opened.</summary>
     public IReadOnlyList<(string Path, string Table)> TablesOf(ContentHash id) =>
         [.. Paths.SelectMany(path => NotedIn(path).Where(table => table.Value.Object == id.ToString()).Select(table => (path, table.Key)))];
 
-    /// <summary>The files.</summary>
+    /// <summary>The paths or addresses of the registered databases.</summary>
     public IReadOnlyList<string> Paths => [.. _node.Journal.Settings(StoreKeys.Tables).Select(file => file.Key[StoreKeys.Tables.Length..])];
 
-    /// <summary>The tables of a file; those that the store names come back if the file has lost them.</summary>
-    /// <exception cref="HhsException">It cannot have any.</exception>
+    /// <summary>Returns the live tables of a database, and opens it if necessary. Registered tables that the database has lost are recreated.</summary>
+    /// <exception cref="HhsException">The database cannot be opened.</exception>
     public ObjectTables Open(string path)
     {
         if (!_isRunning && Running.TryGetValue(_node.Journal, out var running)) return running.Open(path);
@@ -86,7 +92,9 @@ internal sealed class KeptFiles : IAsyncDisposable
         }
     }
 
-    /// <summary>Brings the tables of a file up to date, and answers how they stand: also those of one that cannot be opened.</summary>
+    /// <summary>
+    /// Updates the tables of a database, and returns their status. If the database cannot be opened or updated, each status contains the error.
+    /// </summary>
     public async Task<IReadOnlyList<TableStatus>> FollowAsync(string path, CancellationToken cancel)
     {
         try
@@ -102,14 +110,16 @@ internal sealed class KeptFiles : IAsyncDisposable
         }
     }
 
-    /// <summary>Adds tables to a file, of a space one for each member; answers their names. After a refusal no new table stays.</summary>
-    /// <param name="path">The file.</param>
+    /// <summary>
+    /// Adds tables to a database, and returns their names. A space gets one table for each of its objects. After a refusal, the new tables are dropped.
+    /// </summary>
+    /// <param name="path">The path or address of the database.</param>
     /// <param name="chosen">The objects.</param>
-    /// <param name="isWritten">Whether the tables take edits.</param>
-    /// <param name="refers">The columns that have the keys of other tables.</param>
-    /// <param name="isSure">Whether this node takes over from another one although edits wait.</param>
-    /// <param name="cancel">Ends the wait.</param>
-    /// <exception cref="HhsException">There is no such object or column, or the file has another table of that name.</exception>
+    /// <param name="isWritten">Whether the tables accept edits.</param>
+    /// <param name="refers">The columns that contain the keys of other tables.</param>
+    /// <param name="isSure">Whether this node takes over from another owner even if edits are pending.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="HhsException">There is no such object or column, or the database has another table with that name.</exception>
     public async Task<IReadOnlyList<string>> AddAsync(string path, IReadOnlyList<(TableChoice Choice, ContentHash? Id)> chosen, bool isWritten,
         IReadOnlyList<(string Table, string Column, string Target)> refers, bool isSure, CancellationToken cancel)
     {
@@ -121,7 +131,7 @@ internal sealed class KeptFiles : IAsyncDisposable
             before = await tables.StatusAsync(cancel).ConfigureAwait(false);
             if (refers.Count > 0)
             {
-                // Only a filled table says which columns it has. Those that are there stay as they are until all references are known to be right.
+                // Fill the tables first, because only then are their columns known. Existing tables keep their settings until all references are validated.
                 foreach (var (choice, id) in chosen) await tables.AddAsync(choice, id, null, cancel).ConfigureAwait(false);
                 await tables.FollowAsync(cancel).ConfigureAwait(false);
                 await tables.RequireReferencesAsync(refers, cancel).ConfigureAwait(false);
@@ -150,8 +160,11 @@ internal sealed class KeptFiles : IAsyncDisposable
         }
     }
 
-    /// <summary>Works on the tables of a database; null if it has none. The store need not name it: it can be an app's, or an earlier store's.</summary>
-    /// <remarks>The path can be a link, or an address without its password. The work gets it as the store spells it.</remarks>
+    /// <summary>Runs work on a database's live tables, and returns its result; null if the database has no live tables.</summary>
+    /// <remarks>
+    /// The database need not be registered: an app or an earlier store may have created the tables.
+    /// The path can be a symbolic link, or an address without its password. The work receives the registered spelling, if there is one.
+    /// </remarks>
     public async Task<string?> WithAsync(string path, Func<string, Task<string>> work, CancellationToken cancel)
     {
         static string Place(string target) => PostgresAddress.IsOne(target) ? PostgresAddress.Shown(target) : RealPath.Of(target);
@@ -169,7 +182,7 @@ internal sealed class KeptFiles : IAsyncDisposable
         }
     }
 
-    /// <summary>Takes a table out of a file; false if there is none.</summary>
+    /// <summary>Drops a table from a database, and unregisters it. Returns false if there is no such table.</summary>
     public async Task<bool> DropAsync(string path, string table, CancellationToken cancel)
     {
         table = SpelledIn(path, table);
@@ -179,14 +192,14 @@ internal sealed class KeptFiles : IAsyncDisposable
         return wasThere;
     }
 
-    // A file without tables is somebody's own again: it can be deleted, and stays away.
+    // Closes a database that has no registered tables, so that the user can delete the file without it being recreated.
     private async Task LeaveAsync(string path)
     {
         if (!_isRunning && Running.TryGetValue(_node.Journal, out var running)) await running.LeaveAsync(path).ConfigureAwait(false);
         else if (!Paths.Contains(path) && _open.TryRemove(path, out var tables)) await tables.Value.LeaveAsync().ConfigureAwait(false);
     }
 
-    /// <summary>Has the store name a table no more, though it may still be there; false if it does not.</summary>
+    /// <summary>Unregisters a table without dropping it from the database. Returns false if the table was not registered.</summary>
     public bool Forget(string path, string table)
     {
         var noted = NotedIn(path);
@@ -210,7 +223,7 @@ internal sealed class KeptFiles : IAsyncDisposable
         return _isRunning ? tables.Begin() : tables;
     }
 
-    // SQL takes 'People' for 'people'.
+    // Returns the registered spelling of a table's name, because SQL ignores case.
     private string SpelledIn(string path, string table) =>
         NotedIn(path).Keys.OrderByDescending(name => name == table).FirstOrDefault(name => name.Equals(table, StringComparison.OrdinalIgnoreCase)) ?? table;
 
@@ -226,7 +239,7 @@ internal sealed class KeptFiles : IAsyncDisposable
 
     private sealed record Noted(string Object, bool IsWritten, string? Part = null, IReadOnlyDictionary<string, string>? Refers = null)
     {
-        /// <summary>The columns of a typed table, which no object could tell.</summary>
+        /// <summary>The columns of a typed table, which cannot be recovered from the object; null for other tables.</summary>
         public IReadOnlyList<TableColumn>? Columns { get; init; }
 
         public static Noted Of(TableNote table) =>

@@ -8,23 +8,26 @@ using Microsoft.Data.Sqlite;
 
 namespace Hhs.Sql;
 
-/// <summary>Questions in SQL about the objects of a node.</summary>
+/// <summary>Extension methods that run SQL queries over the objects of a node.</summary>
 public static class NodeQueries
 {
-    /// <summary>Asks a question in SQLite's SQL, in which objects are tables by their names here.</summary>
-    /// <remarks>What stands in braces becomes a parameter, so text of people stays text. Source: docs/sql.md.</remarks>
+    /// <summary>Runs a query in SQLite's dialect. Each object is available as a table under its local name.</summary>
+    /// <remarks>Interpolated values become parameters, which prevents SQL injection. Source: docs/sql.md.</remarks>
     /// <param name="node">The node.</param>
-    /// <param name="sql">The question, such as <c>$"select * from people where city = {city}"</c>.</param>
-    /// <param name="cancel">Ends it, also while its rows are read.</param>
-    /// <returns>The rows; disposing them forgets the tables.</returns>
-    /// <exception cref="HhsException">A table is no object here, or the question makes no sense or needs too much memory; the message says which.</exception>
+    /// <param name="sql">The query, such as <c>$"select * from people where city = {city}"</c>.</param>
+    /// <param name="cancel">Cancels the query, even while its rows are being read.</param>
+    /// <returns>A reader for the rows. Disposing of the reader frees the in-memory tables.</returns>
+    /// <exception cref="HhsException">The query refers to an unknown object, is invalid, or needs too much memory. The message gives the reason.</exception>
     public static Task<DbDataReader> QueryAsync(this HhsNode node, FormattableString sql, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(sql);
         return QueryRawAsync(node, TextOf(sql), sql.GetArguments(), cancel);
     }
 
-    /// <summary>The same for a question that is a plain text, with parameters <c>@p0</c>, <c>@p1</c> and so on.</summary>
+    /// <summary>
+    /// Runs a query that is given as a plain string, with the parameters <c>@p0</c>, <c>@p1</c> and so on.
+    /// Each object is available as a table under its local name.
+    /// </summary>
     public static Task<DbDataReader> QueryRawAsync(
         this HhsNode node, string sql, IReadOnlyList<object?>? parameters = null, CancellationToken cancel = default)
     {
@@ -33,16 +36,17 @@ public static class NodeQueries
         return AskAsync(node, _ => Task.FromResult(sql), parameters ?? [], cancel);
     }
 
-    /// <summary>The items of a map that a condition holds for, in the order that it asks for: <c>$"city = {city} order by name limit 20"</c>.</summary>
+    /// <summary>Returns the items of a map that match an SQL condition, in the requested order: <c>$"city = {city} order by name limit 20"</c>.</summary>
     /// <remarks>
-    /// It is what stands behind <c>where</c> in SQLite's SQL, or begins with <c>order by</c> or <c>limit</c>. Columns are the properties that the type has in
-    /// JSON, and <c>key</c>; other objects are tables that it can look into. What stands in braces becomes a parameter. Source: docs/sql.md.
+    /// The condition is the text after <c>where</c> in SQLite's dialect, or starts with <c>order by</c> or <c>limit</c>.
+    /// The columns are <c>key</c> and the type's JSON properties. Subqueries can use other objects as tables.
+    /// Interpolated values become parameters. Source: docs/sql.md.
     /// </remarks>
-    /// <param name="map">The map. That of a list is <see cref="IReplicatedList{T}.Items"/>.</param>
+    /// <param name="map">The map. For a list, pass <see cref="IReplicatedList{T}.Items"/>.</param>
     /// <param name="condition">The condition.</param>
-    /// <param name="cancel">Ends it.</param>
-    /// <returns>The items by their keys.</returns>
-    /// <exception cref="HhsException">The condition makes no sense; the message says why.</exception>
+    /// <param name="cancel">Cancels the query.</param>
+    /// <returns>The matching items by key.</returns>
+    /// <exception cref="HhsException">The condition is invalid. The message gives the reason.</exception>
     public static async Task<IReadOnlyDictionary<string, T>> QueryAsync<T>(
         this IReplicatedMap<T> map, FormattableString condition, CancellationToken cancel = default) where T : notnull
     {
@@ -63,13 +67,13 @@ public static class NodeQueries
             while (await keys.ReadAsync(cancel).ConfigureAwait(false)) found.Add(keys.GetString(0), items[keys.GetString(0)]);
             return found;
         }
-        catch (SqliteException wrong)   // about a later item
+        catch (SqliteException wrong)   // The condition can fail on a later item, after the first rows were read.
         {
             throw HhsException.Invalid(MemoryTables.WordsOf(wrong));
         }
     }
 
-    /// <summary>Asks a question, and tells of each object that it reads: its name, and its status.</summary>
+    /// <summary>Runs a query, and passes the name and status of each object that it reads to a callback.</summary>
     internal static Task<DbDataReader> QueryTellingAsync(HhsNode node, string sql, Action<string, ObjectProtocol.Status> reads, CancellationToken cancel) =>
         AskAsync(node, tables =>
         {

@@ -8,22 +8,27 @@ using Microsoft.Data.Sqlite;
 
 namespace Hhs.Sql;
 
-/// <summary>Objects of a node as tables that are kept in a file.</summary>
+/// <summary>Extension methods that show a node's objects as live tables in SQLite or PostgreSQL.</summary>
 public static class NodeTables
 {
-    /// <summary>Has a database show objects as tables, which follow them until what is answered is disposed of.</summary>
+    /// <summary>Creates live tables for objects in a database, and keeps them current until the result is disposed of.</summary>
     /// <remarks>
-    /// What is in it from before goes on from there. Any program can read it, also while it is written. The table of a private object is not encrypted,
-    /// and this call does not ask first. Anybody who can read the database, or a backup of it, reads that table. A question by
-    /// <see cref="NodeQueries.QueryRawAsync"/> writes nothing to the disk.
+    /// Existing tables continue from their last version. Any program can read the database, even while it is updated.
+    /// The table of a private object is not encrypted, and this call does not ask for confirmation.
+    /// Anyone who can read the database or its backups can read that table.
+    /// To write nothing to disk, use <see cref="NodeQueries.QueryRawAsync"/> instead.
     /// </remarks>
     /// <param name="node">The node.</param>
-    /// <param name="target">A SQLite file, which is made if there is none, or an address of PostgreSQL: <c>postgresql://user@host/database</c>.</param>
-    /// <param name="objects">The objects, by their names here or their ids; <see cref="TableChoice.Typed{T}"/> makes a table for EF Core and Dapper.</param>
-    /// <param name="takeEdits">Whether what programs write to the tables is written to the objects, in the name of this node. It can be undone there.</param>
-    /// <param name="cancel">Ends the wait.</param>
-    /// <returns>The tables, filled.</returns>
-    /// <exception cref="HhsException">There is no such object, the file cannot have its table, or edits wait there for another node.</exception>
+    /// <param name="target">A SQLite file, which is created if necessary, or a PostgreSQL address: <c>postgresql://user@host/database</c>.</param>
+    /// <param name="objects">
+    /// The objects, by their local names or their ids. <see cref="TableChoice.Typed{T}"/> creates a table for EF Core and Dapper.
+    /// </param>
+    /// <param name="takeEdits">
+    /// Whether edits in the tables are written to the objects, under this node's identity. They can be undone like other changes.
+    /// </param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <returns>The filled tables.</returns>
+    /// <exception cref="HhsException">An object does not exist, its table cannot be created, or the database has pending edits for another node.</exception>
     public static async Task<ObjectTables> TablesAsync(
         this HhsNode node, string target, IEnumerable<TableChoice> objects, bool takeEdits = false, CancellationToken cancel = default)
     {
@@ -49,10 +54,10 @@ public static class NodeTables
         }
     }
 
-    /// <summary>Opens a database with tables; with none yet, or none at all, one is made.</summary>
+    /// <summary>Opens a database for live tables. Creates the SQLite file and the bookkeeping tables if they are missing.</summary>
     /// <param name="node">The node.</param>
-    /// <param name="target">A file, or an address of PostgreSQL.</param>
-    /// <exception cref="HhsException">It cannot have tables.</exception>
+    /// <param name="target">A SQLite file, or a PostgreSQL address.</param>
+    /// <exception cref="HhsException">The database cannot be opened or written.</exception>
     internal static ObjectTables Open(HhsNode node, string target)
     {
         try
@@ -67,7 +72,7 @@ public static class NodeTables
         }
     }
 
-    /// <summary>What a database's complaint means to people.</summary>
+    /// <summary>Returns a readable message for an error from the database.</summary>
     internal static string WordsOf(string target, Exception failure) => failure switch
     {
         SqliteException { SqliteErrorCode: CannotOpen } when Directory.Exists(target) => "that is a folder: name a file in it",

@@ -3,19 +3,21 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Sql;
 
-/// <summary>State of a table.</summary>
-/// <param name="Name">Its name.</param>
-/// <param name="Object">The object that it shows.</param>
-/// <param name="Version">The version that it shows; null for one that is not filled yet.</param>
-/// <param name="Trouble">Why it does not follow the object; null if it does.</param>
+/// <summary>Status of a live table.</summary>
+/// <param name="Name">The table's name.</param>
+/// <param name="Object">The id of the object that the table shows.</param>
+/// <param name="Version">The version that the table shows; null if the table is not filled yet.</param>
+/// <param name="Trouble">The reason why the table cannot be updated; null if there is no error.</param>
 public sealed record TableStatus(string Name, ContentHash Object, Position? Version, string? Trouble)
 {
-    /// <summary>How many edits the object did not take: the table <c>hhs_refused</c> has the last thousand, and why.</summary>
+    /// <summary>
+    /// The number of this table's edits in <c>hhs_refused</c>, which has the database's last 1,000 refused or lost edits with their reasons.
+    /// </summary>
     public int Refused { get; init; }
 
-    /// <summary>How many edits wait in <c>hhs_edits</c>.</summary>
+    /// <summary>The number of this table's pending edits in <c>hhs_edits</c>.</summary>
     public int Waiting { get; init; }
 
-    /// <summary>Whether it is up to date: no edit waits, every trigger is there, and its version is all that the object has.</summary>
+    /// <summary>Whether the table is up to date: it has no pending edits, has all its triggers, and shows the latest version that this node has.</summary>
     public bool IsCurrent { get; init; }
 }

@@ -1,12 +1,12 @@
 namespace Hhs.Sql.Kept;
 
-/// <summary>References between the tables of a database, and the view <c>hhs_dangling</c> of those that lead nowhere.</summary>
+/// <summary>Builds the view <c>hhs_dangling</c>, which lists the references between tables whose target row does not exist.</summary>
 internal static class Dangling
 {
-    /// <summary>The view's name.</summary>
+    /// <summary>The name of the view.</summary>
     public const string View = "hhs_dangling";
 
-    /// <summary>What the view selects from the tables that are filled; null where none refers to another.</summary>
+    /// <summary>Returns the view's query over the tables that are already filled; null if these tables have no references.</summary>
     public static string? In(IReadOnlyList<TableNote> notes)
     {
         var filled = notes.Where(note => note is { Version: not null, Columns.Count: > 0 }).ToDictionary(note => note.Name, StringComparer.Ordinal);
@@ -20,7 +20,7 @@ internal static class Dangling
         return all.Length == 0 ? null : string.Join(" union all ", all);
     }
 
-    /// <summary>What it selects where nothing refers to anything any more.</summary>
+    /// <summary>The view's query when no references are left. It returns no rows.</summary>
     public const string Nothing = "select cast(null as text) as source, cast(null as text) as key, cast(null as text) as field, "
         + "cast(null as text) as value, cast(null as text) as target where 1 = 0";
 

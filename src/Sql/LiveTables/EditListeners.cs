@@ -6,12 +6,12 @@ using Hhs.Model;
 
 namespace Hhs.Sql.Kept;
 
-/// <summary>Programs that hear live what becomes of edits.</summary>
+/// <summary>Subscribers that receive the outcome of each edit as soon as it is known.</summary>
 internal sealed class EditListeners
 {
     private readonly ConcurrentDictionary<Channel<TableEdit>, bool> _all = new();
 
-    /// <summary>Tells all of them; waits for none.</summary>
+    /// <summary>Sends the outcomes to all subscribers without waiting. A subscriber with too many unread outcomes fails.</summary>
     public void Tell(IReadOnlyList<TableEdit> edits)
     {
         foreach (var (listener, _) in _all)
@@ -21,10 +21,10 @@ internal sealed class EditListeners
         }
     }
 
-    /// <summary>What is told from now on, and not only from the first look at it, until the tables end.</summary>
+    /// <summary>Subscribes at once, and not only when the enumeration starts. The enumeration ends when the tables stop.</summary>
     public IAsyncEnumerable<TableEdit> Listen(CancellationToken end, CancellationToken cancel)
     {
-        var told = Channel.CreateUnbounded<TableEdit>();   // Tell counts
+        var told = Channel.CreateUnbounded<TableEdit>();   // The channel is unbounded, but the sender enforces a limit.
         _all.TryAdd(told, true);
         return ReadAsync(told, end, cancel);
     }
@@ -39,7 +39,7 @@ internal sealed class EditListeners
         finally
         {
             _all.TryRemove(told, out _);
-            told.Writer.TryComplete();   // whoever reads it again is not left waiting
+            told.Writer.TryComplete();   // Complete the channel, so that a second enumeration does not wait forever.
         }
     }
 

@@ -8,64 +8,64 @@ using Hhs.Model.Types.GrowSet;
 
 namespace Hhs.Sql.Kept;
 
-/// <summary>Run of neighbouring edits, and the operations that write it: all of them, or none.</summary>
+/// <summary>Batch of consecutive edits, with the operations that apply it. Either all operations are written, or none.</summary>
 /// <param name="Edits">The edits.</param>
-/// <param name="Commands">The operations; none where the edits change nothing.</param>
+/// <param name="Commands">The operations; empty if the edits change nothing.</param>
 internal sealed record Run(IReadOnlyList<Edit> Edits, params IReadOnlyList<IObjectCommand> Commands)
 {
-    /// <summary>The nonce of its entries.</summary>
+    /// <summary>The nonce of the batch's entries. It contains the ids of the first and the last edit.</summary>
     public string Name => $"{Mark}{Edits[0].Id[..Digits]}.{Edits[^1].Id[..Digits]}";
 
-    /// <summary>Its operations with that nonce.</summary>
+    /// <summary>The operations, marked with the batch's nonce. The first operation is refused if any later one would be refused.</summary>
     public IEnumerable<IObjectCommand> Named => Commands.Select((command, i) =>
         new ObjectMessages.Marked(Name, i == 0 && Commands.Count > 1 ? new TableMessages.Leading(command, [.. Commands.Skip(1)]) : command));
 
-    /// <summary>The beginning of the nonces of edits.</summary>
+    /// <summary>The prefix of the nonces of entries that result from SQL edits.</summary>
     public const string Mark = "sql.";
 
-    /// <summary>Number of an id's digits that are in a name.</summary>
+    /// <summary>The number of digits of an edit's id that appear in a nonce.</summary>
     public const int Digits = 16;
 }
 
-/// <summary>Maker of operations from the edits of one table, for one type of object.</summary>
+/// <summary>Translates the edits of one table into operations. Each type of object has its own subclass.</summary>
 /// <param name="table">The table.</param>
 internal abstract class EditPlanner(KeptTable table)
 {
-    /// <summary>Whether all waiting edits are taken under one lock. Rows of lists and sets are right only together.</summary>
+    /// <summary>Whether all pending edits must be applied in one round. The rows of a list or set are consistent only after all their edits.</summary>
     public bool TakesAll => table.Note.Kind is RowKind.List or RowKind.Set;
 
-    /// <summary>Whether the object takes the difference of a number, which is right also after a refused one.</summary>
+    /// <summary>Whether a number is applied as a difference. Such an edit remains correct even if an earlier edit was refused.</summary>
     public virtual bool AddsUp => false;
 
-    /// <summary>Whether new items are values, and have no properties.</summary>
+    /// <summary>Whether new items are plain values without properties.</summary>
     protected bool ArePlain { get; } = table.Note.ArePlain;
 
-    /// <summary>The keys that the object has given to rows, by the keys that these have in the table.</summary>
+    /// <summary>Maps the key of a row in the table to the final key that the object has assigned.</summary>
     protected Dictionary<string, string> Renamed => table.Renamed;
 
-    /// <summary>Sees each edit once and in order, whatever becomes of it.</summary>
-    /// <param name="edits">The next ones.</param>
+    /// <summary>Inspects each edit once and in order, whether it is later applied or refused.</summary>
+    /// <param name="edits">The next edits.</param>
     /// <param name="shown">The object at the version that the table shows.</param>
-    /// <param name="cancel">Ends the wait.</param>
+    /// <param name="cancel">Cancels the wait.</param>
     public virtual Task SeeAsync(IReadOnlyList<Edit> edits, ObjectHandle shown, CancellationToken cancel) => Task.CompletedTask;
 
-    /// <summary>Makes runs of the first edits: of one at least.</summary>
+    /// <summary>Returns batches for a prefix of the edits. The batches cover at least one edit.</summary>
     /// <param name="edits">The edits.</param>
-    /// <param name="seen">The object with all earlier edits.</param>
-    /// <param name="cancel">Ends the wait.</param>
-    /// <exception cref="HhsException">One of them can be no operation.</exception>
+    /// <param name="seen">The object with all earlier edits applied.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="HhsException">An edit cannot be translated into an operation.</exception>
     public abstract Task<IReadOnlyList<Run>> PlanAsync(IReadOnlyList<Edit> edits, ObjectHandle seen, CancellationToken cancel);
 
-    /// <summary>Hears of the first entry of a run, also of one that was written before a kill.</summary>
+    /// <summary>Is called with the first entry of each written batch, including a batch that was written before a crash.</summary>
     public virtual void Written(IReadOnlyList<Edit> run, ContentHash entry)
     {
     }
 
-    /// <summary>The refusal of an edit.</summary>
+    /// <summary>Creates the exception that refuses an edit or a request.</summary>
     public static HhsException Refusal(string why) => new(new(RejectCode.InvalidOperation, why));
 }
 
-/// <summary>Edits of a record's table: each row is a field.</summary>
+/// <summary>Translates the edits of a record's table, in which each row is a field.</summary>
 internal sealed class FieldEdits(KeptTable table) : EditPlanner(table)
 {
     /// <inheritdoc/>
@@ -76,7 +76,7 @@ internal sealed class FieldEdits(KeptTable table) : EditPlanner(table)
         : new([edit], new EditedItem(edit).Value is { } value ? new RecordMessages.Set((edit.Key, value)) : new RecordMessages.Remove(edit.Key));
 }
 
-/// <summary>Edits of a log's table: each new row is a record, whose key is its entry.</summary>
+/// <summary>Translates the edits of a log's table. Each new row is appended to the log, and the hash of its entry becomes its key.</summary>
 internal sealed class LogEdits(KeptTable table) : EditPlanner(table)
 {
     /// <inheritdoc/>
@@ -90,14 +90,16 @@ internal sealed class LogEdits(KeptTable table) : EditPlanner(table)
         : new([edit], new LogMessages.Append(new EditedItem(edit).ToElement(null, ArePlain) ?? throw Refusal(EditedItem.NoValue)));
 }
 
-/// <summary>Edits of a set's table. An element goes with the last row that has it.</summary>
+/// <summary>Translates the edits of a set's table. An element is removed when the last row that contains it is deleted.</summary>
 /// <remarks>
-/// Sets of the original have no room for names. So an edit's operations follow from the edits before it alone, and are the same entries after a kill.
+/// The set operations of the TypeScript version have no field for a nonce.
+/// So an edit's operations depend only on the edits before it, and a retry after a crash produces the same entries.
 /// </remarks>
 internal sealed class SetEdits(KeptTable table) : EditPlanner(table)
 {
     private readonly Dictionary<string, Literal> _rows = new(StringComparer.Ordinal);
-    private readonly Dictionary<ContentHash, int> _holders = [];   // the number of rows with an element, for all that were looked up
+    // The number of rows that contain each element, for the elements that were looked up.
+    private readonly Dictionary<ContentHash, int> _holders = [];
     private readonly Dictionary<long, Run> _runs = [];
 
     /// <inheritdoc/>
@@ -128,7 +130,7 @@ internal sealed class SetEdits(KeptTable table) : EditPlanner(table)
     public override Task<IReadOnlyList<Run>> PlanAsync(IReadOnlyList<Edit> edits, ObjectHandle seen, CancellationToken cancel) =>
         Task.FromResult<IReadOnlyList<Run>>([.. edits.Select(edit => _runs[edit.Number])]);
 
-    /// <summary>The keys that are hashes. All others are provisional.</summary>
+    /// <summary>Returns the keys that are hashes. All other keys are provisional.</summary>
     public static IEnumerable<ContentHash> HashesIn(IEnumerable<string> keys) =>
         keys.Where(key => ContentHash.TryParse(key, out _)).Select(key => ContentHash.Parse(key));
 

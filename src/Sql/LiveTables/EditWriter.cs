@@ -7,33 +7,38 @@ using Hhs.Model.Json;
 
 namespace Hhs.Sql.Kept;
 
-/// <summary>Writer of a table's edits to its object: in their order, each on top of the one before, the first at the version that the table shows.</summary>
+/// <summary>
+/// Writes a table's edits to its object in order. The first edit is based on the version that the table shows, and each later edit on the previous one.
+/// </summary>
 /// <remarks>
-/// Each entry names the first and the last edit in it. So the object itself says what it has, after a refusal as after a kill or a power cut.
-/// Edits are sent many at a time. After a refusal they are sent one by one, and then twice as many each time.
+/// The nonce of each entry identifies its first and last edit.
+/// So the object itself shows which edits are applied, even after a refusal, a crash or a power cut. Edits are sent in batches.
+/// After a refusal the batch size drops to one, and then doubles with each success.
 /// </remarks>
-/// <param name="database">Where the table is.</param>
-/// <param name="table">The table, which is told the fates.</param>
-/// <param name="planner">Makes the operations.</param>
+/// <param name="database">The database that contains the table.</param>
+/// <param name="table">The table, which receives the outcome of each edit.</param>
+/// <param name="planner">Translates the edits into operations.</param>
 /// <param name="source">The object.</param>
 /// <param name="shown">The version that the table shows.</param>
 internal sealed class EditWriter(TablesDatabase database, KeptTable table, EditPlanner planner, ObjectHandle source, Position shown)
 {
     private readonly Queue<Edit> _waiting = [];
-    private readonly Queue<(long First, long Last, IReadOnlyList<ContentHash> Entries)> _done = [];   // before this round
-    private readonly Dictionary<string, HashSet<string>> _refusedNumbers = new(StringComparer.Ordinal);   // cells that hold one, by their rows
+    // The ranges of edits that were written to the object before this round.
+    private readonly Queue<(long First, long Last, IReadOnlyList<ContentHash> Entries)> _done = [];
+    // The cells that contain a refused number, by row key.
+    private readonly Dictionary<string, HashSet<string>> _refusedNumbers = new(StringComparer.Ordinal);
     private readonly Position _shown = shown;
     private Position _at = shown, _asked = table.Note.Version ?? Position.Empty;
     private long _read, _copyFrom = long.MaxValue;
     private int _atOnce = SentEditsMax;
     private bool _hasRefused;
 
-    /// <summary>Writes the first edits, or all; answers the version that they lead to.</summary>
-    /// <exception cref="HhsException">They cannot be stored now, or the store lacks the version that the table shows.</exception>
+    /// <summary>Writes some or all pending edits, and returns the resulting version.</summary>
+    /// <exception cref="HhsException">The edits cannot be stored now, or the store lacks the version that the table shows.</exception>
     public async Task<Position> WriteAsync(CancellationToken cancel)
     {
         FindDone(await NamesAsync(cancel).ConfigureAwait(false));
-        // A row has the values of a refused edit as long as later edits of it wait, so these are taken under the same lock.
+        // A row keeps the values of a refused edit while later edits of that row are pending. So after a refusal, all edits are processed in this round.
         bool GoesOn() => _read == 0 || _hasRefused || _done.Count > 0 || planner.TakesAll;
         while (_waiting.TryPeek(out var next) || (GoesOn() && await ReadAsync(cancel).ConfigureAwait(false) && _waiting.TryPeek(out next)))
         {
@@ -48,8 +53,8 @@ internal sealed class EditWriter(TablesDatabase database, KeptTable table, EditP
         return _at;
     }
 
-    /// <summary>The named entries of an object since a version, by their names, once all of them are durable.</summary>
-    /// <exception cref="HhsException">The store lacks the version, or does not take the entries.</exception>
+    /// <summary>Returns the entries since a version that have a nonce, grouped by nonce. Waits until all these entries are durable.</summary>
+    /// <exception cref="HhsException">The store lacks the version, or has not stored the entries in time.</exception>
     public static async Task<(ILookup<string, ContentHash> Entries, Position At)> NamesAsync(ObjectHandle source, Position since, CancellationToken cancel)
     {
         for (var pause = TimeSpan.FromMilliseconds(1); pause < StoringMax; pause *= 2)
@@ -61,7 +66,7 @@ internal sealed class EditWriter(TablesDatabase database, KeptTable table, EditP
         throw new HhsException(new(RejectCode.NotStored, "the store has not taken the last edits yet"));
     }
 
-    /// <summary>Whether a failure is the object's answer to an edit. After others the edit waits.</summary>
+    /// <summary>Returns whether the failure means that the object refused the edit. After a timeout or a storage error, the edit stays pending.</summary>
     public static bool IsRefusal(HhsException failure) => failure.Why.Code is not (RejectCode.TimedOut or RejectCode.NotStored);
 
     private async Task<ILookup<string, ContentHash>> NamesAsync(CancellationToken cancel)
@@ -75,7 +80,7 @@ internal sealed class EditWriter(TablesDatabase database, KeptTable table, EditP
         if (named.Count == 0) return;
         var edits = Edits.Ids(database.Connection, table.Note.Name).ToList();
         var numbers = edits.ToDictionary(edit => edit.Id[..Run.Digits], edit => edit.Number, StringComparer.Ordinal);
-        // Earlier releases chose some edits, and wrote them together with the nonces ID.0, ID.1 and so on.
+        // Earlier releases marked some edits in the column is_taken, and wrote them together with the nonces ID.0, ID.1 and so on.
         var chosen = edits.Where(edit => edit.IsChosen).ToDictionary(edit => edit.Id, edit => edit.Number, StringComparer.Ordinal);
         ContentHash[] former = [.. named.Where(name => chosen.ContainsKey(name.Key.Split('.')[0])).SelectMany(entries => entries)];
         if (former.Length > 0) _done.Enqueue((Former, chosen.Values.Max(), former));
@@ -115,11 +120,12 @@ internal sealed class EditWriter(TablesDatabase database, KeptTable table, EditP
         try
         {
             runs = [.. await planner.PlanAsync(edits, seen, cancel).ConfigureAwait(false)];
-            // No entry would name them, and after a kill each of them alone would look refused. So they are sent one by one.
+            // Edits that cancel each other produce no entry, so after a crash each of them would appear to be refused.
+            // This error makes the writer send them one by one.
             if (runs.Any(run => run.Commands is [] && run.Edits.CountBy(edit => edit.Key).Any(row => row.Value > 1)))
                 throw EditPlanner.Refusal("the edits undo each other");
             var commands = runs.SelectMany(run => run.Named).ToArray();
-            // Later edits are in the object already, so these were refused or changed nothing.
+            // The object already contains later edits, so these edits were refused or changed nothing.
             if (commands.Length > 0 && _done.Count > 0) throw EditPlanner.Refusal("it was refused, and the reason was lost when hhs ended");
             if (commands.Length > 0) await seen.ApplyAllAsync(commands, cancel).ConfigureAwait(false);
         }
@@ -162,7 +168,7 @@ internal sealed class EditWriter(TablesDatabase database, KeptTable table, EditP
 
     private static bool IsNumber(Literal value) => value is Literal.Number || (value is Literal.String { Value: var text } && NumberCells.IsStoredNumber(text));
 
-    private const long Former = 0;   // before the number of any edit
+    private const long Former = 0;   // This value is lower than the number of any edit.
     private const int SentEditsMax = 4_096;
     private const int SentBytesMax = 1 << 20;
     private static readonly TimeSpan StoringMax = TimeSpan.FromSeconds(10);

@@ -3,7 +3,7 @@ using Hhs.Model.Json;
 
 namespace Hhs.Sql.Kept;
 
-/// <summary>Item after some edits of its row.</summary>
+/// <summary>State of one item after some edits of its row.</summary>
 internal sealed class EditedItem
 {
     private readonly Dictionary<string, Literal> _cells = new(StringComparer.Ordinal);
@@ -30,31 +30,31 @@ internal sealed class EditedItem
 
     public bool IsGone { get; }
 
-    /// <summary>Whether it has nothing of an earlier item with its key.</summary>
+    /// <summary>Whether the item was inserted, and so inherits nothing from an earlier item with the same key.</summary>
     public bool IsNew { get; }
 
-    /// <summary>Where in a list it is to be; null where nobody said.</summary>
+    /// <summary>The item's requested index in a list; null if no edit has set an index.</summary>
     public int? Index { get; }
 
-    /// <summary>The value of an item that has no properties; null for NULL.</summary>
+    /// <summary>The value of an item without properties; null if the cell is NULL or was not written.</summary>
     public Literal? Value => _cells.GetValueOrDefault(TableColumns.Value) is { } value && !value.Equals(ItemJson.Absent) ? value : null;
 
-    /// <summary>Whether it is new, or has other values than before.</summary>
+    /// <summary>Whether the item is new, or any of its cells was written.</summary>
     public bool IsWritten => IsNew || _cells.Count > 0;
 
-    /// <summary>Whether it is a change of an item that has to be there.</summary>
+    /// <summary>Whether the edits update an item that must already exist.</summary>
     public bool NeedsOld => !IsNew && !IsGone && !Edits.All(edit => edit.IsEmpty || edit.IsOverwritten);
 
-    /// <summary>Whether an edit has written a property.</summary>
+    /// <summary>Returns whether an edit has written the property.</summary>
     public bool Writes(string property) => _cells.ContainsKey(property);
 
-    /// <summary>The items of some edits.</summary>
+    /// <summary>Groups the edits by key, and returns one item for each key.</summary>
     public static IEnumerable<EditedItem> Of(IEnumerable<Edit> edits) =>
         edits.GroupBy(edit => edit.Key, StringComparer.Ordinal).Select(of => new EditedItem([.. of]));
 
-    /// <summary>The change of a map's item. One that was a value stays one, and one with properties keeps them.</summary>
-    /// <param name="old">The item that was there; null for none.</param>
-    /// <param name="arePlain">Whether new items are values, and have no properties.</param>
+    /// <summary>Returns the change to an item of a map. A plain value stays a plain value, and an item with properties keeps them.</summary>
+    /// <param name="old">The previous item; null if there was none.</param>
+    /// <param name="arePlain">Whether new items are plain values without properties.</param>
     public StoredItem ToStored(StoredItem? old, bool arePlain)
     {
         if (IsNew) old = null;
@@ -64,9 +64,9 @@ internal sealed class EditedItem
         return new(Key, true, Literal.Map.FromPairs(plain is null ? [.. _cells] : [new(TableColumns.Value, plain), .. _cells]));
     }
 
-    /// <summary>The whole item, for a log, set or sequence; null if all its cells are NULL.</summary>
-    /// <param name="old">The item that was there; null for none.</param>
-    /// <param name="arePlain">Whether new items are values, and have no properties.</param>
+    /// <summary>Returns the complete item for a log, set or sequence; null if all its cells are NULL.</summary>
+    /// <param name="old">The previous item; null if there was none.</param>
+    /// <param name="arePlain">Whether new items are plain values without properties.</param>
     public Literal? ToElement(Literal? old, bool arePlain)
     {
         if (IsNew) old = null;
@@ -74,13 +74,14 @@ internal sealed class EditedItem
         bool isPlain = old is null ? arePlain : old is not Literal.Map { Count: > 0 };
         if (isPlain && _cells.Keys.All(name => name == TableColumns.Value)) return Value;
         var had = old is null ? Literal.Map.Empty : isPlain ? Literal.Map.Of((TableColumns.Value, old)) : old;
-        var properties = Literal.Map.FromPairs([.. ((Literal.Map)had).Entries, .. _cells]).Entries.ToArray();   // of two the last one counts
+        // If a name occurs twice, the last value wins.
+        var properties = Literal.Map.FromPairs([.. ((Literal.Map)had).Entries, .. _cells]).Entries.ToArray();
         return properties.Any(StoredItem.IsPresent) ? Literal.Map.FromPairs([.. properties.Where(StoredItem.IsPresent)]) : null;
     }
 
-    /// <summary>Reason for which a row without any value is refused.</summary>
+    /// <summary>The reason for refusing a row without any value.</summary>
     public const string NoValue = "the row has only NULL, and that is no value: write one, or delete the row";
 
-    /// <summary>Reason for which a change of a missing item is refused.</summary>
+    /// <summary>The reason for refusing an update of a missing item.</summary>
     public const string NoItem = "the object has no such item: it is gone, or its insert was refused";
 }

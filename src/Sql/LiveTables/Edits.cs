@@ -5,59 +5,59 @@ using Hhs.Model.Json;
 
 namespace Hhs.Sql.Kept;
 
-/// <summary>Edit that somebody has made in a table, by whatever program.</summary>
-/// <param name="Number">Its place among all edits.</param>
-/// <param name="Id">Names it, so that nothing is written twice.</param>
+/// <summary>Edit that any program has made in a live table, as a trigger recorded it.</summary>
+/// <param name="Number">The edit's sequence number among all edits in the database.</param>
+/// <param name="Id">The edit's random id, which prevents it from being applied twice.</param>
 /// <param name="Table">The table.</param>
-/// <param name="What">insert, update or delete.</param>
-/// <param name="Key">The row's key. That of a new row in a log, set or sequence is provisional.</param>
+/// <param name="What">The statement: insert, update or delete.</param>
+/// <param name="Key">The row's key. The key of a new row in a log, set or sequence is provisional.</param>
 internal sealed record Edit(long Number, string Id, string Table, string What, string Key)
 {
-    /// <summary>The cells that were written, by the names that the object has for them; <see cref="ItemJson.Absent"/> for NULL.</summary>
+    /// <summary>The written cells, by the property names of the object. <see cref="ItemJson.Absent"/> means NULL.</summary>
     public List<KeyValuePair<string, Literal>> Cells { get; } = [];
 
-    /// <summary>The index in a list that was written; null for none.</summary>
+    /// <summary>The list index that was written, counted from 0; null if none was written.</summary>
     public int? Index { get; set; }
 
-    /// <summary>Its size, roughly.</summary>
+    /// <summary>The approximate size of the edit in bytes.</summary>
     public int Bytes { get; set; } = 32;
 
-    /// <summary>Why it can be no operation; null if it can.</summary>
+    /// <summary>The reason why the edit cannot be translated into an operation; null if it can.</summary>
     public string? Trouble { get; set; }
 
-    /// <summary>What the edits of one transaction have in common, with '?' in front as long as that has no end; null for one by itself.</summary>
+    /// <summary>The id of the edit's transaction; null if there is none. The id starts with '?' if the transaction lacks its end marker.</summary>
     public string? Together { get; init; }
 
-    /// <summary>Whether an insert of its row follows. A trigger of the user that changes a new row can be noted before the insert.</summary>
+    /// <summary>Whether an insert of the same row follows. If a user's trigger updates a new row, that update can be recorded before the insert.</summary>
     public bool IsOverwritten { get; set; }
 
-    /// <summary>Whether it is an update of none of our columns.</summary>
+    /// <summary>Whether the edit is an update that changes no synced column.</summary>
     public bool IsEmpty => What == "update" && Cells.Count == 0 && Index is null && Trouble is null;
 
-    /// <summary>Its fate.</summary>
-    /// <param name="whyNot">The reason for which it is refused; null if it is taken.</param>
+    /// <summary>Returns the outcome of this edit.</summary>
+    /// <param name="whyNot">The reason for the refusal; null if the edit was accepted.</param>
     public Fate Settled(string? whyNot) => new(new(Table, Key, What, whyNot is null ? EditFate.Taken : EditFate.Refused, whyNot), Together?.TrimStart('?'));
 }
 
-/// <summary>Fate of an edit, and the transaction that it was in.</summary>
+/// <summary>Outcome of an edit, with the id of its transaction.</summary>
 internal readonly record struct Fate(TableEdit Edit, string? Together);
 
-/// <summary>Edits that triggers have noted in a database, and what became of them.</summary>
+/// <summary>Access to the pending edits in <c>hhs_edits</c>, and to the refused edits in <c>hhs_refused</c>.</summary>
 internal static class Edits
 {
-    /// <summary>Whether there are any of a table.</summary>
+    /// <summary>Returns whether the table has pending edits.</summary>
     public static bool Any(DbConnection database, string table) => database.Texts("select id from hhs_edits where source = @p0 limit 1", table).Count > 0;
 
-    /// <summary>How many wait, of one table or of all.</summary>
+    /// <summary>Returns the number of pending edits of one table, or of all tables if <paramref name="table"/> is null.</summary>
     public static int Count(DbConnection database, string? table = null) => int.Parse(table is null
         ? database.Texts("select cast(count(*) as text) from hhs_edits where source in (select name from hhs_tables)")[0]
         : database.Texts("select cast(count(*) as text) from hhs_edits where source = @p0", table)[0], CultureInfo.InvariantCulture);
 
-    /// <summary>The id of a table's last one; empty if there is none.</summary>
+    /// <summary>Returns the id of the table's newest pending edit; an empty string if there is none.</summary>
     public static string Last(DbConnection database, string table) =>
         string.Concat(database.Texts("select id from hhs_edits where source = @p0 order by number desc limit 1", table));
 
-    /// <summary>The numbers and ids of all of a table, and whether an earlier release has chosen them.</summary>
+    /// <summary>Returns the number and id of each pending edit of a table, and whether an earlier release has marked the edit as being applied.</summary>
     public static IEnumerable<(long Number, string Id, bool IsChosen)> Ids(DbConnection database, string table)
     {
         using var command = database.Command("select number, id, is_taken from hhs_edits where source = @p0 order by number", table);
@@ -65,7 +65,7 @@ internal static class Edits
         while (read.Read()) yield return (read.GetInt64(0), read.GetString(1), !read.IsDBNull(2));
     }
 
-    /// <summary>The next ones of a table, in their order: as many as are taken at once, or fewer large ones.</summary>
+    /// <summary>Returns the table's next pending edits after a sequence number, in order. The result is limited by count and by size.</summary>
     public static List<Edit> After(TablesDatabase database, TableNote table, long number)
     {
         var columns = table.Columns.Where(column => column.Role is ColumnRole.Property or ColumnRole.Item or ColumnRole.Place)
@@ -89,14 +89,14 @@ internal static class Edits
             if (!read.IsDBNull(4) && columns.TryGetValue(read.GetString(4), out var column)) Add(edits[^1], column, read.GetValue(5), database);
         }
         read.Close();
-        // Triggers note no NULL of a new row, and the row would come back with the default.
+        // Triggers do not record the NULL cells of a new row. Add an explicit null, because the row would otherwise show the property's default.
         foreach (var column in table.Columns.Where(column => column is { IsStrict: true, Typed: { IsNullable: true, Default: not null } }))
         {
             foreach (var edit in edits.Where(edit => edit.What == "insert" && edit.Cells.All(cell => cell.Key != column.Property)))
                 edit.Cells.Add(new(column.Property, ItemJson.Null));
         }
         var inserted = new HashSet<string>(StringComparer.Ordinal);
-        // The insert of the last row can be the first of the next edits.
+        // The insert that belongs to the last row can be in the next page of edits.
         const string Inserted = $"select key from hhs_edits {Next} and key = @p2 and what = 'insert' limit 1";
         if (edits is [.., { What: "update" } last]) inserted.UnionWith(database.Connection.Texts(Inserted, table.Name, last.Number, last.Key));
         foreach (var edit in Enumerable.Reverse(edits))
@@ -107,14 +107,16 @@ internal static class Edits
         return edits;
     }
 
-    /// <summary>Those of a table up to a number are done with.</summary>
+    /// <summary>Deletes the table's pending edits up to and including a sequence number.</summary>
     public static void Finish(DbConnection database, string table, long last = long.MaxValue)
     {
         database.Execute("delete from hhs_cells where edit in (select number from hhs_edits where source = @p0 and number <= @p1)", table, last);
         database.Execute("delete from hhs_edits where source = @p0 and number <= @p1", table, last);
     }
 
-    /// <summary>Refuses the waiting edits of a table, except those of rows that waiting edits have inserted, if these are to stay.</summary>
+    /// <summary>
+    /// Refuses the table's pending edits. With <paramref name="keepsNewRows"/>, pending inserts and later edits of the inserted rows stay pending.
+    /// </summary>
     public static void Refuse(TablesDatabase database, TableNote table, bool keepsNewRows, string why)
     {
         var inserted = new HashSet<string>(StringComparer.Ordinal);
@@ -133,7 +135,7 @@ internal static class Edits
         }
     }
 
-    /// <summary>Notes what became of some. The last thousand that were not taken are kept in <c>hhs_refused</c>.</summary>
+    /// <summary>Records the outcomes of edits. The last 1,000 refused or lost edits are stored in <c>hhs_refused</c>.</summary>
     public static void Settle(TablesDatabase database, IReadOnlyList<Fate> fates)
     {
         database.Settled.AddRange(fates);
@@ -147,7 +149,9 @@ internal static class Edits
         database.Connection.Execute("delete from hhs_refused where number not in (select number from hhs_refused order by number desc limit @p0)", RefusedMax);
     }
 
-    /// <summary>Notes that a transaction has won after all.</summary>
+    /// <summary>
+    /// Reports the edits of a lost transaction as accepted, and removes them from <c>hhs_refused</c>, because the transaction has won after all.
+    /// </summary>
     public static void Restore(TablesDatabase database, string together)
     {
         using var command = database.Connection.Command("delete from hhs_refused where together = @p0 returning source, key, what", together);
@@ -155,7 +159,7 @@ internal static class Edits
         while (won.Read()) database.Settled.Add(new(new(won.GetString(0), won.GetString(1), won.GetString(2), EditFate.Taken, null), null));
     }
 
-    /// <summary>How many of a table were refused, of the last thousand.</summary>
+    /// <summary>Returns how many of the last 1,000 refused or lost edits belong to the table.</summary>
     public static int RefusedOf(DbConnection database, string table) => database.Texts("select reason from hhs_refused where source = @p0", table).Count;
 
     private static void Add(Edit edit, TableColumn column, object cell, TablesDatabase database)

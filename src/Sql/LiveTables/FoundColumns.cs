@@ -2,14 +2,18 @@ using Hhs.Model.Dag;
 
 namespace Hhs.Sql.Kept;
 
-/// <summary>Columns of a table whose note is lost, or is of an earlier release and says no roles. The object's items tell them.</summary>
+/// <summary>
+/// Recovers the columns of a table from its object's items.
+/// This is needed if the table's definition is lost, or if an earlier release stored it without column roles.
+/// </summary>
 internal static class FoundColumns
 {
-    /// <param name="database">Where the table is.</param>
-    /// <param name="note">The table.</param>
-    /// <param name="rows">Its object's rows.</param>
-    /// <param name="at">The version that it shows.</param>
-    /// <param name="cancel">Ends the wait.</param>
+    /// <summary>Returns the table's columns with their roles.</summary>
+    /// <param name="database">The database that contains the table.</param>
+    /// <param name="note">The table's definition.</param>
+    /// <param name="rows">The rows of the table's object.</param>
+    /// <param name="at">The version that the table shows.</param>
+    /// <param name="cancel">Cancels the wait.</param>
     public static async Task<IReadOnlyList<TableColumn>> OfAsync(
         TablesDatabase database, TableNote note, IObjectRows rows, Position at, CancellationToken cancel)
     {
@@ -31,7 +35,7 @@ internal static class FoundColumns
             .OfType<TableColumn>()];
     }
 
-    // A property with the name of one of the object's own columns had a space behind it.
+    // Earlier releases appended a space to a property that had the name of a built-in column.
     private static TableColumn WithRole(TableColumn column, IReadOnlyList<TableColumn> own, HashSet<string> properties, TablesDatabase database)
     {
         if (own.FirstOrDefault(each => each.Property == column.Property) is { } same) return column with { Role = same.Role };
@@ -40,7 +44,7 @@ internal static class FoundColumns
         {
             (TableColumns.Value, false) when column.Type is null => column with { Role = ColumnRole.Item },
             (TableColumns.More, false) when column.Type is null => column with { Role = ColumnRole.Rest },
-            // It was made as a column of JSON, whatever its values.
+            // Earlier releases created a column with this name as JSON, whatever its values were.
             (TableColumns.More, true) when database.HasTypes => column with { Holds = ColumnValues.Json, Type = new(CellKind.Any) },
             _ => column,
         };

@@ -6,9 +6,9 @@ using Hhs.Model.Types.Record;
 
 namespace Hhs.Sql.Kept;
 
-/// <summary>Edits of the table of a map, or of a list with keys. Neighbouring rows share an operation.</summary>
+/// <summary>Translates the edits of a map's table, or of the table of a list with keys. Consecutive rows share one operation.</summary>
 /// <param name="table">The table.</param>
-/// <param name="isList">Whether the items have an order.</param>
+/// <param name="isList">Whether the items are ordered.</param>
 internal sealed class ItemEdits(KeptTable table, bool isList) : EditPlanner(table)
 {
     private readonly TypedEdits _typed = new(table.Note.Columns);
@@ -22,7 +22,7 @@ internal sealed class ItemEdits(KeptTable table, bool isList) : EditPlanner(tabl
         var items = EditedItem.Of(runs.SelectMany(run => run)).ToDictionary(item => item.Key, StringComparer.Ordinal);
         EditedItem[] added = [.. items.Values.Where(item => item.IsNew)];
         if (added.Select(item => StoredItem.WhyNoKey(item.Key)).FirstOrDefault(why => why is not null) is { } noKey) throw Refusal(noKey);
-        // Only in a table of values does it matter whether an item has properties.
+        // Fetch complete items only for a table of plain values, because only there does it matter whether an item has properties.
         IObjectQuery find = ArePlain ? new MapMessages.Get([.. items.Keys]) : new TableMessages.FindBare([.. items.Keys]);
         var used = ByKeys(await AskAsync<StoredItem>(find).ConfigureAwait(false));
         var old = ByKeys(used.Values.Where(item => item.Itself is not null));
@@ -49,7 +49,8 @@ internal sealed class ItemEdits(KeptTable table, bool isList) : EditPlanner(tabl
         }
     }
 
-    // A row is in one run only: an edit that would be in a later one needs the item as it is by then. Places count without the rows deleted before.
+    // Splits a prefix of the edits into batches. A row appears in only one batch, because an edit in a later batch would need the item's
+    // state at that point. In a list, deletes get their own batches, because positions do not count the rows that were deleted earlier.
     private List<List<Edit>> Parted(IReadOnlyList<Edit> edits)
     {
         var (runs, runOf, rows) = (new List<List<Edit>>(), new Dictionary<string, int>(StringComparer.Ordinal), 0);
@@ -84,11 +85,11 @@ internal sealed class ItemEdits(KeptTable table, bool isList) : EditPlanner(tabl
         return commands;
     }
 
-    // A small item takes one field, where no earlier item with its key has left properties.
+    // A small item is stored in one field. The caller checks that no earlier item with the same key has left properties behind.
     private static bool IsOneField(EditedItem item, StoredItem written) =>
         item.Edits.Sum(edit => edit.Bytes) < OneFieldBytes && written.Properties.Entries.ToArray().All(StoredItem.IsPresent);
 
-    // Other items take a field for themselves, up to one for each property, and two for each addition.
+    // Splits items so that no operation has too many fields. An item needs one field itself, up to one for each property, and two for each counter increment.
     private static IEnumerable<IReadOnlyList<StoredItem>> ByFields(IEnumerable<StoredItem> items)
     {
         var (together, fields) = (new List<StoredItem>(), 0);
@@ -108,7 +109,7 @@ internal sealed class ItemEdits(KeptTable table, bool isList) : EditPlanner(tabl
 
     private static Dictionary<string, StoredItem> ByKeys(IEnumerable<StoredItem> items) => items.ToDictionary(item => item.Key, StringComparer.Ordinal);
 
-    private const int RowsMax = RecordPayloads.FieldsMax / 2;   // so many changes of one cell fit into an operation
+    private const int RowsMax = RecordPayloads.FieldsMax / 2;   // One operation can change one cell in each of this many rows.
     private const int OneFieldBytes = 1_000;
     private const int End = int.MaxValue;
 }

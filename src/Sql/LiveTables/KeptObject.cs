@@ -6,9 +6,9 @@ using Hhs.Model.Types.Sequence;
 
 namespace Hhs.Sql.Kept;
 
-/// <summary>The table of an object that is no space.</summary>
-/// <param name="database">Where it is.</param>
-/// <param name="note">What is said of it there.</param>
+/// <summary>Updates the table of an object that is not a space, during one round.</summary>
+/// <param name="database">The database that contains the table.</param>
+/// <param name="note">The table's definition.</param>
 /// <param name="source">The object.</param>
 internal sealed class KeptObject(TablesDatabase database, TableNote note, ObjectHandle source) : KeptTables(database, [note], source)
 {
@@ -19,7 +19,7 @@ internal sealed class KeptObject(TablesDatabase database, TableNote note, Object
     {
         var table = Tables[0];
         if (!table.IsWaiting) return shown;
-        // An empty record counts as a map, so the kind is asked for anew.
+        // Determine the kind again, because an empty record counts as a map until it gets its first field.
         EditPlanner planner = (await RowsAsync(cancel).ConfigureAwait(false))?.Kind switch
         {
             null => new ValueEdits(table, Source.TypeId),
@@ -55,10 +55,10 @@ internal sealed class KeptObject(TablesDatabase database, TableNote note, Object
         };
     }
 
-    // A part refuses questions about the keys that it does not hold.
+    // A partial copy refuses queries for keys that it does not contain.
     private async Task<bool> IsPartAsync(CancellationToken cancel) => (await Source.StatusAsync(cancel).ConfigureAwait(false)).Part is not null;
 
-    // A sequence was one value in earlier releases, and still is where one of them has added it.
+    // Earlier releases showed a sequence as a single value. A table that such a release has added keeps this form.
     private async Task<IObjectRows?> RowsAsync(CancellationToken cancel) =>
         Tables[0].Note.Columns is [{ Property: "name" }, ..] ? null : _rows ??= await ObjectRows.OfAsync(Source, cancel).ConfigureAwait(false);
 }

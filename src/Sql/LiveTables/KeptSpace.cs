@@ -14,11 +14,11 @@ using Hhs.Model.Types.Space;
 
 namespace Hhs.Sql.Kept;
 
-/// <summary>Tables that show members of a space, all at one version: no part of a transaction is seen without the rest.</summary>
-/// <param name="database">Where they are.</param>
-/// <param name="notes">What is said of them there.</param>
+/// <summary>Updates the tables of a space during one round. All tables show the same version, so no transaction is ever partly visible.</summary>
+/// <param name="database">The database that contains the tables.</param>
+/// <param name="notes">The definitions of the tables.</param>
 /// <param name="source">The space.</param>
-/// <param name="author">Who writes what is edited there.</param>
+/// <param name="author">The identity under which the edits are written.</param>
 internal sealed class KeptSpace(TablesDatabase database, IReadOnlyList<TableNote> notes, ObjectHandle source, KeyId author)
     : KeptTables(database, notes, source)
 {
@@ -27,7 +27,7 @@ internal sealed class KeptSpace(TablesDatabase database, IReadOnlyList<TableNote
     private readonly Dictionary<KeptTable, MemberRows> _wereEmpty = [];
 
     /// <inheritdoc/>
-    /// <remarks>A transaction is written on all that is known, so there is no version with the edits alone.</remarks>
+    /// <remarks>Always returns null. A transaction is based on the latest version of the space, so no version contains only the table's own edits.</remarks>
     protected override async Task<Position?> WriteAsync(Position shown, CancellationToken cancel)
     {
         var edits = new List<Edit>();
@@ -86,13 +86,14 @@ internal sealed class KeptSpace(TablesDatabase database, IReadOnlyList<TableNote
     {
         if (_wereEmpty.TryGetValue(table, out var first))
         {
-            // One that was empty gets its columns from the first row that comes; until then people can write that.
+            // The table of an empty object gets its columns from the first row that arrives.
+            // Until then it has a value column, so that users can insert that row.
             var columns = new TableColumns(Database.NameOf, table.Note.Columns);
             if (first.AreNone && columns.All.Count == 0) columns.Open([.. rows.Columns, TableColumns.Value], ColumnValues.Texts);
             table.Note = table.Note with { Owed = Owed.Columns, Columns = columns.All };
         }
         if (!_edited.TryGetValue(table.Note.Name, out var edited) || edited.Added.Count == 0) return;
-        // The space does not say which keys it has given, so an edited row gets that of a new row with the same values.
+        // The space does not report the keys that it assigns. So each inserted row takes the key of a new row with the same values.
         var there = table.Keys().ToHashSet(StringComparer.Ordinal);
         var added = edited.Added.Where(each => there.Contains(each.Key)).GroupBy(each => ValuesOf(RowOf.Element(each.Value)), each => each.Key)
             .ToDictionary(keys => keys.Key, keys => new Queue<string>(keys), StringComparer.Ordinal);
@@ -103,10 +104,10 @@ internal sealed class KeptSpace(TablesDatabase database, IReadOnlyList<TableNote
     private static string ValuesOf(Row row) =>
         string.Join(',', row.Cells!.Where(cell => cell.Role is ColumnRole.Item or ColumnRole.Property).Select(cell => $"{cell.Name}:{cell.Value}"));
 
-    // What was taken, and has lost to what others wrote at the same time.
+    // Reports the edits that were accepted, but have since lost to a concurrent transaction.
     private async Task TellLostAsync(SpaceDelta? change, CancellationToken cancel)
     {
-        // What has lost can win in the end, when more is heard of.
+        // A transaction that has lost can win again when more entries arrive.
         foreach (var back in (change?.Fates ?? []).Where(fate => fate is { Before.IsLive: false, After.IsLive: true }))
             Edits.Restore(Database, back.Entry.ToString());
         var lost = (change?.Fates ?? []).Where(fate => fate is { After.IsLive: false } && fate.Before?.IsLive != false).Select(fate => fate.Entry);

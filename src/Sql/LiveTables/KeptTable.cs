@@ -6,43 +6,43 @@ using Hhs.Model.Dag;
 
 namespace Hhs.Sql.Kept;
 
-/// <summary>One table in one round: the edits that were settled, and the rows that are written.</summary>
-/// <param name="database">Where it is.</param>
-/// <param name="note">What is said of it there.</param>
+/// <summary>Update of one table during one round. Collects the outcomes of the table's edits, and writes its rows.</summary>
+/// <param name="database">The database that contains the table.</param>
+/// <param name="note">The table's definition at the start of the round.</param>
 internal sealed class KeptTable(TablesDatabase database, TableNote note)
 {
     private readonly List<Fate> _fates = [];
     private long _lastSettled;
 
-    /// <summary>What is to be said of it from now on.</summary>
+    /// <summary>The table's current definition, which is saved at the end of the round.</summary>
     public TableNote Note { get; set; } = note;
 
-    /// <summary>The keys that the object has given to edited rows, by the keys that these have here.</summary>
+    /// <summary>Maps the key of an edited row in the table to the final key that the object has assigned.</summary>
     public Dictionary<string, string> Renamed { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>The keys of the rows whose edits were settled, before and after they were renamed.</summary>
+    /// <summary>The keys of the rows whose edits were applied or refused, including the final keys of renamed rows.</summary>
     public IEnumerable<string> Edited => _fates.Select(fate => fate.Edit.Key).Concat(Renamed.Values).Distinct();
 
-    /// <summary>Whether edits of it wait.</summary>
+    /// <summary>Whether the table has pending edits.</summary>
     public bool IsWaiting => Edits.Any(database.Connection, Note.Name);
 
-    /// <summary>Whether it has no rows to take its columns from yet.</summary>
+    /// <summary>Whether the table has had no rows yet from which its columns could be derived.</summary>
     public bool IsEmpty => Note.Kind != RowKind.Value && Note.ArePlain && Note.Columns.All(column => column.Role != ColumnRole.Rest)
         && (Note.Columns.All(column => column.Role != ColumnRole.Item) || database.Connection.Texts($"select 'yes' from {Table} limit 1").Count == 0);
 
-    /// <summary>Whether it is the typed table of a list that was empty, and so looked like a map.</summary>
+    /// <summary>Returns whether this is the typed table of a list without a position column. That happens because an empty list looks like a map.</summary>
     public bool LacksPlace(IObjectRows rows) => rows.Kind == RowKind.List && Note.IsTyped && Note.Columns.All(column => column.Role != ColumnRole.Place);
 
     private string Table => SqlText.Quoted(Note.Table);
 
     private string Key => SqlText.Quoted(Note.Columns[0].Name);
 
-    /// <summary>Makes it fit for a round: it is new, of an earlier release, or has lost its note or a trigger.</summary>
-    /// <param name="rows">Its object's rows at the version that it shows.</param>
-    /// <param name="at">That version.</param>
-    /// <param name="wasUnguarded">Whether a trigger was missing. Each row that differs is named in <c>hhs_refused</c> then.</param>
-    /// <param name="cancel">Ends the wait.</param>
-    /// <exception cref="HhsException">The table of its name is not ours.</exception>
+    /// <summary>Prepares a table that is new, was created by an earlier release, or has lost its definition or a trigger.</summary>
+    /// <param name="rows">The object's rows at the version that the table shows.</param>
+    /// <param name="at">The version that the table shows.</param>
+    /// <param name="wasUnguarded">Whether a trigger was missing. If so, each row that differs from the object is reported in <c>hhs_refused</c>.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="HhsException">Another program has created a table with this name.</exception>
     public async Task PrepareAsync(IObjectRows rows, Position at, bool wasUnguarded, CancellationToken cancel)
     {
         bool isFormer = Note.Columns is [{ Role: not ColumnRole.Key }, ..];
@@ -59,7 +59,7 @@ internal sealed class KeptTable(TablesDatabase database, TableNote note)
         }
         if (wasUnguarded) Edits.Settle(database, [.. (await DifferingAsync(rows, at, cancel).ConfigureAwait(false)).Select(Unnoticed)]);
         if (!database.IsGuarded(Note)) database.Guard(Note);
-        // Earlier releases knew the items of a sequence by their places.
+        // Earlier releases used the positions of a sequence's items as their keys.
         if (isFormer && rows is NamedRows named)
         {
             var names = await named.NamesAsync(at, cancel).ConfigureAwait(false);
@@ -67,14 +67,14 @@ internal sealed class KeptTable(TablesDatabase database, TableNote note)
         }
     }
 
-    /// <summary>Takes note of what became of an edit. Nothing is written until <see cref="Finish"/>.</summary>
+    /// <summary>Remembers the outcome of an edit. Nothing is written until <see cref="Finish"/>.</summary>
     public void Settle(Edit edit, string? whyNot)
     {
         _fates.Add(edit.Settled(whyNot));
         _lastSettled = Math.Max(_lastSettled, edit.Number);
     }
 
-    /// <summary>Removes the settled edits, and notes those that were refused.</summary>
+    /// <summary>Deletes the edits that have an outcome, and records the refused edits in <c>hhs_refused</c>.</summary>
     public void Finish()
     {
         if (_fates.Count == 0) return;
@@ -82,13 +82,16 @@ internal sealed class KeptTable(TablesDatabase database, TableNote note)
         Edits.Finish(database.Connection, Note.Name, _lastSettled);
     }
 
-    /// <summary>The most rows that its edits can have deleted unnoticed: <c>or replace</c> runs no trigger for a row that is in the way.</summary>
+    /// <summary>
+    /// The maximum number of rows that the edits can have deleted unnoticed.
+    /// SQLite's <c>or replace</c> runs no trigger for the conflicting row that it deletes.
+    /// </summary>
     public long ReplacedMax => _fates.Count == 0 || Note.Owed != Owed.Nothing || database.OtherUniqueIndexes(Note.Table) is not (> 0 and var indexes) ? 0
         : (long)indexes * (_fates.Count(fate => fate.Edit is { What: not "delete", Reason: null }) + Edits.Count(database.Connection, Note.Name));
 
-    /// <summary>Notes a delete for each row that is missing. If edits cannot have replaced so many, the rows are put back instead.</summary>
-    /// <param name="shown">The rows at the version that it showed before the edits.</param>
-    /// <param name="cancel">Ends the wait.</param>
+    /// <summary>Records a delete for each missing row. If more rows are missing than the edits can have replaced, the rows are restored instead.</summary>
+    /// <param name="shown">The rows at the version that the table showed before the edits.</param>
+    /// <param name="cancel">Cancels the wait.</param>
     public async Task NoteReplacedAsync(IAsyncEnumerable<Row> shown, CancellationToken cancel)
     {
         var missing = await shown.Select(row => row.Key).ToHashSetAsync(StringComparer.Ordinal, cancel).ConfigureAwait(false);
@@ -103,7 +106,9 @@ internal sealed class KeptTable(TablesDatabase database, TableNote note)
         else foreach (string key in missing) database.Connection.Execute(Deleted, Note.Name, key);
     }
 
-    /// <summary>Gives rows other keys in place. People's own columns stay, and a statement that waits for us still finds its row.</summary>
+    /// <summary>
+    /// Changes the keys of rows in place. So the user's own columns keep their values, and a statement that waits for the lock still finds its row.
+    /// </summary>
     public void Rename(IReadOnlyDictionary<string, string> keys)
     {
         var renamed = keys.Where(each => each.Key != each.Value).DistinctBy(each => each.Value).ToList();
@@ -118,14 +123,14 @@ internal sealed class KeptTable(TablesDatabase database, TableNote note)
         }
     }
 
-    /// <summary>Writes rows, except those with waiting edits.</summary>
-    /// <param name="rows">Its object's rows.</param>
-    /// <param name="at">The version that it is to show.</param>
-    /// <param name="some">The rows that may differ; null for all.</param>
-    /// <param name="isOpen">Whether it gets a column for each property. This takes all rows.</param>
-    /// <param name="cancel">Ends the wait.</param>
-    /// <exception cref="DbException">A constraint of the user stops a row.</exception>
-    /// <exception cref="HhsException">A trigger of the user changes a row each time.</exception>
+    /// <summary>Writes the object's rows to the table, except the rows with pending edits.</summary>
+    /// <param name="rows">The object's rows.</param>
+    /// <param name="at">The version to show.</param>
+    /// <param name="some">The rows that may have changed; null for all rows.</param>
+    /// <param name="isOpen">Whether to add a column for each property. This requires all rows.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="DbException">A user's constraint rejects a row.</exception>
+    /// <exception cref="HhsException">A user's trigger alters a row each time that it is written.</exception>
     public async Task ShowAsync(IObjectRows rows, Position at, IReadOnlyList<Row>? some, bool isOpen, CancellationToken cancel)
     {
         var before = Note;
@@ -134,7 +139,7 @@ internal sealed class KeptTable(TablesDatabase database, TableNote note)
         database.Silence(Note.Name);
         long? touched = database.HasOtherTriggers(Note.Table) ? database.Touched(Note.Table) : null;
         int changed = (await WriteAsync(rows, at, some, isOpen ? Pass.Open : Pass.Write, cancel).ConfigureAwait(false)).Count;
-        // The user's triggers and foreign keys can change what we write, and other rows, too.
+        // The user's triggers and foreign keys can alter the written rows, and other rows too. So verify the result.
         var doubtful = touched is null || database.Touched(Note.Table) - touched == changed ? some : null;
         if (touched is not null && await WriteAsync(rows, at, doubtful, Pass.Compare, cancel).ConfigureAwait(false) is [_, ..])
         {
@@ -146,14 +151,14 @@ internal sealed class KeptTable(TablesDatabase database, TableNote note)
         if (!isSame && !database.IsGuarded(Note)) database.Guard(Note);
     }
 
-    /// <summary>The keys of the rows that are not as the object has them at a version, except those with waiting edits.</summary>
+    /// <summary>Returns the keys of the rows that differ from the object at a version. Rows with pending edits are ignored.</summary>
     public Task<List<string>> DifferingAsync(IObjectRows rows, Position at, CancellationToken cancel) => WriteAsync(rows, at, null, Pass.Compare, cancel);
 
-    /// <summary>The keys of its rows.</summary>
+    /// <summary>Returns the keys of the table's rows.</summary>
     public IReadOnlyList<string> Keys() => Note.Kind == RowKind.Value || !database.Has(Note.Table) ? []
         : database.Connection.Texts($"select {Key} from {Table} where {Key} is not null");
 
-    // Rows that stay as they are are not written. Rows go before others come, which may have the same value in a unique index.
+    // Unchanged rows are not written. Deletes run first, because a new row may have the same value in a unique index as a deleted row.
     private async Task<List<string>> WriteAsync(IObjectRows rows, Position at, IReadOnlyList<Row>? some, Pass pass, CancellationToken cancel)
     {
         var changed = new List<string>();
@@ -171,7 +176,7 @@ internal sealed class KeptTable(TablesDatabase database, TableNote note)
         var waiting = Waiting(some);
         foreach (string key in gone.Except(waiting)) writer.Write(new(key, null));
         await foreach (var row in there.ConfigureAwait(false)) if (!waiting.Contains(row.Key)) writer.Write(row);
-        // Else nobody could write the first row there, and a query of an empty set would fail.
+        // Without a value column, no program could insert the first row, and a query of an empty set would fail.
         bool needsValue = (Note.IsWritten || rows.Kind == RowKind.Set) && writer.Columns.Count == rows.Columns.Count;
         if (pass == Pass.Open && needsValue) writer.Open([TableColumns.Value]);
         writer.Finish();

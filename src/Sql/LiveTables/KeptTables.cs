@@ -6,36 +6,36 @@ using Hhs.Model.Dag;
 
 namespace Hhs.Sql.Kept;
 
-/// <summary>Tables that show one version of one object, in one round: first their edits are taken, then they are written.</summary>
-/// <param name="database">Where they are.</param>
-/// <param name="notes">What is said of them there.</param>
+/// <summary>Updates the tables of one object during one round. First the edits are applied to the object, and then the rows are written.</summary>
+/// <param name="database">The database that contains the tables.</param>
+/// <param name="notes">The definitions of the tables, which all show the same version.</param>
 /// <param name="source">The object.</param>
 internal abstract class KeptTables(TablesDatabase database, IReadOnlyList<TableNote> notes, ObjectHandle source)
 {
-    private Position? _own;   // the version that they show, and their settled edits; null where there is no such version
+    private Position? _own;   // The version that the tables show plus their applied edits; null if there is no such version.
 
-    /// <summary>The tables.</summary>
+    /// <summary>The update of each table.</summary>
     public IReadOnlyList<KeptTable> Tables { get; } = [.. notes.Select(note => new KeptTable(database, note))];
 
-    /// <summary>Where they are.</summary>
+    /// <summary>The database that contains the tables.</summary>
     protected TablesDatabase Database => database;
 
-    /// <summary>The object.</summary>
+    /// <summary>The object that the tables show.</summary>
     protected ObjectHandle Source => source;
 
-    /// <summary>The version that they show; null before they are filled.</summary>
+    /// <summary>The version that the tables show at the start of the round; null if they are not filled yet.</summary>
     protected Position? Shown { get; } = notes.FirstOrDefault(note => note.Version is not null)?.Version;
 
-    /// <summary>Writes edits to the object. Their rows and the edits themselves stay as they are.</summary>
-    /// <param name="unguarded">Names of the tables that have lacked a trigger.</param>
-    /// <param name="cancel">Ends the wait.</param>
-    /// <exception cref="HhsException">They cannot be stored now.</exception>
+    /// <summary>Applies pending edits to the object. The edited rows and the recorded edits are not changed yet.</summary>
+    /// <param name="unguarded">The names of the tables that were missing a trigger.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="HhsException">The edits cannot be stored now, or the store lacks the version that the tables show.</exception>
     public async Task TakeAsync(IReadOnlySet<string> unguarded, CancellationToken cancel)
     {
         if (await IsStoreOlderAsync(cancel).ConfigureAwait(false)) throw new HhsException(TableMessages.StoreIsOlder);
         foreach (var same in Tables.Where(table => table.Note.Owed != Owed.Nothing).GroupBy(table => table.Note.Version).ToList())
         {
-            // The member of a new table can be newer than the version that the others show.
+            // A new table uses the latest version, because its object may have been added to the space after the version that the other tables show.
             var at = same.Key ?? await NowAsync(cancel).ConfigureAwait(false);
             foreach (var (table, rows) in await RowsAsync(same.Contains, at, cancel).ConfigureAwait(false))
             {
@@ -46,10 +46,11 @@ internal abstract class KeptTables(TablesDatabase database, IReadOnlyList<TableN
         _own = await WriteAsync(Shown ?? await NowAsync(cancel).ConfigureAwait(false), cancel).ConfigureAwait(false);
     }
 
-    /// <summary>Removes the settled edits, and brings the tables to all that the object has. While edits wait, they only get their own.</summary>
-    /// <param name="keeper">Key id of this node.</param>
-    /// <param name="cancel">Ends the wait.</param>
-    /// <exception cref="Exception">Not even the edited rows can be written: nothing is settled then.</exception>
+    /// <summary>Deletes the finished edits, and updates the tables to the object's latest version.</summary>
+    /// <remarks>While more edits are pending, the tables receive only the results of their own edits, if such a version exists.</remarks>
+    /// <param name="keeper">The key id of this node, which is recorded as the owner.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="Exception">Not even the edited rows can be written. All edits then stay pending.</exception>
     public async Task ShowAsync(string keeper, CancellationToken cancel)
     {
         foreach (var table in Tables) table.Finish();
@@ -60,7 +61,7 @@ internal abstract class KeptTables(TablesDatabase database, IReadOnlyList<TableN
         string? why = await database.TryAsync(() => MoveAsync(to, doesOwed: true, cancel)).ConfigureAwait(false);
         if (why is not null)
         {
-            // A row of others is stopped, and edits go on.
+            // The database has rejected a row. Write only the results of the table's own edits, so that editing continues.
             if (_own is null || Shown is null || !Tables.Any(table => table.Edited.Any())) throw EditPlanner.Refusal(why);
             foreach (var (table, note) in Tables.Zip(before)) table.Note = note;
             await MoveAsync(_own, doesOwed: false, cancel).ConfigureAwait(false);
@@ -68,9 +69,9 @@ internal abstract class KeptTables(TablesDatabase database, IReadOnlyList<TableN
         foreach (var table in Tables) (table.Note with { Trouble = why, Keeper = keeper }).Write(database.Connection);
     }
 
-    /// <summary>Compares all rows with the object at the version that they show; answers how many differ in each table.</summary>
-    /// <param name="isRepaired">Whether they are put right.</param>
-    /// <param name="cancel">Ends the wait.</param>
+    /// <summary>Compares all rows with the object at the version that the tables show. Returns the number of differing rows for each table.</summary>
+    /// <param name="isRepaired">Whether the differing rows are corrected.</param>
+    /// <param name="cancel">Cancels the wait.</param>
     public async Task<IReadOnlyList<(string Table, int Rows)>> CheckAsync(bool isRepaired, CancellationToken cancel)
     {
         var differ = new List<(string, int)>();
@@ -83,7 +84,7 @@ internal abstract class KeptTables(TablesDatabase database, IReadOnlyList<TableN
         return differ;
     }
 
-    /// <summary>Whether the store lacks the version that they show, as one does that was restored from a backup.</summary>
+    /// <summary>Returns whether the store lacks the version that the tables show, for example after the store was restored from a backup.</summary>
     public async Task<bool> IsStoreOlderAsync(CancellationToken cancel)
     {
         try
@@ -97,24 +98,26 @@ internal abstract class KeptTables(TablesDatabase database, IReadOnlyList<TableN
         }
     }
 
-    /// <summary>Writes waiting edits to the object, and tells the tables their fates.</summary>
-    /// <returns>The version with those edits and nothing new of others; null where there is none.</returns>
+    /// <summary>Writes pending edits to the object, and passes each outcome to its table.</summary>
+    /// <returns>The version that has these edits and no new changes from other writers; null if there is no such version.</returns>
     protected abstract Task<Position?> WriteAsync(Position shown, CancellationToken cancel);
 
-    /// <summary>The rows of some tables at a version.</summary>
+    /// <summary>Returns the rows of each given table at a version.</summary>
     protected abstract Task<IReadOnlyList<IObjectRows>> RowsAsync(IReadOnlyList<KeptTable> tables, Position at, CancellationToken cancel);
 
-    /// <summary>Sees what has changed until a version; answers which tables may be concerned.</summary>
+    /// <summary>Examines the changes up to a version, and returns a predicate for the tables that may be affected.</summary>
     protected virtual Task<Func<KeptTable, bool>> ChangedAsync(Position to, CancellationToken cancel) => Task.FromResult<Func<KeptTable, bool>>(_ => true);
 
-    /// <summary>Readies a table for its rows at a version.</summary>
+    /// <summary>Prepares a table before its rows at a version are written.</summary>
     protected virtual Task ReadyAsync(KeptTable table, IObjectRows rows, Position to, CancellationToken cancel) => Task.CompletedTask;
 
-    /// <summary>The rows with some keys, of those that are there.</summary>
+    /// <summary>Returns the existing rows that have the given keys.</summary>
     protected virtual async Task<IEnumerable<Row>> FindAsync(IObjectRows rows, HashSet<string> keys, Position at, CancellationToken cancel) =>
         await rows.AllAsync(at, cancel).Where(row => keys.Contains(row.Key)).ToListAsync(cancel).ConfigureAwait(false);
 
-    /// <summary>Whether the keys of a sequence's table are the lasting names of its items. Edits can wait in one that takes no more.</summary>
+    /// <summary>
+    /// Returns whether a sequence's table uses stable item ids as keys, instead of positions. A table that is now read-only can still have pending edits.
+    /// </summary>
     protected static bool IsNamed(KeptTable table) => table.Note.IsWritten || table.IsWaiting;
 
     private async Task MoveAsync(Position to, bool doesOwed, CancellationToken cancel)

@@ -7,23 +7,28 @@ using Hhs.Model.Types.Record;
 
 namespace Hhs.Sql.Kept;
 
-/// <summary>Edits of the table of a space's member as operations, and what these require: that all which they change is as the table showed it.</summary>
+/// <summary>
+/// Translates the edits of one table of a space into operations and preconditions.
+/// The preconditions require that the changed data is still as the table showed it.
+/// </summary>
 internal sealed class MemberEdits
 {
     private readonly RowKind _kind;
-    private readonly bool _arePlain;   // items are values, and have no properties
+    private readonly bool _arePlain;   // Whether the items are plain values without properties.
 
-    // What the table showed, and what each transaction has made of it: the fields of a record, the elements of a set, the items of a list.
+    // The next fields hold a record's fields, a set's elements or a list's items. They start as the table showed them, and each transaction updates them.
     private readonly Dictionary<string, IReadOnlyList<ConflictCandidate>> _fields = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, HashSet<string>> _properties = new(StringComparer.Ordinal);   // those of an item that have a field
+    // For each item's key, the properties that are stored in their own fields.
+    private readonly Dictionary<string, HashSet<string>> _properties = new(StringComparer.Ordinal);
     private readonly Dictionary<string, Literal> _elements = new(StringComparer.Ordinal);
     private readonly List<(string Key, Literal Value)> _items = [];
     private readonly MemberValue? _value;
     private readonly TypedEdits _typed;
 
-    /// <param name="table">The table.</param>
-    /// <param name="member">The member.</param>
-    /// <param name="shown">What the space held at the version that the table shows.</param>
+    /// <summary>Starts from the state that the table shows.</summary>
+    /// <param name="table">The table's definition.</param>
+    /// <param name="member">The object in the space.</param>
+    /// <param name="shown">The contents of the space at the version that the table shows.</param>
     /// <param name="keys">The keys of a list's items at that version.</param>
     public MemberEdits(TableNote table, SpaceMember member, SpaceSnapshot shown, IReadOnlyList<string> keys)
     {
@@ -32,22 +37,22 @@ internal sealed class MemberEdits
         object? held = shown.PlainOf(member);
         _kind = MemberRows.KindOf(member, held);
         _arePlain = table.ArePlain;
-        if (_kind == RowKind.Record && !_arePlain) _kind = RowKind.Map;   // one without items yet
+        if (_kind == RowKind.Record && !_arePlain) _kind = RowKind.Map;   // A map without items looks like a record.
         foreach (var field in held as IReadOnlyList<RecordField> ?? []) Put(field.Name, field.Candidates);
         if (_kind == RowKind.List) _items.AddRange(keys.Zip((IReadOnlyList<Literal>)held!));
         if (_kind == RowKind.Set) foreach (var element in (IReadOnlyList<Literal>)held!) _elements[KeyOf(element)] = element;
     }
 
-    /// <summary>The table.</summary>
+    /// <summary>The table's definition.</summary>
     public TableNote Table { get; }
 
-    /// <summary>The member.</summary>
+    /// <summary>The object in the space that the table shows.</summary>
     public SpaceMember Member { get; }
 
-    /// <summary>The values that were written to a log, set or list, by the keys that their rows have in the table.</summary>
+    /// <summary>The values that were written to a log, set or list, by the keys of their rows in the table.</summary>
     public Dictionary<string, Literal> Added { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>Why an edit can be no operation; null if it can.</summary>
+    /// <summary>Returns the reason why an edit cannot be translated into an operation; null if it can.</summary>
     public string? WhyNot(Edit edit) => edit.Trouble ?? Member switch
     {
         _ when _value is not null => _value.WhyNot(edit.Cells[^1].Value),
@@ -58,16 +63,16 @@ internal sealed class MemberEdits
         _ => null,
     };
 
-    /// <summary>Hears of an edit that is refused with its transaction. Later edits of its row were made from its values.</summary>
+    /// <summary>Tracks a valid edit whose transaction was refused, because later edits of the same row were based on its values.</summary>
     public void PassOver(Edit edit)
     {
         if (Member is RecordMember or CounterMember or RegisterMember && WhyNot(edit) is null) Write([edit], new());
     }
 
-    /// <summary>That a row is there, to which another one refers; null where nobody can ask.</summary>
+    /// <summary>Returns the precondition that a referenced row exists; null if this type of object has no such precondition.</summary>
     public Requirement? Has(string key) => Member is RecordMember record ? record.IsPresent(_kind == RowKind.Map ? StoredItem.Field(key, "") : key) : null;
 
-    /// <summary>Adds what some edits do, and what they require, to a transaction.</summary>
+    /// <summary>Adds the operations for the edits to a transaction, and returns their preconditions.</summary>
     public IReadOnlyList<Requirement> Write(IEnumerable<Edit> edits, Transaction to)
     {
         if (_value is not null) return _value.Write(edits.Last().Cells[^1].Value, to);
@@ -76,7 +81,7 @@ internal sealed class MemberEdits
         var conditions = new List<Requirement>();
         foreach (var item in Member is LogMember ? edits.Select(edit => new EditedItem(edit)) : EditedItem.Of(edits))
         {
-            // An element goes with the last row that has it.
+            // An element is removed only when the last row that contains it is deleted.
             Added.Remove(item.Key);
             if (_elements.Remove(item.Key, out var old) && Member is SetMember set && !Added.ContainsValue(old) && !_elements.ContainsKey(KeyOf(old)))
             {
@@ -122,7 +127,7 @@ internal sealed class MemberEdits
             if (item.IsNew) stored = stored.WithoutOthers(now.Names);
             int before = written.Count;
             bool isNew = now.Write(stored, written, room: 0);
-            if (!isNew && written.Count == before + 1) written.RemoveAt(before);   // it is so already
+            if (!isNew && written.Count == before + 1) written.RemoveAt(before);   // The item exists and no property changes, so nothing is written.
             else if (isThere) seen.UnionWith(written.Skip(before).Select(field => field.Name));
             else if (!IsMade(item.Key)) seen.Add(itself);
         }
@@ -134,7 +139,7 @@ internal sealed class MemberEdits
         return conditions;
     }
 
-    // What people had written apart has none: whatever is written settles it.
+    // A field with a conflict gets no precondition, because any write resolves the conflict.
     private List<Requirement> Conditions(RecordMember record, IEnumerable<string> seen)
     {
         var held = seen.Where(field => !Conflict.IsAmong(_fields.GetValueOrDefault(field, []))).ToLookup(_fields.ContainsKey);
@@ -146,7 +151,7 @@ internal sealed class MemberEdits
         ];
     }
 
-    // Items of such a list are whole: one that changes is another one. Places are those before the transaction.
+    // The items of a list in a space are immutable, so an update deletes the item and inserts a new one. Positions refer to the list before the transaction.
     private List<Requirement> WriteItems(ListMember list, IEnumerable<Edit> edits, Transaction to)
     {
         var (before, conditions, added) = (_items.ToList(), new List<Requirement>(), new SortedDictionary<int, List<Literal>>());
@@ -162,7 +167,8 @@ internal sealed class MemberEdits
             {
                 var old = at < 0 ? null : before[at].Value;
                 var value = Added[item.Key] = item.ToElement(old, _arePlain) ?? old ?? Literal.Map.Empty;
-                int place = item.Index is not { } wanted ? at : at >= 0 && at < wanted ? wanted + 1 : wanted;   // where it was there is one less then
+                // A move towards the end adds one, because the old item still counts in these positions.
+                int place = item.Index is not { } wanted ? at : at >= 0 && at < wanted ? wanted + 1 : wanted;
                 if (place < 0 || place > before.Count) place = before.Count;
                 if (!added.TryGetValue(place, out var there)) added.Add(place, there = []);
                 there.Add(value);
@@ -188,6 +194,6 @@ internal sealed class MemberEdits
 
     private static string KeyOf(Literal element) => CanonicalJson.Hash(element).ToString();
 
-    // By a trigger, for a row that came without one: nobody else has it.
+    // Returns whether the key looks like one that a trigger generated for a row without a key. No other writer can have such a key.
     private static bool IsMade(string key) => key.Length == 16 && key.All(char.IsAsciiHexDigitLower);
 }

@@ -9,15 +9,15 @@ using Hhs.Model.Types.Register;
 
 namespace Hhs.Sql.Kept;
 
-/// <summary>Edits of a space's member that is one value: a counter, register or text.</summary>
-/// <param name="member">The member.</param>
-/// <param name="shown">What the space held at the version that the row shows.</param>
+/// <summary>Translates the edits of a counter, register or text in a space into operations and preconditions.</summary>
+/// <param name="member">The object in the space.</param>
+/// <param name="shown">The contents of the space at the version that the row shows.</param>
 internal sealed class MemberValue(SpaceMember member, SpaceSnapshot shown)
 {
-    private Literal? _held = shown.ValueOf(member);   // after each transaction what that makes of it
+    private Literal? _held = shown.ValueOf(member);   // The current value, which each transaction updates.
     private bool _isDisputed = shown.PlainOf(member) is RegisterView { Candidates: var candidates } && Conflict.IsAmong(candidates);
 
-    /// <summary>Why something cannot be written; null if it can.</summary>
+    /// <summary>Returns the reason why the value cannot be written; null if it can.</summary>
     public string? WhyNot(Literal written)
     {
         try
@@ -31,7 +31,7 @@ internal sealed class MemberValue(SpaceMember member, SpaceSnapshot shown)
         }
     }
 
-    /// <summary>Adds what it takes, and answers what that requires.</summary>
+    /// <summary>Adds the operations that write the value to a transaction, and returns their preconditions.</summary>
     public IReadOnlyList<Requirement> Write(Literal written, Transaction to)
     {
         var before = _held;
@@ -42,7 +42,7 @@ internal sealed class MemberValue(SpaceMember member, SpaceSnapshot shown)
                 if (more == 0) return [];
                 _held = (Total + more).ToString(System.Globalization.CultureInfo.InvariantCulture);
                 to.Increment(counter, more);
-                // Others may add and subtract as well. But where there was enough nobody takes more than there is.
+                // Concurrent increments and decrements are allowed. But if this decrement left the row at zero or above, the real total must cover it.
                 return more < 0 && Total.Sign >= 0 ? [counter.AtLeast(-(BigInteger)more)] : [];
             case TextMember text:
                 string old = ValueEdits.TextOf(before!), now = ValueEdits.TextOf(written);

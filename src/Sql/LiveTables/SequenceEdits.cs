@@ -7,7 +7,7 @@ using Hhs.Model.Types.Sequence;
 
 namespace Hhs.Sql.Kept;
 
-/// <summary>Edits of a sequence's table. A key is the lasting name of an item, and a changed item is another one.</summary>
+/// <summary>Translates the edits of a sequence's table. Each key is the stable id of an item, and an update replaces the item with a new one.</summary>
 /// <param name="table">The table.</param>
 internal sealed class SequenceEdits(KeptTable table) : EditPlanner(table)
 {
@@ -19,7 +19,7 @@ internal sealed class SequenceEdits(KeptTable table) : EditPlanner(table)
         var found = await seen.AskAsync<IReadOnlyList<(string Name, int Index, Literal Item)>>(find, null, cancel).ConfigureAwait(false);
         var old = found.ToDictionary(each => each.Name, each => (each.Index, each.Item), StringComparer.Ordinal);
         var splices = new List<Splice>();
-        bool isShifted = false;   // an item may have come between two that were neighbours
+        bool isShifted = false;   // Whether an earlier edit may have placed an item between two former neighbours.
         long bytes = 0;
         foreach (var item in items)
         {
@@ -52,7 +52,7 @@ internal sealed class SequenceEdits(KeptTable table) : EditPlanner(table)
 
     private string NameOf(EditedItem item) => Renamed.GetValueOrDefault(item.Key, item.Key);
 
-    // Up to a row that comes again: its item has another name by then.
+    // Stops at the first row that is edited again after another row, because its item has a new id by then.
     private static IEnumerable<EditedItem> ItemsOf(IReadOnlyList<Edit> edits)
     {
         var keys = new HashSet<string>(StringComparer.Ordinal);
@@ -61,7 +61,7 @@ internal sealed class SequenceEdits(KeptTable table) : EditPlanner(table)
 
     private enum How { Insert, Replace, Delete, Alone }
 
-    // Neighbouring items that one operation inserts, and the items that go instead.
+    // Adjacent items that one operation inserts, together with the items that are removed.
     private sealed class Splice(How kind, int first, string? old, int? index)
     {
         public List<Edit> Edits { get; } = [];
@@ -81,6 +81,6 @@ internal sealed class SequenceEdits(KeptTable table) : EditPlanner(table)
         }
     }
 
-    private const int BytesMax = 512 << 10;   // one more item still fits into an operation
+    private const int BytesMax = 512 << 10;   // At this size, one more item still fits into an operation.
     private const int End = int.MaxValue;
 }

@@ -7,29 +7,30 @@ using Hhs.Model.Json;
 
 namespace Hhs.Sql.Kept;
 
-/// <summary>Edits of the tables of a space as its transactions: what was written in one of SQL is done in one.</summary>
+/// <summary>Writes the edits of a space's tables to the space. Each SQL transaction becomes one transaction in the space.</summary>
 /// <remarks>
-/// A transaction is written on all that is known, since it decides about what others write. That its author saw less is no matter: it requires that what
-/// it changes is as the table showed it. Its nonce follows from the edits, and one that is there already is not written again.
+/// A transaction is based on the latest version of the space, because it is checked against the changes of other writers.
+/// Its author may have seen an older version, so preconditions require that the changed data is still as the table showed it.
+/// The nonce is derived from the edits, and a transaction whose nonce already exists is not written again.
 /// </remarks>
 /// <param name="space">The space.</param>
-/// <param name="tables">The tables that were edited, and those that they refer to, by their names.</param>
+/// <param name="tables">The edited tables and the tables that they refer to, by name.</param>
 internal sealed class SpaceEdits(SpaceHandle space, IReadOnlyDictionary<string, MemberEdits> tables)
 {
     private readonly List<(List<Edit> Of, Task<ContentHash> Answer)> _sent = [];
     private SpaceSnapshot? _now;
 
-    /// <summary>Those that the space does not take, and why, by their numbers.</summary>
+    /// <summary>The reason for each refused edit, by the edit's sequence number.</summary>
     public Dictionary<long, string> Refused { get; } = [];
 
-    /// <summary>Writes them.</summary>
+    /// <summary>Writes the edits as transactions, and waits for their results.</summary>
     /// <param name="edits">The edits.</param>
-    /// <param name="known">The nonces of those that were written before.</param>
-    /// <param name="cancel">Ends the wait.</param>
-    /// <exception cref="HhsException">They cannot be stored now.</exception>
+    /// <param name="known">The entries that were already written, by nonce.</param>
+    /// <param name="cancel">Cancels the wait.</param>
+    /// <exception cref="HhsException">The transactions cannot be stored now.</exception>
     public async Task WriteAsync(IEnumerable<Edit> edits, ILookup<string, ContentHash> known, CancellationToken cancel)
     {
-        // A transaction that has seen the rows of another one has written its last row after it.
+        // Order transactions by their last edit. A transaction that has read the rows of another transaction has made its last edit later.
         foreach (var all in edits.OrderBy(edit => edit.Number).GroupBy(edit => edit.Together ?? edit.Id).OrderBy(all => all.Last().Number))
         {
             var (name, group) = (Run.Mark + all.First().Id, all.Where(edit => !edit.IsEmpty).ToList());
@@ -45,7 +46,7 @@ internal sealed class SpaceEdits(SpaceHandle space, IReadOnlyDictionary<string, 
                 var transaction = new Transaction();
                 var conditions = group.GroupBy(edit => edit.Table).SelectMany(of => tables[of.Key].Write(of, transaction)).Concat(References(group)).ToArray();
                 if (transaction.Operations.Count == 0 || known.Contains(name)) continue;
-                // There is room for as many conditions as for parts of one.
+                // The same limit applies to the number of conditions and to the parts of one condition. So combine conditions if there are too many.
                 if (conditions.Length > Limits.ConditionPartsMax)
                     conditions = [.. conditions.Chunk(Limits.ConditionPartsMax - 1).Select(some => Requirement.AllOf(some))];
                 var command = new SpaceMessages.Transact(conditions, transaction.Operations, OnConflict.Review);
@@ -56,7 +57,7 @@ internal sealed class SpaceEdits(SpaceHandle space, IReadOnlyDictionary<string, 
         await HearAsync(cancel).ConfigureAwait(false);
     }
 
-    // What a row refers to was there, or comes with it.
+    // Returns the preconditions that each referenced row exists, except for rows that the same transaction inserts.
     private IEnumerable<Requirement> References(List<Edit> edits) => (from row in edits.GroupBy(edit => (edit.Table, edit.Key))
         where row.Last().What != "delete"
         from reference in tables[row.Key.Table].Table.References
@@ -87,11 +88,11 @@ internal sealed class SpaceEdits(SpaceHandle space, IReadOnlyDictionary<string, 
 
     private void Refuse(List<Edit> group, string why) => group.ForEach(edit => Refused[edit.Number] = why);
 
-    // Who was first, where a condition says what is there instead.
+    // Returns the reason for a refusal. If the failed condition is about one field, the reason includes the current value and the author who wrote first.
     private async Task<string> WhyAsync(TransactionRefusedException lost, CancellationToken cancel)
     {
         if (lost is not { FailedCondition.Literal: Literal.Map condition, Seen: { } seen }) return lost.Message;
-        // Of those that are asked together the last one that was looked at fails.
+        // In a combined condition, the last evaluated part is the part that failed.
         if (condition["allOf"] is Literal.Array all && seen is Literal.Array looked)
             (condition, seen) = ((Literal.Map)all.Items[looked.Items.Length - 1], looked.Items[^1]);
         var (table, edits) = tables.FirstOrDefault(each => each.Value.Member.Id.ToString() == condition.Text("member"));

@@ -6,60 +6,60 @@ using Hhs.Model.Hashing;
 
 namespace Hhs.Sql.Kept;
 
-/// <summary>Note of a database on one of its tables that shows an object.</summary>
+/// <summary>Definition and state of one live table, stored as a row of <c>hhs_tables</c>.</summary>
 /// <param name="Name">The table's name.</param>
-/// <param name="Object">The object.</param>
+/// <param name="Object">The id of the object that the table shows, or of its space.</param>
 internal sealed record TableNote(string Name, ContentHash Object)
 {
-    /// <summary>The member, where the object is a space; null for the object itself.</summary>
+    /// <summary>The id of the object inside the space; null if <see cref="Object"/> is not a space.</summary>
     public ContentHash? Part { get; init; }
 
-    /// <summary>The version that the table shows, and that its edits stand on; null before it is filled.</summary>
+    /// <summary>The version that the table shows, and on which its edits are based; null until the table is filled.</summary>
     public Position? Version { get; init; }
 
-    /// <summary>The kind of its object; null in a new note, and in one of an earlier release.</summary>
+    /// <summary>The kind of the object; null in a new definition, and in a definition from an earlier release.</summary>
     public RowKind? Kind { get; init; }
 
-    /// <summary>The work that it needs besides the changes since its version.</summary>
+    /// <summary>The work that the table needs in addition to applying the changes since its version.</summary>
     public Owed Owed { get; init; } = Owed.Columns;
 
-    /// <summary>Key id of the node that keeps it; null as long as none has.</summary>
+    /// <summary>The key id of the node that owns the table; null if no node has updated it yet.</summary>
     public string? Keeper { get; init; }
 
-    /// <summary>Its columns, with what the object calls them.</summary>
+    /// <summary>The table's columns, each with its property name in the object.</summary>
     public IReadOnlyList<TableColumn> Columns { get; init; } = [];
 
-    /// <summary>The tables whose keys some columns have, by the columns' names.</summary>
+    /// <summary>Maps the name of each referencing column to the table whose keys it contains.</summary>
     public IReadOnlyDictionary<string, string> Refers { get; init; } = new Dictionary<string, string>();
 
-    /// <summary>The same for the columns that there are by now.</summary>
+    /// <summary>The references whose columns already exist.</summary>
     public IEnumerable<(TableColumn Column, string Target)> References => from reference in Refers
         let column = ColumnOf(reference.Key)
         where column is not null
         select (column, reference.Value);
 
-    /// <summary>Whether what others write there is written to the object.</summary>
+    /// <summary>Whether the table accepts edits and writes them to the object.</summary>
     public bool IsWritten { get; init; }
 
-    /// <summary>Why it does not follow its object; null if it does.</summary>
+    /// <summary>The reason why the table cannot be updated; null if there is no error.</summary>
     public string? Trouble { get; init; }
 
-    /// <summary>The table that has its rows: objects that are one value share one.</summary>
+    /// <summary>The SQL table that contains the rows. All objects with a single value share <c>hhs_values</c>.</summary>
     public string Table => Kind == RowKind.Value ? ObjectRows.Values : Name;
 
-    /// <summary>Whether a new row is a value, and has no properties.</summary>
+    /// <summary>Whether a new row is a plain value without properties.</summary>
     public bool ArePlain => Columns.All(column => column.Role != ColumnRole.Property);
 
-    /// <summary>Whether its columns are those of <see cref="TableChoice.Typed"/>.</summary>
+    /// <summary>Whether the table was created with <see cref="TableChoice.Typed"/>.</summary>
     public bool IsTyped => Columns.Any(column => column.Typed is not null);
 
-    /// <summary>The columns that it has as a typed table.</summary>
+    /// <summary>The columns that a typed table declares: its typed properties and the overflow column.</summary>
     public IEnumerable<TableColumn> Declared => Columns.Where(column => column.Typed is not null || column.Role == ColumnRole.Rest);
 
-    /// <summary>A column by its name in SQL or in the object; null if there is none.</summary>
+    /// <summary>Returns the column with this SQL name or property name, ignoring case; null if there is none.</summary>
     public TableColumn? ColumnOf(string name) => Columns.FirstOrDefault(column => IsName(column.Name, name) || IsName(column.Property, name));
 
-    /// <summary>All of them, by name.</summary>
+    /// <summary>Reads the definitions of all tables, ordered by name.</summary>
     public static IReadOnlyList<TableNote> In(DbConnection database)
     {
         using var command = database.Command($"select name, {string.Join(", ", Fields)} from hhs_tables order by name");
@@ -83,7 +83,7 @@ internal sealed record TableNote(string Name, ContentHash Object)
         return notes;
     }
 
-    /// <summary>Writes it, in the place of what was said of the table before.</summary>
+    /// <summary>Saves this definition, replacing the previous definition of the table.</summary>
     public void Write(DbConnection database)
     {
         string? version = Version is null ? null : JsonSerializer.Serialize(Version.Select(entry => entry.ToString()));
@@ -93,7 +93,7 @@ internal sealed record TableNote(string Name, ContentHash Object)
             Refers.Count == 0 ? null : JsonSerializer.Serialize(Refers), Keeper, Kind?.ToString(), Owed.ToString());
     }
 
-    /// <summary>The time, as our tables have it.</summary>
+    /// <summary>The current UTC time, in the format of the bookkeeping tables.</summary>
     public static string Now => DateTime.UtcNow.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
 
     private static bool IsName(string one, string other) => one.Equals(other, StringComparison.OrdinalIgnoreCase);
@@ -101,15 +101,15 @@ internal sealed record TableNote(string Name, ContentHash Object)
     private static readonly string[] Fields = ["object", "version", "at", "columns", "trouble", "is_written", "part", "refers", "keeper", "kind", "owed"];
 }
 
-/// <summary>Work that a table needs besides the changes since its version.</summary>
+/// <summary>Work that a table needs in addition to applying the changes since its version. The member names are stored in <c>hhs_tables</c>.</summary>
 internal enum Owed
 {
-    /// <summary>None.</summary>
+    /// <summary>No additional work is needed.</summary>
     Nothing,
 
-    /// <summary>All its rows are compared with the object.</summary>
+    /// <summary>All rows must be compared with the object.</summary>
     Rows,
 
-    /// <summary>It also gets a column for each property that its object has by now.</summary>
+    /// <summary>All rows must be compared, and the table gets a column for each property that the object has now.</summary>
     Columns,
 }

@@ -7,12 +7,12 @@ using Hhs.Model.Json;
 
 namespace Hhs.Sql.Kept;
 
-/// <summary>The row of an object that is one value: texts, counters and registers share a table.</summary>
-/// <param name="name">Its name there.</param>
-/// <param name="value">Its value at the version that is asked for.</param>
+/// <summary>The one row of a text, counter or register. All these objects share the table <c>hhs_values</c>.</summary>
+/// <param name="name">The name of the row.</param>
+/// <param name="value">The object's value at the requested version.</param>
 internal sealed class ValueRows(string name, Literal? value) : IObjectRows
 {
-    /// <summary>The columns of that table.</summary>
+    /// <summary>The columns of <c>hhs_values</c>.</summary>
     public static readonly IReadOnlyList<TableColumn> Shared =
         [new("name", "name", ColumnValues.Texts) { Role = ColumnRole.Key }, new(TableColumns.Value, TableColumns.Value) { Role = ColumnRole.Item }];
 
@@ -31,10 +31,10 @@ internal sealed class ValueRows(string name, Literal? value) : IObjectRows
         Task.FromResult<IReadOnlyList<Disputed>>([]);
 }
 
-/// <summary>Rows of a sequence whose table takes edits. Their keys are the lasting names of the items, so a key never means another item.</summary>
-/// <param name="placed">The same rows with their places as keys.</param>
+/// <summary>Rows of a sequence whose table accepts edits. The keys are the stable ids of the items, so a key never refers to another item later.</summary>
+/// <param name="placed">The same rows with their positions as keys.</param>
 /// <param name="source">The sequence, or its space.</param>
-/// <param name="member">The member of the space.</param>
+/// <param name="member">The id of the sequence inside the space; null if it is not in a space.</param>
 internal sealed class NamedRows(IObjectRows placed, ObjectHandle source, ContentHash? member) : IObjectRows
 {
     private IReadOnlyList<string>? _names;
@@ -42,7 +42,7 @@ internal sealed class NamedRows(IObjectRows placed, ObjectHandle source, Content
     /// <inheritdoc/>
     public RowKind Kind => RowKind.List;
 
-    /// <summary>The names in their order. Each instance is asked about one version.</summary>
+    /// <summary>Returns the ids of the items in order. The result is cached, so use each instance for only one version.</summary>
     public async Task<IReadOnlyList<string>> NamesAsync(Position at, CancellationToken cancel) =>
         _names ??= await source.AskAsync<IReadOnlyList<string>>(new TableMessages.GetItemNames(member), at, cancel).ConfigureAwait(false);
 

@@ -1,16 +1,16 @@
 namespace Hhs.Sql.Kept;
 
-/// <summary>Statements that the triggers of a table refuse, in every database.</summary>
-/// <param name="note">The table.</param>
-/// <param name="differsFrom">The database's words for two values that differ, NULL being one of them.</param>
+/// <summary>Rules for the statements that a table's triggers reject, shared by SQLite and PostgreSQL.</summary>
+/// <param name="note">The table's definition.</param>
+/// <param name="differsFrom">The database's operator for inequality that treats NULL as a value.</param>
 internal sealed class TableRules(TableNote note, string differsFrom)
 {
-    /// <summary>The columns whose changes are edits.</summary>
+    /// <summary>The columns in which a change is recorded as an edit.</summary>
     public IReadOnlyList<TableColumn> Edited { get; } =
         [.. note.Columns.Where(column => column.Role is ColumnRole.Property or ColumnRole.Item or ColumnRole.Place)];
 
-    /// <summary>The statements, each with its reason and a condition on the row.</summary>
-    /// <remarks>Columns that people have added are theirs: an update of these alone is never refused.</remarks>
+    /// <summary>Returns the rejected statements, each with its error message and its SQL condition on the row.</summary>
+    /// <remarks>An update that changes only columns added by the user is never rejected.</remarks>
     public IEnumerable<(string What, string Why, string When)> Refusals()
     {
         if (note.Kind == RowKind.Value)
@@ -34,22 +34,22 @@ internal sealed class TableRules(TableNote note, string differsFrom)
         yield return ("update", rebuild, Changed(rest));
     }
 
-    /// <summary>The condition that an update has changed one of some columns.</summary>
+    /// <summary>Returns the SQL condition that an update has changed at least one of the columns.</summary>
     public string Changed(params IEnumerable<TableColumn> columns)
     {
         var each = columns.Select(column => SqlText.Quoted(column.Name)).Select(name => $"old.{name} {differsFrom} new.{name}");
         return $"({string.Join(" or ", each.Append("1 = 0"))})";
     }
 
-    /// <summary>A text in a statement.</summary>
+    /// <summary>Returns the text as a quoted SQL string literal.</summary>
     public static string Text(string text) => $"'{text.Replace("'", "''", StringComparison.Ordinal)}'";
 
-    /// <summary>Reason for which a table without <c>--write</c> refuses edits.</summary>
+    /// <summary>The error message for an edit of a table that was added without <c>--write</c>.</summary>
     public const string OnlyRead = "it is only read here: change the object, or add the table with --write";
 
-    /// <summary>Reason for which a database refuses an earlier release.</summary>
+    /// <summary>The error message that an earlier release gets from a database with typed tables.</summary>
     public const string NeedsNewerRelease = "this database has typed tables, which need a newer release of hhs: upgrade it";
 
-    /// <summary>Reason for which a log refuses a delete.</summary>
+    /// <summary>The error message for a delete from a log.</summary>
     public const string LogsGrow = "nothing is taken out of a log";
 }

@@ -3,30 +3,30 @@ using Hhs.Actors.Node;
 
 namespace Hhs.Sql.Kept;
 
-/// <summary>Database with tables that show objects, beside whatever else people keep there.</summary>
-/// <remarks>After each commit a table is its object at the version in <c>hhs_tables</c>, plus its edits in <c>hhs_edits</c>.</remarks>
+/// <summary>Database that contains live tables, alongside any tables of the user.</summary>
+/// <remarks>After each commit, a live table equals its object at the version in <c>hhs_tables</c>, plus its pending edits in <c>hhs_edits</c>.</remarks>
 internal abstract class TablesDatabase : IDisposable
 {
-    /// <summary>Our connection to it.</summary>
+    /// <summary>The library's own connection to the database.</summary>
     public abstract DbConnection Connection { get; }
 
-    /// <summary>What became of edits in the transaction that is under way.</summary>
+    /// <summary>The outcomes of the edits in the current round.</summary>
     public List<Fate> Settled { get; } = [];
 
-    /// <summary>The most edits of a table that are read at once.</summary>
+    /// <summary>The maximum number of a table's edits that are read at once.</summary>
     public int EditsAtOnce { get; set; } = 5_000;
 
-    /// <summary>Told after each step of a round. Tests end the round there.</summary>
+    /// <summary>A callback that runs after each step of a round. Tests use it to interrupt the round.</summary>
     public Action<RoundStep>? Stepped { get; set; }
 
-    /// <summary>Whether its columns have types.</summary>
+    /// <summary>Whether the database enforces column types, as PostgreSQL does.</summary>
     public abstract bool HasTypes { get; }
 
-    /// <summary>Connects again where the server was away or the file was deleted, and makes what is missing of our own tables.</summary>
-    /// <exception cref="DbException">It is still away.</exception>
+    /// <summary>Reconnects if the server was unreachable or the file was deleted, and creates any missing bookkeeping tables.</summary>
+    /// <exception cref="DbException">The database is still unreachable.</exception>
     public abstract void Connect();
 
-    /// <summary>Connects a new one, and disposes of it if that fails.</summary>
+    /// <summary>Connects a new instance and returns it. Disposes of the instance if connecting fails.</summary>
     protected static T Connected<T>(T database) where T : TablesDatabase
     {
         try
@@ -41,75 +41,79 @@ internal abstract class TablesDatabase : IDisposable
         }
     }
 
-    /// <summary>Another connection to it, for somebody else.</summary>
+    /// <summary>Opens an additional connection, which the caller must dispose of.</summary>
     public abstract DbConnection Another();
 
-    /// <summary>A name of an object or property as SQL takes it there without quotes.</summary>
+    /// <summary>Converts the name of an object or property to an identifier that this database accepts without quotes.</summary>
     public abstract string NameOf(string name);
 
-    /// <summary>Whether it has something of that name.</summary>
+    /// <summary>Returns whether the database has a table, view or index with this name.</summary>
     public abstract bool Has(string table);
 
-    /// <summary>Writer of a table.</summary>
-    /// <param name="table">Its name.</param>
-    /// <param name="known">Its columns; none where they follow from its rows.</param>
+    /// <summary>Creates a writer for a table's rows.</summary>
+    /// <param name="table">The table's name.</param>
+    /// <param name="known">The table's columns; empty to derive them from the rows.</param>
     public abstract IRowWriter Writer(string table, IReadOnlyList<TableColumn> known);
 
-    /// <summary>Gives a typed table that is there the columns of its note. Those that had another type are empty then. Guard it afterwards.</summary>
+    /// <summary>
+    /// Gives an existing typed table the columns of its definition. A column whose type changes is emptied. Call <see cref="Guard"/> afterwards.
+    /// </summary>
     public abstract void Declare(TableNote note);
 
-    /// <summary>Makes the triggers that note what others write to a table, or refuse it, in the place of those that it has.</summary>
+    /// <summary>Creates or replaces the triggers that record or reject the writes of other programs to a table.</summary>
     public abstract void Guard(TableNote note);
 
-    /// <summary>Whether a table has all of them, and each is enabled.</summary>
+    /// <summary>Returns whether the table has all the library's triggers, and all are enabled.</summary>
     public abstract bool IsGuarded(TableNote note);
 
-    /// <summary>Whether a table has any of them. One without is the user's own.</summary>
+    /// <summary>Returns whether the table has any of the library's triggers. A table without them belongs to the user.</summary>
     public abstract bool IsOurs(string table);
 
-    /// <summary>Whether a table has triggers or foreign keys of the user.</summary>
+    /// <summary>Returns whether the table has triggers or foreign keys that the user has added.</summary>
     public abstract bool HasOtherTriggers(string table);
 
-    /// <summary>A number that grows by one with each row of a table that our connection writes, also by way of a trigger.</summary>
+    /// <summary>Returns a counter that increases with each row that this connection writes to the table, directly or through a trigger.</summary>
     public abstract long Touched(string table);
 
-    /// <summary>The number of a table's indexes by which a statement can delete a row without a trigger.</summary>
+    /// <summary>Returns the number of unique indexes through which a statement can delete a row of the table without firing a trigger.</summary>
     public virtual int OtherUniqueIndexes(string table) => 0;
 
-    /// <summary>Has our triggers ignore one table until the commit, or until another one is named. A cascade into another table is an edit there.</summary>
+    /// <summary>
+    /// Makes the library's triggers ignore one table until the commit, or until the next call. A cascade into another table still counts as an edit.
+    /// </summary>
     public abstract void Silence(string table);
 
-    /// <summary>Makes the edits durable that we can see. Else a power cut could take one that the object has already.</summary>
+    /// <summary>Makes all visible edits durable. Otherwise a power cut could lose an edit that the object already contains.</summary>
     public virtual void Flush()
     {
     }
 
-    /// <summary>A table with the columns key and value, from a parameter that is a JSON object of texts.</summary>
+    /// <summary>Returns an SQL table expression with the columns key and value, for a parameter that is a JSON object of strings.</summary>
     public abstract string Pairs(string parameter);
 
-    /// <summary>What an object is to hold that has a value there, or why it cannot.</summary>
+    /// <summary>Converts a recorded cell to the value for the object, or returns the reason why the cell is invalid.</summary>
     public abstract CellValue Read(TableColumn column, object value);
 
-    /// <summary>Does something that nobody else writes between, all of it or nothing.</summary>
+    /// <summary>Runs the work in one transaction that locks out all other writers.</summary>
     public abstract Task WriteAsync(Func<Task> work);
 
-    /// <summary>The same for work that waits for nothing.</summary>
+    /// <summary>Runs synchronous work in one transaction that locks out all other writers.</summary>
     public Task WriteAsync(Action work) => WriteAsync(() =>
     {
         work();
         return Task.CompletedTask;
     });
 
-    /// <summary>Has a program write over a connection of its own, all of it or nothing. It is told what its edits have in common.</summary>
+    /// <summary>Runs an app's writes in one transaction on a separate connection. The callback receives the id that the transaction's edits share.</summary>
     public abstract Task TransactAsync(Func<DbConnection, string, Task> write, CancellationToken cancel);
 
-    /// <summary>Tells of edits by other programs until it is cancelled.</summary>
+    /// <summary>Invokes the callback whenever another program may have made edits, until the token is cancelled.</summary>
     public abstract Task WatchAsync(Action told, CancellationToken end);
 
-    /// <summary>What its complaint means to people; null for one that is none of ours or theirs, such as a full disk.</summary>
+    /// <summary>Returns a readable message for a database error; null if the error is not specific to a table, such as a full disk.</summary>
     public abstract string? WordsOf(DbException failure);
 
-    /// <summary>Does a part of a transaction, all of it or nothing; answers why it could not be done, or null.</summary>
+    /// <summary>Runs the work inside a savepoint. Returns null on success. On failure, rolls the work back and returns the reason.</summary>
     public async Task<string?> TryAsync(Func<Task> work)
     {
         Connection.Execute("savepoint one");
@@ -127,7 +131,7 @@ internal abstract class TablesDatabase : IDisposable
         return why;
     }
 
-    /// <summary>Writes the note of a table that is new, or has other settings.</summary>
+    /// <summary>Saves the definition of a new or changed table, and updates the view of dangling references.</summary>
     public void Note(TableNote table)
     {
         string? dangling = Dangling.In(TableNote.In(Connection));
@@ -137,36 +141,37 @@ internal abstract class TablesDatabase : IDisposable
         if (table.IsTyped) KeepReleasedOut();
     }
 
-    /// <summary>Has the database refuse release 3dc5460f, which would store cells as they are spelled, and forget the types.</summary>
-    /// <remarks>That release marks edits before it takes them, and deletes a note to write it.</remarks>
+    /// <summary>Makes the database reject release 3dc5460f, which would store cells without converting them, and would drop the column types.</summary>
+    /// <remarks>The triggers detect that release because it marks edits before it applies them, and deletes a definition in order to rewrite it.</remarks>
     protected virtual void KeepReleasedOut()
     {
         KeepOut("hhs_typed_edits", "before update of is_taken on hhs_edits", "new.is_taken = 1");
         KeepOut("hhs_typed_notes", "before delete on hhs_tables", $"old.columns like '%\"{nameof(TableColumn.Typed)}\":{{%'");
     }
 
-    /// <summary>Makes a trigger on one of our own tables that refuses a statement, if it is not there.</summary>
+    /// <summary>Creates a trigger on a bookkeeping table that rejects a statement of an earlier release. Does nothing if the trigger exists.</summary>
     protected abstract void KeepOut(string name, string at, string when);
 
-    /// <summary>Whether it has been given a table since we opened it.</summary>
+    /// <summary>Whether a table definition has been saved since this instance was created.</summary>
     protected bool HasShown { get; private set; }
 
-    /// <summary>Has the view of references that lead nowhere be about the tables that there are now.</summary>
-    /// <param name="before">What it was about.</param>
+    /// <summary>Recreates the view <c>hhs_dangling</c> if its query has changed.</summary>
+    /// <param name="before">The view's previous query; null if there were no references.</param>
     public void ShowDangling(string? before)
     {
         string? now = Dangling.In(TableNote.In(Connection));
         if (now != before) Connection.Execute($"{NewView} {Dangling.View} as {now ?? Dangling.Nothing}");
     }
 
-    /// <summary>How the statement begins that makes that view, in the place of the one there was.</summary>
+    /// <summary>The start of the statement that creates or replaces the view <c>hhs_dangling</c>.</summary>
     protected abstract string NewView { get; }
 
-    /// <summary>Takes a table away, with what was said of it. A table of the user with that name stays.</summary>
+    /// <summary>Drops a live table with its definition, conflicts and pending edits. A user's table with the same name is not dropped.</summary>
     public void Drop(string table)
     {
         string? dangling = Dangling.In(TableNote.In(Connection));
-        Connection.Execute("update hhs_tables set columns = '[]' where name = @p0", table);   // a trigger keeps the note of a typed table
+        // Clear the columns first, because a trigger rejects deleting the definition of a typed table.
+        Connection.Execute("update hhs_tables set columns = '[]' where name = @p0", table);
         Connection.Execute("delete from hhs_tables where name = @p0", table);
         ShowDangling(dangling);
         Silence(table);
@@ -176,7 +181,7 @@ internal abstract class TablesDatabase : IDisposable
         Edits.Finish(Connection, table);
     }
 
-    /// <summary>Takes away all that we have made there, and leaves the rest as it was, if no object is shown any more.</summary>
+    /// <summary>Removes the bookkeeping tables and all else that the library has created, if no live table is left. The user's tables stay.</summary>
     public void Leave()
     {
         if (TableNote.In(Connection).Count > 0) return;
@@ -189,52 +194,54 @@ internal abstract class TablesDatabase : IDisposable
         HasLeft = true;
     }
 
-    /// <summary>Whether nothing of ours is there any more.</summary>
+    /// <summary>Whether the bookkeeping tables have been removed.</summary>
     protected bool HasLeft { get; private set; }
 
-    /// <summary>Our own tables that every database has.</summary>
+    /// <summary>The bookkeeping tables that exist in both SQLite and PostgreSQL.</summary>
     protected static readonly IReadOnlyList<string> OwnTables = ["hhs_edits", "hhs_tables", "hhs_cells", "hhs_conflicts", "hhs_refused"];
 
-    /// <summary>What we have made there besides the tables of objects.</summary>
+    /// <summary>The bookkeeping tables and functions, each as the argument of a <c>drop</c> statement.</summary>
     protected abstract IEnumerable<string> Own { get; }
 
-    /// <summary>The columns that our own tables lack in databases of earlier releases. All are texts.</summary>
+    /// <summary>The columns that are missing from the bookkeeping tables of earlier releases. All have the type text.</summary>
     protected static readonly IReadOnlyList<(string Table, string Column)> LaterColumns =
     [
         ("hhs_edits", "together"), ("hhs_refused", "together"),
         ("hhs_tables", "part"), ("hhs_tables", "refers"), ("hhs_tables", "keeper"), ("hhs_tables", "kind"), ("hhs_tables", "owed"),
     ];
 
-    /// <summary>The statement that follows when one of our own tables was missing: edits may have been lost with it.</summary>
+    /// <summary>
+    /// The statement that schedules a comparison of all rows. It runs if a bookkeeping table was missing, because edits may have been lost with it.
+    /// </summary>
     protected const string CompareAll = "update hhs_tables set owed = 'Rows' where owed = 'Nothing'";
 
     public virtual void Dispose() => Connection.Dispose();
 
-    // A row of which we make a mistake must not keep all others waiting.
+    // An unexpected exception also becomes the table's error, so that a bug with one row does not block all other tables.
     private string? WhyNot(Exception failure) => failure switch
     {
         DbException sql => WordsOf(sql),
         HhsException => failure.Message,
-        OperationCanceledException or ObjectDisposedException => null,   // the node ends
+        OperationCanceledException or ObjectDisposedException => null,   // The node is shutting down.
         _ => $"this is a bug in hhs, please report it: {failure.GetType().Name}: {failure.Message}",
     };
 }
 
-/// <summary>Step of a round that is done.</summary>
+/// <summary>Step that a round has just completed.</summary>
 internal enum RoundStep
 {
-    /// <summary>Nobody else writes.</summary>
+    /// <summary>The write lock is held.</summary>
     Locked,
 
-    /// <summary>The waiting edits are on the disk.</summary>
+    /// <summary>The pending edits are flushed to disk.</summary>
     Flushed,
 
-    /// <summary>An object has answered some edits.</summary>
+    /// <summary>An object has accepted or refused some edits.</summary>
     Written,
 
-    /// <summary>The tables of an object are written.</summary>
+    /// <summary>The rows of one object's tables are written.</summary>
     Shown,
 
-    /// <summary>Others can write again.</summary>
+    /// <summary>The transaction is committed, and other programs can write again.</summary>
     Committed,
 }

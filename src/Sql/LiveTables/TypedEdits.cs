@@ -4,17 +4,17 @@ using Hhs.Model.Types.Record;
 
 namespace Hhs.Sql.Kept;
 
-/// <summary>Edits that depend on the item as the table showed it: a time keeps its zone, and a counter takes the difference.</summary>
+/// <summary>Adjusts the edits that depend on the item's previous value. A time keeps its time zone, and a counter is changed by the difference.</summary>
 /// <param name="columns">The table's columns.</param>
 internal sealed class TypedEdits(IReadOnlyList<TableColumn> columns)
 {
     private readonly TableColumn[] _depending = [.. columns.Where(column =>
         column is { Typed.IsCounter: true } or { Type.Kind: CellKind.Time } or { IsStrict: true, Type: { Kind: CellKind.ZonedTime } or { Parts: not null } })];
 
-    /// <summary>Whether the edits of an item need its properties.</summary>
+    /// <summary>Returns whether the edits of an item depend on its previous properties.</summary>
     public bool NeedsProperties(EditedItem item) => !item.IsNew && _depending.Any(column => item.Writes(column.Property));
 
-    /// <summary>The change of an item, with its times in the zones that they had.</summary>
+    /// <summary>Returns the change to an item, with each time converted to the time zone that it had before.</summary>
     public StoredItem InZones(StoredItem written, StoredItem shown)
     {
         foreach (var column in _depending.Where(column => column.Typed?.IsCounter != true))
@@ -22,15 +22,18 @@ internal sealed class TypedEdits(IReadOnlyList<TableColumn> columns)
             if (column.Type?.Parts is not null && written.Properties[column.Property] is { } json && Find(column, shown).Value is { } old)
                 written = written.With(written.Properties.With(column.Property, InZones(column.Type, json, old)));
             if (written.Properties[column.Property] is not Literal.String time || Find(column, shown) is not (_, Literal.String before)) continue;
-            // Other tables show the zone, so a writer that names one means it.
+            // A column that is not strictly typed shows the time zone. If the writer specifies a zone there, keep that zone.
             if (column.IsStrict || TimeCells.KindOf(time.Value) == ColumnValues.Times)
                 written = written.With(written.Properties.With(column.Property, TimeCells.InZoneOf(before.Value, time.Value)));
         }
         return written;
     }
 
-    /// <summary>The change of an item, with additions in the place of its counters.</summary>
-    /// <remarks>As for the app, an addition goes to the name that the item has, or begins at the default. From and to null an edit is a count.</remarks>
+    /// <summary>Returns the change to an item, with each new counter value replaced by an increment.</summary>
+    /// <remarks>
+    /// As in the app, an increment applies to the name under which the item stores the property, or starts from the default.
+    /// An edit from or to null sets the value instead.
+    /// </remarks>
     public StoredItem WithAdditions(StoredItem written, StoredItem shown)
     {
         foreach (var column in _depending.Where(column => column.Typed?.IsCounter == true))
@@ -43,7 +46,7 @@ internal sealed class TypedEdits(IReadOnlyList<TableColumn> columns)
         return written;
     }
 
-    // EF Core writes all of a list again. A time that was there stays as it was, and another gets the zone of the first.
+    // EF Core rewrites a whole list. An unchanged time keeps its stored text, and a new time gets the zone of the first previous time.
     private static Literal InZones(CellType type, Literal written, Literal before)
     {
         var had = new Dictionary<(CellPart, long? Microseconds), string>();

@@ -11,12 +11,15 @@ using Hhs.Model.Types.Text;
 
 namespace Hhs.Sql.Kept;
 
-/// <summary>Edits of an object that is one value. Their operations say what differs, so they merge with what others write.</summary>
+/// <summary>
+/// Translates the edits of a counter, text or register. Counters and texts are changed by differences, so they merge with concurrent changes.
+/// </summary>
 /// <param name="table">The table.</param>
 /// <param name="type">The id of the object's type.</param>
 internal sealed class ValueEdits(KeptTable table, string type) : EditPlanner(table)
 {
-    private readonly Dictionary<long, BigInteger> _before = [];   // the whole number that an edit has found in the row, where another edit had put it
+    // For each edit's sequence number, the total that the previous edit had left in the row.
+    private readonly Dictionary<long, BigInteger> _before = [];
     private BigInteger? _last;
 
     /// <inheritdoc/>
@@ -44,7 +47,7 @@ internal sealed class ValueEdits(KeptTable table, string type) : EditPlanner(tab
         {
             case CounterType.Id:
                 foreach (var edit in edits) Whole(edit.Cells[0].Value);
-                // A correction of what was no number counts from the total.
+                // If no previous edit has left a valid number in the row, compute the difference from the counter's total.
                 if (!_before.TryGetValue(edits[0].Number, out var was)) was = await new CounterHandle(seen).ValueAsync(null, cancel).ConfigureAwait(false);
                 return Difference(was, written) is var more and not 0 ? [new CounterMessages.Increment(more)] : [];
             case TextType.Id:
@@ -62,15 +65,15 @@ internal sealed class ValueEdits(KeptTable table, string type) : EditPlanner(tab
         }
     }
 
-    /// <summary>What makes a counter's total another one.</summary>
-    /// <exception cref="HhsException">Nothing does.</exception>
+    /// <summary>Returns the increment that changes a counter's total to the written value.</summary>
+    /// <exception cref="HhsException">The value is not a whole number, or the increment does not fit into 64 bits.</exception>
     public static long Difference(BigInteger before, Literal written)
     {
         var more = Whole(written) - before;
         return BigInteger.Abs(more) <= long.MaxValue ? (long)more : throw Refusal("one operation adds no more than 64 bits have room for");
     }
 
-    /// <summary>What was written to a text, or to a counter.</summary>
+    /// <summary>Returns the value that was written to a text or counter as a string. NULL becomes an empty string.</summary>
     public static string TextOf(Literal written) =>
         written is Literal.String { Value: var text } ? text : written.Equals(ItemJson.Absent) ? "" : written.ToString()!;
 

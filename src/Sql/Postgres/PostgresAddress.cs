@@ -3,14 +3,17 @@ using Hhs.Actors.Journal.Postgres;
 
 namespace Hhs.Sql.Postgres;
 
-/// <summary>Address of a PostgreSQL database, as its own tools write it.</summary>
+/// <summary>Parses and displays PostgreSQL addresses in the URI format of PostgreSQL's own tools.</summary>
 internal static partial class PostgresAddress
 {
-    /// <summary>Whether somebody means a database, and no file. It can be written wrong: as the name of a file, its password would be shown.</summary>
+    /// <summary>
+    /// Returns whether the target is meant as a database address and not as a file.
+    /// Malformed addresses count too, because treating one as a file name would reveal its password.
+    /// </summary>
     public static bool IsOne(string target) => Database().IsMatch(target);
 
-    /// <summary>What Npgsql takes.</summary>
-    /// <exception cref="ArgumentException">It is written wrong, or has an option that is unknown.</exception>
+    /// <summary>Converts the address to an Npgsql connection string.</summary>
+    /// <exception cref="ArgumentException">The address is malformed, or has an unknown option.</exception>
     public static string Read(string target)
     {
         var settings = ConnectionText.IsUri(target) ? ConnectionText.Read(target, isShown: true) : null;
@@ -19,7 +22,7 @@ internal static partial class PostgresAddress
         return settings.ToString();
     }
 
-    /// <summary>The same without passwords.</summary>
+    /// <summary>Returns the target for display, without passwords.</summary>
     public static string Shown(string target)
     {
         if (!IsOne(target)) return target;
@@ -30,15 +33,15 @@ internal static partial class PostgresAddress
         }
         catch (ArgumentException)
         {
-            return "the database";   // there can be a password anywhere in it
+            return "the database";   // A malformed address can have a password anywhere.
         }
     }
 
-    /// <summary>The same as one argument of a command that a message advises.</summary>
+    /// <summary>Returns the target without passwords, quoted as one argument for a command that a message suggests.</summary>
     public static string Argument(string target) =>
         Shown(target) is var shown && shown.AsSpan().ContainsAny(" &?;()'\\") ? $"\"{shown}\"" : shown;
 
-    /// <summary>A message that repeats what somebody has typed, without the passwords of addresses in it.</summary>
+    /// <summary>Removes the passwords from all addresses in a message that repeats the user's input.</summary>
     public static string ShownIn(string message) => InMessage().Replace(message, found => Shown(found.Value));
 
     private const RegexOptions AnyCase = RegexOptions.IgnoreCase | RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture;
@@ -46,7 +49,8 @@ internal static partial class PostgresAddress
     [GeneratedRegex(@"^\s*(postgres(ql)?:|[a-z][\w+:]+://|(host|server)=)|(^|[;\s])(password|pwd)\s*=", AnyCase)]
     private static partial Regex Database();
 
-    // With a password before its '@', before the end of an excerpt, or among its options. Quotes and punctuation behind it belong to the message.
+    // Matches an address with a password before its '@', before the end of a truncated excerpt, or in its options.
+    // Trailing quotes and punctuation belong to the message.
     [GeneratedRegex(@"postgres(ql)?(\+\w+)?://([^\s:/@]*:\S*(@|\.\.\.)|\S*(password|pwd)=)\S*?(?=['""]?[.,:]?(\s|\z))", AnyCase)]
     private static partial Regex InMessage();
 }

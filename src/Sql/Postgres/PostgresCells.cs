@@ -4,10 +4,10 @@ using Hhs.Actors.Node;
 
 namespace Hhs.Sql.Postgres;
 
-/// <summary>Cells as the triggers in PostgreSQL note them: as JSON.</summary>
+/// <summary>Reads the cells that the PostgreSQL triggers record as JSON.</summary>
 internal static class PostgresCells
 {
-    /// <summary>The value that the object is to hold, or the reason why there is none.</summary>
+    /// <summary>Converts a recorded cell to the value for the object, or returns the reason why the cell is invalid.</summary>
     public static CellValue Read(TableColumn column, string json)
     {
         try

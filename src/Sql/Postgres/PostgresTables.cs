@@ -8,22 +8,22 @@ using Npgsql;
 
 namespace Hhs.Sql.Postgres;
 
-/// <summary>PostgreSQL database with tables that show objects.</summary>
+/// <summary>PostgreSQL database that contains live tables.</summary>
 internal sealed class PostgresTables : TablesDatabase
 {
     private readonly NpgsqlConnection _database;
-    private readonly string _settings;   // an open connection forgets its password
+    private readonly string _settings;   // The connection string is stored separately, because an open connection no longer reveals its password.
 
     private PostgresTables(string settings)
     {
-        // A router drops an idle connection without a word, and we would hear of no edit.
+        // Enable keep-alive, because a router can silently drop an idle connection, and notifications of edits would then stop.
         var kept = new NpgsqlConnectionStringBuilder(settings);
         if (kept.KeepAlive == 0) kept.KeepAlive = KeepAliveSeconds;
         (_database, _settings) = (new(kept.ToString()), kept.ToString());
     }
 
-    /// <summary>Opens one, in the schema that comes first for whoever connects.</summary>
-    /// <exception cref="NpgsqlException">It cannot be reached, or nothing can be made there.</exception>
+    /// <summary>Opens the database. The tables are created in the first schema of the user's search path.</summary>
+    /// <exception cref="NpgsqlException">The server is unreachable, or the user cannot create tables.</exception>
     public static PostgresTables Open(string settings) => Connected(new PostgresTables(settings));
 
     /// <inheritdoc/>
@@ -55,7 +55,10 @@ internal sealed class PostgresTables : TablesDatabase
     }
 
     /// <inheritdoc/>
-    /// <remarks>Lower case: else people would have to quote. PostgreSQL cuts names off at 63 bytes, so there is room for '_2' behind ours.</remarks>
+    /// <remarks>
+    /// Names are in snake case, because capitals would need quotes.
+    /// PostgreSQL truncates names at 63 bytes, so they are cut shorter to leave space for a suffix such as '_2'.
+    /// </remarks>
     public override string NameOf(string name)
     {
         string plain = SqlText.NameOf(name);
@@ -76,7 +79,7 @@ internal sealed class PostgresTables : TablesDatabase
     {
         const string TypeThere = "select format_type(atttypid, null) from pg_attribute where attrelid = to_regclass(@p0) and attname = @p1";
         string table = SqlText.Quoted(note.Name);
-        // No column changes its type while a trigger or view names it.
+        // PostgreSQL cannot change the type of a column while a trigger or view uses that column.
         foreach (string trigger in PostgresTriggers.Of(_database, note.Name)) _database.Execute($"drop trigger {SqlText.Quoted(trigger)} on {table}");
         if (Has(Dangling.View)) _database.Execute($"{NewView} {Dangling.View} as {Dangling.Nothing}");
         string[] changes = [.. from column in note.Declared
@@ -127,7 +130,7 @@ internal sealed class PostgresTables : TablesDatabase
         failure is PostgresException said && !ForNow.Contains(said.SqlState) && !PostgresFaults.IsAwayBehindPooler(said) ? said.MessageText : null;
 
     /// <inheritdoc/>
-    /// <remarks>Whoever was allowed to read it still is.</remarks>
+    /// <remarks>Replacing the view keeps the read permissions that were granted on it.</remarks>
     protected override string NewView => "create or replace view";
 
     /// <inheritdoc/>
@@ -136,8 +139,9 @@ internal sealed class PostgresTables : TablesDatabase
 
     /// <inheritdoc/>
     /// <remarks>
-    /// Each writer has a share of the lock before it locks a row. We give way sooner than PostgreSQL looks for deadlocks, so nobody else has to.
-    /// If this machine loses its power meanwhile, the server notices within a minute, and frees the lock.
+    /// Every other writer takes a shared lock on <c>hhs_edits</c> before it locks a row.
+    /// This transaction times out before PostgreSQL checks for deadlocks, so no other writer is aborted.
+    /// If this machine loses power, the server notices within a minute, and releases the lock.
     /// </remarks>
     public override async Task WriteAsync(Func<Task> work)
     {
@@ -165,17 +169,18 @@ internal sealed class PostgresTables : TablesDatabase
         other.Notification += (_, _) => told();
         await other.OpenAsync(end).ConfigureAwait(false);
         other.Execute("listen hhs_edits");
-        told();   // what was written before
+        told();   // Report once at the start, for the edits that were made before listening began.
         while (true) await other.WaitAsync(end).ConfigureAwait(false);
     }
 
     private const int NameBytesMax = 59, KeepAliveSeconds = 15;
 
-    // Every table has columns such as ctid and xmin of itself.
+    // System columns such as ctid and xmin count as reserved, because every table has them.
     private const string Reserved = "select word from pg_get_keywords() where word = @p0 and catcode in ('R', 'T') "
         + "union all select attname::text from pg_attribute where attrelid = 'pg_class'::regclass and attnum < 0 and attname = @p0";
 
-    // Earlier releases make their own functions whenever they open the database.
+    // Checks that the schema is complete. The function's source is checked too, because earlier releases overwrite the functions whenever
+    // they open the database.
     private const string Whole = "select 'yes' where not exists (select from unnest(@p0) t where to_regclass(t) is null) "
         + "and exists (select from pg_attribute where attrelid = to_regclass('hhs_tables') and attname = 'owed') "
         + "and exists (select from pg_proc where oid = to_regproc('hhs_note') and prosrc like '%stands%')";

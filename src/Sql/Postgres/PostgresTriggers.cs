@@ -6,24 +6,27 @@ using static Hhs.Sql.Kept.TableRules;
 
 namespace Hhs.Sql.Postgres;
 
-/// <summary>Triggers of a table in PostgreSQL: they note what others write, or refuse it.</summary>
-/// <remarks>They note a row as it stands, also under <c>session_replication_role</c>. A name ends with the hash of its definition.</remarks>
-/// <param name="database">Where it is.</param>
-/// <param name="note">The table.</param>
+/// <summary>PostgreSQL triggers of one live table, which record or reject the writes of other programs.</summary>
+/// <remarks>
+/// The triggers record the row's current values, and fire whatever <c>session_replication_role</c> is.
+/// Each trigger's name ends with the hash of its definition.
+/// </remarks>
+/// <param name="database">The connection to the database.</param>
+/// <param name="note">The table's definition.</param>
 internal sealed class PostgresTriggers(NpgsqlConnection database, TableNote note)
 {
     private readonly string _table = SqlText.Quoted(note.Table);
     private readonly TableRules _rules = new(note, "is distinct from");
 
-    /// <summary>Whether the table has just these, and each is enabled.</summary>
+    /// <summary>Whether the table's library triggers are exactly the expected ones, and all are enabled.</summary>
     public bool AreThere => database.Texts($"select tgname::text || tgenabled::text {Ours}", _table).ToHashSet(StringComparer.Ordinal)
         .SetEquals(Named().Select(each => each.Name + "A"));
 
-    /// <summary>Makes them, in the place of those that the table has.</summary>
+    /// <summary>Creates the triggers, replacing the table's previous library triggers.</summary>
     public void Make() => database.Execute(string.Concat(Of(database, note.Table).Select(old => $"drop trigger {SqlText.Quoted(old)} on {_table}; "))
         + string.Concat(Named().Select(each => $"create trigger {each.Name} {each.Definition}; alter table {_table} enable always trigger {each.Name}; ")));
 
-    /// <summary>The names of those that a table has.</summary>
+    /// <summary>Returns the names of the library's triggers on a table.</summary>
     public static IReadOnlyList<string> Of(NpgsqlConnection database, string table) => database.Texts($"select tgname::text {Ours}", SqlText.Quoted(table));
 
     private IEnumerable<(string Name, string Definition)> Named() => All().Select((definition, i) =>
@@ -33,13 +36,13 @@ internal sealed class PostgresTriggers(NpgsqlConnection database, TableNote note
     {
         string key = Text(note.Columns[0].Name), changed = _rules.Changed(_rules.Edited);
         yield return $"before truncate on {_table} execute function hhs_refuse('truncate would tell us nothing: say ''delete from'' instead')";
-        // Release 3dc5460f writes under this setting. Its repair would write rows without their types.
+        // Release 3dc5460f writes with this setting. Reject its writes, because its repair would write rows without their types.
         const string IsReleased = "current_setting('hhs.own', true) = 'on'";
         if (note.IsTyped) yield return $"before insert or update on {_table} when ({IsReleased}) execute function hhs_refuse({Text(NeedsNewerRelease)})";
         foreach (var (what, why, when) in _rules.Refusals())
         {
             yield return OfRows($"before {what}", when, $"hhs_refuse({Text(why)})");
-            // A trigger of the user can change the row after that.
+            // Check again after the update, because a user's trigger can change the row after the first check.
             if (what == "update") yield return OfRows("after update", when, $"hhs_refuse({Text(why)})");
         }
         if (note.Kind != RowKind.Value && !note.IsWritten) yield break;
@@ -57,7 +60,7 @@ internal sealed class PostgresTriggers(NpgsqlConnection database, TableNote note
             + $"execute function {function}";
     }
 
-    /// <summary>Our own tables, as the first release had them.</summary>
+    /// <summary>The statements that create the bookkeeping tables, with the columns of the first release.</summary>
     public const string Tables = """
         create table if not exists hhs_tables
             (name text primary key, object text not null, version text, at text, columns text not null, trouble text, is_written bigint not null);
@@ -68,9 +71,14 @@ internal sealed class PostgresTriggers(NpgsqlConnection database, TableNote note
         create table if not exists hhs_refused (number bigint generated always as identity primary key, source text, key text, what text, reason text, at text);
         """;
 
-    /// <summary>The functions that all tables share. A role that may write one table needs no right to anything else here.</summary>
-    /// <remarks>They run as their owner. So temporary tables come last in their path, and no other role can put them on a table.</remarks>
-    /// <param name="schema">The schema of our tables, quoted.</param>
+    /// <summary>
+    /// Returns the statements that create the trigger functions of all tables. A role that may write to one table needs no other privilege.
+    /// </summary>
+    /// <remarks>
+    /// The functions that use the bookkeeping tables run as their owner.
+    /// So temporary tables come last in their search path, and no other role may attach them to a table.
+    /// </remarks>
+    /// <param name="schema">The quoted schema of the bookkeeping tables.</param>
     public static string Functions(string schema) => $$"""
         create or replace function hhs_wait() returns trigger language plpgsql security definer set search_path = {{schema}}, pg_temp as $$
             begin

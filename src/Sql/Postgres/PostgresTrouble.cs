@@ -6,11 +6,12 @@ using Npgsql;
 
 namespace Hhs.Sql.Postgres;
 
-/// <summary>Complaints of a PostgreSQL server, and about the way to it, in words that say what to do.</summary>
+/// <summary>Translates PostgreSQL errors and connection errors into messages that tell the user what to do.</summary>
 internal static class PostgresTrouble
 {
-    /// <param name="failure">What Npgsql has thrown.</param>
-    /// <param name="target">The address.</param>
+    /// <summary>Returns the message for an error.</summary>
+    /// <param name="failure">The exception from Npgsql.</param>
+    /// <param name="target">The address of the database.</param>
     public static string WordsOf(DbException failure, string target)
     {
         var to = new NpgsqlConnectionStringBuilder(PostgresAddress.Read(target));
@@ -33,7 +34,8 @@ internal static class PostgresTrouble
                 $"a certificate or key cannot be read: {failure.InnerException.Message}",
             { InnerException: SocketException or IOException } =>
                 $"nobody answers at {server}: is PostgreSQL running there, and does it listen on that address?",
-            { InnerException: AggregateException { InnerExceptions: [DbException first, ..] } } => WordsOf(first, target),   // of several hosts
+            // If several hosts were tried, report the first error.
+            { InnerException: AggregateException { InnerExceptions: [DbException first, ..] } } => WordsOf(first, target),
             { InnerException: TimeoutException } => $"{server} does not answer",
             _ when failure.Message.StartsWith("No password", StringComparison.Ordinal) => $"the server asks {user} for a password. {Password}",
             _ => failure.Message,

@@ -5,10 +5,10 @@ using Hhs.Model.Json;
 
 namespace Hhs.Sql.Postgres;
 
-/// <summary>Columns of typed tables in PostgreSQL: the types that Npgsql reads and writes by itself, and their spellings.</summary>
+/// <summary>Column types and value formats of typed tables in PostgreSQL. They match the default mappings of Npgsql.</summary>
 internal static partial class PostgresTypes
 {
-    /// <summary>The type of a column, as <c>format_type</c> names it.</summary>
+    /// <summary>Returns the column type, spelled as <c>format_type</c> returns it.</summary>
     public static string Of(CellType type) => type.Kind switch
     {
         CellKind.Truth => "boolean",
@@ -26,8 +26,10 @@ internal static partial class PostgresTypes
         _ => "text",
     };
 
-    /// <summary>A cell of <see cref="TypedCells"/> as the server reads it; null if it is spelled as in other tables.</summary>
-    /// <remarks>Npgsql cuts times to microseconds, where the server would round. It takes the first and the last time for infinity.</remarks>
+    /// <summary>Converts a cell from <see cref="TypedCells"/> to the server's input format; null if the cell needs no conversion.</summary>
+    /// <remarks>
+    /// Like Npgsql, this truncates times to microseconds, which the server would round, and writes the minimum and maximum time as infinity.
+    /// </remarks>
     public static JsonNode? Write(CellKind kind, Literal cell) => cell is not Literal.String { Value: var text } ? null : kind switch
     {
         CellKind.Date => text == FirstDay ? "-infinity" : text == LastDay ? "infinity" : text,
@@ -38,7 +40,9 @@ internal static partial class PostgresTypes
         _ => null,
     };
 
-    /// <summary>The same inside JSON, as Npgsql reads it and <c>to_jsonb</c> writes it.</summary>
+    /// <summary>
+    /// Converts a value inside a JSON cell to the format that Npgsql reads and <c>to_jsonb</c> writes; null if the value needs no conversion.
+    /// </summary>
     public static string? InJson(CellKind kind, string cell) => kind switch
     {
         CellKind.Time or CellKind.ZonedTime => $"{cell.Replace(' ', 'T').Replace("+00:00", "", StringComparison.Ordinal)}+00:00",
@@ -47,13 +51,13 @@ internal static partial class PostgresTypes
         _ => null,
     };
 
-    /// <summary>A cell that a trigger has noted, spelled as in SQLite.</summary>
+    /// <summary>Converts a cell that a trigger has recorded to the format that SQLite tables use.</summary>
     public static Literal Read(CellKind kind, Literal cell) => cell is not Literal.String { Value: var text } ? cell : (kind, text) switch
     {
         (CellKind.Date or CellKind.Time or CellKind.ZonedTime, "-infinity") => FirstDay,
         (CellKind.Date, "infinity") => LastDay,
         (CellKind.Time or CellKind.ZonedTime, "infinity") => LastTime,
-        // Its zone is that of the writer's session, and says nothing about the value.
+        // Convert to UTC, because the offset comes from the writer's session and is not part of the value.
         (CellKind.Time or CellKind.ZonedTime, _) => TimeCells.InUtc(text) ?? text,
         (CellKind.Duration, _) => DurationOf(text) ?? text,
         (CellKind.Bytes, _) when Hex().IsMatch(text) => Convert.ToBase64String(Convert.FromHexString(text.AsSpan(2))),
@@ -66,7 +70,7 @@ internal static partial class PostgresTypes
     private static string IntervalOf(TimeSpan span) => FormattableString.Invariant(
         $@"{(span.Ticks < 0 ? "-" : "")}{Math.Abs(span.Ticks / TimeSpan.TicksPerHour)}:{span:mm\:ss\.ffffff}");
 
-    // Months have no fixed length, so they are refused.
+    // Returns null for an interval with months, because months have no fixed length.
     private static string? DurationOf(string text)
     {
         if (Interval().Match(text) is not { Success: true } interval) return null;
@@ -78,7 +82,7 @@ internal static partial class PostgresTypes
     }
 
     private const string FirstDay = "0001-01-01", LastDay = "9999-12-31", LastTime = $"{LastDay} 23:59:59.9999999";
-    private const int TimeLength = 26, TimeOfDayLength = 15;   // with six digits behind the point
+    private const int TimeLength = 26, TimeOfDayLength = 15;   // These lengths include six fractional digits.
 
     [GeneratedRegex(@"^((?<days>[+-]?[0-9]{1,10}) days? ?)?"
         + @"((\+|(?<minus>-))?(?<hours>[0-9]{2,10}):(?<minutes>[0-9]{2}):(?<seconds>[0-9]{2}(\.[0-9]{1,6})?))?\z", RegexOptions.ExplicitCapture)]

@@ -4,18 +4,19 @@ using Hhs.Model.Json;
 
 namespace Hhs.Sql.Postgres;
 
-/// <summary>Writer of a table in PostgreSQL, many rows at a time.</summary>
+/// <summary>Writes the rows of one PostgreSQL table in batches.</summary>
 internal sealed partial class PostgresWriter : IRowWriter
 {
     private readonly PostgresTables _database;
     private readonly string _table;
     private readonly TableColumns _columns;
     private readonly Dictionary<string, JsonObject?> _rows = new(StringComparer.Ordinal);
-    private int _made;   // columns that the table has
+    private int _made;   // The number of columns that already exist in the database.
 
-    /// <param name="database">Where it is.</param>
-    /// <param name="table">Its name.</param>
-    /// <param name="known">Its columns; none where they follow from its rows.</param>
+    /// <summary>Creates a writer. The table is created when it is first written.</summary>
+    /// <param name="database">The database that contains the table.</param>
+    /// <param name="table">The table's name.</param>
+    /// <param name="known">The table's columns; empty to derive them from the rows.</param>
     public PostgresWriter(PostgresTables database, string table, IReadOnlyList<TableColumn> known)
     {
         (_database, _table, _columns) = (database, SqlText.Quoted(table), new(database.NameOf, known));
@@ -78,7 +79,7 @@ internal sealed partial class PostgresWriter : IRowWriter
 
     private void Make()
     {
-        // A column keeps its type: people's views and dashboards stand on it.
+        // An existing column keeps its type, because the user's views and dashboards depend on it.
         _columns.Close((i, seen) => i >= _made || TypeOf(seen) == TypeOf(Columns[i]));
         string[] columns = [.. Columns.Select((column, i) => $"{SqlText.Quoted(column.Name)} {(i == 0 ? "text primary key" : TypeOf(column))}")];
         if (_made == 0) _database.Connection.Execute($"create table {_table} ({string.Join(", ", columns)})");
@@ -102,7 +103,7 @@ internal sealed partial class PostgresWriter : IRowWriter
                 then = $"update set {string.Join(", ", names[1..].Select(name => $"{name} = excluded.{name}"))} "
                     + $"where {string.Join(" or ", names[1..].Select(name => $"{_table}.{name} is distinct from excluded.{name}"))}";
             }
-            // The server makes each value what its column is.
+            // The server converts each JSON value to the type of its column.
             string rows = $"jsonb_populate_recordset(null::{_table}, @p0::jsonb)";
             string differs = string.Join(" or ", names.Select(name => $"t.{name} is distinct from r.{name}"));
             Run(OnlyCompares ? $"select r.{names[0]} from {rows} r left join {_table} t on t.{names[0]} = r.{names[0]} where {differs}"
@@ -117,7 +118,7 @@ internal sealed partial class PostgresWriter : IRowWriter
         foreach (string key in _database.Connection.Texts(sql, rows)) Changed?.Invoke(key);
     }
 
-    /// <summary>The type of a column, as <c>format_type</c> names it.</summary>
+    /// <summary>Returns the column type, spelled as <c>format_type</c> returns it.</summary>
     public static string TypeOf(TableColumn column) => column.Role == ColumnRole.Rest ? "jsonb" : column.Holds switch
     {
         _ when column.IsStrict => PostgresTypes.Of(column.Type!),
@@ -128,7 +129,7 @@ internal sealed partial class PostgresWriter : IRowWriter
         _ => "text",
     };
 
-    // As long as a column is not made it follows its values.
+    // A column that is not created yet accepts any value, because its type is still derived from its values.
     private bool Fits(int column, Literal value) => (column >= _made && !_columns.IsClosed) || TypeOf(Columns[column]) switch
     {
         "boolean" => value is Literal.Boolean,
@@ -144,7 +145,7 @@ internal sealed partial class PostgresWriter : IRowWriter
         _ => JsonNode.Parse(Zero().Replace(CellJson.Write(column, value, PostgresTypes.InJson), "$1\uFFFD")),
     };
 
-    // PostgreSQL has no text with a zero in it.
+    // Matches an escaped NUL character, which PostgreSQL cannot store in text.
     [GeneratedRegex(@"(?<!\\)((?:\\\\)*)\\u0000")]
     private static partial Regex Zero();
 

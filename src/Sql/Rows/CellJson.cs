@@ -5,18 +5,23 @@ using Hhs.Model.Json;
 
 namespace Hhs.Sql;
 
-/// <summary>Lists and maps in cells, as JSON in which decimals are numbers. Read back, the number 1.10 is the stored text again.</summary>
+/// <summary>
+/// Converts lists and maps to and from the JSON in cells.
+/// A decimal that is stored as the string "1.10" is written as the number 1.10, and is read back as that string.
+/// </summary>
 internal static class CellJson
 {
-    /// <summary>The JSON of a value in a column.</summary>
+    /// <summary>Returns the JSON for a value in a column.</summary>
     public static string Write(TableColumn column, Literal value) =>
         (column.Type?.NestedTexts ?? column.NestedTexts) is { } texts && value is Literal.Map or Literal.Array && !texts.Contains(AnyName)
             ? Write(value, "", texts) : TableColumns.Json(value);
 
-    /// <summary>The same in a typed table, as EF Core reads and searches it. A value that is not of its type stays as it is.</summary>
+    /// <summary>
+    /// Returns the JSON for a value in a typed table, in the format that EF Core reads and searches. A value of the wrong type is written unchanged.
+    /// </summary>
     /// <param name="column">The column.</param>
     /// <param name="value">The value.</param>
-    /// <param name="textOf">The text that the database has for a cell of <see cref="TypedCells"/>; null for the cell itself.</param>
+    /// <param name="textOf">Converts a cell from <see cref="TypedCells"/> to the database's format, or returns null to keep the cell.</param>
     public static string Write(TableColumn column, Literal value, Func<CellKind, string, string?> textOf)
     {
         return column is { IsStrict: true, Type.Parts: not null } ? CellPart.Spell(column.Type, value, Spelled)! : Write(column, value);
@@ -31,7 +36,7 @@ internal static class CellJson
         }
     }
 
-    /// <summary>The list or map that a text is the JSON of; null for none.</summary>
+    /// <summary>Parses a JSON array or object; null if the text is neither.</summary>
     public static Literal? Read(string text)
     {
         try
@@ -45,7 +50,7 @@ internal static class CellJson
         }
     }
 
-    /// <summary>The texts in a value, each with the name of its property. Those of a list have the name of the list.</summary>
+    /// <summary>Returns all strings in a value, each with the name of its property. The elements of a list get the name of the list.</summary>
     public static IEnumerable<(string Name, string Text)> TextsIn(Literal value, string name = "") => value switch
     {
         Literal.String text => [(name, text.Value)],
@@ -69,6 +74,6 @@ internal static class CellJson
         };
     }
 
-    /// <summary>Stands for all names among the nested texts of a column.</summary>
+    /// <summary>The wildcard that matches every property name in <see cref="TableColumn.NestedTexts"/>.</summary>
     public const string AnyName = "*";
 }

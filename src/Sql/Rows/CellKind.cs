@@ -2,26 +2,26 @@ using System.Text.Json.Serialization;
 
 namespace Hhs.Sql;
 
-/// <summary>Kind of value that a column takes. Databases keep these names in <c>hhs_tables</c>.</summary>
+/// <summary>Kind of value that a column accepts. The member names are stored in <c>hhs_tables</c>.</summary>
 [JsonConverter(typeof(JsonStringEnumConverter<CellKind>))]
 internal enum CellKind
 {
-    /// <summary>Any value, as it is written.</summary>
+    /// <summary>Any value, which is stored unchanged.</summary>
     Any,
 
-    /// <summary>A text.</summary>
+    /// <summary>A string.</summary>
     Text,
 
-    /// <summary>A text of one character.</summary>
+    /// <summary>A string with exactly one character.</summary>
     Character,
 
     /// <summary>True or false.</summary>
     Truth,
 
-    /// <summary>Any number, with all its digits.</summary>
+    /// <summary>Any number, without loss of digits.</summary>
     Number,
 
-    /// <summary>A whole number in a range.</summary>
+    /// <summary>An integer within a range.</summary>
     Whole,
 
     /// <summary>A <see cref="decimal"/>.</summary>
@@ -36,10 +36,10 @@ internal enum CellKind
     /// <summary>A date without a time.</summary>
     Date,
 
-    /// <summary>A date with a time, with or without a zone.</summary>
+    /// <summary>A date and time, with or without a time zone.</summary>
     Time,
 
-    /// <summary>A date with a time and a zone.</summary>
+    /// <summary>A date and time with a time zone.</summary>
     ZonedTime,
 
     /// <summary>A time without a date.</summary>
@@ -54,7 +54,7 @@ internal enum CellKind
     /// <summary>One member of an enum.</summary>
     Enum,
 
-    /// <summary>Some members of an enum.</summary>
+    /// <summary>A combination of the members of a flags enum.</summary>
     Flags,
 
     /// <summary>A list or a map.</summary>
@@ -70,10 +70,10 @@ internal enum CellKind
     Bytes,
 }
 
-/// <summary>Kinds of columns for which no app has named a type.</summary>
+/// <summary>Infers the kind of a column for which no app has declared a type.</summary>
 internal static class CellKinds
 {
-    /// <summary>The kind that all of some values have.</summary>
+    /// <summary>Returns the kind that covers all the observed values.</summary>
     public static CellKind Of(ColumnValues holds) => holds switch
     {
         ColumnValues.Any => CellKind.Any,

@@ -4,20 +4,23 @@ using Hhs.Model.Json;
 
 namespace Hhs.Sql;
 
-/// <summary>Property or element in the JSON of a cell. EF Core spells such values as each database does, and objects as System.Text.Json does.</summary>
+/// <summary>
+/// Type of a property or element inside a JSON cell.
+/// EF Core formats such values differently for each database, while objects use the format of System.Text.Json.
+/// </summary>
 /// <param name="Name">The property's name; null for the elements of a list or dictionary.</param>
-/// <param name="Type">Its type; null in a type that contains itself.</param>
-/// <param name="IsNullable">Whether the app can read null there.</param>
-/// <param name="Repeats">Without a type: which of the types around it it has, counted from the column's.</param>
+/// <param name="Type">The type; null for a recursive reference to an enclosing type.</param>
+/// <param name="IsNullable">Whether the app accepts null for this part.</param>
+/// <param name="Repeats">For a recursive reference, the index of the enclosing type. The column's type has index 0.</param>
 internal sealed record CellPart(string? Name, CellType? Type, bool IsNullable, int Repeats)
 {
-    /// <summary>The parts of the last of some nested types.</summary>
+    /// <summary>Returns the parts of a type. <paramref name="nested"/> lists the types from the column's type down to this type.</summary>
     public static IReadOnlyList<CellPart> Of(JsonTypeInfo whole, Type[] nested)
     {
         var kinds = whole.PolymorphismOptions?.DerivedTypes.Select(derived => whole.Options.GetTypeInfo(derived.DerivedType)) ?? [];
         var parts = whole.ElementType is { } element ? [(null, element)] : kinds.Prepend(whole).SelectMany(kind => kind.Properties)
             .Where(property => !CellType.HasConverter(property)).Select(property => (Name: (string?)property.Name, Type: property.PropertyType));
-        // Derived types can have one name for properties of different types.
+        // Skip a name that derived types use for properties of different types.
         return [.. from same in parts.Distinct().GroupBy(part => part.Name, part => part.Type)
             where same.Count() == 1 && nested.Length <= DepthMax
             let bare = QueryExpressions.Bare(same.First())
@@ -28,10 +31,15 @@ internal sealed record CellPart(string? Name, CellType? Type, bool IsNullable, i
             select new CellPart(same.Key, type, !bare.IsValueType || bare != same.First(), repeats)];
     }
 
-    /// <summary>The JSON of a list or map, in which a function spells each single value of a known type; null if it answers null for one.</summary>
+    /// <summary>
+    /// Returns the JSON for a list or map, with each nested value of a known type formatted by a function.
+    /// Returns null if the function returns null for any value.
+    /// </summary>
     public static string? Spell(CellType type, Literal value, Func<CellPart, Literal, string?> spell) => Spell(new(null, type, false, -1), value, spell, []);
 
-    /// <summary>The same for a function that answers values.</summary>
+    /// <summary>
+    /// Returns a list or map with each nested value of a known type converted by a function. Returns null if the function returns null for any value.
+    /// </summary>
     public static Literal? Convert(CellType type, Literal value, Func<CellPart, Literal, Literal?> convert) =>
         Spell(type, value, (part, its) => convert(part, its) is { } other ? TableColumns.Json(other) : null) is { } json ? CellJson.Read(json) : null;
 
@@ -50,7 +58,7 @@ internal sealed record CellPart(string? Name, CellType? Type, bool IsNullable, i
         CellPart? Find(string? name) => parts.FirstOrDefault(its => its.Name == name)
             ?? parts.FirstOrDefault(its => its.Name?.Equals(name, StringComparison.OrdinalIgnoreCase) != false);
 
-        // The app reads a name in any case, and EF Core in one.
+        // Use the declared spelling of the name, because the app ignores case but EF Core does not.
         string? Property(Literal.Map map, KeyValuePair<string, Literal> property)
         {
             var its = Find(property.Key);
@@ -61,5 +69,5 @@ internal sealed record CellPart(string? Name, CellType? Type, bool IsNullable, i
 
     private static string? Joined(char open, string?[] parts, char close) => Array.IndexOf(parts, null) < 0 ? $"{open}{string.Join(',', parts)}{close}" : null;
 
-    private const int DepthMax = 16;   // the note of a column is JSON, which has 64 levels
+    private const int DepthMax = 16;   // The depth is limited because a column's definition is stored as JSON, which allows 64 levels.
 }

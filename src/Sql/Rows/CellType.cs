@@ -8,31 +8,31 @@ using Hhs.Model.Json;
 
 namespace Hhs.Sql;
 
-/// <summary>Type that an app has for a property. It is noted with the column, so a node checks edits without the app.</summary>
-/// <param name="Kind">The kind of its values.</param>
+/// <summary>Type that an app has declared for a property. It is stored with the column, so that a node can validate edits without the app.</summary>
+/// <param name="Kind">The kind of the values.</param>
 internal sealed record CellType(CellKind Kind)
 {
-    /// <summary>The smallest whole number.</summary>
+    /// <summary>The minimum of an integer or enum type.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public decimal? Min { get; init; }
 
-    /// <summary>The largest whole number.</summary>
+    /// <summary>The maximum of an integer or enum type.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public decimal? Max { get; init; }
 
-    /// <summary>The members of an enum by their names in JSON, with their numbers.</summary>
+    /// <summary>The numeric values of an enum's members, by their JSON names.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, long>? Members { get; init; }
 
-    /// <summary>Of a list or map, as <see cref="TableColumn.NestedTexts"/>.</summary>
+    /// <summary>For a list or map, the nested properties that contain strings. See <see cref="TableColumn.NestedTexts"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? NestedTexts { get; init; }
 
-    /// <summary>The types of the elements or properties of a list or map. Those that a converter spells are left out.</summary>
+    /// <summary>The types of the elements or properties of a list or map. Parts with a custom JSON converter are omitted.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<CellPart>? Parts { get; init; }
 
-    /// <summary>The values of a column of this type; <see cref="ColumnValues.Any"/> where its rows tell more.</summary>
+    /// <summary>The kinds of values in a column of this type; <see cref="ColumnValues.Any"/> if they must be inferred from the rows.</summary>
     [JsonIgnore]
     public ColumnValues Holds => Kind switch
     {
@@ -44,7 +44,7 @@ internal sealed record CellType(CellKind Kind)
         _ => ColumnValues.Any,
     };
 
-    /// <summary>The type of a column for a .NET type; null where a converter decides what its JSON is.</summary>
+    /// <summary>Returns the column type for a .NET type; null if a custom converter determines its JSON.</summary>
     public static CellType? Of(Type? type, JsonSerializerOptions? options = null, params Type[] outer)
     {
         if (type is null) return null;
@@ -58,11 +58,14 @@ internal sealed record CellType(CellKind Kind)
         return new(info.Kind == JsonTypeInfoKind.Enumerable ? CellKind.List : CellKind.Map) { NestedTexts = [.. texts], Parts = parts };
     }
 
-    /// <summary>The same for a typed table, which also needs the range of an enum.</summary>
+    /// <summary>Returns the column type for a property in a typed table; null if a custom converter determines its JSON.</summary>
     public static CellType? InTypedTable(JsonPropertyInfo property) =>
         HasConverter(property) ? null : InTypedTable(property.PropertyType, property.Options, []);
 
-    /// <summary>The same for a type within others.</summary>
+    /// <summary>
+    /// Returns the column type for a possibly nested .NET type in a typed table.
+    /// Unlike other tables, these support byte arrays and need the range of an enum.
+    /// </summary>
     public static CellType? InTypedTable(Type type, JsonSerializerOptions options, Type[] outer)
     {
         type = QueryExpressions.Bare(type);
@@ -72,14 +75,14 @@ internal sealed record CellType(CellKind Kind)
         return Of(type)! with { Members = MembersOf(type, options), Min = range.Min, Max = range.Max };
     }
 
-    /// <summary>Whether a converter decides what the JSON of a property is.</summary>
+    /// <summary>Returns whether a custom converter determines the property's JSON. The standard converter for enum names does not count.</summary>
     public static bool HasConverter(JsonPropertyInfo property) =>
         property.CustomConverter is not null && !(QueryExpressions.Bare(property.PropertyType).IsEnum && IsWrittenByName(property));
 
-    /// <summary>Whether two columns have the same type, or both none.</summary>
+    /// <summary>Returns whether two column types are equal, or both are null.</summary>
     public static bool AreSame(CellType? one, CellType? other) => JsonSerializer.Serialize(one) == JsonSerializer.Serialize(other);
 
-    /// <summary>The member of an enum as JSON has it, by its name or by its number, which EF Core and Dapper write; null for none.</summary>
+    /// <summary>Converts an enum's name or number to its stored JSON value; null if no member matches. EF Core and Dapper write the number.</summary>
     public Literal? MemberOf(string text)
     {
         if (ValueOf(text) is not { } number) return null;
@@ -96,7 +99,7 @@ internal sealed record CellType(CellKind Kind)
         return names.Count == 0 ? (Literal)0L : string.Join(", ", names);
     }
 
-    /// <summary>The number of an enum's value; null for a name that it lacks.</summary>
+    /// <summary>Returns the numeric value for an enum's name or number; null if the name is unknown.</summary>
     public long? ValueOf(string text) => Kind != CellKind.Flags ? NumberOf(text)
         : text.Split(',', StringSplitOptions.TrimEntries).Select(NumberOf).Aggregate((all, one) => all | one);
 
@@ -131,7 +134,7 @@ internal sealed record CellType(CellKind Kind)
         foreach (var property in info.Properties) FindTexts(property.PropertyType, property.Name, texts, seen);
     }
 
-    // An app's own options can have a converter for a type that reflection refuses.
+    // Returns null if the type is not supported, which happens if only the app's own options have a converter for it.
     private static JsonTypeInfo? InfoOf(Type type, JsonSerializerOptions? options = null)
     {
         try
@@ -146,7 +149,7 @@ internal sealed record CellType(CellKind Kind)
 
     private static CellType Whole(decimal min, decimal max) => new(CellKind.Whole) { Min = min, Max = max };
 
-    /// <summary>The options by which items are written.</summary>
+    /// <summary>The serializer options with which items are written.</summary>
     public static readonly JsonSerializerOptions Json = ItemOptions.Of<object>(null).Options;
 
     private static readonly string[] AttachmentTexts = ["attachment", "key", "name", "type"];

@@ -5,19 +5,19 @@ using Hhs.Model.Json;
 
 namespace Hhs.Sql;
 
-/// <summary>Value for an object, made from a cell that a program has written; or the reason why there is none.</summary>
+/// <summary>Result of converting a written cell to a value for an object: either the value, or the reason why the cell is invalid.</summary>
 /// <remarks>
-/// Programs spell values in their own ways: EF Core writes a decimal as a text, and DB Browser writes everything so. Stored as written, such a value
-/// sorts wrong, or makes its item unreadable on all devices. Source: docs/tables.md#cells.
+/// Programs format values differently: EF Core writes a decimal as a string, and DB Browser writes every value as a string.
+/// Without conversion, such a value would sort incorrectly, or make its item unreadable on all devices. Source: docs/tables.md#cells.
 /// </remarks>
-/// <param name="Value">The value; <see cref="ItemJson.Absent"/> for NULL.</param>
-/// <param name="WhyNot">The reason for a refusal.</param>
+/// <param name="Value">The value; <see cref="ItemJson.Absent"/> for NULL, and null if the cell is invalid.</param>
+/// <param name="WhyNot">The reason why the cell is invalid; null if it is valid.</param>
 internal readonly record struct CellValue(Literal? Value, string? WhyNot)
 {
-    /// <summary>The value of a cell, by the kind that is noted for its column.</summary>
+    /// <summary>Converts a cell according to the type of its column.</summary>
     /// <param name="column">The column.</param>
-    /// <param name="cell">The cell as the database has it.</param>
-    /// <param name="respell">Reads what the database spells in its own way inside the JSON of a typed table.</param>
+    /// <param name="cell">The cell as read from the database.</param>
+    /// <param name="respell">Converts a value inside the JSON of a typed table from the database's own format.</param>
     public static CellValue Of(TableColumn column, Literal cell, Func<CellKind, Literal, Literal>? respell = null)
     {
         var whole = OfWhole(column, cell);
@@ -41,28 +41,31 @@ internal readonly record struct CellValue(Literal? Value, string? WhyNot)
         if (column.IsStrict) return OfStrict(column, cell);
         var kind = column.Type?.Kind ?? CellKinds.Of(column.Holds);
         if (kind is CellKind.Any || cell.Equals(ItemJson.Absent)) return new(cell, null);
-        // The fields of a record need not be alike, although they have been so far.
+        // The fields of a record may have different types, even if they all had the same type so far. So no value is refused.
         if (column is { Role: ColumnRole.Item, IsUniform: false, Type: null }) return new(Guess(kind, column, cell) ?? cell, null);
-        if (kind != CellKind.Text && cell is Literal.String { Value: "" }) return new(ItemJson.Absent, null);   // an empty cell of a CSV file
+        // An empty string counts as NULL, because CSV imports write empty cells that way.
+        if (kind != CellKind.Text && cell is Literal.String { Value: "" }) return new(ItemJson.Absent, null);
         if (As(kind, column, cell) is { } value) return new(value, null);
         return Refused(column, $"takes {Expected(kind, column.Type)}, and '{Reject.Excerpt(TextOf(cell))}' is none");
     }
 
-    /// <summary>The value of a register's cell, by the value that the register had. A register can change its kind, so nothing is refused.</summary>
+    /// <summary>
+    /// Converts a register's cell to the type of the register's previous value, if possible. A register may change its type, so no value is refused.
+    /// </summary>
     public static Literal Like(Literal? before, Literal cell)
     {
         if (before is null || cell.Equals(ItemJson.Absent)) return cell;
         var column = SeenValues.ColumnOf(before);
         if (Guess(CellKinds.Of(column.Holds), column, cell) is { } value) return value;
-        // PostgreSQL has a column of texts for all registers.
+        // Try to parse a string as JSON, because PostgreSQL stores all registers in one text column.
         return before is not Literal.String && cell is Literal.String { Value: var text }
             && LiteralReader.TryReadInput(Encoding.UTF8.GetBytes(text), out var read, out _) ? read : cell;
     }
 
-    /// <summary>A refusal that begins with the name of the column.</summary>
+    /// <summary>Creates a refusal whose message starts with the column's name.</summary>
     public static CellValue Refused(TableColumn column, string why) => new(null, $"{column.Name} {why}");
 
-    // NULL is stored, since the column would show the default for a property that is gone.
+    // NULL is stored as an explicit null, because the column would show the default value for a removed property.
     private static CellValue OfStrict(TableColumn column, Literal cell)
     {
         var kind = column.Type!.Kind;

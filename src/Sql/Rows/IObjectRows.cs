@@ -6,35 +6,35 @@ using Hhs.Model.Types;
 
 namespace Hhs.Sql;
 
-/// <summary>Kind of an object that is a table.</summary>
+/// <summary>Kind of object that a table shows. The member names are stored in <c>hhs_tables</c>.</summary>
 internal enum RowKind
 {
-    /// <summary>Items by their keys.</summary>
+    /// <summary>A map, with one row for each item.</summary>
     Map,
 
-    /// <summary>The same in an order.</summary>
+    /// <summary>A list or sequence, with one row and a position for each item.</summary>
     List,
 
-    /// <summary>Fields with a value each.</summary>
+    /// <summary>A record, with one row for each field.</summary>
     Record,
 
-    /// <summary>Records that stay.</summary>
+    /// <summary>An append-only log, with one row for each record.</summary>
     Log,
 
-    /// <summary>Elements.</summary>
+    /// <summary>A set, with one row for each element.</summary>
     Set,
 
-    /// <summary>One value: a text, counter or register, which is a row of a table for all of them.</summary>
+    /// <summary>A text, counter or register, which is one row of the shared table <c>hhs_values</c>.</summary>
     Value,
 }
 
-/// <summary>Rows of an object that is a table, or of a member of a space.</summary>
+/// <summary>Reads an object, or an object inside a space, as table rows.</summary>
 internal interface IObjectRows
 {
-    /// <summary>What it is.</summary>
+    /// <summary>The kind of the object.</summary>
     RowKind Kind { get; }
 
-    /// <summary>The columns that it has of itself, before those of its properties.</summary>
+    /// <summary>The built-in columns, which come before the columns of the properties.</summary>
     IReadOnlyList<string> Columns => Kind switch
     {
         RowKind.List => ["key", "place"],
@@ -42,28 +42,31 @@ internal interface IObjectRows
         _ => ["key"],
     };
 
-    /// <summary>All rows of a version.</summary>
+    /// <summary>Returns all rows at a version.</summary>
     IAsyncEnumerable<Row> AllAsync(Position at, CancellationToken cancel);
 
-    /// <summary>The rows that changed since a version, until another one or what is known now, and that one.</summary>
-    /// <returns>Null instead of rows where all may have changed: read them again.</returns>
-    /// <exception cref="HhsException">The version is not here.</exception>
+    /// <summary>
+    /// Returns the rows that changed since a version, and the version that they lead to. If <paramref name="until"/> is null, that is the latest version.
+    /// </summary>
+    /// <returns>The rows are null if any row may have changed. The caller must then read all rows again.</returns>
+    /// <exception cref="HhsException">The version is not stored locally.</exception>
     Task<(IReadOnlyList<Row>? Changed, Position At)> SinceAsync(Position version, Position? until, CancellationToken cancel);
 
-    /// <summary>What people have written apart, in some rows or in all.</summary>
+    /// <summary>Returns the conflicts from concurrent writes in the rows with the given keys, or in all rows if <paramref name="keys"/> is null.</summary>
     Task<IReadOnlyList<Disputed>> DisputedAsync(IReadOnlyList<string>? keys, Position at, CancellationToken cancel);
 }
 
-/// <summary>Value that somebody wrote while another one wrote what is shown.</summary>
+/// <summary>Conflict in one cell: the value that is shown, and another value that was written concurrently, with its author.</summary>
 internal sealed record Disputed(string Key, string Property, string? Shown, string? Other, string? Author)
 {
-    /// <summary>Those of a record's conflicts that are about its rows.</summary>
+    /// <summary>Converts a record's conflicts to cell conflicts. Conflicts that belong to no row are omitted.</summary>
     public static IReadOnlyList<Disputed> In(IEnumerable<Conflict> conflicts, RowKind kind) => [.. from conflict in conflicts
         let field = kind == RowKind.Record ? (Key: conflict.Subject, Property: "value") : StoredItem.Of(conflict.Subject)
         where field.Key is not null
         let shown = conflict.Candidates[Conflict.Shown]
         from other in conflict.Candidates
-        where conflict.Hint is null ? !Equals(other.Value, shown.Value) : other.Entry != shown.Entry   // equal numbers can hide a sale
+        // With a hint, equal values conflict too: two concurrent decrements can produce the same number.
+        where conflict.Hint is null ? !Equals(other.Value, shown.Value) : other.Entry != shown.Entry
         select new Disputed(field.Key!, field.Property, TextOf(shown.Value), TextOf(other.Value), other.Author)];
 
     private static string? TextOf(Literal? value) => value is null || value.Equals(ItemJson.Absent) ? null

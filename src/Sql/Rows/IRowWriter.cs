@@ -1,32 +1,32 @@
 namespace Hhs.Sql;
 
-/// <summary>Writer of one table.</summary>
+/// <summary>Writes rows to one table, and creates the table and its columns as needed.</summary>
 internal interface IRowWriter : IDisposable
 {
-    /// <summary>The columns so far.</summary>
+    /// <summary>The columns that are known so far.</summary>
     IReadOnlyList<TableColumn> Columns { get; }
 
-    /// <summary>Whether a table's columns have types, which follow from its rows: then <see cref="Look"/> sees each before the first is written.</summary>
+    /// <summary>Whether the column types are derived from the rows. If so, pass every row to <see cref="Look"/> before writing the first row.</summary>
     bool LooksFirst { get; }
 
-    /// <summary>Told the key of each row that was not there as it was written, by <see cref="Finish"/> at the latest.</summary>
+    /// <summary>A callback that receives the key of each row that differed from the table. All calls happen before <see cref="Finish"/> returns.</summary>
     Action<string>? Changed { get; set; }
 
-    /// <summary>Whether rows are only compared with those of the table, which stays as it is.</summary>
+    /// <summary>Whether rows are only compared with the table, and not written.</summary>
     bool OnlyCompares { get; set; }
 
-    /// <summary>Has a table begin with these columns, of which the first names a row; those of its rows follow.</summary>
+    /// <summary>Adds the built-in columns, and allows the rows to add more columns. The first column of a table is its key.</summary>
     void Open(IEnumerable<string> columns);
 
-    /// <summary>Gives an app's properties their columns and types, also in a table that is there. Their cells stay empty until the rows are written.</summary>
+    /// <summary>Adds columns with types for an app's properties, even to an existing table. The new cells stay empty until the rows are written.</summary>
     void Add(IEnumerable<(string Property, CellType? Type)> properties);
 
-    /// <summary>Sees what a row needs.</summary>
+    /// <summary>Examines a row to derive the columns and their types, without writing it.</summary>
     void Look(Row row);
 
-    /// <summary>Writes a row, or takes away one that is gone.</summary>
+    /// <summary>Inserts or updates a row, or deletes it if it has no cells.</summary>
     void Write(Row row);
 
-    /// <summary>All rows are there. After <see cref="Open"/>, these are all that the table is to have columns for.</summary>
+    /// <summary>Completes the writing. After <see cref="Open"/>, this also fixes the set of columns.</summary>
     void Finish();
 }

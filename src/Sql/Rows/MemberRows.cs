@@ -11,7 +11,7 @@ using Hhs.Model.Types.Space;
 
 namespace Hhs.Sql;
 
-/// <summary>Rows of a member of a space.</summary>
+/// <summary>Reads an object inside a space as table rows.</summary>
 internal sealed class MemberRows : IObjectRows
 {
     private readonly SpaceMember _member;
@@ -21,11 +21,11 @@ internal sealed class MemberRows : IObjectRows
     private MemberRows(SpaceMember member, object? held, object? was, HashSet<string> edited) =>
         (_member, _held, _was, _edited, Kind) = (member, held, was, edited, KindOf(member, held));
 
-    /// <summary>Those of a member; null if it is one value. One that is not there any more has none.</summary>
-    /// <param name="member">The member.</param>
-    /// <param name="now">What the space holds.</param>
-    /// <param name="before">What it held, for who asks what has changed since.</param>
-    /// <param name="edited">Keys of rows that others have written meanwhile, and that go back to what it holds.</param>
+    /// <summary>Returns the rows of an object in a space; null if the object is a single value. An object that no longer exists has no rows.</summary>
+    /// <param name="member">The object in the space.</param>
+    /// <param name="now">The current contents of the space.</param>
+    /// <param name="before">The earlier contents of the space, if the caller needs the changed rows.</param>
+    /// <param name="edited">The keys of rows that were edited in the table meanwhile, and must be reset to the contents of the space.</param>
     public static MemberRows? Of(SpaceMember member, SpaceSnapshot now, SpaceSnapshot? before = null, IEnumerable<string>? edited = null)
     {
         if (member is CounterMember or RegisterMember or TextMember) return null;
@@ -33,17 +33,17 @@ internal sealed class MemberRows : IObjectRows
         return held is null or Literal && now.Members.Contains(member) ? null : new(member, held, before?.PlainOf(member), [.. edited ?? []]);
     }
 
-    /// <summary>What a member holds that is one value.</summary>
+    /// <summary>Returns the value of a counter, register or text in a space.</summary>
     public static Literal? ValueOf(SpaceSnapshot space, SpaceMember member) =>
         member is CounterMember ? ObjectRows.NumberOf(space.ValueOf(member)) : space.ValueOf(member);
 
     /// <inheritdoc/>
     public RowKind Kind { get; }
 
-    /// <summary>Whether there were none before.</summary>
+    /// <summary>Whether the object had no rows in the earlier snapshot, or there is no earlier snapshot.</summary>
     public bool AreFirst => _was is null or IReadOnlyCollection<object> { Count: 0 };
 
-    /// <summary>Whether there are none.</summary>
+    /// <summary>Whether the object has no rows now.</summary>
     public bool AreNone => _held is null or IReadOnlyCollection<object> { Count: 0 };
 
     /// <inheritdoc/>
@@ -64,7 +64,7 @@ internal sealed class MemberRows : IObjectRows
     private IReadOnlyList<Row> Changed()
     {
         var (held, was) = (_held, _was);
-        // Most of a record has not changed, and so has the lists of writes that it had.
+        // An unchanged field keeps the same list of candidates, so a reference comparison skips most of a record.
         if (held is IReadOnlyList<RecordField> fields && was is IReadOnlyList<RecordField> before)
         {
             var old = before.ToDictionary(field => field.Name, field => field.Candidates, StringComparer.Ordinal);
@@ -83,7 +83,7 @@ internal sealed class MemberRows : IObjectRows
 
     private string KeyOf(RecordField field) => Kind == RowKind.Map ? StoredItem.Of(field.Name).Key! : field.Name;
 
-    /// <summary>The member that a table of its space's name and its own shows; null if there is none.</summary>
+    /// <summary>Finds the object in a space whose table has the given name, in the form SPACE_OBJECT. Returns null if there is none.</summary>
     public static async Task<(string Name, ContentHash Space, SpaceMember Member)?> FindAsync(HhsNode node, string table, CancellationToken cancel)
     {
         foreach (var (name, id) in SqlNames.In(node.Journal))
@@ -97,13 +97,13 @@ internal sealed class MemberRows : IObjectRows
         return null;
     }
 
-    /// <summary>Whether a table is called as the members of a space are.</summary>
+    /// <summary>Returns whether the table's name starts with the prefix that the tables of this space have.</summary>
     public static bool CanBeIn(string table, string space) => table.StartsWith(TableOf(space, ""), StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>What the table of a member is called.</summary>
+    /// <summary>Returns the table name for an object in a space.</summary>
     public static string TableOf(string space, string member) => SqlText.NameOf($"{space}_{member}");
 
-    /// <summary>What a member is, by what it holds.</summary>
+    /// <summary>Returns the kind of an object in a space, judging by its contents.</summary>
     public static RowKind KindOf(SpaceMember member, object? held) => held switch
     {
         IReadOnlyList<RecordField> { Count: > 0 } fields when fields.All(field => StoredItem.Of(field.Name).Key is not null) => RowKind.Map,
@@ -119,6 +119,6 @@ internal sealed class MemberRows : IObjectRows
         IReadOnlyList<LogRecord> records => records.Select(RowOf.Record),
         IReadOnlyList<Literal> items when member is ListMember => items.Select(RowOf.Placed),
         IReadOnlyList<Literal> elements => elements.Select(RowOf.Element),
-        _ => [],   // it is not there any more
+        _ => [],   // The object no longer exists.
     };
 }

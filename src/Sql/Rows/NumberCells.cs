@@ -4,22 +4,31 @@ using Hhs.Model.Json;
 
 namespace Hhs.Sql;
 
-/// <summary>Numbers in cells. Objects store a number as a text if a double would write it otherwise: 1.10, a third as a decimal, an id of 64 bits.</summary>
+/// <summary>
+/// Parses the numbers in cells. Objects store a number as a string if a double would change its digits, such as 1.10, a long decimal fraction or a 64-bit id.
+/// </summary>
 internal static partial class NumberCells
 {
-    /// <summary>Whether a text is a number that is stored so. The version 1.10.0 is none, nor is '1.5', which would be stored as a number.</summary>
+    /// <summary>
+    /// Returns whether the text is a number that must be stored as a string. This is false for the version '1.10.0', and for '1.5', which a double preserves.
+    /// </summary>
     public static bool IsStoredNumber(string text) =>
         text is { Length: > 2 and <= LengthMax } and [(>= '0' and <= '9') or '-', ..] && Plain().IsMatch(text) && !IsDouble(text, out _);
 
-    /// <summary>The same for a number with a point. Long whole ones are mostly barcodes and account numbers.</summary>
+    /// <summary>
+    /// Returns whether the text is a number with a decimal point that must be stored as a string.
+    /// Long integers are excluded, because they are mostly barcodes and account numbers.
+    /// </summary>
     public static bool IsDecimal(string text) => IsStoredNumber(text) && text.Contains('.', StringComparison.Ordinal);
 
-    /// <summary>A number of unknown type, with all its digits; null for none.</summary>
+    /// <summary>Parses a number of unknown type without losing digits; null if the text is not a number.</summary>
     /// <param name="text">The cell.</param>
-    /// <param name="keepsZeros">Whether 1.10 differs from 1.1. Else 12.0 is 12, which an app's <see cref="int"/> can read.</param>
+    /// <param name="keepsZeros">
+    /// Whether trailing zeros are kept, as in 1.10. Otherwise 12.0 becomes 12, which an app can read as an <see cref="int"/>.
+    /// </param>
     public static Literal? AsNumber(string text, bool keepsZeros)
     {
-        if (LeadingZero().IsMatch(text)) return null;   // '0471' is no 471
+        if (LeadingZero().IsMatch(text)) return null;   // A text such as '0471' is an identifier, and must not become 471.
         if (text.Length > LengthMax || text.AsSpan().ContainsAny('e', 'E') || ExactOf(text) is not { } exact) return AsFinite(text, double.MaxValue);
         string digits = exact.ToString(CultureInfo.InvariantCulture);
         if (keepsZeros) return Stored(digits);
@@ -27,24 +36,26 @@ internal static partial class NumberCells
         return Stored(exact.Scale == 0 ? digits : digits.TrimEnd('0').TrimEnd('.'));
     }
 
-    /// <summary>A whole number as it is stored.</summary>
+    /// <summary>Returns the stored form of an integer.</summary>
     public static Literal Of(long whole) => whole is > int.MinValue and < int.MaxValue ? whole : Stored(whole.ToString(CultureInfo.InvariantCulture));
 
-    /// <summary>A whole number in a range; null for none.</summary>
+    /// <summary>Parses an integer; null if the text is not an integer within the range.</summary>
     public static Literal? AsWhole(string text, decimal min, decimal max) =>
         ExactOf(text) is { } exact && decimal.IsInteger(exact) && exact >= min && exact <= max
             ? Stored(decimal.Truncate(exact).ToString(CultureInfo.InvariantCulture)) : null;
 
-    /// <summary>A <see cref="decimal"/>; null for none.</summary>
+    /// <summary>Parses a <see cref="decimal"/>; null if the text is invalid.</summary>
     public static Literal? AsDecimal(string text) => ExactOf(text) is { } exact ? Stored(exact.ToString(CultureInfo.InvariantCulture)) : null;
 
-    /// <summary>A floating-point number up to a size, or one of the names that JSON has for those without end; null for none.</summary>
+    /// <summary>
+    /// Parses a floating-point number with a magnitude up to <paramref name="max"/>, or NaN, Infinity or -Infinity; null if the text is invalid.
+    /// </summary>
     public static Literal? AsDouble(string text, double max) => text is "NaN" or "Infinity" or "-Infinity" ? (Literal)text : AsFinite(text, max);
 
     private static Literal? AsFinite(string text, double max) =>
         double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out double number) && Math.Abs(number) <= max ? (Literal)number : null;
 
-    // A number that is too small for a decimal would be read as 0.
+    // Returns null for a number that is too small for a decimal, which would otherwise be read as 0.
     private static decimal? ExactOf(string text) => decimal.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out decimal exact)
         && (exact != 0 || double.Parse(text, NumberStyles.Float, CultureInfo.InvariantCulture) == 0) ? exact : null;
 
@@ -56,7 +67,7 @@ internal static partial class NumberCells
         return number.ToString() == digits;
     }
 
-    private const int LengthMax = 31;   // of a decimal: 29 digits, a sign and a point
+    private const int LengthMax = 31;   // The longest decimal has 29 digits, a sign and a point.
 
     [GeneratedRegex(@"^-?(0|[1-9][0-9]*)(\.[0-9]+)?\z", RegexOptions.ExplicitCapture)]
     private static partial Regex Plain();

@@ -14,7 +14,7 @@ using Hhs.Model.Types.Sequence;
 
 namespace Hhs.Sql;
 
-/// <summary>Rows of an object that is a table: a map, list, log or set.</summary>
+/// <summary>Reads a map, list, record, log or set as table rows.</summary>
 internal sealed class ObjectRows : IObjectRows
 {
     private readonly ObjectHandle _source;
@@ -24,7 +24,7 @@ internal sealed class ObjectRows : IObjectRows
     /// <inheritdoc/>
     public RowKind Kind { get; }
 
-    /// <summary>The rows of an object; null if it is one value.</summary>
+    /// <summary>Returns the rows of an object; null if the object is a single value.</summary>
     public static async Task<IObjectRows?> OfAsync(ObjectHandle source, CancellationToken cancel) => source.TypeId switch
     {
         RecordType.Id => new ObjectRows(source, await source.AskAsync<bool>(new ListMessages.HasOrder(), null, cancel).ConfigureAwait(false) ? RowKind.List
@@ -34,13 +34,13 @@ internal sealed class ObjectRows : IObjectRows
         _ => await ShownAsync(source, null, cancel).ConfigureAwait(false) is { Row: not null } ? new ObjectRows(source, RowKind.Set) : null,
     };
 
-    /// <summary>The value of an object that is one; null for others.</summary>
+    /// <summary>Returns the value of an object that is a single value; null for other objects.</summary>
     public static async Task<Literal?> ValueOfAsync(ObjectHandle source, CancellationToken cancel) =>
         source.TypeId is RecordType.Id or LogType.Id ? null
             : await ShownAsync(source, null, cancel).ConfigureAwait(false) is not { Row: null, Value: var value } ? null
             : source.TypeId == CounterType.Id ? NumberOf(value) : value;
 
-    /// <summary>A counter's total, which is a text since it can be longer than numbers are, as a number if it is not.</summary>
+    /// <summary>Converts a counter's total to a number if it fits. The total is a string, because it can exceed the range of numbers.</summary>
     public static Literal? NumberOf(Literal? total) =>
         total is Literal.String { Value: var text } && LiteralReader.TryReadInput(Encoding.UTF8.GetBytes(text), out var number, out _) ? number : total;
 
@@ -50,7 +50,7 @@ internal sealed class ObjectRows : IObjectRows
         switch (Kind)
         {
             case RowKind.Log:
-                for (int from = 0; ; from += PageRows)   // it can be long
+                for (int from = 0; ; from += PageRows)   // Read a log in pages, because it can be long.
                 {
                     var records = new LogMessages.GetRecords(from, PageRows);
                     var page = await _source.AskAsync<IReadOnlyList<LogRecord>>(records, at, cancel).ConfigureAwait(false);
@@ -96,7 +96,7 @@ internal sealed class ObjectRows : IObjectRows
             LogDelta log =>
                 [.. log.Removed.Select(each => RowOf.Record(each.Record) with { Cells = null }), .. log.Added.Select(each => RowOf.Record(each.Record))],
             SetChange set => [.. set.Removed.Select(element => RowOf.Element(element) with { Cells = null }), .. set.Added.Select(RowOf.Element)],
-            _ => null,   // an item that is put into a list changes the places of others
+            _ => null,   // Read all rows again. For example, an insert into a list changes the positions of other items.
         }, at);
     }
 
@@ -112,7 +112,7 @@ internal sealed class ObjectRows : IObjectRows
     private static Task<PlainValue> ShownAsync(ObjectHandle source, Position? at, CancellationToken cancel) =>
         source.AskAsync<PlainValue>(new ObjectMessages.GetValue(), at, cancel);
 
-    /// <summary>The table of objects that are one value.</summary>
+    /// <summary>The name of the table that all texts, counters and registers share.</summary>
     public const string Values = "hhs_values";
 
     private const int PageRows = 1024;

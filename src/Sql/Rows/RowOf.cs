@@ -6,11 +6,12 @@ using Hhs.Model.Types.Log;
 
 namespace Hhs.Sql;
 
-/// <summary>Rows of what objects hold.</summary>
+/// <summary>Creates table rows from the items, fields, log records and elements of objects.</summary>
 internal static class RowOf
 {
-    /// <param name="item">An item of a map, or of a list.</param>
-    /// <param name="place">Its place in the list.</param>
+    /// <summary>Returns the row for an item of a map or list.</summary>
+    /// <param name="item">The item.</param>
+    /// <param name="place">The item's position in a list, counted from 1; null in a map.</param>
     public static Row Item(StoredItem item, int? place = null) => new(item.Key, item.Itself is null ? null : CellsOf(item, place));
 
     public static Row Field(RecordField field) =>
@@ -24,20 +25,23 @@ internal static class RowOf
 
     public static Row Element(Literal element) => Value(element, ("key", CanonicalJson.Hash(element).ToString()));
 
-    /// <param name="item">An item of a sequence, which is known by its place.</param>
-    /// <param name="index">That, from 0.</param>
+    /// <summary>Returns the row for an item of a sequence, with the item's position as its key.</summary>
+    /// <param name="item">The item.</param>
+    /// <param name="index">The item's index, counted from 0.</param>
     public static Row Placed(Literal item, int index) => Named((index + 1).ToString(CultureInfo.InvariantCulture), item, index);
 
-    /// <param name="key">The lasting name of an item of a sequence.</param>
+    /// <summary>Returns the row for an item of a sequence, with the given key.</summary>
+    /// <param name="key">The row's key.</param>
     /// <param name="item">The item.</param>
-    /// <param name="index">Its place, from 0.</param>
+    /// <param name="index">The item's index, counted from 0.</param>
     public static Row Named(string key, Literal item, int index) => new(key, [Key(key), Place(index + 1), .. CellsOf(item)]);
 
-    /// <param name="value">What stands there: a map by its properties.</param>
-    /// <param name="key">The key, and the name of its column.</param>
+    /// <summary>Returns the row for any value. A map gets one cell for each property.</summary>
+    /// <param name="value">The value.</param>
+    /// <param name="key">The name of the key column, and the row's key.</param>
     public static Row Value(Literal value, (string Name, string Value) key) => new(key.Value, [new(key.Name, key.Value, ColumnRole.Key), .. CellsOf(value)]);
 
-    /// <summary>The row of an object that is one value.</summary>
+    /// <summary>Returns the row for an object that is a single value.</summary>
     public static Row Single(string name, Literal? value) => new(name, [new("name", name, ColumnRole.Key), Itself(value)]);
 
     private static IEnumerable<Cell> CellsOf(StoredItem item, int? place)

@@ -2,19 +2,19 @@ using Hhs.Model.Json;
 
 namespace Hhs.Sql;
 
-/// <summary>Summary of the values that a column has while its table is filled.</summary>
+/// <summary>Statistics about the values of one column, collected while its table is filled.</summary>
 internal sealed class SeenValues
 {
     private readonly SortedSet<string> _nestedTexts = new(StringComparer.OrdinalIgnoreCase);
     private ColumnValues _kinds;
     private bool _hasField;
 
-    /// <summary>Whether some value has a number in it that is stored as a text.</summary>
+    /// <summary>Whether any value is or contains a number that is stored as a string.</summary>
     public bool HasStoredNumbers { get; private set; }
 
-    /// <summary>Notes a value.</summary>
+    /// <summary>Adds a value to the statistics.</summary>
     /// <param name="value">The value.</param>
-    /// <param name="isField">Whether it is that of a record's field.</param>
+    /// <param name="isField">Whether the value belongs to a record's field.</param>
     public void Add(Literal value, bool isField)
     {
         _kinds |= KindOf(value);
@@ -28,7 +28,9 @@ internal sealed class SeenValues
         }
     }
 
-    /// <summary>A column with what its values have shown. One without values stays as it is, and an app's type counts more than they do.</summary>
+    /// <summary>
+    /// Returns the column with the kinds of the observed values. A type that an app has declared takes precedence, and a column without values is unchanged.
+    /// </summary>
     public TableColumn Describe(TableColumn column)
     {
         if (column.Role is ColumnRole.Key or ColumnRole.Author) return column with { Holds = ColumnValues.Texts };
@@ -43,7 +45,7 @@ internal sealed class SeenValues
         };
     }
 
-    /// <summary>A column that has only one value.</summary>
+    /// <summary>Returns the column that would be inferred from a single value.</summary>
     public static TableColumn ColumnOf(Literal value)
     {
         var seen = new SeenValues();
@@ -59,7 +61,7 @@ internal sealed class SeenValues
         _ => ColumnValues.Json,
     };
 
-    // Strangers choose the names, and the note of a table keeps them.
+    // The names are limited, because untrusted peers choose them, and they are stored in the table's definition.
     private const int NamesMax = 64;
     private const int NameUnitsMax = 64;
 }

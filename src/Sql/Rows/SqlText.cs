@@ -4,31 +4,32 @@ using Hhs.Actors.Node;
 
 namespace Hhs.Sql;
 
-/// <summary>Statements and names, as all databases take them.</summary>
+/// <summary>Helpers for SQL identifiers and commands that work in both SQLite and PostgreSQL.</summary>
 internal static class SqlText
 {
-    /// <summary>A name as SQL takes it without quotes: letters with their marks, digits and '_'.</summary>
+    /// <summary>Converts a name to an identifier that needs no quotes. The result has only letters, combining marks, digits and '_'.</summary>
     public static string NameOf(string name)
     {
         string plain = string.Concat(name.Select(c => char.IsLetterOrDigit(c) || IsMark(c) ? c : '_'));
-        if (Accents.Spellings(plain) is [_, var composed, _]) plain = composed;   // files of a Mac can have 'ü' as two characters, and nobody types it so
+        // File names on a Mac can have 'ü' as two characters, but users type it as one.
+        if (Accents.Spellings(plain) is [_, var composed, _]) plain = composed;
         return plain is [>= '0' and <= '9', ..] or "" ? "_" + plain : plain;
     }
 
-    // Most words of Hindi, Thai and others have some.
+    // Combining marks are kept, because most words in Hindi, Thai and other languages contain them.
     private static bool IsMark(char c) => char.GetUnicodeCategory(c) is UnicodeCategory.NonSpacingMark or UnicodeCategory.SpacingCombiningMark;
 
-    /// <summary>A name that is there, however it is spelled.</summary>
+    /// <summary>Returns the name as a quoted identifier, which may contain any character.</summary>
     public static string Quoted(string name) => $"\"{name.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
 
-    /// <summary>Does something; values are <c>@p0</c>, <c>@p1</c> and so on.</summary>
+    /// <summary>Runs a statement, and returns the number of affected rows. The values are bound to <c>@p0</c>, <c>@p1</c> and so on.</summary>
     public static int Execute(this DbConnection database, string sql, params ReadOnlySpan<object?> values)
     {
         using var command = database.Command(sql, values);
         return command.ExecuteNonQuery();
     }
 
-    /// <summary>The first column of what a question answers.</summary>
+    /// <summary>Runs a query, and returns its first column as strings.</summary>
     public static IReadOnlyList<string> Texts(this DbConnection database, string sql, params ReadOnlySpan<object?> values)
     {
         using var command = database.Command(sql, values);

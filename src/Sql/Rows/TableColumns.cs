@@ -4,64 +4,68 @@ using Hhs.Model.Json;
 
 namespace Hhs.Sql;
 
-/// <summary>Column of a table.</summary>
-/// <param name="Property">What the object calls it.</param>
-/// <param name="Name">What it is called in SQL.</param>
-/// <param name="Holds">The kinds of its values when its table was last filled.</param>
+/// <summary>Column of a table. It is stored as JSON in <c>hhs_tables</c>.</summary>
+/// <param name="Property">The property's name in the object.</param>
+/// <param name="Name">The column's name in SQL.</param>
+/// <param name="Holds">The kinds of the column's values when the table was last filled.</param>
 internal sealed record TableColumn(string Property, string Name, ColumnValues Holds = ColumnValues.Any)
 {
-    /// <summary>The part of an item that it shows. Names say nothing about that: a property can be called key, value or more.</summary>
+    /// <summary>The part of an item that the column shows. The name does not imply the role, because a property can be called key, value or more.</summary>
     public ColumnRole Role { get; init; }
 
-    /// <summary>The type that an app has named for it; null if none has.</summary>
+    /// <summary>The type that an app has declared for the column; null if there is none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public CellType? Type { get; init; }
 
-    /// <summary>Its property, if the table is typed; else null.</summary>
+    /// <summary>The details of the property in a typed table; null in other tables.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public TypedProperty? Typed { get; init; }
 
-    /// <summary>Whether it holds values of its type only. In a typed table all do, except where a converter decides what a property's JSON is.</summary>
+    /// <summary>
+    /// Whether the column contains only values of its type. This is true for every property in a typed table, except those with a custom JSON converter.
+    /// </summary>
     [JsonIgnore]
     public bool IsStrict => Typed is not null && Type is not null;
 
-    /// <summary>Whether it shows items without properties that are meant to be of one kind. The fields of a record are not.</summary>
+    /// <summary>Whether the column shows plain values that should all have the same kind. This is false for the fields of a record.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsUniform { get; init; }
 
-    /// <summary>The properties within its JSON that hold texts. In all others '1.10' is a decimal. Null if nobody has looked: then all stay texts.</summary>
+    /// <summary>
+    /// The properties inside the column's JSON that contain strings. In all other properties, '1.10' is a decimal. If this is null, all strings stay strings.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? NestedTexts { get; init; }
 }
 
-/// <summary>Part of an item that a column shows.</summary>
+/// <summary>Part of an item that a column shows. The member names are stored in <c>hhs_tables</c>.</summary>
 [JsonConverter(typeof(JsonStringEnumConverter<ColumnRole>))]
 internal enum ColumnRole
 {
-    /// <summary>One of its properties.</summary>
+    /// <summary>A property of the item.</summary>
     Property,
 
-    /// <summary>Its key.</summary>
+    /// <summary>The item's key.</summary>
     Key,
 
-    /// <summary>Its place in a list, from 1.</summary>
+    /// <summary>The item's position in a list, counted from 1.</summary>
     Place,
 
     /// <summary>The author of a log's record.</summary>
     Author,
 
-    /// <summary>The item itself, which has no properties. In a table with both kinds of items it shares a column with the property <c>value</c>.</summary>
+    /// <summary>The value of an item without properties. If a table also has items with a property named <c>value</c>, both share one column.</summary>
     Item,
 
-    /// <summary>All properties that have no column, as JSON.</summary>
+    /// <summary>The overflow column, which contains all properties without their own column as JSON.</summary>
     Rest,
 }
 
-/// <summary>Kinds of values that databases do not tell apart, or have to.</summary>
+/// <summary>Kinds of values that were observed in a column. They determine the column's SQL type, and how written cells are converted.</summary>
 [Flags]
 internal enum ColumnValues
 {
-    /// <summary>None yet. Earlier releases noted different ones so, too.</summary>
+    /// <summary>No value has been observed yet. Earlier releases also stored this for a column with mixed kinds.</summary>
     Any = 0,
 
     /// <summary>True and false.</summary>
@@ -70,28 +74,28 @@ internal enum ColumnValues
     /// <summary>Lists and maps.</summary>
     Json = 2,
 
-    /// <summary>Numbers such as 1.10, which are texts since JSON has none that is written so; and others.</summary>
+    /// <summary>Numbers such as 1.10, which objects store as strings to keep their digits. The column may contain ordinary numbers too.</summary>
     Decimals = 4,
 
-    /// <summary>Texts.</summary>
+    /// <summary>Strings that are not dates, times or decimals.</summary>
     Texts = 8,
 
     /// <summary>Numbers.</summary>
     Numbers = 16,
 
-    /// <summary>Texts such as 2026-12-31.</summary>
+    /// <summary>Dates, stored as strings such as 2026-12-31.</summary>
     Dates = 32,
 
-    /// <summary>Texts such as 2026-12-31T18:30:00.</summary>
+    /// <summary>Times without a time zone, stored as strings such as 2026-12-31T18:30:00.</summary>
     Times = 64,
 
-    /// <summary>The same with a zone.</summary>
+    /// <summary>Times with a time zone, stored as strings such as 2026-12-31T18:30:00Z.</summary>
     ZonedTimes = 128,
 }
 
-/// <summary>Columns of one table, which follow from its first rows.</summary>
-/// <param name="nameOf">What a property is called in SQL, where no other is called so.</param>
-/// <param name="known">Those of a table that is there.</param>
+/// <summary>Columns of one table. Derives the columns from the rows with which the table is filled, and assigns each cell to a column.</summary>
+/// <param name="nameOf">Converts a property's name to an SQL name. A suffix is added if that name is already used.</param>
+/// <param name="known">The columns of an existing table; empty for a new table.</param>
 internal sealed class TableColumns(Func<string, string> nameOf, IReadOnlyList<TableColumn> known)
 {
     private readonly Dictionary<(string, ColumnRole), int> _numbers = known.Select((column, i) => (SlotOf(column.Property, column.Role), i)).ToDictionary();
@@ -101,15 +105,17 @@ internal sealed class TableColumns(Func<string, string> nameOf, IReadOnlyList<Ta
 
     public IReadOnlyList<TableColumn> All => _all;
 
-    /// <summary>Whether rows say something about the columns. In a typed table they seldom do.</summary>
+    /// <summary>Whether the rows affect the columns. In a typed table, they only affect columns without a declared type.</summary>
     public bool FollowsRows => !_isTyped || _all.Exists(column => column is { Role: ColumnRole.Property or ColumnRole.Item, IsStrict: false });
 
-    /// <summary>Whether rows add none any more: what they have besides goes into one for the rest. A stranger could make thousands.</summary>
+    /// <summary>
+    /// Whether rows can no longer add columns. Further properties are put in the overflow column, because an untrusted peer could create thousands.
+    /// </summary>
     public bool IsClosed { get; set; } = known.Count > 0;
 
-    /// <summary>Makes the columns that an object has of itself: key or name, place, author, and value for items without properties.</summary>
-    /// <param name="own">Their names.</param>
-    /// <param name="holds">The values of those that are not the place.</param>
+    /// <summary>Adds built-in columns: key or name, place, author, and value for items without properties.</summary>
+    /// <param name="own">The names of the built-in columns.</param>
+    /// <param name="holds">The kinds of values in these columns. The column place always contains numbers.</param>
     public void Open(IEnumerable<string> own, ColumnValues holds = ColumnValues.Any)
     {
         foreach (string name in own)
@@ -119,7 +125,7 @@ internal sealed class TableColumns(Func<string, string> nameOf, IReadOnlyList<Ta
         }
     }
 
-    /// <summary>Makes the columns of an app's properties, whatever rows bring. Those that are there get their types.</summary>
+    /// <summary>Adds a column for each of an app's properties, even if no row has it. Existing columns get the declared types.</summary>
     public void Begin(IEnumerable<(string Property, CellType? Type)> properties)
     {
         foreach (var (property, type) in properties)
@@ -130,7 +136,7 @@ internal sealed class TableColumns(Func<string, string> nameOf, IReadOnlyList<Ta
         }
     }
 
-    /// <summary>Makes the columns of a typed table. One that is there under a property's name in SQL becomes that property's.</summary>
+    /// <summary>Adds the columns of a typed table. If a column with a property's SQL name exists, that column is reused for the property.</summary>
     public void BeginTyped(IReadOnlyList<TableColumn> wanted)
     {
         _isTyped = true;
@@ -149,9 +155,9 @@ internal sealed class TableColumns(Func<string, string> nameOf, IReadOnlyList<Ta
         Begin(More, ColumnRole.Rest, ColumnValues.Json);
     }
 
-    /// <summary>The cells of a row by their columns.</summary>
+    /// <summary>Assigns a row's cells to columns, and returns the values by column index.</summary>
     /// <param name="cells">The cells.</param>
-    /// <param name="fits">Whether the column of that number can hold a value; else that goes to the rest.</param>
+    /// <param name="fits">Returns whether the column at an index can store a value. Otherwise the value is put in the overflow column.</param>
     public IReadOnlyDictionary<int, Literal> Place(IEnumerable<Cell> cells, Func<int, Literal, bool>? fits = null)
     {
         var more = new List<KeyValuePair<string, Literal>>();
@@ -173,8 +179,8 @@ internal sealed class TableColumns(Func<string, string> nameOf, IReadOnlyList<Ta
         return placed;
     }
 
-    /// <summary>All first rows are there: each column notes what they have shown.</summary>
-    /// <param name="canChange">Whether the column of that number can become the one that its values ask for.</param>
+    /// <summary>Fixes the set of columns, and records the kinds of the observed values in each column.</summary>
+    /// <param name="canChange">Returns whether the column at an index may be replaced with the column that its values suggest.</param>
     public void Close(Func<int, TableColumn, bool>? canChange = null)
     {
         IsClosed = true;
@@ -185,12 +191,12 @@ internal sealed class TableColumns(Func<string, string> nameOf, IReadOnlyList<Ta
         }
     }
 
-    /// <summary>The columns whose first rows have numbers that are stored as texts.</summary>
+    /// <summary>The columns in which a number was observed that is stored as a string.</summary>
     public IEnumerable<TableColumn> WithStoredNumbers => _all.Where((_, i) => _seen[i].HasStoredNumbers);
 
     public static string Json(Literal value) => System.Text.Encoding.UTF8.GetString(ItemJson.Write(JsonText.Write(value)));
 
-    // Answers the cells that are left for other columns.
+    // Places the cells of the strictly typed columns, and returns the remaining cells.
     private List<Cell> PlaceStrict(Cell[] cells, Dictionary<int, Literal> placed)
     {
         var names = Array.ConvertAll(cells, cell => cell.Role == ColumnRole.Property ? cell.Name : null);
@@ -226,7 +232,7 @@ internal sealed class TableColumns(Func<string, string> nameOf, IReadOnlyList<Ta
         return isFree;
     }
 
-    // No database tells letters from capitals where nobody quotes.
+    // Names are compared without case, because databases ignore the case of unquoted names.
     private int Add(string property, ColumnRole role)
     {
         string plain = SqlText.NameOf(property), name = nameOf(property);
@@ -240,9 +246,9 @@ internal sealed class TableColumns(Func<string, string> nameOf, IReadOnlyList<Ta
 
     private const int ColumnsMax = 200;
 
-    /// <summary>The column for what has none.</summary>
+    /// <summary>The name of the overflow column, which contains the properties without their own column.</summary>
     public const string More = "more";
 
-    /// <summary>The column of items that have no properties.</summary>
+    /// <summary>The name of the column for items without properties.</summary>
     public const string Value = "value";
 }

@@ -4,11 +4,11 @@ using Hhs.Model.Json;
 
 namespace Hhs.Sql;
 
-/// <summary>Dates and times in cells. SQL writes a blank between date and time; objects store the 'T' of ISO 8601, as JSON does.</summary>
-/// <remarks>Other orders of day and month are refused: nothing tells which one the writer meant.</remarks>
+/// <summary>Parses and formats the dates and times in cells. SQL separates date and time with a space, while objects store the 'T' of ISO 8601.</summary>
+/// <remarks>Only the order year, month, day is accepted, because other formats are ambiguous.</remarks>
 internal static partial class TimeCells
 {
-    /// <summary>The kind of a text: a date, a time as JSON writes it, or any other text.</summary>
+    /// <summary>Classifies a string as a date, an ISO 8601 time with or without a zone, or ordinary text.</summary>
     public static ColumnValues KindOf(string text)
     {
         if (text is not [_, _, _, _, '-', _, _, '-', _, _, ..] || !Stored().IsMatch(text) || !Exists(text)) return ColumnValues.Texts;
@@ -16,15 +16,15 @@ internal static partial class TimeCells
         return text.AsSpan(DateLength).ContainsAny('Z', '+', '-') ? ColumnValues.ZonedTimes : ColumnValues.Times;
     }
 
-    /// <summary>A date, also from its midnight, as a <see cref="DateTime"/> is written; null for none.</summary>
+    /// <summary>Parses a date; null if the text is invalid. A time of midnight is allowed, because a <see cref="DateTime"/> is written that way.</summary>
     public static Literal? AsDate(string text) =>
         Written().Match(text) is { Success: true } time && time.Groups["date"].Value is var date && Exists(date)
             && !(time.Groups["minute"].Value + time.Groups["second"].Value + time.Groups["part"].Value).AsSpan().ContainsAnyExcept("0:") ? (Literal)date : null;
 
-    /// <summary>A date with a time; null for none.</summary>
+    /// <summary>Parses a date and time; null if the text is invalid.</summary>
     /// <param name="text">The cell.</param>
-    /// <param name="zone">The zone for a time without one, which SQL takes for UTC; empty to leave it without.</param>
-    /// <param name="keepsDates">Whether a date alone stays one. Else it is its midnight.</param>
+    /// <param name="zone">The suffix for a time without a zone, which SQL treats as UTC; empty to add no zone.</param>
+    /// <param name="keepsDates">Whether a date without a time stays a date. Otherwise it becomes midnight of that day.</param>
     public static Literal? AsTime(string text, string zone, bool keepsDates)
     {
         if (Written().Match(text) is not { Success: true } time) return null;
@@ -32,14 +32,15 @@ internal static partial class TimeCells
 
         if (keepsDates && text.Length == DateLength) return AsDate(text);
         string part = Part("part", "");
-        if (text.Length <= DateLength || text[DateLength] != 'T') part = part.TrimEnd('0');   // a time that is spelled as in JSON stays as it is
+        // Keep trailing zeros only if the time is already in the JSON format.
+        if (text.Length <= DateLength || text[DateLength] != 'T') part = part.TrimEnd('0');
         if (time.Groups["hours"].Success) zone = $"{Part("hours", "")}:{Part("minutes", "00")}";
         else if (time.Groups["utc"].Success) zone = "Z";
         string stored = $"{Part("date", "")}T{Part("minute", "00:00")}:{Part("second", "00")}{(part.Length > 0 ? "." : "")}{part}{zone}";
         return Exists(stored) ? (Literal)stored : null;
     }
 
-    /// <summary>A stored time in UTC, as SQLite writes it; null for none. One without a zone stays as it is.</summary>
+    /// <summary>Converts a stored time to UTC in SQLite's format; null if the text is not a time. A time without a zone is treated as UTC.</summary>
     public static string? InUtc(string stored)
     {
         if (!Stored().IsMatch(stored) || !TryRead(stored, out var time)) return null;
@@ -50,7 +51,7 @@ internal static partial class TimeCells
         return new(text.TrimEnd('0').TrimEnd('.'));
     }
 
-    /// <summary>A time that was written in UTC, in the zone of the time before it. One that names another zone stays as it is.</summary>
+    /// <summary>Converts a time that was written in UTC to the zone of the previous value. A time with another offset is returned unchanged.</summary>
     public static string InZoneOf(string before, string written)
     {
         var kind = KindOf(before);
@@ -62,18 +63,20 @@ internal static partial class TimeCells
         return exists ? time.ToOffset(zone).ToString($"{Json}zzz", CultureInfo.InvariantCulture) : written;
     }
 
-    /// <summary>A <see cref="TimeOnly"/>; null for none.</summary>
+    /// <summary>Parses a <see cref="TimeOnly"/>; null if the text is invalid.</summary>
     public static Literal? AsTimeOfDay(string text) =>
         TimeOnly.TryParseExact(text, ["H:mm", "H:mm:ss.FFFFFFF"], CultureInfo.InvariantCulture, DateTimeStyles.None, out var time)
             ? (Literal)time.ToTimeSpan().ToString("c") : null;
 
-    /// <summary>A <see cref="TimeSpan"/>; null for none.</summary>
-    /// <remarks>The formats are exact, since .NET otherwise reads '5' and '24:00:00' as days. In JSON, EF Core has ':' or ' ' behind the days.</remarks>
+    /// <summary>Parses a <see cref="TimeSpan"/>; null if the text is invalid.</summary>
+    /// <remarks>
+    /// The format is exact, because .NET would otherwise read '5' and '24:00:00' as days. Inside JSON, EF Core writes ':' or ' ' after the days.
+    /// </remarks>
     public static Literal? AsDuration(string text) =>
         text.Contains(':', StringComparison.Ordinal) && TimeSpan.TryParseExact(Days().Replace(text, "$1.$2"), "c", CultureInfo.InvariantCulture, out var span)
             ? (Literal)span.ToString("c") : null;
 
-    /// <summary>Reads a stored time. One without a zone is taken for UTC.</summary>
+    /// <summary>Parses a stored time. A time without a zone is treated as UTC.</summary>
     public static bool TryRead(string stored, out DateTimeOffset time) =>
         DateTimeOffset.TryParse(stored, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out time);
 

@@ -6,17 +6,21 @@ using Hhs.Model.Types.Record;
 
 namespace Hhs.Sql;
 
-/// <summary>Cells of typed tables, spelled as Microsoft.Data.Sqlite spells parameters. So EF Core and Dapper find them by <c>==</c>.</summary>
+/// <summary>
+/// Converts the cells of typed tables. They have the format in which Microsoft.Data.Sqlite sends parameters, so EF Core and Dapper can find
+/// them with <c>==</c>.
+/// </summary>
 /// <remarks>Source: docs/efcore.md#column-types.</remarks>
 internal static class TypedCells
 {
-    /// <summary>The cell of a stored value; null if the value is not of the type.</summary>
+    /// <summary>Converts a stored value to a cell; null if the value does not match the type.</summary>
     public static Literal? Show(CellType type, Literal value) => (type.Kind, value) switch
     {
         (CellKind.Text, Literal.String) or (CellKind.Character, Literal.String { Value.Length: 1 }) or (CellKind.Truth, Literal.Boolean) => value,
         (CellKind.List, Literal.Array) => value,
         (CellKind.Map, Literal.Map) => value.Equals(ItemJson.Null) ? null : value,
-        // The app and PostgreSQL read the digits: those of -2^63 are too many for a long, and 5.551115123125783e-17 has too many for a decimal.
+        // Check very large and very small numbers by their digits, which the app and PostgreSQL parse.
+        // As a double, -2^63 prints beyond the range of a long, and 5.551115123125783e-17 has too many digits for a decimal.
         (CellKind.Whole, Literal.Number { Value: var number }) when Math.Abs(number) >= PlainMax => ShowText(type, value.ToString()),
         (CellKind.Whole, Literal.Number { Value: var number }) =>
             double.IsInteger(number) && number >= (double)type.Min!.Value && number <= (double)type.Max!.Value ? value : null,
@@ -28,19 +32,19 @@ internal static class TypedCells
         _ => null,
     };
 
-    /// <summary>The value of a cell that a program has written; null if it is not of the type.</summary>
+    /// <summary>Converts a written cell to the value to store; null if it is out of range for a counter.</summary>
     /// <param name="column">The column.</param>
-    /// <param name="value">The cell, as a column of that kind takes it in any table.</param>
+    /// <param name="value">The cell after the conversion that applies to this kind of column in every table.</param>
     public static Literal? Take(TableColumn column, Literal value) => (column.Type!.Kind, value) switch
     {
-        // 0.1f arrives as 0.10000000149011612.
+        // Round to the digits of a float, because 0.1f arrives as 0.10000000149011612.
         (CellKind.Single, Literal.Number { Value: var number }) => double.Parse(((float)number).ToString(Invariant), Invariant),
         (CellKind.Decimal, _) when column.Typed!.IsCounter => Counted(value),
         (CellKind.Whole, _) when column.Typed!.IsCounter => ItemNumber.TryRead(value, out _) ? value : null,
         _ => value,
     };
 
-    // SQLite computes 1000.4 - 1000.1 as 0.299999999999955.
+    // Rounds a counter to nine decimal places, because SQLite computes 1000.4 - 1000.1 as 0.299999999999955.
     private static Literal? Counted(Literal value)
     {
         decimal number = decimal.Parse(value is Literal.String { Value: var text } ? text : value.ToString(), NumberStyles.Float, Invariant);
@@ -59,12 +63,13 @@ internal static class TypedCells
         CellKind.ZonedTime => TimeCells.InUtc(text) is { } time ? (Literal)$"{time}+00:00" : null,
         CellKind.TimeOfDay => TimeCells.AsTimeOfDay(text),
         CellKind.Duration => TimeCells.AsDuration(text),
-        CellKind.Guid => Guid.TryParseExact(text, "D", out var id) ? (Literal)id.ToString().ToUpperInvariant() : null,   // it also takes 0x
+        // Format the GUID again, because the parser also accepts a 0x prefix.
+        CellKind.Guid => Guid.TryParseExact(text, "D", out var id) ? (Literal)id.ToString().ToUpperInvariant() : null,
         CellKind.Bytes => Base64.IsValid(text) ? (Literal)text : null,
         _ => null,
     };
 
     private const int CounterScale = 9;
-    private const double PlainMin = 1e-6, PlainMax = 1e15;   // between these a double has no exponent, and a whole one is its digits
+    private const double PlainMin = 1e-6, PlainMax = 1e15;   // In this range, a double prints without an exponent, and an integer prints exactly.
     private static readonly CultureInfo Invariant = CultureInfo.InvariantCulture;
 }

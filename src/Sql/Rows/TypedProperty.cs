@@ -6,29 +6,31 @@ using Hhs.Model.Json;
 
 namespace Hhs.Sql;
 
-/// <summary>Property in a typed table. It is noted with the column, so a node without the app shows items as the app reads them.</summary>
+/// <summary>
+/// Details of a property in a typed table. They are stored with the column, so that a node without the app shows items as the app would read them.
+/// </summary>
 internal sealed class TypedProperty
 {
-    /// <summary>The JSON that is shown where an item lacks the property; null for NULL.</summary>
+    /// <summary>The JSON value that is shown if an item lacks the property; null to show NULL.</summary>
     public string? Default { get; init; }
 
-    /// <summary>Whether it can be null.</summary>
+    /// <summary>Whether the property can be null.</summary>
     public bool IsNullable { get; init; }
 
-    /// <summary>Whether an edit is an addition.</summary>
+    /// <summary>Whether the property is a counter, so that an edit is applied as an increment.</summary>
     public bool IsCounter { get; init; }
 
-    /// <summary>The names that earlier versions of the app had for it.</summary>
+    /// <summary>The property's names in earlier versions of the app.</summary>
     public IReadOnlyList<string> FormerNames { get; init; } = [];
 
-    /// <summary><see cref="Default"/> as a value.</summary>
+    /// <summary>The parsed value of <see cref="Default"/>.</summary>
     [JsonIgnore]
     public Literal? Missing => Default is null ? null : field ??= ItemJson.Read(JsonElement.Parse(Default), "a default");
 
-    /// <summary>The columns of a type, which have no names in SQL yet.</summary>
+    /// <summary>Returns the columns for an item type. They have no SQL names yet.</summary>
     public static IReadOnlyList<TableColumn> ColumnsOf<T>(ItemSerializer<T> format) where T : notnull
     {
-        // A default such as Guid.NewGuid() is none that a table could show.
+        // Create two blank items to detect defaults such as Guid.NewGuid(), which differ each time and so cannot be shown.
         var (blank, again) = (BlankOf(format), BlankOf(format));
         return [.. format.StoredProperties.Select(property =>
         {
@@ -44,10 +46,10 @@ internal sealed class TypedProperty
         })];
     }
 
-    /// <summary>The index of the name under which an item has a column's property; -1 for none.</summary>
+    /// <summary>Returns the index of the name under which an item stores a column's property; -1 if the item lacks the property.</summary>
     /// <param name="column">The column.</param>
     /// <param name="names">The names of the item's properties.</param>
-    /// <param name="all">The columns of the table: another's own name is not this one's in another case.</param>
+    /// <param name="all">All columns of the table. The exact name of another column never counts as a case-insensitive match.</param>
     public static int Find(TableColumn column, string?[] names, IReadOnlyList<TableColumn> all)
     {
         int found = Array.IndexOf(names, column.Property);
@@ -66,20 +68,21 @@ internal sealed class TypedProperty
         return -1;
     }
 
-    // A constructor can refuse an item without properties.
+    // Returns an item with default values. The result is empty if the type's constructor rejects an item without properties.
     private static Literal.Map BlankOf<T>(ItemSerializer<T> format) where T : notnull
     {
         try
         {
             return format.ToLiteral(format.Read(new StoredItem("", true, Literal.Map.Empty))) as Literal.Map ?? Literal.Map.Empty;
         }
-        catch (Exception refused) when (refused is HhsException or NullReferenceException or ArgumentException)   // by a getter that computes
+        // A computed getter can also throw for a blank item.
+        catch (Exception refused) when (refused is HhsException or NullReferenceException or ArgumentException)
         {
             return Literal.Map.Empty;
         }
     }
 
-    // One NULL in a required column fails EF Core's whole query.
+    // A required column shows a zero value instead of NULL, because one NULL would fail EF Core's whole query.
     private static Literal? ZeroOf(CellKind? kind) => kind switch
     {
         CellKind.Text or CellKind.Bytes => "",

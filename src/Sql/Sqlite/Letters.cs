@@ -6,11 +6,13 @@ using Microsoft.Data.Sqlite;
 
 namespace Hhs.Sql.Sqlite;
 
-/// <summary>Letters of all languages for SQLite, whose <c>lower</c>, <c>upper</c>, <c>like</c> and <c>nocase</c> know those of English alone.</summary>
-/// <remarks>.NET maps one letter to one. Unicode's SpecialCasing.txt has the others: final sigma, ß, ligatures, and the Turkish İ and ı.</remarks>
+/// <summary>Unicode-aware replacements for SQLite's <c>lower</c>, <c>upper</c>, <c>like</c> and <c>nocase</c>, which handle only ASCII letters.</summary>
+/// <remarks>
+/// .NET's case mapping is one to one. This class adds the cases of Unicode's SpecialCasing.txt: final sigma, ß, ligatures, and the Turkish İ and ı.
+/// </remarks>
 internal static partial class Letters
 {
-    /// <summary>Has a connection know them.</summary>
+    /// <summary>Registers the functions and the collation on a connection.</summary>
     public static void Teach(SqliteConnection database)
     {
         database.CreateFunction("lower", (string? text) => text is null ? null : Lower(text), isDeterministic: true);
@@ -21,14 +23,18 @@ internal static partial class Letters
         database.CreateCollation("nocase", Compare);
     }
 
-    /// <summary>Whether a text is like a pattern: <c>%</c> is anything, <c>_</c> one character; null if one of them is.</summary>
+    /// <summary>
+    /// Returns whether the text matches the pattern, in which <c>%</c> is any string and <c>_</c> is one character.
+    /// Returns null if the text or pattern is null.
+    /// </summary>
     private static bool? IsLike(string? pattern, string? text, char? escape)
     {
         if (pattern is null || text is null) return null;
-        // One character can be several units: ß is SS, and one beyond the first 65,536 is two.
+        // One character can fold to several UTF-16 units: ß becomes SS, and a character beyond U+FFFF is a surrogate pair.
         bool[] isInner = Ascii.IsValid(text) ? [] : [.. Composed(text).EnumerateRunes().SelectMany(one => Folded($"{one}").Select((_, i) => i > 0))];
         (pattern, text, escape) = (Folded(pattern), Folded(text), escape is { } sign ? Folded($"{sign}")[0] : null);
-        int at = 0, read = 0, retry = -1, from = 0;   // after the last %, and up to where that reaches
+        // For backtracking, the last two variables hold the pattern index after the last %, and the text index up to which that % matches.
+        int at = 0, read = 0, retry = -1, from = 0;
         while (read < text.Length)
         {
             bool isPlain = at < pattern.Length && pattern[at] == escape && at + 1 < pattern.Length;
@@ -45,7 +51,7 @@ internal static partial class Letters
         return pattern.AsSpan(at).TrimStart('%').IsEmpty;
     }
 
-    // As in a dictionary: an accent counts only between words that are the same without.
+    // Sorts like a dictionary: accents matter only between words that are otherwise equal.
     private static int Compare(string one, string other)
     {
         int plain = string.CompareOrdinal(Plain(one), Plain(other));
@@ -55,15 +61,15 @@ internal static partial class Letters
     private static string Plain(string text) => Ascii.IsValid(text) ? text.ToUpperInvariant()
         : string.Concat(ENSNormalize.NF.NFD(Folded(text)).Where(unit => char.GetUnicodeCategory(unit) != UnicodeCategory.NonSpacingMark));
 
-    // A Mac has letters with accents as two characters.
+    // Normalizes to NFC, because a Mac can store an accented letter as two characters.
     private static string Composed(string text) => Ascii.IsValid(text) ? text : ENSNormalize.NF.NFC(text);
 
-    // The language is unknown, and I is the capital of i and of ı. So these and İ are one letter.
+    // The language is unknown, and I is the capital of both i and ı. So I, i, ı and İ all count as one letter.
     private static string Folded(string text) => Ascii.IsValid(text) ? text.ToUpperInvariant() : Upper(Lower(Composed(text)));
 
     private static string Lower(string text) => FinalSigma().Replace(text, "ς").Replace('İ', 'i').ToLowerInvariant();
 
-    // A small letter that is left has no capital of its own. Its parts may have one, as those of ǰ.
+    // A letter that is still lowercase after the standard mapping has no single capital. It is expanded or decomposed instead, as for ß or ǰ.
     private static string Upper(string text) => SmallLetter().Replace(text.ToUpperInvariant(), left =>
         Capitals.GetValueOrDefault(left.Value[0]) ?? ENSNormalize.NF.NFD(left.Value).ToUpperInvariant());
 

@@ -17,8 +17,8 @@ using SQLitePCL;
 
 namespace Hhs.Sql.Sqlite;
 
-/// <summary>Database in memory that has an object of a node as a table as soon as a question names it.</summary>
-/// <remarks>SQLite itself says which table is missing. So the SQL is read by nobody else, and only what is needed is filled.</remarks>
+/// <summary>In-memory SQLite database for one query. An object is loaded as a table when the query refers to it.</summary>
+/// <remarks>SQLite's error message names each missing table. So this class does not parse SQL, and loads only the objects that the query needs.</remarks>
 internal sealed class MemoryTables : IAsyncDisposable
 {
     private readonly SqliteConnection _database = new("Data Source=:memory:");
@@ -37,20 +37,22 @@ internal sealed class MemoryTables : IAsyncDisposable
         var tables = new MemoryTables(node);
         await tables._database.OpenAsync().ConfigureAwait(false);
         Letters.Teach(tables._database);
-        tables._database.Execute("pragma temp_store = memory");   // else what is sorted can lie in a file, also of private objects
-        raw.sqlite3_limit(tables._database.Handle, raw.SQLITE_LIMIT_ATTACHED, 0);   // nor can anybody put it into one, or read others
+        // Otherwise sorting could write data to a temporary file, including the data of private objects.
+        tables._database.Execute("pragma temp_store = memory");
+        // Forbid attaching databases, so that a query cannot read or write files.
+        raw.sqlite3_limit(tables._database.Handle, raw.SQLITE_LIMIT_ATTACHED, 0);
         return tables;
     }
 
-    /// <summary>Told of each object that a question reads: its name, and its status.</summary>
+    /// <summary>A callback that receives the name and status of each object that a query reads.</summary>
     public Action<string, ObjectProtocol.Status>? Reads { get; set; }
 
-    /// <summary>Memory that a question may take beside its tables.</summary>
+    /// <summary>The memory in bytes that a query may use in addition to its tables.</summary>
     public long BytesMax { get; set; } = QueryLimits.BytesMax;
 
-    /// <summary>Answers a question; the tables go with the rows.</summary>
-    /// <exception cref="HhsException">It names what is no table, lacks a parameter, or needs too much memory.</exception>
-    /// <exception cref="SqliteException">It makes no sense.</exception>
+    /// <summary>Runs a query. Disposing of the reader also closes this database.</summary>
+    /// <exception cref="HhsException">The query refers to an unknown table, lacks a parameter, or needs too much memory.</exception>
+    /// <exception cref="SqliteException">The query is invalid.</exception>
     public async Task<DbDataReader> AskAsync(string sql, IReadOnlyList<object?> parameters, CancellationToken cancel)
     {
         _question = sql;
@@ -96,7 +98,7 @@ internal sealed class MemoryTables : IAsyncDisposable
         }
     }
 
-    /// <summary>Makes the table of a map from rows that somebody has, with some columns in any case; answers its name.</summary>
+    /// <summary>Creates a map's table from the given rows, with at least the given properties as columns. Returns the table's name.</summary>
     public async Task<string> AddAsync(
         ContentHash map, IEnumerable<(string Property, CellType? Type)> properties, IEnumerable<Row> rows, CancellationToken cancel)
     {
@@ -108,12 +110,12 @@ internal sealed class MemoryTables : IAsyncDisposable
         return table;
     }
 
-    /// <summary>SQLite's complaint without what only programmers need.</summary>
+    /// <summary>Returns SQLite's error message without the error code and quotes.</summary>
     public static string WordsOf(SqliteException failure) =>
         failure.SqliteErrorCode == Busy ? "another program writes there, and does not end its transaction"
         : failure.Message.Split('\'', 2) is [_, var words] ? words.TrimEnd('.').TrimEnd('\'') : failure.Message;
 
-    /// <summary>The same about a question, with what there is instead.</summary>
+    /// <summary>Returns the error message for a failed query, with hints such as the available columns.</summary>
     public string WhyNot(SqliteException failure)
     {
         string words = WordsOf(failure);
@@ -121,7 +123,7 @@ internal sealed class MemoryTables : IAsyncDisposable
         if (failure.SqliteErrorCode == ReadOnly) return "a query only reads (SQLite: readonly database)";
         if (words.EndsWith("syntax error", StringComparison.Ordinal))
         {
-            // SQL takes 'order' and 'my-list' for something else.
+            // Names such as 'order' and 'my-list' are not valid identifiers, so mention their SQL names.
             var renamed = Tables.Where(each => each.Name != each.Table && _question.Contains(each.Name, StringComparison.OrdinalIgnoreCase));
             return string.Join("; ", renamed.Select(each => $"'{each.Name}' is {each.Table} in SQL").Prepend(words));
         }
@@ -141,7 +143,7 @@ internal sealed class MemoryTables : IAsyncDisposable
             await FillValuesAsync(cancel).ConfigureAwait(false);
             return;
         }
-        // What SQL reserves has '_' behind it, so that nobody has to quote. Who does can use the object's own name.
+        // A reserved word gets the suffix '_', so that it needs no quotes. A quoted identifier can also use the object's own name.
         string plain = SqlText.NameOf(table);
         var found = _objects[plain].Concat(plain is [.., '_'] ? _objects[plain[..^1]] : []).Select(named => named.Id).Distinct().ToList();
         if (found.Count == 0 && await MemberAsync(table, cancel).ConfigureAwait(false) is { } member)
@@ -185,7 +187,7 @@ internal sealed class MemoryTables : IAsyncDisposable
             filled.Write(row);
             isEmpty = false;
         }
-        if (isEmpty) filled.Open(["value"]);   // a question is no mistake because nobody has written yet
+        if (isEmpty) filled.Open(["value"]);   // Add a value column, so that a query does not fail just because the object is empty.
         filled.Finish();
         filled.Declare();
         await all.CommitAsync(cancel).ConfigureAwait(false);
@@ -200,11 +202,11 @@ internal sealed class MemoryTables : IAsyncDisposable
             ?? throw HhsException.Invalid(NoTable(table));
     }
 
-    // Objects that are one value: texts, counters, registers; and members of a space that are.
+    // Fills hhs_values with all texts, counters and registers, including those in spaces.
     private async Task FillValuesAsync(CancellationToken cancel)
     {
         _database.Execute($"create table {ObjectRows.Values} (name text primary key, value)");
-        // Each row has a kind of its own: a text that reads 1.10 is no number.
+        // Each row has its own type. For example, a text object that contains 1.10 must not become a number.
         void Write(string name, Literal? value, bool isAsStored)
         {
             var column = value is null || isAsStored ? new("", "") : SeenValues.ColumnOf(value);
@@ -212,7 +214,7 @@ internal sealed class MemoryTables : IAsyncDisposable
             _database.Execute($"insert or replace into {ObjectRows.Values} values (@p0, @p1)", name, isNull ? null : SqliteCells.Write(column, value!));
         }
 
-        // The last row of a name stays, and a given name wins over a seed.
+        // The last row with a name wins. Write local names last, so that they take precedence over seeds.
         var given = new LocalNames(_node.Journal).All.ToHashSet();
         foreach (var (name, id) in _objects.SelectMany(named => named).OrderBy(given.Contains))
         {
@@ -231,7 +233,7 @@ internal sealed class MemoryTables : IAsyncDisposable
         }
     }
 
-    // The question has not named it, so it does not fail for one that has not come yet, is for others, or has a type that is not known here.
+    // Returns null for an object that has not arrived, cannot be decrypted, or has an unknown type. The query did not name that object, so it must not fail.
     private async Task<ObjectHandle?> ReadableAsync(ContentHash id, CancellationToken cancel)
     {
         if (!_node.Journal.Contains(id, id) && new StoredPart(_node.Journal, id).Head is null) return null;
@@ -250,7 +252,7 @@ internal sealed class MemoryTables : IAsyncDisposable
     private IEnumerable<(string Name, string Table)> Tables => _objects.SelectMany(named => named).Select(named => named.Name)
         .Order(StringComparer.OrdinalIgnoreCase).Select(name => (name, SqliteCells.NameOf(_database, name)));
 
-    // As objects hold it: a moment, a Guid or a member of an enum is a text there, and a list is JSON.
+    // Converts a parameter to the form in which objects store it: a time, a Guid or an enum member as a string, and a list as JSON.
     private static object ValueOf(object? value)
     {
         if (value is null or string or DBNull) return value ?? DBNull.Value;

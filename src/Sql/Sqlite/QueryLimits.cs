@@ -5,24 +5,24 @@ using SQLitePCL;
 
 namespace Hhs.Sql.Sqlite;
 
-/// <summary>Cancellation and memory bound of one query, from its first row to its last.</summary>
+/// <summary>Enforces the cancellation and the memory limit of one query, from its first row to its last.</summary>
 /// <remarks>
-/// SQLite's own heap limit would also fail the writes of the node's store. SQLite counts memory for the whole process, so queries that run at the same
-/// time share the bound.
+/// SQLite's own heap limit is not used, because it would also fail the writes of the node's store.
+/// SQLite counts memory for the whole process, so concurrent queries share the limit.
 /// </remarks>
 /// <param name="database">The connection that runs the query.</param>
-/// <param name="bytesMax">Memory for sorting, grouping and recursion, beside twice the size of the tables.</param>
-/// <param name="cancel">Ends the query.</param>
+/// <param name="bytesMax">The memory for sorting, grouping and recursion, in addition to twice the size of the tables.</param>
+/// <param name="cancel">Cancels the query.</param>
 internal sealed class QueryLimits(SqliteConnection database, long bytesMax, CancellationToken cancel)
 {
     private long _allowedBytes, _ceilingBytes;
     private bool _isFull, _isOver;
     private int _valueBytesBefore;
 
-    /// <summary>Token of the call that waits for the next row.</summary>
+    /// <summary>The cancellation token of the call that is reading the next row.</summary>
     public CancellationToken Reading { get; set; }
 
-    /// <summary>Applies the limits to all that the connection runs from now on.</summary>
+    /// <summary>Applies the limits to all statements that the connection runs from now on.</summary>
     public void Begin()
     {
         using var size = database.Command("select page_count * page_size from pragma_page_count, pragma_page_size");
@@ -32,18 +32,18 @@ internal sealed class QueryLimits(SqliteConnection database, long bytesMax, Canc
         raw.sqlite3_progress_handler(database.Handle, StepsBetweenLooks, _ => MustStop() ? 1 : 0, null);
     }
 
-    /// <summary>Lifts the limits, for filling a table.</summary>
+    /// <summary>Removes the limits, so that a table can be filled.</summary>
     public void Lift()
     {
-        if (database.Handle is null) return;   // a statement that failed while it ran has closed the connection
+        if (database.Handle is null) return;   // A statement that failed during execution has already closed the connection.
         raw.sqlite3_limit(database.Handle, raw.SQLITE_LIMIT_LENGTH, _valueBytesBefore);
         raw.sqlite3_progress_handler(database.Handle, 0, null, null);
     }
 
-    /// <summary>Stops all statements that are left: a reader runs them when it is closed.</summary>
+    /// <summary>Cancels all remaining statements, which a reader would otherwise run when it is closed.</summary>
     public void End() => _isOver = true;
 
-    /// <summary>The exception for a statement that these limits have stopped; null for other failures.</summary>
+    /// <summary>Returns the exception to throw for a statement that these limits have stopped; null for other failures.</summary>
     public Exception? ReasonOf(SqliteException failure)
     {
         if (failure.SqliteErrorCode == raw.SQLITE_TOOBIG) return HhsException.Invalid($"a value or row of the query is longer than {ValueBytesMax >> 20} MiB");
@@ -58,10 +58,10 @@ internal sealed class QueryLimits(SqliteConnection database, long bytesMax, Canc
         return _isFull || _isOver || cancel.IsCancellationRequested || Reading.IsCancellationRequested;
     }
 
-    /// <summary>The default of the memory bound.</summary>
+    /// <summary>The default memory limit in bytes.</summary>
     public const long BytesMax = 256 << 20;
 
-    // One step can make a value of this size, and the memory is looked at only between steps.
+    // Single values need their own limit, because one step can create a large value, and memory is checked only between steps.
     private const int ValueBytesMax = 64 << 20;
     private const int StepsBetweenLooks = 100;
 }

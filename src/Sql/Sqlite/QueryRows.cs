@@ -5,9 +5,9 @@ using Microsoft.Data.Sqlite;
 
 namespace Hhs.Sql.Sqlite;
 
-/// <summary>Reader of a query's rows. SQLite computes each row when it is read, so each read can be cancelled or pass the memory bound.</summary>
+/// <summary>Data reader for a query's rows. SQLite computes each row when it is read, so every read can be cancelled or exceed the memory limit.</summary>
 /// <param name="rows">SQLite's reader.</param>
-/// <param name="limits">The limits of its query.</param>
+/// <param name="limits">The limits of the query.</param>
 internal sealed class QueryRows(SqliteDataReader rows, QueryLimits limits) : DbDataReader
 {
     public override bool Read() => Step(static rows => rows.Read(), default);

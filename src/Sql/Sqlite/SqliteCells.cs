@@ -5,13 +5,13 @@ using Microsoft.Data.Sqlite;
 
 namespace Hhs.Sql.Sqlite;
 
-/// <summary>Values of objects as SQLite has them, and back; and its names.</summary>
+/// <summary>Converts between the values of objects and SQLite's cells, and converts names to SQLite identifiers.</summary>
 internal static class SqliteCells
 {
     public static object Write(TableColumn column, Literal value) => value switch
     {
         Literal.Boolean truth => truth.Value ? 1L : 0L,
-        // A long is stored as a double if that writes the same digits. Its value can be another.
+        // A long is stored as a double if the double prints the same digits. Parse those digits, because the double's exact value can differ.
         Literal.Number { Value: >= WholeMax or <= -WholeMax } when column.Type?.Kind is not (CellKind.Single or CellKind.Double)
             && long.TryParse(value.ToString(), CultureInfo.InvariantCulture, out long digits) => digits,
         Literal.Number { Value: var number } => number == Math.Floor(number) && Math.Abs(number) < WholeMax ? (object)(long)number : number,
@@ -22,16 +22,16 @@ internal static class SqliteCells
         _ => CellJson.Write(column, value, InJson),
     };
 
-    /// <summary>A text that was written before anything was known of its column, as it would be written now.</summary>
+    /// <summary>Converts a string that was written before its column's type was known, to the cell that would be written now.</summary>
     public static object Rewrite(TableColumn column, string text) =>
         Write(column, column.Holds == ColumnValues.Json && CellJson.Read(text) is { } nested ? nested : text);
 
-    /// <summary>The value that the object is to hold, or the reason why there is none.</summary>
+    /// <summary>Converts a recorded cell to the value for the object, or returns the reason why the cell is invalid.</summary>
     public static CellValue Read(TableColumn column, object value) => value switch
     {
         DBNull => CellValue.Of(column, ItemJson.Absent),
         long whole => CellValue.Of(column, NumberCells.Of(whole)),
-        // SQLite computes 0.1 + 0.2 as 0.30000000000000004. The conversion keeps 15 digits.
+        // SQLite computes 0.1 + 0.2 as 0.30000000000000004. The conversion to decimal rounds to 15 digits.
         double number when column is { IsStrict: true, Type.Kind: CellKind.Decimal } && Math.Abs(number) < (double)decimal.MaxValue =>
             CellValue.Of(column, ((decimal)number).ToString(CultureInfo.InvariantCulture)),
         double number when double.IsFinite(number) => CellValue.Of(column, number),
@@ -40,13 +40,13 @@ internal static class SqliteCells
         _ => CellValue.Refused(column, "is bytes, or a number without end: there is no such value"),
     };
 
-    /// <summary>A name with '_' behind it if SQL reserves it.</summary>
+    /// <summary>Converts a name to an identifier that needs no quotes. A reserved word gets the suffix '_'.</summary>
     public static string NameOf(SqliteConnection database, string name)
     {
         string plain = SqlText.NameOf(name);
         try
         {
-            // SQLite takes a column called current_date, and answers today's date for it.
+            // Check the result too, because SQLite accepts a column named current_date, but returns today's date for it.
             return database.Texts($"select {plain} from (select 'column' as {plain})") is ["column"] ? plain : plain + "_";
         }
         catch (SqliteException)
@@ -66,12 +66,13 @@ internal static class SqliteCells
         kind == CellKind.Bytes && part is Literal.String { Value: var hex } && hex.Length % 2 == 0 && hex.All(char.IsAsciiHexDigit)
             ? Convert.ToBase64String(Convert.FromHexString(hex)) : part;
 
-    // Beside real numbers 1.10 is a price, also if some row says 'unknown'. Beside texts alone it is a version.
+    // In a column that also has numbers, 1.10 is probably a price, even if a row says 'unknown'. Among strings only, it is probably a version.
     private static bool ShowsNumbers(TableColumn column) =>
         column.Role != ColumnRole.Key && (column.Holds == ColumnValues.Decimals || column.Holds.HasFlag(ColumnValues.Numbers));
 
     private static bool IsNumber(TableColumn column, string text) => column.Type is null ? NumberCells.IsDecimal(text) : NumberCells.IsStoredNumber(text);
 
-    private const string DecimalFormat = "0.0###########################";   // that of EF Core, which compares the texts
+    // This is EF Core's format, which must match because EF Core compares the strings.
+    private const string DecimalFormat = "0.0###########################";
     private const long WholeMax = 1L << 53;
 }

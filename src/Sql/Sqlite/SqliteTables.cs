@@ -7,16 +7,16 @@ using SQLitePCL;
 
 namespace Hhs.Sql.Sqlite;
 
-/// <summary>SQLite file with tables that show objects.</summary>
+/// <summary>SQLite file that contains live tables.</summary>
 /// <remarks>
-/// It is in WAL mode while we have it open, so readers go on while we write. Afterwards it has the mode that it had before:
-/// a user who may only read cannot open a file in WAL mode that nobody else has open.
+/// The file is in WAL mode while it is open, so that readers are not blocked by writes.
+/// The previous journal mode is restored afterwards, because a user with read-only access cannot open a WAL file that no other process has open.
 /// </remarks>
 internal sealed class SqliteTables : TablesDatabase
 {
     private readonly string _path;
     private readonly SqliteConnection _database;
-    private string? _journal;   // the mode that it is to have after us; null for WAL
+    private string? _journal;   // The journal mode to restore when the file is closed; null to stay in WAL mode.
     private bool _isNew;
     private (string Table, long Rows) _touched = ("", 0);
 
@@ -26,8 +26,8 @@ internal sealed class SqliteTables : TablesDatabase
         _database = new(new SqliteConnectionStringBuilder { DataSource = _path, Pooling = false }.ToString());
     }
 
-    /// <summary>Opens a file, which is made if there is none.</summary>
-    /// <exception cref="SqliteException">It is no database, or cannot be written.</exception>
+    /// <summary>Opens a file, and creates it if it does not exist.</summary>
+    /// <exception cref="SqliteException">The file is not a database, or is not writable.</exception>
     public static SqliteTables Open(string path) => Connected(new SqliteTables(path));
 
     /// <inheritdoc/>
@@ -44,10 +44,11 @@ internal sealed class SqliteTables : TablesDatabase
         {
             (_isNew, _journal) = (!File.Exists(_path), null);
             _database.Open();
-            // What is dropped can be private, and would stay in free pages.
+            // Use secure_delete, because deleted rows can be private, and would otherwise remain in free pages.
             _database.Execute("pragma busy_timeout = 250; pragma synchronous = normal; pragma secure_delete = on");
             if (Has("hhs_file")) _journal = _database.Texts("select journal from hhs_file") is [var owed, ..] ? owed : null;
-            else if (Has("hhs_tables") && _database.Texts(OthersTables).Count == 0) _journal = "delete";   // an earlier release has made the file
+            // An earlier release created this file, and recorded no journal mode.
+            else if (Has("hhs_tables") && _database.Texts(OthersTables).Count == 0) _journal = "delete";
         }
         string mode = _database.Texts("pragma journal_mode")[0];
         if (mode == "wal" && IsWhole) return;
@@ -67,7 +68,7 @@ internal sealed class SqliteTables : TablesDatabase
     }
 
     /// <inheritdoc/>
-    /// <remarks>It makes no file where somebody has deleted ours: an empty one would be taken for it.</remarks>
+    /// <remarks>The connection does not recreate a deleted file, because the empty file would be mistaken for the original.</remarks>
     public override SqliteConnection Another()
     {
         var other = new SqliteConnection(new SqliteConnectionStringBuilder(_database.ConnectionString) { Mode = SqliteOpenMode.ReadWrite }.ToString());
@@ -88,7 +89,9 @@ internal sealed class SqliteTables : TablesDatabase
     public override void Declare(TableNote note) => SqliteTypes.Declare(_database, note.Name, note.Declared);
 
     /// <inheritdoc/>
-    /// <remarks>Its repair writes rows and no note. It turns our triggers off first.</remarks>
+    /// <remarks>
+    /// That release's repair writes rows without writing a definition. It is detected because it first disables the triggers through <c>hhs_own</c>.
+    /// </remarks>
     protected override void KeepReleasedOut()
     {
         base.KeepReleasedOut();
@@ -129,11 +132,14 @@ internal sealed class SqliteTables : TablesDatabase
     public override void Silence(string table) => _database.Execute("delete from hhs_own; insert into hhs_own values (@p0)", table);
 
     /// <inheritdoc/>
-    /// <remarks>Other programs may commit without a flush. SQLite has no locks on this file, which a second handle would release.</remarks>
+    /// <remarks>
+    /// Other programs may commit without flushing. Opening the WAL file is safe, because SQLite holds no locks on it that closing a second
+    /// handle would release.
+    /// </remarks>
     public override void Flush()
     {
         string path = _database.DataSource + "-wal";
-        if (!File.Exists(path)) return;   // the file system has no WAL mode, and each commit is flushed
+        if (!File.Exists(path)) return;   // The file system does not support WAL mode, so each commit is already flushed.
         using (var wal = File.OpenHandle(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete))
             FileFlush.Flush(wal, path);
         Stepped?.Invoke(RoundStep.Flushed);
@@ -158,14 +164,14 @@ internal sealed class SqliteTables : TablesDatabase
     /// <inheritdoc/>
     public override void Dispose()
     {
-        // One that has been there for a while is somebody's, who can have put another in its place.
+        // Delete only a file that this instance created and never used. Any other file belongs to the user, who may have replaced it.
         bool isOpen = _database.State == ConnectionState.Open && File.Exists(_path), isUnused = isOpen && HasLeft && _isNew && !HasShown;
         try
         {
             isUnused = isUnused && _database.Texts("select name from sqlite_master").Count == 0;
             if (isOpen) RestoreMode();
         }
-        catch (SqliteException)   // another program has it open, or it is no database: hhs_file keeps the mode for the next time
+        catch (SqliteException)   // Another program has the file open, or it is not a database. hhs_file keeps the journal mode for the next attempt.
         {
         }
         base.Dispose();
@@ -175,11 +181,11 @@ internal sealed class SqliteTables : TablesDatabase
     private void RestoreMode()
     {
         _database.Execute($"pragma busy_timeout = {(HasLeft ? 1_000 : 0)}");
-        // Commands of ADO.NET would wait for 30 seconds.
+        // Use the raw API, because an ADO.NET command would retry a busy database for 30 seconds.
         bool isRestored = _journal is not null && raw.sqlite3_exec(_database.Handle, $"pragma journal_mode = {SqlText.Quoted(_journal)}") == raw.SQLITE_OK;
         if (HasLeft) return;
         if (isRestored) raw.sqlite3_exec(_database.Handle, "delete from hhs_file");
-        // A user who may only read needs the two files beside it.
+        // The file stays in WAL mode. Keep the -wal and -shm files, because a user with read-only access needs them.
         else if (raw.sqlite3_exec(_database.Handle, "select * from hhs_file; pragma wal_checkpoint(truncate)") == raw.SQLITE_OK)
             raw.sqlite3_db_config(_database.Handle, NoCheckpointOnClose, 1, out _);
     }
@@ -209,7 +215,7 @@ internal sealed class SqliteTables : TablesDatabase
     }
 
     /// <inheritdoc/>
-    /// <remarks>SQLite tells nobody.</remarks>
+    /// <remarks>SQLite has no notifications between processes, so this watches the WAL file, and also polls every second.</remarks>
     public override async Task WatchAsync(Action told, CancellationToken end)
     {
         using var other = Another();
@@ -219,7 +225,7 @@ internal sealed class SqliteTables : TablesDatabase
         {
             wal.EnableRaisingEvents = true;
         }
-        catch (IOException)   // the system has no more room for watchers: the look each second is enough
+        catch (IOException)   // The system's limit on file watchers is reached. Polling every second is sufficient.
         {
         }
         using var timer = new PeriodicTimer(TimeSpan.FromSeconds(1));
@@ -241,8 +247,8 @@ internal sealed class SqliteTables : TablesDatabase
         "select name from sqlite_master where type = 'table' and name not like 'hhs%' and name not in (select name from hhs_tables)";
     private static readonly string[] OnlyHere = ["hhs_own", "hhs_together", "hhs_file"];
 
-    // Triggers cannot see transactions, so people say where one begins and ends: as long as hhs_together has a row, edits have what is in it.
-    // Without an end it has '?' in front.
+    // Triggers cannot detect transactions, so programs mark the start and the end in hhs_together.
+    // While that table has a row, new edits get its value as their transaction id. The id starts with '?' until the end is marked.
     private const string Together = """
         create trigger if not exists hhs_together_said before insert on hhs_together
             when new.what is not 'begin' and (new.what is not 'end' or not exists (select 1 from hhs_together)) begin
@@ -261,8 +267,9 @@ internal sealed class SqliteTables : TablesDatabase
         end;
         """;
 
-    // Values are kept as they are, since SQLite's JSON functions cut numbers. hhs_own names the table that we write, and nobody else sees that.
-    // Triggers of earlier releases fill hhs_cells without naming its columns, so it can get no more.
+    // Cells are stored as native values, because SQLite's JSON functions truncate numbers.
+    // hhs_own names the table that the library is writing, and is emptied before the commit.
+    // No column can be added to hhs_cells, because the triggers of earlier releases insert into it without a column list.
     private const string Tables = """
         create table if not exists hhs_tables
             (name text primary key, object text not null, version text, at text, columns text not null, trouble text, is_written integer not null);

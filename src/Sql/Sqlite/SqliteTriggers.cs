@@ -4,28 +4,31 @@ using static Hhs.Sql.Kept.TableRules;
 
 namespace Hhs.Sql.Sqlite;
 
-/// <summary>Triggers of a table: they note what others write, or refuse it.</summary>
-/// <remarks>SQLite runs the newest trigger first, so one of the user may have changed the row again. Ours note the row as it stands.</remarks>
-/// <param name="database">Where it is.</param>
-/// <param name="note">The table.</param>
+/// <summary>SQLite triggers of one live table, which record or reject the writes of other programs.</summary>
+/// <remarks>
+/// SQLite runs the newest trigger first, so a user's trigger may already have changed the row again.
+/// These triggers therefore record the row's current values.
+/// </remarks>
+/// <param name="database">The connection to the database.</param>
+/// <param name="note">The table's definition.</param>
 internal sealed class SqliteTriggers(SqliteConnection database, TableNote note)
 {
     private readonly string _table = SqlText.Quoted(note.Table), _key = SqlText.Quoted(note.Columns[0].Name);
     private readonly TableRules _rules = new(note, "is not");
 
-    /// <summary>Whether the table has just these.</summary>
+    /// <summary>Whether the table's library triggers are exactly the expected ones.</summary>
     public bool AreThere => database.Texts($"select sql {Ours}", note.Table).ToHashSet(StringComparer.Ordinal).SetEquals(Statements());
 
-    /// <summary>Makes them, in the place of those that the table has.</summary>
+    /// <summary>Creates the triggers, replacing the table's previous library triggers.</summary>
     public void Make()
     {
-        // They go along with a table that somebody gives another name, and ours comes back.
+        // If a user renames the table, its triggers move with it. Drop them there too, because the recreated table needs their names.
         var lost = database.Texts("select name from sqlite_master where type = 'trigger'").Where(IsOurs);
         foreach (string old in Of(database, note.Table).Union(lost)) database.Execute($"drop trigger {SqlText.Quoted(old)}");
         foreach (string statement in Statements()) database.Execute(statement);
     }
 
-    /// <summary>The names of those that a table has.</summary>
+    /// <summary>Returns the names of the library's triggers on a table.</summary>
     public static IReadOnlyList<string> Of(SqliteConnection database, string table) => database.Texts($"select name {Ours}", table);
 
     private IEnumerable<string> Statements() => All().Select((each, i) => $"CREATE TRIGGER {SqlText.Quoted(Prefix + i)} {each.At} on {_table} "
@@ -44,7 +47,7 @@ internal sealed class SqliteTriggers(SqliteConnection database, TableNote note)
         else
         {
             yield return Refuse("insert", "a key is a text, and not bytes", $"typeof(new.{_key}) = 'blob'");
-            // A row without a key gets one that nobody else has.
+            // A row without a key gets a random key.
             yield return ("after insert", $"(new.{_key} is null or {stands})", Note("insert", $"coalesce(new.{_key}, lower(hex(randomblob(8))))")
                 + $"update {_table} set {_key} = (select key {LastEdit}) where new.{_key} is null and {_key} is null; "
                 + Cells(column => $"hhs_row.{SqlText.Quoted(column.Name)} is not null"));
@@ -55,7 +58,7 @@ internal sealed class SqliteTriggers(SqliteConnection database, TableNote note)
             Note("update", $"new.{_key}") + Cells(column => _rules.Changed(column)));
     }
 
-    private string Prefix => $"hhs_{note.Table}_";   // and a number
+    private string Prefix => $"hhs_{note.Table}_";   // Each trigger's name is this prefix and a number.
 
     private bool IsOurs(string trigger) => trigger.StartsWith(Prefix, StringComparison.Ordinal) && trigger[Prefix.Length..].All(char.IsAsciiDigit);
 

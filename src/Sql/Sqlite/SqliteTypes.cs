@@ -2,20 +2,22 @@ using Microsoft.Data.Sqlite;
 
 namespace Hhs.Sql.Sqlite;
 
-/// <summary>Declared types of the columns of typed tables. By them SQLite compares a number with a parameter that is a text, as a decimal is.</summary>
+/// <summary>
+/// Declared column types of typed tables in SQLite. They let SQLite compare a number with a string parameter, which is how decimals are sent.
+/// </summary>
 internal static class SqliteTypes
 {
-    /// <summary>A column as <c>create table</c> takes it.</summary>
+    /// <summary>Returns the column's declaration for <c>create table</c>.</summary>
     public static string Declaration(TableColumn column) => $"{SqlText.Quoted(column.Name)} {Of(column)}".TrimEnd();
 
-    /// <summary>Gives a table the columns that it lacks. One that has another type is made anew, and is empty then.</summary>
+    /// <summary>Adds the missing columns to a table. A column with another type is dropped and added again, and so is empty afterwards.</summary>
     public static void Declare(SqliteConnection database, string table, IEnumerable<TableColumn> columns)
     {
         const string TypeThere = "select lower(type) from pragma_table_info(@p0) where name = @p1 collate nocase";
         string alter = $"alter table {SqlText.Quoted(table)}";
         var wrong = columns.Select(column => (Column: column, There: database.Texts(TypeThere, table, column.Name)))
             .Where(each => !each.There.Contains(Of(each.Column))).ToList();
-        // SQLite drops no column that an index, view or trigger names, and people's own are to stay.
+        // SQLite cannot drop a column that an index, view or trigger uses. So these are dropped first, and recreated afterwards.
         var standing = wrong.Any(each => each.There.Count > 0) ? database.Texts($"select sql {Standing} order by type = 'trigger', rowid", table) : [];
         if (standing.Count > 0) foreach (string drop in database.Texts($"select {Dropping} {Standing}", table)) database.Execute(drop);
         foreach (var (column, there) in wrong)
@@ -26,7 +28,7 @@ internal static class SqliteTypes
         foreach (string made in standing) database.Execute(made);
     }
 
-    // Not numeric: that stores 2.0 as an integer, and Dapper reads all rows by the type of the first.
+    // The type numeric is avoided, because it stores 2.0 as an integer, and Dapper reads all rows with the type of the first row.
     private static string Of(TableColumn column) => !column.IsStrict ? "" : column.Type!.Kind switch
     {
         CellKind.Truth or CellKind.Whole or CellKind.Enum or CellKind.Flags => "integer",

@@ -3,19 +3,20 @@ using Microsoft.Data.Sqlite;
 
 namespace Hhs.Sql.Sqlite;
 
-/// <summary>Writer of a table in SQLite, row by row.</summary>
+/// <summary>Writes the rows of one SQLite table, one at a time.</summary>
 internal sealed class SqliteWriter : IRowWriter
 {
     private readonly SqliteConnection _database;
     private readonly string _name, _table;
     private readonly TableColumns _columns;
     private DbCommand? _write, _remove;
-    private int _made;   // columns that the table has
-    private bool _isNew;   // the table is being made, so its columns are known only after its last row
+    private int _made;   // The number of columns that already exist in the database.
+    private bool _isNew;   // Whether the table is being created, so that its column types are known only after the last row.
 
-    /// <param name="database">Where it is.</param>
-    /// <param name="table">Its name.</param>
-    /// <param name="known">Its columns; none where they follow from its rows.</param>
+    /// <summary>Creates a writer. The table is created when it is first written.</summary>
+    /// <param name="database">The connection to the database.</param>
+    /// <param name="table">The table's name.</param>
+    /// <param name="known">The table's columns; empty to derive them from the rows.</param>
     public SqliteWriter(SqliteConnection database, string table, params IReadOnlyList<TableColumn> known)
     {
         (_database, _name, _table, _columns) = (database, table, SqlText.Quoted(table), new(name => SqliteCells.NameOf(database, name), known));
@@ -63,7 +64,7 @@ internal sealed class SqliteWriter : IRowWriter
             return;
         }
         var cells = _columns.Place(row.Cells);
-        if (!_isNew && !_columns.IsClosed) _columns.Close();   // all rows have been looked at
+        if (!_isNew && !_columns.IsClosed) _columns.Close();   // All rows have already been examined.
         if (_write is null || _made < Columns.Count)
         {
             Make();
@@ -89,7 +90,7 @@ internal sealed class SqliteWriter : IRowWriter
         if (_columns.IsClosed) return;
         Make();
         _columns.Close();
-        // The rows of hhs_values are objects of their own, so its first one says nothing about the column.
+        // Skip hhs_values, because each of its rows is a separate object with its own type.
         if (_isNew && _name != ObjectRows.Values) foreach (var column in _columns.WithStoredNumbers) Rewrite(column);
         _isNew = false;
     }
@@ -102,8 +103,10 @@ internal sealed class SqliteWriter : IRowWriter
         _database.CreateFunction<string, object>("hhs_rewritten", null);
     }
 
-    /// <summary>Says what the columns hold, for who compares them: as a key the number 1 of another table is '1'.</summary>
-    /// <remarks>Only where nobody writes any more, since SQLite then makes '0471' a number. The schema is to be read again after that.</remarks>
+    /// <summary>
+    /// Declares the inferred column types, so that comparisons convert values. For example, the number 1 in another table then matches the key '1'.
+    /// </summary>
+    /// <remarks>Call this only after the last write, because SQLite would then convert '0471' to a number. The schema must be reloaded afterwards.</remarks>
     public void Declare()
     {
         string[] columns = [.. Columns.Select((column, i) => $"{SqlText.Quoted(column.Name)} {(i == 0 ? "text primary key" : TypeOf(column))}")];
@@ -128,7 +131,7 @@ internal sealed class SqliteWriter : IRowWriter
     private void Make()
     {
         string[] names = [.. Columns.Select(SqliteTypes.Declaration)];
-        // A key is a text: so 5 is '5' there, in what people write as in what they ask for.
+        // The key column has the type text, so the number 5 means '5' in both writes and queries.
         if (_made == 0) _database.Execute($"create table {_table} ({names[0]} text primary key{string.Concat(names[1..].Select(name => $", {name}"))})");
         else foreach (string name in names[_made..]) _database.Execute($"alter table {_table} add column {name}");
         _made = Columns.Count;
@@ -137,7 +140,7 @@ internal sealed class SqliteWriter : IRowWriter
     private string Differs => $"select 1 where not exists (select 1 from {_table} "
         + $"where {string.Join(" and ", Columns.Select((column, i) => $"{SqlText.Quoted(column.Name)} is @p{i}"))})";
 
-    // What is there as it is stays untouched, and so does what people have built on it.
+    // The statement skips unchanged rows, so that the user's triggers and cascades do not fire for them.
     private string Upsert
     {
         get
