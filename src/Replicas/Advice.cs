@@ -1,6 +1,6 @@
 namespace Hhs.Actors;
 
-/// <summary>Parts of messages that the command line rewords, so that they name a command. An app's user has no shell, and reads them as they are.</summary>
+/// <summary>Fragments of error messages that the command line replaces with text that names a command. An app's users see the fragments unchanged.</summary>
 internal static class Advice
 {
     public const string WriteDownPhrase = "write that phrase down first";
@@ -15,9 +15,9 @@ internal static class Advice
     public const string CreatePrivate = "Only a private object is encrypted";
     public const string NetworkAddress = "use an address of the network instead";
 
-    /// <summary>An object's id follows.</summary>
+    /// <summary>The message continues with an object's id.</summary>
     public const string JoinById = "If it is yours, join it by its id:";
 
-    /// <summary>A user's key id follows.</summary>
+    /// <summary>The message continues with a user's key id.</summary>
     public const string RemoveUser = "Remove this user there instead:";
 }

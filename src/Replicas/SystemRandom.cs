@@ -3,7 +3,7 @@ using Hhs.Model;
 
 namespace Hhs.Actors.Settings;
 
-/// <summary>The operating system's randomness, for the pure layers.</summary>
+/// <summary>The operating system's cryptographic random number generator, for code that takes its randomness as a parameter.</summary>
 [EditorBrowsable(Never)] public sealed class SystemRandom : IRandomSource
 {
     /// <summary>The only instance.</summary>
@@ -14,7 +14,7 @@ namespace Hhs.Actors.Settings;
     /// <inheritdoc/>
     public void Fill(Span<byte> bytes) => RandomNumberGenerator.Fill(bytes);
 
-    /// <summary>A seed that nobody else has or can guess.</summary>
+    /// <summary>Returns a new random seed as Base64. It is unique and cannot be guessed.</summary>
     internal static string NewSeed() => Convert.ToBase64String(RandomNumberGenerator.GetBytes(SeedBytes));
 
     private const int SeedBytes = 18;

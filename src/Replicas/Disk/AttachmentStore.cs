@@ -17,13 +17,14 @@ public sealed class AttachmentStore
 
     internal AttachmentStore(IAttachmentHost host) => (_host, _writer, _reader) = (host, new(host, SystemRandom.Instance), new(host));
 
-    /// <summary>Adds a file, and answers its reference when all is stored. Put that into an item: a file that nothing names is deleted in time.</summary>
-    /// <param name="path">The file; <c>~</c> is the home folder.</param>
-    /// <param name="type">Its media type; null to go by its name.</param>
+    /// <summary>Adds a file, and returns its reference once the file is stored.</summary>
+    /// <remarks>Put the reference into an item, because a file that no object refers to is eventually deleted.</remarks>
+    /// <param name="path">The file's path. <c>~</c> means the home folder.</param>
+    /// <param name="type">The media type, or null to derive it from the file's name.</param>
     /// <param name="preview">A smaller picture that was added before. Other devices fetch it first.</param>
-    /// <param name="progress">Told numbers that grow up to the file's size.</param>
-    /// <param name="cancel">Ends it. Nothing of the file stays.</param>
-    /// <exception cref="HhsException">The file has more than 1 GiB, or has changed while it was read, or the store is full.</exception>
+    /// <param name="progress">Receives increasing numbers, up to the file's size in bytes.</param>
+    /// <param name="cancel">Cancels the call. No part of the file then remains in the store.</param>
+    /// <exception cref="HhsException">The file is larger than 1 GiB, it changed while being read, or the store is full.</exception>
     /// <exception cref="IOException">The file cannot be read.</exception>
     public async Task<Attachment> AddAsync(
         string path, string? type = null, Attachment? preview = null, IProgress<long>? progress = null, CancellationToken cancel = default)
@@ -34,39 +35,41 @@ public sealed class AttachmentStore
         await using (file.ConfigureAwait(false)) return await AddAsync(file, Path.GetFileName(path), type, preview, progress, cancel).ConfigureAwait(false);
     }
 
-    /// <summary>Adds the rest of a stream, and answers its reference when all is stored. The stream stays open.</summary>
+    /// <summary>Adds the rest of a stream as a file, and returns its reference once the file is stored. The stream stays open.</summary>
     /// <param name="content">The bytes. A stream that cannot seek, such as an upload, is copied to a temporary file first.</param>
-    /// <param name="name">The file's name. Of a path the last part is kept.</param>
-    /// <param name="type">Its media type; null to go by its name.</param>
+    /// <param name="name">The file's name. If it is a path, only its last segment is used.</param>
+    /// <param name="type">The media type, or null to derive it from the file's name.</param>
     /// <param name="preview">A smaller picture that was added before. Other devices fetch it first.</param>
-    /// <param name="progress">Told numbers that grow up to the file's size.</param>
-    /// <param name="cancel">Ends it. Nothing of the file stays.</param>
-    /// <exception cref="HhsException">The stream has more than 1 GiB, or has changed while it was read, or the store is full.</exception>
+    /// <param name="progress">Receives increasing numbers, up to the file's size in bytes.</param>
+    /// <param name="cancel">Cancels the call. No part of the file then remains in the store.</param>
+    /// <exception cref="HhsException">The stream is longer than 1 GiB, it changed while being read, or the store is full.</exception>
     public async Task<Attachment> AddAsync(
         Stream content, string name, string? type = null, Attachment? preview = null, IProgress<long>? progress = null, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(content);
         (name, type) = AttachmentWriter.Described(Given.NotNull(name), type);
-        // On another thread: a stream in memory never waits, and the caller may be an app's window.
+        // Use the thread pool, because a memory stream completes synchronously, and the caller may be a UI thread.
         if (content.CanSeek) return await Task.Run(() => _writer.AddAsync(content, name, type, preview, progress, cancel), cancel).ConfigureAwait(false);
         var copy = await SpoolAsync(content, name, cancel).ConfigureAwait(false);
         await using (copy.ConfigureAwait(false)) return await AddAsync(copy, name, type, preview, progress, cancel).ConfigureAwait(false);
     }
 
-    /// <summary>Opens a file as a stream that can seek. A file that is not here is fetched, and reading waits for what is still coming.</summary>
+    /// <summary>Opens a file as a seekable stream. A missing file is fetched from peers, and reads wait for pieces that have not arrived.</summary>
     /// <exception cref="HhsException">
-    /// No peer has sent a piece for <c>hhs.objects.fetch-timeout</c> (<see cref="RejectCode.TimedOut"/>), or the reference does not fit the file
-    /// (<see cref="RejectCode.BadCiphertext"/>). Reading the stream can throw the same.
+    /// No peer has sent a piece within <c>hhs.objects.fetch-timeout</c> (<see cref="RejectCode.TimedOut"/>), or the reference does not match the file
+    /// (<see cref="RejectCode.BadCiphertext"/>). Reading the stream can throw the same exceptions.
     /// </exception>
     public Task<Stream> OpenAsync(Attachment attachment, CancellationToken cancel = default) => _reader.OpenAsync(Given.NotNull(attachment), cancel);
 
-    /// <summary>Saves a file in a folder under its <see cref="Attachment.SafeName"/>, and answers the path. It appears whole, or not at all.</summary>
-    /// <remarks>No file is replaced: beside <c>fern.jpg</c> it becomes <c>fern (2).jpg</c>.</remarks>
-    /// <param name="attachment">The file.</param>
-    /// <param name="folder">A folder that exists; <c>~</c> is the home folder.</param>
-    /// <param name="progress">Told the number of bytes that are written.</param>
-    /// <param name="cancel">Ends it. Pieces that have come stay in the store.</param>
-    /// <exception cref="HhsException">As for <see cref="OpenAsync"/>.</exception>
+    /// <summary>
+    /// Saves a file in a folder under its <see cref="Attachment.SafeName"/>, and returns the path. A partly written file never has that name.
+    /// </summary>
+    /// <remarks>No file is overwritten: if <c>fern.jpg</c> exists, the new file becomes <c>fern (2).jpg</c>.</remarks>
+    /// <param name="attachment">The file's reference.</param>
+    /// <param name="folder">An existing folder. <c>~</c> means the home folder.</param>
+    /// <param name="progress">Receives the number of bytes written so far.</param>
+    /// <param name="cancel">Cancels the call. Pieces that were already downloaded stay in the store.</param>
+    /// <exception cref="HhsException">See <see cref="OpenAsync"/>.</exception>
     /// <exception cref="IOException">The folder is missing, or cannot be written.</exception>
     public async Task<string> SaveAsync(Attachment attachment, string folder, IProgress<long>? progress = null, CancellationToken cancel = default)
     {
@@ -92,16 +95,18 @@ public sealed class AttachmentStore
         }
     }
 
-    /// <summary>How much of a file is here, and whether another device has all of it. It fetches nothing.</summary>
-    /// <exception cref="HhsException">The reference does not fit the file.</exception>
+    /// <summary>Returns how much of a file is on this device, and whether another device has all of it. It fetches nothing.</summary>
+    /// <exception cref="HhsException">The reference does not match the file.</exception>
     public Task<AttachmentStatus> StatusAsync(Attachment attachment, CancellationToken cancel = default) =>
         _reader.StatusAsync(Given.NotNull(attachment), cancel);
 
-    /// <summary>Deletes the files that no object here refers to, without waiting 30 days. Undo does not bring them back, and peers keep theirs.</summary>
+    /// <summary>
+    /// Deletes the files that no object on this device refers to, without the usual wait of 30 days. Undo does not restore them, and peers keep their copies.
+    /// </summary>
     /// <remarks>It reads the whole store. A file that was added within the last hour stays if its reference was never stored.</remarks>
     public Task<FreedAttachments> FreeAsync(CancellationToken cancel = default) => _host.Kept.FreeForAppAsync(cancel);
 
-    /// <summary>The path of the first, second or a later file of one name.</summary>
+    /// <summary>Returns the path for the n-th file with the same name: <c>fern.jpg</c>, <c>fern (2).jpg</c>, and so on.</summary>
     internal static string PathIn(string folder, string name, int number) =>
         Path.Join(folder, number == 1 ? name : $"{Path.GetFileNameWithoutExtension(name)} ({number}){Path.GetExtension(name)}");
 
@@ -117,7 +122,7 @@ public sealed class AttachmentStore
         var copy = new FileStream(path, options);
         try
         {
-            // Without a name, nothing of it stays when the process is killed.
+            // Unlink the open file, so that it disappears even if the process is killed.
             if (!OperatingSystem.IsWindows()) File.Delete(path);
             await CopyAsync(content, copy, bytes => AttachmentWriter.RequireRoom(name, bytes, isAll: false), cancel).ConfigureAwait(false);
             copy.Position = 0;
@@ -155,7 +160,7 @@ public sealed class AttachmentStore
         }
     }
 
-    // A move that must not overwrite looks first and renames then, so two at once could take one name.
+    // Reserves the name by creating an empty file. File.Move checks and renames in two steps, so two concurrent moves could pick the same name.
     private static bool TryReserve(string path)
     {
         try

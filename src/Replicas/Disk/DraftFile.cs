@@ -2,13 +2,15 @@ using System.Security.Cryptography;
 
 namespace Hhs.Actors.Journal;
 
-/// <summary>Temporary name under which a file is written until it is complete.</summary>
+/// <summary>Temporary files, which get their final name only when they are complete.</summary>
 internal static class DraftFile
 {
-    /// <summary>A new name beside the file. A fixed one could be somebody's own file, a link, or the draft of another command.</summary>
+    /// <summary>
+    /// Returns a random temporary path next to a file. A fixed name could collide with a user's file, a symbolic link, or another command's temporary file.
+    /// </summary>
     public static string Beside(string path) => $"{path}.{RandomNumberGenerator.GetHexString(12, lowercase: true)}.part";
 
-    /// <summary>Makes an empty file that only its owner can read. Rights that are taken away later would come too late.</summary>
+    /// <summary>Creates an empty file that only its owner can read. Restricting the mode later would let another user open the file in between.</summary>
     public static void CreateForOwner(string path)
     {
         var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
@@ -16,6 +18,6 @@ internal static class DraftFile
         new FileStream(path, options).Dispose();
     }
 
-    /// <summary>The mode 600.</summary>
+    /// <summary>The Unix file mode 600.</summary>
     public const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 }

@@ -3,8 +3,8 @@ using Microsoft.Win32.SafeHandles;
 
 namespace Hhs.Actors.Journal;
 
-/// <summary>Flush of a file to its disk. Use it in place of <see cref="FileStream.Flush(bool)"/>.</summary>
-/// <remarks>.NET 10.0.12 to 10.0.14 ignore a failed fsync on Linux, so this calls the C library there.</remarks>
+/// <summary>Flushes files to disk. Use it instead of <see cref="FileStream.Flush(bool)"/>.</summary>
+/// <remarks>.NET 10.0.12 to 10.0.14 ignore a failed fsync on Linux, so this class calls the C library there.</remarks>
 internal static partial class FileFlush
 {
     /// <summary>Writes the stream's buffer, and waits until the disk has the file.</summary>
@@ -30,7 +30,7 @@ internal static partial class FileFlush
             while (Sync(file) != 0)
             {
                 int error = Marshal.GetLastPInvokeError();
-                if (error is InvalidArgument or ReadOnlyFileSystem or NotSupported) break;   // this kind of file cannot be flushed
+                if (error is InvalidArgument or ReadOnlyFileSystem or NotSupported) break;   // This kind of file cannot be flushed.
                 if (error != Interrupted) throw new IOException($"{path} cannot be flushed to its disk: {Marshal.GetPInvokeErrorMessage(error)}", error);
             }
             return true;

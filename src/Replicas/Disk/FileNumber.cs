@@ -3,14 +3,14 @@ using System.Text;
 
 namespace Hhs.Actors.Journal;
 
-/// <summary>Identity of the file that a path leads to at present: its disk, and its number there.</summary>
+/// <summary>The identity of the file at a path: its device and inode number.</summary>
 /// <remarks>
-/// No other file gets that number while this one is open.
-/// .NET does not tell it. Asking takes about a microsecond. Windows is not asked: there a file that is open stays where it is, and so does its folder.
+/// No other file gets the same number while the file is open. .NET has no API for it, so this type calls the C library, which takes about a microsecond.
+/// Windows is not supported and does not need it, because an open file and its folder cannot be moved there.
 /// </remarks>
 internal readonly partial record struct FileNumber(ulong Disk, ulong Number)
 {
-    /// <summary>Null where there is no such file, or the system does not say.</summary>
+    /// <summary>Returns the identity of the file at a path, or null if the file does not exist or the system does not report it.</summary>
     internal static FileNumber? Of(string path)
     {
         try

@@ -2,8 +2,8 @@ using System.Runtime.InteropServices;
 
 namespace Hhs.Actors.Journal;
 
-/// <summary>Flush of a folder. On Unix, a power cut can lose a new file, even a flushed one, until its folder is flushed too.</summary>
-/// <remarks>.NET cannot open a folder, so this calls the C library. Windows needs no such flush.</remarks>
+/// <summary>Flushes folders to disk. On Unix, a power cut can lose a new file, even a flushed one, until its folder is flushed too.</summary>
+/// <remarks>.NET cannot open a folder, so this class calls the C library. Windows needs no such flush.</remarks>
 internal static partial class FolderFlush
 {
     /// <summary>Flushes the names in a folder. Errors are ignored, as in SQLite, because some file systems cannot flush folders.</summary>

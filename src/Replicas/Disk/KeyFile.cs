@@ -1,19 +1,19 @@
 namespace Hhs.Actors.Journal;
 
-/// <summary>The second half of a recovery phrase, in a file that only its owner may read.</summary>
-/// <param name="path">The file.</param>
+/// <summary>The key file with the second half of a recovery phrase. Only the file's owner may read it.</summary>
+/// <param name="path">The file's path.</param>
 internal sealed class KeyFile(string path) : IKeyFile
 {
-    /// <summary>Its name in a data folder.</summary>
+    /// <summary>The name of the key file in a data folder.</summary>
     public const string FileName = "recovery.key";
 
-    /// <summary>The name of a node's SQLite store there.</summary>
+    /// <summary>The name of a node's SQLite store in a data folder.</summary>
     public const string NodeStore = "store.db";
 
-    /// <summary>The file of a data folder; null without one.</summary>
+    /// <summary>Returns the key file of a data folder, or null if the folder is null.</summary>
     public static KeyFile? In(string? directory) => directory is null ? null : new(Path.GetFullPath(Path.Combine(directory, FileName)));
 
-    /// <summary>The file of a SQLite store. An app can have several stores in one folder.</summary>
+    /// <summary>Returns the key file of a SQLite store. Each store has its own, because an app can have several stores in one folder.</summary>
     public static KeyFile Beside(string store) => Path.GetFileName(store) == NodeStore ? In(Path.GetDirectoryName(store))! : new(store + ".key");
 
     public string Name => path;
@@ -29,7 +29,7 @@ internal sealed class KeyFile(string path) : IKeyFile
         }
         catch (FileNotFoundException)
         {
-            return [];   // erased meanwhile
+            return [];   // The file was erased after the check.
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
@@ -50,7 +50,7 @@ internal sealed class KeyFile(string path) : IKeyFile
     public void Erase() => Change("erased", () =>
     {
         if (!File.Exists(path)) return;
-        // In place: the blocks of a file that is only deleted keep their bytes.
+        // Overwrite the file first, because deleting it would leave its bytes on the disk.
         using (var file = new FileStream(path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite))
         {
             file.Write(new byte[Math.Min(file.Length, BytesMax)]);

@@ -1,13 +1,17 @@
 namespace Hhs.Actors.Journal;
 
-/// <summary>The settings of an object that a drop forgets. Each key is one of <see cref="StoreKeys"/> with the object's id behind it.</summary>
+/// <summary>Deletes an object's settings when the object is deleted. Each key is a prefix from <see cref="StoreKeys"/> followed by the object's id.</summary>
 /// <remarks>
-/// These stay: <see cref="StoreKeys.Left"/> and <see cref="StoreKeys.FormerHome"/> keep the object away, <see cref="StoreKeys.LinkEnd"/> is about
-/// invitations that are still open at peers, and the keeper of attachments clears its own keys. A relay clears <see cref="StoreKeys.Relay"/>.
+/// Some settings remain. <see cref="StoreKeys.Left"/> and <see cref="StoreKeys.FormerHome"/> prevent the object from being fetched again,
+/// and <see cref="StoreKeys.LinkEnd"/> tracks invitations that are still valid at peers.
+/// The attachment manager deletes its own keys, and a relay deletes <see cref="StoreKeys.Relay"/>.
 /// </remarks>
 internal static class DroppedKeys
 {
-    /// <summary>Forgets what stands on the object's entries. Call it before they go: after a crash it would not fit those that come anew.</summary>
+    /// <summary>
+    /// Deletes the settings that are derived from the object's entries.
+    /// Call it before deleting the entries, or a crash could leave stale settings for a new copy.
+    /// </summary>
     public static void ForgetBeforeEntries(IJournal journal, ContentHash id)
     {
         Forget(journal, id, StoreKeys.Part, StoreKeys.PartBase, StoreKeys.Index);
@@ -15,7 +19,9 @@ internal static class DroppedKeys
             foreach (var (key, _) in journal.Settings($"{numbered}{id}/")) journal.PutSetting(key, null);
     }
 
-    /// <summary>Forgets the rest. Call it after the entries have gone: without its allow list, an object is offered to everyone.</summary>
+    /// <summary>
+    /// Deletes the remaining settings. Call it after deleting the entries, because an object without its allow list is offered to everyone.
+    /// </summary>
     public static void ForgetAfterEntries(IJournal journal, ContentHash id) => Forget(journal, id,
         StoreKeys.JoinedBy, StoreKeys.Link, StoreKeys.LinkRefused, StoreKeys.Invited, StoreKeys.Met,
         StoreKeys.Original, StoreKeys.Quiet, StoreKeys.Heard, StoreKeys.Tended, StoreKeys.Audience);

@@ -4,19 +4,20 @@ using Hhs.Model.Packing;
 
 namespace Hhs.Actors.Journal;
 
-/// <summary>The names of a log's intact records by arrival number, and which of them others build on.</summary>
-/// <param name="stored">The names of the entries that come in blocks, one block's behind the other's.</param>
+/// <summary>Maps the arrival numbers of a log's intact records to their hashes, and tracks which entries have successors.</summary>
+/// <param name="stored">The hashes of the entries that are stored in blocks, block after block.</param>
 internal sealed class EntryNames(ContentHash[]? stored = null)
 {
-    private readonly List<int> _firsts = [], _before = [];   // the number of each block's first entry, and how many names are before that entry's
-    private int _inBlocks;   // one more than the highest number in them
-    private readonly List<ContentHash?> _names = [];   // of what came after the blocks; null where nothing intact is
-    private ulong[] _builtOn = new ulong[16];   // a bit a number
+    // For each block: the arrival number of its first entry, and that entry's index in the array of hashes.
+    private readonly List<int> _firsts = [], _before = [];
+    private int _inBlocks;   // One more than the highest arrival number in any block.
+    private readonly List<ContentHash?> _names = [];   // The hashes of the records after the blocks. Null marks a damaged or missing record.
+    private ulong[] _builtOn = new ulong[16];   // One bit per arrival number, set if the entry has a successor.
 
-    /// <summary>One more than the highest number.</summary>
+    /// <summary>One more than the highest arrival number.</summary>
     internal int Count => _inBlocks + _names.Count;
 
-    /// <summary>How many entries came in blocks.</summary>
+    /// <summary>The number of entries in blocks.</summary>
     internal int InBlocks { get; private set; }
 
     internal ContentHash? this[long number]
@@ -29,12 +30,12 @@ internal sealed class EntryNames(ContentHash[]? stored = null)
             if (block < 0) return null;
             int at = _before[block] + (int)number - _firsts[block];
             int end = block + 1 < _before.Count ? _before[block + 1] : InBlocks;
-            return at < end ? stored![at] : null;   // null between two blocks, where records are gone
+            return at < end ? stored![at] : null;   // A number between two blocks belongs to a missing record.
         }
     }
 
-    /// <summary>Takes the entries of a block, which come after those of the block before.</summary>
-    /// <returns>False if they build on a missing entry, or their list of predecessors is malformed.</returns>
+    /// <summary>Adds the entries of a block. Blocks must be added in order, and before any single record.</summary>
+    /// <returns>False if an entry has a missing predecessor, or if the block's list of predecessors is malformed.</returns>
     internal bool TryAdd(int first, LogBlock block)
     {
         if (_names.Count > 0) throw new InvalidOperationException("a block after single records");
@@ -51,7 +52,7 @@ internal sealed class EntryNames(ContentHash[]? stored = null)
                 if (!Varint.TryRead(prev, ref at, out long distance) || distance < 1 || distance > number) return false;
                 long before = number - distance;
                 bool isInEarlierBlock = before < first;
-                if (isInEarlierBlock && (before >= _inBlocks || (hasGaps && this[before] is null))) return false;   // it builds on what is gone
+                if (isInEarlierBlock && (before >= _inBlocks || (hasGaps && this[before] is null))) return false;   // The predecessor is missing.
                 Mark(number - (int)distance);
             }
         }
@@ -63,7 +64,7 @@ internal sealed class EntryNames(ContentHash[]? stored = null)
         return true;
     }
 
-    /// <summary>Takes an entry of a number above all others.</summary>
+    /// <summary>Adds a single record, whose number must be higher than all earlier numbers.</summary>
     internal void Add(long number, ContentHash name, List<long> prev)
     {
         while (Count < number) _names.Add(null);
@@ -72,10 +73,10 @@ internal sealed class EntryNames(ContentHash[]? stored = null)
         foreach (long before in prev) Mark((int)before);
     }
 
-    /// <summary>Forgets a record that came after the blocks.</summary>
+    /// <summary>Marks a record as missing. The record must not be in a block.</summary>
     internal void Withdraw(long number) => _names[(int)number - _inBlocks] = null;
 
-    /// <summary>The entries that no other builds on, in the order of their numbers.</summary>
+    /// <summary>Returns the heads, which are the entries without a successor, in arrival order.</summary>
     internal IEnumerable<ContentHash> Tips()
     {
         for (int word = 0; word * 64 < Count; word++)

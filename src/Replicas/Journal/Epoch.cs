@@ -1,15 +1,15 @@
 namespace Hhs.Actors.Journal;
 
-/// <summary>Says which of an object's writers somebody is: the store takes entries of the latest only.</summary>
+/// <summary>A fencing token that identifies an object's writer. The store accepts entries only from the writer with the latest epoch.</summary>
 /// <remarks>
-/// Epochs of a store only ever rise, over all objects, and none is given twice: one of an object that was dropped fits
-/// no later one. Source: docs/decisions.md.
+/// A store's epochs only increase, across all objects, and are never reused. So an epoch of a deleted object is invalid for any later copy.
+/// Source: docs/decisions.md.
 /// </remarks>
-/// <param name="Number">Above zero where the store gave it.</param>
+/// <param name="Number">The epoch's number. It is positive if the store issued it.</param>
 public readonly record struct Epoch(long Number) : IComparable<Epoch>
 {
-    /// <summary>The epoch of a writer that holds its store alone.</summary>
-    /// <remarks>A shared store takes it for the epoch that this process has acquired last. If there is none yet, it acquires the object.</remarks>
+    /// <summary>The epoch of a writer that does not share its store with other processes.</summary>
+    /// <remarks>A shared store treats it as the last epoch that this process acquired. If there is none yet, the store acquires the object.</remarks>
     public static readonly Epoch OfTheProcess;
 
     /// <inheritdoc/>

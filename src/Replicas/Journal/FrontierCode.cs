@@ -3,14 +3,14 @@ using Hhs.Model.Dag;
 
 namespace Hhs.Actors.Journal;
 
-/// <summary>Codec of the frontier that is kept beside an object's counts: a checksum, then the hashes; none where they are too many.</summary>
-/// <remarks>The checksum covers the object's id and its number of entries, so neither can change without the frontier losing its trust.</remarks>
+/// <summary>Encodes the heads (the frontier) that are stored with an object's counts: a checksum, then the hashes. Too many heads are omitted.</summary>
+/// <remarks>The checksum also covers the object's id and its number of entries, so a change to either invalidates the stored heads.</remarks>
 internal static class FrontierCode
 {
-    /// <summary>Most hashes of a frontier that is kept; a wider one is not known before the object's index is read.</summary>
+    /// <summary>The maximum number of stored heads. If an object has more, they are known only after its index is read.</summary>
     internal const int HashesMax = 64;
 
-    /// <summary>The frontier if it is narrow enough to be kept, else null.</summary>
+    /// <summary>Returns the heads as a position, or null if there are too many to store.</summary>
     internal static Position? Bounded(IReadOnlyCollection<ContentHash> tips) => tips.Count <= HashesMax ? Position.Of([.. tips]) : null;
 
     internal static byte[] Write(ContentHash objectId, long entries, Position? frontier)
@@ -21,14 +21,14 @@ internal static class FrontierCode
         return bytes;
     }
 
-    /// <summary>Reads what <see cref="Write"/> wrote; false where it is not to be trusted, or was never written.</summary>
+    /// <summary>Reads the output of <see cref="Write"/>. Returns false if the bytes are damaged or were never written.</summary>
     internal static bool TryRead(ContentHash objectId, long entries, ReadOnlySpan<byte> bytes, out Position? frontier)
     {
         frontier = null;
         if (bytes.Length < ChecksumBytes || (bytes.Length - ChecksumBytes) % ContentHash.SizeBytes != 0) return false;
         var text = bytes[ChecksumBytes..];
         if (BinaryPrimitives.ReadInt64BigEndian(bytes) != RecordCode.FrontierChecksum(objectId, entries, text)) return false;
-        if (text.IsEmpty && entries > 0) return true;   // too wide to be kept
+        if (text.IsEmpty && entries > 0) return true;   // There were too many heads to store.
         var hashes = new ContentHash[text.Length / ContentHash.SizeBytes];
         for (int i = 0; i < hashes.Length; i++) hashes[i] = ContentHash.FromDigest(text.Slice(i * ContentHash.SizeBytes, ContentHash.SizeBytes));
         frontier = Position.Of(hashes);

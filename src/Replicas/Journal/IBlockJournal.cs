@@ -2,19 +2,21 @@ using Hhs.Model.Dag;
 
 namespace Hhs.Actors.Journal;
 
-/// <summary>Journal that keeps most of a log in blocks of many entries, and hands these over as they are.</summary>
-/// <remarks>No members of <see cref="IJournal"/>: a host app may wrap a journal in a generated proxy, which cannot have members that it does not see.</remarks>
+/// <summary>A journal that stores most of a log in blocks of many entries, and returns those blocks without unpacking them into records.</summary>
+/// <remarks>
+/// These members are not in <see cref="IJournal"/>, because an app may wrap a journal in a generated proxy, which cannot implement internal members.
+/// </remarks>
 internal interface IBlockJournal : IJournal
 {
-    /// <summary>One object's log for reopening it, out of one snapshot.</summary>
-    /// <remarks>As <see cref="IJournal.ReadIndex"/>; what is damaged in blocks is in quarantine before this returns.</remarks>
+    /// <summary>Reads an object's log from one consistent snapshot, for loading the object.</summary>
+    /// <remarks>It works like <see cref="IJournal.ReadIndex"/>, but damaged blocks are quarantined before the call returns.</remarks>
     StoredLog ReadLog(ContentHash objectId);
 
-    /// <summary>As the other, told where in the log the entry is: a store that goes by places looks there first.</summary>
+    /// <summary>Reads a payload like <see cref="IJournal.TryReadPayload"/>. The entry's index in the log is a hint where to search first.</summary>
     bool TryReadPayload(ContentHash objectId, ContentHash entry, long number, out ReadOnlyMemory<byte> payload);
 }
 
-/// <summary>The same for every journal.</summary>
+/// <summary>Extension methods that offer the members of <see cref="IBlockJournal"/> on every journal.</summary>
 internal static class BlockJournal
 {
     public static StoredLog ReadLog(this IJournal journal, ContentHash objectId) =>

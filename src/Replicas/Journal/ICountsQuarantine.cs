@@ -1,14 +1,14 @@
 namespace Hhs.Actors.Journal;
 
 /// <summary>A journal that counts one object's quarantined records, without any I/O if the object has none.</summary>
-/// <remarks>An object's status has this count, and is read often.</remarks>
+/// <remarks>The count must be cheap, because it is part of an object's status, which is read often.</remarks>
 internal interface ICountsQuarantine
 {
-    /// <summary>The number of the object's records in <see cref="IJournal.Quarantine"/>.</summary>
+    /// <summary>Returns the number of the object's records in <see cref="IJournal.Quarantine"/>.</summary>
     int CountQuarantined(ContentHash objectId);
 }
 
-/// <summary>The same count for every journal.</summary>
+/// <summary>An extension method that counts an object's quarantined records in any journal.</summary>
 internal static class QuarantineCount
 {
     public static int QuarantinedOf(this IJournal journal, ContentHash objectId) =>

@@ -2,17 +2,19 @@ using Hhs.Model.Dag;
 
 namespace Hhs.Actors.Journal;
 
-/// <summary>One stored index record as it was read, not checked yet. The spans are valid until the store goes on to the next.</summary>
+/// <summary>An index record as read from the store, not checked yet. Its spans are valid until the store reads the next record.</summary>
 internal interface IIndexRow
 {
-    /// <summary>Object number and arrival number, see <see cref="RecordCode.Place"/>.</summary>
+    /// <summary>The record's key, which combines the object number and the arrival number. See <see cref="RecordCode.Place"/>.</summary>
     long Place { get; }
 
     ReadOnlySpan<byte> Hash { get; }
 
     ReadOnlySpan<byte> PayloadHash { get; }
 
-    /// <summary>The payload's hash in the other spelling, where the store has hashed it anew and it has two; else empty.</summary>
+    /// <summary>
+    /// The payload's hash in the other canonical JSON spelling, if the store recomputed the hash and the spellings differ. Otherwise empty.
+    /// </summary>
     ReadOnlySpan<byte> OtherPayloadHash => default;
 
     ReadOnlySpan<byte> Prev { get; }
@@ -21,18 +23,18 @@ internal interface IIndexRow
 
     long Checksum { get; }
 
-    /// <summary>Whether the store has compared the record with its checksum itself.</summary>
+    /// <summary>True if the store has already verified the record's checksum.</summary>
     bool IsChecked => false;
 
-    /// <summary>What the store found wrong with the record; null if nothing.</summary>
+    /// <summary>A description of the damage that the store found in the record, or null.</summary>
     string? Damage => null;
 }
 
-/// <summary>Counts and frontier that a store keeps beside an object's records.</summary>
-/// <param name="Entries">How many records there should be.</param>
-/// <param name="Next">The arrival number that the next record gets.</param>
-/// <param name="Trusted">Whether the frontier matches its checksum.</param>
-/// <param name="Frontier">The frontier, where it is trusted and narrow enough to be kept.</param>
+/// <summary>The counts and heads that a store saves with an object's records.</summary>
+/// <param name="Entries">The expected number of records.</param>
+/// <param name="Next">The arrival number of the next record.</param>
+/// <param name="Trusted">True if the stored heads match their checksum.</param>
+/// <param name="Frontier">The heads. Null if they fail their checksum, or were too many to store.</param>
 internal readonly record struct IndexCounts(long Entries, long Next, bool Trusted, Position? Frontier)
 {
     internal static IndexCounts Read(ContentHash objectId, long entries, long next, ReadOnlySpan<byte> frontier)

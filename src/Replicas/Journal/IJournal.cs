@@ -1,88 +1,107 @@
 namespace Hhs.Actors.Journal;
 
-/// <summary>Durable store of the verified operations of many objects.</summary>
+/// <summary>The durable store of a node or peer. It holds the validated entries of many objects, and small named settings.</summary>
 /// <remarks>
-/// Synchronous: a caller that must not block puts it behind an actor or a thread of its own.
-/// Every member must be safe to call from several threads at once: entries come from an actor or the event loop, and settings from any thread.
+/// <para>
+/// <see cref="Append"/> stores entries in atomic commits. <see cref="ReadIndex"/> returns an object's headers, which are enough to load it,
+/// and <see cref="TryReadPayload"/> reads payloads on demand. The settings hold local state, such as the names of objects.
+/// </para>
+/// <para>
+/// Threading: all members are synchronous, so a caller that must not block needs an actor or thread for them.
+/// Every member must be thread-safe, because entries come from an actor or the event loop, and settings from any thread.
 /// Writes run one at a time. A read may wait for a write, and returns a result that later writes do not change.
-/// A store that several processes share lets one writer at a time have an object: see <see cref="Acquire"/>.
-/// All that is stored was verified before. It is checked again when it is read, because disks forget.
-/// A damaged record is moved to quarantine with all that depends on it, and the rest stays usable.
-/// Errors: <see cref="JournalException"/> from every member that touches the store.
+/// If several processes share a store, each object has one writer at a time: see <see cref="Acquire"/>.
+/// </para>
+/// <para>
+/// Invariants: the caller validates entries before storing them. An entry is stored only after its predecessors, so arrival order is a topological order.
+/// Records are checked for damage when they are read. A damaged record is quarantined with all records that depend on it, and the rest stays usable.
+/// </para>
+/// <para>Errors: every member that accesses the store can throw <see cref="JournalException"/>.</para>
+/// <para>
+/// There are implementations for SQLite, PostgreSQL, the store of a page or app, and memory (<see cref="MemoryJournal"/>).
+/// All must pass the same contract tests.
+/// </para>
 /// </remarks>
 public interface IJournal : IDisposable
 {
-    /// <summary>What opening the store met.</summary>
+    /// <summary>The findings from opening the store, such as a migration or quarantined records.</summary>
     JournalOpening Opening { get; }
 
-    /// <summary>All objects that were ever appended to, in the order in which they came. Costs no counting.</summary>
-    /// <remarks>A frontier is of the last commit, since each commit writes it with the entries. One that was damaged is computed anew.</remarks>
+    /// <summary>All objects in the store, in the order in which they were added. Reading this does not count any records.</summary>
+    /// <remarks>An object's heads are those of its last commit, because each commit stores them. Damaged heads are recomputed.</remarks>
     IReadOnlyList<ObjectSummary> Objects { get; }
 
-    /// <summary>Those of <see cref="Objects"/> with usable entries that have this number or a higher one, in the order of their numbers.</summary>
+    /// <summary>Returns the objects that have usable entries and a number of at least <paramref name="number"/>, ordered by number.</summary>
     /// <remarks>
-    /// The cost grows with the answer, not with the store.
-    /// An object is given a number above all others when it is acquired or appended to for the first time, and keeps it. One that was acquired
-    /// long before its first entry comes late in time, and low in number.
+    /// The cost depends on the size of the result, not on the size of the store.
+    /// An object gets the next higher number when it is first acquired or appended to, and keeps that number.
+    /// So an object that was acquired long before its first entry appears late, but with a low number.
     /// </remarks>
     IReadOnlyList<NumberedObject> ObjectsFrom(long number);
 
-    /// <summary>Whether the store has the entry, as far as can be told without reading it.</summary>
+    /// <summary>Returns true if the store has the entry. The record is not read, so it may still prove to be damaged.</summary>
     bool Contains(ContentHash objectId, ContentHash entry);
 
-    /// <summary>Makes the caller the only writer of an object: whoever was before can append to it no more, whatever is still under way.</summary>
+    /// <summary>
+    /// Makes the caller the only writer of an object. The previous writer can no longer append to it, even in a call that has already started.
+    /// </summary>
     /// <returns>
-    /// The epoch that its batches carry from now on. A store of one process answers <see cref="Epoch.OfTheProcess"/>: there the lock on the store fences.
+    /// The epoch that the caller's batches must carry.
+    /// A single-process store returns <see cref="Epoch.OfTheProcess"/>, because its lock excludes other writers.
     /// </returns>
     /// <remarks>
-    /// Durable when the call returns. What is read of the object after that stays true until its caller writes, or until somebody else
-    /// acquires the object, which the next append tells as <see cref="JournalFault.Fenced"/>. An object that is not here can be acquired.
+    /// The change is durable when the call returns. Later reads of the object stay valid until the caller writes, or until another writer
+    /// acquires the object. In that case, the caller's next append fails with <see cref="JournalFault.Fenced"/>. The object need not be in the store yet.
     /// </remarks>
     Epoch Acquire(ContentHash objectId) => Epoch.OfTheProcess;
 
     /// <summary>Stores entries of many objects, in order, as one atomic commit that is durable when the call returns.</summary>
     /// <remarks>
-    /// An entry that is there already is skipped. An entry's predecessors must be in the store or earlier in the same call,
-    /// else <see cref="JournalFault.MissingPredecessor"/>. A batch whose epoch is not the object's latest is
-    /// <see cref="JournalFault.Fenced"/>. On any exception nothing of the call is stored.
+    /// An entry that is already stored is skipped. An entry's predecessors must be in the store or earlier in the same call,
+    /// or the call fails with <see cref="JournalFault.MissingPredecessor"/>. If a batch's epoch is not the object's latest,
+    /// the call fails with <see cref="JournalFault.Fenced"/>. After any exception, no entry of the call is stored.
     /// </remarks>
     void Append(IReadOnlyList<ObjectBatch> batches);
 
-    /// <summary>The headers and tags of one object in arrival order, which is a topological order. Reads no payload.</summary>
-    /// <remarks>Empty for an unknown object. Damaged records are left out, and are in quarantine once the enumeration has ended.</remarks>
+    /// <summary>Reads the headers and tags of one object in arrival order, which is a topological order. It reads no payloads.</summary>
+    /// <remarks>The result is empty for an unknown object. Damaged records are omitted, and are in quarantine once the enumeration has ended.</remarks>
     IEnumerable<IndexedEntry> ReadIndex(ContentHash objectId);
 
-    /// <summary>The payload's JSON text as it was appended; false if the store does not have the entry.</summary>
+    /// <summary>Reads a payload's JSON text as it was appended. Returns false if the store does not have the entry.</summary>
     /// <remarks>
-    /// A payload that fails its checksum is quarantined and reported as <see cref="JournalFault.DamagedRecord"/>: what holds
-    /// the object's graph in memory must then read the index anew.
+    /// A payload that fails its checksum is quarantined and reported as <see cref="JournalFault.DamagedRecord"/>.
+    /// A caller that holds the object's log in memory must then read the index again.
     /// </remarks>
     bool TryReadPayload(ContentHash objectId, ContentHash entry, out ReadOnlyMemory<byte> payload);
 
-    /// <summary>Bytes that an object takes: its payloads and index records, and 256 more a record. 0 for one that is not here. Costs no counting.</summary>
+    /// <summary>
+    /// Returns an object's size in bytes: its payloads and index records, plus 256 per record. Returns 0 for an unknown object. It scans no records.
+    /// </summary>
     long BytesOf(ContentHash objectId);
 
-    /// <summary>Forgets an object with all its entries and what is in quarantine of it, as one commit that is durable when the call returns.</summary>
-    /// <remarks>Its space is used again. It can be appended to again, from its first entry on. An unknown object is no error; one that
-    /// another writer has acquired from this one is <see cref="JournalFault.Fenced"/>.</remarks>
+    /// <summary>Deletes an object with its entries and quarantined records, as one commit that is durable when the call returns.</summary>
+    /// <remarks>
+    /// The freed space is reused. The object can be stored again, starting with its first entry. An unknown object is no error.
+    /// If another writer has acquired the object from the caller, the call fails with <see cref="JournalFault.Fenced"/>.
+    /// </remarks>
     void Drop(ContentHash objectId);
 
-    /// <summary>Re-reads every record, payloads included, parses each payload and compares its hash; quarantines what is damaged.</summary>
-    /// <param name="progress">Told the number of records read so far, after each thousand and at the end.</param>
+    /// <summary>Reads every record, parses its payload and compares its hash. Damaged records are quarantined.</summary>
+    /// <param name="progress">Receives the number of records read so far, after each thousand and at the end.</param>
     JournalVerification VerifyAll(IProgress<long>? progress = null);
 
-    /// <summary>Records that were found damaged, or that depend on such, and that nobody has supplied again since.</summary>
+    /// <summary>The records that are damaged or depend on a damaged record, and that have not been stored again since.</summary>
     IReadOnlyList<QuarantinedRecord> Quarantine { get; }
 
-    /// <summary>Empties the quarantine, once a person has looked at it.</summary>
+    /// <summary>Empties the quarantine. Call it after an operator has reviewed the records.</summary>
     void ForgetQuarantine();
 
-    /// <summary>Reads a small setting of the node, such as an object's local name.</summary>
+    /// <summary>Reads a small setting of the node, such as an object's local name. Returns false if the setting does not exist.</summary>
     bool TryGetSetting(string name, out ReadOnlyMemory<byte> value);
 
-    /// <summary>Writes a setting durably; null removes it.</summary>
+    /// <summary>Writes a setting durably. A null value removes the setting.</summary>
     void PutSetting(string name, ReadOnlyMemory<byte>? value);
 
-    /// <summary>The settings whose names start with a prefix, in ordinal order of their names.</summary>
+    /// <summary>Returns the settings whose names start with a prefix, in ordinal order of their names.</summary>
     IReadOnlyList<KeyValuePair<string, ReadOnlyMemory<byte>>> Settings(string prefix);
 }

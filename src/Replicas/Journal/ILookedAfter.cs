@@ -1,13 +1,13 @@
 namespace Hhs.Actors.Journal;
 
-/// <summary>A journal that can be away for a while: its disk, or its server.</summary>
+/// <summary>A journal whose disk or database server can be temporarily unavailable, and that supports a health check.</summary>
 internal interface ILookedAfter : IJournal
 {
-    /// <summary>Why whoever writes or reads is waiting; null if nobody has to.</summary>
+    /// <summary>The reason why readers or writers are currently waiting for the store, or null if they are not.</summary>
     string? WhyAway => null;
 
-    /// <summary>Looks whether the store can be written to, as whoever writes next would find out.</summary>
-    /// <param name="write">Whether something is to be written: only that shows whether there is room.</param>
-    /// <exception cref="JournalException">It cannot.</exception>
+    /// <summary>Checks that the store is writable, so that an outage is noticed before the next write.</summary>
+    /// <param name="write">True to make a real write, which is the only way to detect a full disk.</param>
+    /// <exception cref="JournalException">The store is not writable.</exception>
     void Look(bool write);
 }

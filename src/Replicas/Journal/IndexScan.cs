@@ -2,36 +2,36 @@ using Hhs.Model.Dag;
 
 namespace Hhs.Actors.Journal;
 
-/// <summary>One walk over the index records of one object that lets only intact ones through, and lists the others.</summary>
+/// <summary>One integrity scan over an object's index records. It yields the intact records, and lists the others.</summary>
 /// <remarks>
-/// Arrival order is topological, so one pass finds all that depends on a damaged record. The walk checks each record's
-/// checksum, that its header hashes to its name, and that its predecessors came through before it; at the end it compares
-/// the number of records with the one kept beside the object, which tells of records that are gone without a trace.
+/// Arrival order is topological, so one pass finds all records that depend on a damaged record. The scan checks each record's checksum,
+/// that its header has the stored hash, and that its predecessors were intact. At the end, it compares the number of records
+/// with the object's stored count, which reveals records that have vanished completely.
 /// </remarks>
 internal sealed class IndexScan(ContentHash objectId, IndexCounts counts, IReadOnlyDictionary<long, string> damaged, EntryNames? before = null)
 {
     private readonly EntryNames _names = before ?? new();
     private readonly List<long> _prev = [];
 
-    /// <summary>A record that may not be used.</summary>
+    /// <summary>A record that must not be used, with the reason.</summary>
     internal readonly record struct Condemned(long Place, ContentHash? Entry, string Reason);
 
-    /// <summary>What may not be used, in arrival order; complete when the walk has ended.</summary>
+    /// <summary>The unusable records, in arrival order. The list is complete when the scan has ended.</summary>
     internal List<Condemned> Found { get; } = [];
 
-    /// <summary>Intact records so far.</summary>
+    /// <summary>The number of intact records so far.</summary>
     internal long Intact { get; private set; } = before?.InBlocks ?? 0;
 
-    /// <summary>How many records the store had counted, but are not there.</summary>
+    /// <summary>The number of records that the stored count includes, but that the scan did not find.</summary>
     internal long Missing { get; private set; }
 
-    /// <summary>The intact records that no other builds on, if they are few enough to be kept; complete when the walk has ended.</summary>
+    /// <summary>The heads among the intact records, or null if there are too many to store. It is set when the scan has ended.</summary>
     internal Position? Frontier { get; private set; }
 
-    /// <summary>Whether the store has to be put right: something is condemned, or its counts or its frontier are wrong.</summary>
+    /// <summary>True if the scan found unusable records, or if the stored counts or heads are wrong.</summary>
     internal bool NeedsRepair { get; private set; }
 
-    /// <summary>The intact ones of an object's records, which the store hands over in the order of their places, out of one snapshot with its counts.</summary>
+    /// <summary>Yields the intact records. The rows must be in arrival order, and from the same snapshot of the store as the counts.</summary>
     internal IEnumerable<(long Place, IndexedEntry Entry)> Walk(IEnumerable<IIndexRow> rows)
     {
         foreach (var row in rows)
@@ -51,7 +51,7 @@ internal sealed class IndexScan(ContentHash objectId, IndexCounts counts, IReadO
         NeedsRepair = Found.Count > 0 || counts.Entries != Intact || counts.Next < _names.Count || !counts.Trusted || !Equals(counts.Frontier, Frontier);
     }
 
-    /// <summary>Takes back a record that came through, since its payload is gone: what depends on it will not come through.</summary>
+    /// <summary>Withdraws a record that was already yielded, because its payload is missing. Records that depend on it then fail the scan too.</summary>
     internal void Withdraw(long place)
     {
         _names.Withdraw(RecordCode.Number(place));

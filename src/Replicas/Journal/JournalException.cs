@@ -3,40 +3,40 @@ namespace Hhs.Actors.Journal;
 /// <summary>Kind of failure that a store reports.</summary>
 public enum JournalFault
 {
-    /// <summary>The file is a database whose pages do not fit together: truncated, or overwritten.</summary>
+    /// <summary>The database file is inconsistent, because it was truncated or overwritten.</summary>
     Corrupt,
-    /// <summary>One record fails its checks; it is in quarantine now.</summary>
+    /// <summary>A record failed its integrity checks, and is now in quarantine.</summary>
     DamagedRecord,
-    /// <summary>Another writer has acquired the object since: nothing was stored. The store is well.</summary>
-    /// <remarks>Acquire the object anew and read it again, or leave it to that writer.</remarks>
+    /// <summary>Another writer has acquired the object, so nothing was stored. The store itself is healthy.</summary>
+    /// <remarks>Acquire the object again and reload it, or leave it to the other writer.</remarks>
     Fenced,
-    /// <summary>The disk or the store's size limit is full.</summary>
+    /// <summary>The disk is full, or the store has reached its size limit.</summary>
     Full,
-    /// <summary>A database, but of another program.</summary>
+    /// <summary>The database belongs to another program.</summary>
     ForeignSchema,
-    /// <summary>Reading or writing failed below the database.</summary>
+    /// <summary>An I/O error occurred below the database layer.</summary>
     InputOutput,
     /// <summary>Another process, or another part of this one, has the store open.</summary>
     Locked,
-    /// <summary>An entry names a predecessor that the store does not have: the caller's mistake, the store is well.</summary>
+    /// <summary>An entry names a predecessor that the store does not have. This is the caller's mistake, and the store is healthy.</summary>
     MissingPredecessor,
     /// <summary>The store was written by a newer release.</summary>
     NewerSchema,
-    /// <summary>The file is no database at all.</summary>
+    /// <summary>The file is not a database.</summary>
     NotADatabase,
-    /// <summary>More is waiting to be written than the settings allow; it can be tried again.</summary>
+    /// <summary>More writes are pending than the settings allow. The write can be retried.</summary>
     Overloaded,
     /// <summary>The directory or file cannot be written.</summary>
     Unwritable,
 }
 
-/// <summary>A store's failure; the message says what to do about it.</summary>
+/// <summary>A failure of the store. The message says how to fix it.</summary>
 public sealed class JournalException(JournalFault fault, string message, Exception? inner = null) : Exception(message, inner)
 {
-    /// <summary>What kind of failure it is.</summary>
+    /// <summary>The kind of failure.</summary>
     public JournalFault Fault { get; } = fault;
 
-    /// <summary>Whether nothing is stored, and the same can succeed later: there is no room, no right to write, or the disk is away.</summary>
+    /// <summary>True if nothing was stored and a retry can succeed later, as with a full disk, a missing write permission or an unavailable disk.</summary>
     internal bool MayPass { get; init; }
 
     internal static JournalException MissingPredecessor(ContentHash objectId, ContentHash entry, ContentHash predecessor) => new(

@@ -1,6 +1,6 @@
 namespace Hhs.Actors.Journal;
 
-/// <summary>A store that lives as long as its process: for tests, and for nodes that keep nothing.</summary>
+/// <summary>An in-memory store, for tests and for nodes that need no persistence.</summary>
 [EditorBrowsable(Never)] public sealed class MemoryJournal : IJournal
 {
     private readonly Lock _lock = new();
@@ -66,7 +66,7 @@ namespace Hhs.Actors.Journal;
         }
     }
 
-    // Looked at as a whole first, so that a call that fails has stored nothing.
+    // Check all batches before storing any entry, so that a failed call stores nothing.
     private void RefuseMissingPredecessors(IReadOnlyList<ObjectBatch> batches)
     {
         var earlier = new HashSet<(ContentHash Object, ContentHash Entry)>();
@@ -92,7 +92,7 @@ namespace Hhs.Actors.Journal;
             _objects.Add(objectId, o = new(objectId, ++_lastNumber));
             _inOrder.Add(o);
         }
-        // Copies, as a store on disk would make: the caller may reuse its buffers.
+        // Copy the buffers, as a store on disk would, because the caller may reuse them.
         var stored = entry with { Payload = entry.Payload.ToArray(), Tags = entry.Tags.ToArray() };
         if (!o.ByName.TryAdd(entry.Entry, stored)) return;
         o.Entries.Add(stored);
@@ -176,7 +176,7 @@ namespace Hhs.Actors.Journal;
         }
     }
 
-    /// <summary>Does nothing: the entries go with the object.</summary>
+    /// <summary>Does nothing. The entries are freed when this instance is garbage-collected.</summary>
     public void Dispose()
     {
     }

@@ -4,17 +4,22 @@ using Hhs.Model.Packing;
 
 namespace Hhs.Actors.Journal;
 
-/// <summary>Codec of records in the tables: places, predecessor lists, checksums.</summary>
+/// <summary>
+/// Encodes the records of the store's tables: keys, predecessor lists and checksums. A record's key (its place) combines object number and arrival number.
+/// </summary>
 internal static class RecordCode
 {
-    /// <summary>Most entries of one object, and one more than the highest arrival number.</summary>
+    /// <summary>The maximum number of entries of one object. All arrival numbers are below it.</summary>
     internal const long NumbersMax = 1L << 32;
 
     internal static long Place(long objectNumber, long number) => (objectNumber << 32) | number;
 
     internal static long Number(long place) => place & (NumbersMax - 1);
 
-    /// <summary>What the name index is keyed by. Two names can be made to share one, so a find compares the whole name.</summary>
+    /// <summary>
+    /// Returns the first 8 bytes of a hash, which are the key of the lookup index.
+    /// An attacker can make them collide, so a lookup must compare the whole hash.
+    /// </summary>
     internal static long Prefix(ContentHash hash)
     {
         Span<byte> digest = stackalloc byte[ContentHash.SizeBytes];
@@ -22,7 +27,9 @@ internal static class RecordCode
         return BinaryPrimitives.ReadInt64BigEndian(digest);
     }
 
-    /// <summary>Writes predecessors as distances back from the entry's own number: one or two bytes each instead of 32.</summary>
+    /// <summary>
+    /// Writes predecessors as distances from the entry's own number, which usually take one or two bytes instead of 32. Returns the number of bytes written.
+    /// </summary>
     internal static int WritePrev(long number, ReadOnlySpan<long> prev, Span<byte> to)
     {
         int at = 0;
@@ -30,7 +37,7 @@ internal static class RecordCode
         return at;
     }
 
-    /// <summary>Reads what <see cref="WritePrev"/> wrote; false if the bytes are no such list.</summary>
+    /// <summary>Reads the output of <see cref="WritePrev"/>. Returns false if the bytes are malformed.</summary>
     internal static bool TryReadPrev(long number, ReadOnlySpan<byte> from, List<long> prev)
     {
         prev.Clear();
@@ -42,7 +49,7 @@ internal static class RecordCode
         return true;
     }
 
-    /// <summary>Checksum of an index record with the object and place that it belongs to.</summary>
+    /// <summary>Returns the checksum of an index record. It also covers the object's id and the record's key.</summary>
     internal static long Checksum(
         ContentHash objectId,
         long place,
@@ -62,7 +69,7 @@ internal static class RecordCode
         return text.Checksum();
     }
 
-    /// <summary>Checksum of a payload with the place and entry that it belongs to.</summary>
+    /// <summary>Returns the checksum of a payload. It also covers the record's key and the entry's hash.</summary>
     internal static long PayloadChecksum(long place, ReadOnlySpan<byte> hash, ReadOnlySpan<byte> body)
     {
         var text = new Scratch(8 + hash.Length + body.Length);
@@ -72,7 +79,7 @@ internal static class RecordCode
         return text.Checksum();
     }
 
-    /// <summary>Checksum of one part of a block with the object, the place and the size that it belongs to.</summary>
+    /// <summary>Returns the checksum of one part of a block. It also covers the object's id, the block's key, the part's number and the size.</summary>
     internal static long BlockChecksum(ContentHash objectId, long place, long part, long bytes, ReadOnlySpan<byte> text)
     {
         var all = new Scratch(24 + ContentHash.SizeBytes + text.Length);
@@ -84,7 +91,7 @@ internal static class RecordCode
         return all.Checksum();
     }
 
-    /// <summary>Checksum of an object's frontier with the object and the number of entries that it belongs to.</summary>
+    /// <summary>Returns the checksum of an object's heads. It also covers the object's id and its number of entries.</summary>
     internal static long FrontierChecksum(ContentHash objectId, long entries, ReadOnlySpan<byte> hashes)
     {
         var text = new Scratch(8 + ContentHash.SizeBytes + hashes.Length);
@@ -94,7 +101,7 @@ internal static class RecordCode
         return text.Checksum();
     }
 
-    // One call to the hash over joined bytes is faster than several over parts: records are small.
+    // Concatenates the input of a checksum. For small records, one call of the hash function is faster than several incremental calls.
     private ref struct Scratch
     {
         private readonly byte[] _bytes;

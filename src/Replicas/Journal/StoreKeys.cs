@@ -1,139 +1,144 @@
 namespace Hhs.Actors.Journal;
 
-/// <summary>Keys of the settings that a node or a tab keeps in its store, see <see cref="IJournal.PutSetting"/>.</summary>
-/// <remarks>Those that end in a slash are prefixes. Stores of released versions have them: a key that is here never changes its meaning.</remarks>
+/// <summary>The keys of the settings that a node or peer saves with <see cref="IJournal.PutSetting"/>.</summary>
+/// <remarks>
+/// A constant that ends in a slash is a prefix. "Per object" means that the object's id follows the prefix, and likewise for other ids.
+/// Existing stores contain these keys, so a key must never change its meaning.
+/// </remarks>
 internal static class StoreKeys
 {
-    /// <summary>The beginning of the keys about attachments.</summary>
+    /// <summary>The common prefix of all keys about attachments.</summary>
     public const string AboutAttachments = "attachment";
 
-    /// <summary>By key: where a member may be dialled, and in what he takes part.</summary>
+    /// <summary>Per key id: a known peer's addresses, and the objects that the peer takes part in.</summary>
     public const string Acquaintance = "acquaintance/";
 
-    /// <summary>By attachment that is here: who names it, its looks without a name, and the answers of peers.</summary>
+    /// <summary>Per stored attachment: the objects that refer to it, the scans that found no reference, and the responses of peers.</summary>
     public const string Attachment = "attachment/";
 
-    /// <summary>How far the objects of earlier releases were searched for references to attachments.</summary>
+    /// <summary>The progress of the search for attachment references in objects that earlier releases stored.</summary>
     public const string AttachmentSearch = "attachment-search";
 
-    /// <summary>By object: it may name attachments.</summary>
+    /// <summary>Per object: a marker that the object may refer to attachments.</summary>
     public const string AttachmentsIn = "attachments-in/";
 
-    /// <summary>By key: how often a peer was found restarted, and its last instance.</summary>
+    /// <summary>Per key id: how often a peer was found to have restarted, and its last instance id.</summary>
     public const string AttachmentsPeer = "attachments-peer/";
 
-    /// <summary>By key: the day up to which a peer was told which attachments are still needed.</summary>
+    /// <summary>Per key id: the day up to which a peer was reminded which attachments are still needed.</summary>
     public const string AttachmentsReminded = "attachments-reminded/";
 
-    /// <summary>By object: to whom it is offered.</summary>
+    /// <summary>Per object: its allow list.</summary>
     public const string Audience = "audience/";
 
-    /// <summary>By key: a peer that is refused.</summary>
+    /// <summary>Per key id: a marker that the peer is blocked.</summary>
     public const string Blocked = "blocked/";
 
     /// <summary>The random name of a store that the nodes of a cluster share.</summary>
     public const string ClusterStore = "cluster/store";
 
-    /// <summary>The versions in which <c>hhs conflicts</c> has last numbered the candidates of some objects.</summary>
+    /// <summary>The versions at which <c>hhs conflicts</c> last numbered the conflict candidates of some objects.</summary>
     public const string ConflictsShown = "conflicts-shown";
 
-    /// <summary>By relay's key: the secret by which this node or tab stands at a door there.</summary>
+    /// <summary>Per key id of a blind relay: the secret from which this device's address at that relay is derived.</summary>
     public const string Door = "door/";
 
-    /// <summary>By key: a false state that its owner has signed.</summary>
+    /// <summary>Per key id: a false snapshot that was signed with that key.</summary>
     public const string FalseClaim = "false-claim/";
 
-    /// <summary>By a device's key: its <see cref="Person"/> and <see cref="Home"/>, set aside while the store has another identity.</summary>
+    /// <summary>
+    /// Per device key: the device's <see cref="Person"/> and <see cref="Home"/> settings, set aside while the store is used with another identity.
+    /// </summary>
     public const string FormerPerson = "former-person/";
 
-    /// <summary>By object: the home of a recovery phrase that this device had before.</summary>
+    /// <summary>Per object: a marker that it is the home object of one of this device's earlier recovery phrases.</summary>
     public const string FormerHome = "former-home/";
 
-    /// <summary>By private object: how much of what home says of the person's devices was brought into it.</summary>
+    /// <summary>Per private object: the state of the user's device list (from the home object) that was last applied to it.</summary>
     public const string Heard = "heard/";
 
-    /// <summary>The first entries of the person's home, which only his words could sign.</summary>
+    /// <summary>The first entries of the user's home object. They are saved because only the recovery phrase can sign them.</summary>
     public const string Home = "home";
 
-    /// <summary>The seed of a tab's secret key.</summary>
+    /// <summary>The seed of a browser tab's secret key.</summary>
     public const string Identity = "identity";
 
-    /// <summary>By object: what its type has worked out from a long log.</summary>
+    /// <summary>Per object: the state that its type has computed from a long log, saved for faster loading.</summary>
     public const string Index = "index/";
 
-    /// <summary>By object: the invitation by which it was joined.</summary>
+    /// <summary>Per object: the invitation with which it was joined.</summary>
     public const string Invited = "invited/";
 
-    /// <summary>By object: the peers by whose invitation a tab has joined it.</summary>
+    /// <summary>Per object: the peers whose invitation a browser tab used to join it.</summary>
     public const string JoinedBy = "joined-by/";
 
-    /// <summary>By private object: it was dropped here, and stays away although home names it.</summary>
+    /// <summary>Per private object: a marker that it was deleted on this device. It is not fetched again, although the home object lists it.</summary>
     public const string Left = "left/";
 
-    /// <summary>By object: the link by which this device is to come in, as soon as the log is here.</summary>
+    /// <summary>Per object: the key of the access invitation that this device will use as soon as the log has arrived.</summary>
     public const string Link = "link/";
 
-    /// <summary>By object and link: when it ends that this device has opened.</summary>
+    /// <summary>Per object and invitation: the expiry time of an access invitation that this device created.</summary>
     public const string LinkEnd = "link-end/";
 
-    /// <summary>By object: why its link has not let this device in.</summary>
+    /// <summary>Per object: the reason why its access invitation did not make this device a member.</summary>
     public const string LinkRefused = "link-refused/";
 
-    /// <summary>At a server: the devices and rights of users. At a device: its server and user, and by name the server's collections.</summary>
+    /// <summary>On a server: the users' devices and permissions. On a device: its server, its user, and the server's collections by name.</summary>
     public const string Login = "login/";
 
-    /// <summary>By number and key: a member key of this device beside the node's own.</summary>
+    /// <summary>Per number and key id: an additional member key of this device, besides the node's own key.</summary>
     public const string Member = "member/";
 
-    /// <summary>By object: the keys with whom it was synced.</summary>
+    /// <summary>Per object: the key ids of the peers that it was synced with.</summary>
     public const string Met = "met/";
 
-    /// <summary>By name: the object that has it here.</summary>
+    /// <summary>Per local name: the id of the object with that name.</summary>
     public const string Name = "name/";
 
-    /// <summary>A change of the recovery phrase that this device has begun and not finished.</summary>
+    /// <summary>A change of the recovery phrase that this device has started but not finished.</summary>
     public const string NewPhrase = "new-phrase";
 
-    /// <summary>By object: the version of the TypeScript original that it is shared with, where somebody has chosen it later.</summary>
+    /// <summary>Per object: the release of the TypeScript version that it is shared with, if that was chosen after its creation.</summary>
     public const string Original = "original/";
 
-    /// <summary>By object: what is wanted of it, where that is a part.</summary>
+    /// <summary>Per object: the selection of its partial copy.</summary>
     public const string Part = "part/";
 
-    /// <summary>By object: the state that its part stands on.</summary>
+    /// <summary>Per object: the snapshot that its partial copy starts from.</summary>
     public const string PartBase = "part-base/";
 
-    /// <summary>By object and number: an entry since that state.</summary>
+    /// <summary>Per object and number: an entry of a partial copy that came after its snapshot.</summary>
     public const string PartEntry = "part-entry/";
 
-    /// <summary>By address: a peer that a tab stays connected to.</summary>
+    /// <summary>Per address: a peer that a browser tab stays connected to.</summary>
     public const string Peer = "peer/";
 
-    /// <summary>To whom a device belongs, as its private objects know him.</summary>
+    /// <summary>The user that this device belongs to in private objects. See <c>PersonSetting</c>.</summary>
     public const string Person = "person";
 
-    /// <summary>By object: it is an attachment of so many pieces.</summary>
+    /// <summary>Per object: a marker that it is an attachment, with its number of pieces.</summary>
     public const string Quiet = "quiet/";
 
-    /// <summary>By object: for whom it is hosted here.</summary>
+    /// <summary>Per object: the users for whom this relay hosts it.</summary>
     public const string Relay = "relay/";
 
-    /// <summary>By seed: the space that this node has created by it first.</summary>
+    /// <summary>Per seed: the first space that this node created with that seed.</summary>
     public const string Seed = "seed/";
 
-    /// <summary>By object and number: a change that was written on a false state, and does not stand on the true one.</summary>
+    /// <summary>Per object and number: a change that was written on a false snapshot, and is invalid on the true one.</summary>
     public const string SetAside = "set-aside/";
 
-    /// <summary>By file: the objects that it shows as tables.</summary>
+    /// <summary>Per SQL file: the objects that the file shows as tables.</summary>
     public const string Tables = "tables/";
 
-    /// <summary>By private object: how many entries it had when this device last owed it no upkeep.</summary>
+    /// <summary>Per private object: its number of entries when this device last found no upkeep to do.</summary>
     public const string Tended = "tended/";
 
-    /// <summary>By address: the key that a tracker has proved.</summary>
+    /// <summary>Per address: the key that a tracker has authenticated with.</summary>
     public const string TrackerKey = "tracker-key:";
 
-    /// <summary>The settings whose keys are a prefix and a hash, such as the id of an object. Other keys with that prefix are passed over.</summary>
+    /// <summary>Returns the settings whose keys are the prefix followed by a hash, such as an object's id. Other keys with that prefix are skipped.</summary>
     public static IEnumerable<(ContentHash Id, ReadOnlyMemory<byte> Text)> SettingsById(this IJournal journal, string prefix)
     {
         foreach (var (name, text) in journal.Settings(prefix))

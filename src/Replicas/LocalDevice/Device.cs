@@ -15,7 +15,27 @@ using Hhs.Protocols.Invitation;
 
 namespace Hhs.Actors.LocalDevice;
 
-/// <summary>This device above its objects, whichever driver runs them: names, joining, inviting, dropping, and the background work.</summary>
+/// <summary>The operations of a device that span objects: local names, inviting, joining, deleting, and the background work.</summary>
+/// <remarks>
+/// <para>
+/// A node and an event-loop peer share this class, so that both behave alike. Their differences are behind <see cref="IDeviceHost"/>.
+/// Inputs are the calls of their public APIs. Outputs are object handles, invitations, settings in the store, and calls to the host.
+/// </para>
+/// <para>
+/// Threading: calls may overlap. Changes of names, joins and deletions run one at a time, in the order of their calls (<see cref="InTurnAsync{T}"/>).
+/// This class writes its settings inside <see cref="IDeviceHost.WithStoreAsync"/>, because the host may allow that on only one thread.
+/// </para>
+/// <para>
+/// Invariants: concurrent callers that open a new name get the same object. Once an object is created, storing its name cannot be cancelled.
+/// A deletion removes the names before the entries, because a remaining name would fetch the object again.
+/// A join with a name resumes after a restart.
+/// </para>
+/// <para>
+/// Neighbours: <see cref="LocalNames"/> and <see cref="Inviters"/> store the names and the inviting peers. The background work belongs to
+/// <see cref="Kept"/> (attachments), <see cref="Keeper"/> (the list of private objects), <see cref="Owed"/> (keys and expired invitations),
+/// and <see cref="Entrance"/> (joining by access invitations).
+/// </para>
+/// </remarks>
 internal sealed class Device : INamedObjects
 {
     private readonly IDeviceHost _host;
@@ -24,10 +44,10 @@ internal sealed class Device : INamedObjects
     private readonly ConcurrentDictionary<string, NamedTarget> _opened = new(StringComparer.Ordinal);
     private Task _lastTurn = Task.CompletedTask;
 
-    /// <param name="host">The driver.</param>
-    /// <param name="setup">Its objects, its clock, and the rules for attachments.</param>
+    /// <param name="host">The driver: a node or an event-loop peer.</param>
+    /// <param name="setup">The driver's objects, its clock, and the settings for attachments.</param>
     /// <param name="isInOrder">See <see cref="OwnNotes.IsInOrder"/>.</param>
-    /// <param name="wakeUp">Signalled when the store has grown, or a peer has come. With null, background work looks at intervals.</param>
+    /// <param name="wakeUp">Signalled when the store has new entries, or a peer has connected. With null, the background work polls at intervals.</param>
     public Device(IDeviceHost host, KeeperSetup setup, bool isInOrder = false, WakeUp? wakeUp = null)
     {
         (_host, _setup, _names) = (host, setup, new(host.Journal));
@@ -41,23 +61,23 @@ internal sealed class Device : INamedObjects
         Entrance = new(host);
     }
 
-    /// <summary>Fetches, offers and deletes attachments. The driver begins it, since only one node of a cluster does that work.</summary>
+    /// <summary>Fetches, offers and deletes attachments. The driver starts it, because only one node of a cluster does this work.</summary>
     public AttachmentKeeper Kept { get; }
 
-    /// <summary>Keeps the list of your private objects complete.</summary>
+    /// <summary>Keeps the list of the user's private objects complete.</summary>
     public PrivateIndexSync Keeper { get; }
 
-    /// <summary>Hands out keys of private objects that sleep, and closes expired invitations.</summary>
+    /// <summary>Hands out the keys of private objects that are not loaded, and closes expired invitations.</summary>
     public KeyMaintenance Owed { get; }
 
-    /// <summary>The way into private objects by access invitations.</summary>
+    /// <summary>Makes this device a member of private objects, using access invitations.</summary>
     public Entrance Entrance { get; }
 
     private IJournal Journal => _host.Journal;
 
-    /// <summary>Begins the background work.</summary>
-    /// <param name="isOnline">Whether peers can come. Without them, only the list of private objects is kept.</param>
-    /// <param name="stopped">Cancelled when the driver has stopped by itself.</param>
+    /// <summary>Starts the background work.</summary>
+    /// <param name="isOnline">True if peers can connect. If false, only the list of private objects is maintained.</param>
+    /// <param name="stopped">Cancelled when the driver has stopped on its own.</param>
     public void Begin(bool isOnline, CancellationToken stopped)
     {
         Keeper.Begin(stopped);
@@ -66,8 +86,8 @@ internal sealed class Device : INamedObjects
         _ = ResumeJoinsAsync(stopped);
     }
 
-    /// <summary>Ends the background work. The next start finds what is left.</summary>
-    /// <param name="finishCalls">Waits for the app's calls that are under way. Their new objects still get into the list of private objects.</param>
+    /// <summary>Stops the background work. Unfinished work resumes at the next start.</summary>
+    /// <param name="finishCalls">Waits for the app's running calls, so that the objects they create still get into the list of private objects.</param>
     public async Task EndAsync(Func<Task>? finishCalls = null)
     {
         await Owed.EndAsync().ConfigureAwait(false);
@@ -83,18 +103,18 @@ internal sealed class Device : INamedObjects
         string name, Func<string, Literal.Map> create, bool isPrivate, CancellationToken cancel) =>
         OpenAsync(name, create, null, isPrivate, cancel);
 
-    /// <summary>The same, with the rule set that a new object of the original's types is to follow.</summary>
+    /// <summary>Opens the object with a name, or creates it. If a new object has a type of the TypeScript version, it follows the given rule set.</summary>
     public Task<NamedTarget> OpenAsync(
         string name, Func<string, Literal.Map> create, RuleSet? rules, bool isPrivate, CancellationToken cancel) =>
         NameAsync(name, async () =>
         {
             if (_names.TryFind(name, out var id)) return await ResumeAsync(id, cancel).ConfigureAwait(false);
-            // Another of your devices may have made it already.
+            // Another device of the same user may have created the object already.
             var own = isPrivate ? await Keeper.Home.Fetch.FollowNamedAsync(name).ConfigureAwait(false) : null;
             return own ?? await _host.CreateAsync(name, create, rules, isPrivate, cancel).ConfigureAwait(false);
         }, cancel);
 
-    /// <summary>Gives an object that is here a name, unless another object has that name.</summary>
+    /// <summary>Assigns a name to an object on this device. Throws if another object has that name.</summary>
     public async Task GiveAsync(string name, ObjectHandle handle, CancellationToken cancel)
     {
         bool isPrivate = false;
@@ -106,17 +126,17 @@ internal sealed class Device : INamedObjects
             (isPrivate, handle.TypeId) = (status.IsPrivate, status.TypeId);
             return handle;
         }, cancel).ConfigureAwait(false);
-        if (isPrivate) Keeper.Look();   // your other devices hear of the name
+        if (isPrivate) Keeper.Look();   // This publishes the name to the user's other devices.
     }
 
-    /// <summary>Gives an object a name, whichever had it before.</summary>
+    /// <summary>Assigns a name to an object, even if another object had that name.</summary>
     public Task MoveNameAsync(string name, ContentHash id) =>
         NameAsync(name, () => _host.FollowAsync(id), CancellationToken.None);
 
     // Inviting and joining. Source: docs/sharing.md.
 
-    /// <summary>An invitation to an object, with the key of a link that lets its holder in, or without one.</summary>
-    /// <exception cref="HhsException">It would not work, or an address cannot stand in one.</exception>
+    /// <summary>Creates an invitation to an object. If <paramref name="link"/> is given, the invitation also gives access to a private object.</summary>
+    /// <exception cref="HhsException">Guests could not reach the object, or an address cannot be used in an invitation.</exception>
     public async Task<string> InviteAsync(ContentHash id, SecretKey? link, CancellationToken cancel)
     {
         var (type, peers, trackers, isNear) = await _host.SourcesAsync(id, cancel).ConfigureAwait(false);
@@ -153,21 +173,23 @@ internal sealed class Device : INamedObjects
         }
     }
 
-    /// <summary>Joins without a name. Done when the object is here and, by an access invitation, this device is a member.</summary>
-    /// <remarks>The caller waits and hears of a refusal, so the link is not kept for a later start.</remarks>
+    /// <summary>Joins without a name. Completes when the object has arrived and, for an access invitation, this device is a member.</summary>
+    /// <remarks>The invitation's key is not stored for a later start, because the caller waits for the result and sees any refusal.</remarks>
     public async Task<ObjectHandle> JoinAndEnterAsync(ObjectInvitation invitation, CancellationToken cancel)
     {
         var handle = await JoinAsync(invitation with { Link = null }, null, null, cancel).ConfigureAwait(false);
         await handle.WhenHereAsync(cancel).ConfigureAwait(false);
         if (invitation.Link is { } link) await Entrance.EnterAsync(handle, link, cancel).ConfigureAwait(false);
         var status = await handle.StatusAsync(cancel).ConfigureAwait(false);
-        return new(_setup.Objects, handle.Id) { TypeId = status.TypeId };   // what it is for its members
+        return new(_setup.Objects, handle.Id) { TypeId = status.TypeId };   // For a private object, this is the type of the decrypted contents.
     }
 
-    /// <summary>Joins without a name, and waits until the object can be read. The first time it waits for all that the connected peers have.</summary>
+    /// <summary>
+    /// Joins without a name, and waits until the object is readable. For a new object, it also waits for all entries of the connected peers.
+    /// </summary>
     /// <param name="invitation">The invitation.</param>
-    /// <param name="requireAsync">Refuses an object that is not as the app expects it, before all of it is downloaded.</param>
-    /// <param name="cancel">Ends the wait.</param>
+    /// <param name="requireAsync">Throws if the object is not as the app expects. It runs before the download is complete.</param>
+    /// <param name="cancel">Cancels the wait.</param>
     public async Task<ObjectHandle> DownloadAsync(
         ObjectInvitation invitation, Func<ObjectHandle, Task> requireAsync, CancellationToken cancel)
     {
@@ -186,8 +208,8 @@ internal sealed class Device : INamedObjects
         await TakeNameWithItemsAsync(name, joined, cancel).ConfigureAwait(false);
     }
 
-    /// <summary>Copies the items of the object with a name into a joined one, which then gets the name.</summary>
-    /// <remarks>Until all are copied, the name stays where it is. So an interruption hides nothing, and the same call finishes the work.</remarks>
+    /// <summary>Copies the items of the named object into a joined object, and then moves the name to the joined object.</summary>
+    /// <remarks>The name moves only after all items are copied. So an interruption hides no item, and repeating the call finishes the work.</remarks>
     public async Task TakeNameWithItemsAsync(string name, ObjectHandle joined, CancellationToken cancel)
     {
         // An earlier join may have stopped in the middle of the download.
@@ -199,16 +221,19 @@ internal sealed class Device : INamedObjects
             copier = await ItemCopier.BeginAsync(name, new(_setup.Objects, own), joined, cancel).ConfigureAwait(false);
             await copier.CopyAsync(cancel).ConfigureAwait(false);
             return joined;
-        }, cancel, then: () => copier?.CopyAsync(CancellationToken.None) ?? Task.CompletedTask).ConfigureAwait(false);   // for items added meanwhile
+        // The second copy picks up items that were added during the first.
+        }, cancel, then: () => copier?.CopyAsync(CancellationToken.None) ?? Task.CompletedTask).ConfigureAwait(false);
     }
 
     // Deleting objects. Source: docs/deleting.md.
 
-    /// <summary>The login's check of what would be lost with an object, such as rejected writes. Null on a device without a login.</summary>
+    /// <summary>
+    /// Returns a description of the login data that deleting an object would lose, such as rejected writes. Null on a device without a login.
+    /// </summary>
     public Func<ContentHash, Task<string?>>? LoginLossAsync { get; set; }
 
-    /// <summary>Deletes an object from this device, with its names and its <see cref="DroppedKeys"/>. An object that is not here is no error.</summary>
-    /// <exception cref="HhsException">Another object here is judged by it, or the store cannot be written.</exception>
+    /// <summary>Deletes an object from this device, with its names and settings (<see cref="DroppedKeys"/>). An unknown object is no error.</summary>
+    /// <exception cref="HhsException">Another object on this device depends on the object, or the store cannot be written.</exception>
     public async Task DropAsync(ContentHash id, CancellationToken cancel = default)
     {
         _host.ThrowIfStopped();
@@ -223,8 +248,8 @@ internal sealed class Device : INamedObjects
         if (isPrivate) await Keeper.LeaveAsync(id).ConfigureAwait(false);
     }
 
-    /// <summary>The same, if connected peers show all its changes and attachments now.</summary>
-    /// <exception cref="HhsException">This may be the last copy of something.</exception>
+    /// <summary>Deletes an object like <see cref="DropAsync"/>, but only if connected peers confirm that they have all its changes and attachments.</summary>
+    /// <exception cref="HhsException">This device may have the last copy of some data.</exception>
     public async Task DropIfSyncedAsync(ContentHash id, CancellationToken cancel = default)
     {
         if (await LossByDropAsync(id, cancel).ConfigureAwait(false) is { } loss) throw HhsException.Invalid(loss);
@@ -233,7 +258,9 @@ internal sealed class Device : INamedObjects
         await DropAsync(id, cancel).ConfigureAwait(false);
     }
 
-    /// <summary>See <see cref="LastCopy.LossAsync"/>.</summary>
+    /// <summary>
+    /// Returns a description of the data that deleting an object could lose, or null if there is none. See <see cref="LastCopy.LossAsync"/>.
+    /// </summary>
     public async Task<string?> LossByDropAsync(ContentHash id, CancellationToken cancel)
     {
         _host.ThrowIfStopped();
@@ -245,7 +272,7 @@ internal sealed class Device : INamedObjects
 
     // Private methods
 
-    // The name goes to the object that is found, and collections that are open by the name follow it.
+    // Assigns the name to the object that find returns. Collections that were opened by this name switch to that object.
     private async Task<NamedTarget> NameAsync(
         string name, Func<Task<ObjectHandle>> find, CancellationToken cancel, Func<Task>? then = null)
     {
@@ -254,7 +281,7 @@ internal sealed class Device : INamedObjects
         var target = await InTurnAsync(async () =>
         {
             var found = await find().ConfigureAwait(false);
-            // Not to be cancelled: an object that is made and has no name would be lost.
+            // Storing the name must not be cancelled, because a new object without a name would be lost.
             bool hasName = _names.TryFind(name, out var known) && known == found.Id;
             if (!hasName)
                 await _host.WithStoreAsync(() => _names.Give(name, found.Id), CancellationToken.None).ConfigureAwait(false);
@@ -267,7 +294,8 @@ internal sealed class Device : INamedObjects
         return target;
     }
 
-    // One at a time, or two callers of a new name would make two objects. A semaphore would go on in the thread pool, which a simulation must not.
+    // Runs the work after all earlier work, because two concurrent callers of a new name would otherwise create two objects.
+    // It uses no semaphore, whose continuations run on the thread pool and would break a deterministic simulation.
     private async Task<T> InTurnAsync<T>(Func<Task<T>> work, CancellationToken cancel)
     {
         _host.ThrowIfStopped();
@@ -281,11 +309,11 @@ internal sealed class Device : INamedObjects
         }
         finally
         {
-            turn.SetResult(before);   // after a cancelled wait, the next caller still waits for the one before
+            turn.SetResult(before);   // Pass the earlier task on, so that the next caller still waits for it if this wait was cancelled.
         }
     }
 
-    // Goes on with an object that the store knows.
+    // Resumes syncing an object that the store knows: dials its inviters, and continues any pending access invitation.
     private async Task<ObjectHandle> ResumeAsync(ContentHash id, CancellationToken cancel)
     {
         if (new Inviters(Journal).Of(id) is { } invitation) _host.DialInviters(invitation, isNew: false);
@@ -294,12 +322,12 @@ internal sealed class Device : INamedObjects
         return handle;
     }
 
-    // A join is answered at once. So it goes on after a restart, whether or not the app opens the name again.
+    // A join returns before the object has arrived. So it must resume after a restart, even if the app does not open the name again.
     private async Task ResumeJoinsAsync(CancellationToken stopped)
     {
         try
         {
-            await InTurnAsync(async () =>   // or it could fetch what is being deleted
+            await InTurnAsync(async () =>   // Run in the queue, so as not to fetch an object that is being deleted.
             {
                 List<ContentHash> unfinished = [];
                 await _host.WithStoreAsync(() => unfinished = UnfinishedJoins(), stopped).ConfigureAwait(false);
@@ -313,7 +341,7 @@ internal sealed class Device : INamedObjects
         }
     }
 
-    // The driver itself looks for parts.
+    // Partial copies are excluded, because the driver resumes those itself.
     private List<ContentHash> UnfinishedJoins()
     {
         var invited = Journal.Settings(StoreKeys.Invited)
@@ -325,7 +353,7 @@ internal sealed class Device : INamedObjects
 
     private async Task<bool> DeleteAsync(ContentHash id)
     {
-        // Names go first: a name without its object would fetch it again.
+        // Remove the names first, because a name that outlives its object would fetch the object again.
         List<string> given = [.. _names.All.Where(name => name.Id == id).Select(name => name.Name)];
         await _host.WithStoreAsync(() => given.ForEach(_names.Take)).ConfigureAwait(false);
         Entrance.End(id);
@@ -348,7 +376,7 @@ internal sealed class Device : INamedObjects
         return true;
     }
 
-    // It would be fetched again for that one.
+    // Returns a stored object that depends on the given object, or null. Such a dependent would fetch the deleted object again.
     private ContentHash? NeededBy(ContentHash id, CancellationToken cancel)
     {
         if (Dependents.FirstOf(id, Journal, cancel) is { } judged) return judged;

@@ -8,35 +8,37 @@ using Hhs.Protocols.Invitation;
 
 namespace Hhs.Actors.LocalDevice;
 
-/// <summary>Driver of a <see cref="Device"/>: a node, or a peer on one thread. Its members are all in which the two differ.</summary>
+/// <summary>The driver of a <see cref="Device"/>: a node, or a peer on an event loop. The members cover all differences between the two.</summary>
 internal interface IDeviceHost : IPersonHost, IAttachmentHost
 {
-    /// <exception cref="ObjectDisposedException">It has stopped.</exception>
+    /// <exception cref="ObjectDisposedException">The driver has stopped.</exception>
     void ThrowIfStopped();
 
-    /// <summary>Does work on the thread that may use the store. All that was written before is in the store by then.</summary>
+    /// <summary>Runs work on a thread that may use the store, after all earlier writes have reached the store.</summary>
     Task WithStoreAsync(Action work, CancellationToken cancel = default);
 
-    /// <summary>Creates the object for a new name, from its create payload by a seed. Done when the object is stored.</summary>
+    /// <summary>
+    /// Creates the object for a new name. <paramref name="create"/> builds the create payload from a seed. Completes when the object is stored.
+    /// </summary>
     Task<ObjectHandle> CreateAsync(string name, Func<string, Literal.Map> create, RuleSet? rules, bool isPrivate, CancellationToken cancel);
 
-    /// <summary>Looks for an object from now on, or takes a part of it.</summary>
+    /// <summary>Starts syncing an object, or only a partial copy if <paramref name="part"/> is given.</summary>
     Task<ObjectHandle> FollowAsync(ContentHash id, PartTerms? part, CancellationToken cancel);
 
-    /// <summary>Dials the peers of an invitation that was just joined, or of one that is kept from an earlier join.</summary>
+    /// <summary>Dials the peers of an invitation. <paramref name="isNew"/> is false if the invitation was stored by an earlier join.</summary>
     void DialInviters(ObjectInvitation invitation, bool isNew);
 
-    /// <summary>Finds out where guests can get an object.</summary>
-    /// <exception cref="HhsException">An invitation would not work. The message says what this driver needs for one.</exception>
+    /// <summary>Returns the peers and trackers from which guests can get an object.</summary>
+    /// <exception cref="HhsException">Guests could not reach the object. The message says how to configure this driver for invitations.</exception>
     Task<ObjectSources> SourcesAsync(ContentHash id, CancellationToken cancel);
 
     /// <summary>Deletes an object's entries and its allow list, and ends its sync.</summary>
     /// <exception cref="HhsException">The store cannot be written.</exception>
     Task DeleteAsync(ContentHash id);
 
-    /// <summary>Logs a failure of work that nobody waits for.</summary>
+    /// <summary>Logs a failure of background work.</summary>
     void Note(string what, Exception failure);
 }
 
-/// <summary>Contents of an invitation. <c>IsNear</c> says that guests on the local network find this device by its key.</summary>
+/// <summary>The data for an invitation. <c>IsNear</c> is true if guests on the local network can find this device by its key.</summary>
 internal sealed record ObjectSources(string TypeId, IReadOnlyList<PeerAddress> Peers, IReadOnlyList<InvitedTracker> Trackers, bool IsNear = false);

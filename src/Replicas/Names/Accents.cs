@@ -3,31 +3,37 @@ using ADRaffy.ENSNormalize;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Names that look the same: letters with accents are one character or several, and some characters nobody sees.</summary>
+/// <summary>
+/// Unicode normalization of names. Names can look equal and still differ, because an accented letter has several encodings, and some
+/// characters are invisible.
+/// </summary>
 internal static class Accents
 {
-    /// <summary>A name as it is, composed (as Linux and Windows type it) and decomposed (as it comes from a Mac's files).</summary>
+    /// <summary>
+    /// Returns a name's spellings: unchanged, composed (NFC, as typed on Linux and Windows), and decomposed (NFD, as in macOS file names).
+    /// Compare names by the last.
+    /// </summary>
     public static IReadOnlyList<string> Spellings(string name)
     {
         if (Seen(name) is var seen && seen != name) return [name, .. Spellings(seen)];
-        // There the page composes names itself, and every visitor would download the tables for it.
+        // In a browser, JavaScript normalizes the names, which spares every visitor the download of the Unicode tables.
         if (OperatingSystem.IsBrowser() || Ascii.IsValid(name)) return [name];
-        // Not string.Normalize: without the system's culture data, which not every system has, that changes nothing.
+        // Avoid string.Normalize, because it does nothing on a system without culture data.
         string wellFormed = string.Concat(name.EnumerateRunes());
         return [name, ENSNormalize.NF.NFC(wellFormed), ENSNormalize.NF.NFD(wellFormed)];
     }
 
-    /// <summary>Whether two names look the same.</summary>
+    /// <summary>Returns true if two names are equal after normalization.</summary>
     public static bool AreSame(string name, string other) => Spellings(name)[^1] == Spellings(other)[^1];
 
-    /// <summary>The one spelling of a name that pages send.</summary>
+    /// <summary>Returns the cleaned and composed (NFC) spelling of a name, which is the spelling that pages send.</summary>
     public static string Composed(string name) => Spellings(Seen(name)) is [_, var composed, _] ? composed : Seen(name);
 
-    /// <summary>A name without what comes along when it is copied from a page.</summary>
-    /// <remarks>That is blanks around it or of another kind, marks of the writing direction, and invisible hyphens.</remarks>
+    /// <summary>Returns a name without the invisible characters that come with text copied from a web page.</summary>
+    /// <remarks>It trims and collapses white space, and removes direction marks, zero-width spaces and soft hyphens.</remarks>
     public static string Seen(string name) =>
         string.Join(' ', string.Concat(name.Where(unit => !Unseen.Contains(unit))).Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));
 
-    // Not the joiners, of which emoji and Persian words are made.
+    // The zero-width joiner and non-joiner are not listed, because emoji and Persian words need them.
     private const string Unseen = "\u00ad\u200b\u200e\u200f\u202a\u202b\u202c\u202d\u202e\u2060\u2066\u2067\u2068\u2069\ufeff";
 }

@@ -4,26 +4,28 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Audiences;
 
-/// <summary>To whom a node offers an object. To all others it is as if the object were not here.</summary>
-/// <remarks>Whoever has an object can pass it on: an audience keeps this node from telling, and nothing else.</remarks>
+/// <summary>An object's allow list: the peers to which a node offers the object. To all other peers, the node appears not to have it.</summary>
+/// <remarks>The list restricts only this node. Any peer that has the object can pass it on.</remarks>
 [JsonPolymorphic(TypeDiscriminatorPropertyName = "kind")]
 [JsonDerivedType(typeof(Everyone), "everyone")]
 [JsonDerivedType(typeof(Keys), "keys")]
 [JsonDerivedType(typeof(Holders), "holders")]
 public abstract record Audience
 {
-    private Audience() { }   // closed: an audience is one of those below
+    private Audience() { }   // The hierarchy is closed: the nested records are the only kinds.
 
-    /// <summary>Whoever asks. The default.</summary>
+    /// <summary>Allows every peer that asks for the object. This is the default.</summary>
     public sealed record Everyone : Audience;
 
-    /// <summary>The owners of these keys.</summary>
+    /// <summary>Allows the peers with these keys.</summary>
     public sealed record Keys(IReadOnlyCollection<KeyId> KeyIds) : Audience;
 
-    /// <summary>The creators of a capability object and those who hold one of its capabilities, as known here from moment to moment.</summary>
+    /// <summary>
+    /// Allows the creators of a permissions object, and the holders of the given permission. The list follows this node's copy of that object.
+    /// </summary>
     public sealed record Holders(ContentHash CapabilityObject, string Capability) : Audience;
 
-    /// <summary>The text under which it is kept.</summary>
+    /// <summary>Returns the text that is saved in the store.</summary>
     internal byte[] Write() => Encoding.UTF8.GetBytes(this switch
     {
         Keys(var keys) => string.Join(' ', ["keys", .. keys.Select(k => k.ToString())]),
@@ -31,7 +33,7 @@ public abstract record Audience
         _ => "everyone",
     });
 
-    /// <summary>Reads what <see cref="Write"/> has written; null when it is something else.</summary>
+    /// <summary>Parses the output of <see cref="Write"/>. Returns null if the text is malformed.</summary>
     internal static Audience? Read(ReadOnlySpan<byte> text)
     {
         string[] parts = Encoding.UTF8.GetString(text).Split(' ', 3);

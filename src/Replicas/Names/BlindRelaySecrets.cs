@@ -6,10 +6,12 @@ using Hhs.Protocols.Doors;
 
 namespace Hhs.Actors.BlindRelay;
 
-/// <summary>Secrets by which a node or a tab stands at the doors of relays. The store keeps them, so that invitations which name a door last.</summary>
+/// <summary>
+/// The secrets from which this device's addresses at blind relays are derived. They are stored, so that invitations with such an address stay valid.
+/// </summary>
 internal static class BlindRelaySecrets
 {
-    /// <summary>The secret for a relay, made when it is first asked for.</summary>
+    /// <summary>Returns the secret for a relay. The first call creates and stores it.</summary>
     public static ReadOnlyMemory<byte> For(PeerAddress relay, IJournal journal)
     {
         string setting = StoreKeys.Door + relay.KeyId;
@@ -20,7 +22,7 @@ internal static class BlindRelaySecrets
         return made;
     }
 
-    /// <summary>Where others call a node at a relay.</summary>
+    /// <summary>Returns the address at which other peers reach a node through a blind relay.</summary>
     public static PeerAddress AddressOf(KeyId node, PeerAddress relay, IJournal journal) =>
         new(node.Hash, RelayedAddress.At(relay.Endpoint, RelayedAddress.CallPath, RelayedAddress.NameOf(node, For(relay, journal).Span)));
 }

@@ -5,28 +5,32 @@ using Hhs.Protocols.Invitation;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>From whom objects came, kept in the node's store as settings <c>invited/ID</c>: the same peers can be dialled again.</summary>
+/// <summary>
+/// Stores the peers and trackers that each object was joined from, so that they can be dialled again. The settings are named <c>invited/ID</c>.
+/// </summary>
 internal sealed class Inviters(IJournal journal)
 {
-    /// <summary>The invitation to an object; null where none was kept.</summary>
+    /// <summary>Returns the stored invitation to an object, or null if there is none.</summary>
     public ObjectInvitation? Of(ContentHash id)
     {
         if (!journal.TryGetSetting(StoreKeys.Invited + id, out var link)) return null;
         return ObjectInvitations.TryRead(Encoding.ASCII.GetString(link.Span), out var invitation, out _) ? invitation : null;
     }
 
-    /// <summary>Keeps an invitation, durably, in the place of one before.</summary>
+    /// <summary>Stores an invitation durably, and replaces any earlier one.</summary>
     public void Keep(ContentHash id, byte[] invitation) => journal.PutSetting(StoreKeys.Invited + id, Encoding.ASCII.GetBytes(InvitationUri.Write(invitation)));
 
-    /// <summary>Keeps the peers and trackers of an invitation beside the earlier ones. The key of its link is not kept here.</summary>
+    /// <summary>Adds an invitation's peers and trackers to the stored ones. The secret key of an access invitation is not stored.</summary>
     public void Add(ObjectInvitation invitation)
     {
-        var near = invitation.Peers.FirstOrDefault(peer => peer.Endpoints.Count == 0);   // found by its key, on the local network
+        // A peer without addresses is found by its key on the local network.
+        var near = invitation.Peers.FirstOrDefault(peer => peer.Endpoints.Count == 0);
         var owner = near ?? invitation.Peers.FirstOrDefault();
         Add(invitation.Object, invitation.TypeName, ObjectInvitations.PeersOf(invitation), invitation.Trackers, owner?.KeyId ?? default, near is not null);
     }
 
-    /// <summary>The same by parts, as for <see cref="ObjectInvitations.TryWrite"/>. New peers come first, so the earlier ones are forgotten some day.</summary>
+    /// <summary>Adds peers and trackers to the stored ones. For the parameters, see <see cref="ObjectInvitations.TryWrite"/>.</summary>
+    /// <remarks>New peers are listed first, so the oldest peers are dropped when the invitation is full.</remarks>
     public void Add(ContentHash id, string typeId, IEnumerable<PeerAddress> peers, IEnumerable<InvitedTracker> trackers, ContentHash owner, bool isNear = false)
     {
         var before = Of(id);
@@ -34,7 +38,8 @@ internal sealed class Inviters(IJournal journal)
         var usable = peers.Where(peer => ObjectInvitations.TryEndpoint($"{peer.Endpoint}", out _, out _));
         var all = usable.GroupBy(peer => peer.KeyId).UnionBy(former.GroupBy(peer => peer.KeyId), of => of.Key).ToList();
         InvitedTracker[] asked = [.. trackers.Union(before?.Trackers ?? []).Take(InvitationCodec.PeersMax)];
-        // Each address of a peer may be the one that works from here. Where all are too long together, the first ones are kept.
+        // Keep several addresses per peer, because any of them may be the reachable one.
+        // If the invitation gets too long, keep one address per peer, and then fewer peers.
         int count = Math.Min(all.Count, InvitationCodec.PeersMax);
         while (!TryKeep(InvitationCodec.EndpointsMax) && !TryKeep(1) && count > 1) count--;
 
@@ -47,7 +52,7 @@ internal sealed class Inviters(IJournal journal)
         }
     }
 
-    /// <summary>Has the peers of an object be those of another one, too.</summary>
+    /// <summary>Copies the stored peers and trackers of one object to another object.</summary>
     public void Copy(ContentHash from, ContentHash to)
     {
         if (Of(from) is { } known && InvitationCodec.TryWrite(known with { Object = to }, out byte[] invitation, out _)) Keep(to, invitation);

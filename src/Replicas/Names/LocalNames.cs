@@ -4,13 +4,15 @@ using Hhs.Model;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>The names that objects have at this node, kept in its store as settings <c>name/NAME</c>.</summary>
+/// <summary>The local names of objects, stored as settings <c>name/NAME</c>.</summary>
 internal sealed class LocalNames(IJournal journal, string prefix = StoreKeys.Name)
 {
-    /// <summary>The seeds of the spaces that this node has created. SQL takes them for names, but they keep no other object from having that name.</summary>
+    /// <summary>
+    /// Returns the seeds of the spaces that this node created. SQL accepts a seed as a name, but another object may still have the same name.
+    /// </summary>
     public static LocalNames OfSeeds(IJournal journal) => new(journal, StoreKeys.Seed);
 
-    /// <summary>All of them, in ordinal order.</summary>
+    /// <summary>All names with their object ids, in ordinal order of the names.</summary>
     public IReadOnlyList<(string Name, ContentHash Id)> All =>
     [
         .. journal.Settings(prefix)
@@ -28,13 +30,13 @@ internal sealed class LocalNames(IJournal journal, string prefix = StoreKeys.Nam
         return false;
     }
 
-    /// <summary>Gives an object a name, durably, whatever had it before.</summary>
+    /// <summary>Assigns a name to an object durably, even if another object had that name.</summary>
     public void Give(string name, ContentHash id) => journal.PutSetting(prefix + Accents.Seen(name), Encoding.ASCII.GetBytes(id.ToString()));
 
-    /// <summary>Takes a name away, durably.</summary>
+    /// <summary>Removes a name durably.</summary>
     public void Take(string name) => journal.PutSetting(prefix + name, null);
 
-    /// <summary>Why something cannot be a name; null if it can.</summary>
+    /// <summary>Returns the reason why a text is not a valid name, or null if it is valid.</summary>
     public static string? WhyNot(string name)
     {
         string seen = Accents.Seen(name);

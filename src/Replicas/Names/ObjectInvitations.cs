@@ -5,15 +5,17 @@ using Hhs.Protocols.Invitation;
 
 namespace Hhs.Actors.Node;
 
-/// <summary>Invitations as people pass them on, made and read.</summary>
+/// <summary>Creates and parses the invitations that users pass to each other.</summary>
 internal static class ObjectInvitations
 {
-    /// <summary>Reads an invitation that an app was given.</summary>
-    /// <exception cref="HhsException">It is no invitation.</exception>
+    /// <summary>Parses an invitation that an app has passed in.</summary>
+    /// <exception cref="HhsException">The text is not a valid invitation.</exception>
     public static ObjectInvitation Read(string invitation) =>
         TryRead(Given.NotNull(invitation), out var read, out string why) ? read : throw new HhsException(new(RejectCode.InvalidOperation, why));
 
-    /// <summary>Reads a link, words, or a page's address with the link behind its <c>#</c>; false and what a person should know of the mistake.</summary>
+    /// <summary>
+    /// Parses an invitation given as a URI, as words, or as a page URL with the URI after its <c>#</c>. On failure, returns false and a message for the user.
+    /// </summary>
     public static bool TryRead(string text, out ObjectInvitation invitation, out string why)
     {
         invitation = null!;
@@ -26,20 +28,24 @@ internal static class ObjectInvitations
         return isRead;
     }
 
-    /// <summary>The peers of an invitation that can be dialled.</summary>
+    /// <summary>Returns the addresses of an invitation's peers.</summary>
     public static IReadOnlyList<PeerAddress> PeersOf(ObjectInvitation invitation) =>
         [.. invitation.Peers.SelectMany(peer => peer.Endpoints.Select(endpoint => new PeerAddress(peer.KeyId, endpoint.ToUri())))];
 
-    /// <summary>Makes the invitation to an object; false and the reason where an address cannot stand in one.</summary>
-    /// <param name="id">The object.</param>
-    /// <param name="typeId">Its type.</param>
-    /// <param name="owner">Who has it, for where only trackers lead to them.</param>
-    /// <param name="addresses">Of those who have it; the same key may come more than once.</param>
-    /// <param name="trackers">Who knows others.</param>
-    /// <param name="bytes">The invitation.</param>
-    /// <param name="why">The reason.</param>
-    /// <param name="link">What lets its holder into a private object; null where it does not.</param>
-    /// <param name="isOwnerNear">Whether the owner is found on the local network by the key alone, and so is named beside others.</param>
+    /// <summary>
+    /// Encodes an invitation to an object. Returns false and the reason if it cannot be encoded, for example because of an unusable address.
+    /// </summary>
+    /// <param name="id">The object's id.</param>
+    /// <param name="typeId">The object's type.</param>
+    /// <param name="owner">The key id of a peer that has the object. If there are no addresses, this peer is listed for trackers to find.</param>
+    /// <param name="addresses">The addresses of peers that have the object. A key may occur more than once.</param>
+    /// <param name="trackers">Trackers that know further peers.</param>
+    /// <param name="bytes">The encoded invitation.</param>
+    /// <param name="why">The reason for a failure.</param>
+    /// <param name="link">The secret key that makes its holder a member of a private object. Null for an invitation that gives no access.</param>
+    /// <param name="isOwnerNear">
+    /// True if the owner can be found by its key on the local network. It is then listed even if other peers have addresses.
+    /// </param>
     public static bool TryWrite(
         ContentHash id, string typeId, ContentHash owner, IReadOnlyList<PeerAddress> addresses, IReadOnlyList<InvitedTracker> trackers,
         out byte[] bytes, out string why, SecretKey? link = null, bool isOwnerNear = false)
@@ -71,12 +77,12 @@ internal static class ObjectInvitations
         return isOne;
     }
 
-    // fe80::/10. Without IPAddress, which a browser would have to download for this.
+    // Tests for fe80::/10. It avoids IPAddress, because a browser would have to download that assembly.
     private static bool IsLinkLocal(string text) => Uri.TryCreate(text, UriKind.Absolute, out var uri)
         && uri.HostNameType == UriHostNameType.IPv6
         && uri.DnsSafeHost is ['f' or 'F', 'e' or 'E', '8' or '9' or >= 'a' and <= 'b' or >= 'A' and <= 'B', not ':', ..];
 
-    // Whoever made an object of a type that is not known here chose its name.
+    // Omits a type id that does not fit the invitation format. The id of an unknown type is untrusted text from the object's creator.
     private static string TypeName(string typeId) =>
         typeId.Length <= InvitationCodec.TypeNameCharsMax && typeId.All(c => c is > ' ' and < '\x7f') ? typeId : "";
 }

@@ -4,13 +4,13 @@ using Hhs.Protocols.Pool;
 
 namespace Hhs.Actors.Mesh;
 
-/// <summary>Address of a peer, and the key that it must prove to have: <c>keyId@ws://host:port</c>.</summary>
+/// <summary>The address of a peer, with the key that the peer must prove to have: <c>keyId@ws://host:port</c>.</summary>
 /// <param name="KeyId">The key id that the peer must prove in the handshake.</param>
 /// <param name="Endpoint">The address to dial.</param>
 [JsonConverter(typeof(PeerAddressConverter))]
 public sealed record PeerAddress(ContentHash KeyId, Uri Endpoint)
 {
-    /// <summary>Reads what a person typed; false and the reason when it is not an address.</summary>
+    /// <summary>Parses an address of the form <c>keyId@ws://host:port</c>. On failure, returns false and a message for the user.</summary>
     public static bool TryParse(string text, out PeerAddress address, out string why)
     {
         address = null!;

@@ -3,7 +3,7 @@ using Hhs.Model.Json.Converters;
 
 namespace Hhs.Actors.Mesh;
 
-/// <summary>A peer's address in JSON: the text that people pass on.</summary>
+/// <summary>Converts a <see cref="PeerAddress"/> to and from a JSON string of the form <c>keyId@ws://host:port</c>.</summary>
 [EditorBrowsable(Never)] public sealed class PeerAddressConverter : TextConverter<PeerAddress>
 {
     /// <inheritdoc/>

@@ -4,10 +4,10 @@ using Hhs.Protocols.PeerExchange;
 
 namespace Hhs.Actors.PeerExchange;
 
-/// <summary>Members whom this node has met or was told of, kept in its store as settings <c>acquaintance/KEYID</c>.</summary>
+/// <summary>The peers that this node has connected to or learned of by peer exchange, stored as settings <c>acquaintance/KEYID</c>.</summary>
 internal sealed class StoredAcquaintances(IJournal journal)
 {
-    /// <summary>All that can be read.</summary>
+    /// <summary>Returns all stored peers. Unreadable settings are skipped.</summary>
     public IReadOnlyList<Acquaintance> All()
     {
         var members = new List<Acquaintance>();
@@ -15,19 +15,19 @@ internal sealed class StoredAcquaintances(IJournal journal)
         return members;
     }
 
-    /// <summary>Keeps what is known of a member now; null for nothing any more.</summary>
+    /// <summary>Stores the encoded information about a peer. Null removes the peer.</summary>
     public void Put(KeyId key, byte[]? known)
     {
         if (known is not null || journal.TryGetSetting(StoreKeys.Acquaintance + key, out _)) journal.PutSetting(StoreKeys.Acquaintance + key, known);
     }
 
-    /// <summary>Forgets who took part in an object.</summary>
+    /// <summary>Removes an object from all stored peers, and removes the peers that then have no object left.</summary>
     public void Forget(ContentHash id)
     {
         foreach (var member in All()) if (member.Forget(id)) Put(member.Key, member.Objects.Any() ? member.Write() : null);
     }
 
-    /// <summary>Forgets all.</summary>
+    /// <summary>Removes all stored peers.</summary>
     public void Clear()
     {
         foreach (var (name, _) in journal.Settings(StoreKeys.Acquaintance)) journal.PutSetting(name, null);

@@ -16,7 +16,7 @@ internal static class CommandPlanner
     public static Reject? Plan(LocalObject local, ref IReadOnlyList<IObjectCommand> commands, SecretKey author) =>
         WhyNotPlanned(local, ref commands) ?? WhyNotConcurrent(local, ref commands) ?? WhyNotAll(local, commands, author);
 
-    // Puts the operations of a patch in its place; other commands stay as they are.
+    // Replaces an undo, revert or restore command with its operations. Other commands stay unchanged.
     private static Reject? WhyNotPlanned(LocalObject local, ref IReadOnlyList<IObjectCommand> commands)
     {
         if (commands is not [var whole] || Innermost(whole) is not PatchMessages.Patching asked) return null;
@@ -35,7 +35,7 @@ internal static class CommandPlanner
         }
     }
 
-    // A private object's contents have a log of their own, without the entries about members and keys.
+    // The parameter contents is the log of the data. In a private object, that log lacks the entries about members and keys.
     private static Patch PatchOf(LocalObject local, PatchMessages.Patching asked, DagLog contents, DagVersion on, DagVersion now)
     {
         switch (asked)
@@ -57,7 +57,7 @@ internal static class CommandPlanner
             ? entry : throw new ArgumentException($"object {local.Replica.Id} has no such version here: it lacks entry {hash}");
     }
 
-    // Puts the operations of such a command in its place; other commands stay as they are.
+    // Replaces an IConcurrentCommand with its operations, based on a version without the writes that its author has not seen.
     private static Reject? WhyNotConcurrent(LocalObject local, ref IReadOnlyList<IObjectCommand> commands)
     {
         if (commands is not [IConcurrentCommand asked]) return null;
@@ -74,13 +74,14 @@ internal static class CommandPlanner
         }
         commands = operations;
         if (unseen.Count == 0) return null;
-        // The contents of a private object have a log of their own, but rights are in this one.
+        // Name a version of the outer log even for a private object, because the outer log holds the permissions.
         var on = log.PositionOf(log.VersionWithout(unseen, local.Count));
         commands = [.. operations.Select(operation => new ObjectMessages.At(on, operation))];
         return null;
     }
 
-    // An author who may insert and may not delete would leave half of a patch or an edit. The first operation is judged when it is written.
+    // Checks the permission for each kind of operation in advance. Otherwise an author who may insert but not delete would write
+    // half of an undo or edit. The first kind is skipped, because it is validated when the first operation is written.
     private static Reject? WhyNotAll(LocalObject local, IReadOnlyList<IObjectCommand> commands, SecretKey author)
     {
         if (commands.Count < 2) return null;
@@ -97,7 +98,7 @@ internal static class CommandPlanner
         if (command is ObjectMessages.At(_, var inner)) command = inner;
         try
         {
-            // As the write does it: in an open object the author must not have lost the right since.
+            // Build as the real write does. For an unencrypted object, TryBuild also checks that the author still has the permission.
             var payload = root == local.Replica.Object
                 ? local.TryBuild(command, on, author, out var why)
                 : LocalObject.Build(command, root, at, author, out why);

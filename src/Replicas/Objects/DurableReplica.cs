@@ -7,15 +7,20 @@ using Hhs.Protocols.Sync;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Durable prefix of an object's log: the only part that is shown, acknowledged or gossiped.</summary>
+/// <summary>The durable prefix of an object's log: the entries that the journal has stored. Only these are acknowledged, shown or sent to peers.</summary>
 /// <remarks>
-/// The object's log runs ahead of the disk; this is its prefix that the journal has. The object advances it, its gossip
-/// channel reads it on another thread: the log allows that for entries below a published number, see <see cref="DagLog"/>.
-/// <para>Why the log runs ahead: waiting for each entry of a chain takes a flush each, a hundred a second on a disk that flushes in 10 ms. Appending after
-/// the write needs an overlay of the graph and of every view, which is the log written twice. Acknowledging first loses what people were told is
-/// safe.</para>
-/// <para>Why the channel reads it directly (decision 005): a walk by messages would fill the mailbox in which writes wait, and stop the sync machine in the
-/// middle of a step. Immutable collections would allocate on every append. One actor for both would put peers' requests before a user's write.</para>
+/// The log in memory runs ahead of the disk. The object advances this prefix, and its gossip channel reads the prefix on another thread.
+/// <see cref="DagLog"/> allows such reads for entries below a published count.
+/// <para>
+/// The log runs ahead because waiting for each entry of a chain costs one flush per entry: 100 entries a second if a flush takes 10 ms.
+/// Appending only after the disk write would need an overlay of the graph and of every view, which duplicates the log's code.
+/// Acknowledging before the disk write could lose changes that were reported as safe.
+/// </para>
+/// <para>
+/// The gossip channel reads the log directly (decision 005). Walking the log by messages would fill the mailbox in which writes wait,
+/// and pause the sync machine in the middle of a step. Immutable collections would allocate on every append.
+/// One actor for both jobs would make a user's write wait behind the requests of peers.
+/// </para>
 /// </remarks>
 internal sealed class DurableReplica(Replica replica, PayloadStore payloads) : ISyncReplica
 {
@@ -23,7 +28,7 @@ internal sealed class DurableReplica(Replica replica, PayloadStore payloads) : I
     private readonly TipSet _tips = new();
     private volatile int _count;
     private volatile Position _frontier = Position.Empty;
-    private volatile int[] _respelled = [];   // replaced where it is full, so that others can go on reading
+    private volatile int[] _respelled = [];   // A full array is replaced by a larger copy, so that other threads can keep reading.
     private volatile int _respelledCount;
 
     /// <inheritdoc/>
@@ -38,7 +43,7 @@ internal sealed class DurableReplica(Replica replica, PayloadStore payloads) : I
     /// <inheritdoc/>
     public bool IsAttachment => _count > 0 && replica.Object is AttachmentObject;
 
-    /// <summary>The frontier as a version of the log. For the object's own use.</summary>
+    /// <summary>The heads of the durable entries, as a version of the log. Use it only on the object's own thread.</summary>
     public DagVersion Version
     {
         get
@@ -49,10 +54,11 @@ internal sealed class DurableReplica(Replica replica, PayloadStore payloads) : I
         }
     }
 
-    /// <summary>The journal has all entries up to this number. For the object's own use.</summary>
+    /// <summary>Marks the first <paramref name="count"/> entries of the log as durable. Call it only on the object's own thread.</summary>
     public void AdvanceTo(int count)
     {
-        if (_count == 0 && count == _log.Count) foreach (int tip in _log.FrontierVersion.Tips) _tips.Add(tip, [], _log);   // just opened: no need to walk it
+        // A log that was just loaded is durable as a whole, so take its heads without walking it.
+        if (_count == 0 && count == _log.Count) foreach (int tip in _log.FrontierVersion.Tips) _tips.Add(tip, [], _log);
         else for (int entry = _count; entry < count; entry++) _tips.Add(entry, _log.PrevOf(entry), _log);
         for (; _respelledCount < replica.Respelled.Count && replica.Respelled[_respelledCount] < count; _respelledCount++)
         {
@@ -91,14 +97,14 @@ internal sealed class DurableReplica(Replica replica, PayloadStore payloads) : I
         return Contains(entry) && payloads.TryRead(entry, out json);
     }
 
-    // Until the rules are found, the entry itself can tell them: then the object decides.
+    // Null while the rule set is unknown. An incoming entry may reveal the rule set, so the object must decide its JSON spelling.
     Spelling? ISyncReplica.Spelling => replica.AreRulesFound ? replica.Spelling : null;
 
     ReadOnlySpan<int> ISyncReplica.Respelled
     {
         get
         {
-            int count = _respelledCount;   // first: whatever array comes after has so many
+            int count = _respelledCount;   // Read the count first: any array that is read afterwards has at least that many items.
             return _respelled.AsSpan(0, count);
         }
     }

@@ -5,20 +5,20 @@ using Hhs.Model.Types.Authority;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Verifies signatures somewhere else, and answers with the claims that are true.</summary>
+/// <summary>Verifies signatures outside the object's thread, and returns the claims whose signatures are valid.</summary>
 internal delegate Task<IReadOnlyList<SignatureClaim>> VerifySignatures(IReadOnlyList<SignatureClaim> claims);
 
-/// <summary>Queue of entries that came from elsewhere and are not judged yet: judged in their order, what has come together at one go.</summary>
+/// <summary>Queue of received entries that await validation. It keeps their order, and validates entries that arrived together as one batch.</summary>
 /// <remarks>
-/// In a long sync each offer is small, and the next are here already. They are gathered, and their signatures verified on other threads, or by
-/// the browser, while the object judges those before. No verdict comes from there: whoever judges finds some checks made, and makes the others.
-/// A single change is judged at once.
-/// Bound: the sync machine offers no more than <see cref="Protocols.Sync.SyncSettings.PendingEntriesMax"/> entries that have no verdict.
+/// During a long sync, many small offers arrive in quick succession. The queue groups them, and has their signatures verified on other threads,
+/// or by the browser, while the object validates the previous batch. This only saves work: the object still makes every decision,
+/// and verifies any signature that was not verified ahead. A single change is validated without this step.
+/// The queue is bounded, because the sync machine offers at most <see cref="Protocols.Sync.SyncSettings.PendingEntriesMax"/> unvalidated entries.
 /// </remarks>
-/// <param name="target">The object; null as long as nothing of it is here.</param>
-/// <param name="post">Has <see cref="Next"/> called where the object lives, behind what waits there. Safe from every thread.</param>
-/// <param name="verify">Verifies signatures ahead; null to leave all to whoever judges.</param>
-/// <param name="worthMin">So many signatures are worth it.</param>
+/// <param name="target">Returns the object, or null while its create entry is missing.</param>
+/// <param name="post">Schedules a call of <see cref="Next"/> on the object's thread, after the work already queued there. Must be thread-safe.</param>
+/// <param name="verify">Verifies signatures ahead. With null, all signatures are verified during validation.</param>
+/// <param name="worthMin">The smallest number of signatures that is worth verifying ahead.</param>
 internal sealed class EntryIntake(Func<ReplicatedObject?> target, Action post, VerifySignatures? verify, int worthMin)
 {
     private readonly Queue<Offer> _waiting = [];
@@ -29,21 +29,21 @@ internal sealed class EntryIntake(Func<ReplicatedObject?> target, Action post, V
 
     private sealed class Batch
     {
-        public volatile IReadOnlyList<SignatureClaim>? Good;   // null while they are being verified
+        public volatile IReadOnlyList<SignatureClaim>? Good;   // Null while the signatures are being verified.
 
         public Queue<Offer> Offers { get; } = [];
     }
 
-    /// <summary>Whether nothing waits.</summary>
+    /// <summary>True if no entry awaits validation.</summary>
     public bool IsEmpty => _waiting.Count + _verifying.Count == 0;
 
-    /// <summary>Whether entries are only kept for now, since there is no room to store them.</summary>
+    /// <summary>True while entries are queued but not validated, because the store has no capacity for them.</summary>
     public bool IsPaused { get; private set; }
 
-    /// <summary>Takes entries in.</summary>
+    /// <summary>Queues entries for validation.</summary>
     /// <param name="entries">The entries, in topological order.</param>
-    /// <param name="judge">Judges them.</param>
-    /// <param name="fail">Tells whoever waits for it that this will not happen.</param>
+    /// <param name="judge">Validates the entries. It is called from <see cref="Next"/>.</param>
+    /// <param name="fail">Called if the validation throws, or if the queue ends before it.</param>
     public void Add(IReadOnlyList<Entry> entries, Action judge, Action? fail = null)
     {
         _waiting.Enqueue(new(entries, judge, fail));
@@ -58,12 +58,12 @@ internal sealed class EntryIntake(Func<ReplicatedObject?> target, Action post, V
         if (!IsEmpty) NextSoon();
     }
 
-    /// <summary>Judges the next that are ready.</summary>
+    /// <summary>Validates the next batch if its signatures have been verified, and starts verifying a further batch.</summary>
     public void Next()
     {
         _isPosted = false;
         if (IsPaused) return;
-        // First the next are given to the other threads, then this one is busy with judging.
+        // Start the next verification first, so that other threads work while this thread validates.
         bool isWorthAhead = _verifying.Count < VerifyingMax && _waiting.Count >= WorthAhead;
         if (_waiting.Count > 0 && (_verifying.Count == 0 || isWorthAhead)) Verify();
         if (!_verifying.TryPeek(out var next) || next.Good is not { } good) return;
@@ -72,7 +72,7 @@ internal sealed class EntryIntake(Func<ReplicatedObject?> target, Action post, V
         try
         {
             while (next.Offers.TryDequeue(out var offer)) Judge(offer);
-            _verifying.TryDequeue(out _);   // not before: if one fails, the rest of the batch still waits for a verdict or for the end
+            _verifying.TryDequeue(out _);   // Dequeue last: if an offer throws, the rest of its batch must stay queued for the next call or for End.
         }
         finally
         {
@@ -81,7 +81,7 @@ internal sealed class EntryIntake(Func<ReplicatedObject?> target, Action post, V
         }
     }
 
-    /// <summary>Nothing more is judged.</summary>
+    /// <summary>Empties the queue, and calls the failure callback of each queued offer.</summary>
     public void End()
     {
         foreach (var offer in _verifying.SelectMany(batch => batch.Offers).Concat(_waiting)) offer.Fail?.Invoke();
@@ -89,7 +89,7 @@ internal sealed class EntryIntake(Func<ReplicatedObject?> target, Action post, V
         _waiting.Clear();
     }
 
-    /// <summary>Verifies on all cores.</summary>
+    /// <summary>Verifies signatures in parallel on the thread pool, and returns the valid claims.</summary>
     public static async Task<IReadOnlyList<SignatureClaim>> OnAllCoresAsync(IReadOnlyList<SignatureClaim> claims)
     {
         var batches = claims.Chunk(BatchMax).Select(batch => Task.Run(() => SignatureClaim.Verify(batch)));
@@ -140,7 +140,7 @@ internal sealed class EntryIntake(Func<ReplicatedObject?> target, Action post, V
         }
         catch (Exception)
         {
-            // Whoever judges makes the checks.
+            // The signatures are then verified during validation.
         }
         batch.Good = good;
         post();
@@ -157,14 +157,14 @@ internal sealed class EntryIntake(Func<ReplicatedObject?> target, Action post, V
             }
             catch (Exception)
             {
-                // The judge comes upon the same failure, and tells the sender of this entry. Here it would hold up the queue for ever.
+                // Validation will hit the same error and report it to the entry's sender. Throwing now would block the queue forever.
             }
         }
         return claims;
     }
 
-    private const int TogetherMax = 512;   // who asks something of the object waits for so many verdicts at most
+    private const int TogetherMax = 512;   // Entries per batch. A request to the object waits behind about this many validations at most.
     private const int VerifyingMax = 2;
     private const int WorthAhead = 64;
-    private const int BatchMax = 128;   // above it a batch gets little cheaper, and others wait longer for the thread
+    private const int BatchMax = 128;   // Signatures per task. A larger batch is barely cheaper per signature, and blocks its thread longer.
 }

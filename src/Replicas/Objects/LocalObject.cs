@@ -13,33 +13,51 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>One object as a node has it, whatever runs the node: judges what is written and offered, and answers from what is durable.</summary>
+/// <summary>This device's copy of one object: it writes local changes, validates received entries, and answers queries.</summary>
 /// <remarks>
-/// It stores and sends nothing: its owner gives <see cref="TakeUnstored"/> to the journal, one batch after the other, and then calls
-/// <see cref="Stored"/>. In a running peer that is an <see cref="ObjectMachine"/>.
+/// <para>
+/// Inputs: commands (<see cref="Write"/>), entries from peers (<see cref="Judge"/>) or from a file (<see cref="Take"/>), and queries
+/// (<see cref="Answer"/>). A write builds the entry, chooses its predecessors, and appends it to the log in memory.
+/// </para>
+/// <para>
+/// Outputs: return values only. This class neither stores nor sends entries. Its owner passes <see cref="TakeUnstored"/> to the journal,
+/// one batch at a time, and calls <see cref="Stored"/> after each. In a running peer, <see cref="ObjectMachine"/> decides when that happens.
+/// </para>
+/// <para>
+/// Threading: not thread-safe. Only the owner's actor or event loop may call it. The gossip channel may read <see cref="Durable"/> on another thread.
+/// </para>
+/// <para>
+/// Invariants: local and received entries pass the same validation, <see cref="Replica.Admit"/>. Entries become durable in the order of the log.
+/// Queries see only durable entries, unless <see cref="AnswersAhead"/> is set. A refused command leaves the earlier commands of its call written.
+/// </para>
+/// <para>
+/// Neighbours: <see cref="Replica"/> holds the log and the data type, <see cref="PayloadStore"/> the payloads, and <see cref="DurableReplica"/>
+/// the stored prefix. <see cref="CommandPlanner"/> expands an undo into operations, and <see cref="TipChooser"/> picks among too many heads.
+/// <see cref="EncryptedObject"/> takes over the writes and reads of a private object.
+/// </para>
 /// </remarks>
-/// <param name="replica">Its log and type.</param>
-/// <param name="payloads">Its payloads.</param>
-/// <param name="tipsMax">How many predecessors an entry that is written here has at most.</param>
+/// <param name="replica">The object's log and data type.</param>
+/// <param name="payloads">The payloads of the object's entries.</param>
+/// <param name="tipsMax">The maximum number of predecessors of a locally written entry.</param>
 internal sealed class LocalObject(Replica replica, PayloadStore payloads, int tipsMax = Limits.PrevEntryHashesMax)
 {
     private readonly TipChooser _tips = new(replica, tipsMax);
     private List<JournalEntry> _unstored = [];
-    private bool _isAdmitting;   // an exception then may leave half an entry in the log
+    private bool _isAdmitting;   // While this is true, an exception may leave a half-added entry in the log.
 
     /// <summary>The object's log and type.</summary>
     public Replica Replica => replica;
 
-    /// <summary>What the journal has of it.</summary>
+    /// <summary>The prefix of the log that the journal has stored.</summary>
     public DurableReplica Durable { get; } = new(replica, payloads);
 
-    /// <summary>Whether answers are from all that is admitted: for who holds them back until that is durable.</summary>
+    /// <summary>True if queries also see entries that are not durable yet. The owner must then delay its responses until those entries are stored.</summary>
     public bool AnswersAhead { get; init; }
 
-    /// <summary>Who reads private objects here; null for nobody.</summary>
+    /// <summary>The device key that decrypts private objects. With null, their contents cannot be read.</summary>
     public SecretKey? Reader { get; init; }
 
-    /// <summary>Told of an exception in a command, question or delta, whose caller alone is then refused. Null lets the exception pass.</summary>
+    /// <summary>Receives an exception from a command, query or delta. Only that caller is then refused. With null, the exception propagates.</summary>
     public Action<Exception>? CallFailed { get; init; }
 
     /// <summary>The store that holds the object.</summary>
@@ -70,12 +88,12 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
         return (replica.Object!, version);
     }
 
-    /// <summary>Writes operations, each on top of the one before, until one is refused.</summary>
-    /// <remarks>They stand on all that is known, or on the version that <see cref="ObjectMessages.At"/> names.</remarks>
-    /// <param name="commands">The operations.</param>
-    /// <param name="author">Who signs them.</param>
-    /// <param name="admit">What is called in the place of <see cref="Replica.Admit"/>, by who watches it.</param>
-    /// <param name="stamp">Their time and name.</param>
+    /// <summary>Writes commands in order, each based on the previous one, and stops at the first that is refused.</summary>
+    /// <remarks>A command is based on the latest version, or on the version that <see cref="ObjectMessages.At"/> names.</remarks>
+    /// <param name="commands">The commands.</param>
+    /// <param name="author">The key that signs the operations.</param>
+    /// <param name="admit">A wrapper around <see cref="Replica.Admit"/>, for example for tracing; null for none.</param>
+    /// <param name="stamp">The time and author name to record in the operations.</param>
     public Written Write(
         IReadOnlyList<IObjectCommand> commands,
         SecretKey author,
@@ -132,23 +150,27 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
         return new(why) { More = command.Explain(replica.Object!, on, author) };
     }
 
-    /// <summary>Whether the object can go on after an exception. Trouble of the store and broken invariants are mended by reading it again.</summary>
+    /// <summary>Returns true if an exception affects only one call, so that the object can continue.</summary>
+    /// <remarks>Store errors and broken invariants give false, because the object must be reloaded after them.</remarks>
     public bool IsOfCall(Exception failure)
     {
         bool needsReload = failure is JournalException or InvalidDataException or UnreachableException or OutOfMemoryException;
         return CallFailed is not null && !_isAdmitting && !needsReload;
     }
 
-    /// <summary>Reports such an exception, and answers the refusal for its caller.</summary>
+    /// <summary>Reports an exception for which <see cref="IsOfCall"/> is true, and returns the refusal for the caller.</summary>
     public ObjectProtocol.Refused RefuseCall(Exception failure)
     {
         CallFailed!(failure);
         return Refusal(RejectCode.InvalidOperation, $"the call failed with {failure.GetType().Name}: {failure.Message}");
     }
 
-    /// <summary>Judges entries that a peer offers, or the create entry. What is admitted is in no list: it is told when it is durable.</summary>
-    /// <param name="offered">The entries.</param>
-    /// <param name="admit">As for <see cref="Write"/>.</param>
+    /// <summary>
+    /// Validates entries from a peer, or the create entry. Returns the entries that are already durable, refused, or waiting for another object.
+    /// </summary>
+    /// <remarks>The result omits newly admitted entries, because they are announced only when they are durable.</remarks>
+    /// <param name="offered">The entries, in topological order.</param>
+    /// <param name="admit">See <see cref="Write"/>.</param>
     public ObjectProtocol.Judged Judge(IReadOnlyList<Entry> offered, Func<Entry, Judgement>? admit = null)
     {
         List<ContentHash> known = [], deferred = [];
@@ -162,7 +184,7 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
                 case Judgement.Known: if (Durable.Contains(entry.Hash)) known.Add(entry.Hash); break;
                 case Judgement.Refused(var why): refused.Add((entry.Hash, why)); break;
                 case Judgement.Waiting:
-                    // What waits for a predecessor builds on something refused or deferred above, which says it all.
+                    // An entry with a missing predecessor needs no result of its own: that predecessor was reported as refused or deferred.
                     if (replica.Log.MissingOf(entry.Header.PrevEntryHashes).Count == 0) deferred.Add(entry.Hash);
                     break;
             }
@@ -170,8 +192,9 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
         return new(known, refused, deferred);
     }
 
-    /// <summary>Judges entries that somebody here has brought, up to the first that cannot stand. One that waits for another of them comes after it.</summary>
-    /// <returns>The last one that is here now, if any, and the verdict on the last one that was judged.</returns>
+    /// <summary>Validates imported entries, and stops at the first that is refused or needs another object.</summary>
+    /// <remarks>An entry that waits for another entry of the same object is retried after the others, for a limited number of rounds.</remarks>
+    /// <returns>The last accepted entry, or null if there is none, and the result of the last validation.</returns>
     public (ContentHash? Last, Judgement? End) Take(IReadOnlyList<Entry> brought)
     {
         ContentHash? last = null;
@@ -201,13 +224,13 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
         return (last, end);
     }
 
-    /// <summary>Whether something is admitted that was not taken for the journal yet.</summary>
+    /// <summary>True if some admitted entries have not been taken for the journal yet.</summary>
     public bool HasUnstored => _unstored.Count > 0;
 
     /// <summary>The admitted entries that have not been taken for the journal yet.</summary>
     public IReadOnlyList<JournalEntry> Unstored => _unstored;
 
-    /// <summary>Takes what was admitted since the last time.</summary>
+    /// <summary>Removes and returns the entries that were admitted since the last call, for the caller to store.</summary>
     public IReadOnlyList<JournalEntry> TakeUnstored()
     {
         var taken = _unstored;
@@ -215,7 +238,8 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
         return taken;
     }
 
-    /// <summary>The same, but of an attachment about 1 MiB: other objects' commits go between. The rest is for after <see cref="Stored"/>.</summary>
+    /// <summary>Works like <see cref="TakeUnstored"/>, but takes only about 1 MiB of an attachment, so that other objects can commit in between.</summary>
+    /// <remarks>Take the rest after <see cref="Stored"/>.</remarks>
     public IReadOnlyList<JournalEntry> TakeNextUnstored()
     {
         if (replica.Object is not AttachmentObject || _unstored.Count <= PiecesTogetherMax) return TakeUnstored();
@@ -224,7 +248,7 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
         return taken;
     }
 
-    /// <summary>The journal has what was taken.</summary>
+    /// <summary>Marks a batch from <see cref="TakeUnstored"/> as durable, and returns the hashes of its entries.</summary>
     public IReadOnlyList<ContentHash> Stored(IReadOnlyList<JournalEntry> entries)
     {
         var names = new ContentHash[entries.Count];
@@ -237,8 +261,8 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
         return names;
     }
 
-    /// <summary>Answers a question about what is durable: with <see cref="ObjectProtocol.Answered"/> or <see cref="ObjectProtocol.Refused"/>.</summary>
-    /// <exception cref="MissingDependencyException">It needs another object that is not here yet.</exception>
+    /// <summary>Runs a query. Returns <see cref="ObjectProtocol.Answered"/> or <see cref="ObjectProtocol.Refused"/>.</summary>
+    /// <exception cref="MissingDependencyException">The query needs another object that has not arrived yet.</exception>
     public object Answer(ObjectProtocol.Ask ask)
     {
         if (Durable.Count == 0) return ObjectProtocol.NotHere(replica.Id);
@@ -250,7 +274,7 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
         {
             return AnswerAt(ask.Query, version);
         }
-        catch (ArgumentException mistake)   // the caller's
+        catch (ArgumentException mistake)   // The query had a bad argument.
         {
             return new ObjectProtocol.Refused(Reject.Of(mistake));
         }
@@ -264,7 +288,7 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
         }
     }
 
-    /// <summary>How it stands: <see cref="ObjectProtocol.Status"/>, or <see cref="ObjectProtocol.Refused"/> where nothing is here.</summary>
+    /// <summary>The object's <see cref="ObjectProtocol.Status"/>, or <see cref="ObjectProtocol.Refused"/> if none of its entries is durable yet.</summary>
     public object Status
     {
         get
@@ -280,7 +304,7 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
         }
     }
 
-    /// <summary>Durable entries with their payloads.</summary>
+    /// <summary>Returns a range of the entries that queries can see, with their payloads.</summary>
     public ObjectProtocol.Log Log(ObjectProtocol.GetLog get)
     {
         var entries = new List<Entry>();
@@ -294,8 +318,8 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
         return new(entries, Count);
     }
 
-    /// <summary>Why nobody here can write it or ask about what it says; null where they can.</summary>
-    /// <remarks>docs/protocol/types.md: what is of an unknown type is kept, served, counted, listed; what it says is for those who know the type.</remarks>
+    /// <summary>Returns a refusal if the object has not arrived or its type is unknown, and null if it can be written and queried.</summary>
+    /// <remarks>An object of an unknown type is still stored, served, counted and listed. Source: docs/protocol/types.md.</remarks>
     public ObjectProtocol.Refused? WhyNotUsable()
     {
         if (replica.Object is null) return ObjectProtocol.NotHere(replica.Id);
@@ -426,16 +450,16 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
 
     private static ObjectProtocol.Refused Refusal(RejectCode code, string detail) => new(new(code, detail));
 
-    /// <summary>Refusal of who asks what a private object says, and is no member.</summary>
+    /// <summary>The refusal for reading or writing a private object if this device is no member or has no key yet.</summary>
     public static readonly Reject NotForUs =
         new(RejectCode.Declined, "the object is private, and this device is no member of it, or has not got its key yet");
 
     private static readonly Reject NotOnAll =
         new(RejectCode.InvalidOperation, "a change that affects the writes of others must be based on all that is known, not on an earlier version");
 
-    private const int CachedTogetherMax = 256;   // of more that are stored together each would only drive out the one before
+    private const int CachedTogetherMax = 256;   // Larger batches are not cached, because their payloads would only evict each other.
     private const int PiecesTogetherMax = 16;
-    private const int RoundsAtOnce = 8;   // others have their turn between them
+    private const int RoundsAtOnce = 8;   // Limits the time for which one import blocks other requests.
 
     /// <summary>The state of one call of <see cref="Write"/>: the entries that it has appended so far.</summary>
     public sealed class Batch(LocalObject owner, Func<Entry, Judgement> admit, int capacity)
@@ -453,10 +477,13 @@ internal sealed class LocalObject(Replica replica, PayloadStore payloads, int ti
         public int Append(Literal payload, DagVersion on, out Reject why) => owner.Append(this, payload, on, out why);
     }
 
-    /// <summary>Outcome of commands: the entries that they made, the last of them or the one that was here already, and why the next was refused.</summary>
+    /// <summary>The result of <see cref="Write"/>.</summary>
+    /// <param name="Admitted">The new entries, in the order of writing.</param>
+    /// <param name="Last">The entry of the last written command. It may have existed before. Default if there is none.</param>
+    /// <param name="Refused">The refusal of the command that stopped the write; null if all commands were written.</param>
     public sealed record Written(IReadOnlyList<ContentHash> Admitted, ContentHash Last, ObjectProtocol.Refused? Refused)
     {
-        /// <summary>The writer's answer: <see cref="ObjectProtocol.Applied"/> or <see cref="ObjectProtocol.Refused"/>.</summary>
+        /// <summary>Returns the response for the writer: <see cref="ObjectProtocol.Applied"/> or <see cref="ObjectProtocol.Refused"/>.</summary>
         public object AnswerTo(Byline? by)
         {
             var entries = by is null ? null : Admitted;

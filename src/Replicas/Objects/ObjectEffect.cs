@@ -5,45 +5,50 @@ using Hhs.Protocols.Parts;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Effects of a <see cref="ReplicaMachine"/>. Its driver carries each out as it comes.</summary>
-/// <remarks>Askers and subscribers are what the driver gave to <see cref="ReplicaMachine.Say"/>: actors in a node, calls and readers in a page.</remarks>
+/// <summary>An action that a <see cref="ReplicaMachine"/> asks its driver to carry out. The driver does so immediately.</summary>
+/// <remarks>
+/// Callers and subscribers are the opaque values that the driver passed to <see cref="ReplicaMachine.Say"/>:
+/// actors in a node, and pending calls or change readers on the event loop.
+/// </remarks>
 internal abstract record ObjectEffect
 {
-    private ObjectEffect() { }   // closed: a driver must know them all
+    private ObjectEffect() { }   // The hierarchy is closed, because a driver must handle every effect.
 
-    /// <summary>Answers a question. A refusal also ends a subscription.</summary>
+    /// <summary>Sends the response to a request. A refusal also ends a subscription.</summary>
     public sealed record Answer(object To, object Message) : ObjectEffect;
 
-    /// <summary>Call <see cref="ObjectMachine.TimerFired"/> after the time given; replaces an armed timer of the same name.</summary>
+    /// <summary>Call <see cref="ObjectMachine.TimerFired"/> after the given delay. This replaces a running timer of the same kind.</summary>
     public sealed record ArmTimer(ObjectTimer Timer, TimeSpan After) : ObjectEffect;
 
-    /// <summary>Waiting questions may have an answer now: say each of <see cref="ReplicaMachine.TakeWaiting"/> again.</summary>
+    /// <summary>
+    /// Waiting requests may be answerable now. Take them with <see cref="ReplicaMachine.TakeWaiting"/>, and pass each to the machine again.
+    /// </summary>
     public sealed record AskAgain : ObjectEffect
     {
         public static readonly AskAgain Instance = new();
     }
 
-    /// <summary>Nothing of the object is here, and an attempt to get it has failed.</summary>
+    /// <summary>The object has no entries on this device, and an attempt to get it has failed.</summary>
     public sealed record GiveUp(Reject Why) : ObjectEffect;
 
-    /// <summary>For the sync machine, which tells peers: entries that became durable, or verdicts on an offer.</summary>
-    /// <param name="Judged">The entries.</param>
+    /// <summary>Passes entries that became durable, or the validation results of an offer, to the sync machine, which informs the peers.</summary>
+    /// <param name="Judged">The entries, grouped by result.</param>
     /// <param name="OfferedBy">The sender of the offer; null for entries that became durable.</param>
     public sealed record Gossip(ObjectProtocol.Judged Judged, object? OfferedBy = null) : ObjectEffect;
 
-    /// <summary>Entries are durable: tell the objects that are judged by this one.</summary>
+    /// <summary>Entries became durable. Notify the objects that depend on this object, for example for their permissions.</summary>
     public sealed record Grew(IReadOnlyList<JournalEntry> Entries) : ObjectEffect;
 
-    /// <summary>A question needs an object that no peer can bring. Refuse it, unless something written here answers it first.</summary>
+    /// <summary>A request needs another object, and no peer will connect. Refuse the request, unless a local write makes it answerable first.</summary>
     public sealed record RefuseSoon(object To, ObjectProtocol.Refused Refusal) : ObjectEffect;
 
-    /// <summary>The sync machine is to offer again what was put off for another object.</summary>
+    /// <summary>Tells the sync machine to offer again the entries that were waiting for another object.</summary>
     public sealed record RetryDeferred : ObjectEffect
     {
         public static readonly RetryDeferred Instance = new();
     }
 
-    /// <summary>Somebody waits for what only peers can bring.</summary>
+    /// <summary>A caller is waiting for the object. Fetch it from peers.</summary>
     public sealed record Seek : ObjectEffect
     {
         public static readonly Seek Instance = new();
@@ -52,41 +57,43 @@ internal abstract record ObjectEffect
         public int? PiecesMax { get; init; }
     }
 
-    /// <summary>A part stands on a new state, which may name other objects that it is judged by.</summary>
+    /// <summary>A partial copy has moved to a new snapshot, which may depend on further objects.</summary>
     public sealed record Stands : ObjectEffect
     {
         public static readonly Stands Instance = new();
     }
 
-    /// <summary>Entries were admitted: give <see cref="LocalObject.TakeUnstored"/> to the journal, then call <see cref="ObjectMachine.Stored"/>.</summary>
-    /// <remarks>One batch at a time is with the journal. The effect comes again after each, while entries are left.</remarks>
-    /// <param name="MayBeAtOnce">Whether <see cref="ObjectMachine.Stored"/> may be called while this is carried out.</param>
+    /// <summary>Entries were admitted. Pass <see cref="LocalObject.TakeUnstored"/> to the journal, then call <see cref="ObjectMachine.Stored"/>.</summary>
+    /// <remarks>Store only one batch at a time. The effect is raised again after each batch while entries remain.</remarks>
+    /// <param name="MayBeAtOnce">True if the driver may call <see cref="ObjectMachine.Stored"/> before it returns from this effect.</param>
     public sealed record Store(bool MayBeAtOnce) : ObjectEffect
     {
         public static readonly Store AtOnce = new(true), Later = new(false);
     }
 
-    /// <summary>Tells a subscriber of a change.</summary>
+    /// <summary>Sends a change to a subscriber.</summary>
     public sealed record Tell(object To, object Change) : ObjectEffect;
 
-    /// <summary>For the sync machine: a message to a peer that holds a part, and the time that it took to make.</summary>
+    /// <summary>
+    /// Sends a message through the sync machine to a peer that holds a partial copy. <c>Took</c> is the time spent on building the message.
+    /// </summary>
     public sealed record TellPart(PeerId Peer, PartMessage Message, TimeSpan Took) : ObjectEffect;
 
-    /// <summary>Something about the object for the log.</summary>
+    /// <summary>Logs a warning about the object.</summary>
     public sealed record Warn(string What) : ObjectEffect;
 
-    /// <summary>Entries were written here, and admitted.</summary>
+    /// <summary>Reports that entries were written locally and admitted. They may not be durable yet.</summary>
     /// <param name="Entries">The entries; at least one.</param>
-    /// <param name="By">The asker; null for upkeep.</param>
+    /// <param name="By">The caller, or null for the upkeep of members.</param>
     public sealed record Wrote(IReadOnlyList<ContentHash> Entries, object? By) : ObjectEffect;
 }
 
 /// <summary>Timers of an <see cref="ObjectMachine"/>.</summary>
 internal enum ObjectTimer
 {
-    /// <summary>A new state is due for the peers that hold a part.</summary>
+    /// <summary>A new signed snapshot is due for the peers that hold a partial copy.</summary>
     Claim,
 
-    /// <summary>A member of a private object may lack a key: see <see cref="LinkMessages.Tend"/>.</summary>
+    /// <summary>The upkeep of a private object's members and invitations is due. See <see cref="MemberUpkeep"/>.</summary>
     Upkeep,
 }

@@ -7,13 +7,33 @@ using Hhs.Protocols.Parts;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Decisions of a whole object, in a node and in a page: what is stored, who is answered and told, and in which order.</summary>
+/// <summary>
+/// The state machine of an object's full copy: it decides when entries are stored, and in which order peers, callers and subscribers learn of them.
+/// </summary>
 /// <remarks>
-/// An entry is judged and appended to the log in memory at once, so that the next can be judged on top of it. It is acknowledged, shown and gossiped
-/// when the journal has it: see <see cref="Stored"/>.
+/// <para>
+/// Inputs: requests (<see cref="ReplicaMachine.Say"/>), entries from peers (<see cref="Judge"/>), finished commits (<see cref="Stored"/>),
+/// timers, and messages from peers that hold a partial copy.
+/// Outputs: <see cref="ObjectEffect"/>s, which the driver carries out. The driver is <c>ObjectActor</c> in a node, and <c>LoopObject</c>
+/// on the event loop of a page or app. Both drivers therefore behave alike.
+/// </para>
+/// <para>
+/// An entry is validated and appended to the log in memory immediately, so that the next entry can build on it.
+/// When the journal has stored it, the machine notifies the peers, then dependent objects, then the writer, and last the subscribers.
+/// </para>
+/// <para>
+/// Invariants: a write is acknowledged only when it is durable, unless the caller delays its own response
+/// (<see cref="ReplicaSetup.HoldsAnswerBack"/>). Peers and subscribers never learn of an entry before it is durable.
+/// A read-only or closed machine takes no entries from peers, and does no upkeep.
+/// </para>
+/// <para>Threading: not thread-safe. The driver calls it from one actor or event loop, and may call it again while carrying out an effect.</para>
+/// <para>
+/// Neighbours: <see cref="LocalObject"/> writes, validates and queries. <see cref="MemberUpkeep"/> maintains a private object's keys and invitations.
+/// <see cref="PartHolders"/> serves partial copies, and <see cref="ReferenceWatch"/> notices references to attachments.
+/// </para>
 /// </remarks>
-/// <param name="local">The object, with all that the journal has counted as durable.</param>
-/// <param name="setup">Its surroundings.</param>
+/// <param name="local">The object. The entries that were loaded from the journal must already be marked as durable.</param>
+/// <param name="setup">The driver's settings and callbacks.</param>
 /// <param name="carryOut">Carries out each effect.</param>
 internal sealed class ObjectMachine(LocalObject local, ReplicaSetup setup, Action<ObjectEffect> carryOut)
     : ReplicaMachine(setup, carryOut)
@@ -28,19 +48,21 @@ internal sealed class ObjectMachine(LocalObject local, ReplicaSetup setup, Actio
 
     public override object Status => local.Status;
 
-    /// <summary>Why the journal takes no more writes; null while it does.</summary>
+    /// <summary>The reason why the journal accepts no more writes, or null if it accepts them.</summary>
     public string? ReadOnly { get; init; }
 
-    /// <summary>Called in the place of <see cref="Replica.Admit"/> for what is written here, by a driver that watches it.</summary>
+    /// <summary>A wrapper around <see cref="Replica.Admit"/> for locally written entries, for example for tracing. Null for none.</summary>
     public Func<Entry, Judgement>? Admit { get; init; }
 
-    /// <summary>Whether the journal has refused a batch, and is known to have stored none of it.</summary>
+    /// <summary>True if the journal has refused a batch, and is known to have stored none of it.</summary>
     public bool IsBatchRefused { get; set; }
 
-    /// <summary>How many peers hold a part, and are told of each new claim.</summary>
+    /// <summary>The number of peers that hold a partial copy and receive each new signed snapshot.</summary>
     public int PartFollowers => _partHolders?.Followers ?? 0;
 
-    /// <summary>Whether something would be lost if the object were unloaded now.</summary>
+    /// <summary>
+    /// True if the object must stay in memory, because unloading it would lose subscribers, waiting requests, unstored entries or other state.
+    /// </summary>
     public bool IsNeeded
     {
         get
@@ -51,12 +73,12 @@ internal sealed class ObjectMachine(LocalObject local, ReplicaSetup setup, Actio
         }
     }
 
-    /// <summary>Whether the driver is to call <see cref="LookForOwed"/> once, after the questions that have woken the object.</summary>
+    /// <summary>True if the driver must call <see cref="LookForOwed"/> once, after the requests that caused the object to be loaded.</summary>
     public bool MayOweUpkeep => _upkeep.MayBeNeeded;
 
-    /// <summary>Makes the object of its create entry, unless something of it is here.</summary>
-    /// <param name="create">The entry.</param>
-    /// <param name="asker">Answered when it is durable; null for an entry that a peer has shown.</param>
+    /// <summary>Creates the object from its create entry, unless the log already has entries.</summary>
+    /// <param name="create">The create entry.</param>
+    /// <param name="asker">The caller, which gets a response when the entry is durable. Null if the entry came from a peer.</param>
     public void Create(ObjectProtocol.CreateWith create, object? asker)
     {
         if (Replica.Log.Count == 0 && !TryBegin(create, asker)) return;
@@ -64,39 +86,39 @@ internal sealed class ObjectMachine(LocalObject local, ReplicaSetup setup, Actio
         StoreNext(ObjectEffect.Store.Later);
     }
 
-    /// <summary>Judges entries that a peer offers.</summary>
+    /// <summary>Validates entries that a peer offers, and has the valid ones stored.</summary>
     /// <param name="offered">The entries, in topological order.</param>
-    /// <param name="from">Comes back with the verdicts.</param>
-    /// <param name="admit">As <see cref="Admit"/>.</param>
+    /// <param name="from">The sender. It is passed back with the results, in <see cref="ObjectEffect.Gossip"/>.</param>
+    /// <param name="admit">A wrapper like <see cref="Admit"/>, for these entries.</param>
     public void Judge(IReadOnlyList<Entry> offered, object from, Func<Entry, Judgement>? admit = null)
     {
-        if (!TakesEntries) return;   // no verdict: the sync machine holds what it has, and asks for no more than its bound
+        if (!TakesEntries) return;   // Without a result, the sync machine keeps the entries pending, and stops requesting more at its limit.
         var judged = local.Judge(offered, admit);
         if (!judged.IsEmpty) Do(new ObjectEffect.Gossip(judged, from));
         StoreNext(ObjectEffect.Store.AtOnce);
     }
 
-    /// <summary>The journal has a batch that was taken from <see cref="LocalObject.TakeUnstored"/>.</summary>
+    /// <summary>Handles a finished commit of a batch from <see cref="LocalObject.TakeUnstored"/>: notifies peers, writers and subscribers.</summary>
     public void Stored(IReadOnlyList<JournalEntry> entries)
     {
         var stored = local.Stored(entries);
-        // Peers have the longest way.
+        // Notify the peers first, because they have the highest latency.
         Do(new ObjectEffect.Gossip(new(stored, [], [])));
         _partHolders?.Grew();
         StoreNext(ObjectEffect.Store.Later);
-        // Followers first: a caller that hears of a grant may use it at once, on an object that must know of it.
+        // Notify dependent objects before the writer. After granting a permission, the writer may use it on such an object at once.
         Do(new ObjectEffect.Grew(entries));
         AcknowledgeDurable();
-        if (Durable.Count == entries.Count) AskAgain();   // it is here
+        if (Durable.Count == entries.Count) AskAgain();   // This was the first batch, so the object has just arrived.
         TellSubscribers();
-        _upkeep.Schedule();   // new entries may leave a member without a key, or use up an invitation
+        _upkeep.Schedule();   // New entries may leave a member without a key, or use up an invitation.
         _references.Stored(isMember: _upkeep.IsScheduled);
     }
 
-    /// <summary>The search for the object is over without it.</summary>
+    /// <summary>Handles a failed fetch of the object, and refuses the requests that wait for it.</summary>
     public void CannotCome(Reject why)
     {
-        if (Replica.Log.Count > 0) return;   // it has come by another way
+        if (Replica.Log.Count > 0) return;   // The object has arrived from another source.
         Do(new ObjectEffect.GiveUp(why));
         RefuseWaiting(why);
     }
@@ -107,7 +129,7 @@ internal sealed class ObjectMachine(LocalObject local, ReplicaSetup setup, Actio
         base.ReferencesGrew();
     }
 
-    /// <summary>A peer that holds a part asks something. No state is made as long as none does.</summary>
+    /// <summary>Handles a message from a peer that holds a partial copy. No snapshot is built before the first such message.</summary>
     public void PartAsked(PeerId peer, PartMessage message) =>
         (_partHolders ??= new(local, Setup, Do)).Asked(peer, message);
 
@@ -119,13 +141,13 @@ internal sealed class ObjectMachine(LocalObject local, ReplicaSetup setup, Actio
         else TendIfDue();
     }
 
-    /// <summary>Catches up on upkeep: the machine before this one may have ended before its timer fired.</summary>
+    /// <summary>Schedules any outstanding upkeep, because the object may have been unloaded before its upkeep timer fired.</summary>
     public void LookForOwed()
     {
         if (!_isClosed) _upkeep.ScheduleIfNeeded();
     }
 
-    /// <summary>Does the upkeep now that a timer is armed for.</summary>
+    /// <summary>Runs the upkeep of members and invitations now, if it is scheduled.</summary>
     public void TendIfDue()
     {
         if (!_upkeep.TakeScheduled()) return;
@@ -134,7 +156,7 @@ internal sealed class ObjectMachine(LocalObject local, ReplicaSetup setup, Actio
         StoreNext(ObjectEffect.Store.Later);
     }
 
-    /// <summary>Takes no more offers and does no upkeep, so that all gets stored and the object can end.</summary>
+    /// <summary>Stops taking entries from peers and stops the upkeep, so that the pending entries get stored and the object can shut down.</summary>
     public void Close() => _isClosed = true;
 
     public override void End(Reject why, Reject forSubscribers)
@@ -187,7 +209,7 @@ internal sealed class ObjectMachine(LocalObject local, ReplicaSetup setup, Actio
         if (local.Judge([create.Create], Admit).Refused is [var (_, why)])
         {
             if (asker is not null) Refuse(asker, why);
-            CannotCome(why);   // the id is the hash of this entry, so no peer can show a better one
+            CannotCome(why);   // The object's id is the hash of this entry, so no peer can have a valid create entry.
             return false;
         }
         if (asker is not null) Do(new ObjectEffect.Wrote([Replica.Id], asker));
@@ -219,7 +241,7 @@ internal sealed class ObjectMachine(LocalObject local, ReplicaSetup setup, Actio
             verdict is Judgement.Waiting(var on) && on.All(one => one.Object is not null);
     }
 
-    // Others who wait for the object go on waiting: a peer can still bring it.
+    // Refuses only this import. Other requests keep waiting, because a peer may still deliver the object.
     private void RefuseTake(object asker, Judgement? verdict)
     {
         var why = verdict is Judgement.Refused(var refusal) ? refusal : ObjectProtocol.Take.Early;
@@ -236,7 +258,7 @@ internal sealed class ObjectMachine(LocalObject local, ReplicaSetup setup, Actio
 
     private void Acknowledge(object to, ObjectProtocol.Applied applied)
     {
-        bool isNoEntry = applied.Entry == default;   // of an empty list of commands
+        bool isNoEntry = applied.Entry == default;   // An empty list of commands writes no entry.
         bool isDurable = Durable.Contains(applied.Entry);
         if (isDurable || isNoEntry || Setup.HoldsAnswerBack?.Invoke(to) == true) Answer(to, applied);
         else _acks.Add((to, applied));

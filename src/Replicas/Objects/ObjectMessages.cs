@@ -12,22 +12,22 @@ using Hhs.Model.Types.Space;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Commands, questions and deltas for objects of every type.</summary>
+/// <summary>Commands, queries and deltas for objects of every type.</summary>
 public static class ObjectMessages
 {
-    /// <summary>An operation whose payload is made already; it is signed where the object has an authority.</summary>
+    /// <summary>Writes a ready-made payload. The payload is signed if the object has permissions.</summary>
     public sealed record Operation(Literal.Map Payload) : ObjectCommand<GuardedObject>
     {
         internal override Literal.Map PayloadFor(GuardedObject target, DagVersion at) => Payload;
     }
 
-    /// <summary>An operation of somebody who saw the object at a version: it is made, judged and signed there, and merges with what came meanwhile.</summary>
+    /// <summary>Writes a command as of an earlier version. It is built, validated and signed at that version, and merges with later changes.</summary>
     /// <remarks>
-    /// The author needs the right to it at that version, and now. An operation that decides about others' writes, such as a revocation, is refused there.
-    /// It goes around the whole operation: on a nested object, around the one on the root.
+    /// The author needs the permission both at that version and now. An operation that affects the writes of others, such as a revocation,
+    /// is refused on an earlier version. This must be the outermost command: for a nested object, wrap the command for the root object.
     /// </remarks>
-    /// <param name="Version">Durable entries, as answers and changes name them.</param>
-    /// <param name="Command">The operation.</param>
+    /// <param name="Version">The version that the author saw, as reported by a query or a change. Its entries must be durable.</param>
+    /// <param name="Command">The command.</param>
     public sealed record At(Position Version, IObjectCommand Command) : IObjectCommand
     {
         /// <inheritdoc/>
@@ -38,8 +38,8 @@ public static class ObjectMessages
         public object? Explain(ReplicatedObject target, DagVersion at, SecretKey author) => Command.Explain(target, at, author);
     }
 
-    /// <summary>An operation with a nonce that its writer has chosen, to find it again.</summary>
-    /// <remarks>The original's sets have no room for a nonce, so there it is left out.</remarks>
+    /// <summary>Writes a command with a nonce that the writer has chosen, so that the writer can find the entry again.</summary>
+    /// <remarks>The sets of the TypeScript version have no field for a nonce, so it is omitted for them.</remarks>
     internal sealed record Marked(string Nonce, IObjectCommand Command) : IObjectCommand
     {
         /// <inheritdoc/>
@@ -55,53 +55,57 @@ public static class ObjectMessages
         public object? Explain(ReplicatedObject target, DagVersion at, SecretKey author) => Command.Explain(target, at, author);
     }
 
-    /// <summary>What concurrent operations disagree about; answers a list of <see cref="Conflict"/>, empty where nothing ever does.</summary>
+    /// <summary>
+    /// Queries the conflicts between concurrent writes. Returns a list of <see cref="Conflict"/>, which is empty for a type without conflicts.
+    /// </summary>
     public sealed record Conflicts : IObjectQuery
     {
         /// <inheritdoc/>
         public object Answer(ReplicatedObject target, DagVersion at) => target is IConflictView view ? view.Conflicts(at, at) : (IReadOnlyList<Conflict>)[];
     }
 
-    /// <summary>Settles a conflict as it was shown; refused if it is another one by now.</summary>
+    /// <summary>Resolves a conflict by choosing one candidate. It is refused if the candidates have changed since the conflict was read.</summary>
     public sealed record Resolve(Conflict Conflict, int Choice) : IObjectCommand
     {
         /// <inheritdoc/>
         public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why)
         {
-            // Each object on the way to a nested one signs as its own authority asks.
+            // Update wraps the command, so that each object on the path signs it as its own permissions require.
             if (Conflict.Path is [var child, ..])
                 return new Update(child, this with { Conflict = Conflict with { Path = [.. Conflict.Path.Skip(1)] } }).Build(target, at, author, out why);
             var now = target is IConflictView open ? open.Conflicts(at, at).FirstOrDefault(c => c.Path.Count == 0 && c.Subject == Conflict.Subject) : null;
-            // Settling overrides every candidate: also one that whoever chose has not seen.
+            // Resolving overrides every candidate, so refuse if there is one that the caller has not seen.
             if (now is null || !now.Candidates.Select(c => c.Entry).SequenceEqual(Conflict.Candidates.Select(c => c.Entry)))
                 return ObjectTypes.Refuse("the conflict has changed since it was shown: look again", out why);
             return new Operation(((IConflictView)target).Resolve(now, Choice)).Build(target, at, author, out why);
         }
     }
 
-    /// <summary>What changed, as the type tells it: an <see cref="ObjectDelta"/>, with its version.</summary>
+    /// <summary>Reports each change as the data type's <see cref="ObjectDelta"/>, with the resulting version.</summary>
     public sealed record Changes : IObjectDelta
     {
         /// <inheritdoc/>
         public object? Between(ReplicatedObject target, DagVersion before, DagVersion after) =>
             target.Delta(before, after) is { IsEmpty: false } delta ? delta with { Version = Told(target, after) } : null;
 
-        // In a cluster a message has no room for tens of thousands of names.
+        // Returns null for a version with too many heads, because tens of thousands of hashes do not fit into a cluster message.
         internal static Position? Told(ReplicatedObject target, DagVersion version) =>
             version.Tips.Length > Limits.PrevEntryHashesMax ? null : target.Scope.Log.PositionOf(version);
     }
 
-    /// <summary>News that something changed, for who looks by himself.</summary>
+    /// <summary>Reports only that the object may have changed, for subscribers that then query it themselves.</summary>
     internal sealed record Something : IObjectDelta
     {
         /// <inheritdoc/>
         public object? Between(ReplicatedObject target, DagVersion before, DagVersion after) => true;
     }
 
-    /// <summary>A question for all changes since a version, the empty one for all that there is; answers <see cref="Changed"/>.</summary>
+    /// <summary>Queries all changes since a version. The empty version selects all changes. Returns <see cref="Changed"/>.</summary>
     internal sealed record Since(IObjectDelta Delta, Position Version) : IObjectQuery
     {
-        /// <summary>Whether the version was the frontier here. A device that was removed at that time showed an earlier one.</summary>
+        /// <summary>
+        /// True if the version was the latest one on this device. If the device was removed by then, it actually showed an earlier version.
+        /// </summary>
         public bool WasFrontier { get; init; }
 
         /// <inheritdoc/>
@@ -114,24 +118,26 @@ public static class ObjectMessages
         }
     }
 
-    /// <summary>The change, null where there is none to tell of, and the version that it leads to.</summary>
+    /// <summary>The result of <see cref="Since"/>: the change, or null if there is none, and the resulting version.</summary>
     internal sealed record Changed(object? Change, Position At);
 
-    /// <summary>The id of an object's type; answers <see cref="string"/>.</summary>
+    /// <summary>Queries the id of the object's type. Returns a <see cref="string"/>.</summary>
     public sealed record GetTypeId : IObjectQuery
     {
         /// <inheritdoc/>
         public object Answer(ReplicatedObject target, DagVersion at) => target.TypeId;
     }
 
-    /// <summary>What an object shows, as its type describes it; answers <see cref="PlainValue"/>.</summary>
+    /// <summary>Queries the object's contents in a form that is the same for all types. Returns a <see cref="PlainValue"/>.</summary>
     public sealed record GetValue : IObjectQuery
     {
         /// <inheritdoc/>
         public object Answer(ReplicatedObject target, DagVersion at) => new PlainValue(target.Description?.Value?.Invoke(target, at), target.Description?.Row);
     }
 
-    /// <summary>An operation in the words of the object's type, such as <c>add</c> with 5; signed where the object has an authority.</summary>
+    /// <summary>
+    /// Writes an operation by its name in the object's type, such as <c>add</c> with the argument 5. It is signed if the object has permissions.
+    /// </summary>
     public sealed record Do(string Word, params IReadOnlyList<Literal> Arguments) : IObjectCommand
     {
         /// <inheritdoc/>
@@ -143,7 +149,7 @@ public static class ObjectMessages
         }
     }
 
-    /// <summary>An operation on an object nested in a set or record.</summary>
+    /// <summary>Runs a command on an object that is nested in a set or record.</summary>
     public sealed record Update(ContentHash Child, IObjectCommand Command) : IObjectCommand
     {
         /// <inheritdoc/>
@@ -155,14 +161,14 @@ public static class ObjectMessages
         }
     }
 
-    /// <summary>A question about an object nested in a set or record.</summary>
+    /// <summary>Runs a query on an object that is nested in a set or record.</summary>
     public sealed record AskNested(ContentHash Child, IObjectQuery Query) : IObjectQuery
     {
         /// <inheritdoc/>
         public object Answer(ReplicatedObject target, DagVersion at) => TryGetChild(target, Child, out var child, out var why) ? Query.Answer(child, at) : why;
     }
 
-    /// <summary>What changed in an object nested in a set or record.</summary>
+    /// <summary>Reports the changes of an object that is nested in a set or record.</summary>
     public sealed record ChangesNested(ContentHash Child, IObjectDelta Delta) : IObjectDelta
     {
         /// <inheritdoc/>
@@ -170,9 +176,10 @@ public static class ObjectMessages
             target.Scope.Held is null && TryGetChild(target, Child, out var child, out _) ? Delta.Between(child, before, after) : null;
     }
 
-    /// <summary>Which entries count in the view of what is known here; answers a list of <see cref="bool"/> in the order asked.</summary>
+    /// <summary>Queries which of the given entries are in effect. Returns a list of <see cref="bool"/> in the same order.</summary>
     /// <remarks>
-    /// An entry does not count if its author has lost the right concurrently. In a space it also does not count if another entry has won against it.
+    /// An entry is ignored if its author concurrently lost the permission to write it.
+    /// In a space, an entry is also ignored if a conflicting entry has won against it.
     /// </remarks>
     public sealed record Counting(IReadOnlyList<ContentHash> Entries) : IObjectQuery
     {
@@ -204,8 +211,8 @@ public static class ObjectMessages
     }
 }
 
-/// <summary>An operation on an object of one type, signed where the object has an authority.</summary>
-/// <typeparam name="T">The type; other objects refuse the command.</typeparam>
+/// <summary>Base class of commands for one data type. The payload is signed if the object has permissions.</summary>
+/// <typeparam name="T">The data type. Objects of other types refuse the command.</typeparam>
 public abstract record ObjectCommand<T> : IObjectCommand where T : GuardedObject
 {
     /// <inheritdoc/>
@@ -218,8 +225,8 @@ public abstract record ObjectCommand<T> : IObjectCommand where T : GuardedObject
     internal abstract Literal.Map PayloadFor(T target, DagVersion at);
 }
 
-/// <summary>A question about an object of one type.</summary>
-/// <typeparam name="T">The type; other objects refuse the question.</typeparam>
+/// <summary>Base class of queries for one data type.</summary>
+/// <typeparam name="T">The data type. Objects of other types refuse the query.</typeparam>
 public abstract record ObjectQuery<T> : IObjectQuery where T : ReplicatedObject
 {
     /// <inheritdoc/>
@@ -228,11 +235,12 @@ public abstract record ObjectQuery<T> : IObjectQuery where T : ReplicatedObject
     internal abstract object AnswerFor(T target, DagVersion at);
 }
 
-/// <summary>Contents of an object, as it shows them.</summary>
-/// <param name="Value">Its value; null for nothing, or where its type does not say.</param>
-/// <param name="Row">What each item of an array is called; null where the value has no rows.</param>
+/// <summary>The contents of an object of any type, as a JSON value.</summary>
+/// <param name="Value">The value. Null if the object has none, or if its type does not provide one.</param>
+/// <param name="Row">The name for one item of an array value. Null if the value has no rows.</param>
 public sealed record PlainValue(Literal? Value, string? Row);
 
+/// <summary>Helpers for commands and queries: signing a payload, and building refusals.</summary>
 internal static class ObjectTypes
 {
     public static Literal.Map Sign(ReplicatedObject target, Literal.Map payload, DagVersion at, SecretKey author) => target switch
@@ -242,7 +250,7 @@ internal static class ObjectTypes
         _ => payload,
     };
 
-    /// <summary>The answer of a command that builds nothing, with its reason.</summary>
+    /// <summary>Sets the reason and returns null, which is how <see cref="IObjectCommand.Build"/> refuses a command.</summary>
     public static Literal? Refuse(Reject reason, out Reject why)
     {
         why = reason;

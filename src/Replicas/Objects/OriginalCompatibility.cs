@@ -4,10 +4,10 @@ using Hhs.Model.Types;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Versions of the TypeScript original that an object can still be shared with.</summary>
+/// <summary>Checks which releases of the TypeScript version an object is compatible with.</summary>
 internal static class OriginalCompatibility
 {
-    /// <summary>Why the object cannot be shared with a version of the TypeScript original: its log shows another. Null where it can.</summary>
+    /// <summary>Returns the reason why the object cannot be shared with the named release of the TypeScript version, or null if it can.</summary>
     public static Reject? WhyNotShared(Replica replica, PayloadStore payloads, string original)
     {
         if (!OriginalVersion.TryFind(original, out var rules, out string unknown)) return new(RejectCode.InvalidOperation, unknown);
@@ -25,7 +25,7 @@ internal static class OriginalCompatibility
             $"{now}, and has texts or lists that {rules.Name} reads otherwise: delete it here, and join it again for that one");
     }
 
-    // What is stored beside an entry depends on the rules, too.
+    // Replays the log under the other rule set. Each entry must be valid there and get the same tags, because the tags are already stored.
     private static bool IsTakenBy(Replica replica, PayloadStore payloads, RuleSet rules)
     {
         var other = Replica.Empty(replica.Id, payloads, replica.Object!.Scope.Types, replica.Object.Scope.Foreign);

@@ -7,8 +7,8 @@ using Hhs.Model.Types.Attachments;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>The payloads of one object: those still on their way to the disk, a bounded cache, and the journal behind both.</summary>
-/// <remarks>Safe for use by the object and its gossip channel at once.</remarks>
+/// <summary>The payloads of one object. It reads them from the pending writes, from a bounded LRU cache, or from the journal.</summary>
+/// <remarks>Thread-safe, because the object and its gossip channel use it concurrently.</remarks>
 internal sealed class PayloadStore(ContentHash objectId, IJournal journal, int cachedBytesMax) : IPayloadSource
 {
     private readonly Lock _lock = new();
@@ -17,13 +17,13 @@ internal sealed class PayloadStore(ContentHash objectId, IJournal journal, int c
     private readonly LinkedList<(ContentHash Entry, ReadOnlyMemory<byte> Json)> _byUse = [];
     private int _cachedBytes;
 
-    /// <summary>The store behind it.</summary>
+    /// <summary>The journal that holds the stored payloads.</summary>
     public IJournal Journal => journal;
 
-    /// <summary>The object's log, once it is known: where an entry is in it helps to find its payload.</summary>
+    /// <summary>The object's log, or null until it is loaded. An entry's index in the log helps the journal to find its payload.</summary>
     public DagLog? Log { get; set; }
 
-    /// <summary>The record of an admitted entry for the journal; its payload can be read from now on.</summary>
+    /// <summary>Returns the journal record for an admitted entry, and makes its payload readable from now on.</summary>
     public JournalEntry Record(Entry entry, IReadOnlyList<Tag> tags)
     {
         var json = AttachmentPayloads.TextOf(entry.Payload);
@@ -31,15 +31,15 @@ internal sealed class PayloadStore(ContentHash objectId, IJournal journal, int c
         return new(entry.Header, json, TagCode.Encode(tags));
     }
 
-    /// <summary>Keeps a payload until <see cref="Stored"/> says that the journal has it.</summary>
+    /// <summary>Keeps a payload in memory until <see cref="Stored"/> is called for it.</summary>
     public void Hold(ContentHash entry, ReadOnlyMemory<byte> json)
     {
         lock (_lock) _undurable[entry] = json;
     }
 
-    /// <summary>The journal has the payload.</summary>
-    /// <param name="entry">The entry.</param>
-    /// <param name="isWanted">Whether it may be asked for soon: of many that were stored together each would only drive out the one before.</param>
+    /// <summary>Releases a held payload, because the journal has stored it.</summary>
+    /// <param name="entry">The entry's hash.</param>
+    /// <param name="isWanted">True to cache the payload. Pass false for a large batch, whose payloads would only evict each other.</param>
     public void Stored(ContentHash entry, bool isWanted = true)
     {
         lock (_lock)
@@ -48,7 +48,7 @@ internal sealed class PayloadStore(ContentHash objectId, IJournal journal, int c
         }
     }
 
-    /// <summary>The payload as JSON text, of an admitted entry.</summary>
+    /// <summary>Reads the JSON payload of an admitted entry, and caches it. Returns false if the entry is unknown.</summary>
     public bool TryRead(ContentHash entry, out ReadOnlyMemory<byte> json)
     {
         if (TryRecall(entry, out json)) return true;
@@ -57,9 +57,9 @@ internal sealed class PayloadStore(ContentHash objectId, IJournal journal, int c
         return true;
     }
 
-    /// <summary>The same for who reads a log in order: what is read once more will be long after, so it takes nobody's place in the cache.</summary>
-    /// <param name="entry">The entry.</param>
-    /// <param name="number">Its number in the log.</param>
+    /// <summary>Reads a payload without caching it. Use it for a sequential scan, which will not need the payload again soon.</summary>
+    /// <param name="entry">The entry's hash.</param>
+    /// <param name="number">The entry's index in the log.</param>
     /// <param name="json">The payload.</param>
     public bool TryReadNext(ContentHash entry, int number, out ReadOnlyMemory<byte> json) =>
         TryRecall(entry, out json) || journal.TryReadPayload(objectId, entry, number, out json);
@@ -96,7 +96,7 @@ internal sealed class PayloadStore(ContentHash objectId, IJournal journal, int c
 
     private void Cache(ContentHash entry, ReadOnlyMemory<byte> json)
     {
-        // A file is read once, in order. Else each open attachment would fill a cache of its own.
+        // Attachment pieces are read once, in order. Caching them would only fill one cache per open attachment.
         if (AttachmentPayloads.IsText(json)) return;
         lock (_lock)
         {
@@ -112,5 +112,5 @@ internal sealed class PayloadStore(ContentHash objectId, IJournal journal, int c
         }
     }
 
-    private const int NodeBytes = 160;   // what an entry of the cache costs beside its text
+    private const int NodeBytes = 160;   // The memory that a cache item needs in addition to its payload.
 }

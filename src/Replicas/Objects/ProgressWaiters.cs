@@ -2,10 +2,10 @@ using Hhs.Protocols.Sync;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Long polls for an object's progress. Each is answered by the event that meets its goal, or else after a quarter of a second.</summary>
-/// <param name="progressWith">The progress with the peers that have these key ids; null for all peers.</param>
-/// <param name="answer">Answers an asker.</param>
-/// <param name="armTimer">Has <see cref="Answer"/> called for all of them after a while.</param>
+/// <summary>Long polls for an object's sync progress. Each poll is answered when its goal is met, or after at most a quarter of a second.</summary>
+/// <param name="progressWith">Returns the progress with the peers that have the given key ids, or with all peers for null.</param>
+/// <param name="answer">Sends the response to a caller.</param>
+/// <param name="armTimer">Starts a timer that calls <see cref="Answer"/> with true after the given delay.</param>
 internal sealed class ProgressWaiters(Func<ContentHash[]?, SyncProgress> progressWith, Action<object, SyncProgress> answer, Action<TimeSpan> armTimer)
 {
     private List<(ObjectProtocol.AwaitProgress Question, object Asker)> _all = [];
@@ -18,7 +18,7 @@ internal sealed class ProgressWaiters(Func<ContentHash[]?, SyncProgress> progres
         if (!TryAnswer(question, asker, isTimeUp: false) && isFirst) armTimer(HeldFor);
     }
 
-    /// <summary>Answers those whose goal is met, or all when the time is up.</summary>
+    /// <summary>Answers the polls whose goal is met, or all polls if <paramref name="isTimeUp"/> is true.</summary>
     public void Answer(bool isTimeUp)
     {
         if (IsEmpty) return;
@@ -35,6 +35,6 @@ internal sealed class ProgressWaiters(Func<ContentHash[]?, SyncProgress> progres
         return isDue;
     }
 
-    // Progress also changes by time alone, and askers have deadlines and progress lines to look after.
+    // The wait is short, because progress also changes without an event, and callers must check deadlines and update their displays.
     private static readonly TimeSpan HeldFor = TimeSpan.FromMilliseconds(250);
 }

@@ -3,10 +3,27 @@ using Hhs.Model.Types;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Decisions that whole objects and parts share: which questions are answered, which wait, and who is told of changes.</summary>
+/// <summary>The base of the state machines for full and partial copies: it answers or queues requests, and notifies subscribers.</summary>
 /// <remarks>
-/// A driver gives it messages, and carries out its <see cref="ObjectEffect"/>s. They go to a callback and not into a list: an acknowledgement must not
-/// wait until every subscriber's delta is computed. The callback may call the machine again.
+/// <para>
+/// Inputs: a driver passes <see cref="ObjectProtocol"/> requests to <see cref="Say"/>, each with an opaque value that identifies the caller.
+/// It calls <see cref="ReferencesGrew"/> when an object that this one depends on has new entries, and <see cref="Forget"/> when a caller is gone.
+/// </para>
+/// <para>
+/// Outputs: <see cref="ObjectEffect"/>s. They are passed to a callback instead of being returned as a list,
+/// so that an acknowledgement does not wait until the deltas of all subscribers are computed.
+/// </para>
+/// <para>Threading: not thread-safe. The driver calls it from one actor or event loop. The callback may call the machine again.</para>
+/// <para>
+/// Invariants: a query that needs a missing object waits in a bounded list, and is retried when more data has arrived.
+/// The machine sets no timeout for it, because the caller has one. Subscribers get changes before waiting queries are retried.
+/// <see cref="End"/> refuses all waiting requests and ends all subscriptions.
+/// </para>
+/// <para>
+/// Neighbours: <see cref="ObjectMachine"/> derives from this class for a full copy, and <c>PartMachine</c> for a partial copy.
+/// Each supplies a <see cref="LocalObject"/> and its own way to write. <see cref="WaitingQuestions"/> holds the waiting requests,
+/// and <see cref="Subscribers{T}"/> the subscriptions.
+/// </para>
 /// </remarks>
 internal abstract class ReplicaMachine
 {
@@ -20,55 +37,57 @@ internal abstract class ReplicaMachine
         _waiting = new(Answer, setup.HasLeft);
     }
 
-    /// <summary>The object with its log; null before there is something to show of a part.</summary>
+    /// <summary>The local copy of the object. Null for a partial copy that has not arrived yet.</summary>
     public abstract LocalObject? Local { get; }
 
     /// <summary>See <see cref="LocalObject.Status"/>.</summary>
     public abstract object Status { get; }
 
-    /// <summary>Whether any question waits.</summary>
+    /// <summary>True if any request is waiting.</summary>
     public bool HasWaiting => _waiting.Count > 0;
 
-    /// <summary>Whether anybody listens for changes.</summary>
+    /// <summary>True if the object has subscribers.</summary>
     public bool HasSubscribers => _subscribers.Count > 0;
 
-    /// <summary>Takes a question of <see cref="ObjectProtocol"/>, and answers it now or later; false if it is for the driver.</summary>
-    /// <param name="message">The question, which may be in an <see cref="ObjectProtocol.Awaited"/>.</param>
-    /// <param name="asker">Comes back in the effects.</param>
+    /// <summary>
+    /// Handles an <see cref="ObjectProtocol"/> request, and responds now or later. Returns false if the driver must handle the request itself.
+    /// </summary>
+    /// <param name="message">The request, which may be wrapped in an <see cref="ObjectProtocol.Awaited"/>.</param>
+    /// <param name="asker">Identifies the caller. It is passed back in the effects.</param>
     public bool Say(object message, object asker) => Handle(new(message, asker));
 
-    /// <summary>Another object has grown, by which this one is judged.</summary>
+    /// <summary>Handles new entries in an object that this object depends on, such as its permissions object.</summary>
     public virtual void ReferencesGrew()
     {
-        TellSubscribers();   // first: a subscriber's waiting question is answered with these changes in it
+        TellSubscribers();   // Notify first, so that a subscriber has these changes before the response to its waiting query.
         AskAgain();
     }
 
-    /// <summary>An asker or subscriber is gone.</summary>
+    /// <summary>Removes the subscription and the waiting requests of a caller that is gone.</summary>
     public void Forget(object asker)
     {
         _subscribers.Remove(asker);
         _waiting.Remove(asker);
     }
 
-    /// <summary>Takes the waiting questions away, to be said again.</summary>
+    /// <summary>Removes and returns the waiting requests, so that the driver can submit them again.</summary>
     public IReadOnlyList<(object Question, object Asker)> TakeWaiting() => _waiting.Take();
 
-    /// <summary>Refuses the waiting questions, or some of them.</summary>
+    /// <summary>Refuses the waiting requests that match the predicate, or all of them if it is null.</summary>
     public void RefuseWaiting(Reject why, Predicate<object>? which = null) => _waiting.Refuse(new(why), which);
 
-    /// <summary>Takes the subscribers away, each with the message by which another machine goes on where this one stopped.</summary>
+    /// <summary>Removes and returns the subscribers, each with the message that resumes its subscription on another machine.</summary>
     public IReadOnlyList<(object Subscriber, ObjectProtocol.Subscribe Subscribe)> TakeSubscribers() =>
         [.. _subscribers.Take().Select(one => (one.Subscriber, new ObjectProtocol.Subscribe(one.Delta) { From = one.Told }))];
 
-    /// <summary>Nothing more comes of this machine: everybody who waits or listens is told.</summary>
+    /// <summary>Shuts the machine down: refuses all waiting requests, and ends all subscriptions.</summary>
     public virtual void End(Reject why, Reject forSubscribers)
     {
         RefuseWaiting(why);
         _subscribers.End(new(forSubscribers));
     }
 
-    /// <summary>A question as it was said, and its asker.</summary>
+    /// <summary>A request as it was received, possibly wrapped with a deadline, and its caller.</summary>
     protected readonly record struct Request(object Said, object Asker)
     {
         public object Question => Said is ObjectProtocol.Awaited awaited ? awaited.Question : Said;
@@ -78,7 +97,7 @@ internal abstract class ReplicaMachine
 
     protected Action<ObjectEffect> Do { get; }
 
-    /// <summary>Handles the questions that are the same for whole objects and parts; all but the first need <see cref="Local"/>.</summary>
+    /// <summary>Handles the requests that full and partial copies share. All except <c>GetStatus</c> need <see cref="Local"/> to be set.</summary>
     protected virtual bool Handle(Request request)
     {
         switch (request.Question)
@@ -93,10 +112,10 @@ internal abstract class ReplicaMachine
         return true;
     }
 
-    /// <summary>Writes, has it stored, and answers.</summary>
+    /// <summary>Writes the commands, has their entries stored, and responds to the caller.</summary>
     protected abstract void Write(IReadOnlyList<IObjectCommand> commands, Byline? by, Request request);
 
-    /// <summary>The stamp of what an asker writes now.</summary>
+    /// <summary>Returns the stamp (time, mark and author name) for a caller's write. Values in the byline override the driver's defaults.</summary>
     protected Stamp StampOf(Byline? by, object asker)
     {
         var own = Setup.StampFor?.Invoke(asker) ?? default;
@@ -110,7 +129,7 @@ internal abstract class ReplicaMachine
 
     protected void Refuse(object to, Reject why) => Answer(to, new ObjectProtocol.Refused(why));
 
-    /// <summary>Keeps a question until <see cref="AskAgain"/>, or refuses it where too many wait.</summary>
+    /// <summary>Queues a request until <see cref="AskAgain"/>, or refuses it if too many requests are waiting.</summary>
     protected void Wait(Request request, ObjectProtocol.Refused ifTooMany) =>
         _waiting.Add(request.Said, request.Asker, ifTooMany);
 
@@ -139,7 +158,7 @@ internal abstract class ReplicaMachine
         Answer(request.Asker, answer);
     }
 
-    // The asker bounds the wait.
+    // The wait has no timeout of its own, because the caller has one.
     private void WaitFor(MissingDependencyException missing, Request request)
     {
         Wait(request, new(new(RejectCode.Declined, missing.Message)));
@@ -148,7 +167,7 @@ internal abstract class ReplicaMachine
         Do(new ObjectEffect.RefuseSoon(request.Asker, new(never)));
     }
 
-    // An object that is not here yet tells its subscribers when it comes.
+    // Subscribing to an object that has not arrived is allowed. The subscriber is notified when it arrives.
     private void OnSubscribe(ObjectProtocol.Subscribe subscribe, object subscriber)
     {
         var local = Local!;

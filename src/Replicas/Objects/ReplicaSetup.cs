@@ -4,28 +4,28 @@ using Hhs.Model.Types;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Surroundings of a <see cref="ReplicaMachine"/>: all in which a node and a page differ, beside their effects.</summary>
-/// <param name="Foreign">The objects that a replica can be judged by.</param>
-/// <param name="Identity">Signs what is written here.</param>
-/// <param name="Random">Randomness for timers.</param>
-/// <param name="Now">Time since any fixed start.</param>
+/// <summary>The settings and callbacks that a driver gives to a <see cref="ReplicaMachine"/>.</summary>
+/// <param name="Foreign">Looks up the other objects that an object depends on, such as its permissions object.</param>
+/// <param name="Identity">The key that signs local writes.</param>
+/// <param name="Random">Randomness for timer delays.</param>
+/// <param name="Now">Returns the time elapsed since an arbitrary fixed start.</param>
 internal sealed record ReplicaSetup(IForeignObjects Foreign, SecretKey Identity, IRandomSource Random, Func<TimeSpan> Now)
 {
-    /// <summary>Whether no peer will ever be connected, so that nothing missing will come.</summary>
+    /// <summary>True if no peer will ever connect, so that missing data cannot arrive.</summary>
     public bool IsAlone { get; init; }
 
-    /// <summary>Time and name of what an asker writes now; null for neither.</summary>
+    /// <summary>Returns the time and author name for a caller's write. If this is null, writes get neither.</summary>
     public Func<object, Stamp>? StampFor { get; init; }
 
-    /// <summary>The key that signs in an object, or null where writes are refused. Without it, <see cref="Identity"/> signs in all.</summary>
+    /// <summary>Returns the signing key for an object, or null to refuse writes to it. If this is not set, <see cref="Identity"/> signs all writes.</summary>
     public Func<ContentHash, SecretKey?>? WriterOf { get; init; }
 
-    /// <summary>Told of an object that has stored entries which may name attachments; null for nobody.</summary>
+    /// <summary>Called with an object's id after it has stored entries that may refer to attachments. Optional.</summary>
     public Action<ContentHash>? MayName { get; init; }
 
-    /// <summary>Whether an asker waits no more; null where the time of the question says so alone.</summary>
+    /// <summary>Returns true if a caller has stopped waiting. If this is not set, only a request's deadline ends its wait.</summary>
     public Predicate<object>? HasLeft { get; init; }
 
-    /// <summary>Whether an asker keeps its answer to itself until the next commit. Its write is then answered before it is durable.</summary>
+    /// <summary>Returns true if a caller delays its own response until the next commit. Such a caller's write is acknowledged before it is durable.</summary>
     public Predicate<object>? HoldsAnswerBack { get; init; }
 }

@@ -3,12 +3,14 @@ using Hhs.Model.Types;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Version of the TypeScript original that an object is shared with.</summary>
-/// <param name="Version">Its name, as <see cref="OriginalVersion"/> has it; null where originals do not read the object.</param>
-/// <param name="IsAssumed">Whether the log does not show it yet; then <see cref="Node.ObjectHandle.ShareWithOriginalAsync"/> can say another.</param>
+/// <summary>The release of the TypeScript version that an object is compatible with.</summary>
+/// <param name="Version">The release's name, as in <see cref="OriginalVersion"/>. Null if the TypeScript version cannot read the object.</param>
+/// <param name="IsAssumed">
+/// True if the log does not determine the release yet. <see cref="Node.ObjectHandle.ShareWithOriginalAsync"/> can then choose another.
+/// </param>
 public sealed record SharedOriginal(string? Version, bool IsAssumed)
 {
-    /// <summary>The question for it, which older nodes of a cluster refuse.</summary>
+    /// <summary>Queries the <see cref="SharedOriginal"/> of an object. Older nodes of a cluster refuse this query.</summary>
     internal sealed record Get : IObjectQuery
     {
         public object Answer(ReplicatedObject target, DagVersion at) =>

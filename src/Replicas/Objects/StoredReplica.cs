@@ -9,10 +9,12 @@ using Hhs.Model.Types.Attachments;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Stored form of a replica: read back without judging anew what was judged before it was stored.</summary>
+/// <summary>
+/// Loads replicas from the journal, and saves their auxiliary data. Loading skips validation, because entries are validated before they are stored.
+/// </summary>
 internal static class StoredReplica
 {
-    /// <summary>Reads an object back.</summary>
+    /// <summary>Loads an object from the journal. For an unknown id, the replica's log is empty.</summary>
     /// <exception cref="InvalidDataException">The index keys of an entry are damaged.</exception>
     public static Replica Read(
         ContentHash id,
@@ -35,22 +37,27 @@ internal static class StoredReplica
         return replica;
     }
 
-    // Otherwise a peer's request for headers would read and hash the whole file.
+    // Takes a piece's payload hash from the attachment's list. Otherwise a peer's request for headers would read and hash the whole file.
     private static ContentHash? ListedHash(Replica? replica, ContentHash entry) =>
         replica?.Object is AttachmentObject file && replica.Log.TryIndex(entry, out int number) && number > 0 ? file.HashOf(number - 1) : null;
 
-    /// <summary>Keeps which version of the TypeScript original an object is shared with, as long as its log does not tell.</summary>
+    /// <summary>
+    /// Saves the release of the TypeScript version that an object is shared with. The setting applies until the log determines the release.
+    /// </summary>
     public static void KeepOriginal(IJournal journal, ContentHash id, string version) =>
-        journal.PutSetting(StoreKeys.Original + id, Encoding.UTF8.GetBytes(OriginalVersion.Find(version).Name));   // the newest one is another some day
+        // Store the resolved name, because the newest release changes over time.
+        journal.PutSetting(StoreKeys.Original + id, Encoding.UTF8.GetBytes(OriginalVersion.Find(version).Name));
 
-    /// <summary>Keeps what an object has worked out from a long log, so that it opens quickly the next time. Called when nothing of it is under way.</summary>
+    /// <summary>
+    /// Saves the state that an object has computed from a long log, so that it loads faster next time. Call it only while the object is idle.
+    /// </summary>
     public static void KeepIndex(IJournal journal, Replica replica)
     {
         if (replica.Log.Count < IndexedFrom || replica.Object?.KeepIndex(IndexedFrom) is not { } index) return;
         journal.PutSetting(StoreKeys.Index + replica.Id, PackIndex(index));
     }
 
-    /// <summary>An index with its checksum: one that was damaged could show other data than the log has.</summary>
+    /// <summary>Compresses an index and adds a checksum, because a damaged index could show data that differs from the log.</summary>
     internal static byte[] PackIndex(ReadOnlySpan<byte> index)
     {
         var packed = new JsonBuffer();
@@ -60,7 +67,7 @@ internal static class StoredReplica
         return packed.Written.ToArray();
     }
 
-    /// <summary>Takes an index that was kept; one that is damaged, or of a release without checksums, is made anew.</summary>
+    /// <summary>Loads a saved index into the replica. An index that is damaged or has no checksum is ignored, and the object rebuilds it.</summary>
     internal static void TakeIndex(Replica replica, ReadOnlyMemory<byte> packed)
     {
         if (packed.Length < ChecksumBytes) return;
@@ -70,9 +77,9 @@ internal static class StoredReplica
     }
 
     private const int ChecksumBytes = 8;
-    private const int IndexedFrom = 10_000;   // entries: so many are applied in some 50 ms
+    private const int IndexedFrom = 10_000;   // The smallest log that gets a saved index. Applying this many entries takes about 50 ms.
 
-    /// <summary>The objects that a stored one is judged by.</summary>
+    /// <summary>Returns the ids of the objects that a stored object depends on, such as its permissions object.</summary>
     public static IReadOnlySet<ContentHash> References(ContentHash id, IJournal journal)
     {
         var keys = new TagCode.KeyPool();
@@ -80,7 +87,9 @@ internal static class StoredReplica
             .Where(tag => tag.Key == ReplicatedObject.ObservesKey).Select(tag => tag.ValueAsHash!.Value).ToHashSet();
     }
 
-    /// <summary>Rule set of a stored object, as <see cref="Replica.KnownRules"/>; null where nothing is known, as in stores of earlier releases.</summary>
+    /// <summary>
+    /// Returns a stored object's rule set in the format of <see cref="Replica.KnownRules"/>. Null if it is unknown, as in stores of earlier releases.
+    /// </summary>
     public static string? RulesOf(ContentHash id, IJournal journal)
     {
         var keys = new TagCode.KeyPool();

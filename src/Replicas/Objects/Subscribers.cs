@@ -5,10 +5,10 @@ using Hhs.Model.Types;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Subscribers of one object: each is told of every change once, when it is durable.</summary>
-/// <param name="foreign">The objects that this one is judged by: nobody is told anything while one of them is not here.</param>
-/// <param name="tell">Passes a change on, or the <see cref="ObjectProtocol.Refused"/> that ends the subscription.</param>
-/// <typeparam name="T">Whom to tell.</typeparam>
+/// <summary>The subscribers of one object. Each subscriber receives every change once, after the change is durable.</summary>
+/// <param name="foreign">Looks up the objects that this object depends on. No change is sent while one of them is missing.</param>
+/// <param name="tell">Sends a subscriber a change, or the <see cref="ObjectProtocol.Refused"/> that ends its subscription.</param>
+/// <typeparam name="T">The type that identifies a subscriber.</typeparam>
 internal sealed class Subscribers<T>(IForeignObjects foreign, Action<T, object> tell) where T : notnull
 {
     private readonly Dictionary<T, Subscription> _all = [];
@@ -17,14 +17,14 @@ internal sealed class Subscribers<T>(IForeignObjects foreign, Action<T, object> 
     {
         public IObjectDelta Delta => delta;
 
-        public ReplicatedObject? Of { get; set; } = of;   // a part that goes on from another state is another object
+        public ReplicatedObject? Of { get; set; } = of;   // A partial copy gets a new instance when it moves to another snapshot.
 
         public DagVersion Told { get; set; } = told;
     }
 
     public int Count => _all.Count;
 
-    /// <summary>Tells of what becomes durable from now on; where <paramref name="since"/> is given, also of what did after that.</summary>
+    /// <summary>Adds a subscriber, which receives the changes after <paramref name="since"/>, or after the current durable version if that is null.</summary>
     public void Add(T subscriber, IObjectDelta delta, LocalObject local, Position? since = null)
     {
         var shown = local.Replica.Object is null ? null : local.ShownAt(local.Durable.Version);
@@ -36,7 +36,7 @@ internal sealed class Subscribers<T>(IForeignObjects foreign, Action<T, object> 
 
     public void Remove(T subscriber) => _all.Remove(subscriber);
 
-    /// <summary>Takes all of them away, for another object to go on with.</summary>
+    /// <summary>Removes and returns all subscribers, each with the last version sent to it, so that another instance can resume the subscriptions.</summary>
     public IReadOnlyList<(T Subscriber, IObjectDelta Delta, Position Told)> Take()
     {
         (T, IObjectDelta, Position)[] them =
@@ -45,7 +45,7 @@ internal sealed class Subscribers<T>(IForeignObjects foreign, Action<T, object> 
         return them;
     }
 
-    /// <summary>Tells each what has become durable since it heard last.</summary>
+    /// <summary>Sends each subscriber the changes that became durable since its last notification.</summary>
     public void Tell(LocalObject local)
     {
         if (_all.Count == 0 || local.Replica.Object is null || local.Replica.References.Any(id => !foreign.TryGet(id, out _))) return;
@@ -58,7 +58,7 @@ internal sealed class Subscribers<T>(IForeignObjects foreign, Action<T, object> 
                 if (ChangeFor(its) is { } change) tell(subscriber, change);
                 (its.Of, its.Told) = (now, version);
             }
-            catch (NotHeldException missing)   // it wants to hear of more than is here
+            catch (NotHeldException missing)   // The subscription needs data outside the partial copy.
             {
                 _all.Remove(subscriber);
                 tell(subscriber, new ObjectProtocol.Refused(new(RejectCode.Declined, missing.Message)));
@@ -72,7 +72,8 @@ internal sealed class Subscribers<T>(IForeignObjects foreign, Action<T, object> 
 
         object? ChangeFor(Subscription its)
         {
-            // An object that has found its rule set is opened anew on the same log. Only a part gets another log.
+            // Compare the logs, not the objects: an object is reopened on the same log once its rule set is known.
+            // Only a partial copy gets a new log.
             if (its.Of is null || its.Of.Scope.Log == now.Scope.Log) return its.Delta.Between(now, its.Told, version);
             if (moved?.From != its.Told) moved = (its.Told, PartChange.Between(its.Of, its.Told, now));
             var (_, between) = moved.Value;

@@ -6,23 +6,23 @@ using Hhs.Model.Types;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Predecessors of an entry that is written on a version with more tips than readers take.</summary>
+/// <summary>Chooses the predecessors of a new entry when its base version has more heads (tips) than an entry may name.</summary>
 /// <remarks>
-/// A tip that is left out counts as unseen, and later writes join it. So an operation names what it overrides and what it is judged by.
-/// The other tips are drawn at random, so that writers join different ones.
-/// An operation that decides about others' writes stands on all tips: empty entries join them first.
+/// An omitted head counts as concurrent with the entry, and later writes merge it. So the chosen heads must cover the entries that the operation
+/// overrides or needs for its validation. The remaining heads are drawn at random, so that different writers merge different heads.
+/// An operation that affects the writes of others must be based on all heads, so empty entries merge the heads first.
 /// </remarks>
 /// <param name="replica">The object.</param>
-/// <param name="tipsMax">How many tips an entry names at most; two at least.</param>
+/// <param name="tipsMax">The maximum number of predecessors of an entry; at least two.</param>
 internal sealed class TipChooser(Replica replica, int tipsMax)
 {
-    /// <summary>Answers the version that an operation is to be written on; null and the reason where it cannot be.</summary>
-    /// <param name="operation">The operation, as made for the whole version.</param>
-    /// <param name="on">That version.</param>
-    /// <param name="own">What its author wrote before, as far as that is known.</param>
-    /// <param name="author">Who signs.</param>
-    /// <param name="write">Writes an entry before it; answers its number, or -1 and the reason.</param>
-    /// <param name="why">The reason.</param>
+    /// <summary>Returns the version to write an operation on, or null if the operation cannot be written.</summary>
+    /// <param name="operation">The operation, built for the version <paramref name="on"/>.</param>
+    /// <param name="on">The base version with all its heads.</param>
+    /// <param name="own">The log index of the author's previous entry, or -1 if it is unknown.</param>
+    /// <param name="author">The key that signs the merging entries.</param>
+    /// <param name="write">Appends a merging entry.</param>
+    /// <param name="why">The reason, if the result is null.</param>
     public DagVersion? Choose(Literal.Map operation, DagVersion on, int own, SecretKey author, Write write, out Reject why)
     {
         var (log, target) = (replica.Log, replica.Object!);
@@ -45,7 +45,7 @@ internal sealed class TipChooser(Replica replica, int tipsMax)
         return on;
     }
 
-    /// <summary>Writes an entry; answers its number, or -1 and the reason.</summary>
+    /// <summary>Appends an entry. Returns its log index, or -1 and the reason.</summary>
     public delegate int Write(Literal payload, DagVersion on, out Reject why);
 
     private Reject NotJoined(int tips, Reject refusal)
@@ -57,7 +57,7 @@ internal sealed class TipChooser(Replica replica, int tipsMax)
         return new(RejectCode.OverLimit, $"{problem}. {cause}");
     }
 
-    // One above each entry that is in the version.
+    // Returns heads of the version that together cover the given entries. Entries outside the version are skipped.
     private List<int> TipsAbove(DagVersion on, IEnumerable<int> entries)
     {
         var log = replica.Log;
@@ -88,7 +88,7 @@ internal sealed class TipChooser(Replica replica, int tipsMax)
         return others[..count];
     }
 
-    // Whatever in an operation is the name of an entry: a nested object, an element's place.
+    // Returns the entries whose hashes occur anywhere in an operation, such as a nested object's id or an element's position.
     private IEnumerable<int> Named(Literal literal) => literal switch
     {
         Literal.Array list => list.Items.ToArray().SelectMany(Named),

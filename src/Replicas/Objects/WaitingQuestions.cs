@@ -1,27 +1,27 @@
 namespace Hhs.Actors.Objects;
 
-/// <summary>Questions that wait until what their answers need is here: the object itself, or another one that it is judged by.</summary>
-/// <param name="answer">Answers somebody who waits.</param>
-/// <param name="hasLeft">Whether somebody waits no more; null where the time of the question says so alone.</param>
+/// <summary>Requests that wait for missing data: the object itself, or another object that it depends on.</summary>
+/// <param name="answer">Sends a response to a caller.</param>
+/// <param name="hasLeft">Returns true if a caller has stopped waiting. With null, only a request's deadline ends its wait.</param>
 internal sealed class WaitingQuestions(Action<object, object> answer, Predicate<object>? hasLeft)
 {
     private readonly List<(object Question, object Asker)> _all = [];
 
     public int Count => _all.Count;
 
-    /// <summary>Keeps a question, or refuses it where too many wait.</summary>
+    /// <summary>Queues a request, or sends the given refusal if too many requests are waiting.</summary>
     public void Add(object question, object asker, ObjectProtocol.Refused refusal)
     {
-        // A question that is asked again and again counts once.
+        // Remove abandoned requests first, so that a caller's retries do not fill the list.
         _all.RemoveAll(one => one.Question is ObjectProtocol.Awaited { IsLate: true } || hasLeft?.Invoke(one.Asker) == true);
         if (_all.Count < CountMax) _all.Add((question, asker));
         else answer(asker, refusal);
     }
 
-    /// <summary>Forgets the questions of one asker.</summary>
+    /// <summary>Removes the requests of one caller.</summary>
     public void Remove(object asker) => _all.RemoveAll(one => one.Asker.Equals(asker));
 
-    /// <summary>Takes all of them, to be asked again.</summary>
+    /// <summary>Removes and returns all requests, so that they can be retried.</summary>
     public IReadOnlyList<(object Question, object Asker)> Take()
     {
         (object, object)[] them = [.. _all];
@@ -29,7 +29,7 @@ internal sealed class WaitingQuestions(Action<object, object> answer, Predicate<
         return them;
     }
 
-    /// <summary>Refuses all of them, or some.</summary>
+    /// <summary>Refuses the requests that match the predicate, or all of them if it is null.</summary>
     public void Refuse(ObjectProtocol.Refused why, Predicate<object>? which = null)
     {
         foreach (var one in Take())

@@ -3,36 +3,36 @@ using Hhs.Model.Identity;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>End of a device's access to a private object.</summary>
-/// <param name="Cause">How it ended.</param>
-/// <param name="By">The person who ended it.</param>
-/// <param name="OnlyHere">How many changes of this device are shown here, and count for nobody else.</param>
+/// <summary>Describes how a device's access to a private object ended.</summary>
+/// <param name="Cause">The cause.</param>
+/// <param name="By">The user who ended the access.</param>
+/// <param name="OnlyHere">The number of this device's changes that only this device shows, because all others ignore them.</param>
 internal sealed record AccessEnd(AccessEnd.Causes Cause, KeyId By, int OnlyHere)
 {
-    /// <summary>Ways in which access ends.</summary>
+    /// <summary>The reasons why access can end.</summary>
     public enum Causes
     {
-        /// <summary>The person was removed.</summary>
+        /// <summary>The device's user was removed from the object.</summary>
         PersonRemoved,
 
-        /// <summary>The person has removed this device.</summary>
+        /// <summary>The device's user revoked this device.</summary>
         DeviceRemoved,
 
-        /// <summary>The device used an invitation while that was closed elsewhere.</summary>
+        /// <summary>The device used an invitation that was concurrently revoked.</summary>
         InvitationClosed,
 
-        /// <summary>The entry that let the person in was undone, or its author had lost the right to it.</summary>
+        /// <summary>The entry that added the user was undone, or its author had lost the permission to add members.</summary>
         EntranceVoid,
     }
 
-    /// <summary>The refusal of a write.</summary>
+    /// <summary>The refusal for a write by the removed device.</summary>
     public Reject Refusal => new(RejectCode.InvalidOperation, $"this device may not write: {Text()}");
 
-    /// <summary>A refusal by the rules of the log, with its likely reason.</summary>
+    /// <summary>Appends the removal to a validation error, as its likely cause.</summary>
     public Reject Explained(Reject refusal) => refusal with { Detail = $"{refusal.Detail}; {Text()}" };
 
-    /// <summary>The sentence for people.</summary>
-    /// <param name="by">What they call <see cref="By"/>; null for the first characters of the key.</param>
+    /// <summary>Returns a sentence that explains the removal to the user.</summary>
+    /// <param name="by">A display name for <see cref="By"/>, or null to show the first characters of the key id.</param>
     public string Text(string? by = null)
     {
         by ??= By.ToString()[..ShortLength];

@@ -6,36 +6,40 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Private;
 
-/// <summary>Access of a device to a private object, as its log grows. After a removal also the last version in which the device was a member.</summary>
+/// <summary>
+/// Tracks a device's access to a private object as the log grows. After a removal, it also finds the last version in which the device was a member.
+/// </summary>
 /// <remarks>
-/// The log has its entries in the order in which they came. The last version is all that came before the entry that ended the access: just what the
-/// device showed then. So nothing vanishes from its screen, and nothing is stored for it. Source: docs/protocol/private.md#rights.
+/// The log holds its entries in arrival order. The last version consists of all entries that arrived before the entry that ended the access,
+/// which is exactly the state that the device showed at that time. So no data vanishes from its screen, and nothing extra must be stored.
+/// Source: docs/protocol/private.md#rights.
 /// </remarks>
-/// <param name="obj">The object.</param>
+/// <param name="obj">The private object.</param>
 internal sealed class AccessWatch(SealedObject obj)
 {
     private readonly DagLog _log = obj.Scope.Log;
     private (int Entries, Standing Standing) _known = (0, Standing.Stranger);
-    private DagVersion _rights = DagVersion.Empty, _own = DagVersion.Empty;   // the plain entries that it was judged by, and the device's own ones
+    // The inputs of the cached result: the heads of the unencrypted entries, which decide permissions, and of the device's own entries.
+    private DagVersion _rights = DagVersion.Empty, _own = DagVersion.Empty;
 
-    /// <summary>How a device stands.</summary>
-    /// <param name="Access">What it may do.</param>
-    /// <param name="End">How that ended; null where it has not.</param>
-    /// <param name="Last">The last version in which it was a member, with all that it has written; null where its access has not ended.</param>
+    /// <summary>A device's access state.</summary>
+    /// <param name="Access">The device's access level.</param>
+    /// <param name="End">How the access ended, or null if it has not ended.</param>
+    /// <param name="Last">The last version in which the device was a member, plus all its own writes. Null if the access has not ended.</param>
     public sealed record Standing(MemberAccess Access, AccessEnd? End = null, DagVersion? Last = null)
     {
-        /// <summary>That of a device that has never been a member.</summary>
+        /// <summary>The state of a device that has never been a member.</summary>
         public static readonly Standing Stranger = new(MemberAccess.None);
     }
 
-    /// <summary>How a device stands.</summary>
-    /// <param name="frontier">The frontier of the log, now or earlier.</param>
+    /// <summary>Returns the device's access state at a version.</summary>
+    /// <param name="frontier">The heads of the log, now or at an earlier time.</param>
     /// <param name="keys">The ids of the device's member keys.</param>
     public Standing At(DagVersion frontier, IEnumerable<string> keys)
     {
         int entries = frontier.Tips.Length == 0 ? 0 : frontier.Tips[^1] + 1;
         if (entries == _known.Entries) return _known.Standing;
-        // Most entries are contents, which change nobody's rights.
+        // Reuse the cached state if possible: most entries are encrypted edits, which change no permissions.
         var rights = obj.JudgeFrom(frontier).From;
         bool hasSameRights = rights.Tips.SequenceEqual(_rights.Tips);
         var standing = hasSameRights && _known.Standing.End is null ? _known.Standing : Judge(frontier, entries, [.. keys.Where(obj.Knows)], hasSameRights);
@@ -47,9 +51,9 @@ internal sealed class AccessWatch(SealedObject obj)
     {
         if (keys.Length == 0) return Standing.Stranger;
         if (RightAt(frontier, keys) is > Right.None and var right) return new((MemberAccess)right);
-        // An object that was fetched anew can have the device's own late entries behind the removal.
+        // Collect the device's own entries separately. If the object was downloaded again, they can come after the removal in the log.
         var own = _log.MinimalVersionOf(keys.SelectMany(key => _log.Cover(frontier, Tagged(SealedTags.Author, key), entry => !IsTaking(entry))));
-        // Entries that were looked at while the device was out need no second look.
+        // Skip the entries that an earlier call has checked while the device had no access.
         bool goesOn = entries > _known.Entries && _known.Standing.Access <= MemberAccess.None && own.Tips.SequenceEqual(_own.Tips);
         if (goesOn && hasSameRights) return _known.Standing;
         _own = own;
@@ -60,12 +64,13 @@ internal sealed class AccessWatch(SealedObject obj)
             return new(MemberAccess.Ended, EndBy(entry, last, keys) with { OnlyHere = OnlyHere(last, frontier, keys) }, last);
         }
         if (!goesOn || _known.Standing is not (_, { } end, { } before)) return Standing.Stranger;
-        return _known.Standing with { End = end with { OnlyHere = OnlyHere(before, frontier, keys) } };   // an owner can have brought texts back
+        // Count again, because an owner may have restored ignored changes.
+        return _known.Standing with { End = end with { OnlyHere = OnlyHere(before, frontier, keys) } };
 
         DagVersion Before(int entry, TagFilter filter) => _log.MinimalVersionOf([.. _log.Cover(frontier, filter, other => other < entry), .. own.Tips]);
     }
 
-    // The entries that can end somebody's access, the latest first.
+    // Returns the entries that can end a member's access, the latest first.
     private IEnumerable<int> Deciding(DagVersion frontier) => Decisions
         .SelectMany(key => _log.EntriesBetween(DagVersion.Empty, frontier, TagFilter.OfKeys(obj.Scope.Tag(key, "").Key))).Distinct().OrderDescending();
 
@@ -92,7 +97,7 @@ internal sealed class AccessWatch(SealedObject obj)
         var (then, now) = (obj.JudgeFrom(last), obj.JudgeFrom(frontier));
         return keys.Sum(key => obj.Within(last, SealedTags.Author, key).Count(entry => entry > 0 && IsVoid(key, entry) && then.Counts(entry)));
 
-        // The right first: payloads are read from the store.
+        // Check the permission first, because reading the payload may access the store.
         bool IsVoid(string key, int entry) => now.Of(key, _log.VersionOf(entry)) < Right.Write && obj.EntryAt(entry).Content is not null;
     }
 
@@ -103,6 +108,7 @@ internal sealed class AccessWatch(SealedObject obj)
 
     private TagFilter Tagged(string key, string value) => TagFilter.Of(obj.Scope.Tag(key, value));
 
-    // A second opening closes a link, and a device with the cards of two people is nobody's.
+    // The tags of entries that can end access. Besides removals, opening an invitation twice closes it,
+    // and a device with the cards of two users belongs to neither.
     private static readonly string[] Decisions = [.. RightsJudge.Takings, SealedTags.Link, SealedTags.Device, SealedTags.Guest];
 }

@@ -7,12 +7,12 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Private;
 
-/// <summary>Card of a device as people hand it over.</summary>
+/// <summary>The text form of a device's card, which a user gives to a manager in order to be added to a private object.</summary>
 internal static class CardText
 {
     public static string Write(Card card) => Prefix + Base64Url.EncodeToString(JsonText.Write(card.Map));
 
-    /// <summary>Reads what somebody was given; false, and what a person should know of the mistake.</summary>
+    /// <summary>Parses a card, ignoring white space. On failure, returns false and a message for the user.</summary>
     public static bool TryRead(string text, [NotNullWhen(true)] out Card? card, out Reject why)
     {
         (card, why) = (null, default);
@@ -23,7 +23,8 @@ internal static class CardText
             return Reject.Refuse(RejectCode.Malformed, $"'{begins}' is no card: {Advice.ExpectedCard} ({Prefix}...)", out why);
         }
         var bytes = new byte[plain.Length];
-        if (Base64Url.DecodeFromChars(plain.AsSpan(Prefix.Length), bytes, out _, out int length) == OperationStatus.Done   // the one that tries throws
+        // TryDecodeFromChars is not used, because it throws on invalid input.
+        if (Base64Url.DecodeFromChars(plain.AsSpan(Prefix.Length), bytes, out _, out int length) == OperationStatus.Done
             && LiteralReader.TryRead(bytes.AsSpan(0, length), out var literal, out _)) card = Card.Read(literal);
         if (card is null) why = new(RejectCode.Malformed, "the card is mistyped or incomplete");
         return card is not null;

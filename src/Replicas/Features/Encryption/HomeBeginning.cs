@@ -6,17 +6,19 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Private;
 
-/// <summary>First entries of a person's home: its create entry, which is the same on each device of his, and those that let this one in.</summary>
+/// <summary>The first entries of a user's home object: the private object that lists the user's devices and private objects.</summary>
 /// <remarks>
-/// His words sign them. They are kept until there is something to write there: by then the words can be on paper alone. Source: docs/protocol/private.md#home.
+/// The create entry is the same on all of the user's devices, and the following entries make this device a member. The recovery phrase signs them.
+/// They are saved in a setting until the home object is first written, because by then the phrase may exist only on paper.
+/// Source: docs/protocol/private.md#home.
 /// </remarks>
 internal static class HomeBeginning
 {
-    /// <summary>The create entry: its hash is home's id, which follows from the words.</summary>
+    /// <summary>Returns the create entry. It is derived from the recovery phrase alone, so the phrase determines the home object's id.</summary>
     public static Entry Create(MemberSecret person) =>
         Entry.Make(SealedWriter.Create(Map, person, [Owner.Make(person)], card: null, new byte[32]), Position.Empty);
 
-    /// <summary>All of them, for a device.</summary>
+    /// <summary>Builds the create entry, and the entries that add the device with the given card.</summary>
     public static IReadOnlyList<Entry> Make(MemberSecret person, Card card)
     {
         var payloads = new Payloads();
@@ -37,7 +39,7 @@ internal static class HomeBeginning
         }
     }
 
-    /// <summary>Those that a store keeps; none where there are none.</summary>
+    /// <summary>Returns the entries that are saved in a store, or an empty list.</summary>
     public static IReadOnlyList<Entry> In(IJournal journal)
     {
         if (!journal.TryGetSetting(StoreKeys.Home, out var text) || !LiteralReader.TryRead(text.Span, out var literal, out _)
@@ -47,7 +49,7 @@ internal static class HomeBeginning
         return read;
     }
 
-    /// <summary>Whether they are for the device on a card.</summary>
+    /// <summary>Returns true if the entries add the device with the given card.</summary>
     public static bool AreFor(Card card, IReadOnlyList<Entry> beginning) =>
         beginning.Count > 1 && ((beginning[1].Payload as Literal.Map)?["change"] as Literal.Array)?.Items.ToArray() is [Literal.Map only]
             && card.Map.Equals(only["card"]);
@@ -59,6 +61,6 @@ internal static class HomeBeginning
         public Literal.Map PayloadOf(ContentHash entry) => All[entry];
     }
 
-    // Never changes, or the words would lead elsewhere.
+    // This payload must never change, or existing recovery phrases would lead to a different home object.
     private static readonly Literal.Map Map = Literal.Map.Of(("action", "create"), ("seed", "home"), ("type", "hhs-actors/record_v1"));
 }

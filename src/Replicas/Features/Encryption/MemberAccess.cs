@@ -7,21 +7,21 @@ namespace Hhs.Actors.Node;
 [JsonConverter(typeof(NamedEnumConverter<MemberAccess>))]
 public enum MemberAccess
 {
-    /// <summary>This device has never been a member. So it is for an open object, which has no members.</summary>
+    /// <summary>This device has never been a member. An unencrypted object, which has no members, also reports this value.</summary>
     None = 0,
 
-    /// <summary>Reads.</summary>
+    /// <summary>This device may read.</summary>
     Read = 1,
 
-    /// <summary>Reads and writes.</summary>
+    /// <summary>This device may read and write.</summary>
     Write = 2,
 
-    /// <summary>Lets others in and out, too.</summary>
+    /// <summary>This device may read, write, and add or remove members.</summary>
     Manage = 3,
 
-    /// <summary>Owns the object.</summary>
+    /// <summary>This device belongs to an owner of the object.</summary>
     Own = 4,
 
     /// <summary>This device was removed. The object shows the last version in which it was a member, and refuses writes.</summary>
-    Ended = -1,   // below the others, so that 'Access >= Write' means what it says
+    Ended = -1,   // The value is the lowest, so that a test like 'Access >= Write' is false for a removed device.
 }

@@ -9,12 +9,12 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Private;
 
-/// <summary>Member keys of a device: the keys by which it reads and writes private objects. The first is the node's own key.</summary>
+/// <summary>A device's member keys, with which it reads and writes private objects. The first is the node's own key.</summary>
 /// <remarks>
-/// In an object a key belongs to one person, and stays out once it was removed. So a device gets another key with a new recovery phrase, and when it was
-/// lost and found. Source: docs/protocol/private.md#member-keys.
+/// Within an object, a key belongs to one user, and a removed key can never be added again. So a device needs a new key after a change
+/// of the recovery phrase, and after it was lost and found. Source: docs/protocol/private.md#member-keys.
 /// </remarks>
-/// <param name="journal">The store of the device; null where only the node's own key counts.</param>
+/// <param name="journal">The device's store, or null to use only the node's own key.</param>
 /// <param name="identity">The node's own key.</param>
 internal sealed class MemberKeys(IJournal? journal, SecretKey identity)
 {
@@ -24,19 +24,19 @@ internal sealed class MemberKeys(IJournal? journal, SecretKey identity)
     /// <summary>The node's own key.</summary>
     public MemberSecret First => SecretOf(identity);
 
-    /// <summary>Their key ids, the newest last.</summary>
+    /// <summary>The ids of all keys, the newest last.</summary>
     public IReadOnlyList<KeyId> Ids => [.. Signing().Select(key => key.KeyId)];
 
-    /// <summary>The ids of the keys that a store has beside the node's own one. They take no secret.</summary>
+    /// <summary>Returns the ids of a store's additional member keys, without the node's own key. Reading them needs no secret.</summary>
     public static IEnumerable<KeyId> IdsIn(IJournal store) => store.Settings(StoreKeys.Member).Select(kept => IdIn(kept.Key)).OfType<KeyId>();
 
-    /// <summary>Whether a key is one of this device's.</summary>
+    /// <summary>Returns true if the key belongs to this device.</summary>
     public bool Has(KeyId key) => key == identity.KeyId || Ids.Contains(key);
 
-    /// <summary>The secret of a key; null if the key is not this device's.</summary>
+    /// <summary>Returns the secret of a key, or null if the key does not belong to this device.</summary>
     public MemberSecret? Find(KeyId key) => Signing().FirstOrDefault(one => one.KeyId == key) is { } found ? SecretOf(found) : null;
 
-    /// <summary>Makes another key, durably. It is random: a thief may have copied all that the device had.</summary>
+    /// <summary>Creates and stores a new key. It is random instead of derived, because a thief may have copied all of the device's secrets.</summary>
     public MemberSecret Add(IRandomSource? random = null)
     {
         var key = SecretKey.Generate(random ?? SystemRandom.Instance);
@@ -54,17 +54,17 @@ internal sealed class MemberKeys(IJournal? journal, SecretKey identity)
         {
             if (hidden.Length != SecretKey.SeedBytes || IdIn(name) is not { } id) continue;
             var key = SecretKey.FromSeed(Hidden(hidden.Span, id));
-            if (key.KeyId == id) yield return key;   // else the store has come to another identity
+            if (key.KeyId == id) yield return key;   // A mismatch means that the key was stored under another identity.
         }
     }
 
     private static KeyId? IdIn(string setting) => KeyId.TryParse(setting.Split(' ')[^1], out var id) ? id : null;
 
-    // The store has no passphrase, and the identity can have one.
+    // Encrypts or decrypts a seed with the node's key, because that key can be protected by a passphrase, and the store cannot.
     private byte[] Hidden(ReadOnlySpan<byte> seed, KeyId id) => Derivation.Xor(seed, First.Derive("member", id.Hash.ToBytes()));
 
     private MemberSecret SecretOf(SecretKey key) => Secrets.GetValue(identity, _ => []).GetOrAdd(key.KeyId, _ => new(key));
 
-    // The keys for boxes take a few milliseconds to make, and are the same for all objects.
+    // The secrets are cached, because deriving their encryption keys takes a few milliseconds, and all objects use the same keys.
     private static readonly ConditionalWeakTable<SecretKey, ConcurrentDictionary<KeyId, MemberSecret>> Secrets = [];
 }

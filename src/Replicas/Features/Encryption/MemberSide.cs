@@ -8,7 +8,7 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Private;
 
-/// <summary>Member's side of a private object: what it says to this device, and how that is answered.</summary>
+/// <summary>A member's view of a private object: it decrypts the contents, and builds the entries that the member writes.</summary>
 internal sealed class MemberSide
 {
     private readonly Keyring _keyring;
@@ -20,18 +20,18 @@ internal sealed class MemberSide
     private (DagVersion Rights, PresenceKeys Keys)? _presence;
     private (int Entries, DagVersion Rights) _chosen = (-1, DagVersion.Empty);
 
-    /// <summary>That of a device with one key.</summary>
+    /// <summary>Creates the view of a device that has only one key.</summary>
     public MemberSide(SealedObject obj, SecretKey identity) : this(obj, new MemberKeys(null, identity))
     {
     }
 
-    /// <summary>That of a device: it reads by all its member keys, and acts by the one that may most.</summary>
+    /// <summary>Creates the view of a device. It reads with all its member keys, and writes with the key that has the highest permission.</summary>
     public MemberSide(SealedObject obj, MemberKeys device) : this(obj, device.First) => _device = device;
 
-    /// <summary>That of whoever has a secret.</summary>
-    /// <param name="obj">The object.</param>
-    /// <param name="own">The secret.</param>
-    /// <param name="more">Others by which he reads.</param>
+    /// <summary>Creates a view from explicit secrets.</summary>
+    /// <param name="obj">The private object.</param>
+    /// <param name="own">The secret for reading and writing.</param>
+    /// <param name="more">Further secrets, only for reading.</param>
     public MemberSide(SealedObject obj, MemberSecret own, params ReadOnlySpan<MemberSecret> more)
     {
         (Sealed, _keys) = (obj, [own]);
@@ -41,10 +41,10 @@ internal sealed class MemberSide
         _acting = ActingAs(own);
     }
 
-    /// <summary>The object as everybody sees it.</summary>
+    /// <summary>The encrypted object, as every peer sees it.</summary>
     public SealedObject Sealed { get; }
 
-    /// <summary>The key by which this device acts here now.</summary>
+    /// <summary>The key with which this device currently writes to the object.</summary>
     public MemberSecret Own => Chosen().Key;
 
     /// <summary>All member keys of this device.</summary>
@@ -57,42 +57,51 @@ internal sealed class MemberSide
         }
     }
 
-    /// <summary>The objects that this one goes on as, each with the device that says so; mostly none.</summary>
+    /// <summary>The objects that replace this object, each with the device that recorded the move. Usually empty.</summary>
     public IReadOnlyList<(ContentHash To, string Author)> Moves => Followed().Moves;
 
     /// <inheritdoc cref="Contents.AttachmentMentions"/>
     public int AttachmentMentions => Followed().AttachmentMentions;
 
-    /// <summary>How many changes are not shown, since a key for them, or for one that they build on, is not here.</summary>
-    /// <param name="standing">How this device stands: one that may not read waits for no key.</param>
+    /// <summary>Returns the number of changes that are not shown, because the key for them or for one of their predecessors is missing.</summary>
+    /// <param name="standing">This device's access state. The result is 0 for a device that may not read.</param>
     public int WaitingForKeyAt(AccessWatch.Standing standing) => standing.Access >= MemberAccess.Read && Followed().Lacking.Count > 0 ? _contents.Waiting : 0;
 
-    /// <summary>The side of a device that comes by a link. It acts by its newest key, which is on its card, and reads with the link's key at first.</summary>
+    /// <summary>
+    /// Returns the view for joining by an access invitation.
+    /// It writes with the device's newest key, which is on its card, and also reads with the invitation's key.
+    /// </summary>
     public MemberSide With(MemberSecret link) => new(Sealed, _device?.All[^1] ?? Own, link);
 
-    /// <summary>Whether what is written here would count, by all that is known.</summary>
+    /// <summary>True if this device has the permission to write at the latest version.</summary>
     public bool MayWrite => Sealed.Scope.Log.FrontierVersion is var known && Sealed.JudgeFrom(known).Of(Own.Id, known) >= Right.Write;
 
-    /// <summary>How this device stands at the frontier, or at its durable part.</summary>
+    /// <summary>Returns this device's access state at the given heads, which are those of the whole log or of its durable prefix.</summary>
     public AccessWatch.Standing StandingAt(DagVersion frontier) => _access.At(frontier, Keys.Select(key => key.Id));
 
-    /// <summary>The version that this device showed at an earlier frontier: that one, unless the device was removed at the time.</summary>
+    /// <summary>
+    /// Returns the version that this device showed when the log had the given heads. It differs from those heads only if the device had been removed.
+    /// </summary>
     public DagVersion ShownThen(DagVersion frontier) => new AccessWatch(Sealed).At(frontier, Keys.Select(key => key.Id)).Last ?? frontier;
 
-    /// <summary>What the object says at a version, and that version there; null if it says nothing here.</summary>
+    /// <summary>
+    /// Returns the decrypted contents, and their version that corresponds to a version of the encrypted log. Null if this device cannot decrypt them.
+    /// </summary>
     public (ReplicatedObject Object, DagVersion At)? At(DagVersion version)
     {
         return Followed().Object is { } said ? (said, _contents.At(version)) : null;
     }
 
-    /// <summary>The entries that say something, or change who may do what: each is written before the next is made.</summary>
-    /// <param name="operation">What members are to read; null for nothing.</param>
-    /// <param name="changes">What changes.</param>
-    /// <param name="on">The version that the next one stands on.</param>
+    /// <summary>
+    /// Yields the payloads for member changes, for keys that are due, and for an operation. Append each payload before requesting the next.
+    /// </summary>
+    /// <param name="operation">The operation to encrypt, or null for none.</param>
+    /// <param name="changes">The changes of members, permissions or invitations.</param>
+    /// <param name="on">Returns the version that the next entry is based on.</param>
     public IEnumerable<Literal.Map> Entries(Literal.Map? operation, IReadOnlyList<Change> changes, Func<DagVersion> on)
     {
         foreach (var some in changes.Chunk(SealedEntry.ChangesMax)) yield return Next(null, some, on()).Payload;
-        // Whoever reads from now on is given the key at once, and whoever does not has not got the next one.
+        // Hand out keys even without an operation, so that new readers get the key at once, and removed readers lack the next key.
         for (bool isSaid = operation is null && !Chosen().Sealer.IsToHandOut(on()); !isSaid;)
         {
             (var payload, isSaid) = Next(operation, [], on());
@@ -100,7 +109,7 @@ internal sealed class MemberSide
         }
     }
 
-    /// <summary>The entries that say that the object goes on as another one.</summary>
+    /// <summary>Yields the payloads that record that another object replaces this one. Append each payload before requesting the next.</summary>
     public IEnumerable<Literal.Map> Move(ContentHash to, Func<DagVersion> on)
     {
         for (bool isSaid = false; !isSaid;)
@@ -111,12 +120,12 @@ internal sealed class MemberSide
         }
     }
 
-    /// <summary>The keys of presence, by all that is known. None for a device that may not read.</summary>
+    /// <summary>Returns the keys that encrypt presence at the latest version. The result has no keys if this device may not read.</summary>
     public PresenceKeys KeysOfPresence()
     {
         var (acting, known) = (Chosen(), Sealed.Scope.Log.FrontierVersion);
         var judge = Sealed.JudgeFrom(known);
-        // It is asked after every keystroke, and only plain entries change the answer.
+        // Cache the result, because this runs after every keystroke, and only unencrypted entries can change it.
         if (_presence is var (rights, keys) && rights.Tips.SequenceEqual(judge.From.Tips)) return keys;
         bool isReader = judge.Of(acting.Key.Id, known) >= Right.Read;
         Followed();
@@ -124,7 +133,7 @@ internal sealed class MemberSide
         return _presence.Value.Keys;
     }
 
-    /// <summary>The entries that a member's node writes by itself: mostly none.</summary>
+    /// <summary>Yields the payloads of the automatic upkeep, such as keys for new members. Usually there are none.</summary>
     public IEnumerable<Literal.Map> Tend(Func<DagVersion> on) => Chosen().Upkeep.Entries(on, Random);
 
     private (Literal.Map Payload, bool IsSaid) Next(Literal.Map? operation, IReadOnlyList<Change> changes, DagVersion at)
@@ -140,7 +149,8 @@ internal sealed class MemberSide
         return _contents;
     }
 
-    // A key matters here from its card on. So the store is asked for the keys only when the plain entries have changed.
+    // Returns the key to write with. A new key matters only once the log has its card,
+    // so the keys are reloaded from the store only when the unencrypted entries have changed.
     private Acting Chosen()
     {
         var log = Sealed.Scope.Log;
@@ -151,7 +161,7 @@ internal sealed class MemberSide
         {
             _keys = _device.All;
             _keyring.Add(_keys);
-            // Among equals the newest: an older one may be about to be removed.
+            // Among keys with equal permissions, prefer the newest, because an older key may be about to be removed.
             var best = _keys is [var only] ? only : _keys.Reverse().MaxBy(key => (judge.Of(key.Id, known), Sealed.Knows(key.Id)))!;
             if (best.Id != _acting.Key.Id) _acting = ActingAs(best);
         }
@@ -173,7 +183,7 @@ internal sealed class MemberSide
         return random;
     }
 
-    /// <summary>Longest operation: it fits into an entry together with what it builds on.</summary>
+    /// <summary>The maximum size of an operation in bytes. It leaves space in the entry for the references to the operation's predecessors.</summary>
     public const int OperationBytesMax = 640 << 10;
 
     private sealed record Acting(MemberSecret Key, KeyKeeper Keeper, SealedWriter Sealer, Upkeep Upkeep);

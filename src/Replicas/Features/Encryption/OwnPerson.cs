@@ -7,25 +7,29 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Private;
 
-/// <summary>Person to whom a device belongs: what the recovery phrase has signed for it, and the phrase until it is written down.</summary>
-/// <remarks>A store can get a new identity. That one gets a person of its own, and the former person is set aside until its identity is back.</remarks>
-/// <param name="journal">The store of the device.</param>
+/// <summary>The user that this device belongs to: the device's card, signed by the recovery phrase, and the phrase itself until it is written down.</summary>
+/// <remarks>
+/// If the store is opened with a new identity, that identity gets its own user. The previous user is set aside until its identity is used again.
+/// </remarks>
+/// <param name="journal">The device's store.</param>
 /// <param name="identity">The device's key.</param>
 internal sealed class OwnPerson(IJournal journal, SecretKey identity)
 {
     private readonly PersonSetting _setting = new(journal);
     private readonly MemberKeys _keys = new(journal, identity);
 
-    /// <summary>The device's card, and the person as an owner; null before there is a person.</summary>
+    /// <summary>The device's card, and the user's description as an owner of objects. Null if the device has no user yet.</summary>
     public (Card Card, Literal.Map Owner)? Known => KnownIn(Read());
 
-    /// <summary>Place of the recovery phrase. Costs a setting and a small file.</summary>
+    /// <summary>The current location of the recovery phrase. Each access reads a setting and a small file.</summary>
     public PhrasePlace Phrase => _setting.PlaceOf(Read());
 
     /// <inheritdoc cref="PersonSetting.IsCleaningOwed"/>
     public bool IsCleaningOwed => _setting.IsCleaningOwed;
 
-    /// <summary>The phrase's secret, if it is still here. Until then a thief who can open the identity has it.</summary>
+    /// <summary>
+    /// The secret of the recovery phrase, or null if it is not on this device. While it is, a thief who can unlock the identity can read it too.
+    /// </summary>
     public SecretKey? Secret
     {
         get
@@ -34,11 +38,13 @@ internal sealed class OwnPerson(IJournal journal, SecretKey identity)
             if (KnownIn(kept) is not var (card, _)) return null;
             if (_setting.PhraseOf(kept) is not { } hidden) return null;
             var secret = SecretKey.FromSeed(Hidden(hidden, card.Person));
-            return secret.PublicKey.Equals(card.Person) ? secret : null;   // else the setting is damaged
+            return secret.PublicKey.Equals(card.Person) ? secret : null;   // A mismatch means that the setting is damaged.
         }
     }
 
-    /// <summary>The first entries of the person's home; null before there is a person, and where the phrase went before there were homes.</summary>
+    /// <summary>
+    /// The first entries of the user's home object. Null if there is no user yet, or if a release without home objects has already deleted the phrase.
+    /// </summary>
     public IReadOnlyList<Entry>? Home
     {
         get
@@ -51,17 +57,17 @@ internal sealed class OwnPerson(IJournal journal, SecretKey identity)
         }
     }
 
-    /// <summary>The same as <see cref="Known"/>, with a new person if the device belongs to nobody yet.</summary>
+    /// <summary>Returns <see cref="Known"/>, after creating a new user and recovery phrase if the device has none yet.</summary>
     public (Card Card, Literal.Map Owner) Ensure()
     {
         if (Known is { } known) return known;
         Change(own => own ?? Make(SecretKey.Generate(SystemRandom.Instance), isToKeep: true));
-        _ = Home;   // now, since other nodes of the store and its backups lack the phrase
+        _ = Home;   // Create the home entries now, because other nodes of the store and its backups lack the phrase that signs them.
         return Known!.Value;
     }
 
-    /// <summary>Has the device belong to the person with a phrase. A phrase that was here before is destroyed.</summary>
-    /// <param name="person">The phrase's secret.</param>
+    /// <summary>Assigns the device to the user with the given recovery phrase. Any phrase that was stored on the device is destroyed.</summary>
+    /// <param name="person">The secret of the recovery phrase.</param>
     public void Take(SecretKey person) => Change(_ =>
     {
         var kept = Make(person, isToKeep: false);
@@ -69,15 +75,17 @@ internal sealed class OwnPerson(IJournal journal, SecretKey identity)
         return kept;
     });
 
-    /// <summary>Destroys the phrase here: it is on paper. Afterwards <see cref="IsCleaningOwed"/> says whether something of it is left.</summary>
+    /// <summary>
+    /// Erases the phrase from this device, after the user has written it down. <see cref="IsCleaningOwed"/> then reports whether traces remain.
+    /// </summary>
     public void Forget()
     {
-        _ = Home;   // nobody else can sign it
+        _ = Home;   // Create the home entries first, because only the phrase can sign them.
         if (Known is not null) Change(own => own is not null && PersonSetting.HasPhrase(own) ? PersonSetting.WithoutPhrase(own) : own);
     }
 
-    /// <summary>The create payload of a private object that this person owns.</summary>
-    /// <param name="inner">What it is for its members.</param>
+    /// <summary>Returns the create payload of a private object that this user owns.</summary>
+    /// <param name="inner">The create payload of the contents, which only members can read.</param>
     public Literal.Map Seal(Literal.Map inner)
     {
         var (card, owner) = Ensure();
@@ -113,7 +121,7 @@ internal sealed class OwnPerson(IJournal journal, SecretKey identity)
         return _setting.WithPhrase(kept, Hidden(seed, person.PublicKey));
     }
 
-    // The change gets this device's value, or null if it has none.
+    // Updates the stored user. The callback receives this device's value, or null if the device has none.
     private void Change(Func<Literal.Map?, Literal.Map?> change)
     {
         _setting.Change(now =>
@@ -124,8 +132,8 @@ internal sealed class OwnPerson(IJournal journal, SecretKey identity)
         if (Former() is not null) journal.PutSetting(FormerKey(identity.PublicKey), null);
     }
 
-    // Sets another identity's person aside, and answers this identity's if that was set aside.
-    // A wrong identity must not cost a card: only the phrase makes one.
+    // Sets aside the user of another identity, and returns this identity's user if that was set aside earlier.
+    // Starting with a wrong identity must not destroy a card, because only the recovery phrase can create one.
     private Literal.Map? ChangePlaces(Literal.Map? other)
     {
         if (CardIn(other) is { } card && journal.Settings(StoreKeys.FormerPerson).Count < FormerMax)
@@ -154,8 +162,8 @@ internal sealed class OwnPerson(IJournal journal, SecretKey identity)
 
     private static Literal.Array PayloadsOf(IReadOnlyList<Entry> entries) => new([.. entries.Select(entry => entry.Payload)]);
 
-    // The store has no passphrase, and the identity can have one.
+    // Encrypts or decrypts the phrase's seed with the node's key, because that key can be protected by a passphrase, and the store cannot.
     private byte[] Hidden(byte[] seed, PublicKey person) => Derivation.Xor(seed, _keys.First.Derive("words", person.KeyId.Hash.ToBytes()));
 
-    private const int FormerMax = 8;   // an app without an identity file has a new identity at each start
+    private const int FormerMax = 8;   // The limit is needed because an app without an identity file has a new identity at each start.
 }

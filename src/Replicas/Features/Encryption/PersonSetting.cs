@@ -5,48 +5,55 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Private;
 
-/// <summary>Place of a person's recovery phrase, as a store knows it.</summary>
+/// <summary>The location of the user's recovery phrase, as far as the store knows it.</summary>
 internal enum PhrasePlace
 {
-    /// <summary>The device has no person yet.</summary>
+    /// <summary>The device has no user yet.</summary>
     None,
 
-    /// <summary>The phrase is on this device: nobody has typed it back.</summary>
+    /// <summary>The phrase is on this device, because the user has not yet confirmed it by typing it in.</summary>
     Here,
 
-    /// <summary>The store has its half, and the key file is missing or damaged: after a restore, or on another node of a cluster.</summary>
+    /// <summary>
+    /// The store has its half of the phrase, but the key file is missing or damaged. This happens after a restore, or on another node of a cluster.
+    /// </summary>
     KeyMissing,
 
-    /// <summary>The phrase was written down, and deleted here.</summary>
+    /// <summary>The phrase was written down, and deleted from this device.</summary>
     OnPaper,
 }
 
-/// <summary>The setting <see cref="StoreKeys.Person"/>, and the recovery phrase in it. Needs no identity: it gets the phrase hidden by one.</summary>
+/// <summary>Reads and writes the setting <see cref="StoreKeys.Person"/>, and securely erases the recovery phrase in it.</summary>
 /// <remarks>
-/// A database keeps old values in free pages, logs and backups. So the setting has one half of the phrase, and a key file has the other.
-/// Without that file the old values mean nothing. A store without a key file has all of the phrase, and is cleaned when the phrase goes.
-/// Shape: <c>half</c> is the hidden phrase XOR the file, and <c>key</c> the file's hash. <c>secret</c> is the hidden phrase itself.
-/// <c>clean</c> says that no earlier value in the store gives a phrase. Releases without key files write no <c>clean</c>.
+/// This class needs no identity, because the phrase is already encrypted with the identity when it is passed in.
+/// <para>
+/// A database keeps old values in free pages, logs and backups. So the setting holds one half of the phrase, and a key file holds the other.
+/// Without that file, the old values are useless. A store without a key file holds the whole phrase, and is purged when the phrase is deleted.
+/// </para>
+/// <para>
+/// Fields: <c>half</c> is the encrypted phrase XOR the key file, and <c>key</c> is the file's hash. <c>secret</c> is the whole encrypted phrase.
+/// <c>clean</c> means that no earlier value in the store reveals a phrase. Releases without key files do not write <c>clean</c>.
+/// </para>
 /// </remarks>
 /// <param name="journal">The store.</param>
 internal sealed class PersonSetting(IJournal journal)
 {
-    /// <summary>The setting; null if there is none, or none that can be read.</summary>
+    /// <summary>The setting's value, or null if it is missing or unreadable.</summary>
     public Literal.Map? Value => Parse(Bytes());
 
-    /// <summary>Place of the phrase.</summary>
+    /// <summary>The current location of the recovery phrase.</summary>
     public PhrasePlace Place => PlaceOf(Value);
 
-    /// <summary>Whether a phrase that was deleted may still be in the store's files. The next opening tries again.</summary>
+    /// <summary>True if a deleted phrase may still be in the store's files. Erasing it is retried when the store is next opened.</summary>
     public bool IsCleaningOwed => Value is { } kept && (HasOldValues(kept) || IsKeyLeft(kept));
 
-    /// <summary>Whether a key file is of use that is not there yet: for a first phrase, or to split a whole one.</summary>
+    /// <summary>True if a key file will be needed: either no user exists yet, or the setting holds a whole phrase that should be split.</summary>
     public bool NeedsKey => Value is not { } kept || kept[Secret] is not null;
 
-    /// <summary>Name of the key file; null where the store has none.</summary>
+    /// <summary>The name of the key file, or null if the store has none.</summary>
     public string? KeyName => KeyOfStore?.Name;
 
-    /// <summary>Place of the phrase of a value.</summary>
+    /// <summary>Returns the location of the recovery phrase according to a value of the setting.</summary>
     public PhrasePlace PlaceOf(Literal.Map? kept)
     {
         if (kept is null) return PhrasePlace.None;
@@ -54,7 +61,7 @@ internal sealed class PersonSetting(IJournal journal)
         return PhraseOf(kept) is null ? PhrasePlace.KeyMissing : PhrasePlace.Here;
     }
 
-    /// <summary>The hidden phrase of a value; null if it is not here.</summary>
+    /// <summary>Returns the encrypted phrase from a value of the setting, or null if the phrase was deleted or its key file is missing or damaged.</summary>
     public byte[]? PhraseOf(Literal.Map kept)
     {
         if (Decode(kept.Text(Secret)) is { } whole) return whole;
@@ -62,32 +69,38 @@ internal sealed class PersonSetting(IJournal journal)
         return KeyOfStore?.Read() is { } key && Fits(kept, key) ? Derivation.Xor(half, key) : null;
     }
 
-    /// <summary>A value with a hidden phrase. Makes the key file if there is none, so call it within <see cref="Change"/>.</summary>
+    /// <summary>
+    /// Returns the value with an encrypted phrase added. It creates the key file if necessary, so call it only within <see cref="Change"/>.
+    /// </summary>
     public Literal.Map WithPhrase(Literal.Map kept, byte[] hidden)
     {
         if (KeyOfStore is not { } file) return kept.With(Secret, Convert.ToBase64String(hidden));
         byte[] key = file.Read();
-        // A key that is there stays: another value can need it.
+        // Reuse an existing key, because another value may depend on it.
         if (!IsKey(key)) file.Write(key = NewKey());
         return WithHalf(kept, hidden, key);
     }
 
-    /// <summary>A value without its phrase.</summary>
+    /// <summary>Returns the value without its phrase.</summary>
     public static Literal.Map WithoutPhrase(Literal.Map kept) => kept.Without(Secret).Without(Half);
 
-    /// <summary>The setting's bytes for a backup: a whole phrase becomes a half whose key nobody has. Null if they can stay as they are.</summary>
+    /// <summary>
+    /// Returns the setting's bytes for a backup, with a whole phrase replaced by a half whose key is discarded. Returns null if no change is needed.
+    /// </summary>
     public static byte[]? ForBackup(byte[] setting)
     {
         if (Parse(setting) is not { } kept) return null;
         return Decode(kept.Text(Secret)) is { } whole ? JsonText.Write(WithHalf(kept, whole, NewKey())) : null;
     }
 
-    /// <summary>Whether a value has a phrase that was not written down, or a half of one.</summary>
+    /// <summary>Returns true if a value holds a whole phrase or a half of one.</summary>
     public static bool HasPhrase(Literal.Map kept) => kept[Secret] is not null || kept[Half] is not null;
 
-    /// <summary>Changes the setting, and destroys what is left of a phrase that it has no more.</summary>
-    /// <param name="change">The next value, or null to leave it. Called again if another node has written meanwhile.</param>
-    /// <exception cref="JournalException">The setting or the key file could not be written. A cleaning that fails is owed.</exception>
+    /// <summary>Changes the setting. If the change removes the phrase, its traces are erased too.</summary>
+    /// <param name="change">Returns the new value, or null for no change. It is called again if another node has written the setting meanwhile.</param>
+    /// <exception cref="JournalException">
+    /// The setting or the key file could not be written. A failure to erase old values does not throw, but sets <see cref="IsCleaningOwed"/>.
+    /// </exception>
     public void Change(Func<Literal.Map?, Literal.Map?> change)
     {
         Write(change);
@@ -97,12 +110,14 @@ internal sealed class PersonSetting(IJournal journal)
         }
         catch (JournalException)
         {
-            // IsCleaningOwed tells it.
+            // IsCleaningOwed reports the failure.
         }
     }
 
-    /// <summary>Does what an older release or a crash has left: splits a whole phrase, and erases one that was deleted. For the opening of a store.</summary>
-    /// <param name="tell">Told what could not be done. The store can be used all the same.</param>
+    /// <summary>
+    /// Finishes work that an older release or a crash has left: splits a whole phrase, and erases a deleted one. Call it when opening the store.
+    /// </summary>
+    /// <param name="tell">Receives a warning if that fails. The store is usable anyway.</param>
     public void Tidy(Action<string>? tell)
     {
         if (journal is not IKeepsPhrase) return;
@@ -119,7 +134,7 @@ internal sealed class PersonSetting(IJournal journal)
         }
     }
 
-    /// <summary>Reads a value; null if it is none.</summary>
+    /// <summary>Parses a value of the setting. Returns null if the bytes are null or malformed.</summary>
     public static Literal.Map? Parse(byte[]? text) => text is not null && LiteralReader.TryRead(text, out var literal, out _) ? literal as Literal.Map : null;
 
     private void Write(Func<Literal.Map?, Literal.Map?> change)
@@ -132,7 +147,7 @@ internal sealed class PersonSetting(IJournal journal)
                 if (attempt == AttemptsMax) throw new JournalException(JournalFault.Locked, "Other nodes keep changing the person of this store. Try again.");
             }
             if (Value is not { } kept) return;
-            // A key that was made for nothing: another node has made its person first.
+            // A newly created key file is unused if another node has created the user first.
             bool isUnused = !hadKey && HasKey && !Fits(kept, KeyOfStore!.Read());
             if (isUnused || IsKeyLeft(kept)) KeyOfStore!.Erase();
         }
@@ -149,14 +164,14 @@ internal sealed class PersonSetting(IJournal journal)
             return true;
         }
         bool isHalfGoing = before?[Half] is not null && !HasPhrase(next);
-        // The key's hash outlasts the half: after a crash it tells which file is to be erased.
+        // Keep the key's hash after the half is deleted. After a crash, the hash identifies the file that must still be erased.
         if (!HasPhrase(next) && before?[Key] is { } key) next = next.With(Key, key);
         bool wasClean = bytes is null || before?[IsClean] is not null;
         bool isKeyElsewhere = isHalfGoing && PhraseOf(before!) is null;
         bool staysClean = wasClean && !isKeyElsewhere && next[Secret] is null;
         next = staysClean ? next.With(IsClean, true) : next.Without(IsClean);
         if (!store.TryReplaceSetting(StoreKeys.Person, bytes, JsonText.Write(next))) return false;
-        if (isHalfGoing) KeyOfStore?.Erase();   // also one that does not fit: a damaged key is nearly the key
+        if (isHalfGoing) KeyOfStore?.Erase();   // Erase even a key that does not match, because a damaged key reveals most of the real key.
         return true;
     }
 
@@ -167,7 +182,7 @@ internal sealed class PersonSetting(IJournal journal)
         store.EraseOldValues();
         lock (Writing)
         {
-            // A value that was written meanwhile has a cleaning of its own.
+            // Set the flag only if the value is unchanged. The writer of a newer value erases old values itself.
             if (Bytes().AsSpan().SequenceEqual(bytes)) store.TryReplaceSetting(StoreKeys.Person, bytes, JsonText.Write(kept.With(IsClean, true)));
         }
     }
@@ -176,7 +191,8 @@ internal sealed class PersonSetting(IJournal journal)
 
     private bool IsToSplit(Literal.Map kept) => KeyOfStore is not null && Decode(kept.Text(Secret)) is not null;
 
-    // A whole key with another hash stays: it can be that of a store that was set aside.
+    // Returns true if the key file of a deleted phrase still exists. A valid key with another hash does not count,
+    // because it may belong to a store that was set aside.
     private bool IsKeyLeft(Literal.Map kept)
     {
         if (HasPhrase(kept) || kept[Key] is null) return false;
@@ -195,7 +211,7 @@ internal sealed class PersonSetting(IJournal journal)
 
     private static bool Fits(Literal.Map kept, byte[] key) => IsKey(key) && kept.Text(Key) == ContentHash.Of(key).ToString();
 
-    // Zeros are what an erasure leaves that was cut off.
+    // A file of zeros is no key: it remains from an interrupted erasure.
     private static bool IsKey(byte[] key) => key.Length == KeyBytes && key.AsSpan().ContainsAnyExcept((byte)0);
 
     private static byte[] NewKey()
@@ -211,7 +227,7 @@ internal sealed class PersonSetting(IJournal journal)
         return text is not null && Convert.TryFromBase64String(text, bytes, out int length) && length == KeyBytes ? bytes : null;
     }
 
-    // Two callers that need a person first would make two, and one phrase would be lost.
+    // Without this lock, two concurrent callers could each create the first user, and one recovery phrase would be lost.
     private static readonly Lock Writing = new();
 
     private const string Half = "half", IsClean = "clean", Key = "key", Secret = "secret";

@@ -6,16 +6,16 @@ using Hhs.Protocols.Invitation;
 
 namespace Hhs.Actors.Private;
 
-/// <summary>The recovery phrase of a person: 32 secret bytes and a checksum in 24 words, spelled as invitations are.</summary>
+/// <summary>Encodes a recovery phrase: 32 secret bytes and a checksum as 24 words, from the same word list as invitations.</summary>
 internal static class PersonWords
 {
-    /// <summary>Words in a phrase.</summary>
+    /// <summary>The number of words in a phrase.</summary>
     public const int Count = 24;
 
-    /// <summary>Longest text that is read as a phrase.</summary>
+    /// <summary>The maximum length of a text that is parsed as a phrase.</summary>
     public const int TextCharsMax = 4096;
 
-    /// <summary>The words of a secret.</summary>
+    /// <summary>Returns the words that encode a secret.</summary>
     public static IReadOnlyList<string> Write(SecretKey person)
     {
         var seed = new byte[SecretKey.SeedBytes];
@@ -23,17 +23,17 @@ internal static class PersonWords
         return InvitationWords.Write([.. seed, .. Checksum(seed)]);
     }
 
-    /// <summary>A new phrase, as one text.</summary>
+    /// <summary>Generates a new phrase, with spaces between the words.</summary>
     public static string New() => string.Join(' ', Write(SecretKey.Generate(SystemRandom.Instance)));
 
-    /// <summary>The phrase of a device's person, as one text; null if it is not on the device.</summary>
+    /// <summary>Returns the phrase of the device's user, and creates the user first if necessary. Returns null if the phrase is not on the device.</summary>
     public static string? OfNew(OwnPerson own)
     {
         own.Ensure();
         return own.Secret is { } secret ? string.Join(' ', Write(secret)) : null;
     }
 
-    /// <summary>Reads a phrase as people write it down: with or without numbers, in rows or columns. False and the mistake if it is none.</summary>
+    /// <summary>Parses a phrase as users write it down: with or without numbers, in rows or columns. Returns false and the reason if it is invalid.</summary>
     public static bool TryRead(string text, [NotNullWhen(true)] out SecretKey? person, out Reject why)
     {
         person = null;
@@ -54,7 +54,7 @@ internal static class PersonWords
         return person is not null || Reject.Refuse(RejectCode.HashMismatch, "a word is mistyped, or in another place: the checksum does not fit", out why);
     }
 
-    /// <summary>The words of a text, without numbers and punctuation. If each word has a number from 1 on, they come in that order.</summary>
+    /// <summary>Returns the words of a text, without numbers and punctuation. If the words are numbered from 1, they are sorted by their numbers.</summary>
     public static string[] Split(string text)
     {
         var (numbers, words) = (new List<int>(), new List<string>());
@@ -70,7 +70,7 @@ internal static class PersonWords
         return isNumbered ? [.. words.Zip(numbers).OrderBy(pair => pair.Second).Select(pair => pair.First)] : [.. words];
     }
 
-    // Words that were written down in columns, and typed row by row. The checksum tells how many columns there were.
+    // Reorders words that were written down in columns but typed row by row. The caller finds the number of columns by the checksum.
     private static IEnumerable<string> Down(string[] words, int columns) => words.Index().OrderBy(word => word.Index % columns).Select(word => word.Item);
 
     private static SecretKey? SecretOf(IEnumerable<string> words)
@@ -84,6 +84,6 @@ internal static class PersonWords
 
     private static readonly int[] Columns = [1, 2, 3, 4, 6];
 
-    private const string JsonField = "words";   // of 'hhs id --words --json'
+    private const string JsonField = "words";   // The property name in the output of 'hhs id --words --json', which users may paste.
     private const int ChecksumBytes = 4, ShownCharsMax = 12;
 }

@@ -9,23 +9,26 @@ using Hhs.Model.Types.Sealed;
 
 namespace Hhs.Actors.Private;
 
-/// <summary>Private objects among those of a store.</summary>
+/// <summary>Finds and checks the private (end-to-end encrypted) objects in a store.</summary>
 internal static class PrivateObjects
 {
-    /// <summary>All of them.</summary>
+    /// <summary>Returns the ids of all private objects in the store.</summary>
     public static IReadOnlyList<ContentHash> In(IJournal journal) => [.. journal.Objects.Select(one => one.ObjectId).Where(id => Is(journal, id))];
 
-    /// <summary>The home of the person to whom the store belongs: people need not know that there is one. Null if there is none.</summary>
+    /// <summary>Returns the id of the home object of the store's user, or null if there is none. That object is internal, and hidden from users.</summary>
     public static ContentHash? HomeIn(IJournal journal) => HomeBeginning.In(journal) is [var create, ..] ? create.Hash : null;
 
-    /// <summary>The order in which peers are offered objects. A relay that gets full then has what the recovery phrase leads to, and most objects.</summary>
+    /// <summary>
+    /// Sorts objects into the order in which they are offered to peers.
+    /// A relay that fills up then has the home object, which recovery needs, and as many others as possible.
+    /// </summary>
     public static IEnumerable<ContentHash> HomeAndSmallestFirst(IEnumerable<ObjectSummary> stored, IJournal journal)
     {
         var home = HomeIn(journal);
         return stored.OrderBy(one => one.ObjectId != home).ThenBy(one => one.EntryCount).Select(one => one.ObjectId);
     }
 
-    /// <summary>The person's home, and those of this device's earlier recovery phrases.</summary>
+    /// <summary>Returns the ids of the user's home object, and of the home objects of this device's earlier recovery phrases.</summary>
     public static IReadOnlySet<ContentHash> HomesIn(IJournal journal)
     {
         var homes = journal.Settings(StoreKeys.FormerHome).Select(kept => ContentHash.Parse(kept.Key.AsSpan(StoreKeys.FormerHome.Length))).ToHashSet();
@@ -33,22 +36,24 @@ internal static class PrivateObjects
         return homes;
     }
 
-    /// <summary>Whether an object is one.</summary>
+    /// <summary>Returns true if the object is stored and private.</summary>
     public static bool Is(IJournal journal, ContentHash id) =>
         journal.TryReadPayload(id, id, out var create) && create.Span.IndexOf(Type) >= 0 && LiteralReader.TryRead(create.Span, out var literal, out _)
             && (literal as Literal.Map)?.Text("type") == SealedType.Id;
 
-    /// <summary>Whether an object is somebody's home, as far as a stranger can tell: the owner's own key has made it, and no device with a card.</summary>
+    /// <summary>
+    /// Returns true if the object looks like any user's home object: it is private, and was created by the owner's own key instead of a device with a card.
+    /// </summary>
     public static bool IsHome(IJournal journal, ContentHash id) => Is(journal, id) && journal.TryReadPayload(id, id, out var create)
         && LiteralReader.TryRead(create.Span, out var literal, out _) && literal is Literal.Map map && !map.Has("change");
 
-    /// <summary>Whether a person owns one of them.</summary>
+    /// <summary>Returns true if the user owns any private object in the store.</summary>
     public static bool AreOwnedBy(PublicKey person, IJournal journal) =>
         In(journal).Any(id => journal.TryReadPayload(id, id, out var create) && create.Span.IndexOf(Encoding.ASCII.GetBytes(person.ToBase64())) >= 0);
 
-    /// <summary>Why an object cannot be private: nobody could read it. Null if it can.</summary>
-    /// <param name="create">What it would be for its members.</param>
-    /// <param name="types">The types known here.</param>
+    /// <summary>Returns the reason why an object cannot be private, or null if it can. Such an object would be unreadable.</summary>
+    /// <param name="create">The create payload of the contents.</param>
+    /// <param name="types">The registered types.</param>
     public static Reject? WhyNot(Literal.Map create, TypeRegistry types)
     {
         string type = create.Text("type") ?? "";

@@ -2,15 +2,15 @@ using Hhs.Actors.Journal;
 
 namespace Hhs.Actors.Private;
 
-/// <summary>Private objects of a store, for callers that ask again and again: each object is looked into once.</summary>
+/// <summary>A cached list of a store's private objects, for callers that poll. Each object's create entry is read only once.</summary>
 /// <param name="journal">The store.</param>
 internal sealed class StoredPrivateObjects(IJournal journal)
 {
     private readonly Lock _turn = new();
     private readonly HashSet<ContentHash> _ids = [];
-    private long _next;   // number of the first object that was not looked into
+    private long _next;   // The number of the first object that has not been checked.
 
-    /// <summary>Each with the count of its entries, as of now.</summary>
+    /// <summary>Returns the current private objects, each with its number of entries.</summary>
     public IReadOnlyList<ObjectSummary> Now()
     {
         lock (_turn)

@@ -4,7 +4,7 @@ using Hhs.Model.Types.Counter;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Commands and questions for a counter.</summary>
+/// <summary>Commands and queries for a counter.</summary>
 public static class CounterMessages
 {
     /// <summary>Adds an amount, negative or positive.</summary>
@@ -13,7 +13,7 @@ public static class CounterMessages
         internal override Literal.Map PayloadFor(ReplicatedCounter target, DagVersion at) => CounterPayloads.Add(Amount);
     }
 
-    /// <summary>Total and totals by author; answers <see cref="CounterView"/>.</summary>
+    /// <summary>Queries the total and the totals by author. Returns a <see cref="CounterView"/>.</summary>
     public sealed record GetView : ObjectQuery<ReplicatedCounter>
     {
         internal override object AnswerFor(ReplicatedCounter target, DagVersion at) => target.View(at);

@@ -4,34 +4,36 @@ using Hhs.Model.Types.Text;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Questions of an editor about a text. They are asked at the version that the editor shows.</summary>
+/// <summary>Queries that a text editor needs. They run at the version that the editor shows.</summary>
 internal static class EditMessages
 {
-    /// <summary>The number of UTF-16 units; answers <see cref="int"/>.</summary>
+    /// <summary>Queries the text's length in UTF-16 code units. Returns an <see cref="int"/>.</summary>
     public sealed record GetLength : ObjectQuery<ReplicatedText>
     {
         internal override object AnswerFor(ReplicatedText target, DagVersion at) => target.View(at).Count;
     }
 
-    /// <summary>The operations for what was typed; answers <see cref="Planned"/>. All splices are checked before anything is written.</summary>
-    /// <param name="Typed">Ascending splices.</param>
-    /// <param name="Mark">The random part of the stamp of its entries, by which an earlier attempt is found; null for none.</param>
+    /// <summary>
+    /// Converts an editor's splices to operations, and returns them as <see cref="Planned"/>. All splices are checked before any is written.
+    /// </summary>
+    /// <param name="Typed">The splices, in ascending order of their indexes.</param>
+    /// <param name="Mark">The random mark in the stamps of this edit's entries, which identifies the entries of an earlier attempt. Null for none.</param>
     public sealed record Plan(IReadOnlyList<TextSplice> Typed, string? Mark) : ObjectQuery<ReplicatedText>
     {
         internal override object AnswerFor(ReplicatedText target, DagVersion at)
         {
             var view = target.View(at);
             var splices = Joined(view);
-            // The last first, and deletions after all: the parts of a long insert are placed by their index.
+            // Insert from the last splice to the first, and delete afterwards, because the chunks of a long insert are placed by index.
             var inserts = Enumerable.Reverse(splices).Where(splice => splice.Inserted.Length > 0).SelectMany(splice => Inserts(view, splice));
             var deletes = splices.Where(splice => splice.Removed > 0).SelectMany(splice => TextPayloads.Delete(view, splice.Index, splice.Removed));
             IObjectCommand[] all = [.. inserts, .. SequencePayloads.Together(deletes).Select(delete => new PatchMessages.Planned(delete))];
-            // A peer may copy the mark into entries of its own. Those come after ours.
+            // A peer may copy the mark into its own entries. Such entries follow ours in the log, so take only the first matches.
             ContentHash[] found = Mark is null ? [] : [.. Marked(target, at).Take(all.Length)];
             return new Planned(found, all[found.Length..]);
         }
 
-        // Splices that touch become one, or two inserts at one index would stand in the order of their hashes.
+        // Merges adjacent splices. Otherwise two inserts at the same index would be ordered by their hashes.
         private List<TextSplice> Joined(TextView view)
         {
             var joined = new List<TextSplice>();
@@ -51,7 +53,7 @@ internal static class EditMessages
 
         private static IEnumerable<IObjectCommand> Inserts(TextView view, TextSplice splice)
         {
-            // A replacement goes inside what it replaces. So what others type before or behind that stays on its side.
+            // Insert a replacement inside the replaced range, so that concurrent text before or after the range stays on its side.
             int first = splice.Removed > 0 && char.IsHighSurrogate(view[splice.Index]) ? 2 : 1;
             int start = splice.Removed > first ? splice.Index + first : splice.Index, index = start;
             foreach (string part in TextPayloads.PartsOf(splice.Inserted))
@@ -69,10 +71,10 @@ internal static class EditMessages
         }
     }
 
-    /// <summary>The entries of an earlier attempt, and the operations that are still to be written on top of them.</summary>
+    /// <summary>The entries that an earlier attempt wrote, and the operations that remain to be written after them.</summary>
     public sealed record Planned(IReadOnlyList<ContentHash> Found, IReadOnlyList<IObjectCommand> Missing);
 
-    /// <summary>Where cursors are; answers a list of <see cref="int"/>, with -1 for a cursor whose character is not known.</summary>
+    /// <summary>Queries the indexes of cursors. Returns a list of <see cref="int"/>, with -1 for a cursor whose character is unknown.</summary>
     public sealed record Find(IReadOnlyList<SequenceCursor> Cursors) : ObjectQuery<ReplicatedText>
     {
         internal override object AnswerFor(ReplicatedText target, DagVersion at)

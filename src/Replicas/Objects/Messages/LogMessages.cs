@@ -4,7 +4,7 @@ using Hhs.Model.Types.Log;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Commands and questions for a log.</summary>
+/// <summary>Commands and queries for a log.</summary>
 public static class LogMessages
 {
     /// <summary>Appends a record.</summary>
@@ -13,13 +13,13 @@ public static class LogMessages
         internal override Literal.Map PayloadFor(ReplicatedLog target, DagVersion at) => LogPayloads.Append(Value);
     }
 
-    /// <summary>A part of the records, in order; answers a list of <see cref="LogRecord"/>.</summary>
+    /// <summary>Queries a page of records, in order. Returns a list of <see cref="LogRecord"/>.</summary>
     public sealed record GetRecords(int Skip, int Take) : ObjectQuery<ReplicatedLog>
     {
         internal override object AnswerFor(ReplicatedLog target, DagVersion at) => (IReadOnlyList<LogRecord>)[.. target.View(at).Page(Skip, Take)];
     }
 
-    /// <summary>All records that are here; answers a <see cref="HeldRecords"/>.</summary>
+    /// <summary>Queries all records on this device. A partial copy may lack the earliest records. Returns <see cref="HeldRecords"/>.</summary>
     internal sealed record GetHeld : ObjectQuery<ReplicatedLog>
     {
         internal override object AnswerFor(ReplicatedLog target, DagVersion at)
@@ -29,10 +29,10 @@ public static class LogMessages
         }
     }
 
-    /// <summary>Records that follow one another, and how many come before them.</summary>
+    /// <summary>Consecutive records of a log, and the number of records before them.</summary>
     internal sealed record HeldRecords(int Before, IReadOnlyList<LogRecord> Records);
 
-    /// <summary>Number of records; answers <see cref="int"/>.</summary>
+    /// <summary>Queries the number of records. Returns an <see cref="int"/>.</summary>
     public sealed record GetCount : ObjectQuery<ReplicatedLog>
     {
         internal override object AnswerFor(ReplicatedLog target, DagVersion at) => target.View(at).Count;

@@ -5,28 +5,30 @@ using Hhs.Model.Types.Record;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Commands and questions for a record. Nested objects: <see cref="ObjectMessages.Update"/>, <see cref="ObjectMessages.AskNested"/>.</summary>
+/// <summary>
+/// Commands and queries for a record. For nested objects, use <see cref="ObjectMessages.Update"/> and <see cref="ObjectMessages.AskNested"/>.
+/// </summary>
 public static class RecordMessages
 {
-    /// <summary>Writes fields, all by one operation.</summary>
+    /// <summary>Sets several fields in one operation.</summary>
     public sealed record Set(params IReadOnlyList<(string Field, Literal Value)> Fields) : ObjectCommand<ReplicatedRecord>
     {
         internal override Literal.Map PayloadFor(ReplicatedRecord target, DagVersion at) => RecordPayloads.Set([.. Fields]);
     }
 
-    /// <summary>Removes fields, all by one operation.</summary>
+    /// <summary>Removes several fields in one operation.</summary>
     public sealed record Remove(params IReadOnlyList<string> Fields) : ObjectCommand<ReplicatedRecord>
     {
         internal override Literal.Map PayloadFor(ReplicatedRecord target, DagVersion at) => RecordPayloads.Remove([.. Fields]);
     }
 
-    /// <summary>Makes a nested object, which a field holds from then on; the entry's hash is its id.</summary>
+    /// <summary>Creates a nested object in a field. The hash of the new entry is the nested object's id.</summary>
     public sealed record Add(string Field, Literal.Map Create) : ObjectCommand<ReplicatedRecord>
     {
         internal override Literal.Map PayloadFor(ReplicatedRecord target, DagVersion at) => RecordPayloads.Add(Field, Create);
     }
 
-    /// <summary>All fields that hold something; answers a list of <see cref="RecordField"/>.</summary>
+    /// <summary>Queries all fields that hold a value or a nested object. Returns a list of <see cref="RecordField"/>.</summary>
     public sealed record GetFields : ObjectQuery<ReplicatedRecord>
     {
         internal override object AnswerFor(ReplicatedRecord target, DagVersion at) => Among(target.FieldsEver, target.View(at));
@@ -48,8 +50,10 @@ public static class RecordMessages
 
 /// <summary>A field of a record.</summary>
 /// <param name="Name">The field's name.</param>
-/// <param name="Candidates">The writes that no other supersedes, in ascending order of the hashes; the last one is the field's.
-/// Of a number to which people add they are its counts, each with what was added since.</param>
+/// <param name="Candidates">
+/// The writes that no other write supersedes, in ascending order of their hashes. The last one is the winner.
+/// For a number that users increment, each candidate is a value that was set, plus the increments since.
+/// </param>
 public sealed record RecordField(string Name, IReadOnlyList<ConflictCandidate> Candidates)
 {
     /// <summary>The value; null if the field holds a nested object.</summary>
@@ -58,12 +62,12 @@ public sealed record RecordField(string Name, IReadOnlyList<ConflictCandidate> C
     /// <summary>The nested object's id; null if the field holds a value.</summary>
     public Model.Hashing.ContentHash? Child => Shown.Child;
 
-    /// <summary>Whether concurrent writes disagree about the field.</summary>
+    /// <summary>True if concurrent writes to the field conflict.</summary>
     public bool IsDisputed => HasEqualChanges || Conflict.IsAmong(Candidates);
 
-    /// <summary>Whether it is a conflict of equal numbers, see <see cref="Conflict.Hint"/>.</summary>
+    /// <summary>True if the conflict is between equal numbers. See <see cref="Conflict.Hint"/>.</summary>
     internal bool HasEqualChanges { get; init; }
 
-    /// <summary>The write that the field shows.</summary>
+    /// <summary>The winner among the concurrent writes, whose value the field shows.</summary>
     internal ConflictCandidate Shown => Candidates[Conflict.Shown];
 }

@@ -4,7 +4,7 @@ using Hhs.Model.Types.Register;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Commands and questions for a register.</summary>
+/// <summary>Commands and queries for a register.</summary>
 public static class RegisterMessages
 {
     /// <summary>Writes a value.</summary>
@@ -13,13 +13,13 @@ public static class RegisterMessages
         internal override Literal.Map PayloadFor(ReplicatedRegister target, DagVersion at) => RegisterPayloads.Set(Value);
     }
 
-    /// <summary>Takes the value away.</summary>
+    /// <summary>Clears the value.</summary>
     public sealed record Clear : ObjectCommand<ReplicatedRegister>
     {
         internal override Literal.Map PayloadFor(ReplicatedRegister target, DagVersion at) => RegisterPayloads.Clear;
     }
 
-    /// <summary>The candidates, of which the last is the value; answers <see cref="RegisterView"/>.</summary>
+    /// <summary>Queries the concurrent values, of which the last is the winner. Returns a <see cref="RegisterView"/>.</summary>
     public sealed record GetView : ObjectQuery<ReplicatedRegister>
     {
         internal override object AnswerFor(ReplicatedRegister target, DagVersion at) => target.View(at);

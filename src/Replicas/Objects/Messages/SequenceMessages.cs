@@ -4,7 +4,7 @@ using Hhs.Model.Types.Sequence;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Commands and questions for a list.</summary>
+/// <summary>Commands and queries for a list.</summary>
 public static class SequenceMessages
 {
     /// <summary>Inserts 1 to 1024 items before an index.</summary>
@@ -13,25 +13,28 @@ public static class SequenceMessages
         internal override Literal.Map PayloadFor(ReplicatedSequence target, DagVersion at) => SequencePayloads.Insert(target.View(at), Index, [.. Items]);
     }
 
-    /// <summary>The operation that inserts items before what has an index now, whatever comes before it later; answers a payload.</summary>
+    /// <summary>
+    /// Builds the payload of an insert without writing it. The insert stays before the item that now has the index, even if that item's index changes.
+    /// </summary>
     public sealed record PlanInsert(int Index, params IReadOnlyList<Literal> Items) : ObjectQuery<ReplicatedSequence>
     {
         internal override object AnswerFor(ReplicatedSequence target, DagVersion at) => SequencePayloads.Insert(target.View(at), Index, [.. Items]);
     }
 
-    /// <summary>Moves one item so that it is before what has an index now.</summary>
+    /// <summary>Moves the item at the index <c>From</c> in front of the item that now has the index <c>Before</c>.</summary>
     public sealed record Move(int From, int Before) : ObjectCommand<ReplicatedSequence>
     {
         internal override Literal.Map PayloadFor(ReplicatedSequence target, DagVersion at) => SequencePayloads.Move(target.View(at), From, Before);
     }
 
-    /// <summary>The operations that delete items, by their lasting names: one, or several where many inserts made them; answers a list of payloads.</summary>
+    /// <summary>Builds the payloads that delete a range of items, without writing them. They identify the items by permanent ids.</summary>
+    /// <remarks>The result is a list of payloads. It has more than one if the items came from many inserts.</remarks>
     public sealed record PlanDelete(int Index, int Count) : ObjectQuery<ReplicatedSequence>
     {
         internal override object AnswerFor(ReplicatedSequence target, DagVersion at) => SequencePayloads.Delete(target.View(at), Index, Count);
     }
 
-    /// <summary>The items in order; answers a list of <see cref="Literal"/>.</summary>
+    /// <summary>Queries all items, in order. Returns a list of <see cref="Literal"/>.</summary>
     public sealed record GetItems : ObjectQuery<ReplicatedSequence>
     {
         internal override object AnswerFor(ReplicatedSequence target, DagVersion at) => (IReadOnlyList<Literal>)[.. target.View(at).Items()];

@@ -9,22 +9,25 @@ using Hhs.Model.Types.Set;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Commands and questions for a replicated set.</summary>
+/// <summary>Commands and queries for a replicated set.</summary>
 public static class SetMessages
 {
-    /// <summary>Adds an element, as a barrier where asked for.</summary>
+    /// <summary>Adds an element. With <c>Barrier</c>, the operation wins over concurrent operations on the element.</summary>
     public sealed record Add(Literal Element, bool Barrier = false) : IObjectCommand
     {
         /// <inheritdoc/>
         public Literal? Build(ReplicatedObject target, DagVersion at, SecretKey author, out Reject why)
         {
             if (AsSet(target, out why) is not { } set) return null;
-            bool isSaid = Barrier || set.Create.SupportBarrierAdd;   // a set without barriers has no such field, and refuses one that is asked for
+            // Omit the field if the set has no barriers. If the caller asks for one anyway, the set refuses the operation.
+            bool isSaid = Barrier || set.Create.SupportBarrierAdd;
             return ObjectTypes.Sign(target, SetPayloads.Add(Element, isSaid ? Barrier : null), at, author);
         }
     }
 
-    /// <summary>Removes an element (or a nested object) by its hash, as a barrier where asked for.</summary>
+    /// <summary>
+    /// Removes an element or a nested object by its hash. With <c>Barrier</c>, the operation wins over concurrent operations on the element.
+    /// </summary>
     public sealed record Remove(ContentHash ElementHash, bool Barrier = false) : IObjectCommand
     {
         /// <inheritdoc/>
@@ -32,15 +35,17 @@ public static class SetMessages
             AsSet(target, out why) is { } set ? ObjectTypes.Sign(target, set.DeleteOf(ElementHash, Barrier), at, author) : null;
     }
 
-    /// <summary>The command that removes an element.</summary>
-    /// <remarks>Most elements have one hash by all rules, and older nodes of a cluster know removal by hash alone.</remarks>
+    /// <summary>Returns the command that removes an element.</summary>
+    /// <remarks>
+    /// It removes by hash if the hash is the same under all rule sets, as is usual, because older nodes of a cluster know only that command.
+    /// </remarks>
     internal static IObjectCommand RemoveAny(Literal element, bool barrier = false)
     {
         var hash = CanonicalJson.Hash(element);
         return hash == CanonicalJson.Hash(element, Spelling.Rfc8785) ? new Remove(hash, barrier) : new RemoveElement(element, barrier);
     }
 
-    /// <summary>Removes an element, as a barrier where asked for. Its hash depends on the rules that the set follows.</summary>
+    /// <summary>Removes an element whose hash depends on the set's rule set. With <c>Barrier</c>, the operation wins over concurrent ones.</summary>
     internal sealed record RemoveElement(Literal Element, bool Barrier = false) : IObjectCommand
     {
         /// <inheritdoc/>
@@ -48,7 +53,7 @@ public static class SetMessages
             AsSet(target, out why) is { } set ? new Remove(set.HashOf(Element), Barrier).Build(target, at, author, out why) : null;
     }
 
-    /// <summary>An operation on a nested object.</summary>
+    /// <summary>Runs a command on a nested object.</summary>
     public sealed record Update(ContentHash Child, IObjectCommand Command) : IObjectCommand
     {
         /// <inheritdoc/>
@@ -56,14 +61,14 @@ public static class SetMessages
             AsSet(target, out why) is null ? null : new ObjectMessages.Update(Child, Command).Build(target, at, author, out why);
     }
 
-    /// <summary>Whether an element (or nested object) is in the set; answers <see cref="bool"/>.</summary>
+    /// <summary>Queries whether an element or nested object is in the set. Returns a <see cref="bool"/>.</summary>
     public sealed record Contains(ContentHash ElementHash) : IObjectQuery
     {
         /// <inheritdoc/>
         public object Answer(ReplicatedObject target, DagVersion at) => AsSet(target, out var why) is { } set ? set.View(at).HasByHash(ElementHash) : why;
     }
 
-    /// <summary>Whether each of some elements is in the set; answers a list of <see cref="bool"/>.</summary>
+    /// <summary>Queries whether each of the elements is in the set. Returns a list of <see cref="bool"/>.</summary>
     internal sealed record ContainsAll(IReadOnlyList<Literal> Elements) : IObjectQuery
     {
         /// <inheritdoc/>
@@ -72,7 +77,7 @@ public static class SetMessages
                 ? (IReadOnlyList<bool>)[.. Elements.Select(element => view.HasByHash(set.HashOf(element)))] : why;
     }
 
-    /// <summary>All elements; answers <see cref="SetContents"/>.</summary>
+    /// <summary>Queries all elements. Returns <see cref="SetContents"/>.</summary>
     public sealed record Contents : IObjectQuery
     {
         /// <inheritdoc/>
@@ -83,7 +88,7 @@ public static class SetMessages
         }
     }
 
-    /// <summary>A question about a nested object.</summary>
+    /// <summary>Runs a query on a nested object.</summary>
     public sealed record AskNested(ContentHash Child, IObjectQuery Query) : IObjectQuery
     {
         /// <inheritdoc/>
@@ -96,7 +101,7 @@ public static class SetMessages
         }
     }
 
-    /// <summary>Which elements came and went; tells <see cref="SetChange"/>.</summary>
+    /// <summary>Reports added and removed elements as a <see cref="SetChange"/>.</summary>
     public sealed record Changes : IObjectDelta
     {
         /// <inheritdoc/>
@@ -121,17 +126,17 @@ public static class SetMessages
     }
 }
 
-/// <summary>The elements of a set with their hashes (of nested objects: ids and create payloads), in ordinal order of the hashes.</summary>
+/// <summary>The elements of a set with their hashes, in ordinal order of the hashes. A nested object appears as its id and its create payload.</summary>
 public sealed record SetContents([property: JsonConverter(typeof(HashedElementsConverter))] IReadOnlyList<(ContentHash Hash, Literal Element)> Elements)
 {
-    /// <summary>SHA-256 over the canonical JSON array of the hashes: equal for replicas with equal contents.</summary>
+    /// <summary>The SHA-256 hash of the canonical JSON array of the element hashes. Replicas with equal contents have the same hash.</summary>
     public ContentHash Hash => CanonicalJson.Hash(new Literal.Array([.. Elements.Select(e => (Literal)e.Hash.ToString())]));
 }
 
-/// <summary>Elements that came and went between two states that were shown one after the other.</summary>
+/// <summary>The elements that were added and removed between two consecutive notifications.</summary>
 public sealed record SetChange(IReadOnlyList<Literal> Added, IReadOnlyList<Literal> Removed)
 {
-    /// <summary>The version that has changed to this, for who writes on what was shown.</summary>
+    /// <summary>The version after this change, for writes that are based on the displayed state. Null if the version has too many heads.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Position? Version { get; init; }
 }

@@ -5,7 +5,7 @@ using Hhs.Model.Types.Text;
 
 namespace Hhs.Actors.Objects;
 
-/// <summary>Commands and questions for a text. Indices count UTF-16 units.</summary>
+/// <summary>Commands and queries for a text. Indexes count UTF-16 code units.</summary>
 public static class TextMessages
 {
     /// <summary>Inserts text before an index.</summary>
@@ -14,32 +14,34 @@ public static class TextMessages
         internal override Literal.Map PayloadFor(ReplicatedText target, DagVersion at) => TextPayloads.Insert(target.View(at), Index, Text);
     }
 
-    /// <summary>The operation that inserts text before what has an index now, whatever comes before it later; answers a payload.</summary>
+    /// <summary>
+    /// Builds the payload of an insert without writing it. The insert stays before the character that now has the index, even if that index changes.
+    /// </summary>
     public sealed record PlanInsert(int Index, string Text) : ObjectQuery<ReplicatedText>
     {
         internal override object AnswerFor(ReplicatedText target, DagVersion at) => TextPayloads.Insert(target.View(at), Index, Text);
     }
 
-    /// <summary>The operations that delete a part, by the lasting names of its units; answers a list of payloads.</summary>
-    /// <remarks>There are several where many inserts made those units.</remarks>
+    /// <summary>Builds the payloads that delete a range of text, without writing them. They identify the characters by permanent ids.</summary>
+    /// <remarks>The result is a list of payloads. It has more than one if the characters came from many inserts.</remarks>
     public sealed record PlanDelete(int Index, int Count) : ObjectQuery<ReplicatedText>
     {
         internal override object AnswerFor(ReplicatedText target, DagVersion at) => TextPayloads.Delete(target.View(at), Index, Count);
     }
 
-    /// <summary>The whole text; answers <see cref="string"/>.</summary>
+    /// <summary>Queries the whole text. Returns a <see cref="string"/>.</summary>
     public sealed record GetText : ObjectQuery<ReplicatedText>
     {
         internal override object AnswerFor(ReplicatedText target, DagVersion at) => target.View(at).Text;
     }
 
-    /// <summary>A cursor at an index; answers <see cref="SequenceCursor"/>.</summary>
+    /// <summary>Creates a cursor at an index. Returns a <see cref="SequenceCursor"/>.</summary>
     public sealed record CursorAt(int Index, bool StickToNext) : ObjectQuery<ReplicatedText>
     {
         internal override object AnswerFor(ReplicatedText target, DagVersion at) => target.View(at).CursorAt(Index, StickToNext);
     }
 
-    /// <summary>Where a cursor is; answers <see cref="int"/>.</summary>
+    /// <summary>Queries the current index of a cursor. Returns an <see cref="int"/>.</summary>
     public sealed record IndexOf(SequenceCursor Cursor) : ObjectQuery<ReplicatedText>
     {
         internal override object AnswerFor(ReplicatedText target, DagVersion at) => target.View(at).IndexOf(Cursor);
